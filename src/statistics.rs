@@ -97,7 +97,9 @@ pub fn collected<K: Copy + Eq + Hash, T, C: Default>(
     let mut places: HashMap<K, usize> = HashMap::new();
     let mut groups: Vec<(K, C)> = Vec::new();
     for (key, item) in items {
-        let place = *places.entry(key).or_insert_with(|| {
+        // Nearly all keys are known, and `get` is much faster than `entry`.
+        let place = places.get(&key).copied().unwrap_or_else(|| {
+            places.insert(key, groups.len());
             groups.push((key, C::default()));
             groups.len() - 1
         });

@@ -1,14 +1,18 @@
-//! Reading traces into columns: OTLP/JSON lines and OTLP protobuf, compared with prost's structs.
+//! Reading and analyzing traces: OTLP/JSON lines and OTLP protobuf, compared with prost's structs.
 
 #![allow(clippy::disallowed_methods, reason = "two threads are compared by wall-clock time")]
 
 use causet::formats::{Reading, Source, by_id};
+use causet::outcome::Report;
+use causet::pipeline::{self, AnalyzeOptions, Context, Inputs};
 use causet::store::SpanStore;
 use cpu_time::ThreadTime;
 use opentelemetry_proto::tonic::trace::v1::TracesData;
 use prost::Message;
 use std::fmt::Write;
-use std::time::{Duration, Instant};
+use std::fs;
+use std::path::Path;
+use std::time::Instant;
 
 const SPANS: usize = 1_000_000;
 /// Spans per trace, and traces per document.
@@ -84,49 +88,60 @@ fn span(to: &mut String, (trace, at, service): (usize, usize, usize), begin: u64
     to.push_str(r#"],"status":{}}"#);
 }
 
-fn read(format: &str, bytes: &[u8], threads: usize) -> (SpanStore, Duration, Duration) {
-    let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().expect("threads");
-    let mut source = Source::plain(bytes);
-    pool.install(|| {
+/// Reads a file into columns.
+fn read(path: &Path, format: &str) -> SpanStore {
+    let (mut source, mut reading) = (Source::open(path).expect("it was written"), Reading::default());
+    by_id(format).expect("it exists").read(&mut source, &mut reading).expect("it can be read");
+    assert_eq!((reading.spans.len(), reading.skipped.total()), (SPANS, 0), "{format}");
+    reading.spans.finish()
+}
+
+/// What `causet analyze` does, including reading.
+fn analyze(path: &Path) -> Report {
+    let (options, context) = (AnalyzeOptions { search: true, ..AnalyzeOptions::default() }, Context::default());
+    let data = pipeline::read(&Inputs::new([path.to_string_lossy()]), &context);
+    pipeline::analyze(&data, &options, &context).expect("there is no filter")
+}
+
+/// Seconds of CPU time on the first of these threads, and of wall-clock time; without dropping the result.
+fn timed<T>(threads: usize, work: impl FnOnce() -> T + Send) -> [f64; 2] {
+    rayon::ThreadPoolBuilder::new().num_threads(threads).build().expect("threads").install(|| {
         let (cpu, wall) = (ThreadTime::now(), Instant::now());
-        let mut reading = Reading::default();
-        by_id(format).expect("it exists").read(&mut source, &mut reading).expect("memory can be read");
-        assert_eq!((reading.spans.len(), reading.skipped.total()), (SPANS, 0), "{format}");
-        (reading.spans.finish(), cpu.elapsed(), wall.elapsed())
+        let _result = work();
+        [cpu.elapsed(), wall.elapsed()].map(|time| time.as_secs_f64())
     })
 }
 
-/// Prints the best of five runs. The runs of all kinds alternate, so that other load on the machine affects all of them.
+/// Prints the best of seven runs. The runs of all kinds alternate, so that other load on the machine affects all of them.
 pub fn measure() {
-    let json = json_lines().into_bytes();
+    let formats = ["otlp-json", "otlp-proto"];
+    let paths = formats.map(|format| Path::new(env!("CARGO_TARGET_TMPDIR")).join(format));
+    fs::write(&paths[0], json_lines()).expect("a file can be written");
     let mut protobuf = Vec::new();
-    let (store, ..) = read("otlp-json", &json, 1);
-    by_id("otlp-proto").expect("it exists").write_spans(&store, &mut protobuf).expect("memory can be written");
-    drop(store);
-    let formats = [("otlp-json", &json), ("otlp-proto", &protobuf)];
-    // By format: CPU time with one thread, and the time that passed with one and two threads.
-    let mut best = [[Duration::MAX; 3]; 2];
-    let mut structs = Duration::MAX;
-    for _ in 0..5 {
-        for ((format, bytes), best) in formats.iter().zip(&mut best) {
-            let (_, cpu, one) = read(format, bytes, 1);
-            let (_, _, two) = read(format, bytes, 2);
-            best.iter_mut().zip([cpu, one, two]).for_each(|(best, time)| *best = time.min(*best));
+    let written = by_id(formats[1]).expect("it exists").write_spans(&read(&paths[0], formats[0]), &mut protobuf);
+    written.expect("memory can be written");
+    fs::write(&paths[1], &protobuf).expect("a file can be written");
+    let (mut best, mut peer) = ([[f64::MAX; 5]; 2], f64::MAX);
+    for _ in 0..7 {
+        for ((format, path), best) in formats.iter().zip(&paths).zip(&mut best) {
+            let read = |threads| timed(threads, || read(path, format));
+            let ([cpu, one], [_, two]) = (read(1), read(2));
+            // Two readers that share nothing show what the second core of this machine is worth.
+            let apart = std::thread::scope(|scope| {
+                let other = scope.spawn(|| read(1)[1]);
+                f64::midpoint(read(1)[1], other.join().expect("it can be read"))
+            });
+            let times = [cpu, one, two, apart, timed(1, || analyze(path))[0]];
+            best.iter_mut().zip(times).for_each(|(best, time)| *best = time.min(*best));
         }
-        let begin = ThreadTime::now();
-        let data = TracesData::decode(&protobuf[..]).expect("it was written correctly");
-        structs = begin.elapsed().min(structs);
-        drop(data);
+        peer = peer.min(timed(1, || TracesData::decode(&protobuf[..]).expect("it was written correctly"))[0]);
     }
-    let speed = |time: Duration| SPANS as f64 / 1e6 / time.as_secs_f64();
-    println!("opentelemetry-proto's structs from protobuf: {:.2} M spans per CPU second", speed(structs));
-    for ((format, bytes), [cpu, one, two]) in formats.iter().zip(best) {
-        println!(
-            "{format:<22} {SPANS} spans {:>6.1} MB | {:.2} M spans per CPU second: {:.1} times as fast | two threads: {:.2} times as fast as one",
-            bytes.len() as f64 / 1e6,
-            speed(cpu),
-            structs.as_secs_f64() / cpu.as_secs_f64(),
-            one.as_secs_f64() / two.as_secs_f64(),
-        );
+    let speed =
+        |seconds: f64| format!("{:.2} M spans per CPU second ({:.2}×)", SPANS as f64 / 1e6 / seconds, peer / seconds);
+    println!("opentelemetry-proto's structs from protobuf in memory: {}", speed(peer));
+    for (format, [cpu, one, two, apart, whole]) in formats.iter().zip(best) {
+        println!("{format:<10} reading: {} | analyze: {}", speed(cpu), speed(whole));
+        println!("{:<10} two threads: {:.2}× | two independent readers: {:.2}×", "", one / two, 2.0 * one / apart);
     }
+    paths.iter().for_each(|path| fs::remove_file(path).expect("it exists"));
 }

@@ -71,6 +71,7 @@ fn child_end_edges(store: &SpanStore, layout: &Layout, family: &Family, edges: &
 }
 
 /// Passes on the events of a span that can be ordered by the clock of its process.
+#[inline(always)]
 pub(super) fn local_events(span: StoredSpan<'_>, layout: &Layout, mut take: impl FnMut(u64, u32)) {
     // A span with invalid times says nothing about the order in its process.
     if span.start() == 0 || (span.end() != 0 && span.end() < span.start()) {

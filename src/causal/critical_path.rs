@@ -28,26 +28,33 @@ struct Frame {
     /// The span's start, or that of the span that waits for it if that is later.
     start: u64,
     duration: u64,
-    /// Children in ascending order of end; the last ones are examined first. Of equal ends, the earlier start is.
-    children: Vec<(usize, Wait)>,
+    /// Where its children begin in [`Waits`].
+    first: usize,
 }
 
+/// The children that remain to be examined, frame after frame, in ascending order of end. The last ones are examined first;
+/// of equal ends, the earlier start is.
+type Waits = Vec<(usize, Wait)>;
+
 impl Frame {
-    fn new(store: &SpanStore, family: &Family, span: usize, now: u64, floor: u64) -> Self {
+    fn new(store: &SpanStore, family: &Family, span: usize, [floor, now]: [u64; 2], children: &mut Waits) -> Self {
         let parent = store.span(span);
         let waits = family.children(span).iter().filter_map(|&child| {
             let wait = wait(parent, store.span(child as usize))?;
             // The part after `now` is not waited for either.
             (wait.start < now).then_some((child as usize, Wait { end: wait.end.min(now), ..wait }))
         });
-        let mut children: Vec<(usize, Wait)> = waits.collect();
-        children.sort_unstable_by_key(|(child, wait)| (wait.end, Reverse((wait.start, *child))));
-        Self { span, now, start: parent.start().max(floor), duration: parent.duration(), children }
+        let first = children.len();
+        children.extend(waits);
+        children[first..].sort_unstable_by_key(|(child, wait)| (wait.end, Reverse((wait.start, *child))));
+        Self { span, now, start: parent.start().max(floor), duration: parent.duration(), first }
     }
 
     /// The child that the span waited for last before `now`.
-    fn next(&mut self) -> Option<(usize, Wait)> {
-        while let Some((child, wait)) = self.children.pop() {
+    fn next(&self, children: &mut Waits) -> Option<(usize, Wait)> {
+        while children.len() > self.first
+            && let Some((child, wait)) = children.pop()
+        {
             let has_ended = precedes(self.duration, (wait.start, wait.end), self.now);
             if has_ended && wait.end > self.start && wait.start < self.now {
                 return Some((child, Wait { end: wait.end.min(self.now), ..wait }));
@@ -59,11 +66,11 @@ impl Frame {
 
 /// The critical path of a span, in order of time. O(n log n) in its descendants.
 pub fn critical_path(store: &SpanStore, family: &Family, root: usize) -> Vec<PathSegment> {
-    let mut path = Vec::new();
+    let (mut path, mut children) = (Vec::with_capacity(64), Waits::with_capacity(16));
     let end = store.span(root).start() + store.span(root).duration();
-    let mut stack = vec![Frame::new(store, family, root, end, 0)];
+    let mut stack = vec![Frame::new(store, family, root, [0, end], &mut children)];
     while let Some(frame) = stack.last_mut() {
-        let waited_for = frame.next();
+        let waited_for = frame.next(&mut children);
         let from = waited_for.map_or(frame.start, |(_, wait)| wait.end);
         if from < frame.now {
             path.push(PathSegment { span: frame.span, from, to: frame.now });
@@ -73,7 +80,7 @@ pub fn critical_path(store: &SpanStore, family: &Family, root: usize) -> Vec<Pat
                 frame.now = wait.start.max(frame.start);
                 let own = |time: u64| time.wrapping_add_signed(wait.moved.wrapping_neg());
                 let (now, floor) = (own(wait.end), own(frame.now));
-                stack.push(Frame::new(store, family, child, now, floor));
+                stack.push(Frame::new(store, family, child, [floor, now], &mut children));
             }
             None => {
                 stack.pop();

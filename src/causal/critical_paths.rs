@@ -49,7 +49,7 @@ struct Node {
 impl CriticalPaths {
     /// O(n log n).
     pub fn new(store: &SpanStore, family: &Family) -> Self {
-        let mut paths = Self { nodes: Vec::new(), roots: family.roots(store).into_iter().flatten().collect() };
+        let mut paths = Self { nodes: Vec::new(), roots: family.roots().iter().copied().flatten().collect() };
         let mut known: HashMap<(u32, Operation), u32> = HashMap::new();
         let mut node_of = vec![NONE; store.len()];
         let mut way = Vec::new();

@@ -26,7 +26,7 @@ impl Failures {
         Self {
             http: find(&["http.response.status_code", "http.status_code"]),
             grpc: find(&["rpc.grpc.status_code", "rpc.response.status_code"]),
-            exception: store.strings().find("exception"),
+            exception: store.event_name("exception"),
         }
     }
 

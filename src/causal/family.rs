@@ -3,6 +3,7 @@
 use crate::store::{Lists, SpanId, SpanStore, StoredSpan};
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
+use std::cmp::Reverse;
 use std::hash::BuildHasher;
 
 /// The parent and the children of each span.
@@ -11,6 +12,8 @@ pub struct Family {
     /// By span: its parent's position; [`Family::NONE`] if the parent is not in the data.
     parent: Vec<u32>,
     children: Lists<u32>,
+    by_trace: Lists<u32>,
+    roots: Vec<Option<u32>>,
     /// Spans with the id of an earlier span of their trace, ascending.
     pub(super) duplicates: Vec<u32>,
     /// Spans that name themselves or a descendant as their parent, ascending.
@@ -24,30 +27,36 @@ impl Family {
     /// The families of all traces of a store, without the rest of the causal order. Spans in a cycle have no parent.
     /// O(spans).
     pub fn new(store: &SpanStore) -> Self {
-        let (mut parent, duplicates) = stated_parents(store);
+        let by_trace = store.spans_by_trace();
+        let (mut parent, duplicates) = stated_parents(store, &by_trace);
         let circular = break_cycles(&mut parent);
         let children = parent.iter().copied().zip(0..).filter(|(parent, _)| *parent != Self::NONE);
-        Self { children: Lists::new(parent.len(), children), parent, duplicates, circular }
+        let root = |spans: &[u32]| {
+            let tops = spans.iter().copied().filter(|&span| parent[span as usize] == Self::NONE);
+            tops.min_by_key(|&span| Reverse(store.span(span as usize).duration()))
+        };
+        let roots = by_trace.iter().map(root).collect();
+        Self { children: Lists::new(parent.len(), children), parent, by_trace, roots, duplicates, circular }
     }
 
     /// The position of a span's parent, if it is in the store (and not part of a cycle).
+    #[inline]
     pub fn parent(&self, span: usize) -> Option<usize> {
         Some(self.parent[span]).filter(|parent| *parent != Self::NONE).map(|parent| parent as usize)
     }
 
-    /// By trace: its longest span without a parent in the data; the first of several. O(spans).
-    pub fn roots(&self, store: &SpanStore) -> Vec<Option<u32>> {
-        let mut roots: Vec<Option<u32>> = vec![None; store.traces().len()];
-        for span in store.iter().filter(|span| self.parent(span.index()).is_none()) {
-            let root = &mut roots[span.trace()];
-            if root.is_none_or(|known| store.span(known as usize).duration() < span.duration()) {
-                *root = Some(span.index() as u32);
-            }
-        }
-        roots
+    /// By trace: its longest span without a parent in the data; the first of several.
+    pub fn roots(&self) -> &[Option<u32>] {
+        &self.roots
+    }
+
+    /// By trace: the positions of its spans, ascending.
+    pub fn by_trace(&self) -> &Lists<u32> {
+        &self.by_trace
     }
 
     /// The positions of a span's children, ascending.
+    #[inline]
     pub fn children(&self, span: usize) -> &[u32] {
         self.children.of(span as u32)
     }
@@ -55,7 +64,7 @@ impl Family {
 
 /// By span: the positions of the spans that it is linked to, if they are in the store. O(spans and links).
 pub fn linked_spans(store: &SpanStore) -> Lists<u32> {
-    if store.iter().all(|span| span.links().len() == 0) {
+    if !store.has_links() {
         return Lists::new(store.len(), std::iter::empty());
     }
     let by_id = SpanIndex::new(store);
@@ -70,10 +79,10 @@ pub fn linked_spans(store: &SpanStore) -> Lists<u32> {
 
 /// By span: the position of the one that it names as its parent, even itself, or [`Family::NONE`]. Of several spans with
 /// one id, the first is the parent; the others are returned in ascending order. O(n log n) in the spans of a trace.
-fn stated_parents(store: &SpanStore) -> (Vec<u32>, Vec<u32>) {
+fn stated_parents(store: &SpanStore, by_trace: &Lists<u32>) -> (Vec<u32>, Vec<u32>) {
     let (mut parents, mut duplicates) = (vec![Family::NONE; store.len()], Vec::new());
     let mut ids: Vec<(SpanId, u32)> = Vec::new();
-    for spans in store.spans_by_trace().iter() {
+    for spans in by_trace.iter() {
         ids.clear();
         ids.extend(spans.iter().map(|&span| (store.span(span as usize).id(), span)));
         ids.sort_unstable();

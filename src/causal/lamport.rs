@@ -148,6 +148,7 @@ impl<'a> Clocks<'a> {
     }
 
     /// Begins with the events of the next point in time of a process.
+    #[inline(always)]
     fn open(&mut self, process: usize) {
         let lane = &mut self.lanes[process];
         let mut at = lane.next;

@@ -184,7 +184,7 @@ pub(super) fn extent<'a>(spans: impl Iterator<Item = StoredSpan<'a>> + Clone) ->
 
 /// The traces that took longest, asynchronous parts included.
 fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
-    let (by_trace, roots) = (store.spans_by_trace(), graph.family().roots(store));
+    let (by_trace, roots) = (graph.family().by_trace(), graph.family().roots());
     let duration = |spans: &[u32]| {
         let (from, to) = extent(spans.iter().map(|&span| store.span(span as usize)));
         to - from

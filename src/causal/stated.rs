@@ -49,7 +49,7 @@ impl<'a> Stated<'a> {
     fn find_origins(&mut self, store: &SpanStore) {
         let Self { layout, process, family, links, incomplete, problems, .. } = self;
         family.duplicates.iter().for_each(|&span| problems.note(TraceProblem::DuplicateId, span as usize));
-        let by_id = store.iter().any(|span| span.links().len() > 0).then(|| SpanIndex::new(store));
+        let by_id = store.has_links().then(|| SpanIndex::new(store));
         for span in store.iter() {
             let at = span.index();
             let mut nowhere = |problem: TraceProblem| {

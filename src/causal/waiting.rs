@@ -29,6 +29,7 @@ pub(super) fn precedes(parent_duration: u64, (start, end): (u64, u64), sibling_s
 }
 
 /// Whether the parent's end waited for the child's end.
+#[inline]
 pub(super) fn ends_inside(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
     let Some(moved) = moved(parent, child) else { return false };
     let [start, end] = [child.start(), child.end()].map(|time| time.wrapping_add_signed(moved));
@@ -36,6 +37,7 @@ pub(super) fn ends_inside(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool
 }
 
 /// Nothing if the parent did not wait.
+#[inline(always)]
 pub(super) fn wait(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<Wait> {
     let moved = moved(parent, child)?;
     let (start, end) = (parent.start(), parent.start() + parent.duration());
@@ -45,6 +47,7 @@ pub(super) fn wait(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<Wait
 }
 
 /// How far a child is moved to compensate for the difference of the clocks; nothing if its parent does not wait for it.
+#[inline(always)]
 fn moved(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<i64> {
     let is_remote = child.resource_id() != parent.resource_id();
     // A process may also wait for a consumer of its own: the span around a poll, for instance.

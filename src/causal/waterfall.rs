@@ -64,7 +64,7 @@ pub fn missing_links(store: &SpanStore, asked: impl Fn(StoredSpan<'_>) -> bool) 
 pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTrace) -> Waterfall {
     let selves = graph.self_times(store);
     let mut critical: Vec<Vec<(u64, u64)>> = vec![Vec::new(); store.len()];
-    let root = graph.family().roots(store).into_iter().flatten().next();
+    let root = graph.family().roots().iter().copied().flatten().next();
     if let Some(root) = root {
         for segment in critical_path(store, graph.family(), root as usize) {
             critical[segment.span].push((segment.from, segment.to));

@@ -55,13 +55,13 @@ struct Stratum {
 
 /// The few attribute values that distinguish slow and failed traces best. O(attributes).
 pub fn distinctions(store: &SpanStore, family: &Family) -> Vec<Distinction> {
-    let roots = family.roots(store);
+    let roots = family.roots();
     let step = roots.len().div_ceil(TRACES).max(1);
     let operation = |root: u32| {
         let span = store.span(root as usize);
         ((span.service(), span.name()), root)
     };
-    let by_operation = grouped(roots.into_iter().flatten().step_by(step).map(operation));
+    let by_operation = grouped(roots.iter().copied().flatten().step_by(step).map(operation));
     let slow = |traces: &[u32]| {
         let duration = |root: u32| store.span(root as usize).duration();
         let durations = sorted(traces.iter().map(|root| duration(*root)));

@@ -63,7 +63,7 @@ impl Calls {
     /// Counts the selected traces of a store, by position. O(n log n).
     pub fn new(store: &SpanStore, family: &Family, counts: impl Fn(usize) -> bool) -> Self {
         let mut calls = Self::default();
-        let roots = family.roots(store);
+        let roots = family.roots();
         let operation = |span: u32| (store.span(span as usize).service(), store.span(span as usize).name());
         let root_of = |trace: u32| roots[trace as usize].map(operation);
         for (trace, start) in store.trace_starts().into_iter().enumerate().filter(|(trace, _)| counts(*trace)) {

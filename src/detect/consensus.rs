@@ -92,12 +92,12 @@ impl Cluster {
 /// The symbols of the names in a store.
 struct Names([Vec<Sym>; 8]);
 
-/// The consensus systems in a store. O(spans) if it contains any of the names, and O(1) otherwise.
+/// The consensus systems in a store. O(spans) if it contains any of the names, and O(events) otherwise.
 pub(super) fn clusters(store: &SpanStore, settings: &Settings) -> Vec<Cluster> {
     let symbols = |at: usize| {
         let ConsensusTerm { id, names } = CONSENSUS_TERMS[at];
         let names = names.iter().copied().chain(settings.consensus_name(id));
-        let find = |name: &str| if at < DEEDS.len() { store.strings().find(name) } else { store.key(name) };
+        let find = |name: &str| if at < DEEDS.len() { store.event_name(name) } else { store.key(name) };
         names.filter_map(find).collect()
     };
     let names = Names(std::array::from_fn(symbols));

@@ -68,13 +68,11 @@ struct Keys<'a> {
 impl<'a> Keys<'a> {
     fn new(store: &'a SpanStore) -> Self {
         let find = |names: &[&str]| names.iter().filter_map(|name| store.key(name)).collect();
-        let is_by_command = BY_COMMAND.iter().any(|system| store.strings().find(system).is_some());
-        let of_commands = |names: &[&str]| if is_by_command { find(names) } else { Vec::new() };
         Self {
             store,
             keys: find(&KEYS),
-            systems: of_commands(&["db.system.name", "db.system"]),
-            commands: of_commands(&["db.query.text", "db.statement"]),
+            systems: find(&["db.system.name", "db.system"]),
+            commands: find(&["db.query.text", "db.statement"]),
         }
     }
 

@@ -54,9 +54,8 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
 /// Failed calls whose callee worked longer than the caller waited: the spans of both, and the difference. Only durations
 /// are compared, since the clocks may differ.
 pub(super) fn given_up<'a>(view: &View<'a>) -> impl Iterator<Item = (StoredSpan<'a>, StoredSpan<'a>, u64)> {
-    view.calls().filter_map(|(caller, callee)| {
-        let waited =
-            caller.status() == StatusCode::Error && caller.duration() > 0 && callee.kind() != SpanKind::Consumer;
+    view.calls().filter(|(caller, _)| caller.status() == StatusCode::Error).filter_map(|(caller, callee)| {
+        let waited = caller.duration() > 0 && callee.kind() != SpanKind::Consumer;
         let over = callee.duration().checked_sub(caller.duration()).filter(|over| waited && *over > 0)?;
         Some((caller, callee, over))
     })

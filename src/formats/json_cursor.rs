@@ -41,7 +41,7 @@ fn plain_length(text: &[u8]) -> usize {
 }
 
 /// The number that eight digits form.
-#[inline]
+#[inline(always)]
 fn eight_digits(text: &[u8; 8]) -> Option<u64> {
     let digits = u64::from_le_bytes(*text) ^ repeated(b'0');
     if (digits.wrapping_add(repeated(0x76)) | digits) & repeated(0x80) != 0 {
@@ -103,8 +103,13 @@ pub(super) use object;
 
 impl<'t> JsonCursor<'t> {
     /// The next byte that is not white space; 0 at the end. It is not consumed.
-    #[inline]
+    #[inline(always)]
     pub(super) fn next(&mut self) -> u8 {
+        self.text.get(self.at).copied().filter(|byte| *byte > b' ').unwrap_or_else(|| self.after_space())
+    }
+
+    #[cold]
+    fn after_space(&mut self) -> u8 {
         while let Some(&byte) = self.text.get(self.at) {
             if !matches!(byte, b' ' | b'\t' | b'\n' | b'\r') {
                 return byte;
@@ -114,12 +119,15 @@ impl<'t> JsonCursor<'t> {
         0
     }
 
-    /// Consumes this byte, if it is next.
-    #[inline]
+    /// Consumes this byte, if it is next. Branches are faster here than arithmetic: the processor predicts the position.
+    #[inline(always)]
     fn took(&mut self, byte: u8) -> bool {
-        let is_next = self.next() == byte;
-        self.at += usize::from(is_next);
-        is_next
+        match self.text.get(self.at) {
+            Some(&next) if next == byte => self.at += 1,
+            Some(..=b' ') if self.after_space() == byte => self.at += 1,
+            _ => return false,
+        }
+        true
     }
 
     #[inline]
@@ -131,12 +139,14 @@ impl<'t> JsonCursor<'t> {
     #[inline]
     pub(super) fn took_text(&mut self, text: &[u8]) -> bool {
         let is_next = self.text[self.at..].starts_with(text);
-        self.at += if is_next { text.len() } else { 0 };
+        if is_next {
+            self.at += text.len();
+        }
         is_next
     }
 
     /// A string without escapes.
-    #[inline]
+    #[inline(always)]
     fn plain_string(&mut self) -> Option<&'t [u8]> {
         self.expect(b'"')?;
         let rest = &self.text[self.at..];
@@ -148,7 +158,7 @@ impl<'t> JsonCursor<'t> {
     }
 
     /// A string; it may be invalid UTF-8.
-    #[inline]
+    #[inline(always)]
     pub(super) fn string(&mut self) -> Option<Cow<'t, [u8]>> {
         let start = self.at;
         if let Some(text) = self.plain_string() {
@@ -176,7 +186,37 @@ impl<'t> JsonCursor<'t> {
     }
 
     /// The digits of an integer, which may be in quotes, and whether it is negative.
+    #[inline(always)]
     fn digits(&mut self) -> Option<(bool, u64)> {
+        // Most are kinds, flags and codes.
+        let digit = |byte: u8| u64::from(byte - b'0');
+        let (value, length) = match self.text[self.at..] {
+            [a @ b'0'..=b'9', b',' | b'}', ..] => (digit(a), 1),
+            [a @ b'1'..=b'9', b @ b'0'..=b'9', c @ b'0'..=b'9', b',', ..] => {
+                (100 * digit(a) + 10 * digit(b) + digit(c), 3)
+            }
+            _ => return self.any_digits(),
+        };
+        self.at += length;
+        Some((false, value))
+    }
+
+    /// Nanoseconds since the Unix epoch. They have 19 digits until the year 2286; after that, this will be a little slower.
+    #[inline(always)]
+    pub(super) fn time(&mut self) -> Option<u64> {
+        if let Some([b'"', digits @ .., b'"']) = self.text[self.at..].first_chunk::<21>()
+            && let ([high, middle], _) = digits.as_chunks()
+            && let Some(high @ 10_000_000..) = eight_digits(high)
+            && let Some(middle) = eight_digits(middle)
+            && let Some(low) = digits.last_chunk().and_then(eight_digits)
+        {
+            self.at += 21;
+            return Some((high * 100_000_000 + middle) * 1000 + low % 1000);
+        }
+        self.unsigned()
+    }
+
+    fn any_digits(&mut self) -> Option<(bool, u64)> {
         let quoted = self.took(b'"');
         let negative = self.text.get(self.at) == Some(&b'-');
         self.at += usize::from(negative);
@@ -278,12 +318,14 @@ impl<'t> JsonCursor<'t> {
         self.next();
         let rest = self.text[self.at..].strip_prefix(b"\"").and_then(|rest| rest.strip_prefix(name.as_bytes()));
         let is_next = rest.is_some_and(|rest| rest.starts_with(b"\":"));
-        self.at += if is_next { name.len() + 3 } else { 0 };
+        if is_next {
+            self.at += name.len() + 3;
+        }
         is_next
     }
 
     /// An id with exactly so many hexadecimal digits, a multiple of 8.
-    #[inline]
+    #[inline(always)]
     pub(super) fn id(&mut self, length: usize) -> Option<u128> {
         self.expect(b'"')?;
         let (digits, rest) = self.text[self.at..].split_at_checked(length)?;
@@ -339,14 +381,26 @@ mod tests {
 
     #[test]
     fn integers_have_only_digits() {
-        for text in ["0", "7", "12345678", "87654321", "123456789", "1544712660000000000", "9999999999999999999"] {
+        for text in [
+            "0",
+            "7",
+            "257",
+            "1234567890123456789",
+            "12345678",
+            "87654321",
+            "123456789",
+            "1544712660000000000",
+            "9999999999999999999",
+        ] {
             let mut cursor = JsonCursor { text: format!("\"{text}\"").as_bytes().to_vec().leak(), at: 0 };
-            assert_eq!(cursor.unsigned(), text.parse().ok());
+            assert_eq!(cursor.time(), text.parse().ok());
             for at in 0..text.len() {
                 for wrong in [b'/', b':', b' ', b'\0', 0xb1, 0xff] {
                     let mut text = format!("{text},").into_bytes();
                     text[at] = wrong;
                     let number = JsonCursor { text: &text, at: 0 }.unsigned();
+                    let quoted = [b"\"", &text[..text.len() - 1], b"\""].concat();
+                    assert_eq!(JsonCursor { text: &quoted, at: 0 }.time(), None, "{quoted:?}");
                     // White space may follow, and precede.
                     assert!(number.is_none() || wrong == b' ', "{text:?} {number:?}");
                 }

@@ -22,6 +22,8 @@ const MAX_DEPTH: usize = 8;
 pub(super) struct Recent {
     resource: Known<ResourceId>,
     scope: Known<ScopeId>,
+    /// The trace id of the last span, as text with quotes and as a number.
+    trace: Option<([u8; 34], u128)>,
     /// Items of the lists and maps that are being read.
     pairs: Vec<(Sym, Packed)>,
 }
@@ -68,6 +70,7 @@ struct Reader<'r> {
     place: Place,
 }
 
+#[inline(always)]
 fn read_trace_id(cursor: &mut JsonCursor<'_>) -> Option<u128> {
     let start = cursor.at;
     cursor.id(32).or_else(|| {
@@ -77,6 +80,7 @@ fn read_trace_id(cursor: &mut JsonCursor<'_>) -> Option<u128> {
 }
 
 /// A span id; all zeros and nothing mean that there is none.
+#[inline(always)]
 fn read_span_id(cursor: &mut JsonCursor<'_>) -> Option<u64> {
     let start = cursor.at;
     cursor.id(16).map(|id| id as u64).or_else(|| {
@@ -189,15 +193,15 @@ impl Reader<'_> {
         let mut new = NewSpan { position, ..NewSpan::default() };
         // In the order in which most exporters write them. Other names are unknown, or have an underscore.
         object!(cursor, {
-            "traceId" => new.trace_id = read_trace_id(cursor)?,
+            "traceId" => new.trace_id = self.trace_id(cursor)?,
             "spanId" => new.id = read_span_id(cursor)?,
             "traceState" => new.trace_state = self.text(cursor)?,
             "parentSpanId" => new.parent = read_span_id(cursor)?,
             "flags" => new.flags = cursor.unsigned_32()?,
             "name" => new.name = self.text(cursor)?,
             "kind" => new.kind = cursor.enumeration()?,
-            "startTimeUnixNano" => new.start = cursor.unsigned()?,
-            "endTimeUnixNano" => new.end = cursor.unsigned()?,
+            "startTimeUnixNano" => new.start = cursor.time()?,
+            "endTimeUnixNano" => new.end = cursor.time()?,
             "attributes" => new.attributes = self.attributes(cursor, (new.name, new.kind))?,
             "droppedAttributesCount" => new.dropped[0] = cursor.unsigned_32()?,
             "events" => cursor.list(|cursor| self.event(cursor))?,
@@ -207,6 +211,18 @@ impl Reader<'_> {
             "status" => (new.status_code, new.status_message) = self.status(cursor)?,
         });
         (new.trace_id != 0 && new.id != 0).then(|| self.into.spans.span(new))
+    }
+
+    #[inline(always)]
+    fn trace_id(&mut self, cursor: &mut JsonCursor<'_>) -> Option<u128> {
+        if let Some((text, id)) = &self.recent.trace
+            && cursor.took_text(text)
+        {
+            return Some(*id);
+        }
+        let (start, id) = (cursor.at, read_trace_id(cursor)?);
+        self.recent.trace = cursor.text[start..cursor.at].try_into().ok().map(|text| (text, id));
+        Some(id)
     }
 
     fn status(&mut self, cursor: &mut JsonCursor<'_>) -> Option<(i32, Sym)> {
@@ -221,7 +237,7 @@ impl Reader<'_> {
     fn event(&mut self, cursor: &mut JsonCursor<'_>) -> Option<()> {
         let mut event = NewEvent::default();
         object!(cursor, {
-            "timeUnixNano" => event.time = cursor.unsigned()?,
+            "timeUnixNano" => event.time = cursor.time()?,
             "name" => event.name = self.text(cursor)?,
             "attributes" => event.attributes = self.attributes(cursor, (event.name, 0))?,
             "droppedAttributesCount" => event.dropped_attributes = cursor.unsigned_32()?,

@@ -78,7 +78,7 @@ pub(super) fn find(calls: &Calls<'_>, starts: &[Option<u64>]) -> Option<Incident
 /// By trace: whether it is looked at. Of each kind of request, this is one of several neighbors, chosen by a hash, because
 /// load balancers distribute requests in turn.
 fn sample(calls: &Calls<'_>, order: &[usize]) -> Vec<bool> {
-    let roots = calls.family.roots(calls.store);
+    let roots = calls.family.roots();
     let kind = |&trace: &usize| {
         let root = roots[trace].map(|root| calls.store.span(root as usize));
         (root.map(|root| (calls.party(root), root.name())), trace)

@@ -112,7 +112,7 @@ impl Traffic<Sym> {
             }
         }
         let window = |trace: usize| window(trace).filter(|_| counts(trace));
-        for (trace, spans) in calls.store.spans_by_trace().iter().enumerate() {
+        for (trace, spans) in calls.family.by_trace().iter().enumerate() {
             let Some(counted) = window(trace).and_then(|window| counted.get_mut(window)) else { continue };
             for &span in spans {
                 let step = calls.step(calls.store.span(span as usize));
@@ -158,5 +158,5 @@ impl<T: Ord + Default> Traffic<T> {
 
 /// The root of each trace.
 pub(super) fn roots<'a>(calls: &Calls<'a>) -> impl Iterator<Item = StoredSpan<'a>> {
-    calls.family.roots(calls.store).into_iter().flatten().map(|root| calls.store.span(root as usize))
+    calls.family.roots().iter().copied().flatten().map(|root| calls.store.span(root as usize))
 }

@@ -267,9 +267,11 @@ impl StoreBuilder {
     }
 
     /// Adds a span, with the events and links added since the last one.
+    #[inline(always)]
     pub fn span(&mut self, new: NewSpan) {
         assert!(new.id != 0 && new.trace_id != 0, "readers refuse spans without ids");
-        let trace = self.trace(new.trace_id);
+        let last = self.store.spans.trace.last().filter(|last| self.store.traces[**last as usize] == new.trace_id);
+        let trace = last.copied().unwrap_or_else(|| self.trace(new.trace_id));
         let traits = self.traits(SpanTraits {
             name: new.name,
             kind: new.kind,
@@ -370,6 +372,7 @@ impl StoreBuilder {
         number_of(id, &mut self.store.traces, &mut self.traces, &self.hasher)
     }
 
+    #[inline(always)]
     fn traits(&mut self, traits: SpanTraits) -> u32 {
         number_of(traits, &mut self.store.traits, &mut self.traits, &self.hasher)
     }
@@ -444,6 +447,7 @@ impl StoreBuilder {
 }
 
 /// The position of an item in a list without duplicates.
+#[inline(always)]
 fn number_of<T: Copy + Eq + Hash>(item: T, all: &mut Vec<T>, known: &mut HashTable<u32>, hasher: &RandomState) -> u32 {
     let hash = hasher.hash_one(item);
     if let Some(at) = known.find(hash, |&at| all[at as usize] == item) {

@@ -230,6 +230,16 @@ impl SpanStore {
         self.attributes.keys().find(|key| self.text(*key) == name)
     }
 
+    /// The symbol of a name, if any span event has it. O(events).
+    pub fn event_name(&self, name: &str) -> Option<Sym> {
+        self.events.iter().map(|event| event.name).find(|event| self.text(*event) == name)
+    }
+
+    /// Whether any span has a link.
+    pub fn has_links(&self) -> bool {
+        !self.links.is_empty()
+    }
+
     /// All strings.
     pub fn strings(&self) -> &Strings {
         &self.strings
@@ -306,11 +316,13 @@ impl<'a> StoredSpan<'a> {
         self.index
     }
 
+    #[inline]
     fn traits(self) -> &'a SpanTraits {
         &self.store.traits[self.store.spans.traits[self.index] as usize]
     }
 
     /// Index of the span's trace in [`SpanStore::traces`].
+    #[inline]
     pub fn trace(self) -> usize {
         self.store.spans.trace[self.index] as usize
     }
@@ -326,11 +338,13 @@ impl<'a> StoredSpan<'a> {
     }
 
     /// The span id.
+    #[inline]
     pub fn id(self) -> SpanId {
         self.store.spans.id[self.index]
     }
 
     /// The parent's span id; 0 for a root span.
+    #[inline]
     pub fn parent(self) -> SpanId {
         self.store.spans.parent[self.index]
     }
@@ -346,6 +360,7 @@ impl<'a> StoredSpan<'a> {
     }
 
     /// The span's name, as a symbol.
+    #[inline]
     pub fn name(self) -> Sym {
         self.traits().name
     }
@@ -356,6 +371,7 @@ impl<'a> StoredSpan<'a> {
     }
 
     /// The span kind.
+    #[inline]
     pub fn kind(self) -> SpanKind {
         match self.kind_number() {
             1 => SpanKind::Internal,
@@ -368,16 +384,19 @@ impl<'a> StoredSpan<'a> {
     }
 
     /// The span kind's number, as recorded.
+    #[inline]
     pub fn kind_number(self) -> i32 {
         self.traits().kind
     }
 
     /// Start, in nanoseconds since the Unix epoch.
+    #[inline]
     pub fn start(self) -> u64 {
         self.store.spans.start[self.index]
     }
 
     /// End, in nanoseconds since the Unix epoch; 0 if the span never ended.
+    #[inline]
     pub fn end(self) -> u64 {
         self.store.spans.end[self.index]
     }
@@ -388,11 +407,13 @@ impl<'a> StoredSpan<'a> {
     }
 
     /// Duration in nanoseconds; 0 if start or end is missing, or if the end is before the start.
+    #[inline]
     pub fn duration(self) -> u64 {
         if self.start() == 0 { 0 } else { self.end().saturating_sub(self.start()) }
     }
 
     /// The rows of the span's attributes in [`SpanStore::attributes`].
+    #[inline]
     pub fn attributes(self) -> Rows {
         self.store.spans.attributes[self.index]
     }
@@ -403,6 +424,7 @@ impl<'a> StoredSpan<'a> {
     }
 
     /// The status code.
+    #[inline]
     pub fn status(self) -> StatusCode {
         match self.status_number() {
             1 => StatusCode::Ok,
@@ -412,6 +434,7 @@ impl<'a> StoredSpan<'a> {
     }
 
     /// The status code's number, as recorded.
+    #[inline]
     pub fn status_number(self) -> i32 {
         self.traits().status_code
     }
@@ -422,11 +445,13 @@ impl<'a> StoredSpan<'a> {
     }
 
     /// The index of the span's resource.
+    #[inline]
     pub fn resource_id(self) -> ResourceId {
         ResourceId(self.store.spans.resource[self.index])
     }
 
     /// The span's resource.
+    #[inline]
     pub fn resource(self) -> &'a Resource {
         &self.store.resources[self.resource_id().index()]
     }
@@ -448,6 +473,7 @@ impl<'a> StoredSpan<'a> {
     }
 
     /// `service.name`, as a symbol.
+    #[inline]
     pub fn service(self) -> Sym {
         self.resource().service
     }
@@ -467,16 +493,19 @@ impl<'a> StoredSpan<'a> {
     }
 
     /// The span's events, in recorded order.
+    #[inline]
     pub fn events(self) -> impl ExactSizeIterator<Item = Event> + 'a {
         self.store.events[run(&self.store.spans.events_end, self.index)].iter().copied()
     }
 
     /// The span's links, in recorded order.
+    #[inline]
     pub fn links(self) -> impl ExactSizeIterator<Item = SpanLink> + 'a {
         self.store.links[run(&self.store.spans.links_end, self.index)].iter().copied()
     }
 }
 
+#[inline]
 fn run(ends: &[u32], index: usize) -> std::ops::Range<usize> {
     let start = if index == 0 { 0 } else { ends[index - 1] };
     start as usize..ends[index] as usize
