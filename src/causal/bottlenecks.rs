@@ -24,12 +24,15 @@ pub(super) fn bottlenecks(store: &SpanStore, family: &Family, paths: &CriticalPa
     let operation = |span: u32| operation(store, family, span);
     let samples = samples(store, family, paths);
     let slacks = samples.values().flatten().flat_map(Schedule::slacks);
+    // Operations that are never on a critical path have a slack too.
+    let mut waited_for = Vec::new();
     let mut slack_of: HashMap<Operation, u64> = HashMap::new();
     for (operation, mut slacks) in grouped(slacks.map(|(span, slack)| (operation(span), slack))) {
         slacks.sort_unstable();
+        waited_for.push((operation, operation, 0));
         slack_of.insert(operation, quantile(&slacks, 0.5).unwrap_or(0));
     }
-    let by_operation = grouped(paths.times().map(|(operation, root, ns)| (operation, (root, ns))));
+    let by_operation = grouped(paths.times().chain(waited_for).map(|(operation, root, ns)| (operation, (root, ns))));
     let mut rows: Vec<(Operation, Operation, u64)> = Vec::new();
     for (operation, times) in by_operation {
         let by_root = grouped(times.into_iter()).into_iter().map(|(root, ns)| (root, ns.iter().sum::<u64>()));
@@ -42,7 +45,7 @@ pub(super) fn bottlenecks(store: &SpanStore, family: &Family, paths: &CriticalPa
     rows.sort_by_key(|(_, _, ns)| Reverse(*ns));
     let total = rows.iter().map(|(_, _, ns)| ns).sum::<u64>().max(1) as f64;
     let row = |(at, (of, root, critical_ns)): (usize, (Operation, Operation, u64))| {
-        let sample = samples.get(&root).filter(|sample| at < SPEEDUPS && !sample.is_empty());
+        let sample = samples.get(&root).filter(|sample| at < SPEEDUPS && critical_ns > 0 && !sample.is_empty());
         let p95 = |sample: &Sample, duration: &dyn Fn(&Schedule) -> u64| {
             let durations = sorted(sample.iter().map(duration));
             quantile(&durations, 0.95).unwrap_or(0)
@@ -62,7 +65,7 @@ pub(super) fn bottlenecks(store: &SpanStore, family: &Family, paths: &CriticalPa
             twice_as_fast: speedup,
         }
     };
-    rows.into_iter().filter(|(_, _, ns)| *ns > 0).enumerate().map(row).collect()
+    rows.into_iter().filter(|(of, _, ns)| *ns > 0 || slack_of.get(of) > Some(&0)).enumerate().map(row).collect()
 }
 
 /// By root operation, evenly spaced traces.

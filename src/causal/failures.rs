@@ -35,15 +35,15 @@ impl Failures {
         self.http.iter().chain(&self.grpc).copied()
     }
 
-    /// By the status; where none was set, by the codes that semantic conventions call errors of a server, or a recorded
-    /// exception.
+    /// By the status; where none was set, by the codes that semantic conventions call errors of a server, a rate
+    /// limit (HTTP 429), or a recorded exception.
     pub fn has_failed(&self, store: &SpanStore, span: StoredSpan<'_>) -> bool {
         let number = |key: &Sym| span.attribute(*key).and_then(|code| store.integer(code));
         match span.status() {
             StatusCode::Error => true,
             StatusCode::Ok => false,
             StatusCode::Unset => {
-                self.http.iter().any(|key| number(key).is_some_and(|code| code >= 500))
+                self.http.iter().any(|key| number(key).is_some_and(|code| code >= 500 || code == 429))
                     || self.grpc.iter().any(|key| is_grpc_error(store, span.attribute(*key)))
                     || self.exception.is_some_and(|name| span.events().any(|event| event.name == name))
             }

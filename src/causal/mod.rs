@@ -64,6 +64,7 @@ pub use recorded::{ClockKind, has_recorded_clocks};
 pub use relation::{Relation, RelationAnswer, RestsOn};
 pub use span_clocks::{ServiceClocks, SpanDisagreement, SpanDisagreements, are_of_starts, span_disagreements};
 pub use span_order::SpanOrder;
+pub use timeline::timeline;
 pub use timing::self_times;
 pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
 

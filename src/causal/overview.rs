@@ -3,6 +3,7 @@
 use super::bottlenecks::bottlenecks;
 use super::outline::CausalOutline;
 use super::timeline::timeline;
+use super::waiting::aligned;
 use super::{CriticalPaths, Diagnosis, ExactOrder, PathSegment, critical_path};
 use crate::outcome::{
     Analysis, CausalSummary, Dependency, ExactSummary, OperationStats, PathStep, Place, Position, SlowTrace, SpanRef,
@@ -175,18 +176,19 @@ pub fn span_ref(store: &SpanStore, span: usize) -> SpanRef {
 
 /// When the first of some spans started and the last one ended; zeros without any time. A span that ends before it starts
 /// has no length.
-pub(super) fn extent<'a>(spans: impl Iterator<Item = StoredSpan<'a>> + Clone) -> (u64, u64) {
-    let start = |span: StoredSpan<'_>| if span.start() > 0 { span.start() } else { span.end() };
-    let timed = spans.filter(|span| span.start().max(span.end()) > 0);
-    let end = timed.clone().map(|span| start(span) + span.duration()).max();
-    (timed.map(start).min().unwrap_or(0), end.unwrap_or(0))
+pub(super) fn extent<'a>(aligned: impl Iterator<Item = (StoredSpan<'a>, i64)>) -> (u64, u64) {
+    let intervals = aligned.filter(|(span, _)| span.start().max(span.end()) > 0).map(|(span, offset)| {
+        let start = if span.start() > 0 { span.start() } else { span.end() }.saturating_add_signed(offset);
+        (start, start.saturating_add(span.duration()))
+    });
+    intervals.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))).unwrap_or_default()
 }
 
 /// The traces that took longest, asynchronous parts included.
 fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
     let (by_trace, roots) = (graph.family().by_trace(), graph.family().roots());
     let duration = |spans: &[u32]| {
-        let (from, to) = extent(spans.iter().map(|&span| store.span(span as usize)));
+        let (from, to) = extent(aligned(store, graph.family(), spans).into_iter());
         to - from
     };
     let mut slow: Vec<(u64, &[u32])> = by_trace.iter().map(|spans| (duration(spans), spans)).collect();

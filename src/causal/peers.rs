@@ -17,14 +17,15 @@ impl Peers {
     }
 
     /// The other side that a calling span names.
-    pub fn named(&self, span: StoredSpan<'_>) -> Option<Sym> {
+    pub fn named(&self, store: &SpanStore, span: StoredSpan<'_>) -> Option<Sym> {
         if !matches!(span.kind(), SpanKind::Client | SpanKind::Producer) {
             return None;
         }
-        self.0.iter().find_map(|key| match span.attribute(*key) {
+        let named = self.0.iter().find_map(|key| match span.attribute(*key) {
             Some(Any::Str(peer)) if peer != Sym::EMPTY => Some(peer),
             _ => None,
-        })
+        });
+        named.or_else(|| store.url_server(span))
     }
 
     /// The service that a calling span called, or else the other side that it names.
@@ -33,6 +34,6 @@ impl Peers {
             return None;
         }
         let services = family.children(span.index()).iter().map(|&child| store.span(child as usize).service());
-        services.into_iter().find(|service| *service != span.service()).or_else(|| self.named(span))
+        services.into_iter().find(|service| *service != span.service()).or_else(|| self.named(store, span))
     }
 }

@@ -14,7 +14,7 @@ const LEAST: usize = 20;
 const SECOND: u64 = 1_000_000_000;
 
 /// By the start of traces; nothing for few traces, or without wall-clock times. O(n log n).
-pub(super) fn timeline(store: &SpanStore, family: &Family) -> Option<Timeline> {
+pub fn timeline(store: &SpanStore, family: &Family) -> Option<Timeline> {
     let failures = Failures::new(store);
     let roots = family.roots().iter().copied().flatten().map(|root| store.span(root as usize));
     let timed = roots.filter(|root| root.start() >= SECOND);

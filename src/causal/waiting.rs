@@ -5,7 +5,8 @@
 //!   there. It is moved no further than necessary.
 //! - The consumer of a message is not waited for, and neither is a linked span.
 
-use crate::store::{SpanKind, StoredSpan};
+use super::family::Family;
+use crate::store::{SpanKind, SpanStore, StoredSpan};
 
 /// When a parent waited for a child, by the parent's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,6 +45,26 @@ pub(super) fn wait(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<Wait
     let clipped = |time: u64| time.wrapping_add_signed(moved).clamp(start, end);
     let wait = Wait { start: clipped(child.start()), end: clipped(child.start() + child.duration()), moved };
     (wait.start < wait.end).then_some(wait)
+}
+
+/// The spans of a trace, each with the nanoseconds that convert its times to the clock of its root span. O(spans).
+pub(super) fn aligned<'a>(store: &'a SpanStore, family: &Family, spans: &[u32]) -> Vec<(StoredSpan<'a>, i64)> {
+    let tops = spans.iter().map(|&span| span as usize).filter(|span| family.parent(*span).is_none());
+    let (mut all, mut next) = (Vec::with_capacity(spans.len()), 0);
+    all.extend(tops.map(|span| (store.span(span), 0i64)));
+    while let Some(&(parent, offset)) = all.get(next) {
+        for child in family.children(parent.index()).iter().map(|&child| store.span(child as usize)) {
+            let offset = match moved(parent, child) {
+                _ if !parent.is_timed() || !child.is_timed() || child.resource_id() == parent.resource_id() => offset,
+                Some(moved) => offset.wrapping_add(moved),
+                // Of a message, it is only known that it does not arrive before it is sent.
+                None => parent.start().saturating_add_signed(offset).saturating_sub(child.start()) as i64,
+            };
+            all.push((child, offset));
+        }
+        next += 1;
+    }
+    all
 }
 
 /// How far a child is moved to compensate for the difference of the clocks; nothing if its parent does not wait for it.

@@ -1,6 +1,7 @@
 //! The waterfall view of one trace: its spans with their depth, times, critical path and links.
 
 use super::overview::{extent, path_steps, span_ref};
+use super::waiting::aligned;
 use super::{CausalOutline, Diagnosis, TraceProblem, critical_path};
 use crate::outcome::{LinkDirection, ProblemCount, SpanRef, Waterfall, WaterfallLink, WaterfallRow};
 use crate::store::{SpanId, SpanStore, StatusCode, StoredSpan};
@@ -71,6 +72,8 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
         }
     }
     let ids: HashSet<SpanId> = store.iter().map(|span| span.id()).collect();
+    let mut aligned = aligned(store, graph.family(), graph.family().by_trace().items());
+    aligned.sort_unstable_by_key(|(span, _)| span.index());
     let mut rows = Vec::with_capacity(store.len());
     for (at, depth) in preorder(store, graph) {
         let span = store.span(at);
@@ -83,6 +86,7 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
             kind: span.kind().id().to_owned(),
             start_ns: span.start(),
             end_ns: Some(span.end()).filter(|end| *end != 0),
+            offset_ns: aligned[at].1,
             duration_ns: span.duration(),
             self_ns: selves[at],
             critical_ns: critical[at].iter().map(|(from, to)| to - from).sum(),
@@ -93,7 +97,7 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
             links: links.remove(&span.id()).unwrap_or_default(),
         });
     }
-    let (start_ns, end_ns) = extent((0..store.len()).map(|span| store.span(span)));
+    let (start_ns, end_ns) = extent(aligned.into_iter());
     Waterfall {
         trace_id: store.traces().first().map_or_else(String::new, |trace| format!("{trace:032x}")),
         start_ns,

@@ -107,7 +107,9 @@ fn made<'a>(
     let parent = family.parent(span.index()).map(|parent| store.span(parent));
     let between = parent.filter(|parent| is_remote(span, *parent)).map(|parent| {
         let timed = if parent.kind() == SpanKind::Client { parent } else { span };
-        ((Some(parent.service()), span.service(), span.name()), call(timed))
+        let is_message = span.kind() == SpanKind::Consumer && parent.kind() == SpanKind::Producer && parent.is_timed();
+        let queued = if is_message { span.start().saturating_sub(parent.start()) } else { 0 };
+        ((Some(parent.service()), span.service(), span.name()), Made { ns: queued + timed.duration(), ..call(timed) })
     });
     own.into_iter().chain(between)
 }

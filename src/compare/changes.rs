@@ -36,7 +36,7 @@ pub fn changes(base: &Calls, head: &Calls) -> Changes {
         rank(a).cmp(&rank(b)).then(b.weight.total_cmp(&a.weight))
     });
     let significant = calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
-    Changes { base: base.traces, head: head.traces, significant, calls }
+    Changes { base: base.traces, head: head.traces, significant, calls, ..Changes::default() }
 }
 
 /// A significant difference.

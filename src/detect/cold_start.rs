@@ -24,21 +24,20 @@ pub(super) const DETECTOR: Detector = Detector {
 /// Counts are kept by service, operation and instance.
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
     let is_entry = |span: &StoredSpan<'_>| matches!(span.kind(), SpanKind::Server | SpanKind::Consumer);
-    let is_known = |span: &StoredSpan<'_>| span.resource().instance != Sym::EMPTY && span.duration() > 0;
+    let is_known = |span: &StoredSpan<'_>| span.process().1 != Sym::EMPTY && span.duration() > 0;
     let calls = view.store.iter().filter(|span| is_entry(span) && is_known(span));
-    let calls = calls.map(|span| ((span.resource_id(), span.name()), span));
+    let calls = calls.map(|span| ((span.process(), span.name()), span));
     let calls = collected(calls, |(times, found): &mut (Vec<(u64, u64)>, Candidates), span| {
         times.push((span.start(), span.duration()));
         found.add(0, span);
     });
     let mut tally = Tally::default();
-    for ((resource, name), (times, found)) in calls {
+    for (((service, instance), name), (times, found)) in calls {
         let durations = Histogram::of(times.iter().map(|(_, duration)| (*duration, 0)));
         let found = found.examples(view.store, |_| Note::default());
         let first = times.into_iter().min();
-        let resource = &view.store.resources()[resource.index()];
         let counts = Counts { calls: found.count, found, durations, first, ..Counts::default() };
-        tally.add(named(view.store, &[resource.service, name, resource.instance]), counts);
+        tally.add(named(view.store, &[service, name, instance]), counts);
     }
     tally
 }

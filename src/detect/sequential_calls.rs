@@ -1,8 +1,8 @@
 //! `sequential-calls`: different calls that a span makes one after the other, where they could run at the same time.
 
 use super::prelude::*;
+use crate::causal::Peers;
 use crate::statistics::Histogram;
-use crate::store::Sym;
 
 /// The detector.
 pub(super) const DETECTOR: Detector = Detector {
@@ -19,7 +19,7 @@ pub(super) const DETECTOR: Detector = Detector {
 };
 
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
-    let store = view.store;
+    let (store, peers) = (view.store, Peers::new(view.store));
     let least = thresholds.get("least-calls").max(2.0) as usize;
     let mut savings: Vec<(u32, u64)> = Vec::new();
     let mut names = Vec::new();
@@ -27,7 +27,8 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         let call = |&call: &u32| store.span(call as usize);
         // Repeated calls of one operation are the subject of `n-plus-one`.
         names.clear();
-        names.extend(calls.iter().map(|span| (call(span).name(), callee(view, *span))));
+        names
+            .extend(calls.iter().map(|span| (call(span).name(), peers.called(store, view.graph.family(), call(span)))));
         names.sort_unstable();
         names.dedup();
         let times = || calls.iter().map(|span| call(span).duration());
@@ -63,10 +64,4 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         let is_worth_it = ms >= thresholds.get("least-saving") && share >= thresholds.get("least-share");
         is_worth_it.then_some((severity, title, evidence))
     })
-}
-
-/// The service that answered a call: client spans of different services often have the same name.
-fn callee(view: &View<'_>, call: u32) -> Option<Sym> {
-    let children = view.graph.family().children(call as usize);
-    children.first().map(|&child| view.store.span(child as usize).service())
 }

@@ -115,7 +115,6 @@ fn run<T>(number: usize, parts: Vec<T>, decode: impl Fn(&T, &mut Reading), relay
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::statistics::mixed;
     use crate::store::NewSpan;
 
     #[test]
@@ -123,7 +122,7 @@ mod tests {
         for threads in [1, 2, 7] {
             let mut ids = 1..=2000u64;
             let next = || ids.next().map(Some).ok_or_else(|| io::Error::other("the disk is gone"));
-            let size = |id: &u64| if id.is_multiple_of(100) { HUGE } else { mixed(*id) as usize % TASK };
+            let size = |id: &u64| if id.is_multiple_of(100) { HUGE } else { TASK / (1 + *id as usize % 7) };
             let add = |&id: &u64, into: &mut Reading| {
                 std::thread::yield_now();
                 into.spans.span(NewSpan { trace_id: 1, id, ..NewSpan::default() });

@@ -19,6 +19,9 @@ pub struct Analysis {
     /// both have changed significantly.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compared: Option<Comparison>,
+    /// Whether the traces were searched for an incident, without a reference, and no period had a suspect.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub steady: bool,
     /// What changed since the reference, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub changes: Option<Changes>,

@@ -1,6 +1,6 @@
 //! What changed between two groups of traces.
 
-use super::{Severity, SpanRef, TimeWindow};
+use super::{Distinction, Severity, SpanRef, TimeWindow, Timeline};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -15,13 +15,19 @@ pub struct Changes {
     pub significant: u64,
     /// All kinds of calls: what became worse first, then by weight.
     pub calls: Vec<CallChange>,
+    /// For `diff`: attribute values that distinguish the slow and failed traces of the second group from its others.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub distinctions: Vec<Distinction>,
+    /// For `diff`: the second group over time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub timeline: Option<Timeline>,
 }
 
 /// One kind of call in both groups.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct CallChange {
     /// The service that calls; null for all calls of an operation, whoever makes them. Durations are the caller's if there is
-    /// one, so that they include the network, and the operation's own otherwise.
+    /// one, so that they include the network and the wait of a message, and the operation's own otherwise.
     pub caller: Option<String>,
     /// The service that is called.
     pub service: String,

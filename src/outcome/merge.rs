@@ -55,10 +55,10 @@ impl InputAccount {
 impl Analysis {
     fn merge(&mut self, other: Self) {
         // The percentiles of the parts can't be combined.
-        let tables = match (self.spans(), other.spans()) {
-            (0, _) => other.tables.or_else(|| self.tables.take()),
-            (_, 0) => self.tables.take(),
-            _ => None,
+        let (tables, steady) = match (self.spans(), other.spans()) {
+            (0, _) => (other.tables.or_else(|| self.tables.take()), other.steady),
+            (_, 0) => (self.tables.take(), self.steady),
+            _ => (None, false),
         };
         *self = Self {
             summary: match (self.summary, other.summary) {
@@ -66,6 +66,7 @@ impl Analysis {
                 (ours, theirs) => ours.or(theirs),
             },
             tables,
+            steady,
             trace: self.trace.take().or(other.trace),
             compared: self.compared.take().or(other.compared),
             changes: self.changes.take().or(other.changes),

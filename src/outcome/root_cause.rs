@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A suspected root cause.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct RootCause {
     /// Position in the ranking; 1 is the most likely.
     pub rank: u64,
@@ -18,11 +18,15 @@ pub struct RootCause {
     /// The other service, if only the connection between the two is affected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub connection: Option<String>,
+    /// The host, if it is the suspect: several services are affected there. `service` is then the most affected one, and the
+    /// baselines of the evidence are those of the other hosts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
     /// How strong the evidence is; comparable only within one report.
     pub score: f64,
     /// How likely the service is the cause.
     pub confidence: Confidence,
-    /// The kind of fault: `cpu`, `network`, `dependency`, `error`, `early-return` or `unavailable`.
+    /// The kind of fault: `cpu`, `network`, `dependency`, `load`, `more-calls`, `error`, `early-return` or `unavailable`.
     pub fault: Option<String>,
     /// What changed, as a sentence whose subject is the service.
     pub reason: String,
@@ -59,10 +63,11 @@ pub struct Impact {
 }
 
 /// How likely a suspected service is the cause.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Confidence {
     /// Every suspect but the first.
+    #[default]
     Low,
     /// The first suspect, if its evidence is weak or the second one's is similarly strong.
     Medium,

@@ -49,6 +49,9 @@ pub struct WaterfallRow {
     pub start_ns: u64,
     /// End in nanoseconds since the Unix epoch; null if the span never ended.
     pub end_ns: Option<u64>,
+    /// What to add to the times of this span to get those of the root span's clock; 0 without clock skew.
+    #[serde(default)]
+    pub offset_ns: i64,
     /// Duration; 0 if the span never ended.
     pub duration_ns: u64,
     /// The time in which the span waited for no child.

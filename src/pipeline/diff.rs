@@ -1,9 +1,9 @@
 //! Two groups of traces in; what changed from one to the other out.
 
 use super::{Context, Data};
-use crate::causal::Family;
-use crate::compare::{Calls, changes};
-use crate::outcome::{Report, Severity, Unknown};
+use crate::causal::{Family, timeline};
+use crate::compare::{Calls, changes, distinctions};
+use crate::outcome::{Changes, Report, Severity, Unknown};
 use crate::root_cause::{self, Traffic};
 
 /// Compares the calls of two groups of traces: how many there are, how many fail, and how long they take. Changes for the
@@ -22,7 +22,8 @@ pub fn diff(base: &Data, head: &Data, fail_on: Option<Severity>, context: &Conte
     let families = [base, head].map(|data| Family::new(&data.spans));
     let [old, new] =
         [(base, &families[0]), (head, &families[1])].map(|(data, family)| Calls::new(&data.spans, family, |_| true));
-    report.diff = Some(changes(&old, &new));
+    let (distinctions, timeline) = (distinctions(&head.spans, &families[1]), timeline(&head.spans, &families[1]));
+    report.diff = Some(Changes { distinctions, timeline, ..changes(&old, &new) });
     context.begin("root causes");
     let normal = Traffic::new(&base.spans, &families[0]);
     root_cause::compare(&head.spans, &families[1], Some(&normal), &mut report.analysis);

@@ -3,7 +3,7 @@
 use super::Look;
 use super::html;
 use super::numbers::{count, duration};
-use super::overview::Table;
+use super::overview::{Table, distinctions};
 use super::text::{BAD, DIM, GOOD, HEAD};
 use crate::outcome::{Aspect, CallChange, CallStats, ChangeKind, Changes, Report};
 
@@ -14,7 +14,9 @@ pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &
     super::root_causes::text(out, report, look);
     put!(out, "{}", summary(changes));
     if look.verbosity >= 0 {
+        super::course::text(out, report, look);
         table(out, "Changed calls, what matters most first", changes, look, look.limit.unwrap_or(usize::MAX));
+        distinctions(out, &changes.distinctions, look, changes.distinctions.len());
     }
 }
 
@@ -70,11 +72,15 @@ pub(super) fn what(call: &CallChange) -> String {
         (Aspect::Errors, _) if head.error_rate() > base.error_rate() => "more errors".to_owned(),
         (Aspect::Errors, _) => "fewer errors".to_owned(),
         (Aspect::Latency, _) => {
-            // Of the median and the 95th percentile, what changed more. If neither did, only few calls are slower.
+            // Of the median and the 95th percentile, what changed more. If both hardly did, only few calls are slower.
             let pairs = [(base.p50_ns, head.p50_ns), (base.p95_ns, head.p95_ns), (base.p99_ns, head.p99_ns)];
             let size = |&(old, new): &(u64, u64)| ((new + 1) as f64 / (old + 1) as f64).ln().abs();
             let most = if size(&pairs[1]) > size(&pairs[0]) { pairs[1] } else { pairs[0] };
-            let (old, new) = if size(&most) < 1.1f64.ln() { pairs[2] } else { most };
+            let (old, new) = if size(&most) < 1.1f64.ln().max(size(&pairs[2]) / 5.0) && size(&pairs[0]) < 1.1f64.ln() {
+                pairs[2]
+            } else {
+                most
+            };
             let slower = if new > old { "slower" } else { "faster" };
             format!("{slower} {}", ratio(new as f64, old as f64))
         }

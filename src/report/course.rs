@@ -3,7 +3,7 @@
 use super::Look;
 use super::numbers::{count, duration, moment};
 use super::text::DIM;
-use crate::outcome::{Interval, Report, Timeline};
+use crate::outcome::{Interval, Report, Severity, Timeline};
 use std::fmt::Write;
 
 const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
@@ -12,6 +12,11 @@ const HEIGHT: u16 = 40;
 
 /// A line of the chart: its name, its values, and the greatest one, also in words.
 type Row = (&'static str, Vec<Option<f64>>, f64, String);
+
+fn timeline(report: &Report) -> Option<&Timeline> {
+    let analyzed = report.analysis.tables.as_ref().map(|tables| &tables.timeline);
+    analyzed.or(report.diff.as_ref().map(|diff| &diff.timeline))?.as_ref()
+}
 
 fn rows(timeline: &Timeline) -> Vec<Row> {
     let row = |name, value: fn(&Interval) -> Option<f64>, words: fn(f64) -> String| {
@@ -34,14 +39,16 @@ fn rows(timeline: &Timeline) -> Vec<Row> {
 /// interval.
 fn onset(report: &Report, timeline: &Timeline) -> Option<(u64, usize)> {
     let suspect = report.analysis.root_causes.iter().find_map(|cause| cause.onset_ns);
-    let since = suspect.or_else(|| report.analysis.findings.iter().find_map(|finding| finding.since_ns))?;
+    // Of many rare errors, some begin late by chance.
+    let mut findings = report.analysis.findings.iter().filter(|finding| finding.severity > Severity::Low);
+    let since = suspect.or_else(|| findings.find_map(|finding| finding.since_ns))?;
     let interval = since.checked_sub(timeline.start_ns)? / timeline.step_ns.max(1);
     (interval < timeline.intervals.len() as u64).then_some((since, interval as usize))
 }
 
 /// One line for each row, and a mark where the problem began.
 pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
-    let Some(timeline) = report.analysis.tables.as_ref().and_then(|tables| tables.timeline.as_ref()) else { return };
+    let Some(timeline) = timeline(report) else { return };
     if look.verbosity < 0 || look.height.is_some_and(|height| height < HEIGHT) || look.width < 80 {
         return;
     }
@@ -61,7 +68,7 @@ pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
 
 /// As a section of a page.
 pub(super) fn page(out: &mut String, report: &Report) {
-    let Some(timeline) = report.analysis.tables.as_ref().and_then(|tables| tables.timeline.as_ref()) else { return };
+    let Some(timeline) = timeline(report) else { return };
     const ROW: usize = 46;
     let rows = rows(timeline);
     let width = 100.0 / timeline.intervals.len().max(1) as f64;

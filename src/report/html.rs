@@ -4,7 +4,7 @@ use super::cases::{Case, Level, cases, meanwhile};
 use super::headline::headline;
 use super::markup::{escape, shorten};
 use super::numbers::{count, duration, moment, share};
-use super::{Look, Renderer, Syntax, changes, course, filtered, html_waterfall, lattice, root_causes, svg};
+use super::{Look, Renderer, Syntax, changes, course, filtered, html_waterfall, lattice, overview, root_causes, svg};
 use crate::outcome::{Analysis, Bottleneck, Confidence, Report, Severity, Summary, Violation};
 
 pub(super) const RENDERER: Renderer = Renderer::new("html", include_str!("docs/html.md"), Syntax::Markup, render);
@@ -76,10 +76,19 @@ fn page(report: &Report, most: Most) -> String {
         put!(out, "<p class=\"dim\">{}</p>", escape(&shorten(&text, NAME * 2)));
     }
     course::page(&mut out, report);
+    distinctions(&mut out, report, most.rows);
     critical_path(&mut out, &report.analysis, most.cases);
     operations(&mut out, &report.analysis, most.cases);
     out.push_str("</main>\n</body>\n</html>\n");
     out
+}
+
+/// Attribute values that distinguish slow and failed traces.
+fn distinctions(out: &mut String, report: &Report, most: usize) {
+    let analyzed = report.analysis.tables.iter().flat_map(|tables| &tables.distinctions);
+    let all = analyzed.chain(report.diff.iter().flat_map(|diff| &diff.distinctions));
+    let rows = all.map(|each| overview::distinction(each).map(|text| name(&text)).to_vec()).collect();
+    titled(out, overview::IN_COMMON, &["attribute", "traces"], 2, most, rows);
 }
 
 /// Says how many items are omitted.

@@ -72,7 +72,7 @@ fn bar(row: &WaterfallRow, trace: &Waterfall) -> String {
     }
     let whole = u128::from(trace.duration_ns.max(1));
     let place = |time: u64| {
-        let offset = time.clamp(trace.start_ns, trace.end_ns) - trace.start_ns;
+        let offset = time.saturating_add_signed(row.offset_ns).clamp(trace.start_ns, trace.end_ns) - trace.start_ns;
         (u128::from(offset) * u128::from(WHOLE) / whole) as u64
     };
     let stretch = |class: &str, from: u64, to: u64| {

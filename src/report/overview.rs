@@ -4,7 +4,7 @@ use super::markup::shorten;
 use super::numbers::{count, counted, duration, moment, share};
 use super::text::{BAD, DIM, GOOD, HEAD, ODD, shortened};
 use super::{Look, changes, course, filtered};
-use crate::outcome::{CausalSummary, ExactSummary, Finding, Report, Severity, SlowTrace, Summary, Tables};
+use crate::outcome::{CausalSummary, Distinction, ExactSummary, Finding, Report, Severity, SlowTrace, Summary, Tables};
 use std::fmt::Write;
 
 pub(super) fn overview(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
@@ -24,7 +24,7 @@ pub(super) fn overview(out: &mut String, report: &Report, summary: &Summary, loo
     dependencies(out, report, tables, look, (timed, calls));
     critical_path(out, report, tables, look, path);
     slowest(out, tables, look, slow);
-    distinctions(out, tables, look, alike);
+    distinctions(out, &tables.distinctions, look, alike);
     causal(out, &tables.causal, look, problems.checked_sub(1));
     findings(out, report, look, found);
 }
@@ -324,25 +324,25 @@ fn slowest(out: &mut String, tables: &Tables, look: &Look, rows: usize) {
 }
 
 /// Attribute values that distinguish slow and failed traces.
-fn distinctions(out: &mut String, tables: &Tables, look: &Look, rows: usize) {
+pub(super) fn distinctions(out: &mut String, all: &[Distinction], look: &Look, rows: usize) {
     if rows == 0 {
         return;
     }
-    put!(out, "\n{HEAD}What slow and failed traces have in common{HEAD:#}");
-    for each in tables.distinctions.iter().take(rows) {
-        let facts = format!(
-            "{} of {} {} traces, {} of {} others",
-            count(each.with),
-            count(each.of),
-            each.group.id(),
-            count(each.others_with),
-            count(each.others),
-        );
+    put!(out, "\n{HEAD}{IN_COMMON}{HEAD:#}");
+    for [name, facts] in all.iter().take(rows).map(distinction) {
         let room = look.width.saturating_sub(facts.chars().count() + 3).max(16);
-        let service = each.service.as_ref().map_or_else(String::new, |service| format!("{service} "));
-        let name = shortened(&format!("{service}{}={}", each.attribute, each.value), room);
-        put!(out, " {name}  {DIM}{facts}{DIM:#}");
+        put!(out, " {}  {DIM}{facts}{DIM:#}", shortened(&name, room));
     }
+}
+
+pub(super) const IN_COMMON: &str = "What slow and failed traces have in common";
+
+/// An attribute with its value, and the traces that have it.
+pub(super) fn distinction(each: &Distinction) -> [String; 2] {
+    let service = each.service.as_ref().map_or_else(String::new, |service| format!("{service} "));
+    let [with, of, others_with, others] = [each.with, each.of, each.others_with, each.others].map(count);
+    let facts = format!("{with} of {of} {} traces, {others_with} of {others} others", each.group.id());
+    [format!("{service}{}={}", each.attribute, each.value), facts]
 }
 
 /// The duration of the root span, if the trace took noticeably longer: a part of it was asynchronous.

@@ -6,7 +6,7 @@ use super::markup::shorten;
 use super::numbers::{clock, count, counted, moment};
 use super::overview::wrapped;
 use super::text::{BAD, DIM, GOOD, ODD};
-use crate::outcome::{Confidence, Impact, Report, RootCause, Severity};
+use crate::outcome::{Confidence, Impact, Report, RootCause, Severity, TimeWindow};
 
 /// Minimum score of further suspects that are shown, relative to the first.
 const RIVAL: f64 = 0.25;
@@ -17,6 +17,9 @@ const NEW: f64 = 0.5;
 
 /// The most likely cause and the reason, or a line that nothing changed; empty if nothing was compared.
 pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
+    if report.analysis.steady && report.analysis.findings.iter().all(|finding| finding.severity == Severity::Low) {
+        put!(out, "no incident found {DIM}(with --reference, smaller changes can be detected){DIM:#}");
+    }
     let Some(compared) = &report.analysis.compared else { return };
     let causes = &report.analysis.root_causes;
     let changes = report.diff.as_ref().or(report.analysis.changes.as_ref());
@@ -54,19 +57,26 @@ pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
         return put!(out, "{DIM}no reference given: looked at {requests} that failed{DIM:#}\n");
     }
     let searched = if compared.searched { "no reference given: " } else { "" };
-    put!(
-        out,
-        "{DIM}{searched}compared {} (from {}) with {} normal ones (from {}){DIM:#}\n",
-        counted(now.traces, "trace"),
-        moment(now.start_ns),
-        count(normal.traces),
-        moment(normal.start_ns),
-    );
+    let (traces, others) = (counted(now.traces, "trace"), count(normal.traces));
+    let sentence =
+        format!("{searched}compared {traces} ({}) with {others} normal ones ({})", period(now), period(normal));
+    for line in wrapped(&sentence, if look.height.is_some() { look.width } else { usize::MAX }) {
+        put!(out, "{DIM}{line}{DIM:#}");
+    }
+    put!(out);
+}
+
+/// When some traces started. The end has a date only if it is on another day.
+fn period(TimeWindow { start_ns, end_ns, .. }: TimeWindow) -> String {
+    const DAY: u64 = 86_400_000_000_000;
+    let end = if start_ns / DAY == end_ns / DAY { clock(end_ns) } else { moment(end_ns) };
+    format!("{} to {end}", moment(start_ns))
 }
 
 /// The suspect, as the subject of a sentence.
 pub(super) fn name(cause: &RootCause) -> String {
     match (&cause.connection, &cause.instance) {
+        _ if let Some(host) = &cause.host => format!("host {host}"),
         (Some(other), None) => format!("the connection between {} and {other}", cause.service),
         (Some(other), Some(instance)) => format!("the connection between {instance} and {other}"),
         (None, Some(instance)) => format!("{} on {instance}", cause.service),
@@ -131,7 +141,7 @@ fn waiting(services: &[String], slow: bool, cause: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::outcome::{Aspect, CallChange, Changes, Comparison, TimeWindow};
+    use crate::outcome::{Aspect, CallChange, Changes, Comparison};
 
     #[test]
     fn the_tick_is_only_for_good_news() {

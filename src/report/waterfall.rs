@@ -147,7 +147,8 @@ pub(super) fn details(row: &WaterfallRow, trace: &Waterfall) -> Vec<(anstyle::St
 fn bar(row: &WaterfallRow, trace: &Waterfall, width: usize) -> String {
     let whole = (trace.end_ns - trace.start_ns).max(1);
     let cell = |time: u64| {
-        let offset = u128::from(time.clamp(trace.start_ns, trace.end_ns) - trace.start_ns);
+        let offset =
+            u128::from(time.saturating_add_signed(row.offset_ns).clamp(trace.start_ns, trace.end_ns) - trace.start_ns);
         ((offset * width as u128) / u128::from(whole)).min(width as u128 - 1) as usize
     };
     if row.start_ns == 0 {
@@ -162,7 +163,8 @@ fn bar(row: &WaterfallRow, trace: &Waterfall, width: usize) -> String {
         |cell: usize| trace.start_ns + (u128::from(whole) * (2 * cell as u128 + 1) / (2 * width as u128)) as u64;
     for &(from, to) in &row.critical {
         cells[cell(from + (to - from) / 2)] = '█';
-        let covered = (cell(from)..=cell(to)).filter(|at| (from..to).contains(&middle(*at)));
+        let covered =
+            (cell(from)..=cell(to)).filter(|at| (from..to).contains(&middle(*at).saturating_sub_signed(row.offset_ns)));
         covered.for_each(|at| cells[at] = '█');
     }
     let text: String = cells.into_iter().collect();

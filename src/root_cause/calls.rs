@@ -154,7 +154,11 @@ impl<'a> Calls<'a> {
 
     /// What a span does.
     pub(super) fn operation(&self, span: StoredSpan<'_>) -> Operation<Sym> {
-        Operation { service: self.party(span), name: span.name(), peer: self.peers.named(span).unwrap_or(Sym::EMPTY) }
+        Operation {
+            service: self.party(span),
+            name: span.name(),
+            peer: self.peers.named(self.store, span).unwrap_or(Sym::EMPTY),
+        }
     }
 
     /// The self time of a span: no child was running, and its visit did not wait for another service. Without the

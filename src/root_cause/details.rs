@@ -3,13 +3,13 @@
 
 use super::calls::{Calls, Operation};
 use super::share::Share;
+use super::shift::Shift;
 use super::timing::{self, Place};
 use super::traffic::{Traffic, roots};
-use super::weigh::Clue;
+use super::weigh::{Clue, WITNESSES};
 use super::{early_end, error_origin};
 use crate::causal::critical_path;
 use crate::outcome::{Impact, RootCause};
-use crate::statistics::{nearest_rank, sorted};
 use crate::store::{StoredSpan, Sym};
 use std::collections::BTreeMap;
 
@@ -41,7 +41,7 @@ pub(super) fn complete(
         Clue::Timing(_, shift) if !shift.is_slower() => return,
         Clue::Timing(..) => false,
         Clue::EarlyEnd(..) | Clue::Failures(..) => true,
-        Clue::Idle(..) => return,
+        Clue::Idle(..) | Clue::MoreCalls(..) | Clue::Vanished(..) | Clue::Load(..) => return,
     };
     (cause.impact, cause.waiting) = impact(calls, party, clue, bad.iter().filter(|bad| bad.failed == failed));
 }
@@ -51,7 +51,7 @@ fn sightings<'a>(calls: &Calls<'a>, clue: &Clue<'_>, suspect: &str) -> Vec<Sight
         let shows = shows(calls, clue, span)?;
         let callee = || calls.callee(span).filter(|callee| calls.party_text(*callee) == suspect);
         let of_suspect = if calls.party_text(span) == suspect { Some(span) } else { callee() };
-        let instance = of_suspect.map_or(Sym::EMPTY, |span| span.resource().instance);
+        let instance = of_suspect.map_or(Sym::EMPTY, |span| span.process().1);
         Some(Sighting { span, instance, shows })
     });
     let mut seen: Vec<Sighting<'a>> = seen.collect();
@@ -63,6 +63,7 @@ fn sightings<'a>(calls: &Calls<'a>, clue: &Clue<'_>, suspect: &str) -> Vec<Sight
 fn shows(calls: &Calls<'_>, clue: &Clue<'_>, span: StoredSpan<'_>) -> Option<bool> {
     let text = |sym: Sym| calls.store.text(sym).to_owned();
     let span = calls.store.span(span.index());
+    let is_slow = |shift: &Shift| shift.is_beyond(span.duration() as f64 / 1e6);
     match clue {
         Clue::Timing(place, shift) => {
             let party = calls.party_text(span);
@@ -89,7 +90,11 @@ fn shows(calls: &Calls<'_>, clue: &Clue<'_>, span: StoredSpan<'_>) -> Option<boo
         Clue::Failures(operation, _) => {
             is_operation(calls, span, operation).then(|| error_origin::begins(calls, &calls.step(span)))
         }
-        Clue::Idle(..) => None,
+        Clue::MoreCalls(point, _, shift) => is_operation(calls, span, &point.of).then(|| is_slow(shift)),
+        Clue::Load([service, name], shift) => {
+            (calls.party_text(span) == service && span.name_text() == name).then(|| is_slow(shift))
+        }
+        Clue::Idle(..) | Clue::Vanished(..) => None,
     }
 }
 
@@ -149,11 +154,7 @@ pub(super) struct BadTrace<'a> {
 /// The slow and the failed ones of the given traces.
 pub(super) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl Fn(usize) -> bool) -> Vec<BadTrace<'a>> {
     let limits: BTreeMap<[&str; 2], u64> = (normal.roots.iter())
-        .filter_map(|([service, operation], samples)| {
-            let durations = sorted(samples.kept().iter().map(|sample| sample.ns));
-            let p95 = durations.get(nearest_rank(0.95, durations.len() as u64) as usize)?;
-            Some(([&**service, &**operation], *p95))
-        })
+        .map(|([service, operation], samples)| ([&**service, &**operation], samples.quantile(0.95)))
         .collect();
     let mut bad = Vec::new();
     for root in roots(calls).filter(|root| is_now(root.trace())) {
@@ -220,6 +221,10 @@ fn impact<'a>(
             let [traces, depths] = waiting.entry(service).or_default();
             (*traces, *depths) = (*traces + 1, *depths + depth);
         }
+    }
+    // A few traces are slow or fail at any time.
+    if all < WITNESSES {
+        return (None, Vec::new());
     }
     let most = explained.into_iter().filter(|(_, of)| of.explained > 0).max_by_key(|(_, of)| of.explained);
     let text = |sym: Sym| calls.store.text(sym).to_owned();

@@ -5,6 +5,7 @@
 
 use super::calls::{Calls, Operation, Step};
 use super::error_origin::passes_on;
+use super::samples::Samples;
 use super::share::Share;
 use crate::store::{StoredSpan, Sym};
 use foldhash::HashMap;
@@ -18,8 +19,24 @@ pub(super) struct Point<T> {
     pub after: [T; 2],
 }
 
-/// For each point: how often it was reached, and how often the operation made no further call.
-pub(super) type Points<T> = BTreeMap<Point<T>, Share>;
+/// What happened at each point.
+pub(super) type Points<T> = BTreeMap<Point<T>, Reached>;
+
+/// The spans that reached a point.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Reached {
+    /// How often the operation made no further call.
+    pub stops: Share,
+    /// Of the call before the point; before the first call, of the whole operation.
+    pub durations: Samples,
+}
+
+impl Reached {
+    pub(super) fn merge(&mut self, other: Self) {
+        self.stops.merge(other.stops);
+        self.durations.merge(other.durations);
+    }
+}
 
 impl<T> Point<T> {
     pub(super) fn map<U>(self, of: impl Fn(T) -> U) -> Point<U> {
@@ -29,7 +46,11 @@ impl<T> Point<T> {
 
 /// The points that a span reached, and whether it made no call after them.
 pub(super) fn reached<'a>(calls: &'a Calls<'_>, step: &'a Step<'_>) -> impl Iterator<Item = (Point<Sym>, bool)> + 'a {
-    let after = |child: StoredSpan<'_>| [calls.party(calls.callee(child).unwrap_or(child)), child.name()];
+    let after = |child: StoredSpan<'_>| {
+        // Without a client span between them, the child itself is the callee.
+        let callee = calls.callee(child).filter(|_| calls.party(child) == step.operation.service);
+        [calls.party(callee.unwrap_or(child)), child.name()]
+    };
     (0..=step.children.len()).map(move |calls| {
         let after = calls.checked_sub(1).map_or([Sym::EMPTY; 2], |last| after(step.children[last]));
         (Point { of: step.operation, after }, calls == step.children.len())
@@ -37,9 +58,14 @@ pub(super) fn reached<'a>(calls: &'a Calls<'_>, step: &'a Step<'_>) -> impl Iter
 }
 
 /// If an operation fails because its last call did, its end says nothing: the error has an origin of its own.
-pub(super) fn add(points: &mut HashMap<Point<Sym>, Share>, calls: &Calls<'_>, step: &Step<'_>) {
+pub(super) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>) {
     let has_reason = step.children.last().is_some_and(|last| passes_on(calls, *last)) && calls.has_failed(step.span);
-    for (point, is_last) in reached(calls, step).filter(|(_, is_last)| !(*is_last && has_reason)) {
-        points.entry(point).or_default().add(step.span, is_last);
+    let spans = std::iter::once(&step.span).chain(&step.children);
+    for ((point, is_last), span) in reached(calls, step).zip(spans) {
+        let reached = points.entry(point).or_default();
+        reached.durations.add(*span, span.duration());
+        if !(is_last && has_reason) {
+            reached.stops.add(step.span, is_last);
+        }
     }
 }

@@ -4,6 +4,7 @@
 //! service is known from the attributes of the client span, or from other calls of the same operation.
 
 use super::calls::{Calls, Operation, Step};
+use super::samples::Traces;
 use super::share::Share;
 use crate::store::{SpanKind, StatusCode, StoredSpan, Sym};
 use foldhash::HashMap;
@@ -18,6 +19,10 @@ pub(super) struct Failing<T> {
     pub share: Share,
     /// How many of the failures the request survived; see [`is_survived`].
     survived: u64,
+    /// How many of the failures are timeouts: the callee worked longer than the caller waited.
+    timeouts: u64,
+    /// The traces with a failure.
+    failed: Traces,
     /// The service that did the work: the operation's own service, or the one that it called; empty if unknown. With
     /// the number of all spans and failed ones.
     workers: BTreeMap<T, [u64; 2]>,
@@ -31,6 +36,8 @@ impl<T: Ord> Failing<T> {
     pub(super) fn merge(&mut self, other: Self) {
         self.share.merge(other.share);
         self.survived += other.survived;
+        self.timeouts += other.timeouts;
+        self.failed.merge(other.failed);
         for (worker, [all, failed]) in other.workers {
             let ours = self.workers.entry(worker).or_default();
             *ours = [ours[0] + all, ours[1] + failed];
@@ -39,7 +46,17 @@ impl<T: Ord> Failing<T> {
 
     pub(super) fn map<U: Ord>(self, of: impl Fn(T) -> U) -> Failing<U> {
         let workers = self.workers.into_iter().map(|(worker, n)| (of(worker), n)).collect();
-        Failing { share: self.share, survived: self.survived, workers }
+        Failing { share: self.share, survived: self.survived, timeouts: self.timeouts, failed: self.failed, workers }
+    }
+
+    /// The share of traces with a failure: the retries of one request are not independent.
+    pub(super) fn by_trace(&self) -> Share {
+        Share::of(self.failed.number, self.share.traces.number)
+    }
+
+    /// Whether the callee is usually just too slow.
+    pub(super) fn times_out(&self) -> bool {
+        self.timeouts * 2 > self.share.some
     }
 
     /// Whether requests usually go on after the failure.
@@ -103,7 +120,11 @@ pub(super) fn add<'a>(failures: &mut HashMap<Operation<Sym>, Failing<Sym>>, call
     };
     let failing = failures.entry(step.operation).or_default();
     failing.share.add(span, began_here);
-    failing.survived += u64::from(began_here && is_survived(calls, span));
+    if began_here {
+        failing.failed.add(span);
+        failing.survived += u64::from(is_survived(calls, span));
+        failing.timeouts += u64::from(step.callee.is_some_and(|callee| callee.duration() > span.duration()));
+    }
     let worker = failing.workers.entry(worker).or_default();
     *worker = [worker[0] + 1, worker[1] + u64::from(began_here)];
 }

@@ -4,7 +4,6 @@
 //! the node. Operations that only one node runs say nothing. A node that runs more of any operation than usual is not idle:
 //! it has another role now, as after the election of a leader.
 
-use super::samples::Traces;
 use super::share::Share;
 use super::shift::shrunk;
 use super::traffic::Traffic;
@@ -36,7 +35,8 @@ pub(super) fn idle<'a>(normal: &'a Traffic, now: &'a Traffic) -> Vec<(&'a str, f
 fn idleness<'a>(node: &'a str, before: &Work<'_>, after: &Work<'_>) -> Option<(&'a str, f64, [Share; 2])> {
     let (mut known, mut all, mut expected, mut actual) = (0, 0, 0.0, 0);
     for (operation, now) in after {
-        let share = |nodes: &BTreeMap<&str, u64>| share(nodes.get(node).copied().unwrap_or(0), nodes.values().sum());
+        let share =
+            |nodes: &BTreeMap<&str, u64>| Share::of(nodes.get(node).copied().unwrap_or(0), nodes.values().sum());
         let usual = before.get(operation).map(share).unwrap_or_default();
         let now = share(now);
         if now.rise(usual) > 0.0 {
@@ -49,10 +49,6 @@ fn idleness<'a>(node: &'a str, before: &Work<'_>, after: &Work<'_>) -> Option<(&
     }
     let error = 1.0 / (known as f64 + 1.0) + 1.0 / (actual as f64 + 1.0);
     let weight = shrunk(((expected + 1.0) / (actual as f64 + 1.0)).ln(), error);
-    let shares = [share(expected.round() as u64, all), share(actual, all)];
+    let shares = [Share::of(expected.round() as u64, all), Share::of(actual, all)];
     ((actual as f64) < IDLE * expected && weight > 0.0).then_some((node, weight, shares))
-}
-
-fn share(some: u64, all: u64) -> Share {
-    Share { all, some, traces: Traces::of(all), example: None }
 }

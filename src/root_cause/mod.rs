@@ -1,8 +1,6 @@
 //! Root causes: finds the service that slowed down others or made them fail.
 //!
-//! Traces are counted as [`Traffic`]. Each kind of evidence has its own file: time within operations and between
-//! callers and callees (`timing`), the wait of messages (`messages`), operations that stop early (`early_end`), the origin
-//! of errors (`error_origin`), and nodes that do less work (`idle`).
+//! Traces are counted as [`Traffic`]. Each kind of evidence in [`RANKERS`] has its own file, and `weigh` combines them.
 //!
 //! [`suspects`] compares the counts with those of normal traffic. Since it only looks for changes, it needs no
 //! knowledge about the system. Without a reference, `onset` finds the period that differs from the rest, and `failing`
@@ -13,29 +11,48 @@ mod details;
 mod early_end;
 mod error_origin;
 mod failing;
+mod host;
 mod idle;
+mod load;
 mod messages;
+mod more_calls;
 mod onset;
 mod parties;
+mod repertoire;
 mod samples;
 mod share;
 mod shift;
 mod story;
 mod timing;
 mod traffic;
+mod vanished;
 mod weigh;
 
 pub use traffic::Traffic;
 
 use crate::causal::{Family, span_ref};
 use crate::outcome::{Analysis, Comparison, Confidence, RootCause, SpanRef};
+use crate::registry::Entry;
 use crate::store::{SpanStore, Sym};
 use calls::Calls;
 use failing::FailedRequests;
 use onset::Incident;
 use std::borrow::Cow;
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use weigh::Clue;
+
+/// The kinds of evidence, for `causet list` and `causet explain`.
+pub static RANKERS: &[Entry] = &[
+    Entry::documented("timing", include_str!("docs/timing.md")),
+    Entry::documented("error-origin", include_str!("docs/error-origin.md")),
+    Entry::documented("early-end", include_str!("docs/early-end.md")),
+    Entry::documented("vanished", include_str!("docs/vanished.md")),
+    Entry::documented("idle", include_str!("docs/idle.md")),
+    Entry::documented("more-calls", include_str!("docs/more-calls.md")),
+    Entry::documented("load", include_str!("docs/load.md")),
+    Entry::documented("host", include_str!("docs/host.md")),
+];
 
 /// Minimum score of a reported suspect. `causet eval rca` measures how often random halves of normal traffic reach it.
 const LEAST: f64 = 0.3;
@@ -54,8 +71,9 @@ pub fn suspects(normal: &Traffic, now: &Traffic) -> Vec<RootCause> {
 fn found<'a>(normal: &'a Traffic, now: &'a Traffic) -> Vec<(RootCause, &'a str, Option<Clue<'a>>)> {
     let all = weigh::weigh(normal, now);
     let weighed: Vec<_> = all.iter().filter(|(_, suspect)| suspect.is_worse()).cloned().collect();
-    let significant = (weighed.iter().take(MOST).enumerate())
-        .filter(|(_, (_, suspect))| suspect.score >= LEAST && suspect.is_certain());
+    let significant = (weighed.iter().take(MOST).enumerate()).filter(|(at, (_, suspect))| {
+        suspect.score >= LEAST && suspect.is_certain() || suspect.is_obvious(&weighed[..*at])
+    });
     let cause = |(at, (party, suspect)): (usize, &(&'a str, weigh::Suspect<'a>))| {
         let mut cause = story::root_cause(at, &weighed);
         cause.connection = weigh::connection(party, &all).map(str::to_owned);
@@ -80,21 +98,37 @@ struct Groups<'a> {
 
 impl Groups<'_> {
     fn suspects(&self, calls: &Calls<'_>) -> Vec<RootCause> {
-        let bad =
-            details::bad_traces(calls, &self.normal, |trace| self.is_now.as_ref().is_none_or(|is_now| is_now[trace]));
+        let is_now = |trace: usize| self.is_now.as_ref().is_none_or(|is_now| is_now[trace]);
+        let bad = LazyCell::new(|| details::bad_traces(calls, &self.normal, is_now));
         let complete = |(mut cause, party, clue): (RootCause, &str, Option<Clue<'_>>)| {
             clue.iter().for_each(|clue| details::complete(&mut cause, (party, clue), calls, &bad));
-            if self.is_now.is_some() {
-                // Which period is normal is an assumption, and the kinds of requests may have changed too.
-                cause.confidence = cause.confidence.min(Confidence::Medium);
-            }
             if self.is_steady {
                 cause.onset_ns = None;
                 clue.iter().for_each(|clue| story::tell_all(&mut cause, party, clue));
+            } else if matches!(clue, Some(Clue::Timing(..) | Clue::Load(..)))
+                && let Some(rates) = load::surge(party, &self.normal, &self.now)
+            {
+                story::add_load(&mut cause, rates);
             }
             cause
         };
-        found(&self.normal, &self.now).into_iter().map(complete).collect()
+        let mut causes: Vec<RootCause> = found(&self.normal, &self.now).into_iter().map(complete).collect();
+        if let Some(host) = host::find(calls, &self.normal, is_now) {
+            // The host takes the place of its services.
+            let is_there =
+                |cause: &mut RootCause| host.services.iter().any(|of| calls.store.text(*of) == cause.service);
+            let replaced: Vec<RootCause> = causes.extract_if(.., is_there).collect();
+            let cause = story::of_host(&host, calls.store);
+            let score = replaced.iter().map(|of| of.score).fold(cause.score, f64::max);
+            causes
+                .insert(0, RootCause { score, onset_ns: replaced.iter().filter_map(|of| of.onset_ns).min(), ..cause });
+        }
+        rank(&mut causes);
+        // Without a reference, which period is normal is an assumption, and the kinds of requests may have changed too.
+        for cause in causes.iter_mut().filter(|cause| cause.rank > 1 || self.is_now.is_some()) {
+            cause.confidence = cause.confidence.min(Confidence::Medium);
+        }
+        causes
     }
 
     fn comparison(&self) -> Comparison {
@@ -136,6 +170,7 @@ pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, ana
             analysis.compared = Some(groups.comparison());
         }
         add_failing(&calls, failing, analysis);
+        analysis.steady = analysis.compared.is_none() && onset::is_enough(starts.iter().flatten().count());
     }
     name_examples(store, &mut analysis.root_causes);
 }
@@ -165,9 +200,14 @@ fn add_failing(calls: &Calls<'_>, FailedRequests { fails, share }: FailedRequest
         analysis.root_causes.extend(new);
         break;
     }
-    analysis.root_causes.sort_by(|a, b| b.score.total_cmp(&a.score));
-    analysis.root_causes.truncate(MOST);
-    (1..).zip(&mut analysis.root_causes).for_each(|(rank, cause)| cause.rank = rank);
+    rank(&mut analysis.root_causes);
+}
+
+/// Keeps the suspects with the highest scores, and numbers them.
+fn rank(causes: &mut Vec<RootCause>) {
+    causes.sort_by(|a, b| b.score.total_cmp(&a.score));
+    causes.truncate(MOST);
+    (1..).zip(causes).for_each(|(rank, cause)| cause.rank = rank);
 }
 
 /// The suspects of an incident that is searched for in the traces of a store; empty if nothing happened. `starts` has the
@@ -183,11 +223,9 @@ fn name_examples(store: &SpanStore, causes: &mut [RootCause]) {
     for span in causes.iter_mut().flat_map(|cause| &mut cause.exemplars) {
         examples.entry([span.trace_id.clone(), span.span_id.clone()]).or_default().push(span);
     }
-    let is_example = |id: &u128| {
-        let id = format!("{id:032x}");
-        examples.keys().any(|[trace, _]| *trace == id)
-    };
-    let traces: Vec<bool> = store.traces().iter().map(is_example).collect();
+    let wanted: BTreeSet<u128> =
+        examples.keys().filter_map(|[trace, _]| u128::from_str_radix(trace, 16).ok()).collect();
+    let traces: Vec<bool> = store.traces().iter().map(|trace| wanted.contains(trace)).collect();
     for span in store.iter().filter(|span| traces[span.trace()]) {
         let found = span_ref(store, span.index());
         for example in examples.remove(&[found.trace_id.clone(), found.span_id.clone()]).unwrap_or_default() {

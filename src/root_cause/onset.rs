@@ -13,7 +13,8 @@ use super::calls::Calls;
 use super::share::Share;
 use super::shift::Moments;
 use super::traffic::Traffic;
-use super::weigh;
+use super::weigh::{self, Clue};
+use super::{LEAST, host};
 use crate::statistics::{grouped, mixed};
 use crate::store::Sym;
 use std::collections::BTreeMap;
@@ -41,11 +42,16 @@ pub(super) struct Incident {
     pub is_now: Vec<bool>,
 }
 
+/// Whether this number of traces can be searched.
+pub(super) fn is_enough(traces: usize) -> bool {
+    traces as f64 >= 2.0 * FEWEST
+}
+
 /// The incident in some traces, if there is one. `starts` has the time of each trace.
 pub(super) fn find(calls: &Calls<'_>, starts: &[Option<u64>]) -> Option<Incident> {
     let mut order: Vec<usize> = (0..starts.len()).filter(|trace| starts[*trace].is_some()).collect();
     let least = (FEWEST * SLICES as f64 / order.len() as f64).ceil();
-    if least > SLICES as f64 / 2.0 {
+    if !is_enough(order.len()) {
         return None;
     }
     order.sort_by_key(|trace| (starts[*trace], calls.store.traces()[*trace]));
@@ -59,20 +65,47 @@ pub(super) fn find(calls: &Calls<'_>, starts: &[Option<u64>]) -> Option<Incident
     let period = from * PARTS..to * PARTS;
     let side = |trace: usize| block[trace].map(|block| usize::from(period.contains(&block)));
     let [outside, inside] = Traffic::<Sym>::count(calls, side, |_| true).map(|side| side.named(calls.store));
-    let worse = |normal, now| {
-        let weighed = weigh::weigh(normal, now);
-        let first = weighed.first().filter(|(_, first)| first.is_certain() && first.is_worse());
-        first.map_or(0.0, |(_, first)| first.score)
+    let harms = [
+        harm(calls, &outside, &inside, |trace| side(trace) == Some(1)),
+        harm(calls, &inside, &outside, |trace| side(trace) == Some(0)),
+    ];
+    let is_inside = match harms {
+        [None, None] => return None,
+        // Calls that one period adds are missing in the other. Then the earlier period is taken as normal.
+        [Some((_, Harm::Calls)), Some((_, Harm::Calls))] => from > 0,
+        // Retries are missing where nothing fails.
+        [Some((_, Harm::Errors)), Some((_, Harm::Calls))] => true,
+        [Some((_, Harm::Calls)), Some((_, Harm::Errors))] => false,
+        [inside, outside] => inside.map(|(score, _)| score) >= outside.map(|(score, _)| score),
     };
-    let scores = [worse(&outside, &inside), worse(&inside, &outside)];
-    if scores[0].max(scores[1]) < CHANGED {
-        return None;
-    }
-    let is_inside = scores[0] >= scores[1];
     let is_now = |block: &Option<usize>| block.is_some_and(|block| period.contains(&block) == is_inside);
     let is_now = block.iter().map(is_now).collect();
     let (normal, now) = if is_inside { (outside, inside) } else { (inside, outside) };
     Some(Incident { normal, now, is_now })
+}
+
+/// What is worse in a period.
+#[derive(Clone, Copy)]
+enum Harm {
+    /// Calls are missing, or were added.
+    Calls,
+    Errors,
+    Other,
+}
+
+/// How much worse some traces are than others, and in what; nothing if it is not worth a report.
+fn harm(calls: &Calls<'_>, normal: &Traffic, now: &Traffic, is_now: impl Fn(usize) -> bool) -> Option<(f64, Harm)> {
+    let weighed = weigh::weigh(normal, now);
+    let first = weighed.first().filter(|(_, first)| first.is_certain() && first.is_worse());
+    let of_service = first.and_then(|(_, first)| {
+        let (harm, least) = match first.telling()? {
+            Clue::EarlyEnd(..) | Clue::MoreCalls(..) | Clue::Vanished(..) => (Harm::Calls, CHANGED),
+            Clue::Failures(..) => (Harm::Errors, LEAST),
+            _ => (Harm::Other, CHANGED),
+        };
+        (first.score >= least || first.is_obvious(&[])).then_some((first.score, harm))
+    });
+    of_service.or_else(|| host::find(calls, normal, is_now).map(|host| (host.score, Harm::Other)))
 }
 
 /// By trace: whether it is looked at. Of each kind of request, this is one of several neighbors, chosen by a hash, because
@@ -100,18 +133,20 @@ fn incident(blocks: &[Traffic<Sym>; BLOCKS], least: usize) -> Option<(usize, usi
     let order: [usize; BLOCKS] = std::array::from_fn(|block| block);
     let (mut groups, mut differences) = (Vec::new(), vec![0.0; periods.len()]);
     let timings = by_block(blocks, |block| block.timings.iter().map(|(place, samples)| (place, Moments::of(samples))));
-    for blocks in timings.into_values() {
+    // Additional calls only show in the duration of the whole request.
+    let roots = by_block(blocks, |block| block.roots.iter().map(|(root, samples)| (root, Moments::of(samples))));
+    for blocks in timings.into_values().chain(roots.into_values()) {
         let sums = running(&blocks, &order, Moments::plus);
         add(&mut differences, &periods, &sums, Moments::minus, Moments::change);
         groups.push(blocks);
     }
-    let points = by_block(blocks, |block| block.points.iter().map(|(point, share)| (point, *share)));
+    let points = by_block(blocks, |block| block.points.iter().map(|(point, reached)| (point, reached.stops)));
     let failures = by_block(blocks, |block| block.failures.iter().map(|(key, failing)| (key, failing.share)));
     for blocks in points.into_values().chain(failures.into_values()) {
         let sums = running(&blocks, &order, Share::plus);
         // A share that is always 0 or 1 does not change in any order.
         if (1..sums[SLICES].all).contains(&sums[SLICES].some) {
-            let change = |[inside, outside]: [Share; 2]| weigh::broken(inside.rise(outside).max(outside.rise(inside)));
+            let change = |[inside, outside]: [Share; 2]| weigh::BROKEN * inside.rise(outside).max(outside.rise(inside));
             add(&mut differences, &periods, &sums, Share::minus, change);
             groups.push(blocks.map(Moments::of_share));
         }
@@ -181,10 +216,12 @@ fn add<V: Copy>(
     minus: fn(V, V) -> V,
     change: impl Fn([V; 2]) -> f64,
 ) {
-    for (difference, (from, to)) in differences.iter_mut().zip(periods) {
-        let (inside, length) = (minus(sums[*to], sums[*from]), to - from);
-        let change = change([inside, minus(sums[SLICES], inside)]);
-        *difference += change * change * (length * (SLICES - length)) as f64;
+    let insides = periods.iter().map(|(from, to)| minus(sums[*to], sums[*from]));
+    let changes: Vec<f64> = insides.map(|inside| change([inside, minus(sums[SLICES], inside)])).collect();
+    // If large changes were capped instead of scaled, a period that is too long would score higher than the right one.
+    let scale = weigh::MOST / changes.iter().copied().fold(weigh::MOST, f64::max);
+    for ((difference, change), (from, to)) in differences.iter_mut().zip(changes).zip(periods) {
+        *difference += (scale * change).powi(2) * ((to - from) * (SLICES - (to - from))) as f64;
     }
 }
 

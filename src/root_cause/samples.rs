@@ -1,10 +1,10 @@
 //! A bounded, reproducible sample of spans with a duration each.
 
-use crate::statistics::mixed;
+use crate::statistics::{mixed, quantiles};
 use crate::store::StoredSpan;
 
-/// Number of spans in a sample: enough to estimate a share within 5 %.
-const KEPT: usize = 400;
+/// Number of spans in a sample: enough to notice that 2 % of the calls became slow.
+const KEPT: usize = 800;
 
 /// A duration that belongs to a span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -100,6 +100,11 @@ impl Samples {
         self.shrink();
         self.left_out = None;
         self.kept.sort_unstable();
+    }
+
+    /// A quantile of the durations in nanoseconds; 0 if there are none.
+    pub(super) fn quantile(&self, q: f64) -> u64 {
+        quantiles(&mut self.kept.iter().map(|sample| sample.ns).collect::<Vec<_>>(), [q])[0]
     }
 
     pub(super) fn kept(&self) -> &[Sample] {

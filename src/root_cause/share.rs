@@ -21,6 +21,11 @@ const CERTAIN: f64 = 4.0;
 const LEAST: u64 = 3;
 
 impl Share {
+    /// A share of independent events, such as traces.
+    pub(super) fn of(some: u64, all: u64) -> Self {
+        Self { all, some: some.min(all), traces: Traces::of(all), example: None }
+    }
+
     pub(super) fn add(&mut self, span: StoredSpan<'_>, shows: bool) {
         let example = shows.then(|| (span.trace_id(), span.id()));
         self.traces.add(span);
@@ -43,12 +48,29 @@ impl Share {
     /// The rest without a part, without an example.
     pub(super) fn minus(self, part: Self) -> Self {
         let mut traces = self.traces;
-        traces.number -= part.traces.number;
+        traces.number = traces.number.saturating_sub(part.traces.number);
         Self { all: self.all - part.all, some: self.some - part.some, traces, example: None }
     }
 
     pub(super) fn value(self) -> f64 {
         self.some as f64 / self.all.max(1) as f64
+    }
+
+    /// The probability that at least this many of all affected spans are in this group by chance (Fisher's exact test). For rare
+    /// events, it needs fewer of them than [`Self::rise`].
+    pub(super) fn chance(self, normal: Self) -> f64 {
+        if self.value() <= normal.value() {
+            return 1.0;
+        }
+        let [a, b, c, d] = [self.some, self.all - self.some, normal.some, normal.all - normal.some].map(|n| n as f64);
+        let ways = |n: f64, k: f64| (0..k as u64).map(|at| ((n - at as f64) / (k - at as f64)).ln()).sum::<f64>();
+        let mut table = (ways(a + b, a) + ways(c + d, c) - ways(a + b + c + d, a + c)).exp();
+        let mut sum = table;
+        for moved in (0..b.min(c) as u64).map(|moved| moved as f64) {
+            table *= (b - moved) * (c - moved) / ((a + moved + 1.0) * (d + moved + 1.0));
+            sum += table;
+        }
+        sum
     }
 
     /// A lower bound on the rise of the share, from 0 to 1.
@@ -61,5 +83,17 @@ impl Share {
         let (now, before) = (estimate(self), estimate(normal));
         let variance = now * (1.0 - now) / self.all as f64 + before * (1.0 - before) / normal.all as f64;
         (now - before - CERTAIN * variance.sqrt()).max(0.0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_lady_tastes_tea() {
+        // Fisher, The Design of Experiments: of 70 ways to choose four cups, 1 has all right, and 16 have three right.
+        assert!((Share::of(4, 4).chance(Share::of(0, 4)) - 1.0 / 70.0).abs() < 1e-12);
+        assert!((Share::of(3, 4).chance(Share::of(1, 4)) - 17.0 / 70.0).abs() < 1e-12);
     }
 }

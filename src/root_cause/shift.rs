@@ -10,6 +10,7 @@ pub(super) struct Shift {
     pub weight: f64,
     /// Median before and after.
     pub medians: [f64; 2],
+    pub means: [f64; 2],
     pub p75: [f64; 2],
     pub p95: [f64; 2],
     /// If only few calls changed, but strongly.
@@ -21,15 +22,21 @@ pub(super) struct Shift {
     pub example: (u128, u64),
     /// The share of normal spans that are beyond the middle between the usual and the present duration.
     pub usual: f64,
+    /// Whether it is slower so strongly, and in so many traces, that it needs no confirmation by other groups.
+    pub is_obvious: bool,
 }
 
 /// Differences much smaller than this, in milliseconds, are ignored.
-const UNIT: f64 = 0.5;
+pub(super) const UNIT: f64 = 0.5;
 /// Maximum change: a factor of e⁴ ≈ 55.
 const MOST: f64 = 4.0;
 /// The variance is estimated as if this many additional samples had a variance of 1 (a factor of e). Otherwise, a few
 /// equal samples would have none.
 const ASSUMED: f64 = 2.0;
+/// Of 500 groups, one reaches this probability by chance in 1 of 200 comparisons.
+const OBVIOUS: f64 = 0.000_01;
+/// Services that share a machine or a caller with the cause often change a little too, but rarely by this factor of e.
+pub(super) const STRONG: f64 = 1.0;
 
 impl Shift {
     /// `None` if either side has no samples.
@@ -44,10 +51,19 @@ impl Shift {
         let (before, after) = (ascending(before), ascending(after));
         let (of_all, of_few) = (Moments::change(moments), outliers([&before, &after], traces));
         let rank = |of: &[&Sample], q| of[crate::statistics::nearest_rank(q, of.len() as u64) as usize].ns as f64 / 1e6;
-        let example = if difference > 0.0 { after[after.len() * 9 / 10] } else { after[after.len() / 10] };
+        let percentile = if of_few > of_all {
+            99
+        } else if difference > 0.0 {
+            90
+        } else {
+            10
+        };
+        let example = after[after.len() * percentile / 100];
         let mut shift = Self {
             weight: of_all.max(of_few),
             medians: [rank(&before, 0.5), rank(&after, 0.5)],
+            means: [&before, &after]
+                .map(|of| of.iter().map(|sample| sample.ns as f64 / 1e6).sum::<f64>() / of.len() as f64),
             p75: [rank(&before, 0.75), rank(&after, 0.75)],
             p95: [rank(&before, 0.95), rank(&after, 0.95)],
             p99: (of_few > of_all).then(|| [rank(&before, 0.99), rank(&after, 0.99)]),
@@ -55,9 +71,13 @@ impl Shift {
             traces,
             example: (example.trace, example.span),
             usual: 0.0,
+            is_obvious: false,
         };
         let beyond = before.iter().filter(|sample| shift.is_beyond(sample.ns as f64 / 1e6)).count();
         shift.usual = beyond as f64 / before.len() as f64;
+        shift.is_obvious = shift.weight >= STRONG
+            && shift.is_slower()
+            && chance([&before, &after], |ms| shift.is_beyond(ms)) < OBVIOUS;
         Some(shift)
     }
 
@@ -88,6 +108,8 @@ impl Shift {
 
 /// Durations beyond this multiple of the usual 95th percentile are outliers.
 const FAR: f64 = 3.0;
+/// If a dozen groups have enough outliers to reach this probability, chance raises a false alarm in 1 of 200 comparisons.
+const CHANCE: f64 = 0.0004;
 
 /// The weight of outliers that normal traffic does not have as often: how far they are from its 95th percentile in powers of
 /// e, times the cube root of their share. So one call in twenty that takes 20 times as long counts as much as if all took 3
@@ -100,14 +122,27 @@ fn outliers(durations: [&[&Sample]; 2], traces: [u64; 2]) -> f64 {
         // Spans of one trace are often slow for the same reason.
         let independent = (traces as f64 / all.len() as f64).min(1.0);
         let count = |spans: usize| (spans as f64 * independent) as u64;
-        Share { all: count(all.len()), some: count(all.len() - first(all)), traces: Traces::of(traces), example: None }
+        Share { traces: Traces::of(traces), ..Share::of(count(all.len() - first(all)), count(all.len())) }
     };
     let [before, now] = [(before, traces[0]), (after, traces[1])].map(share);
-    if now.rise(before) == 0.0 {
+    let is_rare_rise = || now.value() > before.value() && chance(durations, |ms| ms > FAR * usual) < CHANCE;
+    if now.rise(before) == 0.0 && !is_rare_rise() {
         return 0.0;
     }
     let typical = after[(first(after) + after.len()) / 2].ns as f64 / 1e6;
     (typical / usual).ln().min(MOST) * (now.value() - before.value()).cbrt()
+}
+
+/// The probability that chance puts so many of the traces with a slow span into the second group.
+fn chance(durations: [&[&Sample]; 2], is_slow: impl Fn(f64) -> bool) -> f64 {
+    let [before, now] = durations.map(|all| {
+        // One span for each trace, because a trace with more spans is more likely to have a slow one.
+        let mut first: Vec<&Sample> = all.to_vec();
+        first.sort_unstable_by_key(|sample| (sample.trace, *sample));
+        first.dedup_by_key(|sample| sample.trace);
+        Share::of(first.iter().filter(|sample| is_slow(sample.ns as f64 / 1e6)).count() as u64, first.len() as u64)
+    });
+    now.chance(before)
 }
 
 fn ascending(samples: &[Sample]) -> Vec<&Sample> {

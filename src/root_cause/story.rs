@@ -2,11 +2,13 @@
 
 use super::calls::Operation;
 use super::early_end::Point;
+use super::host::{BadHost, Symptom};
 use super::share::Share;
 use super::shift::Shift;
 use super::timing::Place;
 use super::weigh::{Clue, Suspect};
 use crate::outcome::{Confidence, Evidence, RootCause, SpanRef};
+use crate::store::SpanStore;
 
 /// Maximum number of examples for a suspect.
 const EXAMPLES: usize = 3;
@@ -24,6 +26,7 @@ pub(super) fn root_cause(at: usize, suspects: &[(&str, Suspect<'_>)]) -> RootCau
         operation,
         instance: None,
         connection: None,
+        host: None,
         score: rounded(suspect.score),
         confidence: confidence(at, suspects),
         fault: telling.map(|clue| fault(clue, suspect).to_owned()),
@@ -36,13 +39,45 @@ pub(super) fn root_cause(at: usize, suspects: &[(&str, Suspect<'_>)]) -> RootCau
     }
 }
 
+/// Converts a suspected host for the report.
+pub(super) fn of_host(host: &BadHost, store: &SpanStore) -> RootCause {
+    let services: Vec<&str> = host.services.iter().map(|service| store.text(*service)).collect();
+    let (fault, what, name) = match host.symptom {
+        Symptom::SelfTime => ("cpu", "are slow there", "slow"),
+        Symptom::Network => ("network", "wait for its network", "slow"),
+        Symptom::Errors => ("error", "fail there", "failed"),
+    };
+    let ([others, there], host_name) = (host.shares, store.text(host.name));
+    let share = rise(&[Share::default(), there]);
+    RootCause {
+        service: services[0].to_owned(),
+        instance: Some(host_name.to_owned()),
+        host: Some(host_name.to_owned()),
+        score: rounded(host.score),
+        confidence: if host.score >= 1.0 { Confidence::High } else { Confidence::Medium },
+        fault: Some(fault.to_owned()),
+        reason: format!("{} {what} in {share}, on other hosts {:.0} %", listed(&services), others.value() * 100.0),
+        exemplars: there.example.map(unnamed).into_iter().collect(),
+        evidence: counts(name, &host.shares),
+        ..RootCause::default()
+    }
+}
+
+/// Adds that a slow suspect gets more calls per second.
+pub(super) fn add_load(cause: &mut RootCause, rates @ [before, now]: [f64; 2]) {
+    let digits = (1.0 - before.log10().floor()).max(0.0) as usize;
+    cause.fault = Some("load".to_owned());
+    cause.reason += &format!(", at {now:.digits$} calls per second instead of {before:.digits$}");
+    cause.evidence.push(evidence("rate", rates, "calls/s"));
+}
+
 /// Counts all calls, if both groups are from the same time: that those of failed requests fail says nothing.
 pub(super) fn tell_all(cause: &mut RootCause, suspect: &str, clue: &Clue<'_>) {
     let all = |[before, now]: &[Share; 2]| [Share::default(), before.plus(*now)];
     let clue = match clue {
         Clue::EarlyEnd(point, shares) => Clue::EarlyEnd(point, all(shares)),
         Clue::Failures(operation, shares) => Clue::Failures(operation, all(shares)),
-        Clue::Timing(..) | Clue::Idle(..) => return,
+        _ => return,
     };
     (cause.reason, _, cause.evidence) = reason(&clue, suspect, &Suspect::default());
 }
@@ -66,6 +101,8 @@ fn confidence(at: usize, suspects: &[(&str, Suspect<'_>)]) -> Confidence {
         0 if matches!(suspects[0].1.telling(), Some(Clue::EarlyEnd(_, [_, now])) if now.value() > 0.95) => {
             Confidence::Medium
         }
+        // Calls may have been removed on purpose too, and more traces may be due to sampling.
+        0 if matches!(suspects[0].1.telling(), Some(Clue::Vanished(..) | Clue::Load(..))) => Confidence::Medium,
         0 if score >= 1.0 && score >= 2.0 * second.map_or(0.0, |(_, second)| second.score) => Confidence::High,
         0 => Confidence::Medium,
         _ if suspects[at].1.is_independent(before) => Confidence::Medium,
@@ -80,7 +117,9 @@ fn fault(clue: &Clue<'_>, suspect: &Suspect<'_>) -> &'static str {
     match clue {
         Clue::Failures(..) => "error",
         Clue::EarlyEnd(..) => "early-return",
-        Clue::Idle(..) => "unavailable",
+        Clue::Idle(..) | Clue::Vanished(..) => "unavailable",
+        Clue::MoreCalls(..) => "more-calls",
+        Clue::Load(..) => "load",
         Clue::Timing(..) if !suspect.is_recorded => "dependency",
         Clue::Timing(..) if own * 4.0 < calls_in.max(calls_out) => "network",
         Clue::Timing(..) => "cpu",
@@ -88,22 +127,22 @@ fn fault(clue: &Clue<'_>, suspect: &Suspect<'_>) -> &'static str {
 }
 
 fn example(clue: &Clue<'_>) -> Option<SpanRef> {
-    let (service, operation, (trace, span)) = match clue {
+    let (service, operation, ids) = match clue {
         Clue::Timing(Place::Own { service, operation }, shift) => (service, operation, shift.example),
         // The client span is often named after the called operation.
         Clue::Timing(Place::Gap { caller, operation, .. }, shift) => (caller, operation, shift.example),
         Clue::EarlyEnd(point, [_, now]) => (&point.of.service, &point.of.name, now.example?),
         Clue::Failures(operation, [_, now]) => (&operation.service, &operation.name, now.example?),
+        Clue::MoreCalls(point, _, shift) => (&point.of.service, &point.of.name, shift.example),
+        Clue::Load([service, operation], shift) => (service, operation, shift.example),
+        Clue::Vanished(.., [_, now]) => return now.example.map(unnamed),
         Clue::Idle(..) => return None,
     };
-    let (service, operation) = (service.clone(), operation.clone());
-    Some(SpanRef {
-        trace_id: format!("{trace:032x}"),
-        span_id: format!("{span:016x}"),
-        service,
-        operation,
-        place: None,
-    })
+    Some(SpanRef { service: service.clone(), operation: operation.clone(), ..unnamed(ids) })
+}
+
+fn unnamed((trace, span): (u128, u64)) -> SpanRef {
+    SpanRef { trace_id: format!("{trace:032x}"), span_id: format!("{span:016x}"), ..SpanRef::default() }
 }
 
 /// A sentence whose subject is the service, the operation that it is about, and the numbers behind it.
@@ -135,6 +174,29 @@ fn reason(clue: &Clue<'_>, suspect: &str, known: &Suspect<'_>) -> (String, Optio
             (text, (service == suspect).then(|| operation.clone()), counts("failed", shares))
         }
         Clue::Idle(_, shares) => (format!("it handles {}", rise(shares)), None, counts("handled", shares)),
+        Clue::MoreCalls(Point { of, after: [_, call] }, calls @ [before, now], shift) => {
+            let number = format!("calls `{call}` {now:.1} times on average, normally {before:.1}");
+            let text = format!("`{}` {number}; its duration {}", of.name, change(shift));
+            let mut numbers = timing("duration", shift);
+            numbers.insert(0, evidence("calls-per-span", *calls, "calls"));
+            (text, Some(of.name.clone()), numbers)
+        }
+        Clue::Vanished(_, callers, shares) => {
+            (format!("{} do not reach it in {}", listed(callers), rise(shares)), None, counts("not-called", shares))
+        }
+        Clue::Load([_, operation], shift) => {
+            let text = format!("most services are slower, and `{operation}` {}", change(shift));
+            (text, Some(operation.clone()), timing("duration", shift))
+        }
+    }
+}
+
+/// Names in a sentence; of many, the first three.
+fn listed(names: &[&str]) -> String {
+    match names {
+        [a, b, c, _, _, ..] => format!("{a}, {b}, {c} and {} others", names.len() - 3),
+        [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+        _ => names.concat(),
     }
 }
 

@@ -1,10 +1,9 @@
 //! The counts of a group of complete traces, for comparison with other traces.
 
 use super::calls::{Calls, Operation};
-use super::early_end::{self, Point, Points};
+use super::early_end::{self, Point, Points, Reached};
 use super::error_origin::{self, Failing, Failures};
 use super::samples::Samples;
-use super::share::Share;
 use super::timing::{self, Place, Timings};
 use crate::causal::Family;
 use crate::outcome::TimeWindow;
@@ -19,6 +18,8 @@ pub struct Traffic<T: Ord = String> {
     pub(super) traces: TimeWindow,
     /// Durations of whole traces, by service and operation of the root.
     pub(super) roots: BTreeMap<[T; 2], Samples>,
+    /// The start times of traces, in the place of durations.
+    pub(super) arrivals: Samples,
     pub(super) timings: Timings<T>,
     pub(super) points: Points<T>,
     pub(super) failures: Failures<T>,
@@ -30,7 +31,7 @@ pub struct Traffic<T: Ord = String> {
 #[derive(Default)]
 struct Counted {
     timings: HashMap<Place<Sym>, Samples>,
-    points: HashMap<Point<Sym>, Share>,
+    points: HashMap<Point<Sym>, Reached>,
     failures: HashMap<Operation<Sym>, Failing<Sym>>,
 }
 
@@ -61,14 +62,17 @@ impl Traffic {
         self.traces = self.traces.and(other.traces);
         other.roots.into_iter().for_each(|(root, samples)| self.roots.entry(root).or_default().merge(samples));
         other.timings.into_iter().for_each(|(place, samples)| self.timings.entry(place).or_default().merge(samples));
-        other.points.into_iter().for_each(|(point, share)| self.points.entry(point).or_default().merge(share));
+        other.points.into_iter().for_each(|(point, reached)| self.points.entry(point).or_default().merge(reached));
         other.failures.into_iter().for_each(|(key, failing)| self.failures.entry(key).or_default().merge(failing));
+        self.arrivals.merge(other.arrivals);
         self.nodes.extend(other.nodes);
         *self = std::mem::take(self).trimmed();
     }
 
     fn trimmed(mut self) -> Self {
-        self.roots.values_mut().chain(self.timings.values_mut()).for_each(Samples::trim);
+        let calls = self.points.values_mut().map(|reached| &mut reached.durations);
+        self.roots.values_mut().chain(self.timings.values_mut()).chain(calls).for_each(Samples::trim);
+        self.arrivals.trim();
         self
     }
 
@@ -124,6 +128,7 @@ impl Traffic<Sym> {
         for root in roots(calls) {
             if let Some(traffic) = window(root.trace()).and_then(|window| windows.get_mut(window)) {
                 traffic.roots.entry([calls.party(root), root.name()]).or_default().add(root, root.duration());
+                traffic.arrivals.add(root, root.start());
             }
         }
         for (traffic, Counted { timings, points, failures }) in windows.iter_mut().zip(counted) {
@@ -144,11 +149,13 @@ impl Traffic<Sym> {
 impl<T: Ord + Default> Traffic<T> {
     /// With other names; what gets the same name is merged.
     fn map<U: Ord + Default>(self, of: impl Fn(T) -> U) -> Traffic<U> {
-        let mut named = Traffic { traces: self.traces, ..Traffic::default() };
+        let mut named = Traffic { traces: self.traces, arrivals: self.arrivals, ..Traffic::default() };
         self.roots.into_iter().for_each(|(root, samples)| named.roots.entry(root.map(&of)).or_default().merge(samples));
         let timings = self.timings.into_iter();
         timings.for_each(|(place, samples)| named.timings.entry(place.map(&of)).or_default().merge(samples));
-        self.points.into_iter().for_each(|(point, share)| named.points.entry(point.map(&of)).or_default().merge(share));
+        self.points
+            .into_iter()
+            .for_each(|(point, reached)| named.points.entry(point.map(&of)).or_default().merge(reached));
         let failures = self.failures.into_iter();
         failures.for_each(|(key, failing)| named.failures.entry(key.map(&of)).or_default().merge(failing.map(&of)));
         named.nodes = self.nodes.into_iter().map(|(node, service)| (of(node), of(service))).collect();

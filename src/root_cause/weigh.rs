@@ -8,10 +8,12 @@
 use super::calls::Operation;
 use super::early_end::Point;
 use super::idle::idle;
+use super::repertoire::{Repertoires, repertoires};
 use super::share::Share;
-use super::shift::Shift;
+use super::shift::{STRONG, Shift};
 use super::timing::Place;
 use super::traffic::Traffic;
+use super::{LEAST, load, more_calls, vanished};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,25 +26,37 @@ pub(super) enum Clue<'a> {
     Failures(&'a Operation<String>, [Share; 2]),
     /// A node, with its expected and actual share of the work.
     Idle(&'a str, [Share; 2]),
+    /// The point after a call, the number of such calls in each run, and the durations of the calling operation.
+    MoreCalls(&'a Point<String>, [f64; 2], Shift),
+    /// A service, its callers, and how often they do not call it.
+    Vanished(&'a str, Vec<&'a str>, [Share; 2]),
+    /// Service and operation of root spans that are more frequent, and their durations.
+    Load(&'a [String; 2], Shift),
 }
+
+/// A party, and a clue against it with its weight.
+pub(super) type Weighed<'a> = (&'a str, f64, Clue<'a>);
 
 /// Minimum sample size: two sets of five traces are completely separated by chance in 1 of 126 cases; smaller sets much
 /// more often.
-const WITNESSES: u64 = 5;
+pub(super) const WITNESSES: u64 = 5;
+/// Minimum sample size of a change that nothing else confirms: enough for a 95th percentile.
+pub(super) const MANY: u64 = 20;
 /// Minimum change of such small samples: by half (e^0.4).
-const NOTABLE: f64 = 0.4;
-/// Services that share a machine or a caller with the cause often change a little too, but rarely by this factor of e.
-const STRONG: f64 = 1.0;
+pub(super) const NOTABLE: f64 = 0.4;
 
 impl Clue<'_> {
     /// Number of traces with such spans, in the window that has fewer of them.
     fn traces(&self) -> u64 {
         match self {
-            Self::Timing(_, shift) => shift.traces[0].min(shift.traces[1]),
-            Self::Failures(_, [normal, now]) if normal.all == 0 => now.traces.number,
-            Self::EarlyEnd(_, shares) | Self::Failures(_, shares) | Self::Idle(_, shares) => {
-                shares[0].traces.number.min(shares[1].traces.number)
+            Self::Timing(_, shift) | Self::MoreCalls(.., shift) | Self::Load(_, shift) => {
+                shift.traces[0].min(shift.traces[1])
             }
+            Self::Failures(_, [normal, now]) if normal.all == 0 => now.traces.number,
+            Self::EarlyEnd(_, shares)
+            | Self::Failures(_, shares)
+            | Self::Idle(_, shares)
+            | Self::Vanished(.., shares) => shares[0].traces.number.min(shares[1].traces.number),
         }
     }
 
@@ -51,19 +65,22 @@ impl Clue<'_> {
         match self {
             Self::Timing(Place::Own { service, .. }, _) => service == party,
             Self::Timing(Place::Gap { caller, service, .. }, _) => caller == party || service == party,
-            Self::EarlyEnd(Point { of, after: [answered, _] }, _) => of.service == party || answered == party,
+            Self::EarlyEnd(Point { of, after: [answered, _] }, _)
+            | Self::MoreCalls(Point { of, after: [answered, _] }, ..) => of.service == party || answered == party,
             Self::Failures(of, _) => of.service == party || of.peer == party,
-            Self::Idle(node, _) => *node == party,
+            Self::Idle(whose, _) | Self::Vanished(whose, ..) => *whose == party,
+            Self::Load([service, _], _) => service == party,
         }
     }
 
     /// The share of normal spans that show it too.
     pub(super) fn usual(&self) -> f64 {
         match self {
-            Self::Timing(_, shift) => shift.usual,
-            Self::EarlyEnd(_, [normal, _]) | Self::Failures(_, [normal, _]) | Self::Idle(_, [normal, _]) => {
-                normal.value()
-            }
+            Self::Timing(_, shift) | Self::MoreCalls(.., shift) | Self::Load(_, shift) => shift.usual,
+            Self::EarlyEnd(_, [normal, _])
+            | Self::Failures(_, [normal, _])
+            | Self::Idle(_, [normal, _])
+            | Self::Vanished(.., [normal, _]) => normal.value(),
         }
     }
 }
@@ -74,14 +91,17 @@ impl<'a> Suspect<'a> {
         let clues = || self.clues.iter().filter(|(weight, _)| *weight > 0.0).map(|(_, clue)| clue);
         // Failures and early ends are the reason if they are most of the score.
         let broken = self.broken * 2.0 > self.score;
-        clues().find(|clue| matches!(clue, Clue::Timing(..)) != broken).or(clues().next())
+        // A call that fails also stops early, but the error says more.
+        let mut strong = self.clues.iter().filter(|(weight, _)| broken && *weight >= SYMPTOM * self.broken);
+        let error = strong.find(|(_, clue)| matches!(clue, Clue::Failures(..))).map(|(_, clue)| clue);
+        error.or_else(|| clues().find(|clue| matches!(clue, Clue::Timing(..)) != broken)).or(clues().next())
     }
 
     /// Whether it became slower or fails more often. A service that became faster is no cause of trouble.
     pub(super) fn is_worse(&self) -> bool {
         self.telling().is_some_and(|clue| match clue {
             Clue::Timing(_, shift) => shift.is_slower(),
-            Clue::EarlyEnd(..) | Clue::Failures(..) | Clue::Idle(..) => true,
+            _ => true,
         })
     }
 
@@ -89,6 +109,13 @@ impl<'a> Suspect<'a> {
     pub(super) fn is_independent(&self, before: &[(&str, Self)]) -> bool {
         let is_own = |clue: &Clue<'_>| !before.iter().any(|(party, _)| clue.touches(party));
         self.clues.iter().any(|(weight, clue)| *weight >= STRONG && clue.traces() >= WITNESSES && is_own(clue))
+    }
+
+    /// Whether it is worth a report whatever its score, which is low if only one of its many operations changed, or if other
+    /// services changed too.
+    pub(super) fn is_obvious(&self, before: &[(&str, Self)]) -> bool {
+        let mut own = self.clues.iter().filter(|(_, clue)| !before.iter().any(|(party, _)| clue.touches(party)));
+        own.any(|(_, clue)| matches!(clue, Clue::Timing(_, shift) if shift.is_obvious))
     }
 
     /// Whether the change is larger than chance explains.
@@ -106,7 +133,7 @@ pub(super) struct Suspect<'a> {
     pub clues: Vec<(f64, Clue<'a>)>,
     /// The share of its own operations, of the calls to it, and of the calls from it that changed; from 0 to 1.
     pub fit: [f64; 3],
-    /// The contribution of failures, early ends and missing work to the score.
+    /// The contribution of all evidence but `timing` to the score.
     pub broken: f64,
     /// Whether it records spans; databases often do not.
     pub is_recorded: bool,
@@ -134,21 +161,25 @@ pub(super) fn connection<'a>(party: &str, suspects: &[(&'a str, Suspect<'a>)]) -
 /// need does.
 const CALLS_OUT: f64 = 0.8;
 /// Operations that fail or stop early in half of the calls count as much as the strongest change of a duration.
-const BROKEN: f64 = 8.0;
-const MOST: f64 = 4.0;
+pub(super) const BROKEN: f64 = 8.0;
+pub(super) const MOST: f64 = 4.0;
 
-/// Failures that requests survive weigh at most this share of what makes them fail, or strongly slows them down.
-const TOLERATED: f64 = 0.5;
+/// A symptom weighs at most this share of its cause, and so does a failure that requests survive.
+pub(super) const SYMPTOM: f64 = 0.5;
+/// The probability that chance makes any operation seem to fail more often.
+const CHANCE: f64 = 0.005;
+/// Fewer failures can't reach that probability in two groups of the same size.
+const TESTABLE: u64 = 8;
 
 /// The weight of a rise of failures or early ends.
 pub(super) fn broken(rise: f64) -> f64 {
     (BROKEN * rise).min(MOST)
 }
 
-/// The weight of a rise of failures, which is worth a report if so many more calls fail.
+/// The weight of a significant rise of failures. It is worth a report if one more call in a hundred fails.
 fn failures([before, now]: [Share; 2], rise: f64) -> f64 {
-    let is_notable = now.value() - before.value() >= super::NOTABLE;
-    broken(rise).max(if is_notable { super::LEAST } else { 0.0 })
+    let is_notable = now.value() - before.value() >= 0.01;
+    broken(rise).max(if is_notable { LEAST } else { 0.0 })
 }
 
 /// All services with evidence against them, the highest score first.
@@ -156,7 +187,17 @@ pub(super) fn weigh<'a>(normal: &'a Traffic, now: &'a Traffic) -> Vec<(&'a str, 
     let mut suspects = slow(normal, now);
     let idle = idle(normal, now).into_iter().map(|(node, weight, shares)| (node, weight, Clue::Idle(node, shares)));
     let slowest = suspects.values().map(|suspect| suspect.score).filter(|score| *score >= STRONG).fold(0.0, f64::max);
-    for (service, weight, clue) in failed(normal, now, slowest).into_iter().chain(stopped(normal, now)).chain(idle) {
+    let repertoires = repertoires(normal, now);
+    let mut clues = failed(normal, now, slowest);
+    clues.extend(stopped(normal, now, &repertoires));
+    vanished::blame(&repertoires, |party| !normal.nodes.contains_key(party), &mut clues);
+    clues.extend(idle.chain(more_calls::clues(normal, now, &repertoires)));
+    // Most services changed, and none stands out.
+    let changed = suspects.values().filter(|suspect| suspect.clues.iter().any(|(weight, _)| *weight > NOTABLE));
+    if clues.is_empty() && 2 * changed.count() > suspects.len() && suspects.values().all(|of| of.score < LEAST) {
+        clues.extend(load::entry(normal, now));
+    }
+    for (service, weight, clue) in clues {
         let suspect = suspects.entry(service).or_default();
         suspect.broken = suspect.broken.max(weight);
         suspect.clues.push((weight, clue));
@@ -213,12 +254,14 @@ fn slow<'a>(normal: &'a Traffic, now: &'a Traffic) -> BTreeMap<&'a str, Suspect<
 }
 
 /// The service that is responsible for operations that stop early.
-fn stopped<'a>(normal: &'a Traffic, now: &'a Traffic) -> Vec<(&'a str, f64, Clue<'a>)> {
-    let rises = now.points.iter().filter_map(|(point, share)| {
-        let before = *normal.points.get(point)?;
+fn stopped<'a>(normal: &'a Traffic, now: &'a Traffic, repertoires: &Repertoires<'a>) -> Vec<Weighed<'a>> {
+    let rises = now.points.iter().filter_map(|(point, reached)| {
+        let (before, share, of) = (normal.points.get(point)?.stops, reached.stops, repertoires.get(&point.of)?);
         // If most operations stopped at this point before, the missing call was an exception: a retry, an error page.
         let rise = if before.value() > 0.5 { 0.0 } else { share.rise(before) };
-        (rise > 0.0).then_some((point, rise, [before, *share]))
+        // If no call is missing, only their order changed.
+        let is_missing = || 2.0 * of.greatest_loss() >= rise * share.all as f64 / of.runs[1].all as f64;
+        (rise > 0.0 && is_missing()).then_some((point, rise, [before, share]))
     });
     let rises: Vec<(&Point<String>, f64, [Share; 2])> = rises.collect();
     let stopping: BTreeSet<&str> = rises.iter().map(|(point, ..)| &*point.of.service).collect();
@@ -253,22 +296,33 @@ fn stopped<'a>(normal: &'a Traffic, now: &'a Traffic) -> Vec<(&'a str, f64, Clue
 }
 
 /// `slowest` is the score of the service that became slower most strongly, if any did.
-fn failed<'a>(normal: &'a Traffic, now: &'a Traffic, slowest: f64) -> Vec<(&'a str, f64, Clue<'a>)> {
+fn failed<'a>(normal: &'a Traffic, now: &'a Traffic, slowest: f64) -> Vec<Weighed<'a>> {
     let new =
         NewCalls { traces: [normal, now].map(|traffic| traffic.traces.traces), groups: [normal, now].map(groups) };
     let mut clues = Vec::new();
+    // Operations that hardly ever fail can raise no false alarm, and do not count as tests (Tarone, 1990).
+    let tests = now.failures.values().filter(|failing| failing.by_trace().some >= TESTABLE).count().max(1);
     for (operation, failing) in &now.failures {
         let (before, share) = (normal.failures.get(operation), failing.share);
         let rise = before.map_or_else(|| new.rise(operation, share), |before| share.rise(before.share));
-        if rise > 0.0 {
+        let is_rare_rise = |before: Share| {
+            let now = failing.by_trace();
+            now.some >= TESTABLE && now.value() > 2.0 * before.value() && now.chance(before) < CHANCE / tests as f64
+        };
+        if rise > 0.0 || before.is_some_and(|before| is_rare_rise(before.by_trace())) {
             let blamed = failing.worker(before).unwrap_or(&operation.service);
             let shares = [before.map_or_else(Share::default, |before| before.share), share];
-            clues.push((failing.is_tolerated(), (blamed, failures(shares, rise), Clue::Failures(operation, shares))));
+            // The cause of a timeout is what made the callee slow.
+            let most = if failing.times_out() && slowest > 0.0 { SYMPTOM * slowest } else { MOST };
+            clues.push((
+                failing.is_tolerated(),
+                (blamed, failures(shares, rise).min(most), Clue::Failures(operation, shares)),
+            ));
         }
     }
     // What requests survive does not explain why others fail or take long.
     let fatal = clues.iter().filter(|(tolerated, _)| !tolerated).map(|(_, (_, weight, _))| *weight).fold(0.0, f64::max);
-    let most = if fatal.max(slowest) > 0.0 { TOLERATED * fatal.max(slowest) } else { MOST };
+    let most = if fatal.max(slowest) > 0.0 { SYMPTOM * fatal.max(slowest) } else { MOST };
     clues.iter_mut().filter(|(tolerated, _)| *tolerated).for_each(|(_, (_, weight, _))| *weight = weight.min(most));
     clues.into_iter().map(|(_, clue)| clue).collect()
 }

@@ -5,6 +5,7 @@ use super::position::ReadPosition;
 use super::repeated::{Progress, Repeated};
 use super::spans::{Event, Resource, ResourceId, Scope, ScopeId, SpanId, SpanLink, SpanStore, SpanTraits};
 use super::strings::{StringIndex, Sym};
+use super::urls::Urls;
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
 use std::hash::{BuildHasher, Hash, Hasher};
@@ -119,8 +120,9 @@ impl StoreBuilder {
     }
 
     /// Finishes the store and releases unused memory.
-    pub fn finish(self) -> SpanStore {
+    pub fn finish(mut self) -> SpanStore {
         let mut store = self.store;
+        Urls::index(&mut store, |store, text| self.strings.intern(&mut store.strings, text));
         if let Some(symbols) = self.strings.finish(&mut store.strings) {
             store.attributes.rename_values(&symbols);
         }

@@ -20,6 +20,7 @@ mod repeated;
 mod select;
 mod spans;
 mod strings;
+mod urls;
 
 pub(crate) use attributes::Packed;
 pub use attributes::{Any, Attribute, Attributes, BytesId, Rows};

@@ -55,6 +55,7 @@ impl SpanStore {
             scopes: self.scopes.clone(),
             inputs: self.inputs.clone(),
             traits: self.traits.clone(),
+            urls: self.urls.clone(),
             traces,
             spans,
             events: pick(&self.events, &event_rows),

@@ -4,6 +4,7 @@ use super::attributes::{Any, Attributes, Rows};
 use super::lists::Lists;
 use super::position::ReadPosition;
 use super::strings::{Strings, Sym};
+use super::urls::Urls;
 use crate::trace_context::{KeyRules, MalformedHeader, TraceState};
 
 /// A span's 64-bit id; 0 is "none".
@@ -114,6 +115,7 @@ pub struct SpanStore {
     pub(super) events: Vec<Event>,
     pub(super) links: Vec<SpanLink>,
     pub(super) inputs: Vec<String>,
+    pub(super) urls: Urls,
 }
 
 /// Fields that are the same in many spans; each combination is stored once.

@@ -11,6 +11,7 @@ mod docs;
 mod false_passes;
 mod fuzzing;
 mod gate;
+mod incidents;
 mod isolation;
 mod licenses;
 mod looking;

@@ -417,7 +417,7 @@ fn without_a_reference_the_change_is_found() {
         assert!(compared.searched);
         assert_eq!(compared.suspect.traces.abs_diff((to - from) as u64), 0, "{from}..{to}: {compared:?}");
     }
-    assert_eq!(compared(&slow(0, 0), None), Analysis::default());
+    assert_eq!(compared(&slow(0, 0), None), Analysis { steady: true, ..Analysis::default() });
 }
 
 /// A service sends messages to the nodes of a cluster, which respond: each sender, receiver, operation, and the wait in

@@ -16,7 +16,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("causal", &["registry", "statistics", "trace_context", "store", "outcome", "checkers::order"]),
     ("extract", &["registry", "store", "causal", "checkers::history"]),
     ("detect", &["registry", "statistics", "store", "causal", "outcome"]),
-    ("root_cause", &["statistics", "store", "causal", "outcome"]),
+    ("root_cause", &["registry", "statistics", "store", "causal", "outcome"]),
     ("compare", &["statistics", "store", "causal", "outcome"]),
     ("algorithms", &["registry", "node", "checkers::history"]),
     ("sim", &["registry", "trace_context", "node", "store", "checkers::history", "checkers::order"]),

@@ -4,7 +4,7 @@ use crate::detect::{self, Detector, Threshold};
 use crate::node::{Mutant, SystemInfo};
 use crate::registry::Entry;
 use crate::sim::faults::{self, Fault};
-use crate::{algorithms, extract, formats, report};
+use crate::{algorithms, extract, formats, report, root_cause};
 use causet_checkers::models::ModelEntry;
 use std::fmt::Write;
 
@@ -31,7 +31,7 @@ impl Page {
     }
 }
 
-pub(in crate::cli) const ALL: [Registry; 9] = [
+pub(in crate::cli) const ALL: [Registry; 10] = [
     Registry { id: "formats", pages: || formats::ALL.iter().map(|format| page(&format.entry, "")).collect() },
     Registry { id: "models", pages: || causet_checkers::models::all().iter().map(|model| model_page(model)).collect() },
     Registry { id: "properties", pages: || properties().map(|entry| page(&entry, "")).collect() },
@@ -39,6 +39,7 @@ pub(in crate::cli) const ALL: [Registry; 9] = [
     Registry { id: "mutants", pages: || mutants().map(|(system, mutant)| mutant_page(system, mutant)).collect() },
     Registry { id: "faults", pages: || faults::ALL.iter().map(|fault| fault_page(fault)).collect() },
     Registry { id: "detectors", pages: || detect::ALL.iter().map(detector_page).collect() },
+    Registry { id: "rankers", pages: || root_cause::RANKERS.iter().map(|entry| page(entry, "")).collect() },
     Registry { id: "rule-sets", pages: || extract::RULE_SETS.iter().map(|set| page(&set.entry, "")).collect() },
     Registry { id: "reports", pages: || report::ALL.iter().map(|renderer| page(&renderer.entry, "")).collect() },
 ];

@@ -1,0 +1,48 @@
+//! Which calls each operation makes, and how many of them each time that it runs.
+
+use super::calls::Operation;
+use super::early_end::Point;
+use super::share::Share;
+use super::traffic::Traffic;
+use std::collections::BTreeMap;
+
+/// The calls of one operation, normally and now.
+#[derive(Default)]
+pub(super) struct Repertoire<'a> {
+    /// The spans of the operation.
+    pub runs: [Share; 2],
+    /// By the point after a call: the number of such calls.
+    pub calls: BTreeMap<&'a Point<String>, [u64; 2]>,
+}
+
+impl Repertoire<'_> {
+    /// Numbers of calls, for each run of the operation.
+    pub(super) fn per_run(&self, calls: [u64; 2]) -> [f64; 2] {
+        [0, 1].map(|side| calls[side] as f64 / self.runs[side].all as f64)
+    }
+
+    /// By how many calls in each run the most reduced kind of call fell.
+    pub(super) fn greatest_loss(&self) -> f64 {
+        self.calls.values().map(|calls| self.per_run(*calls)).map(|[before, now]| before - now).fold(0.0, f64::max)
+    }
+}
+
+/// By operation.
+pub(super) type Repertoires<'a> = BTreeMap<&'a Operation<String>, Repertoire<'a>>;
+
+/// The calls of the operations that both groups of traces have.
+pub(super) fn repertoires<'a>(normal: &'a Traffic, now: &'a Traffic) -> Repertoires<'a> {
+    let mut all = Repertoires::new();
+    for (side, traffic) in [normal, now].into_iter().enumerate() {
+        for (point, reached) in &traffic.points {
+            let repertoire = all.entry(&point.of).or_default();
+            if point.after.iter().all(String::is_empty) {
+                repertoire.runs[side] = reached.stops;
+            } else {
+                repertoire.calls.entry(point).or_default()[side] = reached.durations.count;
+            }
+        }
+    }
+    all.retain(|_, repertoire| repertoire.runs.iter().all(|runs| runs.all > 0));
+    all
+}
