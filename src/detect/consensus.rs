@@ -132,7 +132,7 @@ impl Names {
         };
         let act = Act {
             deed,
-            node: span.resource().instance,
+            node: span.process().1,
             time: event.time,
             span: span.index() as u32,
             term: number(0),

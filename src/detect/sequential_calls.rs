@@ -3,6 +3,7 @@
 use super::prelude::*;
 use crate::causal::Peers;
 use crate::statistics::Histogram;
+use crate::store::StatusCode;
 
 /// The detector.
 pub(super) const DETECTOR: Detector = Detector {
@@ -33,7 +34,9 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         names.dedup();
         let times = || calls.iter().map(|span| call(span).duration());
         let saving = times().fold(0, u64::saturating_add) - times().max().unwrap_or(0);
-        if saving > 0 && names.len() >= least && is_sequential(store, calls) {
+        // A call after a failed one may be its fallback.
+        let succeed = || calls.iter().all(|span| call(span).status() != StatusCode::Error);
+        if saving > 0 && succeed() && names.len() >= least && is_sequential(store, calls) {
             savings.push((span, saving.min(store.span(span as usize).duration())));
         }
     });

@@ -15,6 +15,8 @@ const TASK: usize = 8 << 20;
 const HUGE: usize = 32 << 20;
 /// Reading takes about an eighth of the time, so more threads would only wait for their turn.
 const THREADS: usize = 8;
+/// If this many tasks wait to be stored, there are too many threads, and some stop.
+const BACKLOG: usize = 32;
 
 /// Decodes all parts that `next` returns; `size` is the number of bytes of a part.
 ///
@@ -30,7 +32,8 @@ pub(super) fn decode<T>(
     let tasks = Mutex::new(Tasks { next, least: if threads == 1 { 1 } else { TASK }, count: 0, end: None });
     let relay = Mutex::new(Relay { baton: Some((0, into)), finished: BTreeMap::new() });
     let work = || {
-        loop {
+        // The last thread finds no backlog, so that it continues to the end.
+        while locked(&relay).finished.len() < BACKLOG {
             let mut tasks = locked(&tasks);
             let Some((number, parts, bytes)) = tasks.take(&size) else { return };
             let _blocks_reading = (bytes >= HUGE).then_some(tasks);

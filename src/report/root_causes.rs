@@ -18,7 +18,7 @@ const NEW: f64 = 0.5;
 /// The most likely cause and the reason, or a line that nothing changed; empty if nothing was compared.
 pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
     if report.analysis.steady && report.analysis.findings.iter().all(|finding| finding.severity == Severity::Low) {
-        put!(out, "no incident found {DIM}(with --reference, smaller changes can be detected){DIM:#}");
+        put!(out, "no period stands out; {DIM}use --reference to compare with normal operation{DIM:#}");
     }
     let Some(compared) = &report.analysis.compared else { return };
     let causes = &report.analysis.root_causes;

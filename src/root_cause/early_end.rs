@@ -27,7 +27,7 @@ pub(super) type Points<T> = BTreeMap<Point<T>, Reached>;
 pub(super) struct Reached {
     /// How often the operation made no further call.
     pub stops: Share,
-    /// Of the call before the point; before the first call, of the whole operation.
+    /// Durations of the preceding call, or of the whole operation at the first point.
     pub durations: Samples,
 }
 

@@ -6,9 +6,10 @@
 use super::calls::{Calls, Operation, Step};
 use super::samples::Traces;
 use super::share::Share;
+use super::traffic::Traffic;
 use crate::store::{SpanKind, StatusCode, StoredSpan, Sym};
 use foldhash::HashMap;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Failed spans by operation.
 pub(super) type Failures<T> = BTreeMap<Operation<T>, Failing<T>>;
@@ -50,7 +51,7 @@ impl<T: Ord> Failing<T> {
     }
 
     /// The share of traces with a failure: the retries of one request are not independent.
-    pub(super) fn by_trace(&self) -> Share {
+    fn by_trace(&self) -> Share {
         Share::of(self.failed.number, self.share.traces.number)
     }
 
@@ -80,6 +81,36 @@ impl Failing<String> {
             _ => now.or_else(|| most(normal?, 0)),
         }
     }
+}
+
+/// The probability that chance makes any operation or service seem to fail more often.
+const CHANCE: f64 = 0.005;
+/// Fewer failures can't reach that probability in two groups of the same size.
+const TESTABLE: u64 = 8;
+
+/// The operations that fail at least twice as often as before, by a test that needs only a few failures. If the failures of a
+/// service are spread over its operations, it is the one with the most.
+pub(super) fn rare_rises<'a>(normal: &Traffic, now: &'a Traffic) -> BTreeSet<&'a Operation<String>> {
+    let (mut groups, mut services) = (Vec::new(), BTreeMap::<&str, Vec<_>>::new());
+    for (operation, failing) in &now.failures {
+        let Some(before) = normal.failures.get(operation) else { continue };
+        let member = (operation, [before.by_trace(), failing.by_trace()]);
+        groups.push(vec![member]);
+        services.entry(failing.worker(Some(before)).unwrap_or(&operation.service)).or_default().push(member);
+    }
+    let fails = |(_, [_, now]): &&(_, [Share; 2])| now.some > 0;
+    groups.extend(services.into_values().filter(|members| members.iter().filter(fails).count() > 1));
+    let pooled = groups.into_iter().filter_map(|members| {
+        let shares = [0, 1].map(|side| members.iter().fold(Share::default(), |sum, (_, of)| sum.plus(of[side])));
+        let (worst, _) = members.into_iter().max_by_key(|(_, [_, now])| now.some)?;
+        // What hardly ever fails can raise no false alarm, and does not count as a test (Tarone, 1990).
+        (shares[1].some >= TESTABLE).then_some((worst, shares))
+    });
+    let tests: Vec<_> = pooled.collect();
+    let rose = |[before, now]: [Share; 2]| {
+        now.value() > 2.0 * before.value() && now.chance(before) < CHANCE / tests.len() as f64
+    };
+    tests.iter().filter(|(_, shares)| rose(*shares)).map(|(operation, _)| *operation).collect()
 }
 
 /// Whether an error begins in a span: it failed, and no child explains it.

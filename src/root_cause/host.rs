@@ -4,7 +4,7 @@
 //! Therefore spans are counted by host. Each is compared with the normal spans of its kind, wherever those ran.
 
 use super::calls::{Calls, Operation};
-use super::samples::Samples;
+use super::samples::{Samples, Traces};
 use super::share::Share;
 use super::timing::{self, Place};
 use super::traffic::Traffic;
@@ -13,7 +13,7 @@ use crate::store::{Any, Resource, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The host must explain this share of all additional bad spans, and no single service may.
+/// The host must explain this share of all additional bad spans, and each service less.
 const MOST: f64 = 0.8;
 
 /// What can be wrong with a span.
@@ -39,6 +39,8 @@ pub(super) struct BadHost {
 #[derive(Clone, Copy, Default)]
 struct Excess {
     bad: Share,
+    /// The traces with a bad span.
+    traces: Traces,
     expected: f64,
 }
 
@@ -52,7 +54,7 @@ impl Excess {
     }
 }
 
-/// By symptom, host and service; `None` stands for all hosts or services.
+/// By symptom, host and service; `None` means all hosts or services.
 type Excesses = BTreeMap<(Symptom, Option<Sym>, Option<Sym>), Excess>;
 
 /// The host that explains the selected traces, if one does. O(spans).
@@ -92,6 +94,9 @@ fn count(calls: &Calls<'_>, normal: &Traffic, hosts: &[Sym], is_now: impl Fn(usi
         for (host, service) in sums.chain([(None, None)]) {
             let excess = excesses.entry((symptom, host, service)).or_default();
             excess.bad.add(ends[0], is_bad);
+            if is_bad {
+                excess.traces.add(ends[0]);
+            }
             excess.expected += usual;
         }
     };
@@ -131,7 +136,9 @@ fn judge(excesses: &Excesses, symptom: Symptom, name: Sym) -> Option<BadHost> {
     };
     let (all, there) = (excesses[&(symptom, None, None)], excesses[&(symptom, Some(name), None)]);
     let others = Share { traces: all.bad.traces, ..all.bad.minus(there.bad) };
-    let mut affected: Vec<_> = by_service(Some(name)).filter(|(_, excess)| excess.rise() > 0.0).collect();
+    let mut affected: Vec<_> = by_service(Some(name))
+        .filter(|(_, excess)| excess.rise() > 0.0 && excess.traces.number >= weigh::WITNESSES)
+        .collect();
     let judged = by_service(Some(name)).filter(|(_, excess)| excess.bad.traces.number >= weigh::MANY).count();
     // A host that was always slower than the others has an excess too, but the system as a whole has none.
     let is_new = all.rise() > 0.0;

@@ -112,11 +112,20 @@ impl Groups<'_> {
             }
             cause
         };
-        let mut causes: Vec<RootCause> = found(&self.normal, &self.now).into_iter().map(complete).collect();
+        // Every error is more frequent in failed requests, even if it explains only a handful of them.
+        let is_rare = |clue: &Option<Clue<'_>>| {
+            let Some(Clue::Failures(_, [_, now]) | Clue::EarlyEnd(_, [_, now])) = clue else { return false };
+            self.is_steady && (now.some as f64) < NOTABLE * calls.store.traces().len() as f64
+        };
+        let mut causes: Vec<RootCause> =
+            found(&self.normal, &self.now).into_iter().filter(|(.., clue)| !is_rare(clue)).map(complete).collect();
         if let Some(host) = host::find(calls, &self.normal, is_now) {
-            // The host takes the place of its services.
-            let is_there =
-                |cause: &mut RootCause| host.services.iter().any(|of| calls.store.text(*of) == cause.service);
+            // The host takes the place of its services, unless they have another kind of problem.
+            let is_there = |cause: &mut RootCause| {
+                let is_slow = matches!(cause.fault.as_deref(), Some("cpu" | "network" | "load"));
+                is_slow != (host.symptom == host::Symptom::Errors)
+                    && host.services.iter().any(|of| calls.store.text(*of) == cause.service)
+            };
             let replaced: Vec<RootCause> = causes.extract_if(.., is_there).collect();
             let cause = story::of_host(&host, calls.store);
             let score = replaced.iter().map(|of| of.score).fold(cause.score, f64::max);
@@ -196,7 +205,9 @@ fn add_failing(calls: &Calls<'_>, FailedRequests { fails, share }: FailedRequest
             continue;
         }
         analysis.compared.get_or_insert_with(|| groups.comparison());
-        new.retain(|cause| !analysis.root_causes.iter().any(|known| known.service == cause.service));
+        new.retain(|cause| {
+            !analysis.root_causes.iter().any(|known| (&known.service, &known.host) == (&cause.service, &cause.host))
+        });
         analysis.root_causes.extend(new);
         break;
     }

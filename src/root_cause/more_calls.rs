@@ -23,12 +23,13 @@ fn clue<'a>(normal: &'a Traffic, now: &'a Traffic, of: &Repertoire<'a>) -> Optio
     let costs = more.filter(|(_, [before, after])| *after >= FACTOR * before).filter_map(|(point, calls)| {
         // If the call also became slower, that is evidence against the callee.
         let usual = normal.points.get(point).or(now.points.get(point))?.durations.quantile(0.5);
-        Some((point, calls, (calls[1] - calls[0]) * usual as f64 / 1e6))
+        // A call that was renamed, or that got no response, only replaces another one.
+        Some((point, calls, (calls[1] - calls[0] - of.loss) * usual as f64 / 1e6))
     });
     let (point, calls, added_ms) = costs.max_by(|a, b| a.2.total_cmp(&b.2))?;
     let start = Point { of: point.of.clone(), after: Default::default() };
     let shift = Shift::new(&normal.points.get(&start)?.durations, &now.points.get(&start)?.durations)?;
     let slower_ms = shift.means[1] - shift.means[0];
-    let explains = shift.weight > NOTABLE && shift.is_slower() && 2.0 * added_ms >= slower_ms;
+    let explains = shift.weight > NOTABLE && shift.is_slower() && 2.0 * added_ms > slower_ms.abs();
     explains.then_some((&point.of.service, shift.weight, Clue::MoreCalls(point, calls, shift)))
 }

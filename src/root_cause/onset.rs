@@ -71,8 +71,10 @@ pub(super) fn find(calls: &Calls<'_>, starts: &[Option<u64>]) -> Option<Incident
     ];
     let is_inside = match harms {
         [None, None] => return None,
-        // Calls that one period adds are missing in the other. Then the earlier period is taken as normal.
-        [Some((_, Harm::Calls)), Some((_, Harm::Calls))] => from > 0,
+        // Calls that one period adds are missing in the other. Then a much longer period is normal, or else the earlier one.
+        [Some((_, Harm::Calls)), Some((_, Harm::Calls))] => {
+            4 * (to - from) <= SLICES || from > 0 && 4 * (to - from) < 3 * SLICES
+        }
         // Retries are missing where nothing fails.
         [Some((_, Harm::Errors)), Some((_, Harm::Calls))] => true,
         [Some((_, Harm::Calls)), Some((_, Harm::Errors))] => false,
@@ -96,14 +98,14 @@ enum Harm {
 /// How much worse some traces are than others, and in what; nothing if it is not worth a report.
 fn harm(calls: &Calls<'_>, normal: &Traffic, now: &Traffic, is_now: impl Fn(usize) -> bool) -> Option<(f64, Harm)> {
     let weighed = weigh::weigh(normal, now);
-    let first = weighed.first().filter(|(_, first)| first.is_certain() && first.is_worse());
+    let first = weighed.first().filter(|(_, first)| first.is_worse());
     let of_service = first.and_then(|(_, first)| {
         let (harm, least) = match first.telling()? {
             Clue::EarlyEnd(..) | Clue::MoreCalls(..) | Clue::Vanished(..) => (Harm::Calls, CHANGED),
             Clue::Failures(..) => (Harm::Errors, LEAST),
             _ => (Harm::Other, CHANGED),
         };
-        (first.score >= least || first.is_obvious(&[])).then_some((first.score, harm))
+        (first.score >= least && first.is_certain() || first.is_obvious(&[])).then_some((first.score, harm))
     });
     of_service.or_else(|| host::find(calls, normal, is_now).map(|host| (host.score, Harm::Other)))
 }

@@ -13,17 +13,14 @@ pub(super) struct Repertoire<'a> {
     pub runs: [Share; 2],
     /// By the point after a call: the number of such calls.
     pub calls: BTreeMap<&'a Point<String>, [u64; 2]>,
+    /// The sum of all drops in calls per run.
+    pub loss: f64,
 }
 
 impl Repertoire<'_> {
     /// Numbers of calls, for each run of the operation.
     pub(super) fn per_run(&self, calls: [u64; 2]) -> [f64; 2] {
         [0, 1].map(|side| calls[side] as f64 / self.runs[side].all as f64)
-    }
-
-    /// By how many calls in each run the most reduced kind of call fell.
-    pub(super) fn greatest_loss(&self) -> f64 {
-        self.calls.values().map(|calls| self.per_run(*calls)).map(|[before, now]| before - now).fold(0.0, f64::max)
     }
 }
 
@@ -44,5 +41,8 @@ pub(super) fn repertoires<'a>(normal: &'a Traffic, now: &'a Traffic) -> Repertoi
         }
     }
     all.retain(|_, repertoire| repertoire.runs.iter().all(|runs| runs.all > 0));
+    for of in all.values_mut() {
+        of.loss = of.calls.values().map(|calls| of.per_run(*calls)).map(|[before, now]| (before - now).max(0.0)).sum();
+    }
     all
 }

@@ -75,9 +75,11 @@ impl Shift {
         };
         let beyond = before.iter().filter(|sample| shift.is_beyond(sample.ns as f64 / 1e6)).count();
         shift.usual = beyond as f64 / before.len() as f64;
-        shift.is_obvious = shift.weight >= STRONG
-            && shift.is_slower()
-            && chance([&before, &after], |ms| shift.is_beyond(ms)) < OBVIOUS;
+        // If one of several instances is slow, only the upper percentiles show how much. Within the normal range, the
+        // mix of requests may have changed.
+        let (_, [was, is]) = shift.telling();
+        let is_strong = ((is + UNIT) / (was + UNIT)).ln() >= STRONG && is > shift.p95[0];
+        shift.is_obvious = is_strong && chance([&before, &after], |ms| shift.is_beyond(ms)) < OBVIOUS;
         Some(shift)
     }
 
@@ -133,7 +135,7 @@ fn outliers(durations: [&[&Sample]; 2], traces: [u64; 2]) -> f64 {
     (typical / usual).ln().min(MOST) * (now.value() - before.value()).cbrt()
 }
 
-/// The probability that chance puts so many of the traces with a slow span into the second group.
+/// The probability that chance puts at least this many of the traces with a slow span into the second group.
 fn chance(durations: [&[&Sample]; 2], is_slow: impl Fn(f64) -> bool) -> f64 {
     let [before, now] = durations.map(|all| {
         // One span for each trace, because a trace with more spans is more likely to have a slow one.

@@ -44,7 +44,7 @@ pub(super) fn of_host(host: &BadHost, store: &SpanStore) -> RootCause {
     let services: Vec<&str> = host.services.iter().map(|service| store.text(*service)).collect();
     let (fault, what, name) = match host.symptom {
         Symptom::SelfTime => ("cpu", "are slow there", "slow"),
-        Symptom::Network => ("network", "wait for its network", "slow"),
+        Symptom::Network => ("network", "have network delays there", "slow"),
         Symptom::Errors => ("error", "fail there", "failed"),
     };
     let ([others, there], host_name) = (host.shares, store.text(host.name));
@@ -63,10 +63,12 @@ pub(super) fn of_host(host: &BadHost, store: &SpanStore) -> RootCause {
     }
 }
 
-/// Adds that a slow suspect gets more calls per second.
+/// Adds that a slow suspect gets more calls per second. If its own work is as fast as before, the fault stays the network.
 pub(super) fn add_load(cause: &mut RootCause, rates @ [before, now]: [f64; 2]) {
     let digits = (1.0 - before.log10().floor()).max(0.0) as usize;
-    cause.fault = Some("load".to_owned());
+    if cause.fault.as_deref() != Some("network") {
+        cause.fault = Some("load".to_owned());
+    }
     cause.reason += &format!(", at {now:.digits$} calls per second instead of {before:.digits$}");
     cause.evidence.push(evidence("rate", rates, "calls/s"));
 }
@@ -182,7 +184,7 @@ fn reason(clue: &Clue<'_>, suspect: &str, known: &Suspect<'_>) -> (String, Optio
             (text, Some(of.name.clone()), numbers)
         }
         Clue::Vanished(_, callers, shares) => {
-            (format!("{} do not reach it in {}", listed(callers), rise(shares)), None, counts("not-called", shares))
+            (format!("{} skip it in {}", listed(callers), rise(shares)), None, counts("not-called", shares))
         }
         Clue::Load([_, operation], shift) => {
             let text = format!("most services are slower, and `{operation}` {}", change(shift));

@@ -7,10 +7,12 @@
 
 use super::calls::{Calls, Step};
 use super::samples::Samples;
+use super::traffic::Traffic;
+use super::weigh::MANY;
 use crate::statistics::covered;
 use crate::store::{SpanKind, StoredSpan, Sym};
 use foldhash::HashMap;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Where time was spent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -32,6 +34,36 @@ impl<T> Place<T> {
                 Place::Gap { caller: of(caller), service: of(service), operation: of(operation), is_message }
             }
         }
+    }
+}
+
+/// The normal durations that places are compared with.
+pub(super) struct Baselines<'a> {
+    normal: &'a Timings<String>,
+    /// By caller and operation: the slowest peer without spans that is no longer called. Such peers are often known only by an
+    /// address, which changes with a restart.
+    former: BTreeMap<[&'a str; 2], &'a Samples>,
+}
+
+impl<'a> Baselines<'a> {
+    pub(super) fn new(normal: &'a Traffic, now: &Traffic) -> Self {
+        let recorded: BTreeSet<&String> = normal.failures.keys().map(|operation| &operation.service).collect();
+        let mut gone: Vec<_> = normal.timings.iter().filter(|(place, _)| !now.timings.contains_key(place)).collect();
+        gone.sort_by_cached_key(|(_, samples)| samples.quantile(0.5));
+        let former = gone.into_iter().filter_map(|(place, samples)| match place {
+            Place::Gap { caller, service, operation, .. } if !recorded.contains(service) && samples.count >= MANY => {
+                Some(([&**caller, &**operation], samples))
+            }
+            _ => None,
+        });
+        Self { normal: &normal.timings, former: former.collect() }
+    }
+
+    pub(super) fn of(&self, place: &'a Place<String>) -> Option<&'a Samples> {
+        self.normal.get(place).or_else(|| match place {
+            Place::Gap { caller, operation, .. } => self.former.get(&[&**caller, &**operation]).copied(),
+            Place::Own { .. } => None,
+        })
     }
 }
 

@@ -6,7 +6,7 @@
 use super::repertoire::Repertoires;
 use super::share::Share;
 use super::weigh::{Clue, SYMPTOM, WITNESSES, Weighed, broken};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// By callee and caller: how many runs of the calling operations made no such call, normally and now.
 type Omissions<'a> = BTreeMap<&'a str, BTreeMap<&'a str, [Share; 2]>>;
@@ -18,21 +18,34 @@ pub(super) fn blame<'a>(
     clues: &mut Vec<Weighed<'a>>,
 ) {
     let omissions = omissions(repertoires);
-    for (&callee, callers) in omissions.iter().filter(|(callee, callers)| callers.len() > 1 && is_service(callee)) {
-        let is_called_by_all = |other: &str| {
-            omissions.get(other).is_some_and(|theirs| callers.keys().all(|caller| theirs.contains_key(caller)))
-        };
-        // Callers also omit a call if an earlier one fails.
-        let is_explained = clues.iter().any(|(party, ..)| is_called_by_all(party));
-        if is_explained || callers.values().any(|[before, now]| now.rise(*before) == 0.0) {
+    let broke: BTreeSet<&str> = clues.iter().map(|(party, ..)| *party).collect();
+    // Callers also omit a call if an earlier one fails, or if all of them get bad responses from the same service.
+    let failing = clues.iter().filter(|(.., clue)| matches!(clue, Clue::Failures(..))).map(|(party, ..)| *party);
+    let failing: BTreeSet<&str> = failing.collect();
+    let interrupted: BTreeSet<_> = failing.iter().filter_map(|of| omissions.get(of)).flat_map(BTreeMap::keys).collect();
+    // By caller: its callees that fail or stop early.
+    let mut excuses: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for (callee, callers) in omissions.iter().filter(|(callee, _)| broke.contains(*callee)) {
+        callers.keys().for_each(|caller| excuses.entry(caller).or_default().push(callee));
+    }
+    let (mut found, mut symptoms) = (Vec::new(), BTreeMap::new());
+    for (&callee, callers) in omissions.iter().filter(|(callee, _)| is_service(callee)) {
+        let witnesses = callers.keys().filter(|caller| !interrupted.contains(caller)).count();
+        let is_common = |other: &&str| callers.keys().all(|caller| omissions[other].contains_key(caller));
+        let mut excuses = callers.keys().next().and_then(|first| excuses.get(first)).into_iter().flatten();
+        if witnesses < 2 || callers.values().any(|[before, now]| now.rise(*before) == 0.0) || excuses.any(is_common) {
             continue;
         }
         let shares = [0, 1].map(|side| callers.values().fold(Share::default(), |sum, of| sum.plus(of[side])));
         let weight = broken(shares[1].rise(shares[0]));
-        let symptoms = clues.iter_mut().filter(|(party, ..)| callers.contains_key(party));
-        symptoms.for_each(|(_, theirs, _)| *theirs = theirs.min(SYMPTOM * weight));
-        clues.push((callee, weight, Clue::Vanished(callee, callers.keys().copied().collect(), shares)));
+        symptoms.extend(callers.keys().map(|caller| (*caller, SYMPTOM * weight)));
+        found.push((callee, weight, Clue::Vanished(callee, callers.keys().copied().collect(), shares)));
     }
+    for (party, weight, clue) in clues.iter_mut() {
+        let caller = if let Clue::EarlyEnd(point, _) = clue { &*point.of.service } else { party };
+        *weight = symptoms.get(caller).map_or(*weight, |most| weight.min(*most));
+    }
+    clues.extend(found);
 }
 
 fn omissions<'a>(repertoires: &Repertoires<'a>) -> Omissions<'a> {

@@ -11,9 +11,9 @@ use super::idle::idle;
 use super::repertoire::{Repertoires, repertoires};
 use super::share::Share;
 use super::shift::{STRONG, Shift};
-use super::timing::Place;
+use super::timing::{Baselines, Place};
 use super::traffic::Traffic;
-use super::{LEAST, load, more_calls, vanished};
+use super::{LEAST, error_origin, load, more_calls, vanished};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -166,10 +166,6 @@ pub(super) const MOST: f64 = 4.0;
 
 /// A symptom weighs at most this share of its cause, and so does a failure that requests survive.
 pub(super) const SYMPTOM: f64 = 0.5;
-/// The probability that chance makes any operation seem to fail more often.
-const CHANCE: f64 = 0.005;
-/// Fewer failures can't reach that probability in two groups of the same size.
-const TESTABLE: u64 = 8;
 
 /// The weight of a rise of failures or early ends.
 pub(super) fn broken(rise: f64) -> f64 {
@@ -192,9 +188,8 @@ pub(super) fn weigh<'a>(normal: &'a Traffic, now: &'a Traffic) -> Vec<(&'a str, 
     clues.extend(stopped(normal, now, &repertoires));
     vanished::blame(&repertoires, |party| !normal.nodes.contains_key(party), &mut clues);
     clues.extend(idle.chain(more_calls::clues(normal, now, &repertoires)));
-    // Most services changed, and none stands out.
-    let changed = suspects.values().filter(|suspect| suspect.clues.iter().any(|(weight, _)| *weight > NOTABLE));
-    if clues.is_empty() && 2 * changed.count() > suspects.len() && suspects.values().all(|of| of.score < LEAST) {
+    let slower = suspects.values().filter(|suspect| suspect.fit[0] * FULL > NOTABLE).count();
+    if slower > 1 && 2 * slower > suspects.values().filter(|suspect| suspect.is_recorded).count() {
         clues.extend(load::entry(normal, now));
     }
     for (service, weight, clue) in clues {
@@ -221,8 +216,9 @@ fn slow<'a>(normal: &'a Traffic, now: &'a Traffic) -> BTreeMap<&'a str, Suspect<
     // For each service: the weights of its own work, of the calls to it, and of the calls from it.
     let mut weights: BTreeMap<&str, [Vec<f64>; 3]> = BTreeMap::new();
     let (mut total, mut strongest) = (0.0, 0.0f64);
+    let baselines = Baselines::new(normal, now);
     for (place, samples) in &now.timings {
-        let Some(shift) = normal.timings.get(place).and_then(|normal| Shift::new(normal, samples)) else { continue };
+        let Some(shift) = baselines.of(place).and_then(|normal| Shift::new(normal, samples)) else { continue };
         (total, strongest) = (total + shift.weight, strongest.max(shift.weight));
         let touched: &[(&str, usize)] = match place {
             Place::Own { service, .. } => &[(service, 0)],
@@ -260,8 +256,8 @@ fn stopped<'a>(normal: &'a Traffic, now: &'a Traffic, repertoires: &Repertoires<
         // If most operations stopped at this point before, the missing call was an exception: a retry, an error page.
         let rise = if before.value() > 0.5 { 0.0 } else { share.rise(before) };
         // If no call is missing, only their order changed.
-        let is_missing = || 2.0 * of.greatest_loss() >= rise * share.all as f64 / of.runs[1].all as f64;
-        (rise > 0.0 && is_missing()).then_some((point, rise, [before, share]))
+        let is_missing = 2.0 * of.loss >= rise * share.all as f64 / of.runs[1].all as f64;
+        (rise > 0.0 && is_missing).then_some((point, rise, [before, share]))
     });
     let rises: Vec<(&Point<String>, f64, [Share; 2])> = rises.collect();
     let stopping: BTreeSet<&str> = rises.iter().map(|(point, ..)| &*point.of.service).collect();
@@ -300,16 +296,11 @@ fn failed<'a>(normal: &'a Traffic, now: &'a Traffic, slowest: f64) -> Vec<Weighe
     let new =
         NewCalls { traces: [normal, now].map(|traffic| traffic.traces.traces), groups: [normal, now].map(groups) };
     let mut clues = Vec::new();
-    // Operations that hardly ever fail can raise no false alarm, and do not count as tests (Tarone, 1990).
-    let tests = now.failures.values().filter(|failing| failing.by_trace().some >= TESTABLE).count().max(1);
+    let rare = error_origin::rare_rises(normal, now);
     for (operation, failing) in &now.failures {
         let (before, share) = (normal.failures.get(operation), failing.share);
         let rise = before.map_or_else(|| new.rise(operation, share), |before| share.rise(before.share));
-        let is_rare_rise = |before: Share| {
-            let now = failing.by_trace();
-            now.some >= TESTABLE && now.value() > 2.0 * before.value() && now.chance(before) < CHANCE / tests as f64
-        };
-        if rise > 0.0 || before.is_some_and(|before| is_rare_rise(before.by_trace())) {
+        if rise > 0.0 || rare.contains(operation) {
             let blamed = failing.worker(before).unwrap_or(&operation.service);
             let shares = [before.map_or_else(Share::default, |before| before.share), share];
             // The cause of a timeout is what made the callee slow.

@@ -1,14 +1,19 @@
 //! The servers that client spans name only in a URL, as older HTTP instrumentation does.
 
 use super::{Any, SpanKind, SpanStore, StoredSpan, Sym};
-use foldhash::HashMap;
-use std::collections::BTreeSet;
+use foldhash::{HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// An operation that calls more servers sends webhooks, or crawls the web: they are data, not parts of the system.
+const SERVERS: usize = 20;
 
 /// The attributes with URLs in a store, and the symbols of their servers.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Urls {
     keys: Vec<Sym>,
     servers: HashMap<String, Sym>,
+    /// Service and name of the operations with too many servers.
+    scattered: HashSet<(Sym, Sym)>,
 }
 
 impl Urls {
@@ -18,9 +23,14 @@ impl Urls {
         if store.urls.keys.is_empty() {
             return;
         }
-        let mut servers = BTreeSet::new();
-        servers.extend(store.iter().filter_map(|span| store.url_server_text(span)));
-        for server in servers.into_iter().map(str::to_owned).collect::<Vec<_>>() {
+        let mut by_operation: BTreeMap<(Sym, Sym), BTreeSet<&str>> = BTreeMap::new();
+        for (span, server) in store.iter().filter_map(|span| Some((span, store.url_server_text(span)?))) {
+            by_operation.entry((span.service(), span.name())).or_default().insert(server);
+        }
+        let scattered = by_operation.extract_if(.., |_, servers| servers.len() > SERVERS).map(|(of, _)| of).collect();
+        let servers: Vec<String> = by_operation.into_values().flatten().map(str::to_owned).collect();
+        store.urls.scattered = scattered;
+        for server in servers {
             let symbol = intern(store, &server);
             store.urls.servers.insert(server, symbol);
         }
@@ -30,7 +40,8 @@ impl Urls {
 impl SpanStore {
     /// Host and port of the URL that a client span requests.
     pub fn url_server(&self, span: StoredSpan<'_>) -> Option<Sym> {
-        self.urls.servers.get(self.url_server_text(span)?).copied()
+        let server = *self.urls.servers.get(self.url_server_text(span)?)?;
+        (!self.urls.scattered.contains(&(span.service(), span.name()))).then_some(server)
     }
 
     fn url_server_text(&self, span: StoredSpan<'_>) -> Option<&str> {
@@ -43,7 +54,10 @@ impl SpanStore {
 /// The authority of a URL (RFC 3986, 3.2) without user and password.
 fn server(url: &str) -> Option<&str> {
     let authority = url.split_once(':')?.1.strip_prefix("//")?.split(['/', '?', '#']).next()?;
-    authority.rsplit('@').next().filter(|server| !server.is_empty())
+    let server = authority.rsplit('@').next()?;
+    // A port that is no number may be the beginning of a password with a slash.
+    let port = server.rsplit_once(':').filter(|_| !server.ends_with(']')).map_or("", |(_, port)| port);
+    (!server.is_empty() && port.bytes().all(|byte| byte.is_ascii_digit())).then_some(server)
 }
 
 #[cfg(test)]
@@ -52,6 +66,6 @@ mod tests {
     fn a_server_has_no_path_and_no_password() {
         assert_eq!(super::server("https://me:secret@pay:8443/a@b?c"), Some("pay:8443"));
         assert_eq!(super::server("http://[::1]?q"), Some("[::1]"));
-        assert_eq!([super::server("/cart"), super::server("file:///cart")], [None, None]);
+        assert_eq!(["/cart", "file:///cart", "http://me:sec/ret@pay"].map(super::server), [None; 3]);
     }
 }

@@ -153,6 +153,25 @@ fn ten_failures_in_500_are_a_cause_but_five_are_not() {
 }
 
 #[test]
+fn a_slow_host_does_not_hide_a_service_that_fails_everywhere() {
+    let report = compared(HEALTHY, 1000, |call| {
+        slow_if(call.host == 2 && call.service != "db", call);
+        call.fails = call.service == "pay" && call.trace % 3 == 0;
+    });
+    let causes = report.analysis.root_causes.iter().map(|of| of.host.as_ref().unwrap_or(&of.service));
+    assert_eq!(causes.take(2).collect::<Vec<_>>(), ["node-2", "pay"]);
+}
+
+#[test]
+fn failures_that_are_spread_over_many_operations_add_up() {
+    let spread: Change = |call| {
+        call.operation = call.trace % 20;
+        call.fails = call.service == "pay" && call.trace % 21 == 0;
+    };
+    assert_eq!(cause(&compared(|call| call.operation = call.trace % 20, 1000, spread)), "pay: error");
+}
+
+#[test]
 fn a_callee_is_known_by_its_url() {
     let report = compared(HEALTHY, 1000, |call| call.work *= if call.service == "db" { 100 } else { 1 });
     assert_eq!(cause(&report), "db: dependency");
