@@ -134,7 +134,10 @@ pub fn measure() {
             let times = [cpu, one, two, apart, timed(1, || analyze(path))[0]];
             best.iter_mut().zip(times).for_each(|(best, time)| *best = time.min(*best));
         }
-        peer = peer.min(timed(1, || TracesData::decode(&protobuf[..]).expect("it was written correctly"))[0]);
+        // On the main thread: on others, glibc's allocator makes the peer much slower.
+        let begin = ThreadTime::now();
+        let _data = TracesData::decode(&protobuf[..]).expect("it was written correctly");
+        peer = peer.min(begin.elapsed().as_secs_f64());
     }
     let speed =
         |seconds: f64| format!("{:.2} M spans per CPU second ({:.2}×)", SPANS as f64 / 1e6 / seconds, peer / seconds);

@@ -3,7 +3,7 @@
 use super::prelude::*;
 use crate::causal::Peers;
 use crate::statistics::Histogram;
-use crate::store::StatusCode;
+use crate::store::{StatusCode, Sym};
 
 /// The detector.
 pub(super) const DETECTOR: Detector = Detector {
@@ -27,16 +27,20 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     outgoing_calls(view, least, |span, calls| {
         let call = |&call: &u32| store.span(call as usize);
         // Repeated calls of one operation are the subject of `n-plus-one`.
-        names.clear();
-        names
-            .extend(calls.iter().map(|span| (call(span).name(), peers.called(store, view.graph.family(), call(span)))));
-        names.sort_unstable();
-        names.dedup();
+        let mut differ = |callee: &dyn Fn(&u32) -> Option<Sym>| {
+            names.clear();
+            names.extend(calls.iter().map(|span| (call(span).name(), callee(span))));
+            names.sort_unstable();
+            names.dedup();
+            names.len() >= least
+        };
+        // Client spans of different callees often have the same name.
+        let mut differ = || differ(&|_| None) || differ(&|span| peers.called(store, view.graph.family(), call(span)));
         let times = || calls.iter().map(|span| call(span).duration());
         let saving = times().fold(0, u64::saturating_add) - times().max().unwrap_or(0);
         // A call after a failed one may be its fallback.
         let succeed = || calls.iter().all(|span| call(span).status() != StatusCode::Error);
-        if saving > 0 && succeed() && names.len() >= least && is_sequential(store, calls) {
+        if saving > 0 && succeed() && is_sequential(store, calls) && differ() {
             savings.push((span, saving.min(store.span(span as usize).duration())));
         }
     });

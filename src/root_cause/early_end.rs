@@ -58,12 +58,14 @@ pub(super) fn reached<'a>(calls: &'a Calls<'_>, step: &'a Step<'_>) -> impl Iter
 }
 
 /// If an operation fails because its last call did, its end says nothing: the error has an origin of its own.
-pub(super) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>) {
+pub(super) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>, is_timed: bool) {
     let has_reason = step.children.last().is_some_and(|last| passes_on(calls, *last)) && calls.has_failed(step.span);
     let spans = std::iter::once(&step.span).chain(&step.children);
     for ((point, is_last), span) in reached(calls, step).zip(spans) {
         let reached = points.entry(point).or_default();
-        reached.durations.add(*span, span.duration());
+        if is_timed {
+            reached.durations.add(*span, span.duration());
+        }
         if !(is_last && has_reason) {
             reached.stops.add(step.span, is_last);
         }

@@ -9,12 +9,15 @@ use super::share::Share;
 use super::timing::{self, Place};
 use super::traffic::Traffic;
 use super::{error_origin, shift, weigh};
+use crate::statistics::mixed;
 use crate::store::{Any, Resource, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The host must explain this share of all additional bad spans, and each service less.
 const MOST: f64 = 0.8;
+/// Of more spans, only some traces are counted. This leaves 200 spans for each of 1,000 hosts.
+const ENOUGH: u64 = 200_000;
 
 /// What can be wrong with a span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -100,8 +103,10 @@ fn count(calls: &Calls<'_>, normal: &Traffic, hosts: &[Sym], is_now: impl Fn(usi
             excess.expected += usual;
         }
     };
-    let spans = calls.family.by_trace().items().iter().map(|&span| calls.store.span(span as usize));
-    for span in spans.filter(|span| is_now(span.trace()) && host(*span) != Sym::EMPTY) {
+    let traces = || calls.family.by_trace().iter().zip(0..).filter(|(_, trace)| is_now(*trace as usize));
+    let one_of = traces().map(|(spans, _)| spans.len() as u64).sum::<u64>().div_ceil(ENOUGH);
+    let spans = traces().filter(|(_, trace)| mixed(*trace).is_multiple_of(one_of)).flat_map(|(spans, _)| spans);
+    for span in spans.map(|&span| calls.store.span(span as usize)).filter(|span| host(*span) != Sym::EMPTY) {
         let step = calls.step(span);
         let usual = || normal.failures.get(&step.operation.map(text)).map(|failing| failing.share.value());
         if span.kind() != SpanKind::Client

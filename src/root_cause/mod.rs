@@ -158,7 +158,7 @@ pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, ana
         let known = normal.knows_nodes(calls.nodes(), store);
         let normal = if known { Cow::Borrowed(normal) } else { Cow::Owned(normal.without_nodes()) };
         calls = if known { calls } else { Calls::of_services(store, family) };
-        let [now] = Traffic::<Sym>::count(&calls, |_| Some(0), |_| true);
+        let [now] = Traffic::<Sym>::count(&calls, |_| Some(0), None);
         let groups = Groups { normal, now: now.named(store), is_now: None, is_steady: false };
         (analysis.root_causes, analysis.compared) = (groups.suspects(&calls), Some(groups.comparison()));
     } else {
@@ -191,7 +191,7 @@ fn add_failing(calls: &Calls<'_>, FailedRequests { fails, share }: FailedRequest
     }
     // If half of all requests fail, that is as important as an incident.
     let weight = (2.0 * share).min(1.0);
-    let [normal, now] = Traffic::<Sym>::count(calls, |trace| fails[trace].map(usize::from), |_| true);
+    let [normal, now] = Traffic::<Sym>::count(calls, |trace| fails[trace].map(usize::from), None);
     let [normal, now] = [normal, now].map(|traffic| traffic.named(calls.store));
     let is_now: Vec<bool> = fails.iter().map(|fails| *fails == Some(true)).collect();
     // Perhaps those that succeed are too few, or have nothing in common with the others.

@@ -60,11 +60,11 @@ pub(super) fn find(calls: &Calls<'_>, starts: &[Option<u64>]) -> Option<Incident
         block[*trace] = Some(at * BLOCKS / order.len());
     }
     let sample = sample(calls, &order);
-    let blocks: [Traffic<Sym>; BLOCKS] = Traffic::<Sym>::count(calls, |trace| block[trace], |trace| sample[trace]);
+    let blocks: [Traffic<Sym>; BLOCKS] = Traffic::<Sym>::count(calls, |trace| block[trace], Some(&sample));
     let (from, to) = incident(&blocks, least as usize)?;
     let period = from * PARTS..to * PARTS;
     let side = |trace: usize| block[trace].map(|block| usize::from(period.contains(&block)));
-    let [outside, inside] = Traffic::<Sym>::count(calls, side, |_| true).map(|side| side.named(calls.store));
+    let [outside, inside] = Traffic::<Sym>::count(calls, side, None).map(|side| side.named(calls.store));
     let harms = [
         harm(calls, &outside, &inside, |trace| side(trace) == Some(1)),
         harm(calls, &inside, &outside, |trace| side(trace) == Some(0)),

@@ -27,9 +27,11 @@ impl Share {
     }
 
     pub(super) fn add(&mut self, span: StoredSpan<'_>, shows: bool) {
-        let example = shows.then(|| (span.trace_id(), span.id()));
         self.traces.add(span);
-        self.merge(Self { all: 1, some: u64::from(shows), traces: Traces::default(), example });
+        self.all += 1;
+        if shows {
+            self.merge(Self { some: 1, example: Some((span.trace_id(), span.id())), ..Self::default() });
+        }
     }
 
     pub(super) fn merge(&mut self, other: Self) {

@@ -49,7 +49,7 @@ impl Traffic {
         family: &Family,
         window: impl Fn(usize) -> Option<usize>,
     ) -> [Self; N] {
-        Traffic::<Sym>::count(&Calls::new(store, family), window, |_| true).map(|traffic| traffic.named(store))
+        Traffic::<Sym>::count(&Calls::new(store, family), window, None).map(|traffic| traffic.named(store))
     }
 
     /// The number of traces, and the times at which they started.
@@ -101,11 +101,12 @@ impl Traffic {
 }
 
 impl Traffic<Sym> {
-    /// Counts the traces of several windows in one pass, but only looks into those that `counts` selects.
+    /// Counts the traces of several windows in one pass. A `sample` is for a quick search: it selects the traces to look
+    /// into, and the durations at points are omitted.
     pub(super) fn count<const N: usize>(
         calls: &Calls<'_>,
         window: impl Fn(usize) -> Option<usize>,
-        counts: impl Fn(usize) -> bool,
+        sample: Option<&[bool]>,
     ) -> [Self; N] {
         let mut windows: [Self; N] = std::array::from_fn(|_| Self::default());
         let mut counted: [Counted; N] = std::array::from_fn(|_| Counted::default());
@@ -115,13 +116,13 @@ impl Traffic<Sym> {
                 traffic.traces = traffic.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
             }
         }
-        let window = |trace: usize| window(trace).filter(|_| counts(trace));
+        let window = |trace: usize| window(trace).filter(|_| sample.is_none_or(|sample| sample[trace]));
         for (trace, spans) in calls.family.by_trace().iter().enumerate() {
             let Some(counted) = window(trace).and_then(|window| counted.get_mut(window)) else { continue };
             for &span in spans {
                 let step = calls.step(calls.store.span(span as usize));
                 timing::add(&mut counted.timings, calls, &step);
-                early_end::add(&mut counted.points, calls, &step);
+                early_end::add(&mut counted.points, calls, &step, sample.is_none());
                 error_origin::add(&mut counted.failures, calls, &step);
             }
         }

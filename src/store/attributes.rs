@@ -200,6 +200,7 @@ impl AttributesMark {
 }
 
 impl Attributes {
+    #[inline]
     fn columns(&self, rows: Rows) -> &[Column] {
         if rows.is_empty() { &[] } else { self.shapes.get(self.words[rows.0 as usize]) }
     }
@@ -211,6 +212,7 @@ impl Attributes {
     }
 
     /// The value of a key; the first one if the key is repeated.
+    #[inline]
     pub fn find(&self, rows: Rows, key: Sym) -> Option<Any> {
         let columns = self.columns(rows);
         let at = columns.iter().position(|column| column.0 == key)?;
