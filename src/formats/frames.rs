@@ -58,12 +58,7 @@ pub(super) fn recognise(head: &[u8]) -> Option<Encoding> {
 
 pub(super) fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let mut window = Window { offset: source.offset(), source, bytes: Vec::new(), at: 0, ended: false };
-    // Traces shrink to about a tenth.
-    let size = |Message { bytes, .. }: &Message| {
-        let is_compressed = bytes.windows(ZSTD.len()).take(HEADER + 1).any(|start| start == ZSTD);
-        bytes.len() * if is_compressed { 10 } else { 1 }
-    };
-    in_order::decode(|| window.next(), size, decode, into)
+    in_order::decode(|| window.next(), |message| message.bytes.len(), decode, into)
 }
 
 // ---- from bytes to messages ------------------------------------------------------------------------------------
