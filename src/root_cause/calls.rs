@@ -3,10 +3,11 @@
 //! A *visit* is a connected part of a trace within one service: from a span whose parent belongs to another service (or
 //! is missing) down to the calls to other services.
 
+use super::instance::InstanceKey;
 use super::messages::Messages;
 use super::parties::Parties;
 use crate::causal::{Failures, Family, Peers, linked_spans};
-use crate::store::{Lists, SpanStore, StoredSpan, Sym};
+use crate::store::{Lists, SpanKind, SpanStore, StoredSpan, Sym};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
@@ -18,6 +19,8 @@ pub(super) struct Calls<'a> {
     peers: Peers,
     pub messages: Messages,
     parties: Parties,
+    /// By resource.
+    instances: Vec<InstanceKey>,
     /// By span.
     has_failed: Vec<bool>,
     /// By span: its first child that belongs to another service, if any.
@@ -63,6 +66,13 @@ pub(super) struct Step<'a> {
     pub callee: Option<StoredSpan<'a>>,
 }
 
+impl Step<'_> {
+    /// Whether the span handles a request, and calls other services without client spans.
+    pub(super) fn calls_directly(&self) -> bool {
+        self.span.kind() == SpanKind::Server && self.callee.is_some_and(|callee| callee.kind() == SpanKind::Server)
+    }
+}
+
 impl<'a> Calls<'a> {
     /// O(n log n).
     pub(super) fn new(store: &'a SpanStore, family: &'a Family) -> Self {
@@ -81,7 +91,8 @@ impl<'a> Calls<'a> {
         let has_failed = store.iter().map(|span| failures.has_failed(store, span)).collect();
         let callee = callees(store, family, &parties);
         let mut visit = visits(store, family, &parties);
-        let waiting = store.iter().filter(|span| span.duration() > 0 && callee[span.index()].is_some());
+        let calling = store.iter().filter(|span| callee[span.index()].is_some());
+        let waiting = calling.filter(|span| span.duration() > 0 && span.kind() != SpanKind::Server);
         let wait =
             |span: StoredSpan<'_>| Wait { visit: visit[span.index()], start: span.start(), end: span.end(), total: 0 };
         let mut waits: Vec<Wait> = waiting.map(wait).collect();
@@ -105,6 +116,7 @@ impl<'a> Calls<'a> {
         visit.iter_mut().for_each(|visit| *visit = numbers[*visit as usize]);
         Self {
             has_failed,
+            instances: store.resources().iter().map(|of| InstanceKey::of(store.text(of.process().1))).collect(),
             peers: Peers::new(store),
             store,
             family,
@@ -141,6 +153,10 @@ impl<'a> Calls<'a> {
     /// The same as text.
     pub(super) fn party_text(&self, span: StoredSpan<'_>) -> &'a str {
         self.store.text(self.party(span))
+    }
+
+    pub(super) fn instance(&self, span: StoredSpan<'_>) -> InstanceKey {
+        self.instances[span.resource_id().index()]
     }
 
     /// The nodes of clusters, each with its service.

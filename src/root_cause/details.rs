@@ -2,6 +2,7 @@
 //! explains, and which services wait for it.
 
 use super::calls::{Calls, Operation};
+use super::instance::InstanceKey;
 use super::share::Share;
 use super::shift::Shift;
 use super::timing::{self, Place};
@@ -11,7 +12,7 @@ use super::{early_end, error_origin};
 use crate::causal::critical_path;
 use crate::outcome::{Impact, RootCause};
 use crate::store::{StoredSpan, Sym};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A span that a clue is about.
 struct Sighting<'a> {
@@ -32,7 +33,7 @@ pub(super) fn complete(
     let seen = sightings(calls, clue, party);
     cause.onset_ns = onset(&seen, clue.usual());
     if cause.instance.is_none() {
-        cause.instance = instances(&seen).map(|instances| {
+        cause.instance = named(calls, &seen, clue).or_else(|| instances(&seen)).map(|instances| {
             let names = instances.into_iter().map(|instance| calls.store.text(instance));
             names.collect::<Vec<_>>().join(", ")
         });
@@ -128,6 +129,14 @@ fn onset(seen: &[Sighting<'_>], usual: f64) -> Option<u64> {
         }
     }
     seen.get(period.start).map(|sighting| sighting.span.start())
+}
+
+/// The instances of the suspect that a clue is about, if it is only about some.
+fn named(calls: &Calls<'_>, seen: &[Sighting<'_>], clue: &Clue<'_>) -> Option<Vec<Sym>> {
+    let Clue::Timing(_, shift) = clue else { return None };
+    let mut all: BTreeSet<Sym> = seen.iter().map(|sighting| sighting.instance).collect();
+    all.retain(|name| *name != Sym::EMPTY && shift.instances.contains(&InstanceKey::of(calls.store.text(*name))));
+    (!all.is_empty()).then(|| all.into_iter().collect())
 }
 
 /// The instances that show the change, if others of the service do not.

@@ -29,12 +29,15 @@ pub(super) struct Reached {
     pub stops: Share,
     /// Durations of the preceding call, or of the whole operation at the first point.
     pub durations: Samples,
+    /// How many of the preceding calls went to another service without a client span.
+    pub direct: u64,
 }
 
 impl Reached {
     pub(super) fn merge(&mut self, other: Self) {
         self.stops.merge(other.stops);
         self.durations.merge(other.durations);
+        self.direct += other.direct;
     }
 }
 
@@ -63,6 +66,7 @@ pub(super) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, 
     let spans = std::iter::once(&step.span).chain(&step.children);
     for ((point, is_last), span) in reached(calls, step).zip(spans) {
         let reached = points.entry(point).or_default();
+        reached.direct += u64::from(step.calls_directly() && calls.party(*span) != step.operation.service);
         if is_timed {
             reached.durations.add(*span, span.duration());
         }

@@ -27,7 +27,8 @@ pub(super) fn surge(party: &str, normal: &Traffic, now: &Traffic) -> Option<[f64
         let is_call = |place: &Place<String>| matches!(place, Place::Gap { service, .. } if service == party);
         let inner = traffic.timings.iter().filter(|(place, _)| is_call(place)).map(|(_, calls)| calls.count);
         let outer = traffic.roots.iter().filter(|([service, _], _)| service == party).map(|(_, calls)| calls.count);
-        let calls = Some(inner.chain(outer).sum::<u64>()).filter(|calls| *calls >= MANY)?;
+        let direct = traffic.direct_calls().filter(|(_, callee, _)| *callee == party).map(|(.., calls)| calls);
+        let calls = Some(inner.chain(outer).chain(direct).sum::<u64>()).filter(|calls| *calls >= MANY)?;
         Some(rate(traffic, q)? * calls as f64 / traffic.arrivals.count as f64)
     };
     let (usual, peak, present) = (calls(normal, 0.5)?, calls(normal, 0.95)?, calls(now, 0.5)?);

@@ -13,6 +13,7 @@ mod error_origin;
 mod failing;
 mod host;
 mod idle;
+mod instance;
 mod load;
 mod messages;
 mod more_calls;

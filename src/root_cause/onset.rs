@@ -14,7 +14,7 @@ use super::share::Share;
 use super::shift::Moments;
 use super::traffic::Traffic;
 use super::weigh::{self, Clue};
-use super::{LEAST, host};
+use super::{LEAST, host, instance};
 use crate::statistics::{grouped, mixed};
 use crate::store::Sym;
 use std::collections::BTreeMap;
@@ -137,7 +137,7 @@ fn incident(blocks: &[Traffic<Sym>; BLOCKS], least: usize) -> Option<(usize, usi
     let timings = by_block(blocks, |block| block.timings.iter().map(|(place, samples)| (place, Moments::of(samples))));
     // Additional calls only show in the duration of the whole request.
     let roots = by_block(blocks, |block| block.roots.iter().map(|(root, samples)| (root, Moments::of(samples))));
-    for blocks in timings.into_values().chain(roots.into_values()) {
+    for blocks in timings.into_values().chain(roots.into_values()).chain(by_instance(blocks)) {
         let sums = running(&blocks, &order, Moments::plus);
         add(&mut differences, &periods, &sums, Moments::minus, Moments::change);
         groups.push(blocks);
@@ -197,6 +197,26 @@ fn by_block<'a, K: Ord, V: Copy + Default, I: Iterator<Item = (K, V)>>(
         }
     }
     all
+}
+
+/// The durations of each instance that shares a place with others, and has enough spans there for two periods.
+fn by_instance(blocks: &[Traffic<Sym>; BLOCKS]) -> Vec<[Moments; BLOCKS]> {
+    let mut places: BTreeMap<_, BTreeMap<_, Vec<(usize, Moments)>>> = BTreeMap::new();
+    for (at, block) in blocks.iter().enumerate() {
+        for (place, samples) in &block.timings {
+            let instances = places.entry(place).or_default();
+            instance::moments(samples)
+                .into_iter()
+                .for_each(|(key, of)| instances.entry(key).or_default().push((at, of)));
+        }
+    }
+    let shared = places.into_values().filter(|instances| instances.len() > 1).flat_map(BTreeMap::into_values);
+    let dense = |seen: Vec<(usize, Moments)>| {
+        let mut blocks = [Moments::default(); BLOCKS];
+        seen.into_iter().for_each(|(at, moments)| blocks[at] = moments);
+        blocks
+    };
+    shared.filter(|seen| seen.len() >= SLICES).map(dense).collect()
 }
 
 /// The sums over the first slices, from none to all of them, with the blocks in some order.

@@ -1,7 +1,9 @@
 //! A bounded, reproducible sample of spans with a duration each.
 
+use super::instance::InstanceKey;
 use crate::statistics::{mixed, quantiles};
 use crate::store::StoredSpan;
+use std::collections::BTreeSet;
 
 /// Number of spans in a sample: enough to notice that 2 % of the calls became slow.
 const KEPT: usize = 800;
@@ -15,6 +17,7 @@ pub(super) struct Sample {
     pub ns: u64,
     pub trace: u128,
     pub span: u64,
+    pub instance: InstanceKey,
 }
 
 /// The number of traces that some spans belong to. Spans of one trace are not independent: they are often slow for the
@@ -64,6 +67,11 @@ pub(super) struct Samples {
 
 impl Samples {
     pub(super) fn add(&mut self, span: StoredSpan<'_>, ns: u64) {
+        self.add_on(InstanceKey::default(), span, ns);
+    }
+
+    /// Adds a duration that an instance is responsible for.
+    pub(super) fn add_on(&mut self, instance: InstanceKey, span: StoredSpan<'_>, ns: u64) {
         let (trace, id) = (span.trace_id(), span.id());
         let order = mixed(trace as u64 ^ mixed((trace >> 64) as u64 ^ mixed(id)));
         self.count += 1;
@@ -71,7 +79,7 @@ impl Samples {
         if self.left_out.is_some_and(|left_out| order > left_out) {
             return;
         }
-        self.kept.push(Sample { order, ns, trace, span: id });
+        self.kept.push(Sample { order, ns, trace, span: id, instance });
         if self.kept.len() >= 2 * KEPT {
             self.shrink();
         }
@@ -105,6 +113,14 @@ impl Samples {
     /// A quantile of the durations in nanoseconds; 0 if there are none.
     pub(super) fn quantile(&self, q: f64) -> u64 {
         quantiles(&mut self.kept.iter().map(|sample| sample.ns).collect::<Vec<_>>(), [q])[0]
+    }
+
+    /// The part from some instances.
+    pub(super) fn on(&self, instances: &BTreeSet<InstanceKey>) -> Self {
+        let kept: Vec<Sample> = self.kept.iter().filter(|of| instances.contains(&of.instance)).copied().collect();
+        let traces: BTreeSet<u128> = kept.iter().map(|sample| sample.trace).collect();
+        let count = self.count * kept.len() as u64 / self.kept.len().max(1) as u64;
+        Self { count, traces: Traces::of(traces.len() as u64), kept, left_out: None }
     }
 
     pub(super) fn kept(&self) -> &[Sample] {

@@ -15,7 +15,7 @@ pub(super) struct Share {
 
 /// Minimum significance of a rise in standard errors. Hundreds of shares are tested at once; by chance, one test in
 /// 30,000 exceeds four standard errors.
-const CERTAIN: f64 = 4.0;
+pub(super) const CERTAIN: f64 = 4.0;
 
 /// Minimum number of traces to compare shares.
 const LEAST: u64 = 3;

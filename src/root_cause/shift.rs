@@ -1,7 +1,9 @@
 //! The change of the durations of a group.
 
+use super::instance::InstanceKey;
 use super::samples::{Sample, Samples, Traces};
-use super::share::Share;
+use super::share::{CERTAIN, Share};
+use std::collections::BTreeSet;
 
 /// Durations before and after, in milliseconds.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -24,6 +26,8 @@ pub(super) struct Shift {
     pub usual: f64,
     /// Whether it is slower so strongly, and in so many traces, that it needs no confirmation by other groups.
     pub is_obvious: bool,
+    /// The instances that the present durations are from; empty for all.
+    pub instances: BTreeSet<InstanceKey>,
 }
 
 /// Differences much smaller than this, in milliseconds, are ignored.
@@ -70,8 +74,7 @@ impl Shift {
             counts: [normal.count, now.count],
             traces,
             example: (example.trace, example.span),
-            usual: 0.0,
-            is_obvious: false,
+            ..Self::default()
         };
         let beyond = before.iter().filter(|sample| shift.is_beyond(sample.ns as f64 / 1e6)).count();
         shift.usual = beyond as f64 / before.len() as f64;
@@ -159,8 +162,12 @@ pub(super) struct Moments([f64; 3]);
 
 impl Moments {
     pub(super) fn of(samples: &Samples) -> Self {
-        let logarithms = samples.kept().iter().map(|sample| (sample.ns as f64 / 1e6 + UNIT).ln());
-        Self(logarithms.fold([0.0; 3], |[n, sum, squares], log| [n + 1.0, sum + log, squares + log * log]))
+        samples.kept().iter().map(Self::of_one).fold(Self::default(), Self::plus)
+    }
+
+    pub(super) fn of_one(sample: &Sample) -> Self {
+        let log = (sample.ns as f64 / 1e6 + UNIT).ln();
+        Self([1.0, log, log * log])
     }
 
     /// A share as values of 0 and 2, whose variance is at most 1.
@@ -200,6 +207,14 @@ impl Moments {
         let [n, _, squares] = self.0;
         let deviations = (squares - n * self.mean().powi(2)).max(0.0);
         (deviations + ASSUMED) / (n + ASSUMED) / n
+    }
+
+    /// A lower bound on how much longer these durations are than others, in powers of e; not positive if it can be chance.
+    pub(super) fn least_rise(self, other: Self) -> f64 {
+        if self.0[0] < 0.5 || other.0[0] < 0.5 {
+            return 0.0;
+        }
+        self.mean() - other.mean() - CERTAIN * (self.error() + other.error()).sqrt()
     }
 
     /// How much durations changed, in powers of e, less what chance explains.

@@ -150,6 +150,11 @@ fn unnamed((trace, span): (u128, u64)) -> SpanRef {
 /// A sentence whose subject is the service, the operation that it is about, and the numbers behind it.
 fn reason(clue: &Clue<'_>, suspect: &str, known: &Suspect<'_>) -> (String, Option<String>, Vec<Evidence>) {
     match clue {
+        Clue::Timing(Place::Own { service, operation }, shift) if service != suspect => {
+            let text =
+                format!("{service} calls it without client spans, and its own time in `{operation}` {}", change(shift));
+            (text, None, timing("call-gap", shift))
+        }
         Clue::Timing(Place::Own { operation, .. }, shift) => {
             let text = format!("its own time in `{operation}` {}", change(shift));
             (text, Some(operation.clone()), timing("own-time", shift))

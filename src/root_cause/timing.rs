@@ -4,6 +4,8 @@
 //! network and queues in front of the callee. Only durations are used, so the clocks may differ. If the callee records no
 //! spans, as many databases do, the gap is the whole call. Nobody waits for the handling of a message: its gap is the
 //! time until then.
+//!
+//! Without a client span, a call is *direct*: its gap can't be separated from the self time of the caller.
 
 use super::calls::{Calls, Step};
 use super::samples::Samples;
@@ -77,6 +79,9 @@ pub(super) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<(Place<Sym>,
     let is_message = |child: &StoredSpan<'_>| child.kind() == SpanKind::Consumer;
     let peer = Some(step.operation.peer).filter(|peer| *peer != Sym::EMPTY);
     Some(match step.callee.filter(|callee| !is_message(callee)) {
+        Some(_) if step.calls_directly() => {
+            (Place::Own { service: caller, operation: span.name() }, span.duration().saturating_sub(running(step)))
+        }
         Some(callee) => {
             let place =
                 Place::Gap { caller, service: calls.party(callee), operation: callee.name(), is_message: false };
@@ -110,7 +115,9 @@ pub(super) fn add(timings: &mut HashMap<Place<Sym>, Samples>, calls: &Calls<'_>,
         return;
     }
     for (place, ns) in all(calls, step) {
-        timings.entry(place).or_default().add(step.span, ns);
+        let worker = if matches!(place, Place::Gap { is_message: false, .. }) { step.callee } else { Some(step.span) };
+        let instance = worker.map(|worker| calls.instance(worker)).unwrap_or_default();
+        timings.entry(place).or_default().add_on(instance, step.span, ns);
     }
 }
 

@@ -13,7 +13,7 @@ use super::share::Share;
 use super::shift::{STRONG, Shift};
 use super::timing::{Baselines, Place};
 use super::traffic::Traffic;
-use super::{LEAST, error_origin, load, more_calls, vanished};
+use super::{LEAST, error_origin, instance, load, more_calls, vanished};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -160,6 +160,9 @@ pub(super) fn connection<'a>(party: &str, suspects: &[(&'a str, Suspect<'a>)]) -
 /// Weight of outgoing calls: they all slow down if the service's network does, but also if a service that all of them
 /// need does.
 const CALLS_OUT: f64 = 0.8;
+/// Weight of the self time of a caller without client spans against its callee. Below 1, so that the caller comes first if
+/// nothing else changed; above a half, so that the callee does if two of its callers are slow.
+const DIRECT: f64 = 0.8;
 /// Operations that fail or stop early in half of the calls count as much as the strongest change of a duration.
 pub(super) const BROKEN: f64 = 8.0;
 pub(super) const MOST: f64 = 4.0;
@@ -217,20 +220,31 @@ fn slow<'a>(normal: &'a Traffic, now: &'a Traffic) -> BTreeMap<&'a str, Suspect<
     let mut weights: BTreeMap<&str, [Vec<f64>; 3]> = BTreeMap::new();
     let (mut total, mut strongest) = (0.0, 0.0f64);
     let baselines = Baselines::new(normal, now);
+    let mut direct: BTreeMap<[&str; 2], BTreeSet<&str>> = BTreeMap::new();
+    for (caller, callee, _) in now.direct_calls() {
+        direct.entry([&caller.service, &caller.name]).or_default().insert(callee);
+    }
     for (place, samples) in &now.timings {
-        let Some(shift) = baselines.of(place).and_then(|normal| Shift::new(normal, samples)) else { continue };
+        let Some(shift) = baselines.of(place).and_then(|normal| instance::shift(normal, samples)) else { continue };
         (total, strongest) = (total + shift.weight, strongest.max(shift.weight));
-        let touched: &[(&str, usize)] = match place {
-            Place::Own { service, .. } => &[(service, 0)],
-            // A message to itself.
-            Place::Gap { caller, service, .. } if caller == service => &[(service, 0)],
-            Place::Gap { caller, service, .. } => &[(service, 1), (caller, 2)],
-        };
-        for &(service, side) in touched {
-            weights.entry(service).or_default()[side].push(shift.weight);
+        let mut blame = |service: &'a str, side: usize, weight: f64| {
+            weights.entry(service).or_default()[side].push(weight);
             let suspect = suspects.entry(service).or_default();
             suspect.is_recorded |= side != 1;
-            suspect.clues.push((shift.weight, Clue::Timing(place, shift.clone())));
+            suspect.clues.push((weight, Clue::Timing(place, shift.clone())));
+        };
+        match place {
+            Place::Own { service, operation } => {
+                blame(service, 0, shift.weight);
+                let callees = direct.get(&[&**service, operation]).filter(|_| shift.instances.is_empty());
+                callees.into_iter().flatten().for_each(|callee| blame(callee, 1, DIRECT * shift.weight));
+            }
+            // A message to itself.
+            Place::Gap { caller, service, .. } if caller == service => blame(service, 0, shift.weight),
+            Place::Gap { caller, service, .. } => {
+                blame(service, 1, shift.weight);
+                blame(caller, 2, shift.weight);
+            }
         }
     }
     for (service, weights) in weights {
@@ -266,6 +280,7 @@ fn stopped<'a>(normal: &'a Traffic, now: &'a Traffic, repertoires: &Repertoires<
             Place::Gap { caller, is_message: false, .. } => Some(&**caller),
             _ => None,
         })
+        .chain(now.direct_calls().map(|(caller, ..)| &*caller.service))
         .collect();
     // If a call gets no response, the called service is responsible.
     let silent = |point: &'a Point<String>| {

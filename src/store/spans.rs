@@ -30,6 +30,13 @@ pub struct Resource {
     pub host: Sym,
 }
 
+impl Resource {
+    /// The service, and the instance or else the host.
+    pub fn process(&self) -> (Sym, Sym) {
+        (self.service, if self.instance == Sym::EMPTY { self.host } else { self.instance })
+    }
+}
+
 /// An instrumentation scope.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Scope {
@@ -460,8 +467,7 @@ impl<'a> StoredSpan<'a> {
 
     /// The process that recorded the span, as far as its resource says: the service, and its instance or else its host.
     pub fn process(self) -> (Sym, Sym) {
-        let Resource { service, instance, host, .. } = *self.resource();
-        (service, if instance == Sym::EMPTY { host } else { instance })
+        self.resource().process()
     }
 
     /// The index of the span's instrumentation scope.

@@ -28,6 +28,8 @@ struct Planned {
     fails: bool,
     timeout: u64,
     clock: u64,
+    network: u64,
+    has_client_spans: bool,
 }
 
 type Change = fn(&mut Planned);
@@ -37,7 +39,19 @@ fn serve(to: &mut StoreBuilder, service: &'static str, caller: NewSpan, change: 
     let (trace, id) = (caller.trace_id as u64, mixed(caller.id ^ caller.start));
     let calls = SITE.iter().find(|(name, _)| *name == service).unwrap().1.to_vec();
     let (host, work) = (id % 4, 4 + id % 3);
-    let mut plan = Planned { trace, service, operation: 0, host, work, calls, fails: false, timeout: 60_000, clock: 0 };
+    let mut plan = Planned {
+        trace,
+        service,
+        operation: 0,
+        host,
+        work,
+        calls,
+        fails: false,
+        timeout: 60_000,
+        clock: 0,
+        network: 1,
+        has_client_spans: true,
+    };
     change(&mut plan);
     let resource = to.resource_of(&[("service.name", service), ("host.name", &format!("node-{}", plan.host))]);
     let span = NewSpan { trace_id: caller.trace_id, resource, ..NewSpan::default() };
@@ -48,8 +62,11 @@ fn serve(to: &mut StoreBuilder, service: &'static str, caller: NewSpan, change: 
         let url = [(to.string("url.full"), Any::Str(to.string(&format!("http://{callee}/{trace}"))))];
         let (name, attributes) = (to.string("GET"), to.rows(&url));
         let call = NewSpan { id: mixed(id ^ now), parent: id, kind: 3, name, attributes, start: now, ..span };
-        let (end, failed) = serve(to, callee, call, change);
-        to.span(shown(NewSpan { end, status_code: 2 * i32::from(failed), ..call }));
+        let (end, failed) =
+            serve(to, callee, if plan.has_client_spans { call } else { NewSpan { id, ..call } }, change);
+        if plan.has_client_spans {
+            to.span(shown(NewSpan { end, status_code: 2 * i32::from(failed), ..call }));
+        }
         (now, plan.fails) = (end, plan.fails || failed);
     }
     if service != "db" {
@@ -66,7 +83,7 @@ fn serve(to: &mut StoreBuilder, service: &'static str, caller: NewSpan, change: 
         }));
     }
     let deadline = caller.start + plan.timeout * MS;
-    ((now + MS).min(deadline), plan.fails || now > deadline)
+    ((now + plan.network * MS).min(deadline), plan.fails || now > deadline)
 }
 
 /// Periods of requests, each with the milliseconds between them.
@@ -134,6 +151,41 @@ fn causes_are_found_with_and_without_a_reference() {
 fn a_host_that_was_always_slow_is_no_news() {
     let old: Change = |call| slow_if(call.host == 2, call);
     assert_eq!(cause(&compared(old, 1000, old)), "");
+}
+
+/// `pay` runs on 12 hosts from `first` on. The third is slower by a factor.
+fn pods(call: &mut Planned, first: u64, factor: u64) {
+    if call.service == "pay" {
+        call.host = first + call.trace % 12;
+        call.work *= if call.host == first + 2 { factor } else { 1 };
+    }
+}
+
+#[test]
+fn one_slow_instance_among_many_is_named() {
+    let [normal, slow]: [Change; 2] = [|call| pods(call, 10, 1), |call| pods(call, 10, 3)];
+    let both = site(&[(1..501, 1000, normal), (1001..1501, 1000, slow)]);
+    for report in [compared(normal, 1000, slow), analyzed(&both, None)] {
+        assert_eq!(cause(&report), "pay: cpu");
+        assert_eq!(report.analysis.root_causes[0].instance.as_deref(), Some("node-12"));
+    }
+    assert_eq!(cause(&compared(normal, 1000, |call| pods(call, 30, 3))), "pay: cpu", "all were replaced");
+    assert_eq!(cause(&compared(slow, 1000, slow)), "", "it was always slow");
+    assert_eq!(cause(&compared(slow, 1000, |call| pods(call, 30, 3))), "", "it was slow under another name");
+}
+
+#[test]
+fn a_caller_without_client_spans_is_told_from_its_callee() {
+    let found = |now: Change| cause(&compared(|call| call.has_client_spans = false, 1000, now));
+    let slow_caller = found(|call| {
+        call.has_client_spans = false;
+        slow_if(call.service == "order", call);
+    });
+    let slow_network = found(|call| {
+        call.has_client_spans = false;
+        call.network = if call.service == "user" { 50 } else { 1 };
+    });
+    assert_eq!([slow_caller, slow_network], ["order: cpu", "user: network"]);
 }
 
 #[test]

@@ -1,0 +1,61 @@
+//! Instances that became slower, while the others of their service are as usual.
+//!
+//! One slow pod of ten hardly changes the durations of its service, but its own spans leave no doubt.
+
+use super::samples::Samples;
+use super::shift::{Moments, Shift};
+use super::weigh::{NOTABLE, WITNESSES};
+use crate::statistics::mixed;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A hash of the name of an instance: unlike a symbol, it is the same in all stores.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct InstanceKey(u64);
+
+impl InstanceKey {
+    pub(super) fn of(name: &str) -> Self {
+        Self(name.bytes().fold(0, |hash, byte| mixed(hash ^ u64::from(byte))))
+    }
+}
+
+/// The durations on each instance.
+pub(super) fn moments(samples: &Samples) -> BTreeMap<InstanceKey, Moments> {
+    let mut all: BTreeMap<InstanceKey, Moments> = BTreeMap::new();
+    for sample in samples.kept() {
+        let sum = all.entry(sample.instance).or_default();
+        *sum = sum.plus(Moments::of_one(sample));
+    }
+    all
+}
+
+/// The change of some durations; if only some instances became slower, the change on those.
+pub(super) fn shift(normal: &Samples, now: &Samples) -> Option<Shift> {
+    let whole = Shift::new(normal, now)?;
+    let instances = slower(normal, now);
+    let there = now.on(&instances);
+    let Some(shift) = Shift::new(normal, &there).filter(|shift| shift.traces[1] >= WITNESSES) else {
+        return Some(whole);
+    };
+    // Their share counts as that of outliers does.
+    let weight = shift.weight * (there.count as f64 / now.count as f64).cbrt();
+    let is_obvious = shift.is_obvious || whole.is_obvious;
+    Some(Shift { weight: weight.max(whole.weight), is_obvious, instances, ..shift })
+}
+
+fn slower(normal: &Samples, now: &Samples) -> BTreeSet<InstanceKey> {
+    let [before, after] = [normal, now].map(moments);
+    let [usual, all] = [&before, &after].map(|of| of.values().copied().fold(Moments::default(), Moments::plus));
+    // An instance that was always slow is no news, not even under a new name.
+    let gone = before.iter().filter(|(key, _)| !after.contains_key(key)).map(|(_, gone)| *gone);
+    let replaced = gone.max_by(|a, b| a.least_rise(usual).total_cmp(&b.least_rise(usual))).unwrap_or(usual);
+    let (mut slower, mut there) = (BTreeSet::new(), Moments::default());
+    for (key, present) in after {
+        let was = before.get(&key).copied().unwrap_or(replaced);
+        if [was, usual, all.minus(present)].into_iter().all(|other| present.least_rise(other) > 0.0) {
+            slower.insert(key);
+            there = there.plus(present);
+        }
+    }
+    let [change, elsewhere] = [there, all.minus(there)].map(|now| Moments::change([usual, now]));
+    if change > NOTABLE && elsewhere < NOTABLE.min(change / 2.0) { slower } else { BTreeSet::new() }
+}
