@@ -312,7 +312,7 @@ fn inside(place: &str, body: u64, into: &mut Reading, decode: impl FnOnce(&mut R
     decode(&mut part);
     part.spans.set_position(0..part.spans.len(), ReadPosition::new(PositionUnit::Byte, body));
     part.skipped.map_positions(|position| format!("{place}, {position}"));
-    into.append(part);
+    into.append(&mut part);
 }
 
 /// Decompresses a message. Returns the beginning of a truncated message, but nothing of a damaged one, because any of

@@ -7,12 +7,19 @@ use super::Reading;
 use std::collections::VecDeque;
 use std::io;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// Parts with at least this many bytes together are decoded by one task.
 const TASK: usize = 1 << 20;
 /// No further parts are read while so many bytes wait.
 const WAITING: usize = 64 << 20;
+
+/// Emptied results. Tasks use them again, because growing new ones takes a tenth of their time.
+type Spare = Mutex<Vec<Reading>>;
+
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
 
 /// What a task decodes, and where the result goes; empty once a thread has begun with it.
 struct Task<T>(Mutex<Option<(Vec<T>, SyncSender<Reading>)>>);
@@ -20,13 +27,13 @@ struct Task<T>(Mutex<Option<(Vec<T>, SyncSender<Reading>)>>);
 impl<T> Task<T> {
     /// Takes the parts, if nobody has begun with them.
     fn begin(&self) -> Option<(Vec<T>, SyncSender<Reading>)> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).take()
+        locked(&self.0).take()
     }
 
     /// Decodes the parts, if nobody has begun with them.
-    fn run(&self, decode: &impl Fn(&T, &mut Reading)) -> bool {
+    fn run(&self, decode: &impl Fn(&T, &mut Reading), spare: &Spare) -> bool {
         let Some((parts, result)) = self.begin() else { return false };
-        let mut reading = Reading::default();
+        let mut reading = locked(spare).pop().unwrap_or_default();
         parts.iter().for_each(|part| decode(part, &mut reading));
         result.send(reading).is_ok()
     }
@@ -44,7 +51,7 @@ pub(super) fn decode<T: Send>(
 ) -> io::Result<()> {
     let threads = rayon::current_num_threads();
     let ahead = if threads == 1 { 1 } else { 2 * threads };
-    let decode = &decode;
+    let (decode, spare) = (&decode, &Spare::default());
     rayon::scope(|scope| {
         let mut tasks: VecDeque<(Arc<Task<T>>, Receiver<Reading>, usize)> = VecDeque::new();
         let mut end = None;
@@ -69,7 +76,7 @@ pub(super) fn decode<T: Send>(
                 let task = Arc::new(Task(Mutex::new(Some((parts, sender)))));
                 tasks.push_back((task.clone(), result, bytes));
                 scope.spawn(move |_| {
-                    task.run(decode);
+                    task.run(decode, spare);
                 });
             }
             let Some((first, result, _)) = tasks.pop_front() else { return end.unwrap_or(Ok(())) };
@@ -79,10 +86,12 @@ pub(super) fn decode<T: Send>(
             }
             // Another thread decodes them. Until it is done, this one decodes later parts.
             let mut reading = result.try_recv();
-            while reading.is_err() && tasks.iter().any(|(task, ..)| task.run(decode)) {
+            while reading.is_err() && tasks.iter().any(|(task, ..)| task.run(decode, spare)) {
                 reading = result.try_recv();
             }
-            into.append(reading.or_else(|_| result.recv()).expect("the decoder does not panic"));
+            let mut reading = reading.or_else(|_| result.recv()).expect("the decoder does not panic");
+            into.append(&mut reading);
+            locked(spare).push(reading);
         }
     })
 }

@@ -255,11 +255,12 @@ pub struct Reading {
 }
 
 impl Reading {
-    /// Appends the result of a later part of the same input.
-    fn append(&mut self, part: Reading) {
+    /// Appends the result of a later part of the same input, and leaves that empty.
+    fn append(&mut self, part: &mut Reading) {
         self.spans.append(&part.spans);
-        self.skipped.append(part.skipped);
-        self.ignored.add(part.ignored);
+        self.skipped.append(std::mem::take(&mut part.skipped));
+        self.ignored.add(std::mem::take(&mut part.ignored));
+        part.spans.clear();
     }
 }
 

@@ -10,6 +10,7 @@ use foldhash::fast::RandomState;
 use hashbrown::HashTable;
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::Range;
+use std::sync::LazyLock;
 
 /// A span to be added; its strings and attribute rows are already in the builder.
 #[derive(Clone, Copy, Debug, Default)]
@@ -346,6 +347,13 @@ impl StoreBuilder {
         store.spans.truncate(mark.spans);
         store.events.truncate(mark.events);
         store.links.truncate(mark.links);
+    }
+
+    /// Removes all spans and what they refer to, but keeps the memory.
+    pub(crate) fn clear(&mut self) {
+        static EMPTY: LazyLock<StoreMark> = LazyLock::new(|| StoreBuilder::new().mark());
+        self.strings.clear(&mut self.store.strings);
+        self.reset(&EMPTY);
     }
 
     /// Changes a span's id and parent.

@@ -19,6 +19,8 @@ pub(crate) struct Repeated {
     changes: Vec<Change>,
     /// The attributes of a list with too many changes.
     all: Vec<(Sym, Packed)>,
+    /// Memory for the next new list.
+    spare: Vec<Part>,
 }
 
 #[derive(Debug, Default)]
@@ -28,6 +30,14 @@ struct List {
     text: Vec<u8>,
     parts: Vec<Part>,
     rows: Rows,
+}
+
+impl List {
+    fn clear(&mut self) {
+        self.text.clear();
+        self.parts.clear();
+        self.rows = Rows::default();
+    }
 }
 
 /// An attribute in the text of a list, with what separates it from the next one.
@@ -58,7 +68,7 @@ pub(crate) struct Progress {
 impl Repeated {
     /// Forgets what was read after the store had this size.
     pub(super) fn truncate(&mut self, mark: &AttributesMark) {
-        self.lists.iter_mut().filter(|list| !mark.has(list.rows)).for_each(|list| *list = List::default());
+        self.lists.iter_mut().filter(|list| !mark.has(list.rows)).for_each(List::clear);
     }
 
     /// Begins to read the attributes of something with this name, and of this kind. Each attribute begins with `field`.
@@ -132,7 +142,9 @@ impl Repeated {
         if has_same_keys && let Some(rows) = store.push_like(list.rows, values) {
             return rows;
         }
-        list.parts = parts(&list.parts, &self.changes, progress.next).copied().collect();
+        self.spare.clear();
+        parts(&list.parts, &self.changes, progress.next).for_each(|part| self.spare.push(*part));
+        std::mem::swap(&mut list.parts, &mut self.spare);
         list.rows = store.push_rows(list.parts.iter().map(|part| part.attribute));
         list.text.clear();
         list.text.extend_from_slice(text);

@@ -245,6 +245,15 @@ impl StringIndex {
         (!symbols.is_empty()).then_some(symbols)
     }
 
+    /// Removes all strings but the empty one, without looking them up.
+    pub(super) fn clear(&mut self, strings: &mut Strings) {
+        self.table.clear();
+        self.collected.clear();
+        self.new_values = Self::default().new_values;
+        strings.ends.truncate(1);
+        strings.text.clear();
+    }
+
     /// Removes all strings but the first `count`.
     pub(super) fn truncate(&mut self, strings: &mut Strings, count: usize) {
         for at in count..strings.len() {
