@@ -141,6 +141,6 @@ fn main() {
         );
     }
     if "otlp spans".contains(&only) {
-        traces::measure();
+        traces::measure(arguments.iter().skip_while(|word| *word != "--peer").nth(1).map(String::as_str));
     }
 }

@@ -12,6 +12,7 @@ use prost::Message;
 use std::fmt::Write;
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 use std::time::Instant;
 
 const SPANS: usize = 1_000_000;
@@ -112,8 +113,15 @@ fn timed<T>(threads: usize, work: impl FnOnce() -> T + Send) -> [f64; 2] {
     })
 }
 
+/// The CPU seconds that the program in `otel-arrow/` needs for a file.
+fn into_arrow(program: &str, path: &Path) -> f64 {
+    let output = Command::new(program).arg(path).output().expect("the peer can be run").stdout;
+    let seconds = String::from_utf8_lossy(&output).strip_prefix(&format!("{SPANS} ")).map(|rest| rest.trim().parse());
+    seconds.expect("the peer read all spans").expect("a number")
+}
+
 /// Prints the best of seven runs. The runs of all kinds alternate, so that other load on the machine affects all of them.
-pub fn measure() {
+pub fn measure(otel_arrow: Option<&str>) {
     let formats = ["otlp-json", "otlp-proto"];
     let paths = formats.map(|format| Path::new(env!("CARGO_TARGET_TMPDIR")).join(format));
     fs::write(&paths[0], json_lines()).expect("a file can be written");
@@ -122,7 +130,9 @@ pub fn measure() {
     written.expect("memory can be written");
     fs::write(&paths[1], &protobuf).expect("a file can be written");
     let (mut best, mut peer) = ([[f64::MAX; 5]; 2], f64::MAX);
+    let mut arrow = Vec::new();
     for _ in 0..7 {
+        arrow.extend(otel_arrow.map(|program| into_arrow(program, &paths[1])));
         for ((format, path), best) in formats.iter().zip(&paths).zip(&mut best) {
             let read = |threads| timed(threads, || read(path, format));
             let ([cpu, one], [_, two]) = (read(1), read(2));
@@ -142,6 +152,9 @@ pub fn measure() {
     let speed =
         |seconds: f64| format!("{:.2} M spans per CPU second ({:.2}×)", SPANS as f64 / 1e6 / seconds, peer / seconds);
     println!("opentelemetry-proto's structs from protobuf in memory: {}", speed(peer));
+    if let Some(arrow) = arrow.into_iter().reduce(f64::min) {
+        println!("otel-arrow's tables from protobuf in memory: {}", speed(arrow));
+    }
     for (format, [cpu, one, two, apart, whole]) in formats.iter().zip(best) {
         println!("{format:<10} reading: {} | analyze: {}", speed(cpu), speed(whole));
         println!("{:<10} two threads: {:.2}× | two independent readers: {:.2}×", "", one / two, 2.0 * one / apart);
