@@ -110,6 +110,9 @@ impl Incident {
             let scores = scores(normal, now);
             let score =
                 |service: &str| scores.iter().find(|(name, _)| name == service).map_or(0.0, |(_, score)| *score);
+            // Peers without spans compete too.
+            let mut services = services.clone();
+            services.extend(scores.iter().map(|(name, _)| &**name).chain([&*label.service]));
             let scored = || services.iter().filter(|service| !service.is_empty()).map(|service| score(service));
             let faulty = score(&label.service);
             let above = scored().filter(|score| *score > faulty).count() as f64;

@@ -69,7 +69,7 @@ fn shows(calls: &Calls<'_>, clue: &Clue<'_>, span: StoredSpan<'_>) -> Option<boo
         Clue::Timing(place, shift) => {
             let party = calls.party_text(span);
             let (is_there, operation) = match place {
-                Place::Own { service, operation } => (service == party, operation),
+                Place::Own { service, operation, .. } => (service == party, operation),
                 Place::Gap { caller, service, operation, .. } => (caller == party || service == party, operation),
             };
             // Places have the name of the span or of its callee.

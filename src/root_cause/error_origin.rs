@@ -5,7 +5,7 @@
 
 use super::calls::{Calls, Operation, Step};
 use super::samples::Traces;
-use super::share::Share;
+use super::share::{self, Share};
 use super::traffic::Traffic;
 use crate::store::{SpanKind, StatusCode, StoredSpan, Sym};
 use foldhash::HashMap;
@@ -83,11 +83,6 @@ impl Failing<String> {
     }
 }
 
-/// The probability that chance makes any operation or service seem to fail more often.
-const CHANCE: f64 = 0.005;
-/// Fewer failures can't reach that probability in two groups of the same size.
-const TESTABLE: u64 = 8;
-
 /// The operations that fail at least twice as often as before, by a test that needs only a few failures. If the failures of a
 /// service are spread over its operations, it is the one with the most.
 pub(super) fn rare_rises<'a>(normal: &Traffic, now: &'a Traffic) -> BTreeSet<&'a Operation<String>> {
@@ -103,14 +98,9 @@ pub(super) fn rare_rises<'a>(normal: &Traffic, now: &'a Traffic) -> BTreeSet<&'a
     let pooled = groups.into_iter().filter_map(|members| {
         let shares = [0, 1].map(|side| members.iter().fold(Share::default(), |sum, (_, of)| sum.plus(of[side])));
         let (worst, _) = members.into_iter().max_by_key(|(_, [_, now])| now.some)?;
-        // What hardly ever fails can raise no false alarm, and does not count as a test (Tarone, 1990).
-        (shares[1].some >= TESTABLE).then_some((worst, shares))
+        Some((worst, shares))
     });
-    let tests: Vec<_> = pooled.collect();
-    let rose = |[before, now]: [Share; 2]| {
-        now.value() > 2.0 * before.value() && now.chance(before) < CHANCE / tests.len() as f64
-    };
-    tests.iter().filter(|(_, shares)| rose(*shares)).map(|(operation, _)| *operation).collect()
+    share::doubled(pooled).into_iter().collect()
 }
 
 /// Whether an error begins in a span: it failed, and no child explains it.

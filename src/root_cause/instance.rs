@@ -28,18 +28,17 @@ pub(super) fn moments(samples: &Samples) -> BTreeMap<InstanceKey, Moments> {
     all
 }
 
-/// The change of some durations; if only some instances became slower, the change on those.
-pub(super) fn shift(normal: &Samples, now: &Samples) -> Option<Shift> {
-    let whole = Shift::new(normal, now)?;
+/// If only some instances became slower, the change on those; otherwise the `whole` change.
+pub(super) fn narrowed(whole: Shift, normal: &Samples, now: &Samples) -> Shift {
     let instances = slower(normal, now);
     let there = now.on(&instances);
     let Some(shift) = Shift::new(normal, &there).filter(|shift| shift.traces[1] >= WITNESSES) else {
-        return Some(whole);
+        return whole;
     };
     // Their share counts as that of outliers does.
     let weight = shift.weight * (there.count as f64 / now.count as f64).cbrt();
     let is_obvious = shift.is_obvious || whole.is_obvious;
-    Some(Shift { weight: weight.max(whole.weight), is_obvious, instances, ..shift })
+    Shift { weight: weight.max(whole.weight), is_obvious, instances, ..shift }
 }
 
 fn slower(normal: &Samples, now: &Samples) -> BTreeSet<InstanceKey> {
@@ -51,6 +50,10 @@ fn slower(normal: &Samples, now: &Samples) -> BTreeSet<InstanceKey> {
     let (mut slower, mut there) = (BTreeSet::new(), Moments::default());
     for (key, present) in after {
         let was = before.get(&key).copied().unwrap_or(replaced);
+        // If a slow instance became faster, its expensive requests moved to another one.
+        if before.contains_key(&key) && was.least_rise(present) > 0.0 && was.least_rise(usual) > 0.0 {
+            return BTreeSet::new();
+        }
         if [was, usual, all.minus(present)].into_iter().all(|other| present.least_rise(other) > 0.0) {
             slower.insert(key);
             there = there.plus(present);

@@ -2,6 +2,7 @@
 //!
 //! More traffic alone is no evidence: it may do no harm, and the sampling rate may have changed.
 
+use super::direct;
 use super::shift::Shift;
 use super::timing::Place;
 use super::traffic::Traffic;
@@ -27,7 +28,7 @@ pub(super) fn surge(party: &str, normal: &Traffic, now: &Traffic) -> Option<[f64
         let is_call = |place: &Place<String>| matches!(place, Place::Gap { service, .. } if service == party);
         let inner = traffic.timings.iter().filter(|(place, _)| is_call(place)).map(|(_, calls)| calls.count);
         let outer = traffic.roots.iter().filter(|([service, _], _)| service == party).map(|(_, calls)| calls.count);
-        let direct = traffic.direct_calls().filter(|(_, callee, _)| *callee == party).map(|(.., calls)| calls);
+        let direct = direct::calls(traffic).filter(|(_, callee, _)| *callee == party).map(|(.., calls)| calls);
         let calls = Some(inner.chain(outer).chain(direct).sum::<u64>()).filter(|calls| *calls >= MANY)?;
         Some(rate(traffic, q)? * calls as f64 / traffic.arrivals.count as f64)
     };

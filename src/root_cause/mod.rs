@@ -8,6 +8,7 @@
 
 mod calls;
 mod details;
+mod direct;
 mod early_end;
 mod error_origin;
 mod failing;
@@ -23,6 +24,7 @@ mod repertoire;
 mod samples;
 mod share;
 mod shift;
+mod stalls;
 mod story;
 mod timing;
 mod traffic;

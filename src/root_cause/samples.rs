@@ -123,6 +123,14 @@ impl Samples {
         Self { count, traces: Traces::of(traces.len() as u64), kept, left_out: None }
     }
 
+    /// One span of each trace, because a trace with more spans is more likely to have a slow one.
+    pub(super) fn one_per_trace(&self) -> Vec<&Sample> {
+        let mut first: Vec<&Sample> = self.kept.iter().collect();
+        first.sort_unstable_by_key(|sample| (sample.trace, *sample));
+        first.dedup_by_key(|sample| sample.trace);
+        first
+    }
+
     pub(super) fn kept(&self) -> &[Sample] {
         &self.kept
     }

@@ -88,6 +88,20 @@ impl Share {
     }
 }
 
+/// The probability that chance makes any of the groups seem to have doubled.
+const CHANCE: f64 = 0.005;
+/// Fewer events can't reach that probability in two samples of the same size.
+const TESTABLE: u64 = 8;
+
+/// The groups in which a rare event is at least twice as frequent as before, and not by chance.
+pub(super) fn doubled<T>(groups: impl Iterator<Item = (T, [Share; 2])>) -> Vec<T> {
+    // What hardly ever happens can raise no false alarm, and does not count as a test (Tarone, 1990).
+    let tests: Vec<_> = groups.filter(|(_, [_, now])| now.some >= TESTABLE).collect();
+    let level = CHANCE / tests.len() as f64;
+    let rose = |[before, now]: [Share; 2]| now.value() > 2.0 * before.value() && now.chance(before) < level;
+    tests.into_iter().filter(|(_, shares)| rose(*shares)).map(|(group, _)| group).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

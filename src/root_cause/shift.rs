@@ -45,6 +45,11 @@ pub(super) const STRONG: f64 = 1.0;
 impl Shift {
     /// `None` if either side has no samples.
     pub(super) fn new(normal: &Samples, now: &Samples) -> Option<Self> {
+        Self::knowing(normal, now, false)
+    }
+
+    /// If other groups confirm that calls `stall`, the outliers of this one need not rule out chance.
+    pub(super) fn knowing(normal: &Samples, now: &Samples, stall: bool) -> Option<Self> {
         let (before, after) = (normal.kept(), now.kept());
         if before.is_empty() || after.is_empty() {
             return None;
@@ -53,7 +58,7 @@ impl Shift {
         let difference = moments[1].mean() - moments[0].mean();
         let traces = [normal.traces.number, now.traces.number];
         let (before, after) = (ascending(before), ascending(after));
-        let (of_all, of_few) = (Moments::change(moments), outliers([&before, &after], traces));
+        let (of_all, of_few) = (Moments::change(moments), outliers([normal, now], [&before, &after], stall));
         let rank = |of: &[&Sample], q| of[crate::statistics::nearest_rank(q, of.len() as u64) as usize].ns as f64 / 1e6;
         let percentile = if of_few > of_all {
             99
@@ -82,7 +87,8 @@ impl Shift {
         // mix of requests may have changed.
         let (_, [was, is]) = shift.telling();
         let is_strong = ((is + UNIT) / (was + UNIT)).ln() >= STRONG && is > shift.p95[0];
-        shift.is_obvious = is_strong && chance([&before, &after], |ms| shift.is_beyond(ms)) < OBVIOUS;
+        shift.is_obvious =
+            is_strong && (stall && of_few >= STRONG || chance([normal, now], |ms| shift.is_beyond(ms)) < OBVIOUS);
         Some(shift)
     }
 
@@ -116,13 +122,17 @@ const FAR: f64 = 3.0;
 /// If a dozen groups have enough outliers to reach this probability, chance raises a false alarm in 1 of 200 comparisons.
 const CHANCE: f64 = 0.0004;
 
+/// The duration above which a span is an outlier.
+pub(super) fn outlier_ms(normal: &Samples) -> f64 {
+    FAR * (normal.quantile(0.95) as f64 / 1e6 + UNIT)
+}
+
 /// The weight of outliers that normal traffic does not have as often: how far they are from its 95th percentile in powers of
 /// e, times the cube root of their share. So one call in twenty that takes 20 times as long counts as much as if all took 3
 /// times as long; their mean would hardly change.
-fn outliers(durations: [&[&Sample]; 2], traces: [u64; 2]) -> f64 {
-    let [before, after] = durations;
-    let usual = before[crate::statistics::nearest_rank(0.95, before.len() as u64) as usize].ns as f64 / 1e6 + UNIT;
-    let first = |all: &[&Sample]| all.partition_point(|sample| sample.ns as f64 / 1e6 <= FAR * usual);
+fn outliers(durations: [&Samples; 2], [before, after]: [&[&Sample]; 2], are_confirmed: bool) -> f64 {
+    let (limit, traces) = (outlier_ms(durations[0]), durations.map(|of| of.traces.number));
+    let first = |all: &[&Sample]| all.partition_point(|sample| sample.ns as f64 / 1e6 <= limit);
     let share = |(all, traces): (&[&Sample], u64)| {
         // Spans of one trace are often slow for the same reason.
         let independent = (traces as f64 / all.len() as f64).min(1.0);
@@ -130,21 +140,19 @@ fn outliers(durations: [&[&Sample]; 2], traces: [u64; 2]) -> f64 {
         Share { traces: Traces::of(traces), ..Share::of(count(all.len() - first(all)), count(all.len())) }
     };
     let [before, now] = [(before, traces[0]), (after, traces[1])].map(share);
-    let is_rare_rise = || now.value() > before.value() && chance(durations, |ms| ms > FAR * usual) < CHANCE;
+    let is_rare_rise =
+        || now.value() > before.value() && (are_confirmed || chance(durations, |ms| ms > limit) < CHANCE);
     if now.rise(before) == 0.0 && !is_rare_rise() {
         return 0.0;
     }
     let typical = after[(first(after) + after.len()) / 2].ns as f64 / 1e6;
-    (typical / usual).ln().min(MOST) * (now.value() - before.value()).cbrt()
+    (FAR * typical / limit).ln().min(MOST) * (now.value() - before.value()).cbrt()
 }
 
 /// The probability that chance puts at least this many of the traces with a slow span into the second group.
-fn chance(durations: [&[&Sample]; 2], is_slow: impl Fn(f64) -> bool) -> f64 {
+fn chance(durations: [&Samples; 2], is_slow: impl Fn(f64) -> bool) -> f64 {
     let [before, now] = durations.map(|all| {
-        // One span for each trace, because a trace with more spans is more likely to have a slow one.
-        let mut first: Vec<&Sample> = all.to_vec();
-        first.sort_unstable_by_key(|sample| (sample.trace, *sample));
-        first.dedup_by_key(|sample| sample.trace);
+        let first = all.one_per_trace();
         Share::of(first.iter().filter(|sample| is_slow(sample.ns as f64 / 1e6)).count() as u64, first.len() as u64)
     });
     now.chance(before)

@@ -130,7 +130,7 @@ fn fault(clue: &Clue<'_>, suspect: &Suspect<'_>) -> &'static str {
 
 fn example(clue: &Clue<'_>) -> Option<SpanRef> {
     let (service, operation, ids) = match clue {
-        Clue::Timing(Place::Own { service, operation }, shift) => (service, operation, shift.example),
+        Clue::Timing(Place::Own { service, operation, .. }, shift) => (service, operation, shift.example),
         // The client span is often named after the called operation.
         Clue::Timing(Place::Gap { caller, operation, .. }, shift) => (caller, operation, shift.example),
         Clue::EarlyEnd(point, [_, now]) => (&point.of.service, &point.of.name, now.example?),
@@ -150,7 +150,7 @@ fn unnamed((trace, span): (u128, u64)) -> SpanRef {
 /// A sentence whose subject is the service, the operation that it is about, and the numbers behind it.
 fn reason(clue: &Clue<'_>, suspect: &str, known: &Suspect<'_>) -> (String, Option<String>, Vec<Evidence>) {
     match clue {
-        Clue::Timing(Place::Own { service, operation }, shift) if service != suspect => {
+        Clue::Timing(Place::Own { service, operation, .. }, shift) if service != suspect => {
             let text =
                 format!("{service} calls it without client spans, and its own time in `{operation}` {}", change(shift));
             (text, None, timing("call-gap", shift))

@@ -4,8 +4,6 @@
 //! network and queues in front of the callee. Only durations are used, so the clocks may differ. If the callee records no
 //! spans, as many databases do, the gap is the whole call. Nobody waits for the handling of a message: its gap is the
 //! time until then.
-//!
-//! Without a client span, a call is *direct*: its gap can't be separated from the self time of the caller.
 
 use super::calls::{Calls, Step};
 use super::samples::Samples;
@@ -19,8 +17,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Where time was spent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(super) enum Place<T> {
-    /// Within an operation.
-    Own { service: T, operation: T },
+    /// Within an operation. `direct` is service and operation of its first call without a client span, if any: a proxy has
+    /// one name for all routes.
+    Own { service: T, operation: T, direct: Option<[T; 2]> },
     /// Between a caller and the operation that it called, or that handled its message.
     Gap { caller: T, service: T, operation: T, is_message: bool },
 }
@@ -31,7 +30,9 @@ pub(super) type Timings<T> = BTreeMap<Place<T>, Samples>;
 impl<T> Place<T> {
     pub(super) fn map<U>(self, of: impl Fn(T) -> U) -> Place<U> {
         match self {
-            Self::Own { service, operation } => Place::Own { service: of(service), operation: of(operation) },
+            Self::Own { service, operation, direct } => {
+                Place::Own { service: of(service), operation: of(operation), direct: direct.map(|call| call.map(of)) }
+            }
             Self::Gap { caller, service, operation, is_message } => {
                 Place::Gap { caller: of(caller), service: of(service), operation: of(operation), is_message }
             }
@@ -79,8 +80,12 @@ pub(super) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<(Place<Sym>,
     let is_message = |child: &StoredSpan<'_>| child.kind() == SpanKind::Consumer;
     let peer = Some(step.operation.peer).filter(|peer| *peer != Sym::EMPTY);
     Some(match step.callee.filter(|callee| !is_message(callee)) {
-        Some(_) if step.calls_directly() => {
-            (Place::Own { service: caller, operation: span.name() }, span.duration().saturating_sub(running(step)))
+        Some(callee) if step.calls_directly() => {
+            let direct = Some([calls.party(callee), callee.name()]);
+            (
+                Place::Own { service: caller, operation: span.name(), direct },
+                span.duration().saturating_sub(running(step)),
+            )
         }
         Some(callee) => {
             let place =
@@ -91,7 +96,7 @@ pub(super) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<(Place<Sym>,
             Some(service) => {
                 (Place::Gap { caller, service, operation: span.name(), is_message: false }, span.duration())
             }
-            None => (Place::Own { service: caller, operation: span.name() }, calls.own_time(step)),
+            None => (Place::Own { service: caller, operation: span.name(), direct: None }, calls.own_time(step)),
         },
     })
 }

@@ -76,12 +76,6 @@ impl Traffic {
         self
     }
 
-    /// The calls without a client span: the calling operation, the callee, and their number.
-    pub(super) fn direct_calls(&self) -> impl Iterator<Item = (&Operation<String>, &str, u64)> {
-        let direct = self.points.iter().filter(|(_, reached)| reached.direct > 0);
-        direct.map(|(point, reached)| (&point.of, &*point.after[0], reached.direct))
-    }
-
     /// The share of spans whose operation the normal traffic does not have.
     pub(super) fn new_calls(&self, normal: &Self) -> f64 {
         let known: BTreeSet<[&str; 2]> = normal.failures.keys().map(|of| [&*of.service, &*of.name]).collect();

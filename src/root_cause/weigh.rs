@@ -13,7 +13,7 @@ use super::share::Share;
 use super::shift::{STRONG, Shift};
 use super::timing::{Baselines, Place};
 use super::traffic::Traffic;
-use super::{LEAST, error_origin, instance, load, more_calls, vanished};
+use super::{LEAST, direct, error_origin, instance, load, more_calls, stalls, vanished};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -73,6 +73,12 @@ impl Clue<'_> {
         }
     }
 
+    /// Whether none of these suspects has a part in it, not even as the callee of a direct call.
+    fn is_apart_from(&self, suspects: &[(&str, Suspect<'_>)]) -> bool {
+        let is_same = |other: &Clue<'_>| matches!((self, other), (Self::Timing(a, _), Clue::Timing(b, _)) if a == b);
+        !suspects.iter().any(|(party, of)| self.touches(party) || of.clues.iter().any(|(_, clue)| is_same(clue)))
+    }
+
     /// The share of normal spans that show it too.
     pub(super) fn usual(&self) -> f64 {
         match self {
@@ -107,15 +113,31 @@ impl<'a> Suspect<'a> {
 
     /// Whether something strong speaks against it that no suspect before it has a part in: it is a cause of its own.
     pub(super) fn is_independent(&self, before: &[(&str, Self)]) -> bool {
-        let is_own = |clue: &Clue<'_>| !before.iter().any(|(party, _)| clue.touches(party));
-        self.clues.iter().any(|(weight, clue)| *weight >= STRONG && clue.traces() >= WITNESSES && is_own(clue))
+        self.clues
+            .iter()
+            .any(|(weight, clue)| *weight >= STRONG && clue.traces() >= WITNESSES && clue.is_apart_from(before))
     }
 
     /// Whether it is worth a report whatever its score, which is low if only one of its many operations changed, or if other
     /// services changed too.
     pub(super) fn is_obvious(&self, before: &[(&str, Self)]) -> bool {
-        let mut own = self.clues.iter().filter(|(_, clue)| !before.iter().any(|(party, _)| clue.touches(party)));
-        own.any(|(_, clue)| matches!(clue, Clue::Timing(_, shift) if shift.is_obvious))
+        let mut obvious =
+            self.clues.iter().filter(|(_, clue)| matches!(clue, Clue::Timing(_, shift) if shift.is_obvious));
+        obvious.any(|(_, clue)| clue.is_apart_from(before))
+    }
+
+    /// If its calls to a peer without spans changed most: how strong its other changes are in comparison; otherwise 1. A locked
+    /// table slows down a single client, and there are no spans to show that the time was spent in the database.
+    fn beside_peer(&self, party: &str, peers: &BTreeSet<&str>) -> f64 {
+        match self.clues.iter().max_by(|a, b| a.0.total_cmp(&b.0)) {
+            Some((most, Clue::Timing(Place::Gap { service, .. }, _)))
+                if *most > 0.0 && service != party && peers.contains(&**service) =>
+            {
+                let others = self.clues.iter().filter(|(_, clue)| !clue.touches(service));
+                others.map(|(weight, _)| weight / most).fold(0.0, f64::max)
+            }
+            _ => 1.0,
+        }
     }
 
     /// Whether the change is larger than chance explains.
@@ -160,9 +182,6 @@ pub(super) fn connection<'a>(party: &str, suspects: &[(&'a str, Suspect<'a>)]) -
 /// Weight of outgoing calls: they all slow down if the service's network does, but also if a service that all of them
 /// need does.
 const CALLS_OUT: f64 = 0.8;
-/// Weight of the self time of a caller without client spans against its callee. Below 1, so that the caller comes first if
-/// nothing else changed; above a half, so that the callee does if two of its callers are slow.
-const DIRECT: f64 = 0.8;
 /// Operations that fail or stop early in half of the calls count as much as the strongest change of a duration.
 pub(super) const BROKEN: f64 = 8.0;
 pub(super) const MOST: f64 = 4.0;
@@ -190,6 +209,7 @@ pub(super) fn weigh<'a>(normal: &'a Traffic, now: &'a Traffic) -> Vec<(&'a str, 
     let mut clues = failed(normal, now, slowest);
     clues.extend(stopped(normal, now, &repertoires));
     vanished::blame(&repertoires, |party| !normal.nodes.contains_key(party), &mut clues);
+    direct::excuse(normal, &repertoires, &mut clues);
     clues.extend(idle.chain(more_calls::clues(normal, now, &repertoires)));
     let slower = suspects.values().filter(|suspect| suspect.fit[0] * FULL > NOTABLE).count();
     if slower > 1 && 2 * slower > suspects.values().filter(|suspect| suspect.is_recorded).count() {
@@ -219,13 +239,12 @@ fn slow<'a>(normal: &'a Traffic, now: &'a Traffic) -> BTreeMap<&'a str, Suspect<
     // For each service: the weights of its own work, of the calls to it, and of the calls from it.
     let mut weights: BTreeMap<&str, [Vec<f64>; 3]> = BTreeMap::new();
     let (mut total, mut strongest) = (0.0, 0.0f64);
-    let baselines = Baselines::new(normal, now);
-    let mut direct: BTreeMap<[&str; 2], BTreeSet<&str>> = BTreeMap::new();
-    for (caller, callee, _) in now.direct_calls() {
-        direct.entry([&caller.service, &caller.name]).or_default().insert(callee);
-    }
+    let (baselines, callees) = (Baselines::new(normal, now), direct::Callees::new(now));
+    let stalled = stalls::places(normal, now, &callees);
     for (place, samples) in &now.timings {
-        let Some(shift) = baselines.of(place).and_then(|normal| instance::shift(normal, samples)) else { continue };
+        let Some(normal) = baselines.of(place) else { continue };
+        let Some(whole) = Shift::knowing(normal, samples, stalled.contains(place)) else { continue };
+        let shift = instance::narrowed(whole, normal, samples);
         (total, strongest) = (total + shift.weight, strongest.max(shift.weight));
         let mut blame = |service: &'a str, side: usize, weight: f64| {
             weights.entry(service).or_default()[side].push(weight);
@@ -234,10 +253,10 @@ fn slow<'a>(normal: &'a Traffic, now: &'a Traffic) -> BTreeMap<&'a str, Suspect<
             suspect.clues.push((weight, Clue::Timing(place, shift.clone())));
         };
         match place {
-            Place::Own { service, operation } => {
+            Place::Own { service, .. } => {
                 blame(service, 0, shift.weight);
-                let callees = direct.get(&[&**service, operation]).filter(|_| shift.instances.is_empty());
-                callees.into_iter().flatten().for_each(|callee| blame(callee, 1, DIRECT * shift.weight));
+                let callees = callees.of(place).filter(|_| shift.instances.is_empty());
+                callees.for_each(|callee| blame(callee, 1, direct::WEIGHT * shift.weight));
             }
             // A message to itself.
             Place::Gap { caller, service, .. } if caller == service => blame(service, 0, shift.weight),
@@ -247,6 +266,7 @@ fn slow<'a>(normal: &'a Traffic, now: &'a Traffic) -> BTreeMap<&'a str, Suspect<
             }
         }
     }
+    let peers: BTreeSet<&str> = suspects.iter().filter(|(_, of)| !of.is_recorded).map(|(peer, _)| *peer).collect();
     for (service, weights) in weights {
         let mean = |side: usize| {
             let full: f64 = weights[side].iter().map(|weight| weight.min(FULL) / FULL).sum();
@@ -258,7 +278,7 @@ fn slow<'a>(normal: &'a Traffic, now: &'a Traffic) -> BTreeMap<&'a str, Suspect<
             ([mean(0), mean(1), out], weights.iter().flatten().sum::<f64>() / total.max(f64::MIN_POSITIVE));
         let suspect = suspects.entry(service).or_default();
         suspect.fit = fit;
-        suspect.score = strongest * share * fit.into_iter().fold(0.0, f64::max);
+        suspect.score = strongest * share * fit.into_iter().fold(0.0, f64::max) * suspect.beside_peer(service, &peers);
     }
     suspects
 }
@@ -280,7 +300,7 @@ fn stopped<'a>(normal: &'a Traffic, now: &'a Traffic, repertoires: &Repertoires<
             Place::Gap { caller, is_message: false, .. } => Some(&**caller),
             _ => None,
         })
-        .chain(now.direct_calls().map(|(caller, ..)| &*caller.service))
+        .chain(direct::calls(now).map(|(caller, ..)| &*caller.service))
         .collect();
     // If a call gets no response, the called service is responsible.
     let silent = |point: &'a Point<String>| {

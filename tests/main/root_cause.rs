@@ -18,12 +18,12 @@ fn read(path: &str) -> SpanStore {
     reading.spans.finish()
 }
 
-fn incidents() -> Vec<(Incident, Label, SpanStore)> {
-    let text = |name: &str| fs::read_to_string(format!("testdata/incidents/{name}")).unwrap();
+fn incidents(folder: &str) -> Vec<(Incident, Label, SpanStore)> {
+    let text = |name: &str| fs::read_to_string(format!("testdata/{folder}/{name}")).unwrap();
     let incidents: BTreeMap<String, Incident> = serde_json::from_str(&text("cases.json")).unwrap();
     let mut labels: BTreeMap<String, Label> = serde_json::from_str(&text("labels.json")).unwrap();
     let incident = |(id, incident): (String, Incident)| {
-        let store = read(&format!("testdata/incidents/{}", incident.file));
+        let store = read(&format!("testdata/{folder}/{}", incident.file));
         (incident, labels.remove(&id).unwrap(), store)
     };
     incidents.into_iter().map(incident).collect()
@@ -31,7 +31,7 @@ fn incidents() -> Vec<(Incident, Label, SpanStore)> {
 
 #[test]
 fn the_faulty_service_of_recorded_incidents_comes_first() {
-    for (incident, label, store) in incidents() {
+    for (incident, label, store) in ["incidents", "rides"].into_iter().flat_map(incidents) {
         let placing = incident.judge(&store, &label);
         assert!(placing.place == 1.0 && placing.reported, "{}: {placing:?}", incident.file);
     }
@@ -62,7 +62,7 @@ fn searching_does_not_find_chance() {
 
 #[test]
 fn tallies_of_parts_merge_to_that_of_the_whole() {
-    for (_, _, store) in incidents() {
+    for (_, _, store) in incidents("incidents") {
         let family = Family::new(&store);
         let [a, b, c] = Traffic::split(&store, &family, |trace| Some(trace % 3));
         let (mut forwards, mut backwards) = (a.clone(), c.clone());
