@@ -21,6 +21,8 @@ pub(super) struct Calls<'a> {
     parties: Parties,
     /// By resource.
     instances: Vec<InstanceKey>,
+    /// The attribute that marks an echo; see [`is_echo`].
+    echo: Option<Sym>,
     /// By span.
     has_failed: Vec<bool>,
     /// By span: its first child that belongs to another service, if any.
@@ -88,7 +90,8 @@ impl<'a> Calls<'a> {
     fn between(parties: Parties, store: &'a SpanStore, family: &'a Family, linked: &Lists<u32>) -> Self {
         let messages = Messages::new(store, family, linked, &parties);
         let failures = Failures::new(store);
-        let has_failed = store.iter().map(|span| failures.has_failed(store, span)).collect();
+        let echo = store.key("asgi.event.type");
+        let has_failed = store.iter().map(|span| failures.has_failed(store, span) && !is_echo(echo, span)).collect();
         let callee = callees(store, family, &parties);
         let mut visit = visits(store, family, &parties);
         let calling = store.iter().filter(|span| callee[span.index()].is_some());
@@ -115,6 +118,7 @@ impl<'a> Calls<'a> {
         wait_starts.push(waits.len() as u32);
         visit.iter_mut().for_each(|visit| *visit = numbers[*visit as usize]);
         Self {
+            echo,
             has_failed,
             instances: store.resources().iter().map(|of| InstanceKey::of(store.text(of.process().1))).collect(),
             peers: Peers::new(store),
@@ -131,7 +135,8 @@ impl<'a> Calls<'a> {
 
     /// A span with its calls.
     pub(super) fn step(&self, span: StoredSpan<'a>) -> Step<'a> {
-        let mut children: Vec<StoredSpan<'a>> = self.children(span).collect();
+        let mut children: Vec<StoredSpan<'a>> =
+            self.children(span).filter(|child| !is_echo(self.echo, *child)).collect();
         children.sort_by_key(|child| (child.start(), Reverse(child.end())));
         Step { span, operation: self.operation(span), callee: self.callee(span), children }
     }
@@ -192,6 +197,12 @@ impl<'a> Calls<'a> {
         }
         (end - start).saturating_sub(busy)
     }
+}
+
+/// Whether a span only records that its parent read the request or sent the response, as in Python's ASGI servers. As a call, it
+/// would always be the last one and hide an early end; and it repeats the status code of errors that began elsewhere.
+fn is_echo(key: Option<Sym>, span: StoredSpan<'_>) -> bool {
+    key.is_some_and(|key| span.kind() == SpanKind::Internal && span.attribute(key).is_some())
 }
 
 /// The time for which a visit waited for other services in an interval, from its waits.

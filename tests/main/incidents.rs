@@ -30,6 +30,7 @@ struct Planned {
     clock: u64,
     network: u64,
     has_client_spans: bool,
+    is_asgi: bool,
 }
 
 type Change = fn(&mut Planned);
@@ -51,6 +52,7 @@ fn serve(to: &mut StoreBuilder, service: &'static str, caller: NewSpan, change: 
         clock: 0,
         network: 1,
         has_client_spans: true,
+        is_asgi: false,
     };
     change(&mut plan);
     let resource = to.resource_of(&[("service.name", service), ("host.name", &format!("node-{}", plan.host))]);
@@ -71,6 +73,11 @@ fn serve(to: &mut StoreBuilder, service: &'static str, caller: NewSpan, change: 
     }
     if service != "db" {
         let (name, status_code) = (to.string(&format!("/{}", plan.operation)), 2 * i32::from(plan.fails));
+        if plan.is_asgi {
+            let event = [(to.string("asgi.event.type"), Any::Str(to.string("http.response.start")))];
+            let sent = NewSpan { name: to.string("http send"), attributes: to.rows(&event), status_code, ..span };
+            to.span(NewSpan { id: mixed(id), parent: id, kind: 1, start: now, end: now, ..sent });
+        }
         to.span(shown(NewSpan {
             id,
             parent: caller.id,
@@ -186,6 +193,18 @@ fn a_caller_without_client_spans_is_told_from_its_callee() {
         call.network = if call.service == "user" { 50 } else { 1 };
     });
     assert_eq!([slow_caller, slow_network], ["order: cpu", "user: network"]);
+}
+
+#[test]
+fn a_span_for_sending_the_response_is_no_call() {
+    let normal: Change = |call| call.is_asgi = true;
+    let failing = compared(normal, 1000, |call| (call.is_asgi, call.fails) = (true, call.service == "pay"));
+    assert_eq!((&*cause(&failing), failing.analysis.root_causes.len()), ("pay: error", 1));
+    let returning = compared(normal, 1000, |call| {
+        call.is_asgi = true;
+        call.calls.retain(|_| call.service != "order" || call.trace % 2 == 0);
+    });
+    assert_eq!(cause(&returning), "order: early-return");
 }
 
 #[test]
