@@ -151,8 +151,10 @@ fn unnamed((trace, span): (u128, u64)) -> SpanRef {
 fn reason(clue: &Clue<'_>, suspect: &str, known: &Suspect<'_>) -> (String, Option<String>, Vec<Evidence>) {
     match clue {
         Clue::Timing(Place::Own { service, operation, .. }, shift) if service != suspect => {
-            let text =
-                format!("{service} calls it without client spans, and its own time in `{operation}` {}", change(shift));
+            let text = format!(
+                "{service} calls it without client spans, and the caller's own time in `{operation}` {}",
+                change(shift)
+            );
             (text, None, timing("call-gap", shift))
         }
         Clue::Timing(Place::Own { operation, .. }, shift) => {
