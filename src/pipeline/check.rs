@@ -4,10 +4,10 @@ use super::clocks::KnownOrder;
 use super::read::read_streams;
 use super::suggest::suggestion;
 use super::{Context, Data, Done, Inputs, Limits, OperationOrder, faults};
-use crate::causal::{Family, place, span_ref};
+use crate::causal::{place, span_ref};
 use crate::config::FailOn;
-use crate::extract::{self, Rule};
-use crate::formats::{input, json_value};
+use crate::extract::Rule;
+use crate::formats::input;
 use crate::outcome::{
     Answer, CheckResult, Circumstances, InputAccount, InputError, LevelAnswer, Measured, Report, Unknown, path_from,
 };
@@ -182,28 +182,7 @@ impl CheckOptions {
         self.each_property(history, &source, context, report);
     }
 
-    pub(super) fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut Report) {
-        let extracted = extract::extract(spans, &self.rules, json_value);
-        let id = |span: usize| format!("span {:016x}", spans.span(span).id());
-        if let Some((span, first, second)) = &extracted.conflict {
-            let message = format!(
-                "the rules `{first}` and `{second}` make different operations of this span; narrow one of them"
-            );
-            report.errors.push(InputError { path: source.input.to_owned(), position: Some(id(*span)), message });
-            return;
-        }
-        if let Some(input) = report.inputs.iter_mut().rfind(|input| input.path == source.input) {
-            input.operations = extracted.history.len() as u64;
-            extracted.refused.iter().for_each(|(span, reason)| input.skipped.push(id(*span), reason.clone()));
-        }
-        let refused = extracted.refused.first().map(|(span, reason)| format!("{}: {reason}", id(*span)));
-        let lost = source.lost.or(refused).or_else(|| extracted.blind.first().cloned());
-        let idle = || Some(format!("no span matches {}, which is not `optional`", extracted.idle.as_ref()?));
-        let lost = lost.or_else(|| missing_parent(spans).or_else(idle).filter(|_| !extracted.history.is_empty()));
-        self.each_property(&extracted.history, &Source { spans: Some(spans), lost, ..source }, context, report);
-    }
-
-    fn each_property(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
+    pub(super) fn each_property(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
         let context = context.within(Limits { timeout: self.timeout, ..Limits::default() });
         let lost = source
             .lost
@@ -416,11 +395,4 @@ pub(super) fn absolute(path: &Path) -> PathBuf {
 /// The name of an input in fingerprints.
 pub(super) fn known_as(folder: &Path, input: &str) -> String {
     if input == "-" { input.to_owned() } else { path_from(folder, &absolute(Path::new(input))) }
-}
-
-/// A span that is missing although a child of it is there: it may have carried an operation.
-pub(super) fn missing_parent(spans: &SpanStore) -> Option<String> {
-    let family = Family::new(spans);
-    let orphan = spans.iter().find(|span| span.parent() != 0 && family.parent(span.index()).is_none())?;
-    Some(format!("span {:016x}, the parent of span {:016x}, is missing", orphan.parent(), orphan.id()))
 }

@@ -1,6 +1,6 @@
 //! Converts data into another format.
 
-use super::{Context, Data, check};
+use super::{Context, Data, check_spans};
 use crate::causal::{CausalGraph, CriticalPaths, Diagnosis, ExactOrder, Family, SpanOrder};
 use crate::extract;
 use crate::formats::{Format, Writes, json_value};
@@ -32,7 +32,7 @@ pub fn convert<W: Write + Send>(
         [(_, history)] => Cow::Borrowed(history),
         [] => {
             let extracted = extract::extract(spans, &[], json_value);
-            let missing = check::missing_parent(spans);
+            let missing = check_spans::missing_parent(spans);
             refused = extracted.refused.len() + usize::from(missing.is_some());
             missing.iter().for_each(|missing| context.warn(missing));
             for (span, reason) in extracted.refused.iter().take(5) {

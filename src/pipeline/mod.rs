@@ -9,6 +9,7 @@
 mod analyze;
 mod baseline;
 mod check;
+mod check_spans;
 mod clocks;
 mod context;
 mod convert;
