@@ -17,6 +17,7 @@ mod licenses;
 mod looking;
 mod losing;
 mod pipeline;
+mod released;
 mod reports;
 mod robustness;
 mod root_cause;

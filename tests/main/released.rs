@@ -1,0 +1,310 @@
+//! What a release promises: the files that it stored still open, and the names that programs use still exist.
+//!
+//! The data in `testdata/released` comes from the released binary and source, and never changes. Additions pass these
+//! tests; `.ci/full semver` finds those that break Rust programs. See `docs/compatibility.md`.
+
+use causet::outcome::Report;
+use rayon::prelude::*;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+const RELEASE: &str = "testdata/released/ad4881a";
+
+/// Names every public path, field, variant and signature of the release. The test is that this compiles.
+#[allow(
+    unused,
+    deprecated,
+    irrefutable_let_patterns,
+    clippy::all,
+    clippy::pedantic,
+    reason = "generated, and never run"
+)]
+mod rust_items {
+    /// Gives an item a scope of its own, so that all can have the same name.
+    macro_rules! pin {
+        ($item:item) => {
+            const _: () = { $item };
+        };
+    }
+
+    include!("../../testdata/released/ad4881a/promised/api.rs");
+}
+
+fn promised(name: &str) -> String {
+    fs::read_to_string(Path::new(RELEASE).join("promised").join(name)).unwrap()
+}
+
+/// A copy of the stored files, since a collector and a simulation write beside them.
+fn stored_files(test: &str) -> PathBuf {
+    fn copy(from: &Path, to: &Path) {
+        fs::create_dir_all(to).unwrap();
+        for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
+            if entry.path().is_dir() {
+                copy(&entry.path(), &to.join(entry.file_name()));
+            } else {
+                fs::copy(entry.path(), to.join(entry.file_name())).unwrap();
+            }
+        }
+    }
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("released-{test}"));
+    let _ = fs::remove_dir_all(&folder);
+    copy(&Path::new(RELEASE).join("stored"), &folder);
+    folder
+}
+
+fn causet(folder: impl AsRef<Path>, arguments: &str) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+    command.current_dir(folder).env("NO_COLOR", "1").args(arguments.split(' '));
+    command
+}
+
+/// The standard output of a command that must exit with this code.
+fn stdout(folder: impl AsRef<Path>, arguments: &str, code: i32) -> String {
+    let Output { status, stdout, stderr } = causet(folder, arguments).output().unwrap();
+    let stdout = String::from_utf8(stdout).unwrap();
+    assert_eq!(status.code(), Some(code), "causet {arguments}\n{stdout}{}", String::from_utf8_lossy(&stderr));
+    stdout
+}
+
+fn parse(text: &str) -> Value {
+    serde_json::from_str(text).unwrap()
+}
+
+fn elements(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+#[track_caller]
+fn assert_none_lost(lost: impl IntoIterator<Item = impl ToString>) {
+    let lost: Vec<String> = lost.into_iter().map(|name| name.to_string()).collect();
+    assert!(lost.is_empty(), "released, but gone (see docs/compatibility.md):\n{}", lost.join("\n"));
+}
+
+/// The spans of an input with all their fields and their resource, as sorted OTLP/JSON.
+fn spans(folder: &Path, input: &str) -> Vec<String> {
+    let mut spans = Vec::new();
+    for line in stdout(folder, &format!("convert {input} --to otlp-json --strict"), 0).lines() {
+        for group in elements(&parse(line)["resourceSpans"]) {
+            let of_resource = elements(&group["scopeSpans"]).flat_map(|scope| elements(&scope["spans"]));
+            spans.extend(of_resource.map(|span| json!([group["resource"], span]).to_string()));
+        }
+    }
+    spans.sort();
+    spans
+}
+
+/// The collector received `traces.jsonl` twice, with trace ids that begin with 1 and with 2.
+fn assert_store_is_whole(folder: &Path) {
+    let original = spans(folder, "traces.jsonl");
+    let sent =
+        |digit| original.iter().map(move |span| span.replace("\"traceId\":\"0", &format!("\"traceId\":\"{digit}")));
+    let mut expected: Vec<String> = sent(1).chain(sent(2)).collect();
+    expected.sort();
+    assert_eq!(expected.len(), 16);
+    assert_eq!(spans(folder, "store"), expected);
+}
+
+#[test]
+fn the_store_has_all_its_spans() {
+    assert_store_is_whole(&stored_files("store"));
+}
+
+#[cfg(all(unix, feature = "collect"))]
+#[test]
+fn a_collector_that_starts_on_the_store_keeps_all_its_spans() {
+    use std::io::{BufRead, BufReader};
+
+    let folder = stored_files("collector");
+    let ports = "--listen grpc=127.0.0.1:0 --listen http=127.0.0.1:0 --listen page=127.0.0.1:0";
+    let mut command = causet(&folder, &format!("collect --no-config --store store {ports}"));
+    let mut collector = command.stderr(std::process::Stdio::piped()).spawn().unwrap();
+    let mut notes = BufReader::new(collector.stderr.take().unwrap()).lines().map(Result::unwrap);
+    let has_started = notes.any(|line| line.contains("storing traces"));
+    Command::new("kill").args(["-TERM", &collector.id().to_string()]).status().unwrap();
+    let notes: Vec<String> = notes.collect();
+    assert_eq!((collector.wait().unwrap().code(), has_started), (Some(0), true), "{notes:?}");
+    assert_store_is_whole(&folder);
+}
+
+#[test]
+fn the_parquet_file_has_the_spans_that_it_was_made_of() {
+    let folder = stored_files("parquet");
+    let original = spans(&folder, "traces.jsonl");
+    assert_eq!(original.len(), 8);
+    assert_eq!(spans(&folder, "traces.parquet"), original);
+}
+
+#[test]
+fn every_fingerprint_of_the_baseline_matches() {
+    let folder = stored_files("baseline");
+    let values =
+        |list: &Value, field: &str| elements(list).map(|item| item[field].to_string()).collect::<BTreeSet<_>>();
+    let baseline = folder.join("causet-baseline.json");
+    let fingerprints = values(&parse(&fs::read_to_string(&baseline).unwrap())["entries"], "fingerprint");
+    assert_eq!(fingerprints.len(), 6);
+    let report = parse(&stdout(&folder, "gate --report json", 0));
+    assert_eq!(values(&report["gate"]["excuses"], "key"), fingerprints);
+    // It is the baseline that lets the gate pass.
+    fs::remove_file(baseline).unwrap();
+    stdout(&folder, "gate", 1);
+}
+
+/// The fields of a document, such as `.results[].verdict`.
+fn fields(value: &Value, path: &str) -> BTreeSet<String> {
+    let members = value.as_object().into_iter().flatten().map(|(name, member)| (format!("{path}.{name}"), member));
+    let children = members.chain(elements(value).map(|element| (format!("{path}[]"), element)));
+    children.flat_map(|(path, child)| fields(child, &path).into_iter().chain([path])).collect()
+}
+
+#[test]
+fn the_report_deserializes_and_its_fields_are_written() {
+    let folder = stored_files("report");
+    let text = fs::read_to_string(folder.join("report.json")).unwrap();
+    let released = fields(&parse(&text), "");
+    assert!(released.contains(".results[].counterexamples[].operations[].process"));
+    let report: Report = serde_json::from_str(&text).unwrap();
+    let rewritten = causet::report::by_id("json").unwrap().render(&report, &causet::report::Look::default());
+    assert_none_lost(released.difference(&fields(&parse(&rewritten), "")));
+    assert_none_lost(released.difference(&fields(&parse(&stdout(&folder, "gate --report json", 0)), "")));
+}
+
+#[test]
+fn the_run_shows_the_same_stale_read() {
+    let report = parse(&stdout(stored_files("run"), "simulate --replay run.toml --report json", 1));
+    let result = elements(&report["results"]).find(|result| result["property"] == "linearizable").unwrap();
+    assert_eq!(result["verdict"], "violated");
+    let operations = elements(&result["counterexamples"][0]["operations"]);
+    let operations: Vec<Value> =
+        operations.map(|op| json!([op["process"], op["f"], op["input"], op["output"], op["call_ns"]])).collect();
+    for expected in [json!(["c1", "put", 4, null, 603_011_642]), json!(["c2", "get", null, null, 1_020_491_039])] {
+        assert!(operations.contains(&expected), "{expected} is not in {operations:?}");
+    }
+}
+
+/// Asks the parser and not the help, so that a hidden alias counts. The parser rejects an argument before it gets to
+/// `--help`.
+#[test]
+fn verbs_flags_and_their_values_are_accepted() {
+    let is_accepted = |arguments: &str| {
+        let output = causet(".", &format!("{arguments} --help")).output().unwrap();
+        // `?` is for flags without a list of values: it is enough that the flag takes one.
+        output.status.success() || arguments.ends_with("=?") && output.stderr.starts_with(b"error: invalid value '?'")
+    };
+    for wrong in ["chekc", "check --modle=?", "check --lenient=?", "check --model", "check --shrink=no", "list no"] {
+        assert!(!is_accepted(wrong), "{wrong}");
+    }
+    let lines = promised("command-line.txt");
+    let built = lines.par_lines().filter(|line| cfg!(feature = "collect") || !line.starts_with("collect"));
+    assert_none_lost(built.filter(|line| !is_accepted(line)).collect::<Vec<_>>());
+}
+
+#[test]
+fn registries_list_their_entries() {
+    let lines = promised("registries.txt");
+    let lines: Vec<Vec<&str>> = lines.lines().map(|line| line.split(' ').collect()).collect();
+    let mut lost = Vec::new();
+    for lines in lines.chunk_by(|a, b| a[0] == b[0]) {
+        let list = parse(&stdout(".", &format!("list {} --report json", lines[0][0]), 0));
+        for line in lines {
+            let (system, id) = line[1].split_once('/').map_or((None, line[1]), |(system, id)| (Some(system), id));
+            let is_it = |entry: &&Value| entry["id"] == id && system.is_none_or(|system| entry["system"] == system);
+            let entry = elements(&list["entries"]).find(is_it);
+            if !entry.is_some_and(|entry| line[2..].iter().all(|field| entry.get(field).is_some())) {
+                lost.push(line.join(" "));
+            }
+        }
+    }
+    assert_none_lost(lost);
+}
+
+/// The page of an entry is generated from the lists that its options are looked up in.
+#[test]
+fn entries_keep_their_operations_options_thresholds_and_workloads() {
+    let mut lost = Vec::new();
+    for line in promised("options.txt").lines() {
+        let (id, names) = line.split_once(' ').unwrap();
+        let page = stdout(".", &format!("explain {id}"), 0);
+        let missing = names.split(' ').filter(|name| !page.contains(&format!("\n- `{name}`")));
+        lost.extend(missing.map(|name| format!("{id}: {name}")));
+    }
+    assert_none_lost(lost);
+}
+
+#[test]
+fn formats_are_still_read_and_written() {
+    for line in promised("formats.txt").lines() {
+        let (direction, ids) = line.split_once(' ').unwrap();
+        let able =
+            causet::formats::ALL.iter().filter(|of| if direction == "read" { of.is_read() } else { of.is_written() });
+        let able: Vec<&str> = able.map(|format| format.entry.id).collect();
+        assert_none_lost(ids.split(' ').filter(|id| !able.contains(id)).map(|id| format!("{id} is {direction}")));
+    }
+}
+
+/// What a JSON Schema says about documents, whatever its definitions are called: the paths of the fields, their types
+/// and their listed values.
+struct SchemaFacts<'a> {
+    root: &'a Value,
+    /// For output, a field that was always written must stay so. For input, it may become optional.
+    is_output: bool,
+    /// The definitions that are being expanded; a recursive one is expanded once.
+    references: Vec<&'a str>,
+    facts: BTreeSet<String>,
+}
+
+impl<'a> SchemaFacts<'a> {
+    fn of(root: &'a Value, is_output: bool) -> BTreeSet<String> {
+        let mut walk = Self { root, is_output, references: Vec::new(), facts: BTreeSet::new() };
+        walk.visit(root, "");
+        walk.facts
+    }
+
+    fn visit(&mut self, schema: &'a Value, path: &str) {
+        if let Some(reference) = schema["$ref"].as_str().filter(|reference| !self.references.contains(reference)) {
+            self.references.push(reference);
+            self.visit(self.root.pointer(reference.trim_start_matches('#')).unwrap(), path);
+            self.references.pop();
+        }
+        for part in ["anyOf", "oneOf", "allOf"].into_iter().flat_map(|keyword| elements(&schema[keyword])) {
+            self.visit(part, path);
+        }
+        for (name, field) in schema["properties"].as_object().into_iter().flatten() {
+            self.facts.insert(format!("{path}.{name}"));
+            self.visit(field, &format!("{path}.{name}"));
+        }
+        for item in elements(&schema["prefixItems"]).chain(schema.get("items")) {
+            self.visit(item, &format!("{path}[]"));
+        }
+        if let Some(member) = schema.get("additionalProperties") {
+            self.visit(member, &format!("{path}.*"));
+        }
+        let values = elements(&schema["enum"]).chain(schema.get("const"));
+        self.facts.extend(values.map(|value| format!("{path} = {value}")));
+        let types = elements(&schema["type"]).chain(schema.get("type")).filter_map(Value::as_str);
+        self.facts.extend(types.filter(|name| *name != "null").map(|name| format!("{path}: {name}")));
+        let required = elements(&schema["required"]).filter_map(Value::as_str).filter(|_| self.is_output);
+        self.facts.extend(required.map(|name| format!("{path}.{name} is always written")));
+    }
+}
+
+fn assert_schema_is_kept(file: &str, verb: &str, is_output: bool, samples: &[&str]) {
+    let released = SchemaFacts::of(&parse(&promised(file)), is_output);
+    assert!(samples.iter().all(|sample| released.contains(*sample)), "{released:#?}");
+    assert_none_lost(released.difference(&SchemaFacts::of(&parse(&stdout(".", verb, 0)), is_output)));
+}
+
+#[test]
+fn the_json_report_keeps_its_fields() {
+    let samples = [".results[].counterexamples[].because[].text: string", ".findings[].severity = \"low\""];
+    assert_schema_is_kept("report.schema.json", "generate schema", true, &samples);
+}
+
+/// `configuration.rs` checks that the schema and the parser know the same keys.
+#[test]
+fn causet_toml_keeps_its_keys() {
+    let samples = [".analyze.detectors.*.enabled", ".check[].shrink = \"full\"", ".collect.store"];
+    assert_schema_is_kept("config.schema.json", "generate config-schema", false, &samples);
+}
