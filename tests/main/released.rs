@@ -17,6 +17,7 @@ const RELEASE: &str = "testdata/released/ad4881a";
 #[allow(
     unused,
     deprecated,
+    unsafe_code,
     irrefutable_let_patterns,
     clippy::all,
     clippy::pedantic,
