@@ -6,6 +6,7 @@ use causet::algorithms;
 use causet::lab::{self, Experiment, JudgedBy, Played, Script, files, play};
 use causet::node::{Mutant, System};
 use causet::outcome::Answer;
+use causet::pipeline::{self, Context, SimulateOptions};
 use causet_checkers::Shrink;
 use causet_checkers::budget::Stop;
 use std::path::{Path, PathBuf};
@@ -22,12 +23,13 @@ fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/algorithms")
 }
 
-fn scripts() -> Vec<PathBuf> {
+/// The files of one kind in a folder that has a subfolder for each system.
+fn files_in(folder: &Path, kind: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
-    for system in std::fs::read_dir(folder()).unwrap() {
+    for system in std::fs::read_dir(folder).unwrap() {
         for file in std::fs::read_dir(system.unwrap().path()).unwrap() {
             let path = file.unwrap().path();
-            if path.extension().is_some_and(|extension| extension == "txt") {
+            if path.extension().is_some_and(|extension| extension == kind) {
                 found.push(path);
             }
         }
@@ -40,7 +42,7 @@ fn scripts() -> Vec<PathBuf> {
 fn scripts_go_as_written() {
     let update = std::env::var_os("UPDATE").is_some();
     let mut wrong = Vec::new();
-    for path in scripts() {
+    for path in files_in(&folder(), "txt") {
         let text = std::fs::read_to_string(&path).unwrap();
         let name = format!("{}", path.strip_prefix(env!("CARGO_MANIFEST_DIR")).unwrap().display());
         let script = match Script::read(&text, algorithms::by_id) {
@@ -82,6 +84,60 @@ fn scripts_go_as_written() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// The scripts and runs that an earlier release came with, as it wrote them.
+const RELEASED: &str = "testdata/released/f940198/algorithms";
+
+/// The responses to clients in the text of a script.
+fn responses(text: &str) -> Vec<&str> {
+    let is_client = |name: &str| name == "admin" || name.strip_prefix('c').is_some_and(|n| n.parse::<u16>().is_ok());
+    let events = text.lines().filter_map(|line| line.strip_prefix("    "));
+    events.filter(|event| event.split_once(": ").is_some_and(|(name, _)| is_client(name))).collect()
+}
+
+/// Messages and wording may differ, and more invariants may be reported; what clients see and the verdict may not.
+#[test]
+fn released_scripts_play_with_the_same_result() {
+    let paths = files_in(Path::new(RELEASED), "txt");
+    assert_eq!(paths.len(), 83);
+    for path in paths {
+        let (name, text) = (path.display(), std::fs::read_to_string(&path).unwrap());
+        let played = play(&Script::read(&text, algorithms::by_id).unwrap(), true, Shrink::Off);
+        assert_eq!(played.idle, Vec::<String>::new(), "{name}");
+        let mut expected = responses(&text);
+        if path.ends_with("raft/lease-during-transfer.txt") {
+            // That release confirmed a transfer of leadership before the election, which can still fail.
+            expected.retain(|response| *response != "admin: null");
+        }
+        assert_eq!(responses(&played.text()), expected, "{name}");
+        let judged = text.split_once("\njudge\n").unwrap().1.lines();
+        let violated: Vec<&str> = judged.filter_map(|line| line.strip_prefix("    ✗ ")?.split(':').next()).collect();
+        let expected = if violated.is_empty() { Answer::Holds } else { Answer::Violated };
+        assert_eq!(played.judgement.answer(), expected, "{name}");
+        for property in violated.iter().map(|property| property.trim_start_matches("not ")) {
+            assert!(played.judgement.wrong.iter().any(|(_, found, _)| *found == property), "{name}: {property}");
+        }
+    }
+}
+
+#[test]
+fn released_runs_show_their_bugs() {
+    let paths = files_in(Path::new(RELEASED), "toml");
+    assert_eq!(paths.len(), 15);
+    for path in paths {
+        let experiment = files::read_run_file(&std::fs::read_to_string(&path).unwrap(), algorithms::by_id).unwrap();
+        let report = pipeline::simulate(&experiment, &SimulateOptions::default(), &Context::default());
+        assert_eq!(report.answer(), Some(Answer::Violated), "{}", path.display());
+    }
+}
+
+#[test]
+fn only_the_administrator_may_abandon_a_pending_operation() {
+    for (call, refused) in [("admin@n1 members - [0,1]", 0), ("c1@n1 put k0 1", 1)] {
+        let script = Script::read(&format!("system raft\ninvoke {call}\ninvoke {call}\n"), algorithms::by_id);
+        assert_eq!(play(&script.unwrap(), false, Shrink::Off).idle.len(), refused, "{call}");
+    }
 }
 
 /// Invalid scripts are rejected with the line.

@@ -22,6 +22,8 @@
 //! wait 200ms [n1 …]              time passes on the clocks of these (or all) nodes
 //! ```
 //!
+//! A client has one operation at a time. Only `admin` may invoke while its request is pending, which abandons that request.
+//!
 //! The indented lines below each command are its results: notes of the nodes, delivered messages and responses to
 //! clients. Comments begin with `#`. The script ends with the result of checking the system's promise and invariants.
 

@@ -301,10 +301,15 @@ impl<'a> Player<'a> {
 
     fn invoke(&mut self, client: NodeId, at: Option<NodeId>, operation: ClientOperation) -> Result<(), String> {
         self.stage.now += 1_000;
-        if self.host.operations().is_busy(client) {
+        let cluster = self.stage.cluster;
+        let call = if !self.host.operations().is_busy(client) {
+            self.host.call(client, operation, self.stage.now)
+        } else if cluster.role(client) == Role::Admin {
+            // The administrator is not a process of the history, so it may abandon a request for a new one.
+            HostInput::Invoke { operation, process: cluster.name(client).to_string() }
+        } else {
             return Err("the client's previous operation is still pending".to_owned());
-        }
-        let call = self.host.call(client, operation, self.stage.now);
+        };
         self.step(client, at, &call);
         Ok(())
     }
