@@ -128,3 +128,20 @@ fn the_pre_commit_hook_runs() {
         assert!(scenario == "fresh" || text.contains("carts: linearizable kv"), "{text}");
     }
 }
+
+#[test]
+fn the_gate_runs_the_test_command_of_the_readme() {
+    let readme = fs::read_to_string("README.md").unwrap();
+    let command = readme.split(['`', '\n']).find(|text| text.starts_with("cargo test")).unwrap();
+    let command = command.split('#').next().unwrap().trim();
+    assert!(fs::read_to_string(".ci/run").unwrap().lines().any(|line| line == command), "{command}");
+}
+
+#[test]
+fn a_misspelled_part_of_the_full_run_is_refused_before_any_part_runs() {
+    let output = bash(Path::new("."), ".ci/full docs semvre", &[]);
+    assert_eq!((output.status.code(), &*output.stdout), (Some(2), &b""[..]));
+    assert!(
+        String::from_utf8_lossy(&output.stderr).starts_with("unknown part \"semvre\"; there are: gate docs semver")
+    );
+}

@@ -1,0 +1,29 @@
+# Shared by .ci/run and .ci/full, which source it from the root of the repository.
+
+# A target folder outside the checkout keeps repeated runs warm.
+cache=${XDG_CACHE_HOME:-$HOME/.cache}
+export CARGO_TARGET_DIR="${CARGO_TARGET_DIR:-$cache/causet-target}"
+export CARGO_TERM_COLOR=never NO_COLOR=1
+causet=$CARGO_TARGET_DIR/debug/causet
+
+step() { printf '\n== %s (%ss)\n' "$1" "$SECONDS"; }
+
+need() { # need PROGRAM DEBIAN-PACKAGE
+    type -P "$1" >/dev/null && return
+    if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
+        apt-get update -qq && apt-get install --yes -qq --no-install-recommends "$2"
+    else
+        echo "$1 is missing; install it (Debian: $2)" >&2
+        return 1
+    fi
+}
+
+expect() { # expect CODE COMMAND…
+    local want=$1 got=0
+    shift
+    "$@" >/dev/null 2>&1 || got=$?
+    if [ "$got" -ne "$want" ]; then
+        printf 'exit code %s, expected %s: %s\n' "$got" "$want" "$*"
+        exit 1
+    fi
+}
