@@ -78,6 +78,7 @@ pub mod cli;
 pub mod collect;
 pub mod compare;
 pub mod config;
+mod deprecated;
 pub mod detect;
 pub mod extract;
 pub mod formats;

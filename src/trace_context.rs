@@ -8,6 +8,8 @@
 //! Used by messages between simulated nodes, by the trace readers to validate ids, by the store to parse the
 //! `tracestate` of spans and links, and by commands that accept a `traceparent` as the name of a span.
 
+pub use crate::deprecated::trace_context::*;
+
 use std::fmt;
 
 /// A parsed `traceparent`: identifies the calling span.

@@ -46,6 +46,7 @@ mod timing;
 mod waiting;
 mod waterfall;
 
+pub use crate::deprecated::causal::*;
 pub use compare::{At, Comparer};
 pub use critical_path::{PathSegment, critical_path};
 pub use critical_paths::CriticalPaths;

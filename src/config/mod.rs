@@ -7,6 +7,7 @@ mod lists;
 mod load;
 pub mod units;
 
+pub use crate::deprecated::config::*;
 pub use load::{FILE_NAME, Loaded, find, load, parse};
 
 use crate::outcome::Severity;

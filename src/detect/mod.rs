@@ -33,6 +33,7 @@ mod timeout;
 mod two_leaders;
 mod wasted_work;
 
+pub use crate::deprecated::detect::*;
 pub use consensus::{CONSENSUS_TERMS, ConsensusTerm};
 pub use settings::{Settings, Threshold, Thresholds};
 pub use tally::Tally;

@@ -4,6 +4,7 @@ pub use super::ignore::{HIDDEN, IgnoreRules};
 use super::search::is_segment;
 pub use super::search::{expand, not_a_glob};
 use super::{Format, HEAD, Reading, Source, cobra, ignore, joined, rotation};
+pub use crate::deprecated::formats_input::*;
 use crate::outcome::{InputAccount, InputError, InputState};
 use crate::store::ReadPosition;
 use std::fs::{File, TryLockError};

@@ -1,6 +1,8 @@
 //! `causet-baseline.json`: known violations and findings. They are still shown but do not fail the gate, unless their
 //! severity rises.
 
+pub use crate::deprecated::gate_baseline::*;
+
 use crate::outcome::{Difference, Excuse, ExcuseKind, InputError, Issue, Report, Warning, distinct};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

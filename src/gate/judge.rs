@@ -11,6 +11,7 @@ use crate::store::{SpanStore, StoredSpan};
 use foldhash::{HashSet, HashSetExt};
 
 pub use super::syntax::SyntaxError;
+pub use crate::deprecated::gate_judge::*;
 
 /// Maximum number of example spans of a violated expectation.
 const EXEMPLARS: usize = 3;

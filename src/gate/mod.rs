@@ -13,6 +13,7 @@ pub mod rules;
 pub mod suppress;
 pub mod syntax;
 
+pub use crate::deprecated::gate::*;
 pub use judge::{Expression, contradictions, judge, parse};
 
 /// The documentation of the expression language and the file, for `causet explain gate`.

@@ -10,6 +10,8 @@
 //!
 //! Every node has a byte offset.
 
+pub use crate::deprecated::gate_syntax::*;
+
 /// A node of the syntax tree.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Node {

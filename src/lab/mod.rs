@@ -17,6 +17,7 @@ mod sweep;
 pub mod truth;
 mod witness;
 
+pub use crate::deprecated::lab::*;
 pub use experiment::{AimedFaults, Chosen, Experiment, FaultChoice, FaultStyle, active_time, fault_choice};
 pub use explore::{Exploration, Explored, explore};
 pub use judge::{JudgedBy, Judgement, history, judge};

@@ -4,6 +4,8 @@
 //! takes the parent or the link of its span from the context, and merges the clocks into its own. A run without a
 //! recording sends no context.
 
+pub use crate::deprecated::node_envelope::*;
+
 use super::codec::{self, Damage};
 use super::{Bytes, Stamp};
 use crate::trace_context::{KeyRules, PASSED_ON, TraceParent, read_headers};

@@ -37,6 +37,7 @@ mod quorum;
 mod random;
 pub mod record;
 
+pub use crate::deprecated::node::*;
 pub use algorithm::{
     Algorithm, Allowed, Broken, Draw, Mutant, NoWatch, PANIC, Promise, Setup, SystemInfo, SystemOption, Watch,
     Workload, broken,

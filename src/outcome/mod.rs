@@ -21,6 +21,7 @@ mod span;
 mod value;
 mod waterfall;
 
+pub use crate::deprecated::outcome::*;
 pub use analysis::{
     Analysis, Bottleneck, CausalSummary, Dependency, Distinction, ExactSummary, Interval, OperationStats, PathStep,
     ProblemCount, SlowTrace, Speedup, Summary, Tables, Timeline, TraceGroup,

@@ -22,6 +22,7 @@ mod schedule;
 mod tests;
 mod world;
 
+pub use crate::deprecated::sim::*;
 pub use crate::node::MILLISECOND;
 pub use crate::node::record::Recording;
 pub use ambush::{ambushes, dense};

@@ -1,5 +1,7 @@
 //! Reading and writing tables as Parquet. No other module depends on polars or arrow.
 
+pub use crate::deprecated::store_frames::*;
+
 use polars::prelude::{
     DataFrame, IntoColumn, NamedFrom, ParquetReader, ParquetWriter, PolarsError, PolarsResult, SerReader, Series,
 };

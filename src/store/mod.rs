@@ -22,6 +22,7 @@ mod spans;
 mod strings;
 mod urls;
 
+pub use crate::deprecated::store::*;
 pub(crate) use attributes::Packed;
 pub use attributes::{Any, Attribute, Attributes, BytesId, Rows};
 pub use builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilder, StoreMark};

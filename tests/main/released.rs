@@ -32,6 +32,7 @@ mod rust_items {
     }
 
     include!("../../testdata/released/ad4881a/promised/api.rs");
+    include!("../../testdata/released/f940198/renamed.rs");
 }
 
 fn promised(name: &str) -> String {

@@ -99,7 +99,9 @@ fn all_files() -> Vec<Source> {
 /// The sibling modules that a file imports: `store` for `use crate::store::…` and for `crate::store::…` in code.
 fn imports(text: &str) -> Vec<String> {
     let mut found = Vec::new();
-    let code = text.lines().map(str::trim).filter(|line| !line.starts_with("//")).collect::<Vec<_>>().join("\n");
+    // A module re-exports its own earlier names, which are kept in one file.
+    let is_code = |line: &&str| !line.starts_with("//") && !line.starts_with("pub use crate::deprecated::");
+    let code = text.lines().map(str::trim).filter(is_code).collect::<Vec<_>>().join("\n");
     for (prefix, label) in [("crate::", ""), ("causet_checkers::", "checkers::")] {
         for (at, _) in code.match_indices(prefix) {
             let rest = &code[at + prefix.len()..];
@@ -133,7 +135,7 @@ fn modules_import_only_what_the_layering_allows() {
             breaches.extend(above.map(|import| format!("{}: `{module}` may not import `{import}`", path.display())));
             continue;
         }
-        if ["main", "lib"].contains(&module) {
+        if ["main", "lib", "deprecated"].contains(&module) {
             continue;
         }
         let Some(allowed) = layers.get(module) else {
@@ -359,7 +361,8 @@ fn public_items_are_documented() {
                 continue;
             }
             let above = lines[..number].iter().rev().map(|line| line.trim());
-            let documented = above.take_while(|line| !line.is_empty()).find(|line| !line.starts_with("#["));
+            let is_attribute = |line: &str| line.starts_with("#[") && !line.starts_with("#[doc = ");
+            let documented = above.take_while(|line| !line.is_empty()).find(|line| !is_attribute(line));
             let continues = |line: &str| line.starts_with("///") || line.ends_with(")]") || line.ends_with("*/");
             if !documented.is_some_and(continues) {
                 breaches.push(format!("{}:{}: {}", path.display(), number + 1, line.trim()));

@@ -16,6 +16,7 @@ mod serving;
 mod transfer;
 mod workloads;
 
+pub use crate::deprecated::algorithms_common::*;
 pub use about::{
     CHECKPOINT_AFTER, CLOCK_RATIO, LEADER, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED, TOLERATED_WITH_BLOBS,
     TOLERATED_WITH_MEMBERSHIP, lease,

@@ -23,6 +23,8 @@ mod verify;
 mod wgl;
 mod window;
 
+#[deprecated = "use `causet_checkers::models::AnyModel`"]
+pub use crate::models::AnyModel;
 pub use because::refused;
 pub use stream::{AnyStream, Settled, Stream, Ticket};
 pub use verify::verify;
@@ -31,10 +33,14 @@ use super::{Decide, Object, PropertyEntry, Subject, TimeUse};
 use crate::Shrink;
 use crate::budget::{Budget, CheckStage, Meter};
 use crate::history::{History, OPEN, Value};
-use crate::models::{AnyModel, Transitions};
+use crate::models::Transitions;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
 use problem::{Problem, Ties};
 use race::Runners;
+
+/// An earlier name of [`Transitions`].
+#[deprecated = "use `causet_checkers::models::Transitions`"]
+pub type Table<'m> = Transitions<'m>;
 
 pub(super) static ENTRY: PropertyEntry = PropertyEntry {
     id: "linearizable",
