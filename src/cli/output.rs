@@ -5,7 +5,7 @@ use super::args::{Color, Global, Reporting};
 use super::exit;
 use super::progress::Display;
 use crate::formats::input;
-use crate::outcome::{InputError, Report, Unknown};
+use crate::outcome::{Answer, InputError, Report, Unknown};
 use crate::pipeline::{Done, OutputFile, Progress};
 use crate::registry::no_such;
 use crate::report::{self, Look, Renderer, Syntax};
@@ -180,7 +180,19 @@ impl Destinations {
                 code = exit::USAGE;
             }
         }
+        self.note_verdict(report);
         code
+    }
+
+    /// If all reports go to files, the log of a run that does not pass would show nothing but its exit code.
+    fn note_verdict(&self, report: &Report) {
+        let files = self.reports.iter().map(|(_, path)| Some(path.as_ref()?.display().to_string()));
+        let Some(files) = files.collect::<Option<Vec<String>>>().filter(|files| !files.is_empty()) else { return };
+        if matches!(report.answer(), Some(Answer::Violated | Answer::Unknown | Answer::Empty)) {
+            let mut line = format!("{}; see {}", report::headline(report), files.join(", "));
+            report::tame(&mut line);
+            note(&line);
+        }
     }
 
     /// The function that reports the partial result if a limit is reached in code that can't be interrupted.

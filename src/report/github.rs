@@ -1,9 +1,9 @@
 //! `github`: annotations for GitHub Actions, and a step summary in Markdown.
 
 use super::cases::{Case, Level, cases};
-use super::headline::headline;
-use super::markup::shorten;
-use super::printable::printable;
+use super::headline::{headline, ignored_files};
+use super::markup::{escape, shorten};
+use super::printable::{is_wild, printable};
 use super::{Look, Renderer, Syntax};
 use crate::outcome::{Answer, Report};
 use std::fmt::Write;
@@ -54,14 +54,15 @@ fn annotation(out: &mut String, case: &Case<'_>) {
 }
 
 fn data(text: &str) -> String {
-    text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
+    let text = text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
+    text.replace(is_wild, "\u{fffd}")
 }
 
 fn summary(report: &Report) -> String {
     let report = &printable(report);
     let all = cases(report);
     let open = by_severity(all.iter().filter(|case| case.is_open()));
-    let headline = headline(report);
+    let headline = markdown(&headline(report));
     let mut out = match report.answer() {
         None => format!("## causet {}: {headline}\n\n", report.command),
         Some(answer) => {
@@ -70,8 +71,8 @@ fn summary(report: &Report) -> String {
         }
     };
     let known = all.iter().filter(|case| case.level() == Level::Note && !case.is_open() && !case.is_suppressed());
-    if let Some(text) = report.filtered.as_ref().and_then(super::filtered::sentence) {
-        put!(out, "{}\n", super::markup::escape(&shorten(&text, 600)));
+    for text in report.filtered.as_ref().and_then(super::filtered::sentence).into_iter().chain(ignored_files(report)) {
+        put!(out, "{}\n", markdown(&shorten(&text, 600)));
     }
     if !open.is_empty() {
         out.push_str("| | what | why |\n|---|---|---|\n");
@@ -83,7 +84,8 @@ fn summary(report: &Report) -> String {
     for case in open.iter().take(DETAILS).filter(|case| !case.text.is_empty()) {
         let fence = "`".repeat(longest_run(&case.text).max(2) + 1);
         let text = shorten(case.text.trim_end(), DETAIL_LENGTH);
-        let name = cell(&case.name);
+        // Markdown is not interpreted inside a block of HTML.
+        let name = escape(&shorten(&case.name, 300));
         let _ = write!(out, "\n<details><summary>{name}</summary>\n\n{fence}text\n{text}\n{fence}\n\n</details>\n");
     }
     let known: Vec<_> = known.collect();
@@ -102,10 +104,37 @@ fn row(out: &mut String, case: &Case<'_>) {
     put!(out, "| {} | {name} | {why}{note} |", case.word());
 }
 
-/// Escapes a text for one line of Markdown; only code in backticks keeps its markup.
 fn cell(text: &str) -> String {
-    let text = super::markup::escape(&shorten(text, 300));
-    text.replace('|', "\\|").replace('[', "&#91;").replace('*', "&#42;").replace('_', "&#95;").replace('\n', " ")
+    markdown(&shorten(text, 300))
+}
+
+/// Escapes a text for one line of Markdown; only code in backticks keeps its markup.
+fn markdown(text: &str) -> String {
+    let text = text.replace('\n', " ");
+    let mut out = String::new();
+    let mut rest = &*text;
+    while let Some((before, code, after)) = code_span(rest) {
+        out.push_str(&literal(before));
+        // Entities are not decoded in a code span, and renderers disagree about `|` and `\` in one inside a table.
+        match code.contains(['|', '\\']) {
+            true => out.push_str(&format!("<code>{}</code>", literal(code))),
+            false => out.push_str(&format!("`{code}`")),
+        }
+        rest = after;
+    }
+    out + &literal(rest)
+}
+
+/// The text before, inside and after the first pair of single backticks.
+fn code_span(text: &str) -> Option<(&str, &str, &str)> {
+    let (before, rest) = text.split_once('`')?;
+    let (code, after) = rest.split_once('`')?;
+    (!code.is_empty() && !after.starts_with('`')).then_some((before, code, after))
+}
+
+fn literal(text: &str) -> String {
+    let entity = |c: char| if "|[*_`\\~$".contains(c) { format!("&#{};", u32::from(c)) } else { c.to_string() };
+    escape(text).chars().map(entity).collect()
 }
 
 /// Length of the longest run of backticks in a text.
@@ -128,5 +157,27 @@ mod tests {
         assert!(text.contains("50%25%0A::error::no"));
         assert!(text.contains("10 of 12 error annotations"));
         assert!(summary(&report).contains("## ❌"));
+    }
+
+    #[test]
+    fn annotations_have_no_control_characters() {
+        let message = "a\u{1b}[31m\u{9b}\u{200f}b".to_owned();
+        let errors = vec![InputError { path: "x\u{202e}".to_owned(), position: None, message }];
+        let text = render(&Report { errors, ..Report::default() }, &Look::default());
+        assert!(!text.trim_end().contains(is_wild) && text.contains("file=x\u{fffd},"), "{text:?}");
+    }
+
+    #[test]
+    fn code_spans_are_literal_and_all_other_markup_is_escaped() {
+        for (text, expected) in [
+            ("`a_b <c> & *d*` e_f", "`a_b <c> & *d*` e&#95;f"),
+            ("`a|b\\`", "<code>a&#124;b&#92;</code>"),
+            ("\\`<b>` ~~x~~", "&#92;`<b>` &#126;&#126;x&#126;&#126;"),
+            ("`open <b>", "&#96;open &lt;b&gt;"),
+            ("`a``<b>`", "&#96;a&#96;&#96;&lt;b&gt;&#96;"),
+            ("![x](y)\n|", "!&#91;x](y) &#124;"),
+        ] {
+            assert_eq!(markdown(text), expected);
+        }
     }
 }

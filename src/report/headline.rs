@@ -5,7 +5,7 @@ use super::numbers::{count, counted};
 use crate::outcome::{Answer, LabReport, Order, Report};
 
 /// The verdict, if there is one, and a summary: results that do not hold, then findings.
-pub(super) fn headline(report: &Report) -> String {
+pub(crate) fn headline(report: &Report) -> String {
     let verdict = report.answer().map(|answer| answer.id().to_owned());
     let mut parts = [findings(report), results(report), other(report)];
     if report.judged().any(|answer| answer != Answer::Holds) {
@@ -14,6 +14,16 @@ pub(super) fn headline(report: &Report) -> String {
     let parts = parts.into_iter().flatten().collect::<Vec<_>>().join("; ");
     let parts = Some(parts).filter(|parts| !parts.is_empty());
     verdict.into_iter().chain(parts).collect::<Vec<_>>().join(": ")
+}
+
+/// `2 files ignored: runs/.tmp (hidden), …`; `None` if there are none.
+pub(super) fn ignored_files(report: &Report) -> Option<String> {
+    const NAMED: usize = 10;
+    let files =
+        report.inputs.iter().filter_map(|input| Some(format!("{} ({})", input.path, input.ignored_by.as_ref()?)));
+    let files: Vec<String> = files.collect();
+    let (named, more) = if files.len() > NAMED { (&files[..NAMED], ", …") } else { (&files[..], "") };
+    (!files.is_empty()).then(|| format!("{} ignored: {}{more}", counted(files.len() as u64, "file"), named.join(", ")))
 }
 
 /// `12 findings, 1 critical`, without known and suppressed ones; `None` if no spans were analyzed.

@@ -31,6 +31,7 @@ mod text_gate;
 mod timeline;
 mod waterfall;
 
+pub(crate) use headline::headline;
 pub use inert::{Syntax, inert};
 pub use json::{SCHEMA_VERSION, schema};
 pub(crate) use printable::tame;

@@ -7,7 +7,9 @@ use std::borrow::Cow;
 
 /// Whether a character is unsafe in a line of text.
 pub(super) fn is_wild(c: char) -> bool {
-    c.is_control() || matches!(c, '\u{2028}' | '\u{2029}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+    let sets_direction =
+        matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    c.is_control() || sets_direction || matches!(c, '\u{2028}' | '\u{2029}')
 }
 
 /// Replaces unsafe characters in a text, line feeds by spaces. Returns whether there were any.
@@ -44,7 +46,15 @@ fn tame_all(value: &mut Value) -> bool {
     match value {
         Value::String(text) => tame(text),
         Value::Array(items) => items.iter_mut().fold(false, |wild, item| tame_all(item) | wild),
-        Value::Object(fields) => fields.values_mut().fold(false, |wild, field| tame_all(field) | wild),
+        Value::Object(fields) => {
+            // The values of operations can be maps, whose keys come from the input too.
+            let mut wild = false;
+            for (mut name, mut field) in std::mem::take(fields) {
+                wild |= tame(&mut name) | tame_all(&mut field);
+                fields.insert(name, field);
+            }
+            wild
+        }
         _ => false,
     }
 }

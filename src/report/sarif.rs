@@ -1,8 +1,9 @@
 //! `sarif`: alerts in the Static Analysis Results Interchange Format, version 2.1.0.
 
 use super::cases::{Case, OWN_RULES, Weight, cases, story_length};
-use super::headline::headline;
+use super::headline::{headline, ignored_files};
 use super::numbers::count;
+use super::printable::printable;
 use super::{Look, Renderer, Syntax};
 use crate::outcome::{Answer, ExcuseKind, Report, SpanRef};
 use crate::registry::Entry;
@@ -16,6 +17,8 @@ const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os
 const MOST: usize = 5000;
 
 fn render(report: &Report, look: &Look) -> String {
+    // Viewers show the decoded text, so the escapes of JSON do not protect them.
+    let report = &*printable(report);
     let all = cases(report);
     let mut wrong: Vec<&Case<'_>> =
         all.iter().filter(|case| !matches!(case.answer, Answer::Holds | Answer::Error)).collect();
@@ -28,13 +31,14 @@ fn render(report: &Report, look: &Look) -> String {
     ids.dedup();
     let described = (look.rules)();
     let rules: Value = ids.iter().map(|id| rule(id, &described)).collect();
-    let results: Value = wrong.iter().map(|case| result(case, &ids, most)).collect();
+    let results: Value = wrong.iter().map(|case| result(case, file(case, report), &ids, most)).collect();
     let notice = |level: &str, text: String| json!({"level": level, "message": {"text": text}});
     let errors = report.errors.iter().map(|error| notice("error", error.to_string()));
     let cut = (found > MOST).then(|| {
         let (kept, found) = (count(MOST as u64), count(found as u64));
         notice("warning", format!("showing {kept} of {found} results; the json report has all"))
     });
+    let ignored = ignored_files(report).map(|text| notice("note", text));
     let log = json!({
         "$schema": SCHEMA,
         "version": "2.1.0",
@@ -44,7 +48,7 @@ fn render(report: &Report, look: &Look) -> String {
             "automationDetails": {"id": format!("causet/{}/", report.command)},
             "invocations": [{
                 "executionSuccessful": report.errors.is_empty(),
-                "toolExecutionNotifications": errors.chain(cut).collect::<Value>(),
+                "toolExecutionNotifications": errors.chain(cut).chain(ignored).collect::<Value>(),
             }],
             "results": results,
             "properties": {"summary": headline(report), "filtered": report.filtered},
@@ -67,27 +71,37 @@ fn rule(id: &str, described: &[Entry]) -> Value {
     }
 }
 
-fn result(case: &Case<'_>, ids: &[&str], most: usize) -> Value {
+/// The file and line of a result. GitHub rejects the whole report if one result has none, so a case that is about no
+/// single file is located in the configuration or the first input, and a run without files by its command.
+fn file(case: &Case<'_>, report: &Report) -> (String, u64) {
+    let config = report.gate.iter().map(|gate| gate.config.as_str());
+    let inputs = report.inputs.iter().filter(|input| input.ignored_by.is_none()).map(|input| input.path.as_str());
+    let is_path = |path: &&str| *path != "-" && !uri(path).is_empty();
+    let files = config.chain(inputs);
+    if is_path(&&*case.path) && files.clone().any(|path| path == case.path) {
+        return (uri(&case.path), case.line.max(1));
+    }
+    let other = files.chain([&*case.path]).find(is_path);
+    (other.map_or_else(|| format!("causet-{}", report.command), uri), 1)
+}
+
+fn result(case: &Case<'_>, (uri, line): (String, u64), ids: &[&str], most: usize) -> Value {
     let named = |span: &SpanRef| {
         let name = if span.operation.is_empty() { &span.span_id } else { &span.operation };
         let whole = [&span.service, &span.operation, &span.span_id].map(String::as_str).join("/");
         json!({"name": name, "fullyQualifiedName": whole, "kind": "function"})
     };
-    let mut location = json!({});
-    if !case.path.is_empty() && case.path != "-" {
-        let region = json!({"startLine": case.line});
-        location["physicalLocation"] = json!({"artifactLocation": {"uri": uri(&case.path)}, "region": region});
-    }
+    let mut location = json!({"physicalLocation": {"artifactLocation": {"uri": uri}, "region": {"startLine": line}}});
     if !case.spans.is_empty() {
         location["logicalLocations"] = case.spans.iter().take(10).map(named).collect();
     }
-    let locations = if location == json!({}) { json!([]) } else { json!([location]) };
+    let text = Some(case.story(most)).filter(|text| !text.is_empty());
     let mut result = json!({
         "ruleId": case.rule,
         "ruleIndex": ids.iter().position(|id| *id == case.rule),
         "level": case.level().id(),
-        "message": {"text": case.story(most)},
-        "locations": locations,
+        "message": {"text": text.unwrap_or_else(|| format!("{}: {}", case.name, case.answer.id()))},
+        "locations": [location],
     });
     if !case.fingerprint.is_empty() {
         result["partialFingerprints"] = json!({"causet/v1": case.fingerprint});

@@ -100,18 +100,20 @@ fn cause(out: &mut String, report: &Report) {
     }
 }
 
-/// Files that rules pass over, in one line. Hidden files and the tool's own are shown only on request.
+/// Files that rules pass over. Hidden ones have their own line, since no one chose to ignore them; the tool's own are
+/// shown only on request.
 fn ignored(out: &mut String, report: &Report, look: &Look) {
-    let is_expected = |rule: &str| ["hidden", "simulated run"].contains(&rule);
+    let is_own = |path: &str| [".lock", ".archiving"].iter().any(|name| std::path::Path::new(path).ends_with(name));
+    let is_expected = |path: &str, rule: &str| rule == "simulated run" || is_own(path);
     let files = report.inputs.iter().filter_map(|input| Some((&*input.path, input.ignored_by.as_deref()?)));
-    let files: Vec<_> = files.filter(|(_, rule)| look.verbosity > 0 || !is_expected(rule)).collect();
-    if look.verbosity < 0 || files.is_empty() {
-        return;
+    let files = files.filter(|(path, rule)| look.verbosity > 0 || !is_expected(path, rule));
+    let groups: (Vec<_>, Vec<_>) = files.partition(|(_, rule)| look.verbosity > 0 || *rule != "hidden");
+    for files in [groups.0, groups.1].into_iter().filter(|files| look.verbosity >= 0 && !files.is_empty()) {
+        let most = if look.verbosity > 0 { usize::MAX } else { 3 };
+        let named: Vec<String> = files.iter().take(most).map(|(path, rule)| format!("{path} ({rule})")).collect();
+        let more = if files.len() > named.len() { ", …" } else { "" };
+        put!(out, "{DIM}{} ignored: {}{more}{DIM:#}", counted(files.len() as u64, "file"), named.join(", "));
     }
-    let most = if look.verbosity > 0 { usize::MAX } else { 3 };
-    let named: Vec<String> = files.iter().take(most).map(|(path, rule)| format!("{path} ({rule})")).collect();
-    let more = if files.len() > named.len() { ", …" } else { "" };
-    put!(out, "{DIM}{} ignored: {}{more}{DIM:#}", counted(files.len() as u64, "file"), named.join(", "));
 }
 
 fn skipped(out: &mut String, report: &Report, look: &Look) {
