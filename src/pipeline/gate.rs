@@ -9,14 +9,19 @@ use crate::config::Incomplete;
 use crate::detect::{self, View};
 use crate::extract;
 use crate::formats::input::{self, InputPlace};
-use crate::gate::{self, baseline, complete, judge::Subject, suppress};
+use crate::formats::json_value;
+use crate::gate::{self, baseline, complete, judge::Subject, rules, suppress};
 use crate::outcome::{
     Answer, Expectation, Finding, Gap, Gate, InputAccount, InputState, Report, Skip, Warning, fingerprint, path_from,
 };
 use crate::store::SpanStore;
 use causet_checkers::history::History;
 use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use toml::Spanned;
+
+const AMONG_TRACES: &str =
+    "a history among the inputs of [traces] is not checked; name it in the inputs of a [[check]]";
 
 /// Runs a plan. If `inputs` has paths, they replace the inputs of the configuration; of its other fields, only `strict`
 /// and `ignore` are used.
@@ -25,7 +30,7 @@ pub fn gate(plan: &Plan, inputs: &Inputs, context: &Context) -> Report {
     let mut report = Report { fail_on: plan.fail_on, ..Report::new("gate") };
     report.gate = Some(Gate { config, ..Gate::default() });
     let inputs = &Inputs { ignore: plan.ignore.and(&inputs.ignore), ..inputs.clone() };
-    let mut run = Run { plan, inputs, context, report };
+    let mut run = Run { plan, inputs, context, report, checked: BTreeSet::new() };
     let data = if inputs.paths.is_empty() { run.configured() } else { run.given() };
     if context.stopped().is_none() {
         run.traces(&data);
@@ -48,6 +53,8 @@ struct Run<'a> {
     inputs: &'a Inputs,
     context: &'a Context,
     report: Report,
+    /// The files that a check has read.
+    checked: BTreeSet<PathBuf>,
 }
 
 impl Run<'_> {
@@ -117,6 +124,10 @@ impl Run<'_> {
         for (check, options) in config.checks.iter().zip(&plan.checks).filter(|(check, _)| !check.inputs.is_empty()) {
             let places = self.places(&check.inputs);
             let how = Inputs { keys: key_mode(check.key), strict: self.inputs.strict, ..Inputs::default() };
+            self.checked.extend(places.iter().filter_map(|place| match place {
+                InputPlace::File { path, .. } => Some(absolute(path)),
+                _ => None,
+            }));
             let report = &mut self.report;
             let before = report.results.len() + report.errors.len();
             check_places(&places, &how, options, context, |part| {
@@ -131,6 +142,7 @@ impl Run<'_> {
             }
         }
         if !plan.wants_traces() {
+            self.unused_traces();
             return Data::default();
         }
         if config.traces.inputs.is_empty() {
@@ -146,15 +158,33 @@ impl Run<'_> {
                 self.gap(Answer::Empty, path, "the file is empty".to_owned());
             }
         }
-        let is_judged = |path: &str| self.report.inputs.iter().any(|input| input.path == path);
-        let histories = data.inputs.iter().filter(|input| input.spans == 0 && input.operations > 0);
-        let unjudged: Vec<String> = histories.map(|input| input.path.clone()).filter(|path| !is_judged(path)).collect();
-        for path in unjudged {
-            let message = "a history among the inputs of [traces] is not checked; name it in the inputs of a [[check]]";
-            self.gap(Answer::Unknown, path, message.to_owned());
-        }
+        self.unchecked_histories(&data, AMONG_TRACES);
         self.read(&data);
         data
+    }
+
+    /// Looks for operations in the inputs of `[traces]` although nothing in the configuration uses them.
+    fn unused_traces(&mut self) {
+        let loaded = &self.plan.loaded;
+        let inputs = loaded.config.traces.inputs.iter();
+        let paths: Vec<String> = inputs.map(|input| beside(loaded.folder(), input.as_ref())).collect();
+        let (places, _) = input::expand(&paths, &self.inputs.ignore, &|| self.context.stopped().is_none());
+        let data = read_places(&places, self.inputs, self.context);
+        self.unchecked_histories(&data, AMONG_TRACES);
+        self.unchecked_operations(&data.spans);
+    }
+
+    fn is_checked(&self, path: &str) -> bool {
+        self.checked.contains(&absolute(Path::new(path)))
+    }
+
+    /// A history that no check has read may be the one with the violation.
+    fn unchecked_histories(&mut self, data: &Data, message: &str) {
+        for input in data.inputs.iter().filter(|input| input.spans == 0 && input.operations > 0) {
+            if !self.is_checked(&input.path) {
+                self.gap(Answer::Unknown, input.path.clone(), message.to_owned());
+            }
+        }
     }
 
     /// Reads the inputs that replace the configured ones. Histories are checked by the checks with inputs; if there are
@@ -182,6 +212,9 @@ impl Run<'_> {
                 }
             }
         }
+        if checks.is_empty() {
+            self.unchecked_histories(&data, "this history is not checked; add a [[check]] to the configuration");
+        }
         if any_has_inputs && !found && self.report.errors.is_empty() {
             let message = "the checks need a history, but no input has one".to_owned();
             self.gap(Answer::Empty, "command line".to_owned(), message);
@@ -198,8 +231,8 @@ impl Run<'_> {
             context.begin("overview");
             self.report.analysis = overview(store, &graph);
             self.missing(store);
-            self.unchecked(store);
         }
+        self.unchecked_operations(store);
         self.operations(data);
         if context.stopped().is_some() {
             return;
@@ -255,13 +288,24 @@ impl Run<'_> {
         }
     }
 
-    /// Warns if the traces carry operations that no check covers.
-    fn unchecked(&mut self, store: &SpanStore) {
-        let operations = extract::count(store, |_| true);
-        if operations > 0 && self.plan.loaded.config.checks.iter().all(|check| !check.inputs.is_empty()) {
-            let carry = if operations == 1 { "1 span carries an operation" } else { "spans carry operations" };
-            self.warn(self.config(), format!("{carry} that no check uses; add a [[check]] without inputs"));
+    /// Operations in the traces that no check covers make the gate inconclusive.
+    fn unchecked_operations(&mut self, store: &SpanStore) {
+        if self.plan.loaded.config.checks.iter().any(|check| check.inputs.is_empty()) {
+            return;
         }
+        let rules = rules::rules(&self.plan.loaded).unwrap_or_default();
+        let extracted = extract::extract(store, &rules, json_value);
+        let is_checked: Vec<bool> = store.inputs().iter().map(|path| self.is_checked(path)).collect();
+        let is_unchecked = |span: &usize| store.span(*span).position().input().is_none_or(|input| !is_checked[input]);
+        let carriers = extracted.spans.iter().map(|&span| span as usize);
+        let carriers = carriers.chain(extracted.refused.iter().map(|(span, _)| *span));
+        let carry = match carriers.filter(is_unchecked).collect::<BTreeSet<usize>>().len() {
+            0 => return,
+            1 => "1 span carries an operation".to_owned(),
+            spans => format!("{spans} spans carry operations"),
+        };
+        let advice = "add a [[check]] without inputs (with `fail-on = \"never\"`, it only reports)";
+        self.gap(Answer::Unknown, self.config(), format!("{carry} that no check uses; {advice}"));
     }
 
     fn findings(&self, store: &SpanStore, graph: &CausalGraph) -> Vec<Finding> {

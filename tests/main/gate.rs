@@ -389,12 +389,9 @@ fn operations_that_no_check_judges_are_told() {
     let folder = folder("unjudged");
     fs::copy("testdata/cli/input/operations.json", folder.join("traces/good.jsonl")).unwrap();
     let (_, text) = gate(&folder, &format!("{TRACES}[analyze]\n"));
-    assert!(
-        text.contains("! causet.toml: spans carry operations that no check uses; add a [[check]] without inputs"),
-        "{text}"
-    );
+    assert!(text.contains("spans carry operations that no check uses; add a [[check]] without inputs"), "{text}");
     let (_, text) = gate(&folder, &format!("{TRACES}[analyze]\n[[check]]\n"));
-    assert!(!text.contains("no check judges"), "{text}");
+    assert!(!text.contains("no check uses"), "{text}");
     // If no span carries an operation, the message says how to extract some.
     fs::copy("testdata/gate/good.jsonl", folder.join("traces/good.jsonl")).unwrap();
     let (code, text) = gate(&folder, &format!("{TRACES}[[check]]\n"));
