@@ -15,21 +15,20 @@
 use super::corrections::Corrections;
 use super::counters::Counters;
 use super::follow::Follower;
-use super::operation::{ADDING, LiveOperation, REMOVING, VALUE_FUNCTIONS, name_spans, size};
-use crate::extract::extract;
+use super::object::{Content, Object, path};
+use super::operation::{ADDING, LiveOperation, REMOVING, size};
+use crate::extract::{Extraction, Stream, extraction};
 use crate::formats::json_value;
-use crate::outcome::{Answer, InputAccount, InputError, Report};
-use crate::pipeline::{CheckOptions, Context, Data, check};
+use crate::outcome::{Answer, InputError, Report};
+use crate::pipeline::{CheckOptions, Context};
 use crate::store::SpanStore;
-use causet_checkers::history::{HistoryBuilder, OPEN, Status, Value};
+use causet_checkers::history::{History, HistoryBuilder, OPEN, Status, Value};
 use causet_checkers::models::{self, ModelEntry};
 use causet_checkers::{Query, prepare};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// Fewer operations of one object are never forgotten.
-const FEW: usize = 200;
 /// With more operations and no point at which the state is certain, checking an object starts over.
 const MOST: usize = 20_000;
 /// Bytes of the operations of all objects.
@@ -38,34 +37,6 @@ const ALL: usize = 256 << 20;
 const ERRORS: usize = 20;
 /// Steps of one search, about half a second.
 const STEPS: u64 = 3_000_000;
-
-/// The operations on one key.
-#[derive(Default)]
-struct Object {
-    operations: Vec<LiveOperation>,
-    is_changed: bool,
-    /// When its last operation arrived.
-    latest: Option<Instant>,
-    /// Whether operations before these are missing, so that nothing can be judged until the state is certain again.
-    is_broken: bool,
-    /// What was called before this time is forgotten, and the first operation after it determines the value. For elements:
-    /// what returned before this time may be forgotten.
-    start: Option<i64>,
-    /// When a violation was reported.
-    reported: Option<Instant>,
-    /// When it was forgotten, if it was.
-    cleared: Option<Instant>,
-    /// Checks it, if it is neither a value nor made of elements.
-    follower: Option<Follower>,
-}
-
-/// What an object holds, according to its operations and the model.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Content {
-    Value,
-    Elements,
-    Other,
-}
 
 /// The checks of all objects.
 pub(super) struct Consistency {
@@ -85,6 +56,11 @@ pub(super) struct Consistency {
     corrections: Corrections,
     /// Whether a value can be removed, so that finding none proves nothing yet.
     has_deletions: bool,
+    stream: Stream,
+    /// The servers that acknowledged a write.
+    writable: BTreeSet<String>,
+    /// Errors to report with the next results.
+    notices: Vec<Report>,
 }
 
 impl Consistency {
@@ -101,14 +77,51 @@ impl Consistency {
             errors: BTreeSet::new(),
             corrections: Corrections::default(),
             has_deletions: false,
+            stream: Stream::default(),
+            writable: BTreeSet::new(),
+            notices: Vec::new(),
         }
     }
 
     /// Adds the operations of some spans.
     pub(super) fn add(&mut self, spans: &SpanStore, now: Instant) {
-        let extracted = extract(spans, &self.options.rules, json_value);
-        Counters::add(&self.counters.malformed_operations, extracted.refused.len() as u64);
-        let history = &extracted.history;
+        let extracted = extraction(spans, &self.options.rules, &json_value, Some(&mut self.stream));
+        Counters::add(&self.counters.malformed_operations, extracted.unusable().len() as u64);
+        self.add_operations(&extracted.history(), spans, now);
+        self.add_doubts(&extracted, spans, now);
+    }
+
+    /// Forgets what a write that is not understood may have changed, and notes where keys are used.
+    fn add_doubts(&mut self, extracted: &Extraction, spans: &SpanStore, now: Instant) {
+        for doubt in extracted.doubts.iter().filter(|doubt| doubt.changes_state) {
+            let start = i64::try_from(spans.span(doubt.span).start()).unwrap_or(0);
+            self.corrections.doubt((!doubt.reaches_any_key).then_some(&doubt.keys[..]), start);
+            if doubt.reaches_any_key {
+                self.miss(now);
+            }
+            for key in &doubt.keys {
+                let object = self.objects.entry(key.clone()).or_default();
+                Counters::add(&self.counters.unchecked_operations, object.operations.len() as u64);
+                object.start_over(now);
+                object.latest = Some(now);
+            }
+            let notice =
+                self.fail(format!("the keys of a span are not checked until they are written again: {}", doubt.reason));
+            self.notices.extend(notice);
+        }
+        for key in &extracted.expiring {
+            let object = self.objects.entry(key.clone()).or_default();
+            (object.may_expire, object.is_changed, object.latest) = (true, true, Some(now));
+        }
+        for (key, origin) in &extracted.origins {
+            if origin.is_writable && !origin.server.is_empty() {
+                self.writable.insert(origin.server.clone());
+            }
+            self.objects.get_mut(key).into_iter().for_each(|object| object.homes.add(origin));
+        }
+    }
+
+    fn add_operations(&mut self, history: &History, spans: &SpanStore, now: Instant) {
         if now < self.began {
             let operations = history.len() + history.failed();
             return Counters::add(&self.counters.unchecked_operations, operations as u64);
@@ -132,7 +145,7 @@ impl Consistency {
                 status: operation.status,
                 call,
                 ret,
-                span: spans.span(extracted.spans[index] as usize).id(),
+                span: history.position(index).map_or(0, |span| spans.span(span as usize).id()),
                 size: size_of::<LiveOperation>() + texts,
                 arrived: now,
                 is_judged: false,
@@ -174,9 +187,10 @@ impl Consistency {
     /// Checks what has changed, and returns violations, corrections and errors.
     pub(super) fn judge(&mut self, now: Instant, context: &Context) -> Vec<Report> {
         let mut objects = std::mem::take(&mut self.objects);
-        let mut reports = self.corrections.due();
+        let mut reports = std::mem::take(&mut self.notices);
         let judge = |(key, object): (&Value, &mut Object)| self.judge_object(key, object, now, context);
         reports.extend(objects.iter_mut().filter_map(judge));
+        reports.splice(0..0, self.corrections.due());
         self.objects = objects;
         self.limit(now);
         reports
@@ -187,13 +201,26 @@ impl Consistency {
             // The violation stands. What comes after it is judged on its own.
             object.start_over(now);
         }
+        if !object.operations.is_empty() && object.homes.are_several(&self.writable) {
+            Counters::add(&self.counters.unchecked_operations, object.operations.len() as u64);
+            self.corrections.doubt(Some(std::slice::from_ref(key)), i64::MIN);
+            object.start_over(now);
+            return self.fail(unchecked("keys that several databases, servers or consumer groups have"));
+        }
+        if object.may_expire {
+            object.operations.retain(|operation| operation.found() != Some(&Value::Nil));
+        }
         if object.is_changed {
             object.remove_duplicates();
         }
         let content = object.content(self.model);
         match content {
             Content::Value => object.forget(now, self.delay),
-            Content::Elements => object.forget_elements(now, self.delay),
+            Content::Elements => {
+                // Only values need an operation that determines them.
+                object.is_broken = false;
+                object.forget_elements(now, self.delay);
+            }
             Content::Other => {
                 return self.follow(key, object, now).unwrap_or_else(|message| {
                     Counters::add(&self.counters.unchecked_operations, object.operations.len() as u64);
@@ -326,216 +353,100 @@ fn unchecked(what: &str) -> String {
     format!("{what} are not checked while traces arrive; `causet check` judges them in the store")
 }
 
-/// The name of an object in reports, so that a correction can be told from that of another one.
-fn path(key: &Value) -> String {
-    match key {
-        Value::Nil => "live".to_owned(),
-        key => format!("live/{}", key.as_str().map_or_else(|| key.to_string(), str::to_owned)),
-    }
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::extract::{Rule, rule_set};
+    use crate::store::{Any, NewSpan, StoreBuilder};
 
-impl Object {
-    fn has_only(&self, functions: &[&str]) -> bool {
-        self.operations.iter().all(|one| functions.contains(&&*one.function))
+    /// The attributes of a call of Redis: `COMMAND[ -> OUTPUT][ @KEY=VALUE]`.
+    fn redis(line: &str) -> Vec<(&str, &str)> {
+        let (line, more) = line.split_once(" @").map_or((line, None), |(line, more)| (line, more.split_once('=')));
+        let (command, output) = line.split_once(" -> ").map_or((line, None), |(line, output)| (line, Some(output)));
+        let output = output.map(|output| ("causet.op.output", output));
+        [("db.system", "redis"), ("db.statement", command)].into_iter().chain(output).chain(more).collect()
     }
 
-    fn content(&self, model: Option<&ModelEntry>) -> Content {
-        // Without `append`, a key-value store holds values.
-        let knows = |model: &ModelEntry, functions: &[&str]| {
-            model.functions.iter().all(|function| functions.contains(&function.name) || function.name == "append")
+    /// The verdicts if spans arrive one by one in this order, each with its second of call and its attributes.
+    fn verdicts(set: &str, spans: &[(u64, Vec<(&str, &str)>)]) -> Vec<Answer> {
+        let rules = rule_set(set).unwrap().iter().map(|text| Rule::new(text).unwrap()).collect();
+        let options = CheckOptions { rules: Arc::new(rules), ..CheckOptions::default() };
+        let (delay, begin) = (Duration::from_secs(10), Instant::now());
+        let mut checks = Consistency::new(&options, delay, &Arc::default(), begin);
+        let mut reports = Vec::new();
+        for second in 0..100 {
+            let now = begin + delay + Duration::from_secs(second);
+            if let Some((call, attributes)) = spans.get(second as usize) {
+                let mut builder = StoreBuilder::new();
+                let pair = |(key, value): &(&str, &str)| (builder.string(key), Any::Str(builder.string(value)));
+                let pairs: Vec<_> = attributes.iter().map(pair).collect();
+                let (attributes, start) = (builder.rows(&pairs), call * 1_000_000_000 + 1);
+                builder.span(NewSpan {
+                    trace_id: 1,
+                    id: second + 1,
+                    start,
+                    end: start + 9,
+                    attributes,
+                    ..NewSpan::default()
+                });
+                checks.add(&builder.finish(), now);
+            }
+            reports.extend(checks.judge(now, &Context::default()));
+        }
+        reports.iter().flat_map(|report| &report.results).map(|result| result.answer).collect()
+    }
+
+    fn in_order(lines: &[&str]) -> Vec<Answer> {
+        verdicts("database", &(1..).zip(lines.iter().map(|line| redis(line))).collect::<Vec<_>>())
+    }
+
+    #[test]
+    fn a_healthy_server_is_never_violated() {
+        for lines in [
+            &["SET n 1", "SET n 2", "DECR n", "GET n -> 1"][..],
+            &["SET k 1", "SET k 2", "SET ? ?", "GET k -> 1"],
+            &["SET k 1", "FLUSHALL", "GET k -> null"],
+            &["SETEX k 1 a", "PING", "GET k -> null"],
+            &["SET k a", "EXPIRE k 1", "PING", "GET k -> null"],
+            &["SET k a", "SET k b @db.namespace=1", "GET k -> a"],
+            &["SET k a @server.address=x", "SET k b @server.address=y", "GET k -> a @server.address=x"],
+            &["SET k a", "SELECT 1", "SET k b", "SELECT 0", "GET k -> a"],
+            &["SET k a", "MULTI", "SET k b", "DISCARD", "GET k -> a"],
+        ] {
+            assert_eq!(in_order(lines), [], "{lines:?}");
+        }
+    }
+
+    #[test]
+    fn stale_reads_are_found_beside_unknown_keys() {
+        for lines in [
+            &["SET k a", "INCR n", "SETEX k 600 b", "GET k -> a"][..],
+            &["SET k a @server.address=x", "MSET j 1 k b @server.address=x", "GET k -> a @server.address=y"],
+        ] {
+            assert_eq!(in_order(lines), [Answer::Violated], "{lines:?}");
+        }
+    }
+
+    #[test]
+    fn a_late_write_that_is_not_understood_takes_a_violation_back() {
+        let spans = |late| {
+            [(1, "SET n 1"), (2, "SET n 2"), (4, "GET n -> 1"), (late, "DECR n")].map(|(at, line)| (at, redis(line)))
         };
-        let is = |functions: &[&str]| self.has_only(functions) && model.is_none_or(|model| knows(model, functions));
-        if self.follower.is_some() {
-            Content::Other
-        } else if is(&VALUE_FUNCTIONS) {
-            Content::Value
-        } else if is(&[ADDING, REMOVING].concat()) {
-            Content::Elements
-        } else {
-            Content::Other
-        }
+        assert_eq!(verdicts("database", &spans(3)), [Answer::Violated, Answer::Unknown]);
+        assert_eq!(verdicts("database", &spans(5)), [Answer::Violated]);
     }
 
-    /// The elements that were added before `certain`, so that they may have been removed unseen, or whose first addition
-    /// was not seen.
-    fn unknown(&self, certain: Instant, delay: Duration) -> BTreeSet<Value> {
-        // The first call that added it, the first return that removed it, and whether it is early.
-        let mut elements: BTreeMap<&Value, (i64, i64, bool)> = BTreeMap::new();
-        for operation in &self.operations {
-            if let Some(element) = operation.element() {
-                let (added, removed, is_early) = elements.entry(element).or_insert((i64::MAX, i64::MAX, false));
-                let (first, time) = if operation.adds() { (added, operation.call) } else { (removed, operation.ret) };
-                *first = time.min(*first);
-                *is_early |= operation.arrived < certain || operation.is_slow(delay);
-            }
-        }
-        let unknown = elements.into_iter().filter(|(_, (added, removed, is_early))| *is_early || removed < added);
-        unknown.map(|(element, _)| element.clone()).collect()
-    }
-
-    /// Marks the operations that can be judged. Returns the time up to which the history is certain: an operation that
-    /// returned later is still running for the check.
-    fn choose(&mut self, content: Content, is_settled: impl Fn(&LiveOperation) -> bool, has_deletions: bool) -> i64 {
-        if content != Content::Value {
-            let settled = self.operations.iter().filter(|operation| is_settled(operation));
-            let end = settled.map(|operation| operation.call).max().unwrap_or(i64::MIN);
-            self.is_changed = self.operations.iter().any(|operation| operation.call > end);
-            self.operations.iter_mut().for_each(|operation| operation.is_judged = true);
-            return end;
-        }
-        // How often a value was written, and when first.
-        let mut writes: BTreeMap<Value, (u32, i64)> = BTreeMap::new();
-        for operation in &self.operations {
-            if let Some(value) = operation.written() {
-                let (count, first) = writes.entry(value.clone()).or_insert((0, operation.call));
-                (*count, *first) = (*count + 1, operation.call.min(*first));
-            }
-        }
-        let mut end = i64::MAX;
-        self.is_changed = false;
-        for operation in &mut self.operations {
-            // Whether its result can be judged now, and whether it can be judged when no more spans are expected.
-            let (now, later) = match operation.found() {
-                None => (true, true),
-                // The deletion may be late.
-                Some(Value::Nil) => (!has_deletions && operation.function == "read", true),
-                // Without the write, nothing can be said: it may still come, or was before the start.
-                Some(value) => match writes.get(value).filter(|(_, first)| *first <= operation.ret) {
-                    Some((count, _)) => (*count == 1, true),
-                    None => (false, false),
-                },
-            };
-            let is_final = is_settled(operation);
-            operation.is_judged |= now || later && is_final;
-            if !operation.is_judged {
-                self.is_changed |= !is_final;
-                if !operation.is_read() {
-                    end = end.min(operation.ret);
-                    self.is_broken |= is_final;
-                }
-            }
-        }
-        end
-    }
-
-    /// Checks the operations that can be judged.
-    fn judge(
-        &self,
-        key: &Value,
-        end: i64,
-        unknown: &BTreeSet<Value>,
-        options: &CheckOptions,
-        context: &Context,
-    ) -> Report {
-        let mut builder = HistoryBuilder::new();
-        let is_known = |operation: &&LiveOperation| !operation.element().is_some_and(|one| unknown.contains(one));
-        for operation in self.operations.iter().filter(|operation| operation.call <= end).filter(is_known) {
-            let is_running = operation.ret >= end && end < i64::MAX;
-            // A read that is still running says nothing.
-            if operation.is_read() && (is_running || !operation.is_judged) {
-                continue;
-            }
-            operation.record(&mut builder, key, is_running);
-        }
-        let history = builder.finish();
-        let mut data = Data::default();
-        data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
-        data.histories.push((0, history));
-        let mut report = check(&data, options, context);
-        report.inputs.clear();
-        name_spans(&mut report, &data.histories[0].1);
-        report
-    }
-
-    /// Forgets everything. The next operation that determines the state is the new beginning.
-    fn start_over(&mut self, now: Instant) {
-        self.is_broken = self.has_only(&VALUE_FUNCTIONS);
-        self.operations.clear();
-        self.follower = None;
-        (self.is_changed, self.reported, self.cleared) = (false, None, Some(now));
-    }
-
-    /// Forgets elements that were removed long ago.
-    fn forget_elements(&mut self, now: Instant, delay: Duration) {
-        if self.operations.len() <= FEW || self.reported.is_some() {
-            return;
-        }
-        self.operations.sort_by_key(|operation| operation.call);
-        let recent = self.operations.len() - FEW / 2;
-        // By then, it was judged.
-        let is_old = |at: usize, operation: &LiveOperation| at < recent && now - operation.arrived >= 2 * delay;
-        // How often each element was added and removed, and whether all of that was long ago.
-        let mut elements: BTreeMap<&Value, (usize, usize, bool)> = BTreeMap::new();
-        for (at, operation) in self.operations.iter().enumerate() {
-            if let Some(element) = operation.element() {
-                let (added, removed, are_old) = elements.entry(element).or_insert((0, 0, true));
-                *(if operation.adds() { added } else { removed }) += 1;
-                *are_old &= is_old(at, operation);
-            }
-        }
-        let keep = |(at, operation): (usize, &LiveOperation)| match operation.element().map(|one| elements[one]) {
-            Some((added, removed, are_old)) => !are_old || added > removed,
-            // One with an unknown result may have removed anything.
-            None => !is_old(at, operation) || operation.status != Status::Ok,
+    #[test]
+    fn each_consumer_group_gets_every_message() {
+        let span = |operation, group| {
+            let names = ["messaging.operation.type", "messaging.consumer.group.name", "messaging.destination.name"];
+            names.into_iter().zip([operation, group, "orders"]).chain([("messaging.message.id", "m1")]).collect()
         };
-        let keep: Vec<bool> = self.operations.iter().enumerate().map(keep).collect();
-        let forgotten =
-            self.operations.iter().zip(&keep).filter(|(_, kept)| !**kept).map(|(operation, _)| operation.ret);
-        self.start = self.start.max(forgotten.max());
-        let mut keep = keep.into_iter();
-        self.operations.retain(|_| keep.next().unwrap_or(true));
-    }
-
-    /// Exporters may send a span again after a timeout. Its operation happened once.
-    fn remove_duplicates(&mut self) {
-        self.operations.sort_by_key(|operation| (operation.call, operation.span));
-        self.operations.dedup_by_key(|operation| (operation.call, operation.span));
-    }
-
-    /// Forgets what can't matter any more.
-    fn forget(&mut self, now: Instant, delay: Duration) {
-        let is_needed = self.is_broken || self.operations.len() > FEW;
-        if !is_needed || self.reported.is_some() {
-            return;
-        }
-        self.operations.sort_by_key(|operation| operation.call);
-        let (mut latest, mut certain) = (i64::MIN, Vec::new());
-        for (at, operation) in self.operations.iter().enumerate() {
-            let next = self.operations.get(at + 1).map_or(i64::MAX, |next| next.call);
-            let is_alone = latest < operation.call && operation.ret < next;
-            // Those that were forgotten returned before they arrived, so it begins after them.
-            let is_later = self.cleared.is_none_or(|cleared| operation.arrived >= cleared + 2 * delay);
-            if is_alone
-                && is_later
-                && !operation.is_slow(delay)
-                && operation.determines()
-                && now - operation.arrived >= delay
-            {
-                certain.push(at);
-            }
-            // A pending operation may take effect later, and is kept.
-            if operation.ret < OPEN {
-                latest = latest.max(operation.ret);
-            }
-        }
-        // The kept part begins with the write of the value that is certain.
-        let begins = |at: &usize| {
-            let operation = &self.operations[*at];
-            if !operation.is_read() {
-                return Some((*at, *at));
-            }
-            let wrote = |earlier: &LiveOperation| earlier.determines() && earlier.written() == Some(&operation.output);
-            self.operations[..*at].iter().rposition(wrote).map(|write| (*at, write))
+        let spans = |second| {
+            let steps = [("create", ""), ("send", ""), ("receive", "mail"), ("receive", second), ("send", "")];
+            (1..).zip(steps.map(|(operation, group)| span(operation, group))).collect::<Vec<_>>()
         };
-        let begin = certain.iter().rev().take(3).find_map(begins);
-        if let Some((cut, write)) = begin {
-            self.start = Some(self.operations[cut].call);
-            let mut at = 0..;
-            self.operations.retain(|operation| {
-                let at = at.next().unwrap_or(usize::MAX);
-                at >= cut || at == write || operation.ret == OPEN
-            });
-            self.is_changed |= std::mem::replace(&mut self.is_broken, false);
-        }
+        assert_eq!(verdicts("messaging", &spans("billing")), []);
+        assert_eq!(verdicts("messaging", &spans("mail")), [Answer::Violated]);
     }
 }

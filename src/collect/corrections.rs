@@ -58,6 +58,16 @@ impl Corrections {
         }
     }
 
+    /// Takes back the violations of these objects (`None`: of all) that were not over at a time from which their state is
+    /// unknown.
+    pub(super) fn doubt(&mut self, keys: Option<&[Value]>, from: i64) {
+        let is_doubted =
+            |key: &Value, (end, _): &mut (i64, CheckResult)| from <= *end && keys.is_none_or(|keys| keys.contains(key));
+        for (_, (_, result)) in self.violations.extract_if(.., is_doubted) {
+            self.due.push(Report { results: vec![result], ..Report::new("check") });
+        }
+    }
+
     /// The corrections since the last call.
     pub(super) fn due(&mut self) -> Vec<Report> {
         std::mem::take(&mut self.due)

@@ -1,18 +1,32 @@
 //! Extracts a history of operations from spans: by `causet.op.…` attributes, or by rules for spans without them.
 //!
 //! An operation is the interval from the span's start to its end; it is pending if the span has no end, or status
-//! `info`. Values are JSON text or native attributes. Rules don't apply to spans with `causet.op.f`.
+//! `info`. Values are JSON text or native attributes. Rules don't apply to spans with `causet.op.f`, and the built-in
+//! rule sets only to spans that no other rule matches.
 
+mod commands;
+mod database;
+mod expiry;
+mod extraction;
+mod messaging;
+mod processes;
+mod redis;
 mod rules;
+mod servers;
 mod sets;
 
+pub(crate) use extraction::{Doubt, Extraction, Origin, Stream};
 pub use rules::{Rule, RuleText, TEMPLATES};
 pub use sets::{RULE_SETS, RuleSet, rule_set};
 
 use crate::store::{Any, Rows, SpanStore, StatusCode, StoredSpan, Sym};
-use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Status, Value};
+use causet_checkers::history::{Completion, History, OPEN, Status, Value};
+use extraction::Draft;
 use foldhash::{HashMap, HashMapExt, HashSet};
+use processes::Processes;
 use rules::{Made, Unmade};
+use sets::Convention;
+use std::collections::BTreeMap;
 
 /// A history extracted from spans.
 #[derive(Clone, Debug, Default)]
@@ -21,7 +35,8 @@ pub struct Extracted {
     pub history: History,
     /// By operation, failed ones last: the position of its span.
     pub spans: Vec<u32>,
-    /// Spans whose operation is malformed: position and reason.
+    /// Spans whose operation is malformed or not understood: position and reason. The history omits the keys that a
+    /// write which is not understood may have changed.
     pub refused: Vec<(usize, String)>,
     /// Messages about rules that found no response for any of their operations.
     pub blind: Vec<String>,
@@ -44,65 +59,47 @@ struct SpanOperation {
     key: Value,
     input: Value,
     completion: Completion,
+    /// The output of an operation whose outcome is unknown only because its span has the status error.
+    disputed_output: Option<Value>,
 }
 
 /// The operations of a store, in order of its spans.
 /// O(spans · rules). `parse` turns JSON text into a value; text that is not JSON is a string.
 pub fn extract(store: &SpanStore, rules: &[Rule], parse: impl Fn(&str) -> Option<Value>) -> Extracted {
-    let mut out = Extracted::default();
-    let reader = Reader::new(store, &parse);
-    let mut builder = HistoryBuilder::new();
-    let mut first: HashMap<(usize, u64), usize> = HashMap::new();
-    let mut sight = vec![Sight::default(); rules.len()];
-    for span in store.iter() {
-        let operation = match find(span, reader.function) {
-            Some(function) => reader.native(span, function),
-            None => match reader.ruled(span, (rules, &mut sight), &mut out.conflict) {
-                Some(operation) => operation,
-                None if reader.may_be_operation(span) => match dropped(span, "causet.op.f") {
-                    Ok(()) => Err("it has `causet.op.…` attributes, but no `causet.op.f`".to_owned()),
-                    Err(reason) => Err(reason),
-                },
-                None => continue,
-            },
-        };
-        match first.insert((span.trace(), span.id()), span.index()) {
-            None => {}
-            // Exporters deliver at least once: a duplicate span is the same operation.
-            Some(earlier) if same(store, store.span(earlier), span) => continue,
-            Some(_) => {
-                out.refused.push((span.index(), "another operation has the same span id".to_owned()));
-                continue;
+    extraction(store, rules, &parse, None).into()
+}
+
+/// The same with all that is known about the operations. `stream`: if the store is only one part of a stream of spans.
+pub(crate) fn extraction(
+    store: &SpanStore,
+    rules: &[Rule],
+    parse: &dyn Fn(&str) -> Option<Value>,
+    mut stream: Option<&mut Stream>,
+) -> Extraction {
+    let mut out = Extraction::default();
+    let is_partial = stream.is_some();
+    let reader = Reader::new(store, parse, is_partial);
+    for (convention, spans) in reader.read_spans(rules, &mut out) {
+        match convention {
+            Convention::Database { is_replicated } => {
+                database::extract(&reader, &spans, is_replicated, stream.as_deref_mut(), &mut out);
+            }
+            Convention::Messaging { by_partition } => {
+                messaging::extract(&reader, &spans, by_partition, is_partial, &mut out);
             }
         }
-        builder.set_position(span.index() as u64);
-        if let Err(reason) = operation.and_then(|operation| add(&mut builder, span, operation)) {
-            out.refused.push((span.index(), reason));
-        }
     }
-    let blind = sight.iter().zip(rules).filter(|(sight, _)| sight.taken > 0 && sight.taken == sight.blind);
-    let tell = |(sight, rule): (&Sight, &Rule)| {
-        format!("none of the {} operations of rule `{}` has a response", sight.taken, rule.name)
-    };
-    out.blind = blind.map(tell).collect();
-    let idle = sight.iter().zip(rules).find(|(sight, rule)| !sight.matched && !rule.is_optional);
-    out.idle = idle.map(|(_, rule)| rule.name.clone());
-    out.history = builder.finish();
-    out.spans = (0..).map_while(|index| out.history.position(index)).map(|span| span as u32).collect();
+    out.finish();
+    if !is_partial {
+        processes::keep_client_order(store, &mut out.drafts, |span| find(span, reader.process).is_some());
+    }
     out
 }
 
-fn add(builder: &mut HistoryBuilder, span: StoredSpan<'_>, operation: SpanOperation) -> Result<(), String> {
-    let SpanOperation { process, function, key, input, completion } = operation;
-    // Clamping would make different times equal, and ordered operations concurrent.
-    let time = |nanos: u64| i64::try_from(nanos).map_err(|_| "its start or end is after the year 2262".to_owned());
-    let ret = if span.end() == 0 { None } else { Some(time(span.end())?) };
-    if span.start() == 0 {
-        return Err("it has no start time".to_owned());
-    }
-    let call = time(span.start())?;
-    let operation = Complete { process: &process, function: &function, key, input, call, ret, completion };
-    builder.operation(operation).map_err(|malformed| malformed.to_string())
+/// How a span becomes operations.
+enum SpanReading {
+    Operation(Result<SpanOperation, String>),
+    Convention(Convention),
 }
 
 /// The error for a span that lacks an attribute. The attribute may be among those that the exporter dropped.
@@ -136,6 +133,7 @@ fn find(span: StoredSpan<'_>, key: Option<Sym>) -> Option<Any> {
 /// Reads the operations of a store.
 struct Reader<'a> {
     store: &'a SpanStore,
+    processes: Processes,
     /// Turns JSON text into a value.
     parse: &'a dyn Fn(&str) -> Option<Value>,
     // The keys of attributes that are in the store.
@@ -151,13 +149,14 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    fn new(store: &'a SpanStore, parse: &'a dyn Fn(&str) -> Option<Value>) -> Self {
+    fn new(store: &'a SpanStore, parse: &'a dyn Fn(&str) -> Option<Value>, is_partial: bool) -> Self {
         let key = |name: &str| store.key(name);
         let function = key("causet.op.f");
         let is_whole = store.iter().all(|span| span.dropped()[0] == 0);
         let carriers = store.iter().filter(|span| !is_whole && find(*span, function).is_some());
         Self {
             store,
+            processes: Processes::new(store, is_partial),
             parse,
             carriers: carriers.map(|span| (span.service(), span.name())).collect(),
             function,
@@ -168,6 +167,82 @@ impl<'a> Reader<'a> {
             process: key("causet.op.process"),
             thread: key("thread.id"),
         }
+    }
+
+    /// Adds the operations that one span alone determines. Returns the other spans, by the convention that reads them.
+    fn read_spans(&self, rules: &[Rule], out: &mut Extraction) -> BTreeMap<Convention, Vec<usize>> {
+        let store = self.store;
+        let mut conventional: BTreeMap<Convention, Vec<usize>> = BTreeMap::new();
+        let mut first: HashMap<(usize, u64), usize> = HashMap::new();
+        let mut sight = vec![Sight::default(); rules.len()];
+        for span in store.iter() {
+            let Some(reading) = self.reading(span, (rules, &mut sight), &mut out.conflict) else { continue };
+            match (first.insert((span.trace(), span.id()), span.index()), reading) {
+                // Exporters deliver at least once: a duplicate span is the same operation.
+                (Some(earlier), _) if same(store, store.span(earlier), span) => {}
+                (Some(_), _) => out.refused.push((span.index(), "another operation has the same span id".to_owned())),
+                (None, SpanReading::Operation(Ok(operation))) => out.add(self, span, operation),
+                (None, SpanReading::Operation(Err(reason))) => out.refused.push((span.index(), reason)),
+                (None, SpanReading::Convention(convention)) => {
+                    conventional.entry(convention).or_default().push(span.index());
+                }
+            }
+        }
+        let blind = sight.iter().zip(rules).filter(|(sight, _)| sight.taken > 0 && sight.taken == sight.blind);
+        let tell = |(sight, rule): (&Sight, &Rule)| {
+            format!("none of the {} operations of rule `{}` has a response", sight.taken, rule.name)
+        };
+        out.blind = blind.map(tell).collect();
+        let idle = sight.iter().zip(rules).find(|(sight, rule)| !sight.matched && !rule.is_optional);
+        out.idle = idle.map(|(_, rule)| rule.name.clone());
+        conventional
+    }
+
+    fn reading(
+        &self,
+        span: StoredSpan<'_>,
+        (rules, sight): (&[Rule], &mut [Sight]),
+        conflict: &mut Option<(usize, String, String)>,
+    ) -> Option<SpanReading> {
+        if let Some(function) = find(span, self.function) {
+            return Some(SpanReading::Operation(self.native(span, function)));
+        }
+        if let Some(operation) = self.ruled(span, (rules, sight), conflict) {
+            return Some(SpanReading::Operation(operation));
+        }
+        let mut sets =
+            rules.iter().enumerate().filter(|(_, rule)| rule.convention.is_some() && rule.takes(self.store, span));
+        if let Some((at, rule)) = sets.next() {
+            sight[at].matched = true;
+            if let Some((_, other)) = sets.find(|(_, other)| other.convention != rule.convention) {
+                conflict.get_or_insert_with(|| (span.index(), rule.name.clone(), other.name.clone()));
+            }
+            return rule.convention.map(SpanReading::Convention);
+        }
+        self.may_be_operation(span).then(|| {
+            let unnamed = "it has `causet.op.…` attributes, but no `causet.op.f`".to_owned();
+            SpanReading::Operation(dropped(span, "causet.op.f").and(Err(unnamed)))
+        })
+    }
+
+    /// The times of call and return. The return is as late as the resolution of the clock allows.
+    fn interval(&self, span: StoredSpan<'_>) -> Result<(i64, Option<i64>), String> {
+        // Clamping would make different times equal, and ordered operations concurrent.
+        let time = |nanos: u64| i64::try_from(nanos).map_err(|_| "its start or end is after the year 2262".to_owned());
+        let ret = if span.end() == 0 { None } else { Some(time(span.end())?) };
+        if span.start() == 0 {
+            return Err("it has no start time".to_owned());
+        }
+        let call = time(span.start())?;
+        let lateness = self.processes.lateness(span);
+        let widened =
+            |ret: i64| ret.checked_add_unsigned(lateness).filter(|end| ret >= call && *end < OPEN).unwrap_or(ret);
+        Ok((call, ret.map(widened)))
+    }
+
+    /// The first of several attributes that is set, as text.
+    fn attribute_text(&self, span: StoredSpan<'_>, keys: &[&str]) -> Option<String> {
+        rules::find(self.store, span, keys).map(|any| text(self.store, any))
     }
 
     /// The operation of a span with `causet.op.f`.
@@ -190,6 +265,9 @@ impl<'a> Reader<'a> {
                 Status::Info => Completion::Info,
                 Status::Ok => Completion::Ok(value(self.output)),
             },
+            disputed_output: find(span, self.output)
+                .filter(|_| is_error(span) && find(span, self.status).is_none())
+                .map(|any| self.value(any)),
         })
     }
 
@@ -201,7 +279,9 @@ impl<'a> Reader<'a> {
         conflict: &mut Option<(usize, String, String)>,
     ) -> Option<Result<SpanOperation, String>> {
         let mut found: Option<(usize, Result<SpanOperation, String>)> = None;
-        for (at, rule) in rules.iter().enumerate().filter(|(_, rule)| rule.takes(self.store, span)) {
+        for (at, rule) in
+            rules.iter().enumerate().filter(|(_, rule)| rule.convention.is_none() && rule.takes(self.store, span))
+        {
             let operation = self.apply(rule, span);
             sight[at].matched = true;
             match &found {
@@ -238,7 +318,10 @@ impl<'a> Reader<'a> {
             Made::Nothing => Value::Nil,
         };
         let make = |template| rule.make(template, self.store, span).map_err(words);
-        let status = match make(4)? {
+        let stated = make(4)?;
+        let is_disputed = is_error(span) && stated == Made::Nothing;
+        let disputed_output = make(3).ok().filter(|made| is_disputed && *made != Made::Nothing).map(read);
+        let status = match stated {
             Made::Nothing => status(self.store, span, None)?,
             made => named_status(&plain(made)).ok_or("expected the status ok, fail or info")?,
         };
@@ -256,7 +339,14 @@ impl<'a> Reader<'a> {
             },
         };
         let process = if rule.has(5) { plain(make(5)?) } else { self.process(span) };
-        Ok(SpanOperation { process, function: plain(make(0)?), key: read(make(1)?), input: read(make(2)?), completion })
+        Ok(SpanOperation {
+            process,
+            function: plain(make(0)?),
+            key: read(make(1)?),
+            input: read(make(2)?),
+            completion,
+            disputed_output,
+        })
     }
 
     /// Whether a span without `causet.op.f` has other attributes of an operation, or lost some and is named like spans that
@@ -279,14 +369,10 @@ impl<'a> Reader<'a> {
         if let Some(process) = find(span, self.process) {
             return text(store, process);
         }
-        let own = match (span.resource().instance, span.process()) {
-            (Sym::EMPTY, (service, Sym::EMPTY)) => store.text(service).to_owned(),
-            (Sym::EMPTY, (service, host)) => format!("{}@{}", store.text(service), store.text(host)),
-            (instance, _) => store.text(instance).to_owned(),
-        };
+        let own = self.processes.name(span);
         match find(span, self.thread) {
             Some(thread) => format!("{own}/{}", text(store, thread)),
-            None => own,
+            None => own.to_owned(),
         }
     }
 
@@ -307,6 +393,11 @@ impl<'a> Reader<'a> {
             Any::Map(rows) => Value::map(pairs(rows).map(|(key, item)| (string(key), self.value(item)))),
         }
     }
+}
+
+/// Whether a span ended with the status error.
+fn is_error(span: StoredSpan<'_>) -> bool {
+    span.end() != 0 && span.status() == StatusCode::Error
 }
 
 fn status(store: &SpanStore, span: StoredSpan<'_>, recorded: Option<Any>) -> Result<Status, String> {

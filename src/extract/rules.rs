@@ -6,6 +6,7 @@
 //! that it is the last word. `{name}`, `{service}`, `{instance}` and `{span.kind}` are fields of the span. A template
 //! that is a single placeholder keeps the attribute's type.
 
+use super::sets::Convention;
 use crate::store::{Any, Rows, SpanKind, SpanStore, StoredSpan};
 use globset::{Glob, GlobMatcher};
 
@@ -43,6 +44,8 @@ pub struct Rule {
     kind: Option<SpanKind>,
     attributes: Vec<(Vec<String>, GlobMatcher)>,
     templates: [Option<Vec<Part>>; 6],
+    /// The built-in code that reads its spans instead of the templates.
+    pub(super) convention: Option<Convention>,
 }
 
 /// A piece of a template.
@@ -85,6 +88,10 @@ impl Rule {
         for (at, template) in text.templates.iter().enumerate() {
             templates[at] = template.as_deref().map(parts).transpose().map_err(|message| (at, message))?;
         }
+        let convention = text.templates[0].as_deref().and_then(Convention::of_template);
+        if let Some(at) = (1..TEMPLATES.len()).find(|&at| convention.is_some() && templates[at].is_some()) {
+            return Err((at, "the rule set that `f` names determines this field; remove it".to_owned()));
+        }
         let attribute = |(keys, text): &(String, String)| Ok((alternatives(keys), glob(text)?));
         Ok(Self {
             name: text.name.clone(),
@@ -94,6 +101,7 @@ impl Rule {
             kind: text.kind.as_deref().map(kind).transpose().map_err(|message| (TEMPLATES.len(), message))?,
             attributes: text.attributes.iter().map(attribute).collect::<Result<_, _>>()?,
             templates,
+            convention,
         })
     }
 
@@ -179,10 +187,15 @@ fn parts(template: &str) -> Result<Vec<Part>, String> {
 
 /// The value of the first of several keys that is set. O(attributes of the span), without a search in the store's
 /// strings.
-fn find(store: &SpanStore, span: StoredSpan<'_>, keys: &[String]) -> Option<Any> {
-    let named = |rows: Rows, name: &str| store.attributes().pairs(rows).find(|(key, _)| store.text(*key) == name);
-    let value = |name: &String| named(span.attributes(), name).or_else(|| named(span.resource().attributes, name));
-    keys.iter().find_map(value).map(|(_, any)| any)
+pub(super) fn find(store: &SpanStore, span: StoredSpan<'_>, keys: &[impl AsRef<str>]) -> Option<Any> {
+    let value = |key| named(store, span.attributes(), key).or_else(|| named(store, span.resource().attributes, key));
+    keys.chunks(1).find_map(value)
+}
+
+/// The same in one list of attributes.
+pub(super) fn named(store: &SpanStore, rows: Rows, keys: &[impl AsRef<str>]) -> Option<Any> {
+    let value = |name: &str| store.attributes().pairs(rows).find(|(key, _)| store.text(*key) == name);
+    keys.iter().find_map(|name| value(name.as_ref())).map(|(_, any)| any)
 }
 
 fn place(part: &Part, store: &SpanStore, span: StoredSpan<'_>) -> Result<Made, Unmade> {

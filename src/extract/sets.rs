@@ -1,4 +1,7 @@
 //! Built-in rules for OpenTelemetry's semantic conventions. Each set is an entry of [`RULE_SETS`].
+//!
+//! Templates can't express these conventions: a span may carry several operations, and its meaning may depend on other
+//! spans. So the rule of a set selects the spans, and its template `f`, `{@ID}`, names the code that reads them.
 
 use super::rules::RuleText;
 use crate::registry::Entry;
@@ -7,11 +10,15 @@ use crate::registry::Entry;
 pub struct RuleSet {
     /// The registry entry.
     pub entry: Entry,
-    rules: &'static [Line],
+    convention: Convention,
 }
 
-/// Attributes that a span must have, and the templates f, key, input, output.
-type Line = (&'static str, &'static [(&'static str, &'static str)], [&'static str; 4]);
+/// How the spans of a set are read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Convention {
+    Database { is_replicated: bool },
+    Messaging { by_partition: bool },
+}
 
 /// Every set.
 pub static RULE_SETS: &[RuleSet] = &[
@@ -19,71 +26,65 @@ pub static RULE_SETS: &[RuleSet] = &[
         entry: Entry {
             id: "database",
             summary: "commands of key-value stores (Redis, Valkey, Memcached) as kv operations",
-            documentation: "Spans with `db.system.name` (or `db.system`) redis, valkey or memcached: `GET`, `SET` and `DEL` become \
-                            `get`, `put` and `delete` of the key in `db.query.text` (or `db.statement`). The conventions do not record \
-                            responses: add them as `causet.op.output`. Without it, the outcome of a `get` is unknown, and if \
-                            that is so for all, the verdict is unknown. Commands with further words (`SET k v NX`) and \
-                            redacted commands can't be interpreted and make the verdict unknown too.",
+            documentation: include_str!("docs/database.md"),
             example: "[extract]\nrule-sets = [\"database\"]",
         },
-        rules: &[
-            ("database get", &[SYSTEM, (OPERATION, "{GET,get}")], ["get", KEY_ALONE, "", "{causet.op.output}"]),
-            ("database set", &[SYSTEM, (OPERATION, "{SET,set}")], ["put", KEY, VALUE, ""]),
-            ("database delete", &[SYSTEM, (OPERATION, "{DEL,del,delete}")], ["delete", KEY_ALONE, "", ""]),
-        ],
+        convention: Convention::Database { is_replicated: false },
     },
     RuleSet {
         entry: Entry {
             id: "messaging",
             summary: "messages sent and received as queue operations, one queue per destination",
-            documentation: "Spans with `messaging.operation.type` (or `messaging.operation`): `send` and `publish` become `enqueue`, \
-                            `receive` becomes `dequeue`, of `messaging.message.id` on `messaging.destination.name`. Spans of \
-                            type `process` are ignored: a message leaves its queue before they start. Spans for a batch of \
-                            messages have no message id and make the verdict unknown.",
+            documentation: include_str!("docs/messaging.md"),
             example: "[extract]\nrule-sets = [\"messaging\"]",
         },
-        rules: &[
-            ("messaging send", &[(MESSAGING, "{send,publish,create}")], ["enqueue", DESTINATION, MESSAGE, ""]),
-            ("messaging receive", &[(MESSAGING, "receive")], ["dequeue", DESTINATION, "", MESSAGE]),
-        ],
+        convention: Convention::Messaging { by_partition: false },
     },
     RuleSet {
         entry: Entry {
             id: "messaging-partitioned",
             summary: "as messaging, with one queue per partition of a destination, as in Kafka",
             documentation: "As `messaging`, with `messaging.destination.partition.id` as part of the key: messages are ordered within \
-                            a partition, not across partitions.",
+                            a partition, not across partitions. If only the producer or only the consumer records the partition \
+                            of a message, it applies to both.",
             example: "[extract]\nrule-sets = [\"messaging-partitioned\"]",
         },
-        rules: &[
-            ("partitioned send", &[(MESSAGING, "{send,publish,create}")], ["enqueue", PARTITION, MESSAGE, ""]),
-            ("partitioned receive", &[(MESSAGING, "receive")], ["dequeue", PARTITION, "", MESSAGE]),
-        ],
+        convention: Convention::Messaging { by_partition: true },
+    },
+    RuleSet {
+        entry: Entry {
+            id: "database-replicated",
+            summary: "as database, if all servers hold the same data, as in a test of failover",
+            documentation: "As `database`, but the address of the server is not part of the object. Use it if several servers \
+                            of one system accept writes, so that a write that is lost in a failover is a violation even if the \
+                            new primary never returns a value of the old one.",
+            example: "[extract]\nrule-sets = [\"database-replicated\"]",
+        },
+        convention: Convention::Database { is_replicated: true },
     },
 ];
 
-const SYSTEM: (&str, &str) = ("db.system.name|db.system", "{redis,valkey,memcached}");
-const OPERATION: &str = "db.operation.name|db.operation";
-const KEY: &str = "{db.query.text|db.statement#1}";
-const KEY_ALONE: &str = "{db.query.text|db.statement#1$}";
-const VALUE: &str = "{db.query.text|db.statement#2$}";
-const MESSAGING: &str = "messaging.operation.type|messaging.operation";
-const DESTINATION: &str = "{messaging.destination.name}";
-const PARTITION: &str = "{messaging.destination.name}/{messaging.destination.partition.id}";
-const MESSAGE: &str = "{messaging.message.id}";
+impl Convention {
+    /// The convention that a template names.
+    pub(super) fn of_template(template: &str) -> Option<Self> {
+        let id = template.strip_prefix("{@")?.strip_suffix('}')?;
+        RULE_SETS.iter().find(|set| set.entry.id == id).map(|set| set.convention)
+    }
+}
 
 /// The rules of a set.
 pub fn rule_set(id: &str) -> Option<Vec<RuleText>> {
-    let set = RULE_SETS.iter().find(|set| set.entry.id == id)?;
-    let template = |text: &str| (!text.is_empty()).then(|| text.to_owned());
-    let rule = |(name, attributes, [f, key, input, output]): &Line| RuleText {
-        name: (*name).to_owned(),
-        is_optional: true,
-        attributes: attributes.iter().map(|(key, glob)| ((*key).to_owned(), (*glob).to_owned())).collect(),
-        templates: [template(f), template(key), template(input), template(output), None, None],
-        ..RuleText::default()
+    let (keys, values) = match RULE_SETS.iter().find(|set| set.entry.id == id)?.convention {
+        Convention::Database { .. } => ("db.system.name|db.system", "{redis,valkey,memcached}"),
+        Convention::Messaging { .. } => ("messaging.system|messaging.operation.type|messaging.operation", "*"),
     };
-    Some(set.rules.iter().map(rule).collect())
+    Some(vec![RuleText {
+        name: id.to_owned(),
+        is_optional: true,
+        attributes: vec![(keys.to_owned(), values.to_owned())],
+        templates: [Some(format!("{{@{id}}}")), None, None, None, None, None],
+        ..RuleText::default()
+    }])
 }
 
 #[cfg(test)]
@@ -97,7 +98,8 @@ mod tests {
             let texts = rule_set(set.entry.id).expect("it is in the registry");
             assert!(!texts.is_empty(), "{}", set.entry.id);
             for text in texts {
-                Rule::new(&text).unwrap_or_else(|error| panic!("{}: {error:?}", text.name));
+                let rule = Rule::new(&text).unwrap_or_else(|error| panic!("{}: {error:?}", text.name));
+                assert_eq!(rule.convention, Some(set.convention));
             }
         }
     }

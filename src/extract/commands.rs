@@ -1,0 +1,286 @@
+//! The commands in the span of a Redis, Valkey or Memcached client: one, or those of a pipeline or transaction.
+//!
+//! Attributes have the names of OpenTelemetry's conventions for database spans, or their older names.
+
+use super::Reader;
+use super::redis::{CommandLine, Effect};
+use crate::store::{Any, StatusCode, StoredSpan};
+use causet_checkers::history::{Status, Value};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A call of a client.
+pub(super) struct ClientCall {
+    pub span: usize,
+    /// Empty if it is not recorded.
+    pub server: String,
+    /// The index of the database, if it is recorded.
+    pub database: Option<String>,
+    pub status: Status,
+    /// Whether the span has the status error although it records a response.
+    pub is_disputed: bool,
+    pub steps: Vec<CommandEffect>,
+    /// Whether the span is for a whole pipeline or transaction.
+    is_batch: bool,
+    /// Whether the span says that it belongs to a transaction.
+    is_in_transaction: bool,
+}
+
+/// An effect of a command, and the response to the command.
+pub(super) struct CommandEffect {
+    pub command: String,
+    pub effect: Effect,
+    pub response: Option<Value>,
+}
+
+const BATCH_SIZE: [&str; 3] = ["db.operation.batch.size", "db.redis.pipeline_length", "db.redis.num_cmd"];
+
+/// Errors by which clients in Go report that a key does not exist.
+const MISSES: [&str; 5] =
+    ["redis: nil", "redis nil message", "valkey nil message", "redigo: nil returned", "memcache: cache miss"];
+
+impl Reader<'_> {
+    /// The call that a span records.
+    pub(super) fn client_call(&self, span: StoredSpan<'_>) -> Result<ClientCall, String> {
+        let operation = self.attribute_text(span, &["db.operation.name", "db.operation"]).unwrap_or_default();
+        let prefix = operation.split(' ').next().unwrap_or_default().to_ascii_uppercase();
+        let size = self.attribute_text(span, &BATCH_SIZE).and_then(|size| size.parse::<usize>().ok());
+        let is_grouped = size.is_some() || ["MULTI", "PIPELINE", "BATCH"].contains(&&*prefix);
+        let (lines, doubt) = match self.attribute_text(span, &["db.query.text", "db.statement"]) {
+            Some(text) if !text.trim().is_empty() => self.command_lines(span, &text, is_grouped),
+            _ if size == Some(0) => (Vec::new(), None),
+            _ => (unrecorded(span, &operation, is_grouped).into_iter().collect(), None),
+        };
+        let is_batch = size.is_some() || lines.len() > 1;
+        let is_miss = !is_batch && lines.iter().all(|line| line.name.starts_with("GET")) && self.is_miss(span);
+        let output =
+            if is_miss { Some(Value::Nil) } else { super::find(span, self.output).map(|any| self.response(any)) };
+        let stated = super::find(span, self.status);
+        let status = match super::status(self.store, span, stated)? {
+            _ if stated.is_none() && is_miss && span.end() != 0 => Status::Ok,
+            Status::Ok if stated.is_none() && self.attribute_text(span, &["error.type"]).is_some() => Status::Info,
+            status => status,
+        };
+        let is_disputed = status == Status::Info && stated.is_none() && output.is_some() && span.end() != 0;
+        let system = self.attribute_text(span, &["db.system.name", "db.system"]).unwrap_or_default();
+        let mut steps = steps(&lines, output, is_batch, system == "memcached");
+        let doubt = doubt.or_else(|| lines.iter().any(|line| line.name == "DISCARD").then_some("may be discarded"));
+        if let Some(why) = doubt {
+            doubt_steps(&mut steps, |_| true, why);
+        }
+        if size.is_some_and(|size| size > lines.len()) {
+            let effect = Effect::anything("has commands that are not recorded");
+            steps.push(CommandEffect { command: "PIPELINE".to_owned(), effect, response: None });
+        }
+        Ok(ClientCall {
+            span: span.index(),
+            server: self.server(span, &system),
+            database: self.attribute_text(span, &["db.namespace", "db.redis.database_index", "db.name"]),
+            status,
+            is_disputed,
+            steps,
+            is_batch,
+            is_in_transaction: prefix == "MULTI",
+        })
+    }
+
+    /// The commands of a statement, and why they may be split in the wrong places.
+    fn command_lines(
+        &self,
+        span: StoredSpan<'_>,
+        text: &str,
+        is_grouped: bool,
+    ) -> (Vec<CommandLine>, Option<&'static str>) {
+        const SPACES: &str = "has arguments with white space that are not quoted";
+        let split = |separator: &str| text.split(separator).filter_map(CommandLine::parse).collect::<Vec<_>>();
+        let Some(whole) = CommandLine::parse(text) else { return (Vec::new(), None) };
+        let length =
+            self.attribute_text(span, &["db.redis.args_length"]).and_then(|length| length.parse::<usize>().ok());
+        match (length, text.trim().contains('\n')) {
+            (Some(length), _) if !is_grouped => {
+                let doubt = (length != whole.length()).then_some(SPACES);
+                (vec![whole], doubt)
+            }
+            (_, true) if is_grouped => (split("\n"), None),
+            (_, false) if is_grouped => (split("; "), None),
+            // Either a pipeline, or a value with a line feed.
+            (_, true) if whole.name != "EVAL" => (split("\n"), Some(SPACES)),
+            _ => (vec![whole], None),
+        }
+    }
+
+    fn is_miss(&self, span: StoredSpan<'_>) -> bool {
+        let store = self.store;
+        let says_so = |any| matches!(any, Any::Str(text) if MISSES.contains(&store.text(text)));
+        let mut events = span.events().flat_map(|event| store.attributes().pairs(event.attributes));
+        span.status() == StatusCode::Error
+            && (says_so(Any::Str(span.status_message())) || events.any(|(_, any)| says_so(any)))
+    }
+
+    /// `host:port`, spelled in one way.
+    fn server(&self, span: StoredSpan<'_>, system: &str) -> String {
+        let address =
+            self.attribute_text(span, &["server.address", "net.peer.name", "network.peer.address", "net.peer.ip"]);
+        let Some(address) = address.map(|address| address.to_lowercase()) else { return String::new() };
+        let host = if ["127.0.0.1", "::1"].contains(&&*address) { "localhost" } else { &address };
+        let port = self.attribute_text(span, &["server.port", "net.peer.port", "network.peer.port"]);
+        format!("{host}:{}", port.as_deref().unwrap_or(if system == "memcached" { "11211" } else { "6379" }))
+    }
+
+    fn response(&self, any: Any) -> Value {
+        match any {
+            Any::Bytes(id) => Value::str(&String::from_utf8_lossy(self.store.attributes().bytes(id))),
+            any => decode_buffers(self.value(any)),
+        }
+    }
+
+    /// The value that a text stands for. The server stores bytes, so `1` and `"1"` are the same value.
+    pub(super) fn stored_value(&self, mut value: Value) -> Value {
+        while let Some(inner) = value.as_str().and_then(self.parse).filter(|inner| *inner != value) {
+            value = inner;
+        }
+        value
+    }
+}
+
+/// Replaces the JSON of Node's buffers by their text: the hook of ioredis gets responses before they are decoded.
+fn decode_buffers(value: Value) -> Value {
+    match &value {
+        Value::List(items) => Value::list(items.iter().cloned().map(decode_buffers)),
+        Value::Map(pairs) => match &pairs[..] {
+            [(_, Value::List(data)), (_, kind)] if kind.as_str() == Some("Buffer") => {
+                let bytes: Option<Vec<u8>> = data.iter().map(|byte| u8::try_from(byte.as_int()?).ok()).collect();
+                bytes.map_or(value.clone(), |bytes| Value::str(&String::from_utf8_lossy(&bytes)))
+            }
+            _ => value.clone(),
+        },
+        _ => value,
+    }
+}
+
+/// The command of a span without a statement; `None` for other work of the client, such as connecting.
+fn unrecorded(span: StoredSpan<'_>, operation: &str, is_grouped: bool) -> Option<CommandLine> {
+    let name = span.name_text().split(' ').next().unwrap_or_default();
+    let is_command = !name.is_empty() && name != "redis" && name.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
+    match operation {
+        _ if is_grouped => Some(CommandLine::without_arguments("PIPELINE")),
+        "" if is_command || span.dropped()[0] > 0 => Some(CommandLine::without_arguments(name)),
+        "" => None,
+        operation => Some(CommandLine::without_arguments(operation)),
+    }
+}
+
+/// The effects of some commands. The output of a batch is the list of its responses.
+fn steps(lines: &[CommandLine], output: Option<Value>, is_batch: bool, is_memcached: bool) -> Vec<CommandEffect> {
+    let is_wrapper = |line: &&CommandLine| is_batch && ["MULTI", "EXEC"].contains(&&*line.name);
+    let lines: Vec<&CommandLine> = lines.iter().filter(|line| !is_wrapper(line)).collect();
+    let responses = match output {
+        Some(list) if is_batch => {
+            list.as_list().filter(|items| items.len() == lines.len()).unwrap_or_default().to_vec()
+        }
+        output => output.into_iter().collect(),
+    };
+    let mut steps = Vec::new();
+    for (at, line) in lines.iter().enumerate() {
+        let step = |effect: Effect| {
+            let response = match (&effect, responses.get(at)) {
+                (Effect::Get { item: Some((item, count)), .. }, Some(list)) if !is_queued(list) => {
+                    list.as_list().filter(|items| items.len() == *count).map(|items| items[*item].clone())
+                }
+                (_, response) => response.cloned(),
+            };
+            CommandEffect { command: line.name.clone(), effect, response }
+        };
+        steps.extend(line.effects(is_memcached).into_iter().map(step));
+    }
+    if steps.len() > 1 {
+        doubt_order(&mut steps);
+    }
+    steps
+}
+
+/// All operations of a span get its interval, which does not show their order.
+fn doubt_order(steps: &mut [CommandEffect]) {
+    const WHY: &str = "uses a key that the same call writes";
+    let mut writes: BTreeMap<String, usize> = BTreeMap::new();
+    for key in steps.iter().filter_map(|step| step.effect.written_key()) {
+        *writes.entry(key.to_owned()).or_default() += 1;
+    }
+    let flushes = steps.iter().any(|step| matches!(step.effect, Effect::Flush { .. }));
+    let is_ambiguous = |step: &CommandEffect| match &step.effect {
+        Effect::Get { key, .. } => flushes || writes.contains_key(key),
+        effect => effect.written_key().is_some_and(|key| flushes || writes[key] > 1),
+    };
+    doubt_steps(steps, is_ambiguous, WHY);
+}
+
+fn doubt_steps(steps: &mut [CommandEffect], is_doubted: impl Fn(&CommandEffect) -> bool, why: &'static str) {
+    for step in steps.iter_mut().filter(|step| is_doubted(step)) {
+        step.effect = step.effect.clone().doubted(why);
+    }
+}
+
+fn is_queued(response: &Value) -> bool {
+    response.as_str() == Some("QUEUED")
+}
+
+/// The commands by which processes changed the state of their connections. Spans do not name their connection, so each
+/// of these commands may affect all calls of its process.
+#[derive(Default)]
+pub(super) struct Connections(BTreeMap<String, ConnectionState>);
+
+#[derive(Default)]
+struct ConnectionState {
+    selected: BTreeSet<String>,
+    /// The databases that its spans record.
+    recorded: BTreeSet<String>,
+    watches: bool,
+    /// The starts of `MULTI`.
+    begins: BTreeSet<u64>,
+    /// The starts of `EXEC` and `DISCARD`.
+    ends: BTreeSet<u64>,
+}
+
+impl Connections {
+    /// Notes what a call does to its connection. If more spans will come, transactions are taken to be open forever.
+    pub(super) fn observe(&mut self, process: &str, span: StoredSpan<'_>, call: &ClientCall, is_complete: bool) {
+        let changes = |step: &CommandEffect| matches!(step.effect, Effect::Select(_) | Effect::Watch | Effect::Multi);
+        if !self.0.contains_key(process) && (is_complete || call.steps.iter().any(changes)) {
+            self.0.insert(process.to_owned(), ConnectionState::default());
+        }
+        let Some(state) = self.0.get_mut(process) else { return };
+        state.recorded.extend(call.database.clone());
+        for step in &call.steps {
+            match &step.effect {
+                Effect::Select(database) => drop(state.selected.insert(database.clone())),
+                Effect::Watch => state.watches = true,
+                Effect::Multi => drop(state.begins.insert(if is_complete { span.start() } else { 0 })),
+                Effect::EndOfTransaction if is_complete => drop(state.ends.insert(span.start())),
+                _ => {}
+            }
+        }
+    }
+
+    /// Doubts the commands of a call that may have been queued, aborted, or run in another database.
+    pub(super) fn review(&self, process: &str, span: StoredSpan<'_>, call: &mut ClientCall) {
+        let unchanged = ConnectionState::default();
+        let state = self.0.get(process).unwrap_or(&unchanged);
+        let begin = state.begins.range(..=span.start()).next_back();
+        let is_open = begin.is_some_and(|&begin| state.ends.range(begin..span.start()).all(|&end| end == begin));
+        // Python's instrumentation does not mark a transaction that `WATCH` aborted as an error.
+        let needs_response = if call.is_batch { state.watches } else { call.is_in_transaction || is_open };
+        let is_unconfirmed = |step: &CommandEffect| step.response.as_ref().map_or(needs_response, is_queued);
+        doubt_steps(&mut call.steps, is_unconfirmed, "is in a transaction whose outcome is not recorded");
+        let is_tracked = |selected: &String| match &call.database {
+            Some(_) => state.recorded.contains(selected),
+            None => selected == "0",
+        };
+        if !state.selected.iter().all(is_tracked) {
+            doubt_steps(&mut call.steps, |_| true, "follows a `SELECT` that `db.namespace` does not reflect");
+            for step in &mut call.steps {
+                if let Effect::Opaque { reach, .. } = &mut step.effect {
+                    reach.any_database = true;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,279 @@
+//! Turns the calls of Redis, Valkey and Memcached clients into operations of the model `kv`.
+//!
+//! An object is a key in one database of one group of servers ([`Servers`]). It has the name of its key, unless several
+//! objects share the key.
+
+use super::commands::{ClientCall, CommandEffect};
+use super::expiry::{Lifetime, explain_misses};
+use super::redis::{Deadline, Effect, Reach};
+use super::servers::{Servers, is_acknowledged_write};
+use super::{Doubt, Extraction, Origin, Reader, SpanOperation, Stream};
+use causet_checkers::history::{Completion, OPEN, Status, Value};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The most deletions into which flushes are turned; each has one for every key.
+const MAX_FLUSH_DELETIONS: usize = 1_000_000;
+
+/// How much the clock of a server or another client is allowed to differ when a deadline is compared with it.
+const CLOCK_TOLERANCE_NANOS: i64 = 1_000_000_000;
+
+/// Servers round deadlines to milliseconds.
+const ROUNDING_NANOS: i64 = 2_000_000;
+
+/// A group of servers, and the index of a database.
+type Home<'a> = (&'a str, &'a str);
+
+struct Keyspace<'a> {
+    reader: &'a Reader<'a>,
+    servers: Servers<'a>,
+    /// By key: where it is used.
+    homes: BTreeMap<&'a str, BTreeSet<Home<'a>>>,
+    /// Whether more spans will come, so that other homes of a key may not be known yet.
+    is_partial: bool,
+    lifetimes: BTreeMap<Value, Vec<Lifetime>>,
+    /// The databases (`None`: all) whose keys are all in doubt already.
+    doubted: BTreeSet<Option<&'a str>>,
+    flush_deletions: usize,
+}
+
+/// Adds the operations of these spans. `is_replicated`: whether all servers hold the same data.
+pub(super) fn extract(
+    reader: &Reader<'_>,
+    spans: &[usize],
+    is_replicated: bool,
+    stream: Option<&mut Stream>,
+    out: &mut Extraction,
+) {
+    let is_partial = stream.is_some();
+    let mut calls = Vec::new();
+    for &span in spans {
+        match reader.client_call(reader.store.span(span)) {
+            Ok(call) => calls.push(call),
+            Err(reason) => out.refused.push((span, reason)),
+        }
+    }
+    let mut own = Stream::default();
+    let connections = &mut stream.unwrap_or(&mut own).connections;
+    for call in &calls {
+        let span = reader.store.span(call.span);
+        connections.observe(reader.processes.identity(span), span, call, !is_partial);
+    }
+    for call in &mut calls {
+        let span = reader.store.span(call.span);
+        connections.review(reader.processes.identity(span), span, call);
+        if is_replicated {
+            call.server.clear();
+        }
+    }
+    calls.retain(|call| call.status != Status::Fail);
+    let mut keyspace = Keyspace::new(reader, &calls, is_partial);
+    for call in &calls {
+        call.steps.iter().for_each(|step| keyspace.add(call, step, out));
+    }
+    if is_partial {
+        out.expiring.extend(keyspace.lifetimes.into_keys());
+        return;
+    }
+    keyspace.doubt_unrecorded(&calls, out);
+    for span in explain_misses(&mut out.drafts, &keyspace.lifetimes) {
+        out.assume(span, "a read that found the key missing after it could expire counts as `delete`");
+    }
+}
+
+fn database(call: &ClientCall) -> &str {
+    call.database.as_deref().unwrap_or("0")
+}
+
+/// The key of an operation.
+fn operation_key(effect: &Effect) -> Option<&str> {
+    if let Effect::Get { key, .. } = effect { Some(key) } else { effect.written_key() }
+}
+
+/// The words that certainly are keys.
+fn named_keys(effect: &Effect) -> impl Iterator<Item = &str> {
+    let others = match effect {
+        Effect::Expire { key, .. } => std::slice::from_ref(key),
+        Effect::Opaque { reach, .. } => &reach.keys[..],
+        _ => &[],
+    };
+    operation_key(effect).into_iter().chain(others.iter().map(String::as_str))
+}
+
+/// Only integers become numbers: `1.0` and `1.00` are different keys.
+fn key_value(key: &str) -> Value {
+    key.parse().ok().filter(|number: &i64| number.to_string() == key).map_or_else(|| Value::str(key), Value::Int)
+}
+
+impl<'a> Keyspace<'a> {
+    fn new(reader: &'a Reader<'a>, calls: &'a [ClientCall], is_partial: bool) -> Self {
+        let servers = if is_partial { Servers::default() } else { Servers::new(reader, calls) };
+        let mut homes: BTreeMap<&str, BTreeSet<Home<'_>>> = BTreeMap::new();
+        for call in calls {
+            for key in call.steps.iter().flat_map(|step| named_keys(&step.effect)) {
+                homes
+                    .entry(key)
+                    .or_default()
+                    .extend(servers.home(&call.server, key).map(|group| (group, database(call))));
+            }
+        }
+        let (lifetimes, doubted) = Default::default();
+        Self { reader, servers, homes, is_partial, lifetimes, doubted, flush_deletions: 0 }
+    }
+
+    fn name(&self, key: &str, home: Home<'_>) -> Value {
+        let homes = self.homes.get(key).filter(|_| !self.is_partial).into_iter().flatten();
+        let has_servers = homes.clone().any(|other| other.0 != home.0) && !home.0.is_empty();
+        let has_databases = homes.clone().any(|other| other.1 != home.1) && home.1 != "0";
+        match (has_servers, has_databases) {
+            (false, false) => key_value(key),
+            (true, false) => Value::str(&format!("{key} (at {})", home.0)),
+            (false, true) => Value::str(&format!("{key} (database {})", home.1)),
+            (true, true) => Value::str(&format!("{key} (database {} at {})", home.1, home.0)),
+        }
+    }
+
+    /// The object that a call uses; `None` if several servers may hold it.
+    fn object(&self, call: &'a ClientCall, key: &str) -> Option<Value> {
+        Some(self.name(key, (self.servers.home(&call.server, key)?, database(call))))
+    }
+
+    /// The objects of a key, in one database or in all. Other servers count too: a write that is not
+    /// understood can't show whether they hold the same data.
+    fn objects(&self, key: &str, database: Option<&str>) -> Vec<Value> {
+        let homes = self.homes.get(key).into_iter().flatten();
+        homes
+            .filter(|home| database.is_none_or(|database| database == home.1))
+            .map(|home| self.name(key, *home))
+            .collect()
+    }
+
+    fn add(&mut self, call: &'a ClientCall, step: &CommandEffect, out: &mut Extraction) {
+        let reason = |why: &str| format!("`{}` {why}", step.command);
+        match &step.effect {
+            Effect::Get { key, .. } | Effect::Put { key, .. } | Effect::Delete { key } | Effect::Expire { key, .. } => {
+                match (self.object(call, key), &step.effect) {
+                    (Some(object), Effect::Expire { deadline, replaces, .. }) => {
+                        self.expire(call, object, *deadline, *replaces);
+                    }
+                    (Some(object), _) => self.operation(call, step, object, out),
+                    (None, effect) => {
+                        let effect =
+                            effect.clone().doubted("ran on a server that may share its data with several others");
+                        self.add(call, &CommandEffect { command: step.command.clone(), effect, response: None }, out);
+                    }
+                }
+            }
+            Effect::Flush { all_databases } => self.flush(call, step, *all_databases, out),
+            Effect::Opaque { reach, why } => self.opaque(call, reach, reason(why), out),
+            Effect::Unjudged { key, why } => {
+                let known = key.iter().flat_map(|key| self.objects(key, Some(database(call))));
+                out.doubts.push(Doubt::unverified(call.span, known.collect(), reason(why)));
+            }
+            Effect::Select(_) | Effect::Watch | Effect::Multi | Effect::EndOfTransaction => {}
+        }
+    }
+
+    fn operation(&self, call: &ClientCall, step: &CommandEffect, key: Value, out: &mut Extraction) {
+        let reader = self.reader;
+        let span = reader.store.span(call.span);
+        let (function, input, output) = match &step.effect {
+            Effect::Get { .. } => ("get", Value::Nil, step.response.clone().map(|value| reader.stored_value(value))),
+            Effect::Put { value, .. } => ("put", reader.stored_value(Value::str(value)), Some(Value::Nil)),
+            _ => ("delete", Value::Nil, Some(Value::Nil)),
+        };
+        if output.is_none()
+            && call.status == Status::Ok
+            && let Err(reason) = super::dropped(span, "causet.op.output")
+        {
+            out.doubts.push(Doubt::unverified(call.span, vec![key.clone()], reason));
+        }
+        if self.is_partial {
+            let (server, is_writable) = (call.server.clone(), is_acknowledged_write(call));
+            out.origins.push((key.clone(), Origin { domain: database(call).to_owned(), server, is_writable }));
+        } else if function == "get" && self.servers.is_assumed_replica(&call.server) {
+            let text = format!("{} acknowledged no write, so it is taken for a replica", call.server);
+            out.assume(call.span, text);
+        }
+        if function == "get" && call.database.is_none() {
+            out.assume(call.span, "spans without `db.namespace` are taken to use database 0");
+        }
+        let disputed_output = output.clone().filter(|_| call.is_disputed && function == "get");
+        let completion = output.filter(|_| call.status == Status::Ok).map_or(Completion::Info, Completion::Ok);
+        let (process, function) = (reader.process(span), function.to_owned());
+        out.add(reader, span, SpanOperation { process, function, key, input, completion, disputed_output });
+    }
+
+    fn expire(&mut self, call: &ClientCall, object: Value, deadline: Deadline, replaces: bool) {
+        // A span without usable times may have run at any time.
+        let (start, end) = self.reader.interval(self.reader.store.span(call.span)).unwrap_or((0, None));
+        let earliest = match deadline {
+            Deadline::After(nanos) => start.saturating_add(nanos - (nanos / 10).min(CLOCK_TOLERANCE_NANOS)),
+            Deadline::At(nanos) => nanos.saturating_sub(CLOCK_TOLERANCE_NANOS),
+            Deadline::Never => OPEN,
+        };
+        let earliest = earliest.saturating_sub(ROUNDING_NANOS).max(start);
+        let ret = end.filter(|_| call.status == Status::Ok).unwrap_or(OPEN);
+        self.lifetimes.entry(object).or_default().push(Lifetime { call: start, ret, earliest, replaces });
+    }
+
+    fn flush(&mut self, call: &'a ClientCall, step: &CommandEffect, all_databases: bool, out: &mut Extraction) {
+        self.flush_deletions += self.homes.len();
+        if self.is_partial || self.flush_deletions > MAX_FLUSH_DELETIONS {
+            let reach = Reach { any_key: true, any_database: all_databases, ..Reach::default() };
+            return self.opaque(call, &reach, format!("`{}` removes every key", step.command), out);
+        }
+        for (key, homes) in &self.homes {
+            let group = self.servers.home(&call.server, key);
+            for home in homes.iter().filter(|home| all_databases || home.1 == database(call)) {
+                if group == Some(home.0) {
+                    self.operation(call, step, self.name(key, *home), out);
+                } else if group.is_none() {
+                    let reason = format!("the server of `{}` is not known", step.command);
+                    out.doubts.push(Doubt::unknown_state(call.span, vec![self.name(key, *home)], reason));
+                }
+            }
+        }
+    }
+
+    fn opaque(&mut self, call: &'a ClientCall, reach: &Reach, reason: String, out: &mut Extraction) {
+        // Without an index, the call may have used any database.
+        let database = call.database.as_deref().filter(|_| !reach.any_database);
+        let mut keys = Vec::new();
+        if self.is_partial {
+            keys.extend(reach.keys.iter().chain(&reach.guesses).map(|key| key_value(key)));
+        } else if reach.any_key && self.doubted.insert(database) {
+            keys.extend(self.homes.keys().flat_map(|key| self.objects(key, database)));
+        }
+        keys.extend(reach.keys.iter().chain(&reach.guesses).flat_map(|key| self.objects(key, database)));
+        out.doubts.push(Doubt { reaches_any_key: reach.any_key, ..Doubt::unknown_state(call.span, keys, reason) });
+    }
+
+    /// Doubts the keys whose reads all lack a response, and those that are used with and without the index of a database.
+    fn doubt_unrecorded(&self, calls: &'a [ClientCall], out: &mut Extraction) {
+        let mut first_unanswered: BTreeMap<Value, Option<usize>> = BTreeMap::new();
+        let mut first_unindexed: BTreeMap<&str, usize> = BTreeMap::new();
+        for call in calls {
+            for (key, step) in call.steps.iter().filter_map(|step| Some((operation_key(&step.effect)?, step))) {
+                if call.database.is_none() {
+                    first_unindexed.entry(key).or_insert(call.span);
+                }
+                if let (Effect::Get { .. }, Status::Ok, Some(object)) =
+                    (&step.effect, call.status, self.object(call, key))
+                {
+                    let first = first_unanswered.entry(object).or_insert(Some(call.span));
+                    *first = first.filter(|_| step.response.is_none());
+                }
+            }
+        }
+        for (object, span) in first_unanswered {
+            let reason = "no read of the key records its response in `causet.op.output`";
+            out.doubts.extend(span.map(|span| Doubt::unverified(span, vec![object], reason.to_owned())));
+        }
+        for (key, span) in
+            first_unindexed.into_iter().filter(|(key, _)| self.homes[key].iter().any(|home| home.1 != "0"))
+        {
+            let reason = "it has no `db.namespace`, and other spans use the key in a database other than 0";
+            out.doubts.push(Doubt::unknown_state(span, self.objects(key, None), reason.to_owned()));
+        }
+    }
+}

@@ -1,0 +1,391 @@
+//! What a command of Redis, Valkey or Memcached does to string keys, as far as the text in a span shows it.
+//!
+//! The text follows the syntax of `redis-cli`. Instrumentations redact arguments as `?`, or replace the last ones by
+//! `[2 other arguments]`. A command that is in none of the lists here may write each key that it names.
+
+/// What a command does.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Effect {
+    /// `item`: if the response is a list, the index of this key's value and the length of the list.
+    Get {
+        key: String,
+        item: Option<(usize, usize)>,
+    },
+    Put {
+        key: String,
+        value: String,
+    },
+    Delete {
+        key: String,
+    },
+    /// `replaces`: whether an earlier deadline certainly ends.
+    Expire {
+        key: String,
+        deadline: Deadline,
+        replaces: bool,
+    },
+    Flush {
+        all_databases: bool,
+    },
+    /// A write whose effect is not known.
+    Opaque {
+        reach: Reach,
+        why: &'static str,
+    },
+    /// A command that changes no string, but can't be judged.
+    Unjudged {
+        key: Option<String>,
+        why: &'static str,
+    },
+    Select(String),
+    Watch,
+    Multi,
+    /// `EXEC` or `DISCARD`.
+    EndOfTransaction,
+}
+
+/// When a key expires, in nanoseconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Deadline {
+    After(i64),
+    At(i64),
+    Never,
+}
+
+/// The keys that a write may have changed.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Reach {
+    pub keys: Vec<String>,
+    /// Words that may or may not be keys.
+    pub guesses: Vec<String>,
+    pub any_key: bool,
+    pub any_database: bool,
+}
+
+/// A command in words.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct CommandLine {
+    /// In upper case.
+    pub name: String,
+    /// `None`: redacted.
+    arguments: Vec<Option<String>>,
+}
+
+const REDACTED: &str = "is redacted";
+const NOT_MODELED: &str = "is not understood";
+const UNEXPECTED_ARGUMENTS: &str = "has arguments that are not understood";
+
+/// Commands that change no key, and whose responses are not checked. `CONNECT` is a span of Node's instrumentations.
+const HARMLESS: &str = "ACL ASKING AUTH BGREWRITEAOF BGSAVE BITCOUNT BITFIELD_RO BITPOS CLIENT CLUSTER COMMAND CONFIG CONNECT \
+    DBSIZE DEBUG DUMP ECHO EVALSHA_RO EVAL_RO EXISTS EXPIRETIME FAILOVER FCALL_RO FUNCTION GEODIST GEOHASH GEOPOS \
+    GEORADIUSBYMEMBER_RO GEORADIUS_RO GEOSEARCH GETBIT GETRANGE GETS HELLO HEXISTS HGET HGETALL HKEYS HLEN HMGET HPTTL \
+    HRANDFIELD HSCAN HSTRLEN HTTL HVALS INFO KEYS LASTSAVE LATENCY LCS LINDEX LLEN LOLWUT LPOS LRANGE MEMORY MODULE MONITOR \
+    OBJECT PEXPIRETIME PFCOUNT PING PSUBSCRIBE PTTL PUBLISH PUBSUB PUNSUBSCRIBE QUIT RANDOMKEY READONLY READWRITE REPLICAOF \
+    RESET ROLE SAVE SCAN SCARD SCRIPT SDIFF SENTINEL SHUTDOWN SINTER SINTERCARD SISMEMBER SLAVEOF SLOWLOG SMEMBERS SMISMEMBER \
+    SORT_RO SPUBLISH SRANDMEMBER SSCAN SSUBSCRIBE STATS STRLEN SUBSCRIBE SUBSTR SUNION SUNSUBSCRIBE TIME TOUCH TTL TYPE \
+    UNSUBSCRIBE UNWATCH VERSION WAIT WAITAOF XINFO XLEN XPENDING XRANGE XREAD XREVRANGE ZCARD ZCOUNT ZDIFF ZINTER ZINTERCARD \
+    ZLEXCOUNT ZMSCORE ZRANDMEMBER ZRANGE ZRANGEBYLEX ZRANGEBYSCORE ZRANK ZREVRANGE ZREVRANGEBYLEX ZREVRANGEBYSCORE ZREVRANK \
+    ZSCAN ZSCORE ZUNION";
+
+/// Commands that may change or replace the string in their first argument.
+const WRITES_FIRST: &str = "ADD APPEND BITFIELD CAS DECR DECRBY DELEX DELIFEQ GEOSEARCHSTORE GETDEL GETSET INCR INCRBY \
+    INCRBYFLOAT PFADD PFMERGE PREPEND REPLACE RESTORE SDIFFSTORE SETBIT SETNX SETRANGE SINTERSTORE SUNIONSTORE ZDIFFSTORE \
+    ZINTERSTORE ZRANGESTORE ZUNIONSTORE";
+
+/// Commands that write hashes, lists, sets and streams. On a string they fail.
+const WRITES_COLLECTION: &str = "BLMOVE BLPOP BRPOP BRPOPLPUSH BZPOPMAX BZPOPMIN GEOADD HDEL HEXPIRE HGETDEL HGETEX HINCRBY \
+    HINCRBYFLOAT HMSET HPERSIST HPEXPIRE HSET HSETEX HSETNX LINSERT LMOVE LPOP LPUSH LPUSHX LREM LSET LTRIM RPOP RPOPLPUSH \
+    RPUSH RPUSHX SADD SMOVE SPOP SREM XACK XADD XAUTOCLAIM XCLAIM XDEL XSETID XTRIM ZADD ZINCRBY ZPOPMAX ZPOPMIN ZREM \
+    ZREMRANGEBYLEX ZREMRANGEBYRANK ZREMRANGEBYSCORE";
+
+const SECOND: i64 = 1_000_000_000;
+const MILLISECOND: i64 = 1_000_000;
+
+/// A statement of at least this length that ends with `...` was truncated.
+const TRUNCATED_LENGTH: usize = 200;
+
+fn is_among(list: &str, name: &str) -> bool {
+    list.split(' ').any(|known| known == name)
+}
+
+impl CommandLine {
+    /// Splits a command into words; `None` if it has none.
+    pub(super) fn parse(text: &str) -> Option<Self> {
+        let text = text.trim();
+        let counted = text.strip_suffix(" other arguments]").and_then(|rest| rest.rsplit_once('['));
+        let (shown, hidden) = match counted.and_then(|(shown, count)| Some((shown, count.parse::<usize>().ok()?))) {
+            Some((shown, count)) => (shown, count.min(4)),
+            None if text.len() >= TRUNCATED_LENGTH && text.ends_with("...") => {
+                (text.rsplit_once(' ').map_or(text, |(shown, _)| shown), 2)
+            }
+            None => (text, 0),
+        };
+        let mut words = words(shown).into_iter();
+        let name = words.next()?.unwrap_or_else(|| "?".to_owned()).to_ascii_uppercase();
+        Some(Self { name, arguments: words.chain(std::iter::repeat_n(None, hidden)).collect() })
+    }
+
+    /// A command of which only the name was recorded.
+    pub(super) fn without_arguments(name: &str) -> Self {
+        Self { name: name.to_ascii_uppercase(), arguments: vec![None; 2] }
+    }
+
+    /// The number of words, with the name.
+    pub(super) fn length(&self) -> usize {
+        self.arguments.len() + 1
+    }
+
+    fn argument(&self, at: usize) -> Option<String> {
+        self.arguments.get(at)?.clone()
+    }
+
+    fn is_redacted(&self) -> bool {
+        self.arguments.contains(&None)
+    }
+
+    /// What the command does.
+    pub(super) fn effects(&self, is_memcached: bool) -> Vec<Effect> {
+        let count = self.arguments.len();
+        match &*self.name {
+            "GET" if count == 1 => vec![self.get(0, None)],
+            "GET" => vec![self.unjudged(UNEXPECTED_ARGUMENTS)],
+            "MGET" if count > 0 => (0..count).map(|at| self.get(at, Some((at, count)))).collect(),
+            "MGET" => vec![self.unjudged(REDACTED)],
+            "GETEX" => self.get_and_expire(),
+            "SET" | "SETEX" | "PSETEX" => self.set().unwrap_or_else(|| vec![self.opaque([0], UNEXPECTED_ARGUMENTS)]),
+            "MSET" if count > 0 && count.is_multiple_of(2) => (0..count).step_by(2).map(|at| self.put(at)).collect(),
+            "MSETNX" if count > 0 && count.is_multiple_of(2) => vec![self.opaque((0..count).step_by(2), NOT_MODELED)],
+            "DEL" | "UNLINK" | "DELETE" if count > 0 => (0..count).map(|at| self.delete(at)).collect(),
+            "EXPIRE" | "PEXPIRE" | "EXPIREAT" | "PEXPIREAT" | "PERSIST" => vec![self.expire()],
+            "FLUSHDB" | "FLUSHALL" => vec![Effect::Flush { all_databases: self.name == "FLUSHALL" }],
+            "FLUSH_ALL" if count == 0 => vec![Effect::Flush { all_databases: true }],
+            "MSET" | "MSETNX" | "FLUSH_ALL" | "SWAPDB" => vec![Effect::anything(NOT_MODELED)],
+            "RENAME" | "RENAMENX" => vec![self.opaque([0, 1], NOT_MODELED)],
+            "BITOP" => vec![self.opaque([1], NOT_MODELED)],
+            "MOVE" => vec![self.opaque([0], NOT_MODELED).in_any_database()],
+            "COPY" => vec![self.opaque([1], NOT_MODELED).in_any_database()],
+            "MIGRATE" => vec![self.unknown().in_any_database()],
+            "EVAL" | "EVALSHA" | "FCALL" => vec![self.script()],
+            "SELECT" => vec![Effect::Select(self.argument(0).unwrap_or_else(|| "?".to_owned()))],
+            "WATCH" => vec![Effect::Watch],
+            "MULTI" => vec![Effect::Multi],
+            "EXEC" | "DISCARD" => vec![Effect::EndOfTransaction],
+            "TOUCH" if is_memcached => vec![self.opaque([0], NOT_MODELED)],
+            name if is_among(WRITES_FIRST, name) => vec![self.opaque([0], NOT_MODELED)],
+            name if is_among(WRITES_COLLECTION, name) => match self.argument(0) {
+                Some(_) => vec![self.opaque([0], NOT_MODELED)],
+                None => vec![self.unjudged(REDACTED)],
+            },
+            name if is_among(HARMLESS, name) => Vec::new(),
+            _ => vec![self.unknown()],
+        }
+    }
+
+    fn unjudged(&self, why: &'static str) -> Effect {
+        Effect::Unjudged { key: self.argument(0), why: if self.is_redacted() { REDACTED } else { why } }
+    }
+
+    /// A write of the keys at these positions. One that is missing may be any key.
+    fn opaque(&self, positions: impl IntoIterator<Item = usize>, why: &'static str) -> Effect {
+        let keys: Vec<Option<String>> = positions.into_iter().map(|at| self.argument(at)).collect();
+        let any_key = keys.contains(&None);
+        let reach = Reach { any_key, keys: keys.into_iter().flatten().collect(), ..Reach::default() };
+        Effect::Opaque { reach, why: if any_key || self.is_redacted() { REDACTED } else { why } }
+    }
+
+    fn unknown(&self) -> Effect {
+        let guesses = self.arguments.iter().flatten().cloned().collect();
+        let reach = Reach { guesses, any_key: self.is_redacted() || self.arguments.is_empty(), ..Reach::default() };
+        Effect::Opaque { reach, why: if self.is_redacted() { REDACTED } else { NOT_MODELED } }
+    }
+
+    /// Redis requires that a script gets its keys as arguments. One that gets none may write any key.
+    fn script(&self) -> Effect {
+        let words = self.arguments.iter().flatten();
+        let pieces = words.clone().flat_map(|word| word.split(['\'', '"']));
+        let guesses = words.clone().cloned().chain(pieces.map(str::to_owned)).collect();
+        let reach = match self.argument(1).and_then(|count| count.parse::<usize>().ok()) {
+            Some(count) => {
+                let keys: Vec<String> = self.arguments.iter().skip(2).take(count).flatten().cloned().collect();
+                Reach { any_key: count == 0 || keys.len() < count, keys, guesses, any_database: false }
+            }
+            // The source is not quoted, so it is unknown where the arguments begin.
+            None => {
+                let uses_keys = words.clone().any(|word| word.contains("KEYS"));
+                Reach { any_key: self.is_redacted() || !uses_keys, guesses, ..Reach::default() }
+            }
+        };
+        Effect::Opaque { reach, why: "runs a script" }
+    }
+
+    fn get(&self, at: usize, item: Option<(usize, usize)>) -> Effect {
+        self.argument(at).map_or(Effect::Unjudged { key: None, why: REDACTED }, |key| Effect::Get { key, item })
+    }
+
+    fn put(&self, at: usize) -> Effect {
+        let pair = self.argument(at).zip(self.argument(at + 1));
+        pair.map_or_else(|| self.opaque([at], REDACTED), |(key, value)| Effect::Put { key, value })
+    }
+
+    fn delete(&self, at: usize) -> Effect {
+        self.argument(at).map_or_else(|| self.opaque([at], REDACTED), |key| Effect::Delete { key })
+    }
+
+    /// `SET`, `SETEX` or `PSETEX`, if it certainly replaces the value and its deadline.
+    fn set(&self) -> Option<Vec<Effect>> {
+        let (value, deadline) = match (&*self.name, self.arguments.len()) {
+            ("SET", 2) => (1, None),
+            ("SET", 4) => (1, Some(self.deadline(&self.argument(2)?, 3)?)),
+            ("SETEX", 3) => (2, Some(self.deadline("EX", 1)?)),
+            ("PSETEX", 3) => (2, Some(self.deadline("PX", 1)?)),
+            _ => return None,
+        };
+        let (key, value) = (self.argument(0)?, self.argument(value)?);
+        let expiry = deadline.map(|deadline| Effect::Expire { key: key.clone(), deadline, replaces: true });
+        Some([Effect::Put { key, value }].into_iter().chain(expiry).collect())
+    }
+
+    /// The deadline in an argument, with a unit as in the options of `SET`.
+    fn deadline(&self, unit: &str, at: usize) -> Option<Deadline> {
+        let number: i64 = self.argument(at)?.parse().ok()?;
+        match &*unit.to_ascii_uppercase() {
+            "EX" => Some(Deadline::After(number.saturating_mul(SECOND))),
+            "PX" => Some(Deadline::After(number.saturating_mul(MILLISECOND))),
+            "EXAT" => Some(Deadline::At(number.saturating_mul(SECOND))),
+            "PXAT" => Some(Deadline::At(number.saturating_mul(MILLISECOND))),
+            _ => None,
+        }
+    }
+
+    fn expire(&self) -> Effect {
+        let Some(key) = self.argument(0) else { return self.opaque([0], REDACTED) };
+        let deadline = match &*self.name {
+            "EXPIRE" => self.deadline("EX", 1),
+            "PEXPIRE" => self.deadline("PX", 1),
+            "EXPIREAT" => self.deadline("EXAT", 1),
+            "PEXPIREAT" => self.deadline("PXAT", 1),
+            _ => Some(Deadline::Never),
+        };
+        // Further arguments are conditions.
+        let replaces = self.arguments.len() <= 2;
+        match deadline {
+            Some(Deadline::After(..=0)) if replaces => Effect::Delete { key },
+            Some(deadline) => Effect::Expire { key, deadline, replaces },
+            None => self.opaque([0], UNEXPECTED_ARGUMENTS),
+        }
+    }
+
+    fn get_and_expire(&self) -> Vec<Effect> {
+        let option = self.argument(1).unwrap_or_default();
+        let deadline = match self.arguments.len() {
+            1 => return vec![self.get(0, None)],
+            2 if option.eq_ignore_ascii_case("PERSIST") => Some(Deadline::Never),
+            3 => self.deadline(&option, 2),
+            _ => None,
+        };
+        match self.argument(0).zip(deadline) {
+            Some((key, deadline)) => vec![self.get(0, None), Effect::Expire { key, deadline, replaces: true }],
+            None => vec![self.opaque([0], UNEXPECTED_ARGUMENTS)],
+        }
+    }
+}
+
+impl Effect {
+    /// A write that may have changed every key.
+    pub(super) fn anything(why: &'static str) -> Self {
+        Self::Opaque { reach: Reach { any_key: true, any_database: true, ..Reach::default() }, why }
+    }
+
+    fn in_any_database(mut self) -> Self {
+        if let Self::Opaque { reach, .. } = &mut self {
+            reach.any_database = true;
+        }
+        self
+    }
+
+    /// The key whose value it determines.
+    pub(super) fn written_key(&self) -> Option<&str> {
+        match self {
+            Self::Put { key, .. } | Self::Delete { key } => Some(key),
+            _ => None,
+        }
+    }
+
+    /// The same if it is unknown whether or when the command ran.
+    pub(super) fn doubted(self, why: &'static str) -> Self {
+        match self {
+            Self::Get { key, .. } => Self::Unjudged { key: Some(key), why },
+            Self::Put { key, .. } | Self::Delete { key } | Self::Expire { key, .. } => {
+                Self::Opaque { reach: Reach { keys: vec![key], ..Reach::default() }, why }
+            }
+            Self::Flush { .. } => Self::anything(why),
+            other => other,
+        }
+    }
+}
+
+/// The words of a command; `None` for a redacted one.
+fn words(text: &str) -> Vec<Option<String>> {
+    let mut words = Vec::new();
+    let mut rest = text.trim_start();
+    // After a quote that is never closed, looking for more would take quadratic time.
+    let mut has_quotes = true;
+    while !rest.is_empty() {
+        let quoted = has_quotes.then(|| quoted(rest)).flatten();
+        has_quotes &= quoted.is_some() || !rest.starts_with(['"', '\'']);
+        let (word, after) = match quoted {
+            Some((word, after)) => (Some(word), after),
+            None => {
+                let (word, after) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
+                ((word != "?").then(|| word.to_owned()), after)
+            }
+        };
+        words.push(word);
+        rest = after.trim_start();
+    }
+    words
+}
+
+/// The quoted word at the start of a text, and the rest of the text.
+fn quoted(text: &str) -> Option<(String, &str)> {
+    let quote = text.chars().next().filter(|c| ['"', '\''].contains(c))?;
+    let mut word = String::new();
+    let mut chars = text[1..].chars();
+    loop {
+        match chars.next()? {
+            c if c == quote => break,
+            '\\' => match (quote, chars.next()?) {
+                (_, c) if c == quote => word.push(c),
+                ('"', '\\') => word.push('\\'),
+                ('"', 'n') => word.push('\n'),
+                ('"', 'r') => word.push('\r'),
+                ('"', 't') => word.push('\t'),
+                (_, other) => word.extend(['\\', other]),
+            },
+            c => word.push(c),
+        }
+    }
+    let rest = chars.as_str();
+    (rest.is_empty() || rest.starts_with(char::is_whitespace)).then_some((word, rest))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn words_follow_the_syntax_of_redis_cli() {
+        let some = |word: &str| Some(word.to_owned());
+        for (text, expected) in [
+            ("set k 'a b'", vec![some("k"), some("a b")]),
+            (r#"SET k "a\"\n""#, vec![some("k"), some("a\"\n")]),
+            ("SET k \"?\" ?", vec![some("k"), some("?"), None]),
+            ("SET k 'open", vec![some("k"), some("'open")]),
+            ("set k [2 other arguments]", vec![some("k"), None, None]),
+            (&format!("SET k {}...", "x".repeat(300)), vec![some("k"), None, None]),
+        ] {
+            assert_eq!(CommandLine::parse(text), Some(CommandLine { name: "SET".to_owned(), arguments: expected }));
+        }
+        assert_eq!(CommandLine::parse(" \n"), None);
+    }
+}
