@@ -74,6 +74,21 @@ pub struct Because {
     pub text: String,
 }
 
+/// How deeply each step of an argument is nested, given the kinds of the steps: a `case` assumes something for the steps
+/// that follow it, and cases in a row assume several things.
+pub fn case_depths<'k>(kinds: impl IntoIterator<Item = &'k str>) -> impl Iterator<Item = usize> {
+    kinds.into_iter().scan((0, false), |(depth, after_case), kind| {
+        let is_case = kind == "case";
+        if (is_case && !*after_case) || kind == "clocks" {
+            *depth = 0;
+        }
+        let own = *depth;
+        *depth += usize::from(is_case);
+        *after_case = is_case;
+        Some(own)
+    })
+}
+
 /// Why a verdict is unknown.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cause {

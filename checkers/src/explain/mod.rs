@@ -9,7 +9,7 @@ pub use timeline::{Style, timeline};
 
 use crate::history::{History, Status, Value};
 use crate::models::Model;
-use crate::verdict::{Counterexample, Verdict};
+use crate::verdict::{Counterexample, Verdict, case_depths};
 use std::fmt::Write;
 
 /// An operation as text: `write 1`, `read → 2`, `cas [1, 2] → true`, `dequeue → ?` if the output is unknown, `write 1 →
@@ -19,7 +19,8 @@ pub fn words(history: &History, index: u32) -> String {
     let name = history.function(index as usize);
     let mut words = String::with_capacity(name.len() + 32);
     words.push_str(name);
-    let mut add = |before: &str, value: &Value| write!(words, "{before}{value}").expect("a String takes everything");
+    let mut add =
+        |before: &str, value: &Value| write!(words, "{before}{}", brief(value)).expect("a String takes everything");
     if !op.input.is_nil() {
         add(" ", &op.input);
     }
@@ -34,11 +35,32 @@ pub fn words(history: &History, index: u32) -> String {
     words
 }
 
+/// A value as text, in which a long list or map has only its first and last items.
+pub(crate) fn brief(value: &Value) -> String {
+    const MAX_ITEMS: usize = 12;
+    const ENDS: usize = 3;
+    fn items<T>(all: &[T], show: impl Fn(&T) -> String) -> String {
+        let joined = |some: &[T]| some.iter().map(&show).collect::<Vec<_>>().join(", ");
+        match all.len() {
+            ..=MAX_ITEMS => joined(all),
+            count => {
+                format!("{}, … {} more …, {}", joined(&all[..ENDS]), count - 2 * ENDS, joined(&all[count - ENDS..]))
+            }
+        }
+    }
+    match value {
+        Value::List(all) => format!("[{}]", items(all, brief)),
+        Value::Map(pairs) => format!("{{{}}}", items(pairs, |(key, value)| format!("{key}: {}", brief(value)))),
+        other => other.to_string(),
+    }
+}
+
 /// A counterexample as text: the explanation and the timeline.
 pub fn text(history: &History, counterexample: &Counterexample, style: Style) -> String {
     let mut text = String::new();
-    for step in &counterexample.because {
-        text.push_str(&format!("- {}\n", step.text));
+    let steps = &counterexample.because;
+    for (step, depth) in steps.iter().zip(case_depths(steps.iter().map(|step| step.kind))) {
+        text.push_str(&format!("{}- {}\n", "  ".repeat(depth), step.text));
     }
     text.push_str(&timeline(history, counterexample, style));
     text

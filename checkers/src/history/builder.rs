@@ -143,6 +143,11 @@ impl HistoryBuilder {
         self.history.all.is_empty()
     }
 
+    /// Whether an operation with this function was added.
+    pub fn has_function(&self, name: &str) -> bool {
+        self.function_ids.contains_key(name)
+    }
+
     fn function_id(&mut self, name: &str) -> u32 {
         if let Some(id) = self.function_ids.get(name) {
             return *id;
@@ -303,6 +308,13 @@ impl HistoryBuilder {
     pub fn open_input(&self, process: &str) -> Option<&Value> {
         let id = *self.process_ids.get(process)?;
         self.open[id as usize].map(|index| &self.history.all[index].input)
+    }
+
+    /// Replaces the input of the pending operation of a process, for clients that record it only when the call ends.
+    pub fn set_open_input(&mut self, process: &str, input: Value) {
+        if let Some(index) = self.process_ids.get(process).and_then(|&id| self.open[id as usize]) {
+            self.history.all[index].input = input;
+        }
     }
 
     /// Adds a complete operation. Its times define the order.

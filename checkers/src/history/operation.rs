@@ -102,6 +102,7 @@ pub struct History {
     pub(super) positions: Vec<u64>,
     pub(super) failed: usize,
     pub(super) initial: Option<Value>,
+    pub(super) begins_late: bool,
     pub(super) plain: bool,
     pub(super) pending: usize,
     /// By process; empty if clocks are exact.
@@ -260,6 +261,18 @@ impl History {
     /// The initial value of objects, if the input format states it.
     pub fn initial(&self) -> Option<&Value> {
         self.initial.as_ref()
+    }
+
+    /// Marks a history that was recorded from a system that was already running, as traces are: each key may have had a
+    /// value of its own when it began.
+    #[must_use]
+    pub fn beginning_late(self) -> Self {
+        Self { begins_late: true, ..self }
+    }
+
+    /// See [`History::beginning_late`].
+    pub(crate) fn begins_late(&self) -> bool {
+        self.begins_late
     }
 
     /// Whether operations are in order of their calls, and each process calls strictly after its previous return, so

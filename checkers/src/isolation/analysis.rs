@@ -113,6 +113,11 @@ impl<'h> IsolationAnalysis<'h> {
         if let Some(worst) = forbidden.min_by_key(|found| (found.oddity.anomaly(), found.transaction)) {
             return Judgement::Odd(*worst);
         }
+        if !level.forbids.has(Anomaly::G1c)
+            && let Some(cycle) = self.transactions.dirty_writes()
+        {
+            return Judgement::Circular(cycle);
+        }
         let found = self.is_ordered(level, meter).and_then(|is_ordered| match is_ordered {
             true => Ok(None),
             false => self.cycle(level, meter),

@@ -59,6 +59,7 @@ impl<'h> IsolationAnalysis<'h> {
             to: None,
             text: "no order of the writes avoids a cycle".into(),
         }];
+        because.extend(narrator.introductions());
         let mut cases = Vec::new();
         let limits = Budget { steps: Some(PAIR_STEPS), ..budget.clone() };
         if self.cases(level, &mut limits.meter(), PAIRS, &mut cases) == Ok(true) {

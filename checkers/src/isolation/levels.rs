@@ -288,7 +288,7 @@ pub static LEVELS: &[Level] = &[
         "read-uncommitted",
         (READ_UNCOMMITTED, LevelScope::Plain),
         "the writes of all transactions can be put in one order",
-        "Adya's PL-1. Only lists can violate it, because registers do not show the order of their writes.",
+        "Adya's PL-1. Registers show the order of their writes only where a transaction reads and writes the same key.",
     ),
 ];
 

@@ -10,6 +10,7 @@ mod chains;
 mod clients;
 mod cycles;
 mod dependencies;
+mod dirty_writes;
 mod explain;
 mod findings;
 mod levels;
@@ -22,8 +23,10 @@ mod trace;
 mod transactions;
 mod version_ids;
 mod versions;
+mod well_formed;
 mod words;
 
 pub use analysis::IsolationAnalysis;
 pub use levels::{Anomalies, Anomaly, LEVELS, Level, LevelScope};
 pub(crate) use shrink::shrink;
+pub(crate) use words::ENGINE;

@@ -18,7 +18,7 @@ use super::chains::Chain;
 use super::findings::{Finding, Oddity};
 use super::version_ids::VersionIds;
 use super::versions::{self, Order};
-use crate::history::{Action, History, LIST, NIL, OPEN, Operation, Status, Step, Steps, Value, parts, steps};
+use crate::history::{Action, History, LIST, NIL, OPEN, Operation, Status, Step, Steps, Value};
 use crate::intern::HASHER;
 use crate::models::Unsupported;
 use crate::order::Rows;
@@ -119,6 +119,8 @@ pub(super) struct Transactions<'h> {
     pub(super) written: Vec<(u32, u32)>,
     /// By transaction: the versions that it read and then replaced.
     pub(super) updates: Rows<u32>,
+    /// Versions of registers that their own writer found replaced, each with the version that it read instead.
+    pub(super) overwritten: Vec<(u32, u32)>,
     pub(super) versions: Vec<Version>,
     pub(super) keys: Vec<Key<'h>>,
     /// By key: the versions in the order that reads of the list show, and the transaction that read the longest list.
@@ -179,6 +181,7 @@ impl<'h> Transactions<'h> {
             reads: Rows::default(),
             written: Vec::new(),
             updates: Rows::default(),
+            overwritten: Vec::new(),
             versions: Vec::new(),
             keys: Vec::new(),
             trunks: Rows::default(),
@@ -284,7 +287,7 @@ pub(super) struct Reading<'h> {
 impl<'h> Reading<'h> {
     fn new(history: &'h History, initial: Option<&'h Value>, guess: Option<Guess>) -> Result<Self, Unsupported> {
         let steps = history.steps();
-        check(history, steps)?;
+        super::well_formed::check(history, steps)?;
         let mut made = Transactions::empty(history);
         made.start = initial.unwrap_or(&Value::Nil);
         // The next number after all others if no step has this value.
@@ -447,6 +450,9 @@ impl<'h> Reading<'h> {
         if own != NONE {
             if self.made.version(own).value != value {
                 self.note(Oddity::Internal { key, value, own }, reader);
+                let read = self.ids.find(&self.made.versions, key, value);
+                let read = read.filter(|&read| !self.made.version(read).ambiguous && !self.twins.contains_key(&read));
+                self.made.overwritten.extend(read.map(|read| (own, read)));
             }
             return None;
         }
@@ -566,33 +572,5 @@ impl<'h> Reading<'h> {
 
     pub(super) fn note(&mut self, oddity: Oddity, transaction: u32) {
         self.made.findings.push(Finding { transaction, oddity });
-    }
-}
-
-/// Fails if an operation is not a transaction of reads, writes and appends.
-fn check(history: &History, all: &Steps) -> Result<(), Unsupported> {
-    let count = history.len() + history.failed();
-    if let Some(other) = (0..count).find(|&index| all.of(index).is_none()) {
-        let operation = history.operation(other as u32);
-        let is_txn = history.function(other) == "txn";
-        let steps = steps(operation).filter(|_| is_txn);
-        return Err(Unsupported(match steps.and_then(|steps| steps.iter().find(|step| parts(step).is_none())) {
-            Some(step) => {
-                let wanted = r#"["r", key, value], ["w", key, value] or ["append", key, value]"#;
-                format!("expected {wanted}, found {step}")
-            }
-            None if is_txn && operation.status == Status::Ok && operation.output.is_nil() => {
-                let (input, process) = (&operation.input, history.process(other));
-                format!("process {process} committed {input}, but the results of its reads were not recorded")
-            }
-            None => {
-                let function = history.function(other);
-                format!("expected `txn` with a list of reads, writes and appends, found `{function}`")
-            }
-        }));
-    }
-    match all.keys.iter().find(|key| key.has(Action::Write) && key.has(Action::Append)) {
-        Some(key) => Err(Unsupported(format!("key {} is both appended to and overwritten", key.name))),
-        None => Ok(()),
     }
 }

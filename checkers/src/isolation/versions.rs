@@ -127,7 +127,7 @@ fn read_trunk(reading: &mut Reading<'_>, read: &ListRead<'_>, is_placed: &mut Ve
         reading.made.trunks.push(version);
         let writer = reading.made.version(version).writer;
         if writer == NONE {
-            if written {
+            if written || reading.made.keys[read.key as usize].is_known {
                 reading.note(Oddity::Unwritten { key: read.key, value }, read.reader);
             }
             continue;

@@ -3,11 +3,15 @@
 use super::findings::{Cycle, Finding, Link, Oddity, Relation};
 use super::levels::{Anomaly, LevelScope};
 use super::transactions::Transactions;
-use crate::history::Value;
+use crate::explain::brief;
+use crate::history::{Action, Status, Value, parts, steps};
 use crate::verdict::{Because, Counterexample};
 
 /// The engine that finds them.
-pub(super) const ENGINE: &str = "dependencies";
+pub(crate) const ENGINE: &str = "dependencies";
+
+/// The maximum number of steps that are shown of one transaction.
+const MAX_STEPS: usize = 12;
 
 impl Anomaly {
     /// A description in one sentence.
@@ -50,7 +54,7 @@ impl LevelScope {
     }
 }
 
-/// Names transactions after their processes.
+/// Names transactions T1, T2 and so on, and says what they did.
 pub(super) struct Narrator<'t, 'h> {
     made: &'t Transactions<'h>,
     /// All transactions of the counterexample, in order of their calls.
@@ -69,25 +73,56 @@ impl<'t, 'h> Narrator<'t, 'h> {
         self.cast.iter().map(|&one| self.made.span(one).operation).collect()
     }
 
-    /// `c1`, or `c1 (2nd)` for the second transaction of this process.
+    /// `T1` for the transaction that was called first.
     pub(super) fn name(&self, transaction: u32) -> String {
-        let span = self.made.span(transaction);
-        let process = self.made.history.process(span.operation as usize);
-        let process = if process.starts_with(|c: char| c.is_ascii_digit()) {
-            format!("process {process}")
-        } else {
-            process.into()
-        };
-        let same = self.cast.iter().filter(|&&one| self.made.span(one).session == span.session);
-        let count = same.clone().count();
-        let place = same.take_while(|&&one| one != transaction).count() + 1;
-        match (count, place) {
-            (1, _) => process,
-            (_, 1) => format!("{process} (1st)"),
-            (_, 2) => format!("{process} (2nd)"),
-            (_, 3) => format!("{process} (3rd)"),
-            (_, place) => format!("{process} ({place}th)"),
+        format!("T{}", self.cast.iter().take_while(|&&one| one != transaction).count() + 1)
+    }
+
+    /// One step for each transaction, with its name and what it did: `T1 (process 3): read x = [1], append 2 to y`.
+    pub(super) fn introductions(&self) -> impl Iterator<Item = Because> {
+        self.cast.iter().map(|&transaction| {
+            let (history, from) = (self.made.history, self.made.span(transaction).operation);
+            let operation = history.operation(from);
+            let step = |(action, key, value): (Action, &Value, &Value)| match action {
+                Action::Read if operation.status != Status::Ok => format!("read {}", bare(key)),
+                Action::Read => format!("read {} = {}", bare(key), brief(value)),
+                Action::Write => format!("write {} = {}", bare(key), brief(value)),
+                Action::Append => format!("append {} to {}", brief(value), bare(key)),
+            };
+            let all = steps(operation).unwrap_or_default();
+            let mut shown: Vec<String> = all.iter().take(MAX_STEPS).filter_map(parts).map(step).collect();
+            shown.extend((all.len() > MAX_STEPS).then(|| format!("{} more steps", all.len() - MAX_STEPS)));
+            // Readers give this name to the process of operations that name none.
+            let process = Some(history.process(from as usize)).filter(|name| *name != "nil");
+            let outcome = match operation.status {
+                Status::Ok => None,
+                Status::Info => Some("timed out".to_owned()),
+                Status::Fail => Some("failed".to_owned()),
+            };
+            let about: Vec<String> = process.map(|name| format!("process {name}")).into_iter().chain(outcome).collect();
+            let about = if about.is_empty() { String::new() } else { format!(" ({})", about.join(", ")) };
+            let text = format!("{}{about}: {}", self.name(transaction), shown.join(", "));
+            Because { kind: "transaction", from, to: None, text }
+        })
+    }
+
+    /// A version as a transaction read it. A list also has the elements that the reader had appended.
+    fn read(&self, reader: u32, version: u32) -> String {
+        let found = self.made.version(version);
+        let (key, value) = (&self.made.keys[found.key as usize], self.made.value(found.value));
+        let operation = self.made.history.operation(self.made.span(reader).operation);
+        let mut appended = 0;
+        for (action, _, list) in
+            steps(operation).into_iter().flatten().filter_map(parts).filter(|step| step.1 == key.name)
+        {
+            appended += usize::from(action == Action::Append);
+            let items = list.as_list().unwrap_or_default();
+            let last = items.len().checked_sub(appended + 1).map(|at| &items[at]);
+            if action == Action::Read && key.list && last == (version != key.initial).then_some(&value) {
+                return format!("{} = {}", bare(key.name), brief(&Value::list(items.iter().cloned())));
+            }
         }
+        self.version(version)
     }
 
     /// `x = 1`; for a list, its last element.
@@ -117,12 +152,14 @@ impl<'t, 'h> Narrator<'t, 'h> {
             Relation::Ww { first, second } => {
                 ("ww", format!("{to} {}, after {from} {}", self.wrote(second), self.wrote(first)))
             }
-            Relation::Wr { version } => ("wr", format!("{to} read {}, which {from} wrote", self.version(version))),
+            Relation::Wr { version } => {
+                ("wr", format!("{to} read {}, which {from} wrote", self.read(link.to, version)))
+            }
             Relation::Rw { read, later } => {
-                ("rw", format!("{from} read {}, before {to} {}", self.version(read), self.wrote(later)))
+                ("rw", format!("{from} read {}, before {to} {}", self.read(link.from, read), self.wrote(later)))
             }
             Relation::Seen { witness, first, second } => {
-                let (witness, seen, read) = (self.name(witness), self.wrote(first), self.version(second));
+                let (witness, seen, read) = (self.name(witness), self.wrote(first), self.read(witness, second));
                 ("seen", format!("{from} {seen} before {to} did: {witness} had seen {from}, but read {read}"))
             }
             Relation::Session => ("session", format!("{from} was before {to} in the same session")),
@@ -152,7 +189,7 @@ impl Transactions<'_> {
         let headline =
             Because { kind: "anomaly", from: first, to: None, text: format!("{name}: {}", cycle.anomaly.summary()) };
         let steps = cycle.links.iter().map(|link| narrator.link(link));
-        let because = std::iter::once(headline).chain(steps).collect();
+        let because = std::iter::once(headline).chain(narrator.introductions()).chain(steps).collect();
         let (operations, minimal) = (narrator.operations(), cycle.minimal);
         Counterexample { operations, minimal, because, engine: ENGINE, ..Counterexample::default() }
     }
@@ -164,7 +201,8 @@ impl Transactions<'_> {
         let anomaly = finding.oddity.anomaly();
         let text = format!("{}: {}", anomaly.id(), anomaly.summary());
         let headline = Because { kind: "anomaly", from: self.span(finding.transaction).operation, to: None, text };
-        let because = vec![headline, narrator.finding(finding)];
+        let because =
+            std::iter::once(headline).chain(narrator.introductions()).chain([narrator.finding(finding)]).collect();
         let operations = narrator.operations();
         Counterexample { operations, minimal: true, because, engine: ENGINE, ..Counterexample::default() }
     }
@@ -195,19 +233,20 @@ impl Narrator<'_, '_> {
         let who = self.name(transaction);
         let other = other.map(|other| self.name(other)).unwrap_or_default();
         let key = |key: u32| bare(self.made.keys[key as usize].name);
+        let read = |version: u32| self.read(transaction, version);
         match *oddity {
             Oddity::Internal { key: name, value, own } => {
-                format!("{who} read {} = {} after it {}", key(name), self.made.value(value), self.wrote(own))
+                format!("{who} read {} = {} after it {}", key(name), brief(&self.made.value(value)), self.wrote(own))
             }
-            Oddity::Future { version } => format!("{who} read {} before it wrote it", self.version(version)),
+            Oddity::Future { version } => format!("{who} read {} before it wrote it", read(version)),
             Oddity::Unrepeatable { first, second } => {
-                format!("{who} read {}, and then {}", self.version(first), self.version(second))
+                format!("{who} read {}, and then {}", read(first), read(second))
             }
             Oddity::Aborted { version } => {
-                format!("{who} read what {other} {}, but {other} failed", self.wrote(version))
+                format!("{other} {} and failed, but {who} read it", self.wrote(version))
             }
             Oddity::Intermediate { version } => {
-                format!("{who} read {}, which {other} replaced before it committed", self.version(version))
+                format!("{who} read {}, which {other} replaced before it committed", read(version))
             }
             Oddity::Unwritten { key: name, value } => {
                 format!("{who} read {} in {}, which was never written", self.made.value(value), key(name))
@@ -226,7 +265,7 @@ impl Narrator<'_, '_> {
                 format!("{who} {} after {other} {}, but {other} failed", self.wrote(version), self.wrote(aborted))
             }
             Oddity::LostUpdate { version, .. } => {
-                let read = self.version(version);
+                let read = read(version);
                 format!("{who} read {read} and then wrote the key, but {other} also replaced this version")
             }
         }

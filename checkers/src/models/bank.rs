@@ -4,8 +4,8 @@
 //! outcome: a transfer happened or not. Pure: `read`. All accounts belong to one object, so a history is not split by
 //! key.
 
-use super::start::answered;
-use super::values::{bad_input, bad_output, unknown_function};
+use super::start::{MAX_CONCURRENT, answered};
+use super::values::{bad_input, bad_output, field, unknown_function};
 use super::{
     AnyModel, BadOption, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Options, Unsupported, erase,
 };
@@ -40,8 +40,8 @@ pub enum Op {
 pub(super) static ENTRY: ModelEntry = ModelEntry {
     id: "bank",
     summary: "bank accounts: transfer, read",
-    documentation: "`transfer {from, to, amount}` moves money; `read` returns {account: balance} for all accounts \
-        (an omitted account has a balance of 0). The option `balances` sets the initial balances; `negative=false` \
+    documentation: "`transfer {from, to, amount}` moves money; `read` returns {account: balance} for all accounts, or \
+        a list of balances by account number (an omitted account has a balance of 0). The option `balances` sets the initial balances; `negative=false` \
         forbids balances below 0. A transfer with an unknown outcome may have happened or not. Reads are pure. All \
         keys belong to one bank.",
     example: Example {
@@ -76,25 +76,35 @@ fn build(options: &Options<'_>) -> Result<Box<dyn AnyModel>, BadOption> {
     Ok(erase(Bank { balances, negative }))
 }
 
-/// The same balance for every account, which is the usual setup; or the balances of the first read, minus earlier
-/// transfers.
+/// The usual setups, the same balance for every account or all money in the first one; or the balances of the first read,
+/// minus earlier transfers and any concurrent ones.
 fn guess(_: &dyn AnyModel, history: &History, indices: &[u32]) -> Vec<Value> {
     let reads = answered(history, indices, "read");
-    let Some((read, Value::Map(pairs))) = reads.first().map(|read| (read, &read.output)) else { return Vec::new() };
-    let Some(mut first) = balances(&read.output) else { return Vec::new() };
-    let (total, accounts) = (first.values().sum::<i128>(), pairs.len() as i128);
-    let each = i64::try_from(total / accounts.max(1)).ok().filter(|each| i128::from(*each) * accounts == total);
-    let equal = each.map(|each| Value::map(pairs.iter().map(|(account, _)| (account.clone(), Value::Int(each)))));
-    for op in answered(history, indices, "transfer").into_iter().filter(|op| op.ret < read.call) {
-        if let Some((from, to, amount)) = transfer(&op.input) {
-            add(&mut first, &from, amount.into());
-            add(&mut first, &to, -i128::from(amount));
+    let Some((read, listed)) = reads.first().and_then(|read| Some((read, accounts(&read.output)?))) else {
+        return Vec::new();
+    };
+    let (total, count) = (listed.iter().map(|(_, balance)| balance).sum::<i128>(), listed.len().max(1) as i128);
+    let equal =
+        (total % count == 0).then(|| listed.iter().map(|(account, _)| (account.clone(), total / count)).collect());
+    let first = listed.first().map(|(account, _)| Balances::from([(account.clone(), total)]));
+    let mut undone = vec![balances(&read.output).unwrap_or_default()];
+    let transfers = indices.iter().map(|&index| history.operation(index)).filter(|op| op.call <= read.ret);
+    for (op, (from, to, amount)) in transfers.filter_map(|op| Some((op, transfer(&op.input)?))) {
+        let undo = |mut balances: Balances| {
+            add(&mut balances, &from, amount.into());
+            add(&mut balances, &to, -i128::from(amount));
+            balances
+        };
+        if op.ret < read.call {
+            undone = undone.into_iter().map(undo).collect();
+        } else if undone.len() < 1 << MAX_CONCURRENT {
+            undone.extend(undone.clone().into_iter().map(undo));
         }
     }
     let balance =
         |(account, balance): (String, i128)| Some((Value::str(&account), Value::Int(i64::try_from(balance).ok()?)));
-    let first = first.into_iter().map(balance).collect::<Option<Vec<_>>>().map(Value::map);
-    equal.into_iter().chain(first).collect()
+    let as_value = |balances: Balances| balances.into_iter().map(balance).collect::<Option<Vec<_>>>().map(Value::map);
+    equal.into_iter().chain(first).chain(undone).filter_map(as_value).collect()
 }
 
 /// The accounts and the amount of a transfer.
@@ -107,21 +117,22 @@ fn name(account: &Value) -> String {
     account.as_str().map_or_else(|| account.to_string(), String::from)
 }
 
-fn balances(value: &Value) -> Option<Balances> {
-    let Value::Map(pairs) = value else { return None };
-    let mut balances = Balances::new();
-    for (account, balance) in pairs.iter() {
-        match balance.as_int()? {
-            0 => {}
-            balance => drop(balances.insert(name(account), balance.into())),
+/// The accounts of a read in its order, with their balances: a map, or a list by account number.
+fn accounts(value: &Value) -> Option<Vec<(String, i128)>> {
+    match value {
+        Value::Map(pairs) => {
+            pairs.iter().map(|(account, balance)| Some((name(account), balance.as_int()?.into()))).collect()
         }
+        Value::List(all) => {
+            (0..).zip(all.iter()).map(|(at, one): (u32, _)| Some((at.to_string(), one.as_int()?.into()))).collect()
+        }
+        _ => None,
     }
-    Some(balances)
 }
 
-fn field<'a>(value: &'a Value, name: &str) -> Option<&'a Value> {
-    let Value::Map(pairs) = value else { return None };
-    pairs.iter().find(|(key, _)| key.as_str() == Some(name)).map(|(_, value)| value)
+/// The balances that a read returned.
+pub(crate) fn balances(value: &Value) -> Option<Balances> {
+    Some(accounts(value)?.into_iter().filter(|(_, balance)| *balance != 0).collect())
 }
 
 fn add(balances: &mut Balances, account: &str, amount: i128) {

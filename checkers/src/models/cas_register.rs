@@ -4,9 +4,10 @@
 //! is `old`, else returns false and changes nothing. Unknown outcome: a `write` happened or not; a `cas` happened (and
 //! succeeded or failed, depending on the value) or not. Pure: `read`, and a `cas` that returned false.
 
+use super::results::{RESULTS, with_results};
 use super::start::first_read;
 use super::values::{cas, left, saw, swapped, unknown_function};
-use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported, erase};
+use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported};
 use crate::history::Value;
 
 /// A register with compare-and-set.
@@ -84,10 +85,13 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
         verdict: "violated",
     },
     functions: &[READ, WRITE, FunctionDoc { name: "cas", shape: "[old, new] → true or false" }],
-    options: &[INITIAL],
+    options: &[INITIAL, RESULTS],
     per_key: true,
     family: "register",
-    build: |options| Ok(erase(CasRegister { initial: options.value("initial") })),
+    build: |options| {
+        let model = CasRegister { initial: options.value("initial") };
+        with_results(options, model.clone(), model)
+    },
 };
 
 impl Model for CasRegister {

@@ -3,9 +3,10 @@
 //! Rule: `add n` adds n, `read` returns the sum, `add-and-get n` adds n and returns the new sum. Unknown outcome: an
 //! addition happened or not. Pure: `read`, and adding 0.
 
-use super::start::answered;
+use super::results::{RESULTS, with_results};
+use super::start::{MAX_CONCURRENT, answered};
 use super::values::{int_input, int_output, unknown_function};
-use super::{AnyModel, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported, erase};
+use super::{AnyModel, BadOption, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Options, Unsupported};
 use crate::history::{History, Operation, Value};
 
 /// A sum.
@@ -23,16 +24,13 @@ pub enum Op {
     Read(Option<i64>),
 }
 
-/// The maximum number of additions concurrent with the first read whose combinations are tried.
-const MOST_CONCURRENT: usize = 4;
-
 const FUNCTIONS: &[FunctionDoc] = &[
     FunctionDoc { name: "add", shape: "an integer, negative to subtract" },
-    FunctionDoc { name: "read", shape: "→ the sum" },
+    FunctionDoc { name: "read", shape: "→ the sum; null is 0, as for a key that was never written" },
     FunctionDoc { name: "add-and-get", shape: "an integer → the sum after it" },
 ];
 const OPTIONS: &[OptionDoc] =
-    &[OptionDoc { name: "initial", summary: "the initial sum", default: "0", guess: Some(guess) }];
+    &[OptionDoc { name: "initial", summary: "the initial sum", default: "0", guess: Some(guess) }, RESULTS];
 const DOCUMENTATION: &str = "`add n` adds n (which may be negative), `read` returns the sum, `add-and-get n` \
     adds n and returns the new sum. An addition with an unknown outcome may have happened or not. Reads are pure.";
 
@@ -52,7 +50,7 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
     options: OPTIONS,
     per_key: true,
     family: "counter",
-    build: |options| Ok(erase(Counter { initial: options.int("initial", 0)? })),
+    build: |options| build(options),
 };
 
 pub(super) static PN_ENTRY: ModelEntry = ModelEntry {
@@ -70,27 +68,58 @@ pub(super) static PN_ENTRY: ModelEntry = ModelEntry {
     options: OPTIONS,
     per_key: true,
     family: "counter",
-    build: |options| Ok(erase(Counter { initial: options.int("initial", 0)? })),
+    build: |options| build(options),
 };
 
-/// The first sum that was read, minus the earlier additions; each concurrent addition may be included or not.
+/// The sum in the output of a read.
+pub(crate) fn returned_sum(output: &Value) -> Option<i64> {
+    if output.is_nil() { Some(0) } else { output.as_int() }
+}
+
+fn build(options: &Options<'_>) -> Result<Box<dyn AnyModel>, BadOption> {
+    let model = Counter { initial: options.int("initial", 0)? };
+    with_results(options, model, model)
+}
+
+/// The first sum that was returned, minus the earlier additions; each concurrent addition may be included or not. A sum
+/// that stands for a lost or a failed addition is no initial value, and a counter that only grows is never negative.
 fn guess(_: &dyn AnyModel, history: &History, indices: &[u32]) -> Vec<Value> {
-    let reads = answered(history, indices, "read");
-    let Some((read, sum)) = reads.first().and_then(|read| Some((read, read.output.as_int()?))) else {
+    let reads = [answered(history, indices, "read"), answered(history, indices, "add-and-get")].concat();
+    let Some((read, sum)) =
+        reads.iter().min_by_key(|read| read.ret).and_then(|read| Some((*read, returned_sum(&read.output)?)))
+    else {
         return Vec::new();
     };
-    let adds = [answered(history, indices, "add"), answered(history, indices, "add-and-get")].concat();
+    let is_add = |op: &&Operation| history.functions().get(op.function) != "read";
+    let adds: Vec<&Operation> = indices.iter().map(|&index| history.operation(index)).filter(is_add).collect();
     let amounts = |when: &dyn Fn(&Operation) -> bool| {
         adds.iter().filter(|add| when(add)).filter_map(|add| add.input.as_int()).collect::<Vec<_>>()
     };
-    let before = amounts(&|add| add.ret < read.call).into_iter().fold(sum, i64::wrapping_sub);
-    let mut guesses = vec![before];
-    for amount in amounts(&|add| add.ret >= read.call && add.call <= read.ret).into_iter().take(MOST_CONCURRENT) {
-        guesses.extend(guesses.clone().iter().map(|guess| guess.wrapping_sub(amount)));
-        guesses.sort_unstable();
-        guesses.dedup();
+    let is_included = |add: &Operation| add.ret < read.call || std::ptr::eq(add, read);
+    let earlier = amounts(&is_included);
+    let rest = earlier.iter().copied().fold(sum, i64::wrapping_sub);
+    let concurrent = subset_sums(&amounts(&|add| !is_included(add) && add.call <= read.ret));
+    let failed = history.failures().iter().filter(is_add).filter(|add| add.key == read.key && add.call <= read.ret);
+    let failed = subset_sums(&failed.filter_map(|add| add.input.as_int()).collect::<Vec<_>>());
+    let all_earlier = sum.wrapping_sub(rest);
+    let only_grows = amounts(&|_| true).iter().all(|amount| *amount >= 0);
+    let is_legal = |guess: &i64| {
+        let is_lost = guess.checked_neg().is_some_and(|lost| lost == all_earlier || earlier.contains(&lost));
+        !(is_lost || failed.contains(guess) || (only_grows && *guess < 0))
+    };
+    let guesses = concurrent.into_iter().rev().map(|included| rest.wrapping_sub(included));
+    guesses.filter(is_legal).map(Value::Int).collect()
+}
+
+/// The sums of all subsets of the last few amounts, in ascending order.
+fn subset_sums(amounts: &[i64]) -> Vec<i64> {
+    let mut sums = vec![0i64];
+    for amount in amounts.iter().rev().take(MAX_CONCURRENT) {
+        sums.extend(sums.clone().iter().map(|sum| sum.wrapping_add(*amount)));
     }
-    guesses.into_iter().map(Value::Int).collect()
+    sums.sort_unstable();
+    sums.dedup();
+    sums
 }
 
 impl Model for Counter {
@@ -102,6 +131,7 @@ impl Model for Counter {
         match call.function {
             "add" => int_input(call).map(Op::Add),
             "add-and-get" => Ok(Op::AddAndGet(int_input(call)?, int_output(call)?)),
+            "read" if call.output == Some(&Value::Nil) => Ok(Op::Read(Some(0))),
             "read" => int_output(call).map(Op::Read),
             _ => Err(unknown_function(call, "add, read, add-and-get")),
         }

@@ -43,6 +43,14 @@ impl ModelEntry {
         (self.build)(options).map(|model| model.stream(limit))
     }
 
+    pub(crate) fn function(&self, name: &str) -> Option<&'static FunctionDoc> {
+        self.functions.iter().find(|function| function.name == name)
+    }
+
+    pub(crate) fn has_option(&self, name: &str) -> bool {
+        self.options.iter().any(|option| option.name == name)
+    }
+
     /// Whether an operation never changes the state of the model with its default options. False if the model does not
     /// support the operation.
     pub fn only_reads(&self, call: &Call<'_>) -> bool {
@@ -66,6 +74,13 @@ pub struct FunctionDoc {
     pub name: &'static str,
     /// Its input and output.
     pub shape: &'static str,
+}
+
+impl FunctionDoc {
+    /// Whether the model has a rule for its output.
+    pub(crate) fn has_result(&self) -> bool {
+        self.shape.contains('→')
+    }
 }
 
 /// One option of a model.

@@ -1,7 +1,7 @@
 //! A queue: first in, first out.
 //!
 //! Rule: `enqueue v` adds v at the end; `dequeue` removes the first value and returns it, or returns null if the queue
-//! is empty. Unknown outcome: an `enqueue` happened or not; a `dequeue` removed an unknown value, found the queue
+//! is empty; `drain` removes all values. Unknown outcome: an `enqueue` happened or not; a `dequeue` removed an unknown value, found the queue
 //! empty, or did not happen. Pure: a `dequeue` that returned null.
 
 use super::values::{bad_input, member, unknown_function};
@@ -18,6 +18,8 @@ pub enum Op {
     Put(Value),
     /// The removed value, null if there was none; `None` when unknown.
     Take(Option<Value>),
+    /// All values, which only a queue can remove at once; `None` when unknown.
+    Drain(Option<Vec<Value>>),
 }
 
 impl Op {
@@ -30,6 +32,14 @@ impl Op {
         }
     }
 
+    pub(super) fn parse_queue(call: &Call<'_>) -> Result<Self, Unsupported> {
+        match (call.function, call.output) {
+            // Some clients record each dequeue of a drain by itself, and then only that the queue is empty.
+            ("drain", output) => Ok(Self::Drain(output.map(|output| output.as_list().unwrap_or_default().to_vec()))),
+            _ => Self::parse(call, "enqueue", "dequeue"),
+        }
+    }
+
     /// The values that are left, given the one that is removed next, and the others.
     pub(super) fn step(&self, values: &[Value], next: Option<(&Value, &[Value])>) -> Option<Vec<Value>> {
         match (self, next) {
@@ -38,7 +48,7 @@ impl Op {
             (Self::Take(taken), Some((value, rest))) if taken.as_ref().is_none_or(|taken| taken == value) => {
                 Some(rest.to_vec())
             }
-            (Self::Take(_), _) => None,
+            (Self::Take(_) | Self::Drain(_), _) => None,
         }
     }
 
@@ -50,6 +60,7 @@ impl Op {
         match self {
             Self::Put(value) => Some((value.clone(), true)),
             Self::Take(taken) => taken.clone().filter(|taken| !taken.is_nil()).map(|taken| (taken, false)),
+            Self::Drain(_) => None,
         }
     }
 
@@ -58,16 +69,23 @@ impl Op {
             Self::Put(value) => Some(member(value, None, true)),
             Self::Take(Some(value)) if !value.is_nil() => Some(member(value, Some(true), false)),
             // It is unknown which values were missing, or which one it removed.
-            Self::Take(_) => None,
+            Self::Take(_) | Self::Drain(_) => None,
         }
     }
 }
 
+pub(super) const FUNCTIONS: &[FunctionDoc] = &[
+    FunctionDoc { name: "enqueue", shape: "value" },
+    FunctionDoc { name: "dequeue", shape: "→ value, or null when empty" },
+    FunctionDoc { name: "drain", shape: "→ list of the values that were left" },
+];
+
 pub(super) static ENTRY: ModelEntry = ModelEntry {
     id: "fifo-queue",
-    summary: "a FIFO queue: enqueue, dequeue",
+    summary: "a FIFO queue: enqueue, dequeue, drain",
     documentation: "`enqueue v` adds a value (not null); `dequeue` removes the oldest value and returns it, or \
-        returns null if the queue is empty. If the outcome is unknown, an `enqueue` may have happened, and a `dequeue` \
+        returns null if the queue is empty; `drain` removes all values and returns them in order. \
+        If the outcome is unknown, an `enqueue` may have happened, and a `dequeue` \
         may have removed a value. A `dequeue` that returned null is pure. If all values are different, an exact method \
         decides.",
     example: Example {
@@ -77,10 +95,7 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
 "#,
         verdict: "violated",
     },
-    functions: &[
-        FunctionDoc { name: "enqueue", shape: "value" },
-        FunctionDoc { name: "dequeue", shape: "→ value, or null when empty" },
-    ],
+    functions: FUNCTIONS,
     options: &[],
     per_key: true,
     family: "fifo-queue",
@@ -92,7 +107,7 @@ impl Model for FifoQueue {
     type Op = Op;
 
     fn parse(&self, call: &Call<'_>) -> Result<Op, Unsupported> {
-        Op::parse(call, "enqueue", "dequeue")
+        Op::parse_queue(call)
     }
 
     fn initial(&self) -> Vec<Value> {
@@ -100,7 +115,11 @@ impl Model for FifoQueue {
     }
 
     fn step(&self, queue: &Vec<Value>, op: &Op, next: &mut Vec<Vec<Value>>) {
-        next.extend(op.step(queue, queue.split_first()));
+        match op {
+            Op::Drain(Some(values)) => next.extend((values == queue).then(Vec::new)),
+            Op::Drain(None) => next.extend((0..=queue.len()).map(|removed| queue[removed..].to_vec())),
+            _ => next.extend(op.step(queue, queue.split_first())),
+        }
     }
 
     fn is_pure(&self, op: &Op) -> bool {

@@ -5,9 +5,10 @@
 //! cas-register. Unknown outcome: a change happened or not. Pure: `get`, and a `cas` that returned false.
 
 use super::cas_register::Op as Plain;
+use super::results::{RESULTS, with_results};
 use super::start::first_read;
 use super::values::{bad_input, cas, unknown_function};
-use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported, appends, erase};
+use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported, appends};
 use crate::history::Value;
 
 /// One key of a key-value store.
@@ -61,15 +62,16 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
         FunctionDoc { name: "delete", shape: "" },
         FunctionDoc { name: "cas", shape: "[old, new] → true or false" },
     ],
-    options: &[OptionDoc {
-        name: "initial",
-        summary: "the value of an absent key",
-        default: "null",
-        guess: Some(first_read),
-    }],
+    options: &[
+        OptionDoc { name: "initial", summary: "the value of an absent key", default: "null", guess: Some(first_read) },
+        RESULTS,
+    ],
     per_key: true,
     family: "kv",
-    build: |options| Ok(erase(Kv { initial: options.value("initial") })),
+    build: |options| {
+        let model = Kv { initial: options.value("initial") };
+        with_results(options, model.clone(), model)
+    },
 };
 
 impl Model for Kv {

@@ -13,33 +13,40 @@ mod bank;
 mod cas_register;
 mod consensus;
 mod counter;
+mod echo;
 mod entry;
 mod fenced_lock;
 mod fifo_queue;
+mod kafka;
 mod kv;
 mod list_append;
 mod multi_register;
 mod mutex;
 mod priority_queue;
 mod register;
+mod results;
 mod semaphore;
 mod set;
 mod space;
 mod stack;
 mod start;
 mod unique_ids;
+mod unordered_queue;
 mod values;
 mod weight;
 mod word_count;
 
 pub use append_log::AppendLog;
 pub use bank::Bank;
+pub(crate) use bank::balances as account_balances;
 pub use cas_register::CasRegister;
 pub use consensus::Consensus;
 pub use counter::Counter;
+pub(crate) use counter::returned_sum;
 pub use entry::{BadOption, Example, FunctionDoc, ModelEntry, OptionDoc, Options};
 pub use fenced_lock::FencedLock;
 pub use fifo_queue::FifoQueue;
+pub(crate) use kafka::{Kafka, LogStep, log_key, log_steps};
 pub use kv::Kv;
 pub use list_append::ListAppend;
 pub use multi_register::MultiRegister;
@@ -53,6 +60,7 @@ pub(crate) use space::{Next, erase};
 pub use stack::Stack;
 pub use start::Guess;
 pub use unique_ids::UniqueIds;
+pub(crate) use unordered_queue::UnorderedQueue;
 pub(crate) use weight::weight;
 pub use word_count::WordCount;
 
@@ -254,7 +262,9 @@ pub fn all() -> &'static [&'static ModelEntry] {
         &counter::PN_ENTRY,
         &set::ENTRY,
         &set::G_ENTRY,
+        &set::BROADCAST_ENTRY,
         &fifo_queue::ENTRY,
+        &unordered_queue::ENTRY,
         &stack::ENTRY,
         &priority_queue::ENTRY,
         &mutex::ENTRY,
@@ -264,13 +274,30 @@ pub fn all() -> &'static [&'static ModelEntry] {
         &semaphore::ENTRY,
         &unique_ids::ENTRY,
         &append_log::ENTRY,
+        &kafka::ENTRY,
         &bank::ENTRY,
         &word_count::ENTRY,
+        &echo::ENTRY,
     ];
     ALL
 }
 
-/// The model with this id.
+/// The names that Elle, elle-cli, Knossos and Maelstrom have for models.
+const SYNONYMS: [(&str, &str); 10] = [
+    ("rw-register", "multi-register"),
+    ("txn-rw-register", "multi-register"),
+    ("long-fork", "multi-register"),
+    ("txn-list-append", "list-append"),
+    ("lin-kv", "cas-register"),
+    ("g-counter", "counter"),
+    ("set-full", "set"),
+    ("queue", "unordered-queue"),
+    ("total-queue", "unordered-queue"),
+    ("lock", "mutex"),
+];
+
+/// The model with this id, or with this name in another tool.
 pub fn find(id: &str) -> Option<&'static ModelEntry> {
+    let id = SYNONYMS.iter().find(|(synonym, _)| *synonym == id).map_or(id, |(_, id)| id);
     all().iter().copied().find(|entry| entry.id == id)
 }

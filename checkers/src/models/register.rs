@@ -3,8 +3,9 @@
 //! Rule: `read` returns the value of the last `write`. Unknown outcome: a `write` happened or not. Pure: `read`.
 
 use super::cas_register::{INITIAL, Op, READ, WRITE};
+use super::results::{RESULTS, with_results};
 use super::values::unknown_function;
-use super::{Access, Call, Example, Model, ModelEntry, Unsupported, erase};
+use super::{Access, Call, CasRegister, Example, Model, ModelEntry, Unsupported};
 use crate::history::Value;
 
 /// One value, read and written.
@@ -32,10 +33,13 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
         verdict: "violated",
     },
     functions: &[READ, WRITE],
-    options: &[INITIAL],
+    options: &[INITIAL, RESULTS],
     per_key: true,
     family: "register",
-    build: |options| Ok(erase(Register { initial: options.value("initial") })),
+    build: |options| {
+        let initial = options.value("initial");
+        with_results(options, Register { initial: initial.clone() }, CasRegister { initial })
+    },
 };
 
 impl Model for Register {

@@ -68,7 +68,8 @@ impl Members {
 const ADD: FunctionDoc = FunctionDoc { name: "add", shape: "value → whether it is new, or null" };
 const REMOVE: FunctionDoc = FunctionDoc { name: "remove", shape: "value → whether it was there, or null" };
 const CONTAINS: FunctionDoc = FunctionDoc { name: "contains", shape: "value → true or false" };
-const READ: FunctionDoc = FunctionDoc { name: "read", shape: "→ list of all values, in any order" };
+const READ: FunctionDoc =
+    FunctionDoc { name: "read", shape: "→ list of all values, in any order; null is the empty list" };
 
 pub(super) static G_ENTRY: ModelEntry = ModelEntry {
     id: "g-set",
@@ -111,6 +112,25 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
     build: |_| Ok(erase(Set { grow_only: false })),
 };
 
+pub(super) static BROADCAST_ENTRY: ModelEntry = ModelEntry {
+    id: "broadcast",
+    summary: "messages that spread to all nodes: broadcast, read",
+    documentation: "`broadcast v` hands a message to a node; `read` returns all messages that a node has received, in any \
+        order. It is a set that only grows, under the names of Maelstrom's workload, which promises `durable`. A \
+        broadcast with an unknown outcome may have happened or not. Reads are pure.",
+    example: Example {
+        history: r#"{"process":"a","f":"broadcast","input":1,"call":0,"return":1,"status":"ok"}
+{"process":"b","f":"read","output":[],"call":2,"return":3,"status":"ok"}
+"#,
+        verdict: "violated",
+    },
+    functions: &[FunctionDoc { name: "broadcast", shape: "value" }, READ],
+    options: &[],
+    per_key: true,
+    family: "set",
+    build: |_| Ok(erase(Set { grow_only: true })),
+};
+
 impl Model for Set {
     type State = Members;
     type Op = Op;
@@ -119,11 +139,14 @@ impl Model for Set {
         let value = call.input.clone();
         match call.function {
             "add" => Ok(Op::Add(value, optional_bool_output(call)?)),
+            "broadcast" => Ok(Op::Add(value, None)),
             "remove" if !self.grow_only => Ok(Op::Remove(value, optional_bool_output(call)?)),
             "contains" => Ok(Op::Contains(value, bool_output(call)?)),
             "read" => {
                 let Some(output) = call.output else { return Ok(Op::Read(None)) };
-                let mut values = output.as_list().ok_or_else(|| bad_output(call, "a list"))?.to_vec();
+                // Go and Clojure write an empty collection as null.
+                let values = if output.is_nil() { Some(&[][..]) } else { output.as_list() };
+                let mut values = values.ok_or_else(|| bad_output(call, "a list"))?.to_vec();
                 values.sort_unstable();
                 Ok(Op::Read(Some(values)))
             }

@@ -18,10 +18,14 @@ pub(super) fn answered<'h>(history: &'h History, indices: &[u32], name: &str) ->
     found
 }
 
+/// The maximum number of changes concurrent with the first read whose combinations are tried.
+pub(super) const MAX_CONCURRENT: usize = 4;
+
 /// The first reads to look at; the later ones rarely see the initial value alone.
 const FIRST_READS: usize = 16;
 
-/// The first value that was read and returned before any write of it (not even a failed one) had been called.
+/// The first value that was read and returned before any write of it had been called. A failed write counts,
+/// since a read of its value is an aborted read; a compare-and-set that failed or timed out only if the value that it expected was written.
 pub(super) fn first_read(model: &dyn AnyModel, history: &History, indices: &[u32]) -> Vec<Value> {
     let accesses = |index: u32| model.footprint(history, index).ok().flatten().unwrap_or_default();
     let read = |index: u32| {
@@ -40,7 +44,14 @@ pub(super) fn first_read(model: &dyn AnyModel, history: &History, indices: &[u32
     let (mut by_call, mut writes) = (by_call.into_iter().peekable(), Vec::new());
     let mut is_initial = |(ret, place, value): &(i64, Value, Value)| {
         while let Some(index) = by_call.next_if(|&index| history.operation(index).call <= *ret) {
-            writes.extend(accesses(index).into_iter().filter(|access| matches!(access, Access::Write { .. })));
+            let op = history.operation(index);
+            let was_there = |old: &Value| {
+                old.is_nil() || writes.iter().any(|write| matches!(write, Access::Write { value, .. } if value == old))
+            };
+            let is_cas = op.status != Status::Ok && history.function(index as usize) == "cas";
+            if !is_cas || op.input.as_pair().is_some_and(|(old, _)| was_there(old)) {
+                writes.extend(accesses(index).into_iter().filter(|access| matches!(access, Access::Write { .. })));
+            }
         }
         let wrote =
             |access: &Access| matches!(access, Access::Write { place: a, value: b } if a == place && b == value);

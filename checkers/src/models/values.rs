@@ -43,6 +43,12 @@ pub fn transaction(call: &Call<'_>, change: Action, input: &str, output: &str) -
     inputs.iter().enumerate().map(step).collect()
 }
 
+/// A field of a map.
+pub fn field<'a>(value: &'a Value, name: &str) -> Option<&'a Value> {
+    let Value::Map(pairs) = value else { return None };
+    pairs.iter().find(|(key, _)| key.as_str() == Some(name)).map(|(_, value)| value)
+}
+
 /// The error for a function that the model does not have.
 pub fn unknown_function(call: &Call<'_>, known: &str) -> Unsupported {
     Unsupported(format!("`{}` is not one of {known}", call.function))

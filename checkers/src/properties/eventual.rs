@@ -4,7 +4,7 @@
 //! strong form. A finite history can't violate the definition, since replicas might have agreed later. So the checks
 //! compare what the recording has: the last reads, and reads of replicas that had received the same updates.
 
-use super::{Decide, Object, PropertyEntry, Subject, TimeUse, registers};
+use super::{Decide, Object, PropertyEntry, Subject, TimeUse, invariants, registers};
 use crate::budget::Budget;
 use crate::explain::words;
 use crate::history::{History, OPEN, Status, Value};
@@ -18,7 +18,7 @@ pub(super) static ENTRY: PropertyEntry = PropertyEntry {
     id: "eventual",
     summary: "after the last write, all processes end up reading the same",
     documentation: "Compares the last read of each process after the last write of the key has returned: all of them must \
-        return the same. Let every process (on every replica) read each key at the end of a test, after a pause that is \
+        return the same, and none may lack an acknowledged update. Let every process (on every replica) read each key at the end of a test, after a pause that is \
         long enough for replication; otherwise the result is unknown, or shows only that replication takes longer than the \
         pause. It works for every model that has operations which only read.",
     time: TimeUse::Duration,
@@ -42,8 +42,8 @@ fn missing(detail: String) -> Verdict {
     Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail })
 }
 
-/// Two reads that should have returned the same.
-fn conflict(history: &History, key: &Value, (a, b): (u32, u32), text: &str) -> Verdict {
+/// Two operations that should agree.
+fn conflict(history: &History, key: &Value, (a, b): (u32, u32), kind: &'static str, text: &str) -> Verdict {
     let (first, second) = if history.operation(a).call <= history.operation(b).call { (a, b) } else { (b, a) };
     let name = |op: u32| format!("`{}` of process {}", words(history, op), history.process(op as usize));
     let text = format!("{} and {} {text}", name(first), name(second));
@@ -52,7 +52,7 @@ fn conflict(history: &History, key: &Value, (a, b): (u32, u32), text: &str) -> V
         operations: vec![first, second],
         minimal: true,
         failed_at: Some(second),
-        because: vec![Because { kind: "diverged", from: second, to: Some(first), text }],
+        because: vec![Because { kind, from: second, to: Some(first), text }],
         engine: ENGINE,
         ..Counterexample::default()
     }])
@@ -97,13 +97,21 @@ fn decide(subject: &Subject<'_>, object: &Object, budget: &Budget) -> Verdict {
     }
     let mut compared = false;
     for reads in last.values().map(|reads| reads.values().copied().collect::<Vec<u32>>()) {
-        compared |= reads.len() > 1;
+        if reads.len() > 1 {
+            compared = true;
+            let lost = invariants::lost_by(subject, object, &reads).or_else(|| lost_write(subject, object, &reads));
+            if let Some(lost) = lost {
+                return lost;
+            }
+        }
         let Some(&other) = reads.iter().find(|&&op| class(op) != class(reads[0])) else { continue };
         // A pending write may have taken effect between two reads.
         let settled: Vec<u32> = reads.into_iter().filter(|&read| !may_be_late(subject, read, &pending)).collect();
         let differs = settled.iter().find(|&&op| class(op) != class(settled[0]));
         return match differs {
-            Some(&other) => conflict(history, key, (settled[0], other), "still differ after the last write"),
+            Some(&other) => {
+                conflict(history, key, (settled[0], other), "diverged", "still differ after the last write")
+            }
             None => missing(format!(
                 "`{}` never returned and may have taken effect before `{}`, the last read of its process",
                 words(history, pending[0]),
@@ -116,6 +124,33 @@ fn decide(subject: &Subject<'_>, object: &Object, budget: &Budget) -> Verdict {
     }
     let key = if key.is_nil() { String::new() } else { format!(" of key {key}") };
     missing(format!("no two processes read after the last write{key} had returned; let all of them read at the end"))
+}
+
+/// The violation if one of the last reads returned the initial value of a place that was written, and never reset.
+fn lost_write(subject: &Subject<'_>, (key, indices): &Object, reads: &[u32]) -> Option<Verdict> {
+    let &Subject { history, model, .. } = subject;
+    let blank = model.blank();
+    // By place: an acknowledged write, and whether any write restored the initial value.
+    let mut writes: BTreeMap<Value, (Option<u32>, bool)> = BTreeMap::new();
+    for &op in indices {
+        for access in model.footprint(history, op).ok()?? {
+            let Access::Write { place, value } = access else { continue };
+            let (acknowledged, is_reset) = writes.entry(place).or_default();
+            *is_reset |= value == blank;
+            *acknowledged = Some(op).filter(|&op| history.operation(op).ret != OPEN).or(*acknowledged);
+        }
+    }
+    let lasting = || writes.iter().filter(|(_, write)| !write.1).filter_map(|(place, write)| Some((place, write.0?)));
+    let missed = |access: Access| match access {
+        Access::Read { place, value } if value == blank => lasting().find(|write| *write.0 == place),
+        Access::Members(mut seen) => {
+            seen.sort_unstable();
+            lasting().find(|write| seen.binary_search(write.0).is_err())
+        }
+        _ => None,
+    };
+    let lost = |&read: &u32| Some((model.footprint(history, read).ok()??.into_iter().find_map(missed)?.1, read));
+    Some(conflict(history, key, reads.iter().find_map(lost)?, "lost", "disagree: the acknowledged write is lost"))
 }
 
 /// Whether a read may have returned what a pending operation wrote.
@@ -155,7 +190,7 @@ fn decide_strong(subject: &Subject<'_>, (key, indices): &Object, _: &Budget) -> 
         let first = *states.entry((&operation.input, updates)).or_insert(op);
         let order = |op: u32| history.operation(op).output.as_list().unwrap_or_default().iter().filter_map(update);
         if !order(first).eq(order(op)) {
-            return conflict(history, key, (first, op), "returned the same updates in different orders");
+            return conflict(history, key, (first, op), "diverged", "returned the same updates in different orders");
         }
     }
     if states.is_empty() {

@@ -4,16 +4,19 @@
 //! object separately, if it is compositional; for all objects at once; or for all transactions, if it is an isolation
 //! level. The caller selects the model, splits the history by key, distributes the budget and combines the verdicts.
 
+mod aliases;
+mod availability;
 mod causal;
 mod choices;
 mod eventual;
+pub(crate) mod invariants;
 mod isolation;
 pub mod linearizability;
 mod precedence;
 mod registers;
 pub(crate) mod sequential;
 mod session;
-mod sessions;
+pub(crate) mod sessions;
 pub(crate) mod strongest;
 
 pub use strongest::{Standing, implies, overall};
@@ -62,6 +65,10 @@ pub(crate) enum Decide {
     EachObject(fn(&Subject<'_>, &Object, &Budget) -> Verdict),
     /// All transactions together.
     Transactions(&'static Level),
+    /// By the outcomes of all operations, without a model.
+    History(fn(&History) -> Verdict),
+    /// By the nearest stronger level and the nearest weaker one.
+    Between(&'static str, &'static str),
     /// By which levels hold.
     Strongest,
     /// All objects together, because an operation on one object can constrain another.
@@ -102,13 +109,14 @@ pub fn all() -> &'static [&'static PropertyEntry] {
             &registers::BOUNDED_STALENESS,
         ];
         all.extend(isolation::ENTRIES.iter());
-        all.push(&strongest::ENTRY);
+        all.extend([&invariants::DURABLE, &invariants::COUNTER_BOUNDS, &invariants::CONSTANT_TOTAL]);
+        all.extend([&invariants::ORDERED_DELIVERY, &availability::ENTRY, &availability::TOTAL, &strongest::ENTRY]);
         all
     });
     &ALL
 }
 
-/// The property with this id.
+/// The property with this id, or with this name in Elle.
 pub fn find(id: &str) -> Option<&'static PropertyEntry> {
-    all().iter().copied().find(|entry| entry.id == id)
+    all().iter().copied().find(|entry| entry.id == id).or_else(|| aliases::find(id))
 }

@@ -166,13 +166,13 @@ fn unsupported(detail: String) -> Cause {
 }
 
 /// An operation in the order of its session: process, call, index and object.
-pub(super) type InSession = (u32, i64, u32, u32);
+pub(crate) type InSession = (u32, i64, u32, u32);
 
 /// All operations, by session and in order.
 ///
 /// # Errors
 /// The verdict, if operations of one process overlap.
-pub(super) fn in_order(subject: &Subject<'_>, budget: &Budget) -> Result<Vec<InSession>, Verdict> {
+pub(crate) fn in_order(subject: &Subject<'_>, budget: &Budget) -> Result<Vec<InSession>, Verdict> {
     let history = subject.history;
     let mut ops: Vec<InSession> = Vec::with_capacity(history.len());
     for (object, (_, indices)) in (0..).zip(subject.objects) {

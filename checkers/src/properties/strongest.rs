@@ -8,14 +8,14 @@ use crate::isolation::{LEVELS, Level};
 use crate::query::Outcome;
 use crate::verdict::{Cause, CauseKind, Verdict, Witness};
 
-const ENGINE: &str = "lattice";
+pub(crate) const ENGINE: &str = "lattice";
 
 pub(super) static ENTRY: PropertyEntry = PropertyEntry {
     id: "strongest",
     summary: "which consistency levels hold: the strongest that do and the weakest that do not",
     documentation: "Checks the levels from `linearizable` to `safe`, or the isolation levels if the history consists of \
         transactions. The result lists each level with its verdict, and the weakest violated ones have a counterexample. \
-        These do not fail the check; ask for a level by its name to require it. The result is violated only if no level \
+        These do not fail the check; `at-least` names a level that must hold. The result is violated only if no level \
         holds, and unknown if a level that could not be decided may be stronger than those that hold.",
     time: TimeUse::None,
     weaker: None,
@@ -72,6 +72,12 @@ pub(crate) fn walk(history: &History, check: impl Fn(&'static str) -> Outcome) -
                 Verdict::Unknown(_) => None,
             };
             found[at] = (holds, Some(outcome));
+        }
+    }
+    // A level that was undecided may follow from one that was checked after it.
+    for at in 0..levels.len() {
+        if found[at].0.is_none() && (0..levels.len()).any(|other| above(other, at) && found[other].0 == Some(true)) {
+            found[at] = (Some(true), None);
         }
     }
     let standing = |at: usize| {

@@ -73,6 +73,13 @@ fn judge_step<M: Model>(model: &M, history: &History, found: &Counterexample, st
                 && says(history.process(to.0))
                 && shown(found, to.0)
         }
+        ("also-written-by", Some(to)) => {
+            writers(model, history, from).contains(&(to.0 as u32))
+                && precedes(to, op(found.failed_at.unwrap()))
+                && says(history.process(to.0))
+                && shown(found, from.0)
+                && shown(found, to.0)
+        }
         ("written-by", Some(to)) => {
             let writers = writers(model, history, from);
             let last = writers.iter().copied().filter(|&at| !precedes(from, op(at))).map(|at| op(at).1.call).max();

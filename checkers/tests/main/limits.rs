@@ -5,21 +5,21 @@ use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Va
 use causet_checkers::verdict::{CauseKind, Verdict};
 use causet_checkers::{Outcome, Query, check};
 
-/// Concurrent writes of few values, and a read of a value that none of them writes, on each of several keys. No valid
-/// order exists, and the search space is large.
+/// Concurrent additions of even amounts, and a read of an odd sum beside them, on each of several keys. No valid order
+/// exists, but the sum is within its bounds, and the search space is large.
 fn hard(keys: i64) -> HistoryBuilder {
     let mut builder = HistoryBuilder::new();
     for key in 0..keys {
         let names: Vec<String> = (0..40).map(|i| format!("{key}-{i}")).collect();
+        builder.invoke("reader", "read", Value::Int(key), Value::Nil, None).unwrap();
         for (i, name) in names.iter().enumerate() {
             // Sums of different powers: every subset is a different state.
-            builder.invoke(name, "add", Value::Int(key), Value::Int(1 << i), None).unwrap();
+            builder.invoke(name, "add", Value::Int(key), Value::Int(2 << i), None).unwrap();
         }
         for name in &names {
             builder.complete(name, "add", Completion::Ok(Value::Nil), None).unwrap();
         }
-        builder.invoke("reader", "read", Value::Int(key), Value::Nil, None).unwrap();
-        builder.complete("reader", "read", Completion::Ok(Value::Int(-1)), None).unwrap();
+        builder.complete("reader", "read", Completion::Ok(Value::Int(1)), None).unwrap();
     }
     builder
 }

@@ -11,6 +11,7 @@ mod isolation;
 mod limits;
 mod metamorphic;
 mod oracle;
+mod recorded;
 mod registers;
 mod registry;
 mod sessions;

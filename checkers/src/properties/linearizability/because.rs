@@ -13,6 +13,7 @@
 //! | `removed-later` | `to` was the first operation to remove such a value, but was called after `from` had returned |
 //! | `never-removed` | no operation returned such a value |
 //! | `state-written-by` | `to` wrote one of these states; it is shown although the violation does not depend on it |
+//! | `also-written-by` | `to` wrote what `from`, another operation that is shown, saw; it had returned before the failure |
 //! | `written-by` | `to` was the last operation to write what `from` saw, or to insert a value that prevented `from` |
 //! | `written-later` | `to` was the first operation to write what `from` saw, but was called after `from` had returned |
 //! | `never-written` | no operation wrote what `from` saw |
@@ -70,6 +71,8 @@ impl Scene<'_> {
         let rival = self.rival();
         let context = source.iter().chain(&writers).chain(&fates).chain(&rival).filter_map(|step| step.to);
         operations.extend(context.chain([failed]));
+        let other_sources = if is_reduced { self.other_sources(&operations) } else { Vec::new() };
+        operations.extend(other_sources.iter().filter_map(|step| step.to));
         operations.sort_unstable_by_key(|&index| (self.history.operation(index).call, index));
         operations.dedup();
         let mut because = Vec::new();
@@ -84,6 +87,7 @@ impl Scene<'_> {
         because.extend(refused);
         because.extend(fates);
         because.extend(writers);
+        because.extend(other_sources);
         because.extend(source);
         because.extend(rival);
         let context = if operations.len() == 1 { self.context(table) } else { None };
@@ -178,6 +182,29 @@ impl Scene<'_> {
             Some(Because { kind: "state-written-by", from, to: Some(to), text })
         };
         self.states.iter().filter_map(|&state| step(table.describe(state))).collect()
+    }
+
+    /// Who wrote what the reads beside the failing operation saw, unless such a write is shown already. The argument needs
+    /// these writes: had one of them still been pending, the failing operation could have come before it and its read.
+    fn other_sources(&self, shown: &[u32]) -> Vec<Because> {
+        let failed = self.failed.index;
+        let accesses = |index: u32| self.model.footprint(self.history, index).ok().flatten().unwrap_or_default();
+        let is_concurrent = |&&index: &&u32| index != failed && !self.precedes(index, failed) && shown.len() < SHOWN;
+        let mut steps: Vec<Because> = Vec::new();
+        for &from in shown.iter().filter(is_concurrent) {
+            let Some(Access::Read { place: Value::Nil, value }) = accesses(from).into_iter().next() else { continue };
+            let text = format!("{} was written by process ", shorten(value.to_string()));
+            let write = Access::Write { place: Value::Nil, value };
+            let writes =
+                |&index: &u32| index != from && !self.precedes(from, index) && accesses(index).contains(&write);
+            if shown.iter().chain(steps.iter().filter_map(|step| step.to.as_ref())).any(writes) {
+                continue;
+            }
+            if let Some(to) = self.indices.iter().copied().rfind(writes).filter(|&to| self.precedes(to, failed)) {
+                steps.push(Because { kind: "also-written-by", from, to: Some(to), text: text + self.process(to) });
+            }
+        }
+        steps
     }
 
     /// Who wrote what the failing operation saw. Nothing if it saw several things, or something that needs no writer.

@@ -19,7 +19,9 @@ impl Partition<'_> {
     /// object is no collection, or if these are still too many.
     pub(super) fn explain_values(&self, core: &[u32], engine: &'static str, budget: &Budget) -> Option<Counterexample> {
         let value = |&index: &u32| self.model.moved(self.history, index).map(|(value, _)| value);
-        let is_off = self.shrink == Shrink::Off || core.len() > EXPLAINED;
+        // A drain removes many values, so it can't be left out with some of them.
+        let has_drain = self.history.functions().find("drain").is_some();
+        let is_off = self.shrink == Shrink::Off || has_drain || core.len() > EXPLAINED;
         let mut values: Vec<Value> = if is_off { Vec::new() } else { core.iter().filter_map(value).collect() };
         values.sort_unstable();
         values.dedup();

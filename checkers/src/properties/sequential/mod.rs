@@ -12,12 +12,16 @@ mod search;
 use super::causal::explain;
 use super::precedence::{Demand, Precedence};
 use super::sessions::{Coverage, Sessions, in_order};
-use super::{Decide, PropertyEntry, Subject, TimeUse};
+use super::{Decide, Object, PropertyEntry, Subject, TimeUse, linearizability, strongest};
 use crate::Shrink;
 use crate::budget::Budget;
+use crate::history::{Status, Value};
 use crate::isolation::shrink;
+use crate::models::Access;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
+use rayon::prelude::*;
 use search::{Problem, Search};
+use std::collections::BTreeSet;
 
 const ENGINE: &str = "session-order";
 
@@ -41,6 +45,9 @@ pub(crate) fn decide(subject: &Subject<'_>, budget: &Budget) -> Verdict {
         Ok(ops) => ops,
         Err(verdict) => return verdict,
     };
+    if is_linearizable(subject, budget) {
+        return Verdict::Holds(Witness { engine: strongest::ENGINE, ..Witness::default() });
+    }
     let mut meter = budget.meter();
     let sessions = match Sessions::new(subject, Coverage::Clear, budget) {
         Ok(sessions) => sessions,
@@ -56,6 +63,9 @@ pub(crate) fn decide(subject: &Subject<'_>, budget: &Budget) -> Verdict {
         Err(kind) => return Verdict::Unknown(meter.cause(kind, "the order of reads and writes is not complete")),
     }
     drop(precedence);
+    if let Some(order) = without_unread_writes(subject, budget) {
+        return Verdict::Holds(Witness { order, engine: ENGINE, ..Witness::default() });
+    }
     let problem = match Problem::new(subject, &ops, &sessions, budget) {
         Ok(problem) => problem,
         Err(cause) => return Verdict::Unknown(cause),
@@ -71,13 +81,56 @@ pub(crate) fn decide(subject: &Subject<'_>, budget: &Budget) -> Verdict {
 const FIRST: u64 = 1 << 10;
 const FIRST_AT_LEAST: u64 = 1 << 20;
 
+/// The budget of a first attempt on this many operations.
+fn attempt(operations: usize, budget: &Budget) -> Budget {
+    let steps = (FIRST * operations as u64).max(FIRST_AT_LEAST).min(budget.steps.unwrap_or(u64::MAX));
+    Budget { steps: Some(steps), ..budget.clone() }
+}
+
+/// Whether a short search finds the history linearizable. Most are, and that is decided key by key.
+fn is_linearizable(subject: &Subject<'_>, budget: &Budget) -> bool {
+    let subject = Subject { shrink: Shrink::Off, ..*subject };
+    subject.objects.par_iter().all(|object| {
+        matches!(linearizability::decide(&subject, object, &attempt(object.1.len(), budget)), Verdict::Holds(_))
+    })
+}
+
+/// An order in which the writes that timed out, and whose values nobody read, did not happen. Each of them would be a
+/// session of its own, and an order without them is one of the whole history.
+fn without_unread_writes(subject: &Subject<'_>, budget: &Budget) -> Option<Vec<u32>> {
+    let Subject { history, model, .. } = *subject;
+    if history.pending() == 0 {
+        return None;
+    }
+    let without = |(key, indices): &Object| {
+        let accesses = |op: u32| model.footprint(history, op).ok().flatten().unwrap_or_default();
+        let mut seen = BTreeSet::new();
+        for access in indices.iter().flat_map(|&op| accesses(op)) {
+            match access {
+                Access::Read { place, value } => drop(seen.insert((place, value))),
+                Access::Members(places) => seen.extend(places.into_iter().map(|place| (place, Value::Bool(true)))),
+                Access::Write { .. } | Access::Other { .. } => {}
+            }
+        }
+        let was_read = |access| match access {
+            Access::Write { place, value } => seen.contains(&(place, value)),
+            _ => false,
+        };
+        let stays = |&op: &u32| history.operation(op).status == Status::Ok || accesses(op).into_iter().any(was_read);
+        (key.clone(), indices.iter().copied().filter(stays).collect())
+    };
+    let objects: Vec<Object> = subject.objects.iter().map(without).collect();
+    let subject = &Subject { objects: &objects, ..*subject };
+    let (ops, sessions) = (in_order(subject, budget).ok()?, Sessions::new(subject, Coverage::Clear, budget).ok()?);
+    let problem = Problem::new(subject, &ops, &sessions, budget).ok()?;
+    find(&problem, &attempt(problem.len(), budget)).ok()?
+}
+
 /// An order of all operations, if there is one.
 fn find(problem: &Problem<'_>, budget: &Budget) -> Result<Option<Vec<u32>>, Cause> {
     // In most systems only reads are stale. If the writes keep their order in time, few orders are left.
-    let steps = (FIRST * problem.len() as u64).max(FIRST_AT_LEAST).min(budget.steps.unwrap_or(u64::MAX));
-    let first = Budget { steps: Some(steps), ..budget.clone() };
     let everything = |_: u32| true;
-    if let Ok(Some(order)) = Search::new(problem, &everything, true).run(&mut first.meter()) {
+    if let Ok(Some(order)) = Search::new(problem, &everything, true).run(&mut attempt(problem.len(), budget).meter()) {
         return Ok(Some(order));
     }
     let (mut search, mut meter) = (Search::new(problem, &everything, false), budget.meter());

@@ -184,7 +184,7 @@ fn allows(txns: &[&Txn], order: &[usize], level: &Level) -> bool {
         return txns.iter().all(|txn| txn.run(&mut state));
     }
     if base == "read-uncommitted" {
-        return (0..9).all(|key| is_in_order(&txns, key));
+        return (0..9).all(|key| is_in_order(&txns, key) && is_replaced_in_order(&txns, key));
     }
     let Some(sources) = sources(&txns) else { return false };
     let own = |a: usize, b: usize| a < b && txns[a].precedes(txns[b], level.scope);
@@ -315,4 +315,26 @@ fn sources(txns: &[&Txn]) -> Option<Vec<Source>> {
         }
     }
     Some(sources)
+}
+
+/// Whether the writes of a register that a transaction read just before its first write of it come earlier, and those that
+/// it read afterwards come later.
+fn is_replaced_in_order(txns: &[&Txn], key: usize) -> bool {
+    let writer = |seen: &[i64]| {
+        txns.iter().position(|txn| {
+            txn.end == End::Ok && seen.iter().any(|&value| txn.steps.contains(&Step::Write(key, value)))
+        })
+    };
+    txns.iter().enumerate().filter(|(_, txn)| txn.end == End::Ok).all(|(at, txn)| {
+        let Some(own) = txn.steps.iter().position(|step| matches!(step, Step::Write(other, _) if *other == key)) else {
+            return true;
+        };
+        let source = |step: &Step| match step {
+            Step::Read(other, seen) if *other == key => Some(writer(seen)),
+            _ => None,
+        };
+        let mut before = txn.steps[..own].iter().rev().filter_map(source).filter(|writer| *writer != Some(at));
+        before.next().flatten().is_none_or(|writer| writer < at)
+            && txn.steps[own..].iter().filter_map(source).flatten().all(|writer| writer >= at)
+    })
 }

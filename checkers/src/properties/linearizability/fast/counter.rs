@@ -27,6 +27,7 @@ use super::moments::{Moment, place, place_all, verdict};
 use super::{Found, Watch, argued, holds_if_intervals, kinds, known};
 use crate::explain::words;
 use crate::history::{History, Value};
+use crate::models::returned_sum;
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 use std::cmp::Reverse;
@@ -73,7 +74,10 @@ pub(super) fn decide(initial: i64, history: &History, indices: &[u32], watch: &W
     for (i, (&index, &kind)) in indices.iter().zip(&kinds).enumerate() {
         watch.go_on(i)?;
         let op = &history.operations()[index as usize];
-        let sum = |output: &Value| Some(i128::from(output.as_int()?) - i128::from(initial));
+        let sum = |output: &Value| {
+            let sum = if kind == 1 { returned_sum(output) } else { output.as_int() };
+            Some(i128::from(sum?) - i128::from(initial))
+        };
         let answer = if kind > 0 && known(history, index) { Some(sum(&op.output)?) } else { None };
         let amount = if kind == 1 { 0 } else { i128::from(op.input.as_int()?) };
         let what = match (amount, answer) {

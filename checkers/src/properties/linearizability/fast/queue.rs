@@ -11,8 +11,11 @@
 //!    the return of its enqueue to the call of its dequeue, or until the end.
 //!
 //! An enqueue that never returned and whose value was never dequeued can be omitted: it is not needed, and if the
-//! history with it has a valid order, so has the history without it. If its value was dequeued, it happened. A dequeue
-//! that never returned may have removed any value, so this method is not used then.
+//! history with it has a valid order, so has the history without it. If its value was dequeued, it happened.
+//!
+//! A dequeue that never returned may have removed any value that no other dequeue returned. Patterns 3 and 4 only ask that
+//! the values whose enqueues returned by some time can have left by another, and such a dequeue has no deadline. So it is
+//! best to give the dequeue that was called first to the value that was enqueued first, and so on.
 //!
 //! If a value is enqueued several times, its copies are told apart first ([`super::copies`]).
 //!
@@ -34,17 +37,39 @@ pub(super) struct Life {
 const PUT: usize = 0;
 /// The class of a dequeue that returned null.
 pub(super) const EMPTY: u32 = u32::MAX;
+/// The class of a dequeue that never returned.
+const UNKNOWN: u32 = u32::MAX - 2;
 
 fn is_put(class: u32) -> bool {
     class.is_multiple_of(2)
 }
 
 pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<Found> {
-    let (problem, values) = operations(history, indices, ("enqueue", "dequeue"), watch, |value| value)?;
-    match lives(&problem, values) {
-        Some(Ok(lives)) => pattern(&problem, &lives).or_else(|| holds_if_intervals(&problem)),
-        Some(Err(twice)) => Some(twice),
-        None => copies::decide(&problem, values, watch),
+    let (mut problem, values) = classified(history, indices, ("enqueue", "dequeue"), watch, |value| value)?;
+    let pending: Vec<u32> =
+        (0..).zip(&problem.items).filter(|(_, item)| item.class == UNKNOWN).map(|(at, _)| at).collect();
+    // Until it gets a value, such a dequeue is like one that found none: without a return, that constrains nothing.
+    pending.iter().for_each(|&item| problem.items[item as usize].class = EMPTY);
+    let mut lives = match lives(&problem, values) {
+        Some(Ok(lives)) => lives,
+        Some(Err(twice)) => return Some(twice),
+        None if pending.is_empty() => return copies::decide(&problem, values, watch),
+        None => return None,
+    };
+    let value = |put: u32| problem.items[put as usize].class as usize / 2;
+    let puts = problem.returns.iter().copied().filter(|&item| is_put(problem.items[item as usize].class));
+    let remaining: Vec<u32> = puts.filter(|&put| lives[value(put)].taken.is_none()).collect();
+    remaining.iter().zip(&pending).for_each(|(&put, &dequeue)| lives[value(put)].taken = Some(dequeue));
+    match pattern(&problem, &lives) {
+        Some(Found::Violated { mut core, .. }) if !pending.is_empty() => {
+            // The argument needs all pending dequeues, and the earlier values that use them up.
+            let index = |item: &u32| problem.items[*item as usize].index;
+            let last = remaining.iter().rposition(|put| core.binary_search(&index(put)).is_ok());
+            core.extend(last.iter().flat_map(|&last| &remaining[..last]).map(index));
+            core.extend(pending.iter().map(index));
+            super::violated(core)
+        }
+        found => found.or_else(|| holds_if_intervals(&problem)),
     }
 }
 
@@ -59,6 +84,18 @@ pub(super) fn pattern(problem: &Problem, lives: &[Life]) -> Option<Found> {
 pub(super) fn operations<'h>(
     history: &'h History,
     indices: &[u32],
+    names: (&str, &str),
+    watch: &Watch<'_>,
+    value: impl Fn(&'h Value) -> &'h Value,
+) -> Option<(Problem, usize)> {
+    let found = classified(history, indices, names, watch, value);
+    found.filter(|(problem, _)| problem.items.iter().all(|item| item.class != UNKNOWN))
+}
+
+/// The same, with the class [`UNKNOWN`] for removals whose output is unknown.
+fn classified<'h>(
+    history: &'h History,
+    indices: &[u32],
     (put, take): (&str, &str),
     watch: &Watch<'_>,
     value: impl Fn(&'h Value) -> &'h Value,
@@ -70,11 +107,12 @@ pub(super) fn operations<'h>(
     for (i, (&index, &kind)) in indices.iter().zip(&kinds).enumerate() {
         watch.go_on(i)?;
         let op = &ops[index as usize];
-        if (kind != PUT && !known(history, index)) || (kind == PUT && op.input.is_nil()) {
+        if kind == PUT && op.input.is_nil() {
             return None;
         }
         classes.push(match (kind, op.output.is_nil()) {
             (PUT, _) => 2 * numbers.of(value(&op.input)),
+            _ if !known(history, index) => UNKNOWN,
             (_, true) => EMPTY,
             (_, false) => 2 * numbers.of(value(&op.output)) + 1,
         });

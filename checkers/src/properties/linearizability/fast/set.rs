@@ -13,9 +13,10 @@
 use super::super::problem::Problem;
 use super::moments::{Late, Moment, place, place_all, verdict};
 use super::{Found, Watch, argued, holds_if_intervals, kinds};
-use crate::explain::words;
+use crate::explain::{brief, words};
 use crate::history::{History, Value};
 use crate::intern::Numbers;
+use std::collections::BTreeSet;
 
 const ADD: u32 = 0;
 const CONTAINS: u32 = 1;
@@ -37,7 +38,7 @@ struct Growing<'h> {
 }
 
 pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<Found> {
-    let kinds = kinds(history, indices, &[&["add"], &["contains"], &["read"]])?;
+    let kinds = kinds(history, indices, &[&["add", "broadcast"], &["contains"], &["read"]])?;
     let classes: Vec<u32> = kinds.iter().map(|&kind| kind as u32).collect();
     let problem = Problem::order(history, indices, &classes, |class| class != ADD, watch.ties);
     let (mut numbers, mut adds) = (Numbers::with_capacity(problem.items.len()), Vec::new());
@@ -50,6 +51,7 @@ pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>) -> O
                 adds.push(i as u32);
             }
             (CONTAINS, Value::Bool(_)) => {}
+            (READ, Value::Nil) => reads.push((0, i as u32)),
             (READ, seen) => reads.push((seen.as_list()?.len(), i as u32)),
             _ => return None,
         }
@@ -83,6 +85,13 @@ impl<'h> Growing<'h> {
         &self.history.operations()[self.problem.items[item as usize].index as usize]
     }
 
+    /// A value that one read returned, and another one did not.
+    fn only_in(&self, one: u32, other: u32) -> String {
+        let values = |read: u32| self.op(read).output.as_list().unwrap_or_default();
+        let others: BTreeSet<&Value> = values(other).iter().collect();
+        values(one).iter().find(|value| !others.contains(value)).map(brief).unwrap_or_default()
+    }
+
     /// Puts reads in order, and values into the first group that saw them.
     fn group(&mut self, reads: &[(usize, u32)], watch: &Watch<'_>) -> Result<(), Option<Found>> {
         let mut shown = vec![0; self.adds.len()];
@@ -112,11 +121,9 @@ impl<'h> Growing<'h> {
             if let Some(before) = before
                 && seen + new != size
             {
-                let text = format!(
-                    "{} and {} each lack a value that the other returned",
-                    self.quote(before),
-                    self.quote(item)
-                );
+                let [first, second] = [(before, item), (item, before)].map(|(one, other)| self.only_in(one, other));
+                let (one, other) = (self.quote(before), self.quote(item));
+                let text = format!("{one} has {first} without {second}, but {other} has {second} without {first}");
                 return Err(self.refuse(&[before, item], text));
             }
             self.reads[group].push(item);

@@ -1,20 +1,32 @@
 //! Runs a query on a history: selects the model, splits the history by key, checks the parts in parallel, and combines
 //! the verdicts in order of the keys.
+//!
+//! A check has four layers, from the inside: the property's own method (`judge`), initial values that were not recorded
+//! ([`initial`]), results and values that the recording leaves open ([`recorded`]), and what other levels imply
+//! ([`lattice`]).
 
-use crate::budget::{Budget, Stop};
+mod infer;
+mod initial;
+mod lattice;
+mod recorded;
+mod transactions;
+mod warnings;
+
+use crate::budget::Budget;
 use crate::history::{History, Value};
 use crate::intern::Numbers;
-use crate::isolation::{IsolationAnalysis, Level, LevelScope};
-use crate::models::{self, AnyModel, ModelEntry, OptionDoc, Options, Unsupported};
+use crate::isolation::IsolationAnalysis;
+use crate::models::{self, AnyModel, ModelEntry, Options, Unsupported};
 use crate::properties::{
-    self, Decide, Object, PropertyEntry, Standing, Subject, linearizability, sequential, strongest,
+    self, Decide, Object, PropertyEntry, Standing, Subject, invariants, linearizability, strongest,
 };
-use crate::rounds::{AFTER_VIOLATION, decide_all};
+use crate::rounds::decide_all;
 use crate::suggest::{no_such, suggest};
-use crate::verdict::{Cause, CauseKind, Verdict, Witness};
+use crate::verdict::{Verdict, Witness};
+use recorded::Recorded;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::OnceLock;
+use std::sync::{Mutex, OnceLock};
 
 /// How much effort to spend on minimizing a counterexample.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -190,34 +202,39 @@ pub struct Prepared<'a> {
     pub(crate) history: &'a History,
     pub(crate) query: &'a Query<'a>,
     entry: &'static ModelEntry,
+    /// The options of the query, and those that follow from the history.
+    options: Vec<(String, Value)>,
     model: Box<dyn AnyModel>,
     objects: Vec<Object>,
+    recorded: Recorded,
     /// Shared by all isolation levels; computed when the first of them is checked.
     transactions: OnceLock<Result<IsolationAnalysis<'a>, Unsupported>>,
+    /// By level: the result of a short search, made because it could settle another level.
+    trials: Mutex<BTreeMap<&'static str, Outcome>>,
 }
 
 /// Selects the model of a history and splits its operations by key. See [`crate::prepare`].
 pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<Prepared<'a>, QueryError> {
-    let recorded: Vec<(String, Value)>;
-    let mut options = Options(query.options);
     let entry = match query.model {
-        None => infer(history, options, &query.budget.stop)?,
+        None => infer::model(history, Options(query.options), &query.budget.stop)?,
         Some(name) => models::find(name).ok_or_else(|| QueryError::UnknownModel {
             name: name.into(),
             known: models::all().iter().map(|entry| entry.id).collect(),
         })?,
     };
+    let mut options = query.options.to_vec();
     // An initial value in the history applies unless the caller sets another one.
     if let Some(initial) = history.initial()
-        && options.get("initial").is_none()
-        && entry.options.iter().any(|option| option.name == "initial")
+        && Options(&options).get("initial").is_none()
+        && entry.has_option("initial")
     {
-        recorded = query.options.iter().cloned().chain([("initial".into(), initial.clone())]).collect();
-        options = Options(&recorded);
+        options.push(("initial".into(), initial.clone()));
     }
-    let model = build(entry, options)?;
-    let objects = if query.per_key && entry.per_key { by_key(history) } else { vec![everything(history)] };
-    Ok(Prepared { history, query, entry, model, objects, transactions: OnceLock::new() })
+    let mut objects = if query.per_key && entry.per_key { by_key(history) } else { vec![everything(history)] };
+    let recorded = Recorded::new(history, entry, &mut options, &mut objects);
+    let model = build(entry, Options(&options))?;
+    let (transactions, trials) = Default::default();
+    Ok(Prepared { history, query, entry, options, model, objects, recorded, transactions, trials })
 }
 
 impl Prepared<'_> {
@@ -230,14 +247,7 @@ impl Prepared<'_> {
             name: property.into(),
             known: properties::all().iter().map(|entry| entry.id).collect(),
         })?;
-        let outcome = self.judge(property, &*self.model, &self.query.budget);
-        let is_final = match property.decide {
-            Decide::Transactions(_) => self.has_transactions(),
-            Decide::Strongest => true,
-            _ => false,
-        };
-        let is_final = is_final || outcome.violated.is_empty();
-        Ok(if is_final { outcome } else { self.with_another_start(property, outcome) })
+        Ok(self.settle(property))
     }
 
     /// The id of the model.
@@ -256,108 +266,44 @@ impl Prepared<'_> {
         strongest::walk(self.history, check)
     }
 
-    /// If the history does not state the initial values, a violation only counts if no inferred initial value explains
-    /// it.
-    fn with_another_start(&self, property: &'static PropertyEntry, outcome: Outcome) -> Outcome {
-        let options = self.query.options;
-        let unstated = |option: &&OptionDoc| {
-            let recorded = option.name == "initial" && self.history.initial().is_some();
-            !self.query.start_is_known && !recorded && Options(options).get(option.name).is_none()
-        };
-        let Some((name, guess)) =
-            self.entry.options.iter().find(unstated).and_then(|option| Some((option.name, option.guess?)))
-        else {
+    /// Checks a property without the help of other levels.
+    fn decide(&self, property: &'static PropertyEntry, budget: &Budget) -> Outcome {
+        let outcome = self.judge(property, &*self.model, budget);
+        if matches!(property.decide, Decide::Strongest | Decide::Between(..) | Decide::History(_)) {
             return outcome;
-        };
-        let Some((_, indices)) = self.objects.iter().find(|(key, _)| outcome.violated.contains(key)) else {
-            return outcome;
-        };
-        let mut best = outcome;
-        // A violation is already known, so hard objects must not delay the result.
-        let steps = self.query.budget.steps.map_or(AFTER_VIOLATION, |steps| steps.min(AFTER_VIOLATION));
-        let budget = Budget { steps: Some(steps), ..self.query.budget.clone() };
-        for start in guess(&*self.model, self.history, indices) {
-            let options: Vec<_> = options.iter().cloned().chain([(name.to_owned(), start.clone())]).collect();
-            let Ok(model) = build(self.entry, Options(&options)) else { continue };
-            let other = self.judge(property, &*model, &budget);
-            if other.violated.len() < best.violated.len() {
-                best = other;
-            }
-            if best.violated.is_empty() {
-                let none = if best.unknown.is_empty() { "nothing is violated" } else { "no violation is known" };
-                let detail = format!(
-                    "the initial value is not recorded; if it was {start}, {none}: state it with the model option \
-                     `{name}={start}`"
-                );
-                best.verdict = Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail });
-                break;
-            }
         }
-        best
+        self.as_recorded(self.with_another_start(property, outcome), budget)
     }
 
     fn judge(&self, property: &'static PropertyEntry, model: &dyn AnyModel, budget: &Budget) -> Outcome {
         let Query { shrink, fail_fast, .. } = *self.query;
         let subject = Subject { history: self.history, model, objects: &self.objects, shrink };
+        let broken = |object: &Object| invariants::broken(&subject, object, property.id);
+        if let Some(verdict) = self.of_transactions(property, model, budget) {
+            return self.outcome(property.id, vec![verdict]);
+        }
         let verdicts = match property.decide {
-            Decide::EachObject(decide) => {
-                decide_all(&self.objects, budget, fail_fast, |object, share| decide(&subject, object, share))
+            Decide::EachObject(decide) => decide_all(&self.objects, budget, fail_fast, |object, share| {
+                broken(object).unwrap_or_else(|| decide(&subject, object, share))
+            }),
+            Decide::AllObjects(decide) => {
+                let broken = self.objects.iter().filter_map(broken).reduce(Verdict::and);
+                self.of_each(&broken.unwrap_or_else(|| decide(&subject, budget)))
             }
-            Decide::AllObjects(decide) => self.of_each(&decide(&subject, budget)),
-            Decide::Transactions(level) if self.has_transactions() => vec![self.transactions(level)],
-            Decide::Transactions(level) => self.single_operations(level, &subject, budget),
+            Decide::Transactions(level) => match self.objects.iter().filter_map(broken).reduce(Verdict::and) {
+                Some(broken) => self.of_each(&broken),
+                None => self.single_operations(level, &subject, budget),
+            },
+            Decide::History(decide) => return self.of_all(property.id, decide(self.history)),
             Decide::Strongest => vec![strongest::overall(&self.levels())],
+            Decide::Between(stronger, weaker) => return self.between(property, stronger, weaker),
         };
         self.outcome(property.id, verdicts)
     }
 
-    fn has_transactions(&self) -> bool {
-        self.history.functions().iter().any(|name| name == "txn")
-    }
-
-    fn transactions(&self, level: &Level) -> Verdict {
-        let analysis = self.transactions.get_or_init(|| {
-            let initial = self.query.options.iter().rfind(|option| option.0 == "initial");
-            IsolationAnalysis::new(self.history, initial.map(|option| &option.1).or(self.history.initial()))
-        });
-        match analysis {
-            Ok(analysis) => analysis.judge(level, &self.query.budget),
-            Err(Unsupported(detail)) => {
-                Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail: detail.clone() })
-            }
-        }
-    }
-
-    /// The verdicts on a level if each operation is a transaction of its own. Strict serializable is then linearizable,
-    /// strong session serializable is sequential, and serializable means that any order will do. Each of them implies the
-    /// levels that are weaker.
-    fn single_operations(&self, level: &Level, subject: &Subject<'_>, budget: &Budget) -> Vec<Verdict> {
-        let each = |subject: &Subject<'_>| {
-            let decide = |object: &Object, share: &Budget| linearizability::decide(subject, object, share);
-            decide_all(&self.objects, budget, self.query.fail_fast, decide)
-        };
-        let mut verdicts = each(subject);
-        let holds = |verdict: &Verdict| matches!(verdict, Verdict::Holds(_));
-        let mut stronger = "strict-serializable";
-        if level.scope != LevelScope::Time && !verdicts.iter().all(holds) {
-            (stronger, verdicts) = match level.scope {
-                LevelScope::Plain => {
-                    let history = &self.history.without_order();
-                    ("serializable", each(&Subject { history, ..*subject }))
-                }
-                _ => ("strong-session-serializable", self.of_each(&sequential::decide(subject, budget))),
-            };
-        }
-        let is_equal = Level::find(stronger).is_some_and(|stronger| level.implies(stronger));
-        let weaken = |verdict| match verdict {
-            Verdict::Violated(_) if !is_equal => {
-                let id = level.id;
-                let detail = format!("the history is not {stronger}; {id} can be decided only for `txn` operations");
-                Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail })
-            }
-            verdict => verdict,
-        };
-        verdicts.into_iter().map(weaken).collect()
+    /// The outcome of a verdict that is not about any one key.
+    fn of_all(&self, property: &'static str, verdict: Verdict) -> Outcome {
+        Outcome { verdict, partitions: self.objects.len(), ..self.outcome(property, Vec::new()) }
     }
 
     /// Splits a verdict on all objects into one verdict for each object.
@@ -430,34 +376,6 @@ fn build(entry: &'static ModelEntry, options: Options<'_>) -> Result<Box<dyn Any
         return Err(QueryError::UnknownOption { model: entry.id, name: name.clone(), known: known().collect() });
     }
     (entry.build)(&options).map_err(|(name, expected)| QueryError::BadOption { model: entry.id, name, expected })
-}
-
-/// The only model that supports all functions and values of the history. If several models of one family do (they agree
-/// on these functions), the first of them.
-fn infer(history: &History, options: Options<'_>, stop: &Stop) -> Result<&'static ModelEntry, QueryError> {
-    let knows = |entry: &ModelEntry| {
-        history.functions().iter().all(|name| entry.functions.iter().any(|function| function.name == name))
-    };
-    let every: Vec<u32> = (0..history.len() as u32).collect();
-    let mut candidates: Vec<&'static ModelEntry> = models::all().iter().copied().filter(|entry| knows(entry)).collect();
-    if candidates.len() > 1 {
-        let parses = |entry: &&'static ModelEntry| {
-            build(entry, options).is_ok_and(|model| model.prepare(history, &every, stop).is_ok())
-        };
-        let fitting: Vec<_> = candidates.iter().copied().filter(parses).collect();
-        candidates = if fitting.is_empty() { candidates } else { fitting };
-        if stop.raised().is_some() {
-            // Any operation will do, because the check is canceled.
-            candidates.truncate(1);
-        }
-    }
-    match candidates[..] {
-        [first, ref rest @ ..] if rest.iter().all(|entry| entry.family == first.family) => Ok(first),
-        _ => Err(QueryError::AmbiguousModel {
-            functions: history.functions().iter().map(String::from).collect(),
-            candidates: candidates.iter().map(|entry| entry.id).collect(),
-        }),
-    }
 }
 
 fn everything(history: &History) -> Object {

@@ -1,0 +1,96 @@
+//! Changes that return a value: a write that returns the previous one, an addition that returns the new sum.
+//!
+//! Such a change is another operation of the same model, a compare-and-set or an `add-and-get`, so it is translated.
+
+use super::{Access, AnyModel, BadOption, Call, Model, OptionDoc, Options, Unsupported, erase};
+use crate::history::Value;
+
+pub(super) const RESULTS: OptionDoc = OptionDoc {
+    name: "results",
+    summary: "what a write or addition returns: the `previous` value, the `new` one, or something to be `ignored`",
+    default: "auto",
+    guess: None,
+};
+
+#[derive(Clone, Copy, Debug)]
+enum Returned {
+    Previous,
+    New,
+}
+
+/// A model whose changes return a value.
+struct WithResults<M> {
+    model: M,
+    returned: Returned,
+}
+
+/// A model as the option `results` asks for it. `general` is the same model with compare-and-set.
+pub(super) fn with_results<M: Model, G: Model>(
+    options: &Options<'_>,
+    plain: M,
+    general: G,
+) -> Result<Box<dyn AnyModel>, BadOption> {
+    let returned = match options.get(RESULTS.name).map(Value::as_str) {
+        None | Some(Some("auto" | "ignored")) => return Ok(erase(plain)),
+        Some(Some("previous")) => Returned::Previous,
+        Some(Some("new")) => Returned::New,
+        Some(_) => return Err((RESULTS.name, "auto, previous, new or ignored")),
+    };
+    Ok(erase(WithResults { model: general, returned }))
+}
+
+impl<M: Model> Model for WithResults<M> {
+    type State = M::State;
+    type Op = M::Op;
+
+    fn parse(&self, call: &Call<'_>) -> Result<M::Op, Unsupported> {
+        let parse = |function, input: &Value, output: &Value| {
+            self.model.parse(&Call { function, input, output: Some(output), process: call.process })
+        };
+        let Some(output) = call.output else { return self.model.parse(call) };
+        match (call.function, self.returned, output) {
+            ("write" | "put", Returned::Previous, _) => {
+                parse("cas", &Value::list([output.clone(), call.input.clone()]), &Value::Bool(true))
+            }
+            ("write" | "put", Returned::New, _) if !output.is_nil() => parse(call.function, output, &Value::Nil),
+            ("add", Returned::New, Value::Int(_)) => parse("add-and-get", call.input, output),
+            ("add", Returned::Previous, Value::Int(before)) => {
+                let after = call.input.as_int().and_then(|amount| before.checked_add(amount));
+                parse("add-and-get", call.input, &after.map_or(Value::Nil, Value::Int))
+            }
+            _ => self.model.parse(call),
+        }
+    }
+
+    fn initial(&self) -> M::State {
+        self.model.initial()
+    }
+
+    fn step(&self, state: &M::State, op: &M::Op, next: &mut Vec<M::State>) {
+        self.model.step(state, op, next);
+    }
+
+    fn after(&self, op: &M::Op) -> Option<Vec<M::State>> {
+        self.model.after(op)
+    }
+
+    fn is_pure(&self, op: &M::Op) -> bool {
+        self.model.is_pure(op)
+    }
+
+    fn accesses(&self, op: &M::Op) -> Option<Vec<Access>> {
+        self.model.accesses(op)
+    }
+
+    fn unwritten(&self) -> Value {
+        self.model.unwritten()
+    }
+
+    fn noun(&self) -> &'static str {
+        self.model.noun()
+    }
+
+    fn describe(&self, state: &M::State) -> String {
+        self.model.describe(state)
+    }
+}

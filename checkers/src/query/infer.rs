@@ -1,0 +1,55 @@
+//! Infers the model of a history from the names and values of its operations.
+
+use super::{QueryError, build};
+use crate::budget::Stop;
+use crate::history::History;
+use crate::models::{self, Kafka, ModelEntry, Options};
+use std::ops::Range;
+
+/// The only model that supports all functions and values of the history. If several models of one family do (they agree
+/// on these functions), the first of them.
+pub(super) fn model(history: &History, options: Options<'_>, stop: &Stop) -> Result<&'static ModelEntry, QueryError> {
+    let knows = |entry: &ModelEntry| {
+        history.functions().iter().all(|name| entry.function(name).is_some())
+            // Queues have a `send` and a `poll` too, and databases a `txn`.
+            && (entry.id != "kafka" || Kafka::recognizes(history))
+    };
+    let mut candidates: Vec<&'static ModelEntry> = models::all().iter().copied().filter(|entry| knows(entry)).collect();
+    // Failed operations show the model as well: the only appends of a history may have been aborted.
+    let happened = history.len() as u32;
+    for indices in [0..happened, happened..happened + history.failed() as u32] {
+        narrow(&mut candidates, history, indices, options, stop);
+    }
+    if stop.raised().is_some() {
+        // Any model will do, because the check is canceled.
+        candidates.truncate(1);
+    }
+    match candidates[..] {
+        [first, ref rest @ ..] if rest.iter().all(|entry| entry.family == first.family) => Ok(first),
+        _ => Err(QueryError::AmbiguousModel {
+            functions: history.functions().iter().map(String::from).collect(),
+            candidates: candidates.iter().map(|entry| entry.id).collect(),
+        }),
+    }
+}
+
+/// Keeps the candidates that support the values of these operations, unless none does.
+fn narrow(
+    candidates: &mut Vec<&'static ModelEntry>,
+    history: &History,
+    indices: Range<u32>,
+    options: Options<'_>,
+    stop: &Stop,
+) {
+    if candidates.len() < 2 {
+        return;
+    }
+    let indices: Vec<u32> = indices.collect();
+    let parses = |entry: &&'static ModelEntry| {
+        build(entry, options).is_ok_and(|model| model.prepare(history, &indices, stop).is_ok())
+    };
+    let fitting: Vec<_> = candidates.iter().copied().filter(parses).collect();
+    if !fitting.is_empty() {
+        *candidates = fitting;
+    }
+}

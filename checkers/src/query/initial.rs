@@ -1,0 +1,178 @@
+//! Initial values that were not recorded.
+//!
+//! A read of a value that nobody wrote may have seen what was there before the recording began. So a violation is only
+//! excused, as unknown, if one initial value explains the whole history. Each model proposes the values that are legal
+//! for it; a value that stands for a lost or a failed update is not.
+
+use super::{Outcome, Prepared, build};
+use crate::budget::Budget;
+use crate::history::Value;
+use crate::models::{Guess, Options};
+use crate::properties::{Decide, PropertyEntry};
+use crate::rounds::AFTER_VIOLATION;
+use crate::verdict::{Because, Cause, CauseKind, Verdict};
+
+/// The maximum number of keys whose initial values are tried one by one.
+const MAX_SEPARATE_KEYS: usize = 64;
+
+/// The name of the model option that sets the initial state, and how to guess its value.
+type StartOption = (&'static str, Guess);
+
+impl Prepared<'_> {
+    /// The initial values that the first reads of the keys suggest, if the initial state is not known.
+    pub fn initial_values(&self) -> Vec<Value> {
+        let Some((_, guess)) = self.unstated() else { return Vec::new() };
+        let objects = self.objects.iter().filter(|(_, indices)| !indices.is_empty()).take(MAX_SEPARATE_KEYS);
+        objects.flat_map(|(_, indices)| guess(&*self.model, self.history, indices)).collect()
+    }
+
+    /// The outcome if the initial state is unknown, given the one for the model's default.
+    pub(super) fn with_another_start(&self, property: &'static PropertyEntry, outcome: Outcome) -> Outcome {
+        // The isolation engine infers initial values itself.
+        let is_inferred = matches!(property.decide, Decide::Transactions(_)) && self.has_transactions()
+            || outcome.engines.contains_key(crate::isolation::ENGINE);
+        let Some(option) = self.unstated().filter(|_| !is_inferred && !outcome.violated.is_empty()) else {
+            return outcome;
+        };
+        let with_one = self.with_one_start(property, option, outcome.clone());
+        match self.history.begins_late() && !with_one.violated.is_empty() {
+            true => self.with_separate_starts(property, option, outcome),
+            false => with_one,
+        }
+    }
+
+    /// The outcome for the initial value, common to all keys, that explains most. `outcome` is a violation.
+    fn with_one_start(&self, property: &'static PropertyEntry, option: StartOption, outcome: Outcome) -> Outcome {
+        let (name, first_key) = (option.0, outcome.violated[0].clone());
+        let mut best = (None, outcome);
+        for (start, other) in self.with_guesses(property, option, &first_key) {
+            if other.violated.is_empty() {
+                let none = if other.unknown.is_empty() { "nothing is violated" } else { "no violation is known" };
+                let detail = format!(
+                    "the initial value is not recorded; if it was {start}, {none}: state it with the model option \
+                     `{name}={start}`"
+                );
+                return Outcome { verdict: Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail }), ..other };
+            }
+            if self.explains_more(&other, &best.1) {
+                best = (Some(start), other);
+            }
+        }
+        match best {
+            (Some(start), outcome) => outcome.premised(
+                "initial-value",
+                &format!("the initial value is not recorded; {start} explains the first reads, but not this"),
+            ),
+            (None, outcome) => outcome,
+        }
+    }
+
+    /// The option that sets the initial state, and how to guess it, unless that state is known.
+    fn unstated(&self) -> Option<StartOption> {
+        let unstated = self.entry.options.iter().filter(|option| Options(&self.options).get(option.name).is_none());
+        unstated.filter(|_| !self.query.start_is_known).find_map(|option| Some((option.name, option.guess?)))
+    }
+
+    /// The outcome for each initial value that the first reads of a key suggest.
+    fn with_guesses(
+        &self,
+        property: &'static PropertyEntry,
+        (name, guess): StartOption,
+        key: &Value,
+    ) -> impl Iterator<Item = (Value, Outcome)> {
+        let object = self.objects.iter().find(|object| object.0 == *key && !object.1.is_empty());
+        let starts = object.map(|(_, indices)| guess(&*self.model, self.history, indices)).unwrap_or_default();
+        // A violation is already known, so hard objects must not delay the result.
+        let steps = self.query.budget.steps.map_or(AFTER_VIOLATION, |steps| steps.min(AFTER_VIOLATION));
+        let budget = Budget { steps: Some(steps), ..self.query.budget.clone() };
+        starts.into_iter().filter_map(move |start| {
+            let options: Vec<_> = self.options.iter().cloned().chain([(name.to_owned(), start.clone())]).collect();
+            let model = build(self.entry, Options(&options)).ok()?;
+            Some((start, self.judge(property, &*model, &budget)))
+        })
+    }
+
+    /// Whether one outcome has fewer violated keys than another one, or gets further in the first of them. The read that
+    /// merely saw the initial value must not be blamed for a later violation.
+    fn explains_more(&self, one: &Outcome, other: &Outcome) -> bool {
+        let reach = |outcome: &Outcome| match &outcome.verdict {
+            Verdict::Violated(examples) => examples[0].failed_at.map(|failed| self.history.operation(failed).ret),
+            _ => None,
+        };
+        one.violated.len() < other.violated.len() || (one.violated == other.violated && reach(one) > reach(other))
+    }
+
+    /// If the recording begins in the life of the system, each key may have had a value of its own.
+    fn with_separate_starts(
+        &self,
+        property: &'static PropertyEntry,
+        option: StartOption,
+        mut outcome: Outcome,
+    ) -> Outcome {
+        let Verdict::Violated(examples) = &mut outcome.verdict else { return outcome };
+        let mut excused = Vec::new();
+        for (number, example) in examples.iter_mut().enumerate() {
+            let key = example.partition.clone();
+            let is_excused = if matches!(property.decide, Decide::EachObject(_)) {
+                let alone = self.only(&key);
+                let violated = alone.outcome(property.id, vec![Verdict::Violated(vec![example.clone()])]);
+                match alone.with_one_start(property, option, violated).verdict {
+                    Verdict::Violated(mut found) => {
+                        *example = found.swap_remove(0);
+                        false
+                    }
+                    _ => true,
+                }
+            } else {
+                // A property of all keys together does not decompose, so each try costs a whole check.
+                let mut guesses = self.with_guesses(property, option, &key);
+                number >= MAX_SEPARATE_KEYS || guesses.any(|(_, other)| !other.violated.contains(&key))
+            };
+            excused.extend(is_excused.then_some(key));
+        }
+        let detail = "the initial values are not recorded; the keys may have had different ones when the traces began";
+        outcome.excusing(&excused, detail)
+    }
+
+    /// The same query on a single key.
+    fn only(&self, key: &Value) -> Prepared<'_> {
+        let at = self.objects.binary_search_by(|object| object.0.cmp(key));
+        Prepared {
+            history: self.history,
+            query: self.query,
+            entry: self.entry,
+            options: self.options.clone(),
+            model: build(self.entry, Options(&self.options)).expect("these options were accepted"),
+            objects: at.map(|at| self.objects[at].clone()).into_iter().collect(),
+            recorded: Default::default(),
+            transactions: Default::default(),
+            trials: Default::default(),
+        }
+    }
+}
+
+impl Outcome {
+    /// Begins the argument of each counterexample with what it presupposes.
+    pub(super) fn premised(mut self, kind: &'static str, text: &str) -> Self {
+        if let Verdict::Violated(examples) = &mut self.verdict {
+            for example in examples {
+                let from = example.failed_at.or(example.operations.first().copied()).unwrap_or(0);
+                example.because.insert(0, Because { kind, from, to: None, text: text.to_owned() });
+            }
+        }
+        self
+    }
+
+    /// The same outcome if the violations of some keys, in ascending order, may be due to missing data.
+    pub(super) fn excusing(mut self, keys: &[Value], detail: &str) -> Self {
+        let is_excused = |key: &Value| keys.binary_search(key).is_ok();
+        let Verdict::Violated(examples) = &mut self.verdict else { return self };
+        examples.retain(|example| !is_excused(&example.partition));
+        if examples.is_empty() {
+            self.verdict = Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail: detail.to_owned() });
+        }
+        self.unknown.extend(self.violated.extract_if(.., |key| is_excused(key)));
+        self.unknown.sort();
+        self
+    }
+}

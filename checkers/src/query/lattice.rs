@@ -1,0 +1,119 @@
+//! Settles a level with the help of others: one that holds settles the weaker ones, and one that is violated the stronger
+//! ones.
+//!
+//! Real time leaves few orders to try, so a level that respects it is often easier to decide than a weaker one that does
+//! not. Those levels get a short search before a long one of the level itself begins.
+
+use super::{Outcome, Prepared};
+use crate::budget::Budget;
+use crate::isolation::Anomaly;
+use crate::properties::{self, Decide, PropertyEntry, Subject, TimeUse, implies, sessions};
+use crate::verdict::{Cause, CauseKind, Verdict, Witness};
+
+/// The steps of a short search: about a second, and more for a long history.
+const TRIAL_STEPS: u64 = 1 << 23;
+const TRIAL_STEPS_PER_OPERATION: u64 = 1 << 12;
+
+impl Prepared<'_> {
+    pub(super) fn settle(&self, property: &'static PropertyEntry) -> Outcome {
+        let is_search = matches!(property.decide, Decide::Transactions(level) if level.forbids.has(Anomaly::LostUpdate))
+            && property.time == TimeUse::None
+            && self.has_transactions();
+        if is_search {
+            let outcome = self.trial(property);
+            if cause(&outcome) != Some(CauseKind::Steps) {
+                return self.unless_implied(property, outcome);
+            }
+            if let Some(implied) = self.by_stronger(property, |level| level.time == TimeUse::Order) {
+                return implied;
+            }
+        }
+        self.unless_implied(property, self.decide(property, &self.query.budget))
+    }
+
+    /// An outcome, or what other levels imply if it is undecided.
+    fn unless_implied(&self, property: &'static PropertyEntry, outcome: Outcome) -> Outcome {
+        let may_help = match cause(&outcome) {
+            Some(CauseKind::Steps | CauseKind::Memory) => true,
+            // All isolation levels have one engine, and missing data is missing for every level.
+            Some(CauseKind::Unsupported) => !self.has_transactions(),
+            _ => false,
+        };
+        let implied = || self.by_stronger(property, |_| true).or_else(|| self.by_weaker(property));
+        may_help.then(implied).flatten().unwrap_or(outcome)
+    }
+
+    /// "Holds", if one of some stronger levels does.
+    fn by_stronger(&self, property: &'static PropertyEntry, wanted: fn(&PropertyEntry) -> bool) -> Option<Outcome> {
+        if property.time == TimeUse::None && !self.has_transactions() {
+            // Linearizability also holds for calls of one process that overlap, and these are no session.
+            let (history, model, shrink) = (self.history, &*self.model, self.query.shrink);
+            sessions::in_order(&Subject { history, model, objects: &self.objects, shrink }, &self.query.budget).ok()?;
+        }
+        let stronger = self.relatives(property).filter(|level| implies(level.id, property.id) && wanted(level));
+        let found = stronger.map(|level| self.trial(level)).find(|found| matches!(found.verdict, Verdict::Holds(_)))?;
+        let witness = Witness { engine: properties::strongest::ENGINE, ..Witness::default() };
+        Some(Outcome { property: property.id, verdict: Verdict::Holds(witness), ..found })
+    }
+
+    /// "Violated", if a weaker level is. The weakest ones are the cheapest.
+    fn by_weaker(&self, property: &'static PropertyEntry) -> Option<Outcome> {
+        let weaker = self.relatives(property).rev().filter(|level| implies(property.id, level.id));
+        let found =
+            weaker.map(|level| self.trial(level)).find(|found| matches!(found.verdict, Verdict::Violated(_)))?;
+        Some(inherited(property, found))
+    }
+
+    /// The other levels that have a method of their own for this history.
+    fn relatives(&self, property: &PropertyEntry) -> impl DoubleEndedIterator<Item = &'static PropertyEntry> {
+        let has_method = |level: &PropertyEntry| match level.decide {
+            Decide::Transactions(_) => self.has_transactions(),
+            _ => level.weaker.is_some(),
+        };
+        properties::all().iter().copied().filter(move |level| level.id != property.id && has_method(level))
+    }
+
+    /// The outcome of a short search.
+    fn trial(&self, level: &'static PropertyEntry) -> Outcome {
+        let trials = || self.trials.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+        if let Some(known) = trials().get(level.id) {
+            return known.clone();
+        }
+        let all = TRIAL_STEPS + TRIAL_STEPS_PER_OPERATION * self.history.len() as u64;
+        let shares = if matches!(level.decide, Decide::EachObject(_)) { self.objects.len().max(1) as u64 } else { 1 };
+        let steps = Some((all / shares).min(self.query.budget.steps.unwrap_or(u64::MAX)));
+        let outcome = self.decide(level, &Budget { steps, ..self.query.budget.clone() });
+        trials().insert(level.id, outcome.clone());
+        outcome
+    }
+
+    /// Decides a level without a method of its own by the nearest levels that have one.
+    pub(super) fn between(&self, property: &'static PropertyEntry, stronger: &str, weaker: &str) -> Outcome {
+        let check = |id: &str| self.check(id).expect("bounds are properties");
+        let lower = check(weaker);
+        match lower.verdict {
+            Verdict::Violated(_) => return inherited(property, lower),
+            Verdict::Unknown(_) => return Outcome { property: property.id, ..lower },
+            Verdict::Holds(_) => {}
+        }
+        let upper = check(stronger);
+        if !matches!(upper.verdict, Verdict::Violated(_)) {
+            return Outcome { property: property.id, ..upper };
+        }
+        let detail = format!("{weaker} holds and {stronger} is violated; {} lies between them", property.id);
+        self.of_all(property.id, Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail }))
+    }
+}
+
+fn cause(outcome: &Outcome) -> Option<CauseKind> {
+    match &outcome.verdict {
+        Verdict::Unknown(cause) => Some(cause.kind),
+        _ => None,
+    }
+}
+
+/// The violation of a weaker level as one of a stronger level.
+fn inherited(stronger: &'static PropertyEntry, weaker: Outcome) -> Outcome {
+    let premise = format!("the weaker level {} is violated", weaker.property);
+    Outcome { property: stronger.id, ..weaker.premised("weaker-level", &premise) }
+}

@@ -1,0 +1,235 @@
+//! What a recording says beyond what its model needs, and what it leaves open.
+//!
+//! - A change that returned `false`, although its model has no result for it, was refused: it did not happen.
+//! - A write may return the previous value or the stored one, and an addition the previous sum or the new one. Which of
+//!   them it is follows from the values, but never with certainty; so a violation that depends on it is unknown until the
+//!   model option `results` states it.
+//! - If clients record a value only when the call returns, a call that never returned wrote an unknown value.
+//! - A `drain` is a loop of dequeues. The model takes it for one step, which is only right if nothing ran beside it.
+
+use super::{Outcome, Prepared, Query, prepare};
+use crate::budget::Budget;
+use crate::explain::{brief, words};
+use crate::history::{History, Operation, Status, Value};
+use crate::intern::HASHER;
+use crate::models::{ModelEntry, Options};
+use crate::properties::{self, Object, invariants};
+use crate::verdict::{Cause, CauseKind, Verdict};
+use foldhash::fast::FixedState;
+use hashbrown::HashSet;
+
+/// The model option that says what changes return.
+const RESULTS: &str = "results";
+
+#[derive(Default)]
+pub(super) struct Recorded {
+    /// Changes that were refused.
+    pub(super) refused: Vec<u32>,
+    /// For each function whose results the model does not check, the first operation with one.
+    pub(super) unchecked: Vec<u32>,
+    /// Whether writes are taken to have stored what they returned, rather than what they were called with.
+    pub(super) stores_results: bool,
+    /// Whether the results of changes are checked like those of reads.
+    pub(super) checks_results: bool,
+    /// The values of the option `results` that the results suggest, with an operation that has such a result.
+    readings: Option<(&'static [&'static str], u32)>,
+    /// By key, in ascending order: why a violation may be none.
+    doubts: Vec<(Value, String)>,
+    /// The same for violations that depend on the order of operations.
+    order_doubts: Vec<(Value, String)>,
+}
+
+impl Recorded {
+    /// Removes the operations that had no known effect from the objects, and adds the options that results imply.
+    pub(super) fn new(
+        history: &History,
+        entry: &ModelEntry,
+        options: &mut Vec<(String, Value)>,
+        objects: &mut [Object],
+    ) -> Self {
+        let docs: Vec<_> = history.functions().iter().map(|name| entry.function(name)).collect();
+        let is_change = |op: &Operation| docs[op.function as usize].is_some_and(|doc| !doc.has_result());
+        let takes_value = |op: &Operation| {
+            docs[op.function as usize].is_some_and(|doc| !doc.shape.is_empty() && !doc.shape.contains("null"))
+        };
+        let (mut recorded, mut answered, mut blank) = (Self::default(), Vec::new(), Vec::new());
+        let mut writes_null = vec![false; docs.len()];
+        for (index, op) in (0..).zip(history.operations()).filter(|(_, op)| is_change(op)) {
+            match (op.status, &op.output) {
+                (Status::Info, _) if op.input.is_nil() && takes_value(op) => blank.push(index),
+                (Status::Ok, Value::Bool(false)) if op.input != op.output => recorded.refused.push(index),
+                (Status::Ok, output) => {
+                    writes_null[op.function as usize] |= op.input.is_nil();
+                    answered.extend((!is_acknowledgment(output) && *output != op.input).then_some(index));
+                }
+                _ => {}
+            }
+        }
+        blank.retain(|&index| !writes_null[history.operation(index).function as usize]);
+        recorded.interpret(history, entry, options, &answered);
+        let is_void = |index: &u32| recorded.refused.binary_search(index).is_ok() || blank.binary_search(index).is_ok();
+        let is_plain = recorded.refused.is_empty() && blank.is_empty() && !recorded.stores_results;
+        let drain = history.functions().find("drain");
+        for (key, indices) in objects.iter_mut().filter(|_| !is_plain || drain.is_some()) {
+            let is_opaque = |index: &&u32| {
+                let op = history.operation(**index);
+                blank.binary_search(index).is_ok()
+                    || (recorded.stores_results && op.status == Status::Info && is_change(op))
+            };
+            let opaque = indices.iter().find(is_opaque).map(|&index| {
+                let (function, process) = (history.function(index as usize), history.process(index as usize));
+                format!("`{function}` of process {process} never returned, so its value is not recorded")
+            });
+            recorded.doubts.extend(opaque.map(|doubt| (key.clone(), doubt)));
+            let concurrent = drain.and_then(|drain| concurrent_drain(history, indices, drain));
+            recorded.order_doubts.extend(concurrent.map(|doubt| (key.clone(), doubt)));
+            indices.retain(|index| !is_void(index));
+        }
+        recorded
+    }
+
+    /// Decides what the results of changes are; `answered` are the changes that have one.
+    fn interpret(
+        &mut self,
+        history: &History,
+        entry: &ModelEntry,
+        options: &mut Vec<(String, Value)>,
+        answered: &[u32],
+    ) {
+        let is_stated = Options(options).get(RESULTS).is_some_and(|given| given.as_str() != Some("auto"));
+        let has_reading = |index: &u32| {
+            entry.has_option(RESULTS) && matches!(history.function(*index as usize), "write" | "put" | "add")
+        };
+        let (writes, mut unchecked): (Vec<u32>, Vec<u32>) = answered.iter().copied().partition(has_reading);
+        if !is_stated && let Some(&first) = writes.first() {
+            match reading(history, &writes) {
+                Reading::Constant => {}
+                Reading::Stored => {
+                    self.stores_results = true;
+                    options.push((RESULTS.into(), "new".into()));
+                }
+                Reading::Maybe(readings) => self.readings = Some((readings, first)),
+                Reading::Other => unchecked.push(first),
+            }
+        }
+        let is_ignored = Options(options).get(RESULTS) == Some(&"ignored".into());
+        self.checks_results = self.readings.is_some() || (is_stated && !is_ignored);
+        unchecked.sort_by_key(|&index| history.operation(index).function);
+        unchecked.dedup_by_key(|index| history.operation(*index).function);
+        self.unchecked = unchecked;
+    }
+}
+
+/// Whether a result only says that the operation succeeded.
+fn is_acknowledgment(output: &Value) -> bool {
+    match output {
+        Value::Nil | Value::Bool(true) => true,
+        Value::Str(text) => text.trim_start_matches(':').eq_ignore_ascii_case("ok"),
+        _ => false,
+    }
+}
+
+/// What the results of writes or additions look like.
+enum Reading {
+    /// Always the same, such as the number of changed rows.
+    Constant,
+    /// Reads return them, and not the inputs.
+    Stored,
+    /// One of these values of the option `results`.
+    Maybe(&'static [&'static str]),
+    /// Something else, such as revision numbers.
+    Other,
+}
+
+fn reading(history: &History, writes: &[u32]) -> Reading {
+    let ops = || writes.iter().map(|&index| history.operation(index));
+    let first = history.operation(writes[0]);
+    let alike = || history.operations().iter().filter(|op| op.function == first.function);
+    let mut returned = alike().filter(|op| op.status == Status::Ok);
+    if writes.len() > 2 && returned.all(|op| op.output == first.output) {
+        return Reading::Constant;
+    }
+    if history.functions().get(first.function) == "add" {
+        return if first.output.as_int().is_some() { Reading::Maybe(&["new", "previous"]) } else { Reading::Other };
+    }
+    let inputs = values(alike().map(|op| (&op.key, &op.input)));
+    let written = ops().filter(|op| inputs.contains(&(&op.key, &op.output))).count();
+    // The first result on each key may be a value from before the recording.
+    if 2 * written >= writes.len() {
+        return Reading::Maybe(&["previous"]);
+    }
+    let is_read = |op: &&Operation| matches!(history.functions().get(op.function), "read" | "get");
+    let seen = values(history.operations().iter().filter(is_read).map(|op| (&op.key, &op.output)));
+    let was_read = |op: &Operation, value: &Value| !value.is_nil() && seen.contains(&(&op.key, value));
+    let has_blank_inputs = ops().all(|op| op.input.is_nil());
+    match written {
+        0 if has_blank_inputs => Reading::Stored,
+        0 if ops().any(|op| was_read(op, &op.output)) && !ops().any(|op| was_read(op, &op.input)) => Reading::Stored,
+        _ => Reading::Other,
+    }
+}
+
+fn values<'h>(pairs: impl Iterator<Item = (&'h Value, &'h Value)>) -> HashSet<(&'h Value, &'h Value), FixedState> {
+    let mut set = HashSet::with_hasher(HASHER);
+    set.extend(pairs);
+    set
+}
+
+/// Says which drain ran beside another operation, if any did.
+fn concurrent_drain(history: &History, indices: &[u32], drain: u32) -> Option<String> {
+    let overlaps = |&one: &u32| {
+        let (op, is_other) = (history.operation(one), |other: &&u32| **other != one);
+        let mut others = indices.iter().filter(is_other).map(|&other| history.operation(other));
+        op.function == drain && others.any(|other| other.call <= op.ret && op.call <= other.ret)
+    };
+    let process = history.process(indices.iter().copied().find(overlaps)? as usize);
+    Some(format!(
+        "the `drain` of process {process} ran beside other operations, and it may not be atomic; check `durable`"
+    ))
+}
+
+impl Prepared<'_> {
+    /// The outcome with everything that the recording says, given the one without the results of changes.
+    pub(super) fn as_recorded(&self, outcome: Outcome, budget: &Budget) -> Outcome {
+        let mut outcome = outcome.doubting(&self.recorded.doubts);
+        if outcome.property != invariants::DURABLE.id {
+            outcome = outcome.doubting(&self.recorded.order_doubts);
+        }
+        let (Verdict::Holds(_), Some((readings, example))) = (&outcome.verdict, self.recorded.readings) else {
+            return outcome;
+        };
+        let with = |reading: &&str| {
+            let options = [self.query.options, &[(RESULTS.to_owned(), Value::str(reading))]].concat();
+            let query = Query { model: Some(self.entry.id), options: &options, ..self.query.clone() };
+            Some(prepare(self.history, &query).ok()?.decide(properties::find(outcome.property)?, budget))
+        };
+        let others: Vec<Outcome> = readings.iter().filter_map(with).collect();
+        let undecided = others.iter().filter(|other| !matches!(other.verdict, Verdict::Violated(_)));
+        match undecided.min_by_key(|other| matches!(other.verdict, Verdict::Unknown(_))) {
+            // The property is not about such results.
+            Some(Outcome { verdict: Verdict::Unknown(Cause { kind: CauseKind::Unsupported, .. }), .. }) => {
+                return outcome;
+            }
+            Some(other) => return other.clone(),
+            None => {}
+        }
+        let (reading, result) = (readings[0], brief(&self.history.operation(example).output));
+        let detail = format!(
+            "`{}`: if {result} is the {reading} value, the history is violated; state it with the model option \
+             `{RESULTS}={reading}`, or set `{RESULTS}=ignored`",
+            words(self.history, example),
+        );
+        let unknown = others.into_iter().next().map(|other| other.violated).unwrap_or_default();
+        Outcome { verdict: Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail }), unknown, ..outcome }
+    }
+}
+
+impl Outcome {
+    fn doubting(self, doubts: &[(Value, String)]) -> Self {
+        let Some((_, detail)) = doubts.iter().find(|(key, _)| self.violated.binary_search(key).is_ok()) else {
+            return self;
+        };
+        let keys: Vec<Value> = doubts.iter().map(|(key, _)| key.clone()).collect();
+        self.excusing(&keys, detail)
+    }
+}

@@ -1,0 +1,93 @@
+//! Isolation levels and consistency levels coincide at the top: a history of transactions is linearizable if it is strict
+//! serializable, and sequential if it is strong session serializable. Each question goes to the engine that suits the
+//! operations, whichever name it was asked by.
+
+use super::Prepared;
+use crate::budget::Budget;
+use crate::history::Value;
+use crate::isolation::{IsolationAnalysis, Level, LevelScope};
+use crate::models::{AnyModel, ListAppend, MultiRegister, Unsupported};
+use crate::properties::{Decide, Object, PropertyEntry, Subject, linearizability, sequential};
+use crate::rounds::decide_all;
+use crate::verdict::{Cause, CauseKind, Verdict};
+
+impl Prepared<'_> {
+    pub(super) fn has_transactions(&self) -> bool {
+        self.history.functions().iter().any(|name| name == "txn")
+    }
+
+    /// The verdict of the isolation engine; `None` if the question is not one for it.
+    pub(super) fn of_transactions(
+        &self,
+        property: &PropertyEntry,
+        model: &dyn AnyModel,
+        budget: &Budget,
+    ) -> Option<Verdict> {
+        if !self.has_transactions() {
+            return None;
+        }
+        let is_transactional = model.as_any().is::<MultiRegister>() || model.as_any().is::<ListAppend>();
+        let level = match (property.decide, property.id) {
+            (Decide::Transactions(level), _) => return Some(self.isolation(level, budget)),
+            (_, "linearizable") if is_transactional => Level::find("strict-serializable")?,
+            (_, "sequential") if is_transactional => Level::find("strong-session-serializable")?,
+            _ => return None,
+        };
+        match self.isolation(level, budget) {
+            // The general search needs no distinct values, and it compares reads with the initial state.
+            Verdict::Unknown(Cause { kind: CauseKind::Unsupported, .. }) => None,
+            Verdict::Violated(mut examples) => {
+                // Fingerprints in baselines include the function of this operation.
+                examples.iter_mut().for_each(|example| example.failed_at = example.operations.last().copied());
+                Some(Verdict::Violated(examples))
+            }
+            verdict => Some(verdict),
+        }
+    }
+
+    fn isolation(&self, level: &Level, budget: &Budget) -> Verdict {
+        let analysis = self.transactions.get_or_init(|| {
+            let given = self.query.options.iter().rfind(|option| option.0 == "initial").map(|option| &option.1);
+            let default = self.query.start_is_known.then_some(&Value::Nil);
+            IsolationAnalysis::new(self.history, given.or(self.history.initial()).or(default))
+        });
+        match analysis {
+            Ok(analysis) => analysis.judge(level, budget),
+            Err(Unsupported(detail)) => {
+                Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail: detail.clone() })
+            }
+        }
+    }
+
+    /// The verdicts on a level if each operation is a transaction of its own. Strict serializable is then linearizable,
+    /// strong session serializable is sequential, and serializable means that any order will do. Each of them implies the
+    /// levels that are weaker.
+    pub(super) fn single_operations(&self, level: &Level, subject: &Subject<'_>, budget: &Budget) -> Vec<Verdict> {
+        let each = |subject: &Subject<'_>| {
+            let decide = |object: &Object, share: &Budget| linearizability::decide(subject, object, share);
+            decide_all(&self.objects, budget, self.query.fail_fast, decide)
+        };
+        let mut verdicts = each(subject);
+        let holds = |verdict: &Verdict| matches!(verdict, Verdict::Holds(_));
+        let mut stronger = "strict-serializable";
+        if level.scope != LevelScope::Time && !verdicts.iter().all(holds) {
+            (stronger, verdicts) = match level.scope {
+                LevelScope::Plain => {
+                    let history = &self.history.without_order();
+                    ("serializable", each(&Subject { history, ..*subject }))
+                }
+                _ => ("strong-session-serializable", self.of_each(&sequential::decide(subject, budget))),
+            };
+        }
+        let is_equal = Level::find(stronger).is_some_and(|stronger| level.implies(stronger));
+        let weaken = |verdict| match verdict {
+            Verdict::Violated(_) if !is_equal => {
+                let id = level.id;
+                let detail = format!("the history is not {stronger}; {id} can be decided only for `txn` operations");
+                Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail })
+            }
+            verdict => verdict,
+        };
+        verdicts.into_iter().map(weaken).collect()
+    }
+}

@@ -1,0 +1,67 @@
+//! What a verdict does not say: that the history tested nothing, or that something in it was not judged.
+
+use super::Prepared;
+use crate::explain::words;
+use crate::history::{Action, OPEN, Operation, Status};
+use crate::properties::{self, Subject, TimeUse, invariants};
+
+impl Prepared<'_> {
+    /// What a reader of the verdict on a property should know, one sentence each.
+    pub fn warnings(&self, property: &str) -> Vec<String> {
+        let Some(property) = properties::find(property) else { return Vec::new() };
+        let history = self.history;
+        let mut warnings = Vec::new();
+        if self.observes_nothing() {
+            warnings.push("no read returned, so nothing was tested".to_owned());
+        }
+        if (property.time != TimeUse::None || property.id == "strongest") && self.has_one_time() {
+            warnings.push(
+                "all calls and returns have the same time, so no operation precedes one of another process".to_owned(),
+            );
+        }
+        for &index in &self.recorded.unchecked {
+            let (function, model) = (history.function(index as usize), self.entry.id);
+            warnings.push(format!(
+                "the model {model} does not check the results of `{function}`, as in `{}`",
+                words(history, index)
+            ));
+        }
+        let subject = Subject { history, model: &*self.model, objects: &self.objects, shrink: self.query.shrink };
+        warnings.extend(invariants::tolerated(&subject, property.id));
+        warnings
+    }
+
+    /// How results were interpreted for which the model has no rule, one sentence each.
+    pub fn assumptions(&self) -> Vec<String> {
+        let refused = self.recorded.refused.first().map(|&index| {
+            let (example, count) = (words(self.history, index), self.recorded.refused.len());
+            format!("a change that returned false did not happen, as in `{example}` ({count} in all)")
+        });
+        let stored = "a write stored the value that it returned, not the one that it was called with";
+        refused.into_iter().chain(self.recorded.stores_results.then(|| stored.to_owned())).collect()
+    }
+
+    /// Whether changes returned, but no operation that shows the state.
+    fn observes_nothing(&self) -> bool {
+        let history = self.history;
+        let has_result = |name: &str| self.entry.function(name).is_none_or(|function| function.has_result());
+        let has_result: Vec<bool> = history.functions().iter().map(has_result).collect();
+        let observes = |(index, op): (u32, &Operation)| match history.steps().of(index as usize) {
+            Some(steps) => steps.iter().any(|step| step.action == Action::Read),
+            None => {
+                has_result[op.function as usize]
+                    && (!op.output.is_nil() || self.model.only_reads(history, index).unwrap_or(true))
+            }
+        };
+        // Locks are tested by the order of their changes alone.
+        let has_reads = self.entry.functions.iter().any(|function| function.has_result());
+        let mut returned = (0..).zip(history.operations()).filter(|(_, op)| op.status == Status::Ok).peekable();
+        has_reads && !self.recorded.checks_results && returned.peek().is_some() && !returned.any(observes)
+    }
+
+    fn has_one_time(&self) -> bool {
+        let [first, rest @ ..] = self.history.operations() else { return false };
+        let is_then = |op: &Operation| op.call == first.call && (op.ret == first.call || op.ret == OPEN);
+        is_then(first) && rest.iter().all(is_then) && rest.iter().any(|op| op.process != first.process)
+    }
+}
