@@ -8,7 +8,7 @@ use super::args::{Global, Reporting};
 use super::exit::{BUG, INCONCLUSIVE, INTERRUPTED as INTERRUPT};
 use super::output::{Destinations, Known, complain};
 use super::progress::Display;
-use crate::outcome::Report;
+use crate::outcome::{FullReport, Report};
 use crate::pipeline::{self, Context, Limits};
 use causet_checkers::verdict::CauseKind;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -60,17 +60,17 @@ pub(super) fn code(code: u8) -> u8 {
 
 /// Runs a verb within the limits and writes its report. Everything that the work adds to [`Known`] is reported, even if
 /// the work is stopped or returns an error.
-pub(super) fn report(
+pub(super) fn report<R: Into<FullReport>>(
     command: &str,
     reporting: &Reporting,
     global: &Global,
-    work: impl FnOnce(&Context, &Known) -> Result<Report, String>,
+    work: impl FnOnce(&Context, &Known) -> Result<R, String>,
 ) -> Result<u8, String> {
     let destinations = Destinations::new(reporting, global)?;
     let known = Known::new(&Report::new(command));
     let report = within(global, destinations.emergency(&known), |context| work(context, &known));
     Ok(match report {
-        Ok(report) => destinations.deliver(&report),
+        Ok(report) => destinations.deliver(&report.into()),
         Err(message) => destinations.refuse(known.take(), message),
     })
 }

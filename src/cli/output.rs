@@ -5,7 +5,7 @@ use super::args::{Color, Global, Reporting};
 use super::exit;
 use super::progress::Display;
 use crate::formats::input;
-use crate::outcome::{Answer, InputError, Report, Unknown};
+use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report, Unknown};
 use crate::pipeline::{Done, OutputFile, Progress};
 use crate::registry::no_such;
 use crate::report::{self, Look, Renderer, Syntax};
@@ -69,6 +69,15 @@ pub(super) fn complain(text: &str) {
     report::tame(&mut text);
     let _ = write!(line, "{red}error{red:#}: {text}");
     note(&line);
+}
+
+/// Prints the warnings of a report on standard error, for runs that do not show its text.
+fn warn_of(report: &FullReport) {
+    for remark in report.remarks.iter().filter(|remark| remark.kind == RemarkKind::Warning) {
+        let mut line = format!("warning: {}: {}", remark.input, remark.text);
+        report::tame(&mut line);
+        note(&line);
+    }
 }
 
 /// Names everything that has the same error in one line.
@@ -154,9 +163,12 @@ impl Destinations {
     }
 
     /// Writes every report, prints the errors, and returns the exit code.
-    pub(super) fn deliver(&self, report: &Report) -> u8 {
+    pub(super) fn deliver(&self, report: &FullReport) -> u8 {
         let mut code = exit::code(report, &self.asked);
         complain_of(&report.errors);
+        if !self.reports.iter().any(|(renderer, path)| renderer.entry.id == "text" && path.is_none()) {
+            warn_of(report);
+        }
         for (renderer, path) in &self.reports {
             let display = Display::start(self.look.verbosity < 0);
             display.at(&format!("writing {}", renderer.entry.id), Done::Begun);
@@ -164,7 +176,7 @@ impl Destinations {
                 None => self.look,
                 Some(_) => Look { width: usize::MAX, height: None, ..self.look },
             };
-            let mut text = renderer.render(report, &look);
+            let mut text = renderer.render_full(report, &look);
             let summary = renderer.summary.map(|summary| report::inert(&summary(report), Syntax::Text).into_owned());
             let summary = summary.map_or(Ok(()), |summary| put_summary(&summary, &mut text));
             let mut failures: Vec<String> = summary.err().into_iter().collect();
@@ -206,7 +218,7 @@ impl Destinations {
     }
 
     /// Reports invalid arguments as an error in every requested report.
-    pub(super) fn refuse(&self, mut report: Report, message: String) -> u8 {
+    pub(super) fn refuse(&self, mut report: FullReport, message: String) -> u8 {
         report.errors.push(InputError { path: "command line".to_owned(), position: None, message });
         self.deliver(&report)
     }
@@ -214,25 +226,25 @@ impl Destinations {
 
 /// The partial result of a run, in parts: they are only merged if the run can't end as it should.
 #[derive(Clone)]
-pub(super) struct Known(Arc<Mutex<Vec<Report>>>);
+pub(super) struct Known(Arc<Mutex<Vec<FullReport>>>);
 
 impl Known {
     pub(super) fn new(report: &Report) -> Self {
-        Self(Arc::new(Mutex::new(vec![report.clone()])))
+        Self(Arc::new(Mutex::new(vec![report.clone().into()])))
     }
 
-    fn parts(&self) -> MutexGuard<'_, Vec<Report>> {
+    fn parts(&self) -> MutexGuard<'_, Vec<FullReport>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn take(&self) -> Report {
-        let mut all = Report::default();
+    pub(super) fn take(&self) -> FullReport {
+        let mut all = FullReport::default();
         std::mem::take(&mut *self.parts()).into_iter().for_each(|part| all.merge(part));
         all
     }
 
-    pub(super) fn keep(&self, part: &Report) {
-        self.parts().push(part.clone());
+    pub(super) fn keep(&self, part: impl Into<FullReport>) {
+        self.parts().push(part.into());
     }
 }
 
@@ -269,9 +281,9 @@ mod tests {
             Report { errors: vec![error], ..Report::new("check") }
         };
         let known = Known::new(&part("a"));
-        known.keep(&part("b"));
+        known.keep(part("b"));
         assert_eq!(known.clone().take().errors, [part("a").errors, part("b").errors].concat());
-        known.keep(&part("a"));
+        known.keep(part("a"));
         let (look, asked) = (Look { width: 80, ..Look::default() }, Reporting::default());
         let destinations = Destinations { reports: Vec::new(), look, asked };
         assert_eq!(destinations.emergency(&known)("timeout", "the limit of 1s was hit"), exit::USAGE);

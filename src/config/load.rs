@@ -45,7 +45,7 @@ pub fn load(path: &Path) -> Result<Loaded, InputError> {
 /// Parses the text of a configuration.
 pub fn parse(path: &Path, text: String) -> Result<Loaded, InputError> {
     let mut loaded = Loaded { path: path.to_owned(), text, config: Config::default() };
-    match toml::from_str(&loaded.text) {
+    match super::at_least::parse(&loaded.text) {
         Ok(config) => {
             loaded.config = config;
             Ok(loaded)
@@ -97,8 +97,8 @@ fn explain(message: &str, at: &str) -> String {
     match quoted.split_first() {
         Some((word, known)) if is_unknown => {
             let what = if message.starts_with("unknown field") { "key" } else { "value" };
-            let known: Vec<String> = known.iter().map(|&known| known.to_owned()).collect();
-            format!("unknown {what} `{word}`{}", crate::registry::suggest(word, known.iter().map(String::as_str)))
+            let of_check = known.contains(&"property").then_some(super::at_least::KEY);
+            format!("unknown {what} `{word}`{}", crate::registry::suggest(word, known.iter().copied().chain(of_check)))
         }
         _ => message.trim().replace('\n', "; "),
     }

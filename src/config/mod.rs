@@ -3,6 +3,7 @@
 //! The types here are the keys of the file. An unknown key is an error with its line and a suggestion. Ids (models,
 //! detectors, …) and expressions are resolved by [`crate::pipeline`]; [`Loaded`] knows the position of each.
 
+mod at_least;
 mod lists;
 mod load;
 pub mod units;
@@ -88,7 +89,7 @@ pub struct Check {
     pub model: Option<Spanned<String>>,
     /// Options of the model by name.
     pub model_option: BTreeMap<String, Spanned<toml::Value>>,
-    /// The ids of the properties; none: linearizable.
+    /// The ids of the properties, including that of `at-least`; none: linearizable, or what a Jepsen run promises.
     #[serde(deserialize_with = "lists::spanned")]
     pub property: Vec<Spanned<String>>,
     /// Whether a Jepsen value that is a pair means `[key value]`.

@@ -5,7 +5,7 @@
 
 use super::lines::At;
 use super::{KeyMode, Reading};
-use causet_checkers::history::{Complete, Completion, HistoryBuilder, Value};
+use causet_checkers::history::{Complete, Completion, HistoryBuilder, Malformed, Value};
 use foldhash::{HashMap, HashMapExt};
 use std::sync::Arc;
 
@@ -51,6 +51,8 @@ pub(super) struct Events {
     invoked: bool,
     held: Vec<Event>,
     calls: Calls,
+    /// Events that may be mere messages: `:info` without a value, of a process that has called nothing.
+    messages: Vec<Event>,
 }
 
 impl Events {
@@ -60,7 +62,7 @@ impl Events {
             KeyMode::Tuple => Some(true),
             KeyMode::None => Some(false),
         };
-        Self { tuples, invoked: false, held: Vec::new(), calls: Calls::default() }
+        Self { tuples, invoked: false, held: Vec::new(), calls: Calls::default(), messages: Vec::new() }
     }
 
     pub(super) fn push(&mut self, mut event: Event, into: &mut Reading) {
@@ -97,6 +99,16 @@ impl Events {
         }
         self.tuples.get_or_insert(true);
         self.release(into);
+        // Tests have clients log such events as the nemesis does. If the function is ever called, a call was lost instead.
+        for Event { at, process, function, .. } in self.messages {
+            let function = function.as_deref().unwrap_or_default().to_owned();
+            match into.history.has_function(&function) {
+                true => {
+                    into.skipped.push(at, Malformed::NotCalled { process: process.to_string(), function }.to_string());
+                }
+                false => into.ignored.nemesis += 1,
+            }
+        }
     }
 
     fn release(&mut self, into: &mut Reading) {
@@ -107,6 +119,12 @@ impl Events {
 
     fn feed(&mut self, event: Event, into: &mut Reading) {
         let at = event.at;
+        let is_bare = event.kind == Kind::Info && event.value.is_nil();
+        let is_new = |function: &str| !into.history.has_function(function);
+        if is_bare && event.function.as_deref().is_some_and(is_new) && into.history.open_input(&event.process).is_none()
+        {
+            return self.messages.push(event);
+        }
         if let Err(reason) = self.take(event, &mut into.history) {
             into.skipped.push(at, reason);
         }
@@ -132,6 +150,10 @@ impl Events {
             history.invoke(&process, &function, key.clone(), value, time).map_err(|bad| bad.to_string())?;
             self.calls.called(&process, Some(function), key);
             return Ok(());
+        }
+        let is_split = kind == Kind::Ok || self.tuples != Some(true);
+        if is_split {
+            take_late_input(history, &process, &function, kind, &value);
         }
         let completion = match kind {
             Kind::Ok => {
@@ -199,6 +221,21 @@ pub(super) fn brief(value: &Value) -> String {
     }
 }
 
+/// Clients that choose the value of a change themselves record it only in the completion, and Knossos takes it from there.
+/// With `:info` or `:fail`, a keyword is the error instead.
+pub(super) fn take_late_input(history: &mut HistoryBuilder, process: &str, function: &str, kind: Kind, value: &Value) {
+    let is_value = match value {
+        Value::Nil | Value::Bool(_) => false,
+        Value::Str(text) => kind == Kind::Ok && !text.trim_start_matches(':').eq_ignore_ascii_case("ok"),
+        _ => true,
+    };
+    let is_change =
+        matches!(function, "write" | "add" | "enqueue" | "push" | "insert" | "transfer" | "cas" | "broadcast");
+    if is_value && is_change && history.open_input(process).is_some_and(Value::is_nil) {
+        history.set_open_input(process, value.clone());
+    }
+}
+
 /// The output of a completion. Many clients repeat the input as the output; such a value is dropped, unless the model
 /// could use it as a response: a success flag, an offset, or a token.
 pub(super) fn unless_repeated(function: &str, value: Value, input: Option<&Value>) -> Value {
@@ -213,9 +250,8 @@ pub(super) fn unless_repeated(function: &str, value: Value, input: Option<&Value
 fn output(function: &str, value: Value, input: Option<&Value>) -> Value {
     match function {
         "cas" => Value::Bool(value.as_bool().unwrap_or(true)),
-        "write" => Value::Nil,
-        "add" | "append" | "put" | "remove" | "delete" | "enqueue" | "push" | "insert" | "transfer" | "acquire"
-        | "release"
+        "write" | "broadcast" | "add" | "append" | "put" | "remove" | "delete" | "enqueue" | "push" | "insert"
+        | "transfer" | "acquire" | "release"
             if Some(&value) == input =>
         {
             Value::Nil
@@ -414,7 +450,7 @@ pub(super) mod testing {
 
 #[cfg(test)]
 mod tests {
-    use super::testing::{check, read_as, shown};
+    use super::testing::{check, check_skips, read_as, shown};
     use super::*;
     use crate::formats::jepsen_edn;
 
@@ -489,6 +525,19 @@ mod tests {
         let (history, skipped, _) = read_as(&jepsen_edn::FORMAT, text.as_bytes(), KeyMode::Auto);
         assert_eq!(shown(&history), ["0 read 1: null -> null [1..open]"]);
         assert!(skipped.first()[0].reason.contains("key of the call, 1, found 2"), "{skipped:?}");
+    }
+
+    #[test]
+    fn a_message_of_a_client_is_no_operation() {
+        let text = |f: &str| format!("{{:process 1, :type :info, :f {f}}}\n{}", history(&[(":write", "3", "3")]));
+        check(&jepsen_edn::FORMAT, &text(":start-logging"), &["0 write 3 -> null [1..2]"]);
+        check_skips(&jepsen_edn::FORMAT, text(":write"), 1, &[("line 1, byte 0", "never called")]);
+    }
+
+    #[test]
+    fn a_value_may_come_with_the_completion() {
+        check(&jepsen_edn::FORMAT, &history(&[(":enqueue", "nil", "3")]), &["0 enqueue 3 -> null [1..2]"]);
+        check(&jepsen_edn::FORMAT, &history(&[(":write", "nil", ":ok")]), &["0 write null -> \":ok\" [1..2]"]);
     }
 
     #[test]

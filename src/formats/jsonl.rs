@@ -4,7 +4,7 @@
 //! builder in order. Events and complete operations go to separate builders, because the type of a mixed file is known
 //! only at the end.
 
-use super::events::{Calls, Kind, same_transaction, unless_repeated};
+use super::events::{Calls, Kind, same_transaction, take_late_input, unless_repeated};
 use super::jsonl_line::{Record, Says, Strings, parse_line};
 use super::lines::{At, Lines, MAX_LINE, Piece, each_line};
 use super::values::{Bad, Json, write_json};
@@ -250,6 +250,7 @@ impl Tables {
             return Ok(());
         }
         self.calls.check_key(process, key.as_ref().filter(|key| !key.is_nil()))?;
+        take_late_input(builder, process, function, kind, &value);
         let completion = match kind {
             Kind::Ok => {
                 let input = builder.open_input(process);

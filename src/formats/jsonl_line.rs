@@ -3,7 +3,7 @@
 use super::events::{Kind, brief, same_transaction};
 use super::lines::At;
 use super::values::{Bad, Json};
-use causet_checkers::history::{Complete, Completion, Value};
+use causet_checkers::history::{Complete, Completion, OPEN, Value};
 use std::borrow::Cow;
 use std::sync::Arc;
 
@@ -204,7 +204,7 @@ impl<'a> Fields<'a> {
                         misnamed(&self.unknown, missing)?;
                     }
                 }
-                let ret = self.ret.map_or(Ok(None), |ret| nanoseconds("return", &ret))?;
+                let ret = self.ret.map_or(Ok(None), |ret| return_time(&ret))?;
                 if self.value.is_some() {
                     return Err("expected `input` and `output` in a complete operation, not `value`".into());
                 }
@@ -215,6 +215,7 @@ impl<'a> Fields<'a> {
                     (Some((_, status)), _) => {
                         return Err(format!("expected ok, fail or info as `status`, found {status}"));
                     }
+                    (None, None | Some(Value::Nil)) if ret == Some(OPEN) => Completion::Info,
                     (None, Some(output)) => Completion::Ok(output),
                     (None, None) if ret.is_some() => Completion::Ok(Value::Nil),
                     (None, None) => Completion::Info,
@@ -252,6 +253,17 @@ fn text<'a>(json: &mut Json<'a>, name: &str) -> Result<Option<Cow<'a, str>>, Wro
         Value::Nil => Ok(None),
         number @ (Value::Int(_) | Value::BigInt(_)) => Ok(Some(number.to_string().into())),
         other => Err(Wrong { at: None, reason: format!("expected text as `{name}`, found {}", brief(&other)) }),
+    }
+}
+
+/// The time of a return. Users of Porcupine record a timeout as a return at the largest integer of their language.
+fn return_time(value: &Value) -> Result<Option<i64>, String> {
+    const MAX_SAFE_INTEGER: i64 = (1 << 53) - 1;
+    match value {
+        Value::Int(MAX_SAFE_INTEGER) => Ok(Some(OPEN)),
+        Value::BigInt(digits) if !digits.starts_with('-') && digits.len() <= 20 => Ok(Some(OPEN)),
+        Value::Float(time) if time.get() >= OPEN as f64 => Ok(Some(OPEN)),
+        other => nanoseconds("return", other),
     }
 }
 

@@ -26,6 +26,7 @@ mod jaeger_json_write;
 mod jepsen_edn;
 mod jepsen_json;
 mod jepsen_log;
+pub(crate) mod jepsen_run;
 mod joined;
 mod json;
 mod json_cursor;

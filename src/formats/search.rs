@@ -2,9 +2,10 @@
 
 use super::ignore::{HIDDEN, IgnoreRules};
 use super::input::InputPlace;
+use super::jepsen_run::{self, RunFiles};
 use super::{cobra, rotation};
-use crate::outcome::{EMPTY_FOLDER, InputError};
-use std::collections::BTreeSet;
+use crate::outcome::{EMPTY_FOLDER, EMPTY_RUN, InputError};
+use std::collections::{BTreeSet, VecDeque};
 use std::path::{Component, Path, PathBuf};
 
 /// Returns the inputs in the order of the arguments. Files from folders and globs are sorted by path, without hidden
@@ -24,8 +25,9 @@ pub fn expand(
             Search { ignore, go_on, files: vec![], ignored: vec![], errors: vec![], entered: BTreeSet::new() };
         let named = !path.is_dir();
         if !named {
-            search.folder(path, usize::MAX);
-            if search.files.is_empty() && search.errors.is_empty() && go_on() {
+            search.folder(path, usize::MAX, true);
+            let is_explained = search.ignored.iter().any(|(_, rule)| rule == EMPTY_RUN);
+            if search.files.is_empty() && search.errors.is_empty() && !is_explained && go_on() {
                 search.ignored.push((path.to_owned(), EMPTY_FOLDER.to_owned()));
             }
         } else if path.exists() || !is_glob(argument) {
@@ -99,10 +101,11 @@ impl Search<'_> {
         }
     }
 
-    /// Adds the files in a folder, up to `depth` levels deep, sorted by path.
-    fn folder(&mut self, folder: &Path, depth: usize) {
-        let mut todo = vec![(folder.to_owned(), depth)];
-        while let Some((folder, depth)) = todo.pop()
+    /// Adds the files in a folder, up to `depth` levels deep, sorted by path. With `knows_runs`, the folder of a Jepsen
+    /// run counts as its history; a glob says by itself which files it means.
+    fn folder(&mut self, folder: &Path, depth: usize, knows_runs: bool) {
+        let mut todo = VecDeque::from([(folder.to_owned(), depth)]);
+        while let Some((folder, depth)) = todo.pop_back()
             && (self.go_on)()
         {
             let entries = folder.canonicalize().and_then(|real| match self.entered.insert(real) {
@@ -112,13 +115,21 @@ impl Search<'_> {
             let mut entries: Vec<PathBuf> = entries.unwrap_or_else(|error| self.fail(&folder, &error));
             // Reverse order, because the stack visits the last folder first.
             entries.sort_by(|a, b| b.cmp(a));
-            for path in entries {
+            let run = RunFiles::of(&entries).filter(|_| knows_runs);
+            if run.is_some_and(|run| run.history().is_none()) {
+                self.ignored.push((folder, EMPTY_RUN.to_owned()));
+            }
+            for path in entries.iter().cloned() {
+                let is_of_run = run.is_some_and(|run| !run.is_input(&path)) || jepsen_run::is_dead_link(&path);
                 let is_hidden = path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"."));
                 match path.metadata() {
                     _ if is_hidden => self.ignored.push((path, HIDDEN.to_owned())),
+                    _ if is_of_run => self.ignored.push((path, jepsen_run::RULE.to_owned())),
                     Ok(about) if about.is_dir() => match self.ignore.rule(&path, false) {
                         Some(rule) => self.ignored.push((path, rule.to_owned())),
-                        None if depth > 1 => todo.push((path, depth - 1)),
+                        // Last of all, so that a run is known by its own name.
+                        None if depth > 1 && jepsen_run::is_link(&path) => todo.push_front((path, depth - 1)),
+                        None if depth > 1 => todo.push_back((path, depth - 1)),
                         None => {}
                     },
                     Ok(about) if about.is_file() => self.file(path, false),
@@ -153,7 +164,7 @@ impl Search<'_> {
         // Braces may contain a path separator.
         let is_deep = pattern.contains("**") || pattern.contains('{');
         let depth = if is_deep { usize::MAX } else { parts.len() - fixed.components().count() };
-        self.folder(from, depth);
+        self.folder(from, depth, false);
         let relative = |path: PathBuf| path.strip_prefix("./").map(Path::to_owned).unwrap_or(path);
         let fits = |path: &Path| matcher.is_match(path) || matcher.is_match(Path::new(".").join(path));
         self.files = std::mem::take(&mut self.files).into_iter().map(relative).filter(|path| fits(path)).collect();

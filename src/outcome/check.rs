@@ -122,6 +122,13 @@ pub struct Violation {
     pub faults: Vec<FaultDuring>,
 }
 
+impl Violation {
+    /// The steps of the argument, each with the number of cases that it is nested in.
+    pub(crate) fn steps(&self) -> impl Iterator<Item = (&Reason, usize)> {
+        self.because.iter().zip(verdict::case_depths(self.because.iter().map(|step| &*step.kind)))
+    }
+}
+
 /// One operation of a counterexample.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct ViolatingOperation {

@@ -25,6 +25,9 @@ impl fmt::Display for InputError {
 /// The rule that ignores a folder without files. Whoever names one expects data in it, so it never passes.
 pub const EMPTY_FOLDER: &str = "empty folder";
 
+/// The rule that ignores a Jepsen run that ended before its first operation. It never passes either.
+pub(crate) const EMPTY_RUN: &str = "jepsen run without a history";
+
 /// What became of an input.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]

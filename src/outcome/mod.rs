@@ -10,6 +10,7 @@ mod fault;
 mod filtered;
 mod finding;
 mod fingerprint;
+mod full;
 mod gate;
 mod input;
 mod issue;
@@ -34,7 +35,9 @@ pub use fault::{FaultDuring, FaultWindow};
 pub use filtered::{Extent, FilterFlag, Filtered};
 pub use finding::{Evidence, Finding, Severity};
 pub use fingerprint::{fingerprint, path_from};
+pub use full::{FullReport, Remark, RemarkKind};
 pub use gate::{Excuse, ExcuseKind, Expectation, Gap, Gate, Warning};
+pub(crate) use input::EMPTY_RUN;
 pub use input::{EMPTY_FOLDER, Ignored, InputAccount, InputError, InputState, Skip, Skipped};
 pub use issue::{Difference, Issue, distinct};
 pub use order::{Concurrent, Evidenced, Order, Pair, SpanEvent, Step};
@@ -201,7 +204,7 @@ impl Report {
             Some(_) if self.gate.is_some() => Some(Answer::Holds),
             _ => None,
         };
-        let is_vacant = |input: &InputAccount| input.ignored_by.as_deref() == Some(EMPTY_FOLDER);
+        let is_vacant = |input: &InputAccount| matches!(input.ignored_by.as_deref(), Some(EMPTY_FOLDER | EMPTY_RUN));
         let vacant = self.inputs.iter().any(is_vacant).then_some(Answer::Empty);
         let errors = (!self.errors.is_empty()).then_some(Answer::Error);
         let failed = match &self.lab {

@@ -3,18 +3,20 @@
 use super::clocks::KnownOrder;
 use super::read::read_streams;
 use super::suggest::suggestion;
+use super::workload::Workload;
 use super::{Context, Data, Done, Inputs, Limits, OperationOrder, faults};
 use crate::causal::{place, span_ref};
 use crate::config::FailOn;
 use crate::extract::Rule;
 use crate::formats::input;
 use crate::outcome::{
-    Answer, CheckResult, Circumstances, InputAccount, InputError, LevelAnswer, Measured, Report, Unknown, path_from,
+    Answer, CheckResult, Circumstances, FullReport, InputAccount, InputError, LevelAnswer, Measured, RemarkKind,
+    Report, Unknown, path_from,
 };
 use crate::store::{ReadPosition, SpanStore};
 use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
-use causet_checkers::properties::{Standing, overall};
+use causet_checkers::properties::{self, Standing, overall};
 use causet_checkers::verdict::Verdict;
 use causet_checkers::{Clocks, Outcome, Prepared, Query, QueryError, Shrink, prepare};
 use std::path::{Path, PathBuf};
@@ -81,65 +83,112 @@ impl Default for CheckOptions {
     }
 }
 
-/// Checks each history, and the operations of all traces together.
-pub fn check(data: &Data, options: &CheckOptions, context: &Context) -> Report {
-    let mut report = data.report("check");
-    for (input, history) in &data.histories {
-        options.history(history, &data.inputs[*input], data.spans.inputs(), context, &mut report);
+/// A check with all its options. [`CheckOptions`] can't get another field without breaking programs that construct it, so
+/// further options go here.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct CheckRequest {
+    /// The model, the properties and the limits.
+    pub options: CheckOptions,
+    /// Whether what a workload promises replaces `options.properties`: for the folder of a Jepsen or Maelstrom run, and for
+    /// operations that only one workload has.
+    pub follows_workload: bool,
+}
+
+impl From<CheckOptions> for CheckRequest {
+    fn from(options: CheckOptions) -> Self {
+        Self { options, follows_workload: false }
     }
-    if !data.traces.is_empty() {
-        let named = |name: &dyn Fn(&str) -> String| {
-            data.traces.iter().map(|traces| name(&traces.path)).collect::<Vec<_>>().join(", ")
-        };
-        let traces = Source {
-            input: &named(&str::to_owned),
-            known_as: &named(&|path| known_as(&options.folder, path)),
-            files: &[],
+}
+
+impl CheckRequest {
+    /// Checks each history, and the operations of all traces together.
+    pub fn check(&self, data: &Data, context: &Context) -> FullReport {
+        let mut report = FullReport::from(data.report("check"));
+        for (input, history) in &data.histories {
+            self.history(history, &data.inputs[*input], data, context, &mut report);
+        }
+        if !data.traces.is_empty() {
+            let named = |name: &dyn Fn(&str) -> String| {
+                data.traces.iter().map(|traces| name(&traces.path)).collect::<Vec<_>>().join(", ")
+            };
+            let traces = Source {
+                input: &named(&str::to_owned),
+                known_as: &named(&|path| known_as(&self.options.folder, path)),
+                lost: data.traces.iter().find_map(InputAccount::lost),
+                ..Source::default()
+            };
+            self.options.spans(&data.spans, traces, context, &mut report);
+        }
+        if context.stopped().is_none() {
+            faults::note(&mut report, context);
+        }
+        report
+    }
+
+    /// Reads and checks one input after the other, so that only one is in memory. Rotated files count as one input. `done`
+    /// receives a report with the errors in the paths, and then the report of each input.
+    pub fn check_each(&self, inputs: &Inputs, context: &Context, mut done: impl FnMut(&FullReport)) -> FullReport {
+        let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
+        let mut report = FullReport::from(Report { errors, ..Report::new("check") });
+        done(&report);
+        self.check_places(&places, inputs, context, |part| {
+            done(&part);
+            report.append(part);
+        });
+        // If the limit was reached before the format of any input was recognized, no result has it as its cause.
+        if report.results.iter().all(|result| result.answer != Answer::Unknown) {
+            report.cause = context.stopped();
+        }
+        report
+    }
+
+    /// Reads and checks the files of one stream after the other.
+    pub(super) fn check_places(
+        &self,
+        places: &[input::InputPlace],
+        how: &Inputs,
+        context: &Context,
+        mut done: impl FnMut(FullReport),
+    ) {
+        for (at, data) in read_streams(places, how, context).enumerate() {
+            let progress = if places.len() > 1 { Done::Items(at as u64, places.len() as u64) } else { Done::Begun };
+            context.at("checking", progress);
+            done(self.check(&data, context));
+        }
+    }
+
+    /// Checks the history of one input of the data.
+    pub(super) fn history(
+        &self,
+        history: &History,
+        input: &InputAccount,
+        data: &Data,
+        context: &Context,
+        report: &mut FullReport,
+    ) {
+        let workload = Workload::of(history, data.origins.get(&input.path), &self.options, self.follows_workload);
+        let mut options = self.options.clone();
+        options.model = options.model.or(workload.model);
+        if !workload.properties.is_empty() {
+            options.properties = workload.properties;
+        }
+        report.remark(&input.path, RemarkKind::Assumption, workload.assumptions);
+        report.remark(&input.path, RemarkKind::Warning, workload.warnings);
+        let source = Source {
+            input: &input.path,
+            known_as: &known_as(&options.folder, &input.path),
+            files: data.spans.inputs(),
             spans: None,
-            lost: data.traces.iter().find_map(InputAccount::lost),
+            lost: input.lost(),
+            model_options: &workload.options,
+            start_is_known: workload.start_is_known,
         };
-        options.spans(&data.spans, traces, context, &mut report);
-    }
-    if context.stopped().is_none() {
-        faults::note(&mut report, context);
-    }
-    report
-}
-
-/// Reads and checks one input after the other, so that only one is in memory. Rotated files count as one input. `done`
-/// receives a report with the errors in the paths, and then the report of each input.
-pub fn check_each(inputs: &Inputs, options: &CheckOptions, context: &Context, mut done: impl FnMut(&Report)) -> Report {
-    let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
-    let mut report = Report { errors, ..Report::new("check") };
-    done(&report);
-    check_places(&places, inputs, options, context, |part| {
-        done(&part);
-        report.inputs.extend(part.inputs);
-        report.results.extend(part.results);
-        report.errors.extend(part.errors);
-    });
-    // If the limit was reached before the format of any input was recognized, no result has it as its cause.
-    if report.results.iter().all(|result| result.answer != Answer::Unknown) {
-        report.cause = context.stopped();
-    }
-    report
-}
-
-/// Reads and checks the files of one stream after the other.
-pub(super) fn check_places(
-    places: &[input::InputPlace],
-    how: &Inputs,
-    options: &CheckOptions,
-    context: &Context,
-    mut done: impl FnMut(Report),
-) {
-    for (at, data) in read_streams(places, how, context).enumerate() {
-        let progress = if places.len() > 1 { Done::Items(at as u64, places.len() as u64) } else { Done::Begun };
-        context.at("checking", progress);
-        done(check(&data, options, context));
+        options.each_property(history, &source, context, report);
     }
 }
 
+#[derive(Default)]
 pub(super) struct Source<'a> {
     pub input: &'a str,
     /// The input's name in fingerprints.
@@ -150,6 +199,10 @@ pub(super) struct Source<'a> {
     pub spans: Option<&'a SpanStore>,
     /// Why operations may be missing, if so.
     pub lost: Option<String>,
+    /// Options of the model that the input implies. Unlike those of the user, they are not part of fingerprints.
+    pub model_options: &'a [(String, Value)],
+    /// Whether the model's initial state is the one that the input began with.
+    pub start_is_known: bool,
 }
 
 impl CheckOptions {
@@ -169,20 +222,13 @@ impl CheckOptions {
             .map_err(|error| error.to_string())
     }
 
-    pub(super) fn history(
+    pub(super) fn each_property(
         &self,
         history: &History,
-        input: &InputAccount,
-        files: &[String],
+        source: &Source<'_>,
         context: &Context,
-        report: &mut Report,
+        report: &mut FullReport,
     ) {
-        let known_as = known_as(&self.folder, &input.path);
-        let source = Source { input: &input.path, known_as: &known_as, files, spans: None, lost: input.lost() };
-        self.each_property(history, &source, context, report);
-    }
-
-    pub(super) fn each_property(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
         let context = context.within(Limits { timeout: self.timeout, ..Limits::default() });
         let lost = source
             .lost
@@ -194,14 +240,15 @@ impl CheckOptions {
             false => self.order.of(history, source.spans).map_err(|missing| Unknown::new("missing-data", missing)),
         };
         let cause = context.stopped().or(lost).or(order.as_ref().err().cloned());
-        let unchecked = match (&cause, history.is_empty()) {
-            (Some(_), _) => Some(Answer::Unknown),
-            (None, true) => Some(Answer::Empty),
-            (None, false) => None,
+        let unchecked = |property: &str| match &cause {
+            Some(_) => Some(Answer::Unknown),
+            None => has_nothing_for(history, property).then_some(Answer::Empty),
         };
+        let options = [source.model_options, &self.model_options].concat();
         let query = Query {
             model: self.model.as_deref(),
-            options: &self.model_options,
+            options: &options,
+            start_is_known: source.start_is_known,
             shrink: self.shrink,
             fail_fast: self.fail_fast,
             budget: Budget {
@@ -214,7 +261,7 @@ impl CheckOptions {
         };
         let order = order.unwrap_or(KnownOrder::Times(Clocks::Exact));
         let mut prepared = None;
-        for property in &self.properties {
+        for property in self.property_ids() {
             let about = Circumstances {
                 check: &self.name,
                 input: source.input,
@@ -223,7 +270,7 @@ impl CheckOptions {
                 property,
                 ..Circumstances::default()
             };
-            let results = match unchecked {
+            let results = match unchecked(property) {
                 Some(answer) => Ok(vec![CheckResult::unchecked(history, answer, cause.clone(), &about)]),
                 None => prepared
                     .get_or_insert_with(|| prepare(history, &query))
@@ -232,14 +279,31 @@ impl CheckOptions {
                     .and_then(|prepared| judge(history, (prepared, &query, &order), &about, source, &context)),
             };
             match results {
-                Ok(results) => report.results.extend(results.into_iter().map(|result| self.counted(result))),
+                Ok(results) => self.add(results, report),
                 Err(error) => {
                     let message = explain(&error, history);
                     report.errors.push(InputError { path: source.input.to_owned(), position: None, message });
                     return;
                 }
             }
+            if let Some(Ok(prepared)) = prepared.as_ref().filter(|_| context.stopped().is_none()) {
+                report.remark(source.input, RemarkKind::Assumption, prepared.assumptions());
+                report.remark(source.input, RemarkKind::Warning, prepared.warnings(property));
+            }
         }
+    }
+
+    /// The ids of the properties, which the user may have given by their names in other tools.
+    fn property_ids(&self) -> impl Iterator<Item = &str> {
+        self.properties.iter().map(|name| properties::find(name).map_or(name.as_str(), |property| property.id))
+    }
+
+    fn add(&self, results: Vec<CheckResult>, report: &mut Report) {
+        // A level that is required has a result of its own, so `strongest` need not explain it too.
+        let is_repeated = |result: &CheckResult| !result.counts && self.property_ids().any(|id| id == result.property);
+        report
+            .results
+            .extend(results.into_iter().filter(|result| !is_repeated(result)).map(|result| self.counted(result)));
     }
 
     /// Whether the verdict can fail the gate, according to `fail-on`.
@@ -331,6 +395,11 @@ fn level_answer(standing: &Standing) -> LevelAnswer {
             _ => Vec::new(),
         },
     }
+}
+
+/// Whether a history has no operation that a property is about. Availability is also about those that failed.
+fn has_nothing_for(history: &History, property: &str) -> bool {
+    history.is_empty() && (history.failed() == 0 || !matches!(property, "available" | "totally-available"))
 }
 
 /// Without a single response, nothing could be wrong, and nothing was checked.

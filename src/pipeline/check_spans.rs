@@ -6,14 +6,14 @@ use crate::causal::Family;
 use crate::config::FailOn;
 use crate::extract::{self, Doubt, Extraction};
 use crate::formats::json_value;
-use crate::outcome::{Answer, CheckResult, InputError, Reason, Report, Unknown};
+use crate::outcome::{Answer, CheckResult, FullReport, InputError, Reason, Unknown};
 use crate::store::SpanStore;
 use causet_checkers::Shrink;
 use causet_checkers::history::{History, Value};
 use std::collections::BTreeSet;
 
 impl CheckOptions {
-    pub(super) fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut Report) {
+    pub(super) fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut FullReport) {
         let mut extraction = extract::extraction(spans, &self.rules, &json_value, None);
         let id = |span: usize| format!("span {:016x}", spans.span(span).id());
         if let Some((span, first, second)) = &extraction.conflict {
@@ -23,7 +23,7 @@ impl CheckOptions {
             report.errors.push(InputError { path: source.input.to_owned(), position: Some(id(*span)), message });
             return;
         }
-        let history = extraction.history();
+        let history = extraction.history().beginning_late();
         let refused = extraction.refused.first().map(|(span, reason)| format!("{}: {reason}", id(*span)));
         let lost = source.lost.or(refused).or_else(|| extraction.blind.first().cloned());
         let idle = || Some(format!("no span matches {}, which is not `optional`", extraction.idle.as_ref()?));
@@ -58,9 +58,14 @@ impl CheckOptions {
         if extraction.disputed().next().is_none() {
             return Vec::new();
         }
-        let mut trusted = Report::default();
+        let mut trusted = FullReport::default();
         let options = Self { shrink: Shrink::Off, fail_fast: false, ..self.clone() };
-        options.each_property(&extraction.history_with_disputed_outputs(), source, context, &mut trusted);
+        options.each_property(
+            &extraction.history_with_disputed_outputs().beginning_late(),
+            source,
+            context,
+            &mut trusted,
+        );
         let (before, after) = (failing_keys(known), failing_keys(&trusted.results));
         let is_new = |key: &Value| [key, &Value::Nil].iter().any(|key| after.contains(key) && !before.contains(key));
         let reason =

@@ -1,6 +1,6 @@
 //! Runs everything in a configuration: checks, detectors and expectations; then applies suppressions and the baseline.
 
-use super::check::{Source, absolute, check_places, known_as};
+use super::check::{Source, absolute, known_as};
 use super::plan::{Plan, beside, key_mode};
 use super::read::read_places;
 use super::{Context, Data, Inputs, faults};
@@ -12,7 +12,8 @@ use crate::formats::input::{self, InputPlace};
 use crate::formats::json_value;
 use crate::gate::{self, baseline, complete, judge::Subject, rules, suppress};
 use crate::outcome::{
-    Answer, Expectation, Finding, Gap, Gate, InputAccount, InputState, Report, Skip, Warning, fingerprint, path_from,
+    Answer, Expectation, Finding, FullReport, Gap, Gate, InputAccount, InputState, Report, Skip, Warning, fingerprint,
+    path_from,
 };
 use crate::store::SpanStore;
 use causet_checkers::history::History;
@@ -23,14 +24,21 @@ use toml::Spanned;
 const AMONG_TRACES: &str =
     "a history among the inputs of [traces] is not checked; name it in the inputs of a [[check]]";
 
-/// Runs a plan. If `inputs` has paths, they replace the inputs of the configuration; of its other fields, only `strict`
-/// and `ignore` are used.
-pub fn gate(plan: &Plan, inputs: &Inputs, context: &Context) -> Report {
+impl Plan {
+    /// Runs the plan. If `inputs` has paths, they replace the inputs of the configuration; of its other fields, only
+    /// `strict` and `ignore` are used.
+    pub fn run(&self, inputs: &Inputs, context: &Context) -> FullReport {
+        gate(self, inputs, context)
+    }
+}
+
+fn gate(plan: &Plan, inputs: &Inputs, context: &Context) -> FullReport {
     let config = plan.loaded.path.display().to_string();
-    let mut report = Report { fail_on: plan.fail_on, ..Report::new("gate") };
+    let mut report = FullReport::from(Report { fail_on: plan.fail_on, ..Report::new("gate") });
     report.gate = Some(Gate { config, ..Gate::default() });
     let inputs = &Inputs { ignore: plan.ignore.and(&inputs.ignore), ..inputs.clone() };
     let mut run = Run { plan, inputs, context, report, checked: BTreeSet::new() };
+    run.warn_of_weak_checks();
     let data = if inputs.paths.is_empty() { run.configured() } else { run.given() };
     if context.stopped().is_none() {
         run.traces(&data);
@@ -52,7 +60,7 @@ struct Run<'a> {
     plan: &'a Plan,
     inputs: &'a Inputs,
     context: &'a Context,
-    report: Report,
+    report: FullReport,
     /// The files that a check has read.
     checked: BTreeSet<PathBuf>,
 }
@@ -68,6 +76,19 @@ impl Run<'_> {
 
     fn warn(&mut self, place: String, message: String) {
         self.report.gate.get_or_insert_default().warnings.push(Warning { place, message });
+    }
+
+    /// `strongest` only fails if no level at all holds.
+    fn warn_of_weak_checks(&mut self) {
+        let loaded = &self.plan.loaded;
+        for check in &loaded.config.checks {
+            let [property] = &check.property[..] else { continue };
+            if property.as_ref() == "strongest" {
+                let place = format!("{}, {}", self.config(), loaded.position(&property.span()));
+                let message = "`strongest` passes if any level holds; require one with `at-least = \"LEVEL\"`";
+                self.warn(place, message.to_owned());
+            }
+        }
     }
 
     /// Resolves inputs of the configuration. An input that matches no file is reported as a gap.
@@ -121,7 +142,7 @@ impl Run<'_> {
     fn configured(&mut self) -> Data {
         let (plan, context) = (self.plan, self.context);
         let config = &plan.loaded.config;
-        for (check, options) in config.checks.iter().zip(&plan.checks).filter(|(check, _)| !check.inputs.is_empty()) {
+        for (check, request) in plan.requests().filter(|(check, _)| !check.inputs.is_empty()) {
             let places = self.places(&check.inputs);
             let how = Inputs { keys: key_mode(check.key), strict: self.inputs.strict, ..Inputs::default() };
             self.checked.extend(places.iter().filter_map(|place| match place {
@@ -130,14 +151,10 @@ impl Run<'_> {
             }));
             let report = &mut self.report;
             let before = report.results.len() + report.errors.len();
-            check_places(&places, &how, options, context, |part| {
-                report.inputs.extend(part.inputs);
-                report.results.extend(part.results);
-                report.errors.extend(part.errors);
-            });
+            request.check_places(&places, &how, context, |part| report.append(part));
             let checked = report.results.len() + report.errors.len() > before;
             if !places.is_empty() && !checked && context.stopped().is_none() {
-                let message = format!("{}: {} files, all of them ignored", options.name, places.len());
+                let message = format!("{}: {} files, all of them ignored", request.options.name, places.len());
                 self.gap(Answer::Empty, self.config(), message);
             }
         }
@@ -206,9 +223,9 @@ impl Run<'_> {
         for (at, input) in data.inputs.iter().enumerate().filter(|(_, input)| is_history(input)) {
             found = true;
             let history = histories.next_if(|(of, _)| *of == at).map_or(&none, |(_, history)| history);
-            for (check, options) in checks.iter().zip(&self.plan.checks) {
+            for (check, request) in self.plan.requests() {
                 if !check.inputs.is_empty() || !any_has_inputs {
-                    options.history(history, input, data.spans.inputs(), self.context, &mut self.report);
+                    request.history(history, input, &data, self.context, &mut self.report);
                 }
             }
         }
@@ -259,7 +276,7 @@ impl Run<'_> {
         let known_as = self.traces_are_known_as();
         for (_, options) in config.checks.iter().zip(&self.plan.checks).filter(|(check, _)| check.inputs.is_empty()) {
             let lost = data.traces.iter().find_map(InputAccount::lost);
-            let source = Source { input: &input, known_as: &known_as, files: &[], spans: None, lost };
+            let source = Source { input: &input, known_as: &known_as, lost, ..Source::default() };
             options.spans(&data.spans, source, self.context, &mut self.report);
         }
     }

@@ -5,6 +5,9 @@
 //! `causet.toml`, and [`simulate`] runs an included algorithm. Each takes a [`Context`] with limits, progress and
 //! cancellation. Nothing here prints, exits, reads arguments or uses a terminal, so that tests, services and the
 //! command line can call the same functions.
+//!
+//! [`CheckRequest`] and [`Plan::run`] return a [`FullReport`](crate::outcome::FullReport), which also has assumptions and
+//! warnings.
 
 mod analyze;
 mod baseline;
@@ -23,24 +26,26 @@ mod order;
 mod output_file;
 mod plan;
 mod read;
+mod released;
 mod simulate;
 mod small;
 mod suggest;
+mod workload;
 
 pub use analyze::{AnalyzeOptions, analyze};
 pub use baseline::{BaselineUpdate, is_conclusive, update_baseline};
-pub use check::{CheckOptions, check, check_each};
+pub use check::{CheckOptions, CheckRequest};
 pub use clocks::{OperationOrder, clocks_within};
 pub use context::{Context, Done, Limits, Progress};
 pub use convert::convert;
 pub use demo::{Demonstration, demonstrate};
 pub use diff::diff;
 pub use filter::{Filter, Moment, TracePrefix};
-pub use gate::gate;
 pub use memory::available_memory;
 pub use order::{OrderQuestion, SpanName, order};
 pub use output_file::{OutputFile, discard_unfinished};
 pub use plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode, with_defaults};
 pub use read::{Data, Inputs, read, read_bytes, readable_format};
+pub use released::{check, check_each, gate};
 pub use simulate::{SimulateOptions, describe, kill_mutants, play_script, simulate, simulate_seeds, traces};
 pub use small::{simulate_exhaustively, sweep};

@@ -1,7 +1,7 @@
 //! A validated `causet.toml`: all ids and expressions are resolved before any input is read.
 
 use super::check::absolute;
-use super::{CheckOptions, OperationOrder, clocks_within};
+use super::{CheckOptions, CheckRequest, OperationOrder, clocks_within};
 use crate::config::{Check, Config, KeyOption, Loaded, ShrinkOption};
 use crate::detect::{self, Settings};
 use crate::extract::Rule;
@@ -82,6 +82,16 @@ impl Plan {
             || config.checks.iter().any(|check| check.inputs.is_empty())
     }
 
+    /// Each `[[check]]` with what it asks for.
+    pub(super) fn requests(&self) -> impl Iterator<Item = (&Check, CheckRequest)> {
+        self.loaded.config.checks.iter().zip(&self.checks).map(|(check, options)| {
+            // A program may have changed the options after they were read.
+            let follows_workload =
+                check.property.is_empty() && options.properties == CheckOptions::default().properties;
+            (check, CheckRequest { options: options.clone(), follows_workload })
+        })
+    }
+
     /// Path of the baseline, beside the configuration.
     pub fn baseline_path(&self) -> PathBuf {
         self.loaded.folder().join(baseline::FILE_NAME)
@@ -160,13 +170,10 @@ fn checks(loaded: &Loaded, rules: &Arc<Vec<Rule>>, errors: &mut Vec<InputError>)
         let before = errors.len();
         let models = || models::all().iter().map(|model| model.id);
         let properties = || properties::all().iter().map(|property| property.id);
-        let mut known = |what: &str, id: &Spanned<String>, known: Vec<&str>| {
-            if !known.contains(&id.as_ref().as_str()) {
-                errors.push(loaded.error(&id.span(), no_such(what, id.as_ref(), known)));
-            }
-        };
-        check.model.iter().for_each(|model| known("model", model, models().collect()));
-        check.property.iter().for_each(|property| known("property", property, properties().collect()));
+        let unknown = check.model.iter().filter(|model| models::find(model.as_ref()).is_none());
+        errors.extend(unknown.map(|id| loaded.error(&id.span(), no_such("model", id.as_ref(), models()))));
+        let unknown = check.property.iter().filter(|property| properties::find(property.as_ref()).is_none());
+        errors.extend(unknown.map(|id| loaded.error(&id.span(), no_such("property", id.as_ref(), properties()))));
         let options = options(check, at, loaded, rules);
         if all.iter().any(|other| other.name == options.name) {
             let span = check.name.as_ref().map_or(0..0, Spanned::span);

@@ -1,12 +1,15 @@
 //! Reads paths: returns spans, histories, and an account of each input.
 
 use super::context::{Context, Done};
+use super::workload::Origin;
 use crate::formats::input::{self, IgnoreRules, InputPlace, RotatedStream};
+use crate::formats::jepsen_run::JepsenRun;
 use crate::formats::{self, Format, KeyMode, Reading};
 use crate::outcome::{InputAccount, InputError, InputState, Report, Skip, Skipped};
 use crate::registry::no_such;
 use crate::store::SpanStore;
 use causet_checkers::history::History;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -47,6 +50,8 @@ pub struct Data {
     pub errors: Vec<InputError>,
     /// One account for each stream of traces. Rotated files count as one stream, which has the name of the last file.
     pub(super) traces: Vec<InputAccount>,
+    /// By the path of a history: the Jepsen run that it belongs to.
+    pub(super) origins: BTreeMap<String, Origin>,
 }
 
 impl Data {
@@ -117,6 +122,7 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
                 }
                 data.errors.extend(error);
                 if account.spans == 0 && account.operations > 0 {
+                    data.origins.extend(origin(place).map(|origin| (account.path.clone(), origin)));
                     data.histories.push((data.inputs.len(), std::mem::take(&mut reading.history).finish()));
                 } else {
                     let goes_on = matches!(place, InputPlace::File { goes_on: true, .. });
@@ -143,6 +149,11 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
     }
     data.spans = spans;
     data
+}
+
+fn origin(place: &InputPlace) -> Option<Origin> {
+    let InputPlace::File { path, named, .. } = place else { return None };
+    Some(Origin { run: JepsenRun::of(path)?, is_whole_run: !named })
 }
 
 /// Reports progress of reading, and ends the input if the work is stopped.

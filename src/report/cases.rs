@@ -71,6 +71,10 @@ pub(super) fn story_length(cases: usize) -> usize {
     (STORIES / cases.max(1)).clamp(200, 20_000)
 }
 
+/// The kinds of steps that state a violation by themselves, although others follow them.
+const NAMED_ANOMALIES: [&str; 7] =
+    ["anomaly", "lost", "stale", "non-monotonic", "out-of-bounds", "wrong-sum", "wrong-total"];
+
 /// Rules that are not in a registry.
 pub(super) const OWN_RULES: [(&str, &str); 4] = [
     ("change", "No call became worse"),
@@ -259,7 +263,9 @@ fn of_example<'a>(
     example: &'a Violation,
 ) -> Case<'a> {
     let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
-    let why = example.because.last().map_or(String::new(), |step| step.text.clone());
+    // An invariant is stated first, and a search ends with its conclusion.
+    let named = example.because.iter().find(|step| NAMED_ANOMALIES.contains(&&*step.kind));
+    let why = named.or(example.because.last()).map_or(String::new(), |step| step.text.clone());
     let span = |operation: &ViolatingOperation| {
         let span_id = operation.span_id.clone()?;
         Some(SpanRef { span_id, operation: operation.function.clone(), ..SpanRef::default() })
@@ -306,8 +312,8 @@ pub(super) fn some_keys(keys: &[OperationValue], most: usize) -> String {
 /// The reasons of a counterexample as a list, followed by its timeline.
 fn explanation(example: &Violation) -> String {
     let mut text = String::new();
-    for step in &example.because {
-        put!(text, "• {}", step.text);
+    for (step, depth) in example.steps() {
+        put!(text, "{}• {}", "  ".repeat(depth), step.text);
     }
     for line in meanwhile(example) {
         put!(text, "⚡ {line}");

@@ -5,7 +5,7 @@ use super::headline::{headline, ignored_files};
 use super::markup::{escape, shorten};
 use super::printable::{is_wild, printable};
 use super::{Look, Renderer, Syntax};
-use crate::outcome::{Answer, Report};
+use crate::outcome::{Answer, FullReport, Report};
 use std::fmt::Write;
 
 pub(super) const RENDERER: Renderer = Renderer {
@@ -20,7 +20,7 @@ const ROWS: usize = 50;
 const DETAILS: usize = 10;
 const DETAIL_LENGTH: usize = 20_000;
 
-fn render(report: &Report, _: &Look) -> String {
+fn render(report: &FullReport, _: &Look) -> String {
     let all = cases(report);
     let mut out = String::new();
     for level in [Level::Error, Level::Warning] {
@@ -152,7 +152,7 @@ mod tests {
         let error =
             |at: u32| InputError { path: format!("a,{at}"), position: None, message: "50%\n::error::no".to_owned() };
         let report = Report { errors: (0..12).map(error).collect(), ..Report::default() };
-        let text = render(&report, &Look::default());
+        let text = RENDERER.render(&report, &Look::default());
         assert_eq!(text.lines().filter(|line| line.starts_with("::error file=a%2C")).count(), 10);
         assert!(text.contains("50%25%0A::error::no"));
         assert!(text.contains("10 of 12 error annotations"));
@@ -163,7 +163,7 @@ mod tests {
     fn annotations_have_no_control_characters() {
         let message = "a\u{1b}[31m\u{9b}\u{200f}b".to_owned();
         let errors = vec![InputError { path: "x\u{202e}".to_owned(), position: None, message }];
-        let text = render(&Report { errors, ..Report::default() }, &Look::default());
+        let text = RENDERER.render(&Report { errors, ..Report::default() }, &Look::default());
         assert!(!text.trim_end().contains(is_wild) && text.contains("file=x\u{fffd},"), "{text:?}");
     }
 

@@ -6,7 +6,8 @@ use crate::outcome::{Answer, LabReport, Order, Report};
 
 /// The verdict, if there is one, and a summary: results that do not hold, then findings.
 pub(crate) fn headline(report: &Report) -> String {
-    let verdict = report.answer().map(|answer| answer.id().to_owned());
+    let word = |answer: Answer| if lattice::is_only_partial(report) { lattice::PARTIAL } else { answer.id() };
+    let verdict = report.answer().map(|answer| word(answer).to_owned());
     let mut parts = [findings(report), results(report), other(report)];
     if report.judged().any(|answer| answer != Answer::Holds) {
         parts.swap(0, 1);

@@ -5,7 +5,9 @@ use super::headline::headline;
 use super::markup::{escape, shorten};
 use super::numbers::{count, duration, moment, share};
 use super::{Look, Renderer, Syntax, changes, course, filtered, html_waterfall, lattice, overview, root_causes, svg};
-use crate::outcome::{Analysis, Bottleneck, Confidence, Report, Severity, Summary, Violation};
+use crate::outcome::{
+    Analysis, Answer, Bottleneck, Confidence, FullReport, RemarkKind, Report, Severity, Summary, Violation,
+};
 
 pub(super) const RENDERER: Renderer = Renderer::new("html", include_str!("docs/html.md"), Syntax::Markup, render);
 
@@ -26,7 +28,7 @@ const SUSPECTS: usize = 3;
 
 const STYLE: &str = include_str!("assets/report.css");
 
-fn render(report: &Report, _: &Look) -> String {
+fn render(report: &FullReport, _: &Look) -> String {
     let mut most = Most { cases: 50, rows: 200, text: 10_000 };
     loop {
         let page = page(report, most);
@@ -37,7 +39,7 @@ fn render(report: &Report, _: &Look) -> String {
     }
 }
 
-fn page(report: &Report, most: Most) -> String {
+fn page(report: &FullReport, most: Most) -> String {
     let all = cases(report);
     let (command, headline) = (&report.command, escape(&headline(report)));
     let mut out = format!(
@@ -49,6 +51,7 @@ fn page(report: &Report, most: Most) -> String {
     );
     let config = report.gate.as_ref().map_or_else(String::new, |gate| format!("{} · ", gate.config));
     let class = match (report.answer(), all.iter().map(Case::level).max()) {
+        (Some(Answer::Holds), _) if lattice::is_only_partial(report) => "unknown",
         (Some(answer), _) => answer.id(),
         (None, Some(Level::Error)) => "error",
         (None, Some(Level::Warning)) => "unknown",
@@ -225,8 +228,9 @@ fn story(out: &mut String, report: &Report, most: usize) {
 
 pub(super) fn steps(out: &mut String, example: &Violation, most: usize) {
     out.push_str("<ul>\n");
-    for step in example.because.iter().take(most) {
-        put!(out, "<li>{}</li>", prose(&shorten(&step.text, NAME)));
+    for (step, depth) in example.steps().take(most) {
+        let indent = if depth > 0 { format!(" style=\"margin-left:{}em\"", 2 * depth) } else { String::new() };
+        put!(out, "<li{indent}>{}</li>", prose(&shorten(&step.text, NAME)));
     }
     for line in meanwhile(example) {
         put!(out, "<li>{}</li>", escape(&shorten(&line, NAME)));
@@ -269,16 +273,23 @@ fn judged(out: &mut String, all: &[Case<'_>], most: usize) {
     }
 }
 
-fn warnings(out: &mut String, report: &Report, most: usize) {
-    let warnings: Vec<_> = report.gate.iter().flat_map(|gate| &gate.warnings).collect();
-    if !warnings.is_empty() {
-        out.push_str("<h2>Warnings</h2>\n<ul>\n");
-        for warning in warnings.iter().take(most) {
-            let text = format!("{}: {}", warning.place, warning.message);
-            put!(out, "<li>{}</li>", escape(&shorten(&text, NAME * 2)));
+fn warnings(out: &mut String, report: &FullReport, most: usize) {
+    let remarks = |kind: RemarkKind| {
+        let remarks = report.remarks.iter().filter(move |remark| remark.kind == kind);
+        remarks.map(|remark| format!("{}: {}", remark.input, remark.text))
+    };
+    let of_gate = report.gate.iter().flat_map(|gate| &gate.warnings);
+    let warnings =
+        of_gate.map(|warning| format!("{}: {}", warning.place, warning.message)).chain(remarks(RemarkKind::Warning));
+    let lists: [(_, Vec<String>); 2] =
+        [("Warnings", warnings.collect()), ("Assumptions", remarks(RemarkKind::Assumption).collect())];
+    for (title, texts) in lists.iter().filter(|(_, texts)| !texts.is_empty()) {
+        put!(out, "<h2>{title}</h2>\n<ul>");
+        for text in texts.iter().take(most) {
+            put!(out, "<li>{}</li>", escape(&shorten(text, NAME * 2)));
         }
         out.push_str("</ul>\n");
-        omitted(out, warnings.len().min(most), warnings.len());
+        omitted(out, texts.len().min(most), texts.len());
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::headline::headline;
 use super::{Look, Renderer, Syntax};
-use crate::outcome::{Answer, Report};
+use crate::outcome::{Answer, FullReport};
 use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
 use serde::Serialize;
@@ -22,7 +22,7 @@ struct Document<'a> {
     /// The result in one line, findings first.
     headline: String,
     #[serde(flatten)]
-    report: &'a Report,
+    report: &'a FullReport,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -31,8 +31,8 @@ struct Tool {
     version: &'static str,
 }
 
-/// The report with its version and verdict. Both are ignored when it is read back as a [`Report`].
-pub(super) fn document(report: &Report) -> impl Serialize + '_ {
+/// The report with its version and verdict. Both are ignored when it is read back as a [`FullReport`].
+pub(super) fn document(report: &FullReport) -> impl Serialize + '_ {
     let tool = Tool { name: "causet", version: env!("CARGO_PKG_VERSION") };
     Document { schema_version: SCHEMA_VERSION, tool, verdict: report.answer(), headline: headline(report), report }
 }
@@ -46,6 +46,6 @@ pub fn schema() -> String {
 
 pub(super) const RENDERER: Renderer = Renderer::new("json", include_str!("docs/json.md"), Syntax::Json, render);
 
-fn render(report: &Report, _: &Look) -> String {
+fn render(report: &FullReport, _: &Look) -> String {
     serde_json::to_string_pretty(&document(report)).expect("a report is plain data") + "\n"
 }

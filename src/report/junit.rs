@@ -4,13 +4,13 @@ use super::cases::{Case, Weight, cases, story_length};
 use super::headline::{headline, ignored_files};
 use super::markup::{escape, shorten};
 use super::{Look, Renderer, Syntax};
-use crate::outcome::{Answer, Report};
+use crate::outcome::{Answer, FullReport};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
 pub(super) const RENDERER: Renderer = Renderer::new("junit", include_str!("docs/junit.md"), Syntax::Markup, render);
 
-fn render(report: &Report, _: &Look) -> String {
+fn render(report: &FullReport, _: &Look) -> String {
     let all = cases(report);
     let most = story_length(all.len());
     let mut suites: BTreeMap<&str, Vec<&Case<'_>>> = BTreeMap::new();

@@ -6,6 +6,22 @@ use super::text::{DIM, mark};
 use super::{html, svg};
 use crate::outcome::{Answer, CheckResult, LevelAnswer, Measured, Report};
 
+/// The word for a history that has some levels, but not all.
+pub(super) const PARTIAL: &str = "partial";
+
+/// Whether `strongest` passes although levels are violated. It must not look like a pass of all of them.
+pub(super) fn is_partial(result: &CheckResult) -> bool {
+    result.answer == Answer::Holds && result.levels.iter().any(|level| level.answer == Answer::Violated)
+}
+
+/// Whether a report passes although levels are violated, and no level was required.
+pub(super) fn is_only_partial(report: &Report) -> bool {
+    let is_required = |result: &CheckResult| result.counts && result.levels.is_empty();
+    report.answer() == Some(Answer::Holds)
+        && report.results.iter().any(is_partial)
+        && !report.results.iter().any(is_required)
+}
+
 /// How many levels are above each one, on the longest way.
 fn ranks(levels: &[LevelAnswer]) -> Vec<usize> {
     let mut ranks = vec![0; levels.len()];

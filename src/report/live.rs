@@ -25,7 +25,7 @@ pub(crate) fn news_as_json(report: &Report) -> String {
         object.to_string()
     }
     let errors = report.errors.iter().map(|error| object("error", error));
-    let others = (RENDERER.render)(report, &Look::default());
+    let others = RENDERER.render(report, &Look::default());
     // The last line is about the whole run, which has not ended.
     let others = others.lines().filter(|line| !line.ends_with(r#""type":"report"}"#)).map(str::to_owned);
     let causes = report.analysis.root_causes.iter().map(|cause| object("root-cause", cause));

@@ -43,7 +43,7 @@ pub(crate) use {
     numbers::{counted, duration, moment},
 };
 
-use crate::outcome::Report;
+use crate::outcome::{FullReport, Report};
 use crate::registry::Entry;
 
 /// All renderers.
@@ -62,7 +62,7 @@ pub static ALL: &[Renderer] = &[
 pub struct Renderer {
     /// The renderer's registry entry.
     pub entry: Entry,
-    render: fn(&Report, &Look) -> String,
+    render: fn(&FullReport, &Look) -> String,
     /// How its text can express a character that must not be there as itself.
     pub syntax: Syntax,
     /// The summary for a CI step in Markdown, if the CI system shows it separately.
@@ -70,12 +70,22 @@ pub struct Renderer {
 }
 
 impl Renderer {
-    const fn new(id: &'static str, about: &'static str, syntax: Syntax, render: fn(&Report, &Look) -> String) -> Self {
+    const fn new(
+        id: &'static str,
+        about: &'static str,
+        syntax: Syntax,
+        render: fn(&FullReport, &Look) -> String,
+    ) -> Self {
         Self { entry: Entry::documented(id, about), render, syntax, summary: None }
     }
 
     /// Renders the whole report. The text ends with a line feed.
     pub fn render(&self, report: &Report, look: &Look) -> String {
+        self.render_full(&report.clone().into(), look)
+    }
+
+    /// The same for a report with remarks.
+    pub fn render_full(&self, report: &FullReport, look: &Look) -> String {
         (self.render)(report, look)
     }
 }

@@ -1,7 +1,7 @@
 //! `ndjson`: the report as JSON lines, one object per line, each with a `type`.
 
 use super::{Look, Renderer, Syntax, json};
-use crate::outcome::Report;
+use crate::outcome::FullReport;
 use serde_json::{Value, to_value};
 
 pub(super) const RENDERER: Renderer = Renderer::new("ndjson", include_str!("docs/ndjson.md"), Syntax::Json, render);
@@ -10,7 +10,7 @@ pub(super) const RENDERER: Renderer = Renderer::new("ndjson", include_str!("docs
 const LAST: [&str; 9] =
     ["schema_version", "tool", "command", "verdict", "headline", "cause", "errors", "summary", "filtered"];
 
-fn render(report: &Report, _: &Look) -> String {
+fn render(report: &FullReport, _: &Look) -> String {
     let mut report = to_value(json::document(report)).expect("a report is plain data");
     let mut text = String::new();
     let mut line = |kind: &str, mut object: Value| {
@@ -21,6 +21,7 @@ fn render(report: &Report, _: &Look) -> String {
     for (kind, list) in [
         ("input", "/inputs"),
         ("result", "/results"),
+        ("remark", "/remarks"),
         ("expectation", "/gate/expectations"),
         ("finding", "/findings"),
         ("change", "/diff/calls"),

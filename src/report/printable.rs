@@ -1,7 +1,8 @@
 //! Makes names and messages from the input safe for a terminal: replaces characters that would break the layout,
 //! reverse the text direction, or control the terminal.
 
-use crate::outcome::Report;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::borrow::Cow;
 
@@ -27,7 +28,7 @@ pub(crate) fn tame(text: &mut String) -> bool {
 }
 
 /// The report with all its texts made safe. It works on the serialized report, so that it covers every field.
-pub(super) fn printable(report: &Report) -> Cow<'_, Report> {
+pub(super) fn printable<R: Clone + Serialize + DeserializeOwned>(report: &R) -> Cow<'_, R> {
     // JSON escapes control characters, so that most reports need no second look.
     let text = serde_json::to_string(report).expect("a report is plain data");
     if !text.contains(|c| c == '\\' || is_wild(c)) {

@@ -5,7 +5,7 @@ use super::headline::{headline, ignored_files};
 use super::numbers::count;
 use super::printable::printable;
 use super::{Look, Renderer, Syntax};
-use crate::outcome::{Answer, ExcuseKind, Report, SpanRef};
+use crate::outcome::{Answer, ExcuseKind, FullReport, Report, SpanRef};
 use crate::registry::Entry;
 use serde_json::{Value, json};
 
@@ -16,7 +16,7 @@ const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os
 /// GitHub code scanning rejects files with more results.
 const MOST: usize = 5000;
 
-fn render(report: &Report, look: &Look) -> String {
+fn render(report: &FullReport, look: &Look) -> String {
     // Viewers show the decoded text, so the escapes of JSON do not protect them.
     let report = &*printable(report);
     let all = cases(report);
@@ -175,13 +175,13 @@ mod tests {
         let short = "(shortened; the json report has all of it)";
         let (many, look) = (report(MOST + 1), Look::default());
         let render_junit = |report: &Report| by_id("junit").unwrap().render(report, &look);
-        let (sarif, junit) = (render(&many, &look), render_junit(&many));
+        let (sarif, junit) = (RENDERER.render(&many, &look), render_junit(&many));
         assert!(sarif.contains("showing 5,000 of 5,001 results; the json report has all"));
         assert_eq!(sarif.matches("\"ruleId\"").count(), MOST);
         assert_eq!(junit.matches("<failure ").count(), MOST + 1);
         assert_eq!((sarif.matches(short).count(), junit.matches(short).count()), (MOST, MOST + 1));
         assert!(sarif.len().max(junit.len()) < 30_000_000, "{} {}", sarif.len(), junit.len());
         let few = report(3);
-        assert!(!render(&few, &look).contains("of 3 results") && !render_junit(&few).contains(short));
+        assert!(!RENDERER.render(&few, &look).contains("of 3 results") && !render_junit(&few).contains(short));
     }
 }

@@ -8,7 +8,7 @@ use super::cases::{FAULTS, fault_text};
 use super::markup::{escape, shorten};
 use super::timeline::label;
 use super::{Look, Renderer, Syntax, filtered};
-use crate::outcome::{FaultDuring, Report, ViolatingOperation, Violation};
+use crate::outcome::{FaultDuring, FullReport, ViolatingOperation, Violation};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
@@ -23,7 +23,7 @@ const BAR: usize = 22;
 const HEAD: usize = 26;
 const FAULT: usize = 20;
 
-fn render(report: &Report, _: &Look) -> String {
+fn render(report: &FullReport, _: &Look) -> String {
     let mut parts = Vec::new();
     for result in &report.results {
         for example in &result.counterexamples {

@@ -8,10 +8,11 @@ use super::{
     Look, Renderer, Syntax, changes, headline, laboratory, lattice, order, overview, root_causes, text_gate, waterfall,
 };
 use crate::outcome::{
-    Answer, CheckResult, ExcuseKind, InputAccount, InputState, LabReport, OperationValue, Report, Severity, Skip,
-    Unknown, Violation,
+    Answer, CheckResult, ExcuseKind, FullReport, InputAccount, InputState, LabReport, OperationValue, RemarkKind,
+    Report, Severity, Skip, Unknown, Violation,
 };
 use anstyle::{AnsiColor, Style};
+use std::collections::BTreeSet;
 
 pub(super) const RENDERER: Renderer = Renderer::new("text", include_str!("docs/text.md"), Syntax::Text, render);
 
@@ -24,7 +25,7 @@ pub(super) const DIM: Style = Style::new().dimmed();
 /// Maximum number of explained counterexamples; for the others, only the key is shown.
 const TOLD: usize = 3;
 
-fn render(report: &Report, look: &Look) -> String {
+fn render(report: &FullReport, look: &Look) -> String {
     let report = &printable(report);
     let mut out = String::new();
     ignored(&mut out, report, look);
@@ -170,16 +171,20 @@ pub(super) fn mark(answer: Answer) -> (Style, char) {
     }
 }
 
-fn results(out: &mut String, report: &Report, look: &Look) {
+fn results(out: &mut String, report: &FullReport, look: &Look) {
     let width = report.results.iter().map(|result| result.input.chars().count()).max().unwrap_or(0);
-    let mut told = 0;
+    let (mut told, mut remarked) = (0, BTreeSet::new());
     for result in &report.results {
         let excuse = report.excuse_of(result);
         // Suppressed results are only counted in the last line.
         if look.verbosity <= 0 && excuse.is_some_and(|excuse| excuse.kind == ExcuseKind::Suppressed) {
             continue;
         }
-        let (style, sign) = if excuse.is_some() || !result.counts { (DIM, '~') } else { mark(result.answer) };
+        let (style, sign, word) = match mark(result.answer) {
+            _ if excuse.is_some() || !result.counts => (DIM, '~', result.answer.id()),
+            _ if lattice::is_partial(result) => (ODD, '≈', lattice::PARTIAL),
+            (style, sign) => (style, sign, result.answer.id()),
+        };
         let check = if result.check.is_empty() { String::new() } else { format!("{}: ", result.check) };
         let known = excuse.map_or_else(String::new, |excuse| format!(", {}: {}", excuse.kind.id(), excuse.reason));
         let pending = if result.pending > 0 { format!(", {} pending", count(result.pending)) } else { String::new() };
@@ -196,9 +201,12 @@ fn results(out: &mut String, report: &Report, look: &Look) {
         put!(
             out,
             "{style}{sign} {:<8}{style:#} {:<width$}  {DIM}{check}{about}{pending}{partitions}{undecided}{took}{known}{DIM:#}",
-            result.answer.id(),
+            word,
             result.input,
         );
+        if remarked.insert(&result.input) {
+            remarks(out, report, &result.input, look);
+        }
         if let Some(Unknown { kind, detail }) = &result.cause {
             put!(out, "    {kind}: {detail}");
         }
@@ -222,6 +230,17 @@ fn results(out: &mut String, report: &Report, look: &Look) {
         }
     }
     totals(out, report, look, told);
+}
+
+/// What was assumed about an input, and what its verdicts do not say.
+fn remarks(out: &mut String, report: &FullReport, input: &str, look: &Look) {
+    for remark in report.remarks.iter().filter(|remark| remark.input == input) {
+        match remark.kind {
+            RemarkKind::Warning => put!(out, "    {ODD}warning{ODD:#}: {}", remark.text),
+            RemarkKind::Assumption if look.verbosity >= 0 => put!(out, "    {DIM}assumed: {}{DIM:#}", remark.text),
+            RemarkKind::Assumption => {}
+        }
+    }
 }
 
 /// Names the keys without a verdict, unless the cause already does.
@@ -248,7 +267,8 @@ fn is_of_traces(report: &Report, result: &CheckResult) -> bool {
 
 fn totals(out: &mut String, report: &Report, look: &Look, told: usize) {
     let results = || report.results.iter().filter(|result| !lattice::is_explanation(report, result));
-    let number = |answer| results().filter(|result| result.answer == answer).count();
+    let number = |answer| results().filter(|result| result.answer == answer && !lattice::is_partial(result)).count();
+    let partial = results().filter(|result| lattice::is_partial(result)).count();
     // Some violations, such as those of invariants, have no counterexample to explain.
     let violated = report.results.iter().filter(|result| !result.counterexamples.is_empty()).count();
     if violated > told && look.verbosity >= 0 {
@@ -262,6 +282,7 @@ fn totals(out: &mut String, report: &Report, look: &Look, told: usize) {
                 let (style, _) = mark(answer);
                 format!("{style}{} {}{style:#}", number(answer), answer.id())
             })
+            .chain((partial > 0).then(|| format!("{ODD}{partial} {}{ODD:#}", lattice::PARTIAL)))
             .collect();
         put!(out, "{HEAD}{}{HEAD:#}: {}", counted(results().count() as u64, "result"), parts.join(", "));
     }
@@ -294,8 +315,8 @@ fn explain_one(out: &mut String, report: &Report, example: &Violation, whole: bo
         let known = excuse.map_or_else(String::new, |excuse| format!("  {DIM}{}{DIM:#}", excuse.kind.id()));
         put!(out, "    key {key}{known}");
     }
-    for step in &example.because {
-        put!(out, "    • {}", step.text);
+    for (step, depth) in example.steps() {
+        put!(out, "    {}• {}", "  ".repeat(depth), step.text);
     }
     // The events of a simulated run already show its faults.
     for line in meanwhile(example).iter().filter(|_| report.simulation().is_none()) {

@@ -85,7 +85,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             let paths = args.reference.clone();
             options.compare_with(&reference(&Inputs { paths, ..inputs }, context, &mut data)?, |_| true);
         }
-        known.keep(&data.report("analyze"));
+        known.keep(data.report("analyze"));
         let mut report = pipeline::analyze(&data, &options, context)?;
         report.next = next(args, &report);
         rows::limit(&mut report, args.reporting.limit, &data.spans);

@@ -8,7 +8,7 @@ use crate::config::{KeyOption, Loaded};
 use crate::formats::json_value;
 use crate::gate::rules;
 use crate::outcome::Report;
-use crate::pipeline::{self, CheckOptions, OperationOrder, clocks_within};
+use crate::pipeline::{self, CheckOptions, CheckRequest, OperationOrder, clocks_within};
 use causet_checkers::history::Value;
 use causet_checkers::{Clocks, Shrink};
 use clap::ValueEnum;
@@ -17,6 +17,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
   causet check history.edn
+  causet check store/latest
   causet check histories/ --model cas-register
   causet check history.jsonl --model register --model-option initial=0 --report json | jq .verdict")]
 pub(in crate::cli) struct Arguments {
@@ -28,9 +29,13 @@ pub(in crate::cli) struct Arguments {
     /// Option of the model, such as initial=0; the value is JSON; repeatable
     #[arg(long, value_name = "NAME=VALUE")]
     model_option: Vec<String>,
-    /// Consistency property (see `causet list properties`); repeatable
-    #[arg(long, value_name = "ID", default_value = "linearizable", value_parser = Ids::Of(&["properties"]), hide_possible_values = true)]
+    /// Consistency property (see `causet list properties`); repeatable [default: linearizable; for the folder of a
+    /// Jepsen or Maelstrom run, what its workload promises]
+    #[arg(long, alias = "consistency-models", value_name = "ID", value_delimiter = ',', value_parser = Ids::Of(&["properties"]), hide_possible_values = true)]
     property: Vec<String>,
+    /// List all levels, as `--property strongest` does, and fail unless this one holds
+    #[arg(long, value_name = "LEVEL", value_parser = Ids::Of(&["properties"]), hide_possible_values = true)]
+    at_least: Option<String>,
     /// Treat Jepsen values that are pairs as [key value]
     #[arg(long, value_enum, default_value_t = KeyOption::Auto, value_name = "WHEN")]
     key: KeyOption,
@@ -80,13 +85,13 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         };
         let (rules, ignored) = match loaded.and_then(of) {
             Ok(rules) => rules,
-            Err(errors) => return Ok(Report { errors, ..Report::new("check") }),
+            Err(errors) => return Ok(Report { errors, ..Report::new("check") }.into()),
         };
         inputs.ignore = inputs.ignore.and(&ignored);
         let options = CheckOptions {
             model: args.model.clone(),
             model_options: args.model_option.iter().map(|text| option(text)).collect::<Result<_, String>>()?,
-            properties: args.property.clone(),
+            properties: properties(args),
             shrink: match args.shrink {
                 ShrinkArgument::Off => Shrink::Off,
                 ShrinkArgument::Auto => Shrink::Auto,
@@ -102,8 +107,17 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             ..CheckOptions::default()
         };
         options.validate()?;
-        Ok(pipeline::check_each(&inputs, &options, context, |report| known.keep(report)))
+        let request = CheckRequest { options, follows_workload: args.property.is_empty() && args.at_least.is_none() };
+        Ok(request.check_each(&inputs, context, |part| known.keep(part.clone())))
     })
+}
+
+fn properties(args: &Arguments) -> Vec<String> {
+    match (&args.property[..], &args.at_least) {
+        ([], None) => CheckOptions::default().properties,
+        ([], Some(level)) => vec!["strongest".to_owned(), level.clone()],
+        (named, level) => named.iter().chain(level.iter().filter(|level| !named.contains(level))).cloned().collect(),
+    }
 }
 
 fn clocks(text: &str) -> Result<OperationOrder, String> {

@@ -44,7 +44,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let [base, head] = [&args.base, &args.head].map(|path| {
             let inputs = Inputs { format, strict: args.strict, ..Inputs::new([path]) };
             let data = pipeline::read(&inputs, context);
-            known.keep(&data.report("diff"));
+            known.keep(data.report("diff"));
             data
         });
         Ok(pipeline::diff(&base, &head, args.fail_on, context))

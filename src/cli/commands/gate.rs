@@ -3,7 +3,7 @@
 use crate::cli::args::{self, Configuration, Global};
 use crate::cli::limits;
 use crate::outcome::{Report, Severity};
-use crate::pipeline::{self, Inputs};
+use crate::pipeline::Inputs;
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
@@ -32,10 +32,10 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     limits::report("gate", &args.reporting, global, |context, _| {
         let mut plan = match args.configuration.plan() {
             Ok(plan) => plan,
-            Err(errors) => return Ok(Report { errors, ..Report::new("gate") }),
+            Err(errors) => return Ok(Report { errors, ..Report::new("gate") }.into()),
         };
         plan.fail_on = args.fail_on.or(plan.fail_on);
         let inputs = Inputs { strict: args.strict, ignore: args.ignored.rules()?, ..Inputs::new(&args.inputs) };
-        Ok(pipeline::gate(&plan, &inputs, context))
+        Ok(plan.run(&inputs, context))
     })
 }

@@ -47,7 +47,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     };
     limits::report("order", &args.reporting, global, |context, known| {
         let data = pipeline::read(&args.inputs.inputs(KeyMode::Auto)?, context);
-        known.keep(&data.report("order"));
+        known.keep(data.report("order"));
         let mut report = pipeline::order(&data, &question, context)?;
         rows::limit(&mut report, args.reporting.limit, &data.spans);
         Ok(report)

@@ -1,0 +1,93 @@
+//! The report with everything that [`Report`] has no field for.
+//!
+//! All fields of [`Report`] and of its parts are public, so another one would break programs that construct or destructure
+//! them. New sections go here instead. In JSON, both are one object.
+
+use super::Report;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::ops::{Deref, DerefMut};
+
+/// The whole result of a command. It dereferences to its [`Report`].
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct FullReport {
+    /// Verdicts, findings and the account of the inputs.
+    #[serde(flatten)]
+    pub report: Report,
+    /// What the checks assumed, and what their verdicts do not say.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub remarks: Vec<Remark>,
+}
+
+/// Something that a reader of the verdicts on an input should know. It does not affect the exit code.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Remark {
+    /// The input, as in the results.
+    pub input: String,
+    /// Which kind of remark it is.
+    pub kind: RemarkKind,
+    /// The remark in one sentence.
+    pub text: String,
+}
+
+/// The kinds of [`Remark`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum RemarkKind {
+    /// Something that the user did not state, such as the workload of a run.
+    Assumption,
+    /// The verdict may say less than it seems to, for example because no read returned.
+    Warning,
+}
+
+impl FullReport {
+    /// Adds remarks on an input, except those that it has already.
+    pub(crate) fn remark(&mut self, input: &str, kind: RemarkKind, texts: impl IntoIterator<Item = String>) {
+        self.add_remarks(texts.into_iter().map(|text| Remark { input: input.to_owned(), kind, text }));
+    }
+
+    /// Adds the inputs, results, errors and remarks of a check of further inputs.
+    pub(crate) fn append(&mut self, part: Self) {
+        self.report.inputs.extend(part.report.inputs);
+        self.report.results.extend(part.report.results);
+        self.report.errors.extend(part.report.errors);
+        self.add_remarks(part.remarks);
+    }
+
+    /// Merges the report of another part of the data, like [`Report::merge`].
+    pub fn merge(&mut self, other: Self) {
+        self.report.merge(other.report);
+        self.add_remarks(other.remarks);
+    }
+
+    fn add_remarks(&mut self, remarks: impl IntoIterator<Item = Remark>) {
+        for remark in remarks {
+            if !self.remarks.contains(&remark) {
+                self.remarks.push(remark);
+            }
+        }
+    }
+}
+
+impl From<Report> for FullReport {
+    fn from(report: Report) -> Self {
+        Self { report, remarks: Vec::new() }
+    }
+}
+
+impl Deref for FullReport {
+    type Target = Report;
+
+    fn deref(&self) -> &Report {
+        &self.report
+    }
+}
+
+impl DerefMut for FullReport {
+    fn deref_mut(&mut self) -> &mut Report {
+        &mut self.report
+    }
+}
