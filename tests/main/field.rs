@@ -1,0 +1,77 @@
+//! Small inputs as users bring them, each with its right verdict: `testdata/field/*/cases.json`.
+
+use serde::Deserialize;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+#[derive(Deserialize)]
+struct Case {
+    name: String,
+    args: Vec<String>,
+    exit: Vec<i32>,
+    contains: Vec<String>,
+    absent: Vec<String>,
+    why: String,
+}
+
+/// Copies a folder, because some cases write files.
+fn copy(from: &Path, to: &Path) {
+    fs::create_dir_all(to).unwrap();
+    for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
+        match entry.path().is_dir() {
+            true => copy(&entry.path(), &to.join(entry.file_name())),
+            false => drop(fs::copy(entry.path(), to.join(entry.file_name())).unwrap()),
+        }
+    }
+}
+
+fn run(topic: &str) {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("field").join(topic);
+    let _ = fs::remove_dir_all(&folder);
+    copy(&Path::new("testdata/field").join(topic), &folder);
+    let cases: Vec<Case> = serde_json::from_slice(&fs::read(folder.join("cases.json")).unwrap()).unwrap();
+    assert!(!cases.is_empty());
+    let mut failures = Vec::new();
+    for mut case in cases {
+        // The time limits are for optimized builds on an idle machine. A search that should not begin ends at the memory limit.
+        if let Some(at) = case.args.iter().position(|arg| arg == "--timeout") {
+            case.args[at + 1] = "10m".to_owned();
+        }
+        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+        let output = command.args(&case.args).current_dir(&folder).env_remove("GITHUB_STEP_SUMMARY").output().unwrap();
+        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        let is_right = output.status.code().is_some_and(|code| case.exit.contains(&code))
+            && case.contains.iter().all(|part| text.contains(part))
+            && !case.absent.iter().any(|part| text.contains(part));
+        if !is_right {
+            failures.push(format!("{}: {}\n{}\n{text}", case.name, case.why, output.status));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn spans_that_follow_the_conventions() {
+    run("conventions");
+}
+
+#[test]
+fn recordings_of_databases() {
+    run("databases");
+}
+
+#[test]
+fn everyday_use() {
+    run("everyday");
+}
+
+#[test]
+fn histories_of_jepsen_and_others() {
+    run("histories");
+}
+
+#[test]
+fn shapes_from_bug_reports() {
+    run("reports");
+}
