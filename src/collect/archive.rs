@@ -2,27 +2,25 @@
 //!
 //! The Parquet file appears under its name when it is complete, and the segment is deleted afterwards. A crash between the
 //! two leaves both; readers count duplicate spans once, and the next start deletes the segment. A segment that can't be
-//! converted stays as it is: it can be read like any other file.
+//! converted stays as it is: it can be read like any other file. Only the collector's own files (`inventory.rs`) are
+//! converted, counted and deleted.
 
 use super::counters::Counters;
+use super::inventory::{self, ARCHIVING, Inventory, Temporary};
 use super::segments::StoreOptions;
-use crate::formats::by_id;
+use crate::formats::parquet;
+use crate::formats::segment::{FileKind, StoreName};
 use crate::pipeline::{Context, Inputs, read};
-use jiff::Timestamp;
-use jiff::civil::DateTime;
-use jiff::tz::TimeZone;
-use std::collections::VecDeque;
-use std::ffi::OsStr;
-use std::fs::{self, File};
-use std::io::{self, BufWriter, Write};
+use crate::store::SpanStore;
+use std::collections::{BTreeSet, VecDeque};
+use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant, SystemTime};
 
-/// The time in the names of files.
-pub(super) const TIME: &str = "%Y-%m-%dT%H-%M-%S%.3f";
 /// How often the limits of the store are applied.
 const PERIOD: Duration = Duration::from_secs(10);
 /// When the collector ends, segments that are not converted by then wait for its next start.
@@ -30,31 +28,40 @@ const CLOSING: Duration = Duration::from_secs(10);
 
 /// The thread that archives segments.
 pub(super) struct Archive {
-    sender: Option<Sender<PathBuf>>,
+    sender: Option<Sender<StoreName>>,
     thread: Option<JoinHandle<()>>,
     end: Arc<OnceLock<Instant>>,
 }
 
 impl Archive {
     /// Starts with the segments that are already in the folder.
-    pub(super) fn start(options: &StoreOptions, counters: &Arc<Counters>, context: &Context) -> Self {
+    pub(super) fn start(
+        options: &StoreOptions,
+        Inventory { own, others }: Inventory,
+        counters: &Arc<Counters>,
+        context: &Context,
+    ) -> Self {
         let (sender, closed) = channel();
-        segments(&options.folder).unwrap_or_default().into_iter().for_each(|path| drop(sender.send(path)));
+        let (segments, files): (BTreeSet<_>, _) = own.into_iter().partition(|name| name.kind == FileKind::Segment);
+        segments.into_iter().for_each(|name| _ = sender.send(name));
         let end = Arc::new(OnceLock::new());
         let mut worker = Worker {
             end: Arc::clone(&end),
             options: options.clone(),
             counters: Arc::clone(counters),
             context: context.clone(),
-            unconverted: Vec::new(),
+            files,
             waiting: VecDeque::new(),
         };
-        let thread = std::thread::spawn(move || worker.run(&closed));
+        let thread = std::thread::spawn(move || {
+            others.iter().for_each(|path| worker.report_damage(path));
+            worker.run(&closed);
+        });
         Self { sender: Some(sender), thread: Some(thread), end }
     }
 
     /// Archives a segment to which nothing will be added.
-    pub(super) fn add(&self, segment: PathBuf) {
+    pub(super) fn add(&self, segment: StoreName) {
         if let Some(sender) = &self.sender {
             let _ = sender.send(segment);
         }
@@ -70,30 +77,15 @@ impl Archive {
     }
 }
 
-/// The segments in a folder, oldest first.
-pub(super) fn segments(folder: &Path) -> io::Result<Vec<PathBuf>> {
-    files(folder, &["otlp"])
-}
-
-/// The time in the name of the latest file.
-pub(super) fn latest(folder: &Path) -> io::Result<Option<Timestamp>> {
-    let time = |path: &PathBuf| {
-        let name = path.file_stem()?.to_str()?.strip_prefix("traces-")?;
-        DateTime::strptime(TIME, name).ok()?.to_zoned(TimeZone::UTC).ok().map(|time| time.timestamp())
-    };
-    Ok(files(folder, &["otlp", "parquet"])?.iter().filter_map(time).max())
-}
-
-fn files(folder: &Path, extensions: &[&str]) -> io::Result<Vec<PathBuf>> {
-    let is_ours = |path: &PathBuf| {
-        let name = path.file_name().unwrap_or_default().as_encoded_bytes();
-        let extension = path.extension().and_then(OsStr::to_str).unwrap_or_default();
-        name.starts_with(b"traces-") && extensions.contains(&extension)
-    };
-    let paths: Result<Vec<PathBuf>, io::Error> = fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect();
-    let mut paths: Vec<PathBuf> = paths?.into_iter().filter(is_ours).collect();
-    paths.sort();
-    Ok(paths)
+/// The spans of a file, if all of it is readable.
+fn read_whole(path: &Path) -> Result<SpanStore, String> {
+    let data = read(&Inputs::new([path.display().to_string()]), &Context::default());
+    let skipped = data.inputs.iter().flat_map(|input| input.skipped.first()).next();
+    let skipped = skipped.map(|skip| format!("{}: {}", skip.position, skip.reason));
+    match skipped.or_else(|| data.errors.first().map(ToString::to_string)) {
+        Some(reason) => Err(reason),
+        None => Ok(data.spans),
+    }
 }
 
 struct Worker {
@@ -102,10 +94,10 @@ struct Worker {
     options: StoreOptions,
     counters: Arc<Counters>,
     context: Context,
-    /// Segments that could not be converted.
-    unconverted: Vec<PathBuf>,
-    /// Those of them that are tried again, because only the disk was at fault.
-    waiting: VecDeque<PathBuf>,
+    /// The own files that the limits may delete: Parquet files, and segments that are damaged or could not be converted.
+    files: BTreeSet<StoreName>,
+    /// The segments that are tried again, because only the disk was at fault.
+    waiting: VecDeque<StoreName>,
 }
 
 /// Why a segment was not converted.
@@ -122,11 +114,9 @@ impl From<io::Error> for Trouble {
 }
 
 impl Worker {
-    fn run(&mut self, closed: &Receiver<PathBuf>) {
+    fn run(&mut self, closed: &Receiver<StoreName>) {
         loop {
-            if let Err(error) = self.retain() {
-                self.context.warn(&format!("{}: {error}", self.options.folder.display()));
-            }
+            self.retain();
             let segment = match closed.recv_timeout(PERIOD) {
                 Ok(segment) => Some(segment),
                 Err(RecvTimeoutError::Timeout) => self.waiting.pop_front(),
@@ -135,73 +125,107 @@ impl Worker {
             if self.end.get().is_some_and(|end| Instant::now() >= *end) {
                 return;
             }
-            if let Some(segment) = segment {
-                self.convert(segment);
+            // When one conversion succeeds, there is space for those that failed.
+            let mut next = segment;
+            while next.is_some_and(|segment| self.convert(segment)) && self.end.get().is_none() {
+                next = self.waiting.pop_front();
             }
         }
     }
 
-    fn convert(&mut self, segment: PathBuf) {
-        let is_new = !self.unconverted.contains(&segment);
-        let (error, is_temporary) = match self.archive(&segment) {
-            Ok(()) => return self.unconverted.retain(|known| *known != segment),
-            Err(Trouble::Disk(error)) => (error.to_string(), true),
-            Err(Trouble::Damage(error)) => (error, false),
+    fn path(&self, name: StoreName) -> PathBuf {
+        self.options.folder.join(name.file_name())
+    }
+
+    /// Segments of version 0 are never changed, but the operator should know if they are damaged.
+    fn report_damage(&self, path: &Path) {
+        const MAX_BYTES: u64 = 128 << 20;
+        let is_segment = StoreName::of(path).is_some_and(|name| name.kind == FileKind::Segment);
+        let is_small = fs::metadata(path).is_ok_and(|about| about.is_file() && about.len() <= MAX_BYTES);
+        if let Some(Err(reason)) = (is_segment && is_small).then(|| read_whole(path)) {
+            self.context.warn(&format!("{} is damaged, and is kept as it is: {reason}", path.display()));
+        }
+    }
+
+    /// Returns whether the segment is gone.
+    fn convert(&mut self, segment: StoreName) -> bool {
+        let reason = match self.archive(segment) {
+            Ok(()) => {
+                self.files.remove(&segment);
+                return true;
+            }
+            Err(Trouble::Disk(error)) => {
+                self.waiting.push_back(segment);
+                format!("{error}; it is tried again later")
+            }
+            Err(Trouble::Damage(reason)) => reason,
         };
-        if is_new {
-            self.context.warn(&format!("{} was not converted to Parquet: {error}", segment.display()));
-            self.unconverted.push(segment.clone());
+        if self.files.insert(segment) {
+            self.context.warn(&format!("{} was not converted to Parquet: {reason}", self.path(segment).display()));
         }
-        if is_temporary {
-            self.waiting.push_back(segment);
-        }
+        false
     }
 
-    fn archive(&self, segment: &Path) -> Result<(), Trouble> {
-        let target = segment.with_extension("parquet");
-        let length = match fs::metadata(segment) {
-            // It was deleted, because the store exceeded its limits.
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
-            about => about?.len(),
-        };
-        if !target.exists() && length > 0 {
-            let data = read(&Inputs::new([segment.display().to_string()]), &Context::default());
-            if let Some(error) = data.errors.first() {
-                return Err(Trouble::Damage(error.to_string()));
-            }
-            if let Some(skip) = data.inputs.iter().flat_map(|input| input.skipped.first()).next() {
-                return Err(Trouble::Damage(format!("{}: {}", skip.position, skip.reason)));
-            }
-            let hidden = segment.with_file_name(".archiving");
-            let mut file = BufWriter::new(File::create(&hidden)?);
-            by_id("parquet").ok_or(io::Error::from(io::ErrorKind::Unsupported))?.write_spans(&data.spans, &mut file)?;
-            file.flush()?;
-            file.get_ref().sync_all()?;
-            fs::rename(&hidden, &target)?;
-            File::open(&self.options.folder)?.sync_all()?;
-            Counters::add(&self.counters.archived_segments, 1);
-        }
-        Ok(fs::remove_file(segment)?)
-    }
-
-    /// Deletes the oldest closed files beyond the limits. The newest segment is never deleted.
-    fn retain(&self) -> io::Result<()> {
-        let StoreOptions { keep_age, keep_bytes, folder, .. } = &self.options;
-        if keep_age.is_none() && keep_bytes.is_none() {
+    fn archive(&mut self, segment: StoreName) -> Result<(), Trouble> {
+        let (folder, target) = (&self.options.folder, segment.with(FileKind::Parquet));
+        // It was deleted, because the store exceeded its limits.
+        if !inventory::is_taken(folder, segment) {
             return Ok(());
         }
-        let mut newer = 0;
-        for path in files(folder, &["otlp", "parquet"])?.into_iter().rev() {
-            let Ok(about) = fs::metadata(&path) else { continue };
-            newer += about.len();
-            let age = SystemTime::now().duration_since(about.modified()?).unwrap_or_default();
-            let is_old = keep_age.is_some_and(|most| age > most) || keep_bytes.is_some_and(|most| newer > most);
-            let is_closed = path.extension() == Some(OsStr::new("parquet")) || self.unconverted.contains(&path);
-            if is_old && is_closed {
-                fs::remove_file(&path)?;
-                Counters::add(&self.counters.deleted_files, 1);
+        let is_taken = inventory::is_taken(folder, target);
+        if !inventory::is_own(folder, segment) || is_taken && !inventory::is_own(folder, target) {
+            return Err(Trouble::Damage("another file has its name".to_owned()));
+        }
+        if !is_taken || read_whole(&self.path(target)).is_err() {
+            let spans = match read_whole(&self.path(segment)) {
+                Ok(spans) => spans,
+                Err(_) => match inventory::repair(folder, segment, &self.context)? {
+                    repaired if repaired == segment => read_whole(&self.path(segment)).map_err(Trouble::Damage)?,
+                    aside => {
+                        self.files.insert(aside);
+                        return Ok(());
+                    }
+                },
+            };
+            if !spans.is_empty() {
+                let content = parquet::encode(&spans, segment.time)?;
+                Temporary::create(folder, ARCHIVING)?.publish(&content, &self.path(target))?;
+                self.files.insert(target);
+                Counters::add(&self.counters.archived_segments, 1);
             }
         }
-        Ok(())
+        Ok(fs::remove_file(self.path(segment))?)
+    }
+
+    /// Deletes the oldest closed files beyond the limits. Segments that wait for their first conversion count, but stay.
+    fn retain(&mut self) {
+        let StoreOptions { keep_age, keep_bytes, folder, .. } = &self.options;
+        if keep_age.is_none() && keep_bytes.is_none() {
+            return;
+        }
+        let names = fs::read_dir(folder).into_iter().flatten().filter_map(|entry| StoreName::of(&entry.ok()?.path()));
+        let mut newer = 0;
+        for name in names.collect::<BTreeSet<_>>().into_iter().rev() {
+            let (path, is_closed) = (self.path(name), self.files.contains(&name));
+            let counts = is_closed || name.kind == FileKind::Segment && inventory::is_own(folder, name);
+            let Some(about) = fs::metadata(&path).ok().filter(|_| counts) else { continue };
+            newer += about.len();
+            let age = about.modified().ok().and_then(|time| SystemTime::now().duration_since(time).ok());
+            let reason = match (keep_age, keep_bytes) {
+                _ if !is_closed => continue,
+                (Some(most), _) if age > Some(*most) => "it is older than --keep",
+                (_, Some(most)) if newer > *most => "the store is larger than --keep-size",
+                _ => continue,
+            };
+            if inventory::is_own(folder, name) {
+                if let Err(error) = fs::remove_file(&path) {
+                    self.context.warn(&format!("{}: {error}", path.display()));
+                    continue;
+                }
+                self.context.note(&format!("deleted {}: {reason}", path.display()));
+                Counters::add(&self.counters.deleted_files, 1);
+            }
+            self.files.remove(&name);
+        }
     }
 }

@@ -1,24 +1,18 @@
-//! Reads and decompresses request bodies within limits.
+//! Reads request bodies within limits.
 //!
 //! Every byte that is held for a request in progress counts against one [`Allowance`], so that memory is bounded whatever
-//! the senders do. A request that would exceed it is refused, and the sender tries again later.
+//! the senders do. A request that would exceed it is refused: for now if others hold the memory, for good if it needs more
+//! than there is.
 
 use super::protocol::{Failure, Refusal};
-use flate2::read::MultiGzDecoder;
 use http_body_util::BodyExt;
 use hyper::body::Incoming;
-use hyper::header::HeaderValue;
-use std::io::Read;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-/// Time for a whole request to arrive.
-const LONGEST: Duration = Duration::from_secs(30);
-/// zstd frames that need a larger window are refused: 2^26 bytes are the greatest useful window for the default limit.
-const ZSTD_WINDOW: u32 = 26;
-/// Bytes decompressed at a time.
-const PIECE: usize = 64 << 10;
+/// The rest of a refused request is no longer awaited after a pause of this length.
+const PAUSE: Duration = Duration::from_secs(1);
 /// Requests up to this size may use all of the memory, and larger ones only three quarters of it, so that a few large ones
 /// that never end keep nobody else out.
 const SMALL: u64 = 1 << 20;
@@ -37,6 +31,18 @@ impl Allowance {
     /// Bytes that are held now.
     pub(super) fn used(&self) -> u64 {
         self.used.load(Ordering::Relaxed)
+    }
+
+    /// What all requests may hold together while one of them holds this much; an error if that alone is too much.
+    pub(super) fn limit_for(&self, bytes: u64) -> Result<u64, Failure> {
+        let limit = if bytes > SMALL { self.limit / 4 * 3 } else { self.limit };
+        if bytes <= limit {
+            return Ok(limit);
+        }
+        Err(Refusal::TooLarge.because(format!(
+            "the request needs more than the {} KiB of memory that one may take; send smaller batches, or raise --max-memory",
+            limit >> 10
+        )))
     }
 }
 
@@ -58,14 +64,18 @@ impl Held {
 
     /// Takes more, or refuses the request.
     pub(super) fn grow(&mut self, bytes: usize) -> Result<(), Failure> {
-        let bytes = bytes as u64;
-        let before = self.allowance.used.fetch_add(bytes, Ordering::Relaxed);
-        self.bytes += bytes;
-        let limit = if self.bytes > SMALL { self.allowance.limit / 4 * 3 } else { self.allowance.limit };
-        match before + bytes <= limit {
-            true => Ok(()),
-            false => Err(Refusal::Busy.because("too much data is being processed; try again later")),
-        }
+        self.resize(self.bytes as usize + bytes)
+    }
+
+    /// Takes more or gives some back, so that it has these bytes; or refuses the request.
+    pub(super) fn resize(&mut self, bytes: usize) -> Result<(), Failure> {
+        let (before, after) = (self.bytes, bytes as u64);
+        let limit = if after > before { self.allowance.limit_for(after)? } else { u64::MAX };
+        let change = |used: u64| Some(used - before + after).filter(|used| *used <= limit);
+        let changed = self.allowance.used.fetch_update(Ordering::Relaxed, Ordering::Relaxed, change);
+        changed.map_err(|_| Refusal::Busy.because("too much data is being processed; try again later"))?;
+        self.bytes = after;
+        Ok(())
     }
 }
 
@@ -75,8 +85,13 @@ impl Drop for Held {
     }
 }
 
-/// The whole body, if it has at most `limit` bytes.
-pub(super) async fn read(mut body: Incoming, limit: usize, held: &mut Held) -> Result<Vec<u8>, Failure> {
+/// The whole body, if it has at most `limit` bytes and arrives in time.
+pub(super) async fn read(
+    body: &mut Incoming,
+    limit: usize,
+    timeout: Duration,
+    held: &mut Held,
+) -> Result<Vec<u8>, Failure> {
     let all = async {
         let mut bytes = Vec::new();
         while let Some(frame) = body.frame().await {
@@ -90,101 +105,35 @@ pub(super) async fn read(mut body: Incoming, limit: usize, held: &mut Held) -> R
         }
         Ok(bytes)
     };
-    let late = |_| Refusal::TimedOut.because(format!("the request took longer than {} s", LONGEST.as_secs()));
-    tokio::time::timeout(LONGEST, all).await.map_err(late)?
+    let late = |_| Refusal::TimedOut.because(format!("the request took longer than {timeout:?} to arrive; try again"));
+    tokio::time::timeout(timeout, all).await.map_err(late)?
 }
 
-/// How a body is compressed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Compression {
-    None,
-    Gzip,
-    Zstd,
+/// Reads and drops the rest of a refused request. Many clients look at the response only when they have sent everything;
+/// a connection that is reset before that looks like a temporary failure.
+pub(super) async fn discard(mut body: Incoming, timeout: Duration) {
+    let all = async { while let Ok(Some(Ok(_))) = tokio::time::timeout(PAUSE, body.frame()).await {} };
+    let _ = tokio::time::timeout(timeout, all).await;
 }
 
-impl Compression {
-    /// From the value of `Content-Encoding` or `grpc-encoding`.
-    pub(super) fn of(header: Option<&HeaderValue>) -> Result<Self, Failure> {
-        let name = header.map_or("identity".into(), |value| String::from_utf8_lossy(value.as_bytes()));
-        match &*name.trim().to_ascii_lowercase() {
-            "" | "identity" => Ok(Self::None),
-            "gzip" => Ok(Self::Gzip),
-            "zstd" => Ok(Self::Zstd),
-            _ => Err(Refusal::Compression.because(format!("unsupported compression {name:?}; use gzip or zstd"))),
-        }
-    }
-
-    /// The decompressed bytes, if there are at most `limit`.
-    pub(super) fn decompress(self, bytes: Vec<u8>, limit: usize, held: &mut Held) -> Result<Vec<u8>, Failure> {
-        let damaged = |error| Refusal::Malformed.because(format!("damaged compression: {error}"));
-        let mut reader: Box<dyn Read + '_> = match self {
-            Self::None => return Ok(bytes),
-            Self::Gzip => Box::new(MultiGzDecoder::new(&bytes[..])),
-            Self::Zstd => {
-                let mut decoder = zstd::Decoder::with_buffer(&bytes[..]).map_err(damaged)?;
-                decoder.window_log_max(ZSTD_WINDOW).map_err(damaged)?;
-                Box::new(decoder)
-            }
-        };
-        let mut all = Vec::new();
-        loop {
-            held.grow(PIECE)?;
-            let read = reader.by_ref().take(PIECE as u64).read_to_end(&mut all).map_err(damaged)?;
-            if all.len() > limit {
-                return Err(too_large("decompressed request", limit));
-            }
-            if read == 0 {
-                return Ok(all);
-            }
-        }
-    }
-}
-
-fn too_large(what: &str, limit: usize) -> Failure {
+pub(super) fn too_large(what: &str, limit: usize) -> Failure {
     Refusal::TooLarge.because(format!("the {what} is larger than {} KiB; send smaller batches", limit >> 10))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::io::Write;
-
-    #[test]
-    fn a_bomb_is_refused_before_it_fills_the_memory() {
-        let zeros = vec![0; 64 << 20];
-        let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-        gzip.write_all(&zeros).unwrap();
-        let gzip = gzip.finish().unwrap();
-        let zstd = zstd::encode_all(&zeros[..], 1).unwrap();
-        for (compression, bomb) in [(Compression::Gzip, gzip), (Compression::Zstd, zstd)] {
-            let allowance = Allowance::new(4 << 20);
-            let refusal = |limit| {
-                let result = compression.decompress(bomb.clone(), limit, &mut Held::new(&allowance));
-                result.unwrap_err().refusal
-            };
-            assert_eq!(refusal(1 << 20), Refusal::TooLarge);
-            assert_eq!(refusal(64 << 20), Refusal::Busy);
-            assert_eq!(allowance.used(), 0);
-        }
-    }
 
     #[test]
     fn large_requests_leave_room_for_small_ones() {
         let allowance = Allowance::new(8 << 20);
         let (mut large, mut small) = (Held::new(&allowance), Held::new(&allowance));
         large.grow(6 << 20).unwrap();
-        assert!(large.grow(1).is_err());
+        assert_eq!(large.grow(1).unwrap_err().refusal, Refusal::TooLarge);
         small.grow(1 << 20).unwrap();
-        assert!(small.grow(1 << 20).is_err());
-    }
-
-    #[test]
-    fn compressed_bytes_are_the_same_again() {
-        let allowance = Allowance::new(1 << 20);
-        let text = b"spans ".repeat(20_000);
-        let zstd = zstd::encode_all(&text[..], 1).unwrap();
-        assert_eq!(Compression::Zstd.decompress(zstd, 1 << 20, &mut Held::new(&allowance)).unwrap(), text);
-        let damaged = Compression::Gzip.decompress(text, 1 << 20, &mut Held::new(&allowance));
-        assert_eq!(damaged.unwrap_err().refusal, Refusal::Malformed);
+        assert_eq!(small.grow(1 << 20).unwrap_err().refusal, Refusal::Busy);
+        large.resize(1 << 20).unwrap();
+        small.grow(1 << 20).unwrap();
+        assert_eq!(allowance.used(), 3 << 20);
     }
 }

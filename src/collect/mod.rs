@@ -14,6 +14,7 @@
 
 mod archive;
 mod body;
+mod compression;
 mod consistency;
 mod content;
 mod corrections;
@@ -21,13 +22,17 @@ mod counters;
 mod follow;
 mod graph;
 mod homes;
+mod hosts;
+mod inventory;
 mod live;
 mod object;
 mod operation;
 mod origins;
 mod page;
+mod peer;
 mod protocol;
 mod receiver;
+mod refusals;
 mod route;
 mod segments;
 mod server;
@@ -44,12 +49,15 @@ use crate::outcome::Report;
 use crate::pipeline::{CheckOptions, Context};
 use body::Allowance;
 use counters::Counters;
+use hosts::Hosts;
 use live::{Live, Snapshot};
-use page::Page;
+use page::{Page, Violations};
 use receiver::Receiver;
+use refusals::Refusals;
 use route::Cluster;
 use segments::Segments;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
+use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -59,7 +67,7 @@ use tokio_rustls::TlsAcceptor;
 /// What `causet explain collect` prints.
 pub const DOCUMENTATION: &str = include_str!("documentation.md");
 
-/// How to collect.
+/// How to collect. [`Collector`] has further options.
 #[derive(Clone, Debug)]
 pub struct CollectOptions {
     /// Where to listen. Port 0 is any free port.
@@ -93,7 +101,7 @@ pub struct Addresses {
     pub grpc: SocketAddr,
     /// OTLP over HTTP.
     pub http: SocketAddr,
-    /// The live page, `/metrics` and `/healthz`.
+    /// The live page, `/metrics`, `/healthz` and `/readyz`.
     pub page: SocketAddr,
 }
 
@@ -116,13 +124,38 @@ impl Default for CollectOptions {
     }
 }
 
+/// A collector with all its options; later releases may add more.
+///
+/// ```
+/// use causet::collect::{CollectOptions, Collector};
+///
+/// let mut collector = Collector::new(CollectOptions::default());
+/// collector.hosts.push("traces.example".to_owned());
+/// ```
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Collector {
+    /// Addresses, store, limits, access and checks.
+    pub options: CollectOptions,
+    /// Names under which it may be addressed, besides IP addresses, `localhost`, its name among the peers and the names in
+    /// its certificate. `*.example.com` allows all names below one, and `*` every name.
+    pub hosts: Vec<String>,
+    /// Time for a whole request to arrive; after it, the sender is asked to retry.
+    pub upload_timeout: Duration,
+    /// A PEM file with the issuers of the other instances' certificates; `None`: those in its own certificate file.
+    pub peer_issuers: Option<PathBuf>,
+    /// The client certificate and its key for other instances that ask for one; `None`: its own certificate.
+    pub peer_identity: Option<(PathBuf, PathBuf)>,
+}
+
 /// Connections on all ports, and some files.
 const OPEN_FILES: u64 = 1 << 16;
 /// How often the collector looks whether it is to stop.
 const PERIOD: Duration = Duration::from_millis(20);
+/// Protobuf's limit for a message.
+const MAX_REQUEST_BYTES: usize = (1 << 31) - 1;
 
-/// Collects until the context is stopped. `started` is called with the addresses once the ports are open, and `publish`
-/// with each violation and finding as soon as it is known.
+/// Runs a [`Collector`] whose further options have their defaults.
 ///
 /// # Errors
 /// When a port or the store can't be opened.
@@ -132,51 +165,105 @@ pub fn collect(
     publish: &Publish,
     started: impl FnOnce(&Addresses),
 ) -> Result<(), String> {
-    // Each connection needs one, and the usual limit is 1024. With fewer, connections wait for others to end.
-    let _ = rlimit::increase_nofile_limit(OPEN_FILES);
-    let runtime = tokio::runtime::Builder::new_multi_thread()
-        .enable_all()
-        // Debug builds need room for the nesting that readers allow.
-        .thread_stack_size(16 << 20)
-        .max_blocking_threads(2 * std::thread::available_parallelism().map_or(2, usize::from))
-        .build()
-        .map_err(|error| format!("can't start threads: {error}"))?;
-    let counters = Arc::new(Counters::default());
-    let allowance = Allowance::new(options.memory);
-    let tls = options.tls.as_ref().map(tls::acceptor).transpose()?;
-    let cluster = options.cluster.as_ref();
-    let cluster = cluster.map(|cluster| Cluster::new(cluster, options.token.as_deref())).transpose()?;
-    let open = |store| Segments::open(store, &counters, context);
-    let segments = options.store.as_ref().map(open).transpose()?;
-    let latest = Arc::new(Mutex::new(Snapshot { report: Report::new("collect"), ..Snapshot::default() }));
-    let access = (options.token.clone(), options.addresses.page.ip().is_loopback());
-    let page = Page::new((Arc::clone(&counters), Arc::clone(&allowance)), Arc::clone(&latest), access, context);
-    let page = Arc::new(page);
-    let (shown, told) = (Arc::clone(&page), Arc::clone(publish));
-    let publish: Publish = Arc::new(move |report| {
-        shown.keep(report);
-        told(report);
-    });
-    let receiver = Arc::new(Receiver {
-        live: Live::start(options, &counters, &publish, &latest),
-        counters,
-        allowance,
-        segments,
-        cluster,
-        largest: options.largest_request,
-        token: options.token.clone(),
-        origins: options.origins.clone(),
-        context: context.clone(),
-        has_warned: AtomicBool::new(false),
-    });
-    let result = runtime.block_on(serve(&options.addresses, tls, (&receiver, &page), context, started));
-    // Ends the connections that did not finish in time, and with them their share of the receiver.
-    runtime.shutdown_timeout(PERIOD);
-    if let Some(Receiver { segments, live, .. }) = Arc::into_inner(receiver) {
-        segments.into_iter().for_each(Segments::close);
-        live.close();
+    Collector::new(options.clone()).run(context, publish, started)
+}
+
+impl Collector {
+    /// The other options have their defaults.
+    pub fn new(options: CollectOptions) -> Self {
+        let upload_timeout = Duration::from_secs(30);
+        Self { options, hosts: Vec::new(), upload_timeout, peer_issuers: None, peer_identity: None }
     }
-    result
+
+    /// Collects until the context is stopped. `started` is called with the addresses once the ports are open, and `publish`
+    /// with each violation and finding as soon as it is known.
+    ///
+    /// # Errors
+    /// When a port or the store can't be opened.
+    pub fn run(&self, context: &Context, publish: &Publish, started: impl FnOnce(&Addresses)) -> Result<(), String> {
+        // Each connection needs one, and the usual limit is 1024. With fewer, connections wait for others to end.
+        let _ = rlimit::increase_nofile_limit(OPEN_FILES);
+        let runtime = tokio::runtime::Builder::new_multi_thread()
+            .enable_all()
+            // Debug builds need room for the nesting that readers allow.
+            .thread_stack_size(16 << 20)
+            .max_blocking_threads(2 * std::thread::available_parallelism().map_or(2, usize::from))
+            .build()
+            .map_err(|error| format!("can't start threads: {error}"))?;
+        let tls = self.options.tls.as_ref().map(tls::acceptor).transpose()?;
+        let latest = Arc::new(Mutex::new(Snapshot { report: Report::new("collect"), ..Snapshot::default() }));
+        let violations = Arc::new(Violations::default());
+        let (shown, told) = (Arc::clone(&violations), Arc::clone(publish));
+        let publish: Publish = Arc::new(move |report| {
+            shown.keep(report);
+            told(report);
+        });
+        let receiver = Arc::new(self.receiver(context, &publish, &latest)?);
+        let page = Arc::new(Page::new(&receiver, latest, violations));
+        self.warn_of_exposure(context);
+        let result = runtime.block_on(serve(&self.options.addresses, tls, (&receiver, &page), context, started));
+        // Ends the connections that did not finish in time, and with them their share of the receiver.
+        runtime.shutdown_timeout(PERIOD);
+        receiver.refusals.summarize(true);
+        if let Some(Receiver { segments, live, .. }) = Arc::into_inner(receiver) {
+            segments.into_iter().for_each(Segments::close);
+            live.close();
+        }
+        result
+    }
+
+    fn receiver(
+        &self,
+        context: &Context,
+        publish: &Publish,
+        latest: &Arc<Mutex<Snapshot>>,
+    ) -> Result<Receiver, String> {
+        let options = &self.options;
+        let counters = Arc::new(Counters::default());
+        let refusals = Arc::new(Refusals::new(&counters, context));
+        let certificates = options.tls.as_ref().map(|tls| tls::certificates(&tls.certificate)).transpose()?;
+        let own = options.cluster.as_ref().map(|cluster| &cluster.own);
+        let hosts = Hosts::new(self.hosts.iter().chain(own), certificates.and_then(|all| all.into_iter().next()))?;
+        let join = |cluster| {
+            let connector = |tls| tls::connector(tls, self.peer_issuers.as_deref(), self.peer_identity.as_ref());
+            let tls = options.tls.as_ref().map(connector).transpose()?;
+            Cluster::new(cluster, options.token.as_deref(), tls.as_ref(), &refusals)
+        };
+        Ok(Receiver {
+            cluster: options.cluster.as_ref().map(join).transpose()?,
+            segments: options.store.as_ref().map(|store| Segments::open(store, &counters, context)).transpose()?,
+            live: Live::start(options, &counters, publish, latest),
+            counters,
+            allowance: Allowance::new(options.memory),
+            largest: options.largest_request.min(MAX_REQUEST_BYTES),
+            upload_timeout: self.upload_timeout,
+            hosts: Arc::new(hosts),
+            refusals,
+            storing: Arc::default(),
+            token: options.token.clone(),
+            origins: options.origins.clone(),
+            context: context.clone(),
+            has_warned: AtomicBool::new(false),
+        })
+    }
+
+    fn warn_of_exposure(&self, context: &Context) {
+        let CollectOptions { addresses: Addresses { grpc, http, page }, token, tls, cluster, .. } = &self.options;
+        let is_restricted = token.is_some() || tls.as_ref().is_some_and(|tls| tls.clients.is_some());
+        let public = [grpc, http, page].into_iter().filter(|address| !address.ip().is_loopback());
+        let public: Vec<String> = public.map(ToString::to_string).collect();
+        if !is_restricted && !public.is_empty() {
+            let public = public.join(", ");
+            context.warn(&format!(
+                "{public}: no token is required, so everyone who can reach this address has access; --token-file restricts it"
+            ));
+        }
+        let is_local = |name: String| name == "localhost" || name.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
+        let remote = cluster.iter().flat_map(|cluster| &cluster.peers).find(|peer| !is_local(hosts::name(peer)));
+        if let Some(peer) = remote.filter(|_| token.is_some() && tls.is_none()) {
+            context.warn(&format!("{peer}: the token is forwarded in clear text; --tls-cert encrypts it"));
+        }
+    }
 }
 
 async fn serve(
@@ -191,25 +278,25 @@ async fn serve(
     let (shown, page_address) = server::bind(addresses.page).await?;
     started(&Addresses { grpc: grpc_address, http: http_address, page: page_address });
     let (stop, stopped) = watch::channel(());
-    let common = (Arc::clone(&receiver.counters), tls);
+    let common = (Arc::clone(&receiver.counters), Arc::clone(&receiver.refusals), tls);
     let mut ports = tokio::task::JoinSet::new();
     for listener in [grpc, http] {
         let receiver = Arc::clone(receiver);
-        let respond = move |request| {
-            let receiver = Arc::clone(&receiver);
-            async move { receiver.respond(request).await }
-        };
+        let respond = move |request, sender| Arc::clone(&receiver).respond(request, sender);
         ports.spawn(server::serve(listener, respond, common.clone(), stopped.clone()));
     }
     let answering = Arc::clone(page);
-    let respond = move |request| Arc::clone(&answering).respond(request);
+    let respond = move |request, client| Arc::clone(&answering).respond(request, client);
     ports.spawn(server::serve(shown, respond, common, stopped));
     let counting = Arc::clone(page);
     tokio::spawn(async move { counting.count_rates().await });
     while context.stopped().is_none() {
         tokio::time::sleep(PERIOD).await;
+        receiver.refusals.summarize(false);
     }
     let _ = stop.send(());
     while ports.join_next().await.is_some() {}
+    // Requests whose senders have left are still stored and judged.
+    let _ = tokio::time::timeout(server::DRAIN, receiver.storing.write()).await;
     Ok(())
 }

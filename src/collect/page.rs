@@ -1,24 +1,28 @@
-//! The live page, `/metrics` and `/healthz`.
+//! The live page, `/metrics`, `/healthz` and `/readyz`.
 //!
 //! The page works without JavaScript; with it, the server pushes new content. It loads nothing from elsewhere.
 
 use super::body::Allowance;
 use super::content::{Content, SECONDS, render};
 use super::counters::Counters;
+use super::hosts::Hosts;
 use super::live::Snapshot;
 use super::protocol::Body;
-use super::receiver::has_token;
+use super::receiver::{Receiver, has_token};
+use super::refusals::Refusals;
+use super::segments::{Readiness, Segments};
 use crate::outcome::{CheckResult, Report};
 use crate::pipeline::{AnalyzeOptions, Context, Filter, analyze};
 use http_body_util::channel::Channel;
 use http_body_util::{BodyExt, Full};
 use hyper::body::{Bytes, Incoming};
 use hyper::header::{
-    AUTHORIZATION, CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, HOST, HeaderValue, WWW_AUTHENTICATE,
+    AUTHORIZATION, CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, HeaderValue, WWW_AUTHENTICATE,
 };
 use hyper::{Method, Request, Response, StatusCode};
 use jiff::Timestamp;
 use std::collections::VecDeque;
+use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -36,14 +40,15 @@ pub(super) struct Page {
     pub counters: Arc<Counters>,
     pub allowance: Arc<Allowance>,
     pub latest: Arc<Mutex<Snapshot>>,
-    /// The latest violations, the newest first, and when they were found.
-    pub violations: Mutex<VecDeque<(u64, CheckResult)>>,
+    pub violations: Arc<Violations>,
     /// Spans received in each of the last seconds.
     pub rates: Mutex<VecDeque<u64>>,
     pub viewers: Arc<Semaphore>,
     pub token: Option<String>,
-    /// Whether only this computer can connect.
-    pub is_local: bool,
+    pub hosts: Arc<Hosts>,
+    pub refusals: Arc<Refusals>,
+    /// Of the store, if there is one.
+    pub readiness: Option<Readiness>,
     pub context: Context,
 }
 
@@ -51,35 +56,38 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-impl Page {
-    pub(super) fn new(
-        (counters, allowance): (Arc<Counters>, Arc<Allowance>),
-        latest: Arc<Mutex<Snapshot>>,
-        (token, is_local): (Option<String>, bool),
-        context: &Context,
-    ) -> Self {
-        Self {
-            counters,
-            allowance,
-            latest,
-            violations: Mutex::default(),
-            rates: Mutex::default(),
-            viewers: Arc::new(Semaphore::new(VIEWERS)),
-            token,
-            is_local,
-            context: context.clone(),
-        }
-    }
+/// The latest violations, the newest first, and when they were found.
+#[derive(Default)]
+pub(super) struct Violations(Mutex<VecDeque<(u64, CheckResult)>>);
 
+impl Violations {
     /// Keeps the violations and corrections of a report.
     pub(super) fn keep(&self, report: &Report) {
-        let mut violations = lock(&self.violations);
+        let mut violations = lock(&self.0);
         let now = u64::try_from(Timestamp::now().as_nanosecond()).unwrap_or_default();
         for result in &report.results {
             violations.retain(|(_, known)| known.property != result.property || known.input != result.input);
             violations.push_front((now, result.clone()));
         }
         violations.truncate(VIOLATIONS);
+    }
+}
+
+impl Page {
+    pub(super) fn new(receiver: &Receiver, latest: Arc<Mutex<Snapshot>>, violations: Arc<Violations>) -> Self {
+        Self {
+            counters: Arc::clone(&receiver.counters),
+            allowance: Arc::clone(&receiver.allowance),
+            latest,
+            violations,
+            rates: Mutex::default(),
+            viewers: Arc::new(Semaphore::new(VIEWERS)),
+            token: receiver.token.clone(),
+            hosts: Arc::clone(&receiver.hosts),
+            refusals: Arc::clone(&receiver.refusals),
+            readiness: receiver.segments.as_ref().map(Segments::readiness),
+            context: receiver.context.clone(),
+        }
     }
 
     /// Counts the spans of each second.
@@ -97,25 +105,53 @@ impl Page {
     }
 
     /// Answers a request. Large pages take milliseconds, during which the connections of a thread would wait.
-    pub(super) async fn respond(self: Arc<Self>, request: Request<Incoming>) -> Response<Body> {
+    pub(super) async fn respond(self: Arc<Self>, request: Request<Incoming>, client: SocketAddr) -> Response<Body> {
+        // Probes have no token and use any name; they learn nothing about traces.
+        match request.uri().path() {
+            "/healthz" => return text(StatusCode::OK, "text/plain", "ok\n".to_owned()),
+            "/readyz" => return self.ready().await,
+            _ => {}
+        }
+        if let Some(refusal) = self.refuse(&request, client) {
+            return refusal;
+        }
         let answer = tokio::task::spawn_blocking(move || self.answer(&request)).await;
         answer.unwrap_or_else(|_| text(StatusCode::INTERNAL_SERVER_ERROR, "text/plain", "failed\n".to_owned()))
     }
 
+    /// Whether spans that arrive now would be stored.
+    async fn ready(&self) -> Response<Body> {
+        let ready = match &self.readiness {
+            _ if self.context.stopped().is_some() => Err("the collector is shutting down".to_owned()),
+            Some(readiness) => readiness.check().await,
+            None => Ok(()),
+        };
+        match ready {
+            Ok(()) => text(StatusCode::OK, "text/plain", "ready\n".to_owned()),
+            Err(reason) => text(StatusCode::SERVICE_UNAVAILABLE, "text/plain", format!("not ready: {reason}\n")),
+        }
+    }
+
+    /// The answer to a request that may not see the traces.
+    fn refuse(&self, request: &Request<Incoming>, client: SocketAddr) -> Option<Response<Body>> {
+        let lacks = |token: &String| !has_token(request, token) && !has_password(request, token);
+        let (kind, status, reason) = match self.hosts.check(request) {
+            Err(failure) => ("page host", StatusCode::FORBIDDEN, failure.message),
+            Ok(()) if self.token.as_ref().is_some_and(lacks) => {
+                ("page unauthorized", StatusCode::UNAUTHORIZED, "the password is the token".to_owned())
+            }
+            Ok(()) => return None,
+        };
+        self.refusals.log(kind, &format!("refused a request from {client} ({kind}, {}): {reason}", status.as_u16()));
+        let mut response = text(status, "text/plain", format!("{reason}\n"));
+        if status == StatusCode::UNAUTHORIZED {
+            response.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Basic realm=\"causet\""));
+        }
+        Some(response)
+    }
+
     fn answer(self: &Arc<Self>, request: &Request<Incoming>) -> Response<Body> {
         let path = request.uri().path();
-        if path == "/healthz" {
-            return text(StatusCode::OK, "text/plain", "ok\n".to_owned());
-        }
-        if self.is_local && !is_local_name(request.headers().get(HOST)) {
-            // A web site whose name leads to this computer must not read the traces.
-            return text(StatusCode::FORBIDDEN, "text/plain", "use the address 127.0.0.1 or localhost\n".to_owned());
-        }
-        if self.token.as_ref().is_some_and(|token| !has_token(request, token) && !has_password(request, token)) {
-            let mut response = text(StatusCode::UNAUTHORIZED, "text/plain", "the password is the token\n".to_owned());
-            response.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Basic realm=\"causet\""));
-            return response;
-        }
         if request.method() != Method::GET && request.method() != Method::HEAD {
             return text(StatusCode::METHOD_NOT_ALLOWED, "text/plain", "only GET\n".to_owned());
         }
@@ -137,7 +173,7 @@ impl Page {
     fn page(&self) -> String {
         let content = Content {
             snapshot: lock(&self.latest).clone(),
-            results: lock(&self.violations).iter().cloned().collect(),
+            results: lock(&self.violations.0).iter().cloned().collect(),
             rates: lock(&self.rates).iter().copied().collect(),
             operations: self.counters.operations.load(Ordering::Relaxed),
         };
@@ -205,16 +241,6 @@ fn text(status: StatusCode, content_type: &'static str, text: String) -> Respons
     headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     headers.insert("x-content-type-options", HeaderValue::from_static("nosniff"));
     response
-}
-
-fn is_local_name(host: Option<&HeaderValue>) -> bool {
-    let host = host.and_then(|host| host.to_str().ok()).unwrap_or_default();
-    let name = match host.rsplit_once(':') {
-        Some((name, port)) if port.bytes().all(|byte| byte.is_ascii_digit()) => name,
-        _ => host,
-    };
-    let address = name.trim_start_matches('[').trim_end_matches(']');
-    host.is_empty() || name.eq_ignore_ascii_case("localhost") || address.parse::<std::net::IpAddr>().is_ok()
 }
 
 /// Browsers ask for a user name and a password.

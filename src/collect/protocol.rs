@@ -3,6 +3,7 @@
 //! A unary gRPC call is one length-prefixed message in each direction and a status in the trailers; hyper does the rest.
 //! Both protocols share limits, decoding and storage, and a request is kept as the bytes that were sent.
 
+use super::compression;
 use crate::formats::export_request::{Signal, Wire};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD_NO_PAD;
@@ -72,6 +73,8 @@ pub(super) fn service(path: &str) -> Option<(Signal, bool)> {
 pub(super) enum Refusal {
     Malformed,
     Unauthorized,
+    /// The request names a host that is not allowed.
+    Host,
     NotFound,
     Method,
     TimedOut,
@@ -86,9 +89,10 @@ pub(super) enum Refusal {
 
 impl Refusal {
     /// Every kind, in the order of the counters.
-    pub(super) const ALL: [Self; 10] = [
+    pub(super) const ALL: [Self; 11] = [
         Self::Malformed,
         Self::Unauthorized,
+        Self::Host,
         Self::NotFound,
         Self::Method,
         Self::TimedOut,
@@ -104,9 +108,11 @@ impl Refusal {
         match self {
             Self::Malformed => (StatusCode::BAD_REQUEST, 3, "malformed"),
             Self::Unauthorized => (StatusCode::UNAUTHORIZED, 16, "unauthorized"),
+            Self::Host => (StatusCode::FORBIDDEN, 7, "host"),
             Self::NotFound => (StatusCode::NOT_FOUND, 12, "not-found"),
             Self::Method => (StatusCode::METHOD_NOT_ALLOWED, 12, "method"),
-            Self::TimedOut => (StatusCode::REQUEST_TIMEOUT, 4, "timeout"),
+            // OTLP forbids senders to retry after 408.
+            Self::TimedOut => (StatusCode::SERVICE_UNAVAILABLE, 14, "timeout"),
             Self::TooLarge => (StatusCode::PAYLOAD_TOO_LARGE, 8, "too-large"),
             Self::ContentType => (StatusCode::UNSUPPORTED_MEDIA_TYPE, 3, "content-type"),
             Self::Compression => (StatusCode::UNSUPPORTED_MEDIA_TYPE, 12, "compression"),
@@ -117,7 +123,7 @@ impl Refusal {
 
     /// Whether the sender should send the same request again.
     fn is_temporary(self) -> bool {
-        matches!(self, Self::Busy | Self::Unavailable)
+        matches!(self, Self::TimedOut | Self::Busy | Self::Unavailable)
     }
 
     /// With a message for the sender.
@@ -226,7 +232,7 @@ pub(super) fn refusal(protocol: Protocol, failure: &Failure) -> Response<Body> {
         Refusal::Unauthorized => drop(headers.insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"))),
         Refusal::Compression => {
             let name = if protocol == Protocol::Grpc { "grpc-accept-encoding" } else { "accept-encoding" };
-            headers.insert(HeaderName::from_static(name), HeaderValue::from_static("gzip, zstd"));
+            headers.insert(HeaderName::from_static(name), HeaderValue::from_static(compression::ACCEPTED));
         }
         _ => {}
     }

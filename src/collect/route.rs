@@ -4,27 +4,21 @@
 //! of others are forwarded over OTLP/HTTP, or refused. A request is acknowledged when a quorum of owners has stored it.
 
 use super::body::Held;
+use super::peer::Peer;
 use super::protocol::{Failure, Refusal};
+use super::refusals::Refusals;
 use super::segments::Segments;
 use crate::formats::export_request::encode;
 use crate::store::{SpanStore, StoredSpan};
-use http_body_util::{BodyExt, Full};
-use hyper::Request;
 use hyper::body::Bytes;
-use hyper::client::conn::http2::{SendRequest, handshake};
-use hyper::header::{AUTHORIZATION, CONTENT_TYPE};
-use hyper_util::rt::{TokioExecutor, TokioIo};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
-use tokio::sync::Mutex;
 use tokio::task::JoinSet;
+use tokio_rustls::TlsConnector;
 
 /// In forwarded requests: the position of the receiver among the owners. Such requests are not forwarded again.
 pub(super) const RANK: &str = "x-causet-rank";
-/// Time for another instance to store a request.
-const LONGEST: Duration = Duration::from_secs(10);
 /// Spans that start within the same hour have the same owners.
 const HOUR: u64 = 3_600_000_000_000;
 
@@ -134,146 +128,114 @@ pub(super) fn text_hash(text: &str) -> u64 {
     text.bytes().fold(0, |hash, byte| mix(hash ^ u64::from(byte)))
 }
 
-/// Another instance. Requests share one connection.
-struct Peer {
-    address: String,
-    connection: Mutex<Option<SendRequest<Full<Bytes>>>>,
-}
-
-impl Peer {
-    async fn send(&self, message: Bytes, rank: usize, token: Option<&str>) -> Result<(), String> {
-        let sending = async {
-            let mut sender = self.connect().await?;
-            let mut request = Request::post(format!("http://{}/v1/traces", self.address))
-                .header(CONTENT_TYPE, "application/x-protobuf")
-                .header(RANK, rank);
-            if let Some(token) = token {
-                request = request.header(AUTHORIZATION, format!("Bearer {token}"));
-            }
-            let request = request.body(Full::new(message)).map_err(|error| error.to_string())?;
-            let response = sender.send_request(request).await.map_err(|error| error.to_string())?;
-            let status = response.status();
-            let _ = response.into_body().collect().await;
-            if status.is_success() { Ok(()) } else { Err(format!("it answered {status}")) }
-        };
-        let result = tokio::time::timeout(LONGEST, sending).await;
-        result
-            .map_err(|_| "it did not answer in time".to_owned())?
-            .map_err(|error| format!("{}: {error}", self.address))
-    }
-
-    async fn connect(&self) -> Result<SendRequest<Full<Bytes>>, String> {
-        let mut connection = self.connection.lock().await;
-        if let Some(sender) = connection.as_ref().filter(|sender| !sender.is_closed()) {
-            return Ok(sender.clone());
-        }
-        let stream = tokio::net::TcpStream::connect(&self.address).await.map_err(|error| error.to_string())?;
-        let _ = stream.set_nodelay(true);
-        let shaken = handshake(TokioExecutor::new(), TokioIo::new(stream)).await;
-        let (sender, driver) = shaken.map_err(|error| error.to_string())?;
-        tokio::spawn(driver);
-        *connection = Some(sender.clone());
-        Ok(sender)
-    }
-}
-
 /// The instances, as this one sees them.
 pub(super) struct Cluster {
     options: ClusterOptions,
     peers: Vec<Arc<Peer>>,
     own: usize,
-    token: Option<Arc<str>>,
+    refusals: Arc<Refusals>,
 }
 
 /// What became of the spans of a request.
 pub(super) struct Routed {
-    /// The spans that this instance judges.
+    /// The spans that this instance has stored and judges, also if the request failed afterwards.
     pub judged: SpanStore,
     /// Spans that belong to other instances and were refused.
     pub refused: u64,
     /// Where they belong.
     pub reason: Option<String>,
+    /// Why the request is not acknowledged.
+    pub failure: Option<Failure>,
 }
 
 impl Cluster {
-    pub(super) fn new(options: &ClusterOptions, token: Option<&str>) -> Result<Self, String> {
+    pub(super) fn new(
+        options: &ClusterOptions,
+        token: Option<&str>,
+        tls: Option<&TlsConnector>,
+        refusals: &Arc<Refusals>,
+    ) -> Result<Self, String> {
         options.validate()?;
-        let peer = |address: &String| Arc::new(Peer { address: address.clone(), connection: Mutex::default() });
         Ok(Self {
-            peers: options.peers.iter().map(peer).collect(),
+            peers: options.peers.iter().map(|address| Arc::new(Peer::new(address, token, tls.cloned()))).collect(),
             own: options.peers.iter().position(|peer| *peer == options.own).unwrap_or_default(),
             options: options.clone(),
-            token: token.map(Arc::from),
+            refusals: Arc::clone(refusals),
         })
     }
 
-    /// Stores each span on its owners.
-    pub(super) async fn store(
-        &self,
-        spans: &SpanStore,
-        segments: Option<&Segments>,
-        held: &mut Held,
-    ) -> Result<Routed, Failure> {
+    /// Stores each span on its owners. `held` has room for the spans and for one message with them.
+    pub(super) async fn store(&self, spans: &SpanStore, segments: Option<&Segments>, held: &Held) -> Routed {
         let mut groups: BTreeMap<Vec<usize>, Vec<bool>> = BTreeMap::new();
         for span in spans.iter() {
             let owners = self.options.owners(span, spans.text(span.service()));
             groups.entry(owners).or_insert_with(|| vec![false; spans.len()])[span.index()] = true;
         }
-        let mut routed = Routed { judged: SpanStore::default(), refused: 0, reason: None };
+        let mut routed = Routed { judged: SpanStore::default(), refused: 0, reason: None, failure: None };
         let mut judged = vec![false; spans.len()];
         for (owners, keep) in groups {
-            if owners[0] == self.own {
-                judged.iter_mut().zip(&keep).for_each(|(judged, kept)| *judged |= kept);
-            } else if self.options.refuses && !owners.contains(&self.own) {
+            if self.options.refuses && !owners.contains(&self.own) {
                 routed.refused += keep.iter().filter(|kept| **kept).count() as u64;
                 routed.reason = Some(format!("some spans belong to {}", self.options.peers[owners[0]]));
                 continue;
             }
             let message = Bytes::from(encode(&spans.select(&keep)));
-            held.grow(message.len())?;
-            self.replicate(&owners, &message, segments, held).await?;
+            let (is_stored_here, result) = self.replicate(&owners, &message, segments, held).await;
+            if owners[0] == self.own && (is_stored_here || result.is_ok()) {
+                judged.iter_mut().zip(&keep).for_each(|(judged, kept)| *judged |= kept);
+            }
+            if let Err(failure) = result {
+                routed.failure = Some(failure);
+                break;
+            }
         }
         routed.judged = spans.select(&judged);
-        Ok(routed)
+        routed
     }
 
-    /// Returns when enough of the owners have stored a message; the others go on.
+    /// Returns when enough of the owners have stored a message; the others go on. Also says whether this instance has it.
     async fn replicate(
         &self,
         owners: &[usize],
         message: &Bytes,
         segments: Option<&Segments>,
         held: &Held,
-    ) -> Result<(), Failure> {
+    ) -> (bool, Result<(), Failure>) {
         let mut writes = JoinSet::new();
         for (rank, owner) in owners.iter().enumerate().filter(|(_, owner)| **owner != self.own) {
-            let (peer, message, token) = (Arc::clone(&self.peers[*owner]), message.clone(), self.token.clone());
-            writes.spawn(async move { peer.send(message, rank, token.as_deref()).await });
+            let (peer, message, refusals) =
+                (Arc::clone(&self.peers[*owner]), message.clone(), Arc::clone(&self.refusals));
+            writes.spawn(async move {
+                let log = |failure: &Failure| refusals.log("peer", &format!("can't forward to {}", failure.message));
+                peer.send(message, rank).await.inspect_err(log)
+            });
         }
-        let (mut stored, mut failure) = (0, String::new());
-        if owners.contains(&self.own) {
-            let written = match segments {
-                Some(segments) => segments.store(message.to_vec(), held.another()).await,
-                None => Ok(()),
-            };
-            match written {
-                Ok(()) => stored += 1,
-                Err(error) => failure = error.message,
-            }
-        }
-        while stored < self.options.quorum {
+        let own = match segments {
+            _ if !owners.contains(&self.own) => None,
+            Some(segments) => Some(segments.store(message.clone(), held.another()).await),
+            None => Some(Ok(())),
+        };
+        let is_stored_here = matches!(own, Some(Ok(())));
+        let (mut stored, mut failures) = (usize::from(is_stored_here), Vec::from_iter(own.and_then(Result::err)));
+        let quorum = self.options.quorum;
+        while stored < quorum {
             match writes.join_next().await {
                 Some(Ok(Ok(()))) => stored += 1,
-                Some(Ok(Err(error))) => failure = error,
+                Some(Ok(Err(failure))) => failures.push(failure),
                 Some(Err(_)) => {}
                 None => {
-                    let quorum = self.options.quorum;
-                    return Err(Refusal::Unavailable.because(format!("stored {stored} of {quorum} times: {failure}")));
+                    let never = failures.iter().filter(|failure| failure.refusal == Refusal::TooLarge).count();
+                    let refusal = if owners.len() - never < quorum { Refusal::TooLarge } else { Refusal::Unavailable };
+                    let last = failures.pop().map(|failure| failure.message).unwrap_or_default();
+                    return (
+                        is_stored_here,
+                        Err(refusal.because(format!("stored {stored} of {quorum} times: {last}"))),
+                    );
                 }
             }
         }
         writes.detach_all();
-        Ok(())
+        (is_stored_here, Ok(()))
     }
 }
 

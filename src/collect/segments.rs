@@ -1,20 +1,22 @@
 //! The write-ahead log: spans are in a segment file before the request is acknowledged.
 //!
-//! A segment is a file as the Collector's file exporter writes it: each message has a 4-byte big-endian length, so that
-//! every verb reads it. One thread writes everything that has arrived since the last write at once (group commit). After a
-//! crash, an incomplete message at the end is cut off; it was never acknowledged.
+//! `formats/segment.rs` has the format, which every verb reads. One thread writes everything that has arrived since the last
+//! write at once (group commit). `inventory.rs` recovers the folder after a crash.
 
-use super::archive::{self, Archive};
+use super::archive::Archive;
 use super::body::Held;
 use super::counters::Counters;
+use super::inventory::{self, CREATING, Inventory, Temporary};
 use super::protocol::{Failure, Refusal};
-use crate::formats::export_request::{Signal, Wire, count_items};
+use crate::formats::segment::{FileKind, HEADER, StoreName, append_record};
 use crate::pipeline::Context;
+use hyper::body::Bytes;
 use jiff::Timestamp;
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
@@ -63,25 +65,45 @@ impl StoreOptions {
     }
 }
 
+type Reply = oneshot::Sender<Result<(), String>>;
+
 /// A message to be stored.
 struct Entry {
-    message: Vec<u8>,
+    message: Bytes,
     /// The memory that it takes until it is written.
     held: Held,
-    stored: Option<oneshot::Sender<Result<(), String>>>,
+    /// `None` if it was acknowledged from memory.
+    stored: Option<Reply>,
+}
+
+/// What the writing thread is asked to do.
+enum Task {
+    Store(Entry),
+    /// Find out whether a write would succeed.
+    Probe(Reply),
+    Close,
 }
 
 /// Writes messages to segments, in a thread of its own.
 pub(super) struct Segments {
-    sender: Sender<Entry>,
+    sender: Sender<Task>,
     thread: JoinHandle<()>,
     durability: Durability,
+    /// Whether the last write failed.
+    is_failing: Arc<AtomicBool>,
 }
+
+/// Finds out whether spans can be stored.
+pub(super) struct Readiness(Sender<Task>);
 
 /// Written together at most.
 const BATCH: usize = 8 << 20;
-/// How often the age of a segment is looked at.
+/// How often the age of a segment is looked at, and how long the result of a probe holds.
 const PERIOD: Duration = Duration::from_millis(250);
+/// A probe writes at least one block.
+const MIN_PROBE_BYTES: usize = 4096;
+/// A disk that takes longer for a probe is not ready.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 
 impl Segments {
     /// Opens the folder, and repairs what a crash left.
@@ -96,7 +118,7 @@ impl Segments {
             // Makes the name of the folder durable. Some file systems can't.
             let _ = fs::canonicalize(folder).and_then(|path| File::open(path.parent().unwrap_or(&path))?.sync_all());
         }
-        let lock = File::create(folder.join(".lock")).map_err(fail)?;
+        let lock = OpenOptions::new().append(true).create(true).open(folder.join(".lock")).map_err(fail)?;
         // Commands that read the folder hold the lock for a moment.
         let is_free = (0..10).any(|attempt| {
             std::thread::sleep(Duration::from_millis(5 * attempt));
@@ -105,54 +127,65 @@ impl Segments {
         if !is_free {
             return Err(format!("{}: another `causet collect` stores spans in this folder", folder.display()));
         }
-        for segment in archive::segments(folder).map_err(fail)? {
-            let lost = repair(&segment).map_err(fail)?;
-            if lost > 0 {
-                context.note(&format!("{}: removed {lost} bytes of an unfinished message", segment.display()));
-            }
-        }
-        let (sender, entries) = channel();
-        let archive = Archive::start(options, counters, context);
+        let mut inventory = Inventory::of(folder)?;
+        inventory.recover(folder, context);
+        let (sender, tasks) = channel();
+        let is_failing = Arc::new(AtomicBool::new(false));
         let mut writer = Writer {
             options: options.clone(),
             counters: Arc::clone(counters),
             context: context.clone(),
-            archive,
+            archive: Archive::start(options, inventory, counters, context),
             current: None,
-            is_failing: false,
+            is_failing: Arc::clone(&is_failing),
+            failed_bytes: 0,
+            unwritten: Vec::new(),
+            probed: None,
             _lock: lock,
         };
-        let thread = std::thread::spawn(move || writer.run(&entries));
-        Ok(Self { sender, thread, durability: options.durability })
+        let thread = std::thread::spawn(move || writer.run(&tasks));
+        Ok(Self { sender, thread, durability: options.durability, is_failing })
     }
 
     /// Stores a message; returns when it is as durable as asked for.
-    pub(super) async fn store(&self, message: Vec<u8>, held: Held) -> Result<(), Failure> {
+    pub(super) async fn store(&self, message: Bytes, held: Held) -> Result<(), Failure> {
         let (stored, done) = oneshot::channel();
-        let waits = self.durability != Durability::Memory;
+        // Memory is no promise while nothing leaves it.
+        let waits = self.durability != Durability::Memory || self.is_failing.load(Ordering::Relaxed);
         let gone = || Refusal::Unavailable.because("the collector is shutting down");
-        self.sender.send(Entry { message, held, stored: waits.then_some(stored) }).map_err(|_| gone())?;
+        self.sender.send(Task::Store(Entry { message, held, stored: waits.then_some(stored) })).map_err(|_| gone())?;
         if !waits {
             return Ok(());
         }
-        match done.await {
-            Ok(result) => result.map_err(|error| Refusal::Unavailable.because(format!("can't store spans: {error}"))),
-            Err(_) => Err(gone()),
-        }
+        done.await.map_err(|_| gone())?.map_err(|reason| Refusal::Unavailable.because(reason))
+    }
+
+    pub(super) fn readiness(&self) -> Readiness {
+        Readiness(self.sender.clone())
     }
 
     /// Writes what is left, and closes the folder.
     pub(super) fn close(self) {
-        drop(self.sender);
+        let _ = self.sender.send(Task::Close);
         let _ = self.thread.join();
+    }
+}
+
+impl Readiness {
+    /// Tries a write: a collector that is not ready gets no spans that would show when it is again.
+    pub(super) async fn check(&self) -> Result<(), String> {
+        let (reply, done) = oneshot::channel();
+        let _ = self.0.send(Task::Probe(reply));
+        let result = tokio::time::timeout(PROBE_TIMEOUT, done).await.ok().and_then(Result::ok);
+        result.unwrap_or_else(|| Err("the store does not respond".to_owned()))
     }
 }
 
 /// The segment that is being written.
 struct Segment {
     file: File,
-    path: PathBuf,
-    /// Bytes of complete messages.
+    name: StoreName,
+    /// Bytes of complete records.
     length: u64,
     opened: Instant,
 }
@@ -163,28 +196,39 @@ struct Writer {
     context: Context,
     archive: Archive,
     current: Option<Segment>,
-    is_failing: bool,
+    is_failing: Arc<AtomicBool>,
+    /// The size of the last write if it failed, otherwise 0.
+    failed_bytes: usize,
+    /// Messages that were acknowledged from memory, and wait for the disk to recover.
+    unwritten: Vec<Entry>,
+    /// The last probe.
+    probed: Option<(Instant, Result<(), String>)>,
     /// Keeps other collectors out of the folder.
     _lock: File,
 }
 
 impl Writer {
-    fn run(&mut self, entries: &Receiver<Entry>) {
-        loop {
-            match entries.recv_timeout(PERIOD) {
-                Ok(first) => {
-                    let mut bytes = first.message.len();
-                    let mut batch = vec![first];
-                    while bytes < BATCH
-                        && let Ok(next) = entries.try_recv()
-                    {
-                        bytes += next.message.len();
-                        batch.push(next);
+    fn run(&mut self, tasks: &Receiver<Task>) {
+        let mut is_closing = false;
+        while !is_closing {
+            let first = tasks.recv_timeout(PERIOD);
+            is_closing = matches!(first, Err(RecvTimeoutError::Disconnected));
+            let (mut batch, mut probes, mut bytes) = (std::mem::take(&mut self.unwritten), Vec::new(), 0);
+            for task in first.into_iter().chain(tasks.try_iter()) {
+                match task {
+                    Task::Store(entry) => {
+                        bytes += entry.message.len();
+                        batch.push(entry);
                     }
-                    self.commit(batch);
+                    Task::Probe(reply) => probes.push(reply),
+                    Task::Close => is_closing = true,
                 }
-                Err(RecvTimeoutError::Timeout) => {}
-                Err(RecvTimeoutError::Disconnected) => break,
+                if bytes >= BATCH {
+                    break;
+                }
+            }
+            if !batch.is_empty() {
+                self.commit(batch);
             }
             let options = &self.options;
             let is_done = |segment: &Segment| {
@@ -193,6 +237,13 @@ impl Writer {
             if self.current.as_ref().is_some_and(is_done) {
                 self.finish_segment();
             }
+            probes.into_iter().for_each(|reply| drop(reply.send(self.probe())));
+        }
+        if !self.unwritten.is_empty() {
+            Counters::add(&self.counters.lost_requests, self.unwritten.len() as u64);
+            let lost = self.unwritten.len();
+            self.context
+                .warn(&format!("{lost} of the requests that were acknowledged from memory could not be stored"));
         }
         self.finish_segment();
         self.archive.close();
@@ -202,50 +253,53 @@ impl Writer {
         if let Some(segment) = self.current.take() {
             // The archive can read what the operating system has; a failure here loses no more than `os` promises.
             let _ = segment.file.sync_data();
-            self.archive.add(segment.path);
+            self.archive.add(segment.name);
         }
     }
 
     /// Writes a batch and answers its senders.
     fn commit(&mut self, batch: Vec<Entry>) {
-        let mut bytes = Vec::with_capacity(batch.iter().map(|entry| entry.message.len() + 4).sum());
-        for entry in &batch {
-            bytes.extend_from_slice(&(entry.message.len() as u32).to_be_bytes());
-            bytes.extend_from_slice(&entry.message);
-        }
-        let result = self.write(&bytes).map_err(|error| error.to_string());
+        let size = batch.iter().map(|entry| HEADER + entry.message.len()).sum();
+        let result = self.write(&batch, size);
         match &result {
-            Ok(()) if self.is_failing => self.context.note("spans can be stored again"),
-            Err(error) if !self.is_failing => {
+            Ok(()) if self.failed_bytes > 0 => self.context.note("spans can be stored again"),
+            Err(error) if self.failed_bytes == 0 => {
                 let folder = self.options.folder.display();
                 self.context
                     .warn(&format!("can't store spans in {folder}: {error}; senders are asked to try again later"));
             }
             _ => {}
         }
-        self.is_failing = result.is_err();
+        self.failed_bytes = if result.is_ok() { 0 } else { size };
+        self.is_failing.store(result.is_err(), Ordering::Relaxed);
+        self.probed = result.is_ok().then(|| (Instant::now(), Ok(())));
         Counters::add(&self.counters.commits, 1);
-        for Entry { stored, held, .. } in batch {
-            drop(held);
-            match stored {
-                Some(stored) => drop(stored.send(result.clone())),
-                None if result.is_err() => Counters::add(&self.counters.lost_requests, 1),
-                None => {}
+        let result = result.map_err(|error| format!("can't store spans: {error}"));
+        for entry in batch {
+            match entry {
+                Entry { stored: Some(stored), held, .. } => {
+                    drop(held);
+                    let _ = stored.send(result.clone());
+                }
+                _ if result.is_err() => self.unwritten.push(entry),
+                _ => {}
             }
         }
     }
 
-    fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
+    fn write(&mut self, batch: &[Entry], size: usize) -> io::Result<()> {
         let mut segment = match self.current.take() {
             Some(segment) => segment,
             None => Segment::create(&self.options.folder)?,
         };
-        let written = segment.file.write_all(bytes).and_then(|()| match self.options.durability {
+        let mut bytes = Vec::with_capacity(size);
+        batch.iter().for_each(|entry| append_record(&mut bytes, segment.name.time, &entry.message));
+        let written = segment.file.write_all(&bytes).and_then(|()| match self.options.durability {
             Durability::Disk => segment.file.sync_data(),
             _ => Ok(()),
         });
         if segment.is_deleted() {
-            return Err(io::Error::new(io::ErrorKind::NotFound, format!("{} was deleted", segment.path.display())));
+            return Err(io::Error::new(io::ErrorKind::NotFound, format!("{} was deleted", segment.name.file_name())));
         }
         if written.is_ok() {
             segment.length += bytes.len() as u64;
@@ -253,12 +307,28 @@ impl Writer {
             self.current = Some(segment);
             return Ok(());
         }
-        // Part of the batch may be in the file. Without it, the next message follows the last complete one.
+        // Part of the batch may be in the file. Without it, the next record follows the last complete one.
         match segment.file.set_len(segment.length) {
             Ok(()) => self.current = Some(segment),
-            Err(_) => self.archive.add(segment.path),
+            Err(_) => self.archive.add(segment.name),
         }
         written
+    }
+
+    /// Repeats the write that failed, or a small one, in a file of its own: readers of the segment would see it.
+    fn probe(&mut self) -> Result<(), String> {
+        if let Some((_, result)) = self.probed.as_ref().filter(|(time, _)| time.elapsed() < PERIOD) {
+            return result.clone();
+        }
+        let written = Temporary::create(&self.options.folder, CREATING).and_then(|mut probe| {
+            // A limit on the size of files depends on the position. The gap takes no space.
+            let segment = self.current.as_ref().filter(|_| self.failed_bytes > 0);
+            probe.file.set_len(segment.map_or(0, |segment| segment.length))?;
+            probe.file.write_all(&vec![0; self.failed_bytes.clamp(MIN_PROBE_BYTES, BATCH)])
+        });
+        let result = written.map_err(|error| format!("can't store spans: {error}"));
+        self.probed = Some((Instant::now(), result.clone()));
+        result
     }
 }
 
@@ -272,65 +342,20 @@ impl Segment {
     }
 
     /// A new file, named by the time. Its name follows that of the latest file, also if the clock was set back: the order of
-    /// the names tells which files are the oldest.
+    /// the names tells which files are the oldest. It appears with its first record, which proves whose it is.
     fn create(folder: &Path) -> io::Result<Self> {
-        let latest = archive::latest(folder)?.map_or(Timestamp::MIN, |latest| latest + Duration::from_millis(1));
-        let mut time = Timestamp::now().max(latest);
-        loop {
-            let path = folder.join(format!("traces-{}.otlp", time.strftime(archive::TIME)));
-            if !path.with_extension("parquet").exists() {
-                match OpenOptions::new().append(true).create_new(true).open(&path) {
-                    Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-                    file => {
-                        let file = file?;
-                        // Makes the name durable as well.
-                        File::open(folder)?.sync_all()?;
-                        return Ok(Self { file, path, length: 0, opened: Instant::now() });
-                    }
-                }
-            }
-            time += Duration::from_millis(1);
+        let times = fs::read_dir(folder)?.filter_map(|entry| Some(StoreName::of(&entry.ok()?.path())?.time));
+        // A file at the end of the calendar must not use up the names.
+        let latest = times.filter(|time| *time < Timestamp::MAX.as_millisecond() / 2).max().unwrap_or(0);
+        let mut name = StoreName { time: Timestamp::now().as_millisecond().max(latest + 1), kind: FileKind::Segment };
+        while inventory::is_taken(folder, name) || inventory::is_taken(folder, name.with(FileKind::Parquet)) {
+            name.time += 1;
         }
+        let mut first = Vec::new();
+        append_record(&mut first, name.time, &[]);
+        let file = Temporary::create(folder, CREATING)?.publish(&first, &folder.join(name.file_name()))?;
+        Ok(Self { file, name, length: first.len() as u64, opened: Instant::now() })
     }
-}
-
-/// Cuts off what a crash left at the end of a segment; returns the number of bytes removed. That is an incomplete message,
-/// or, after a power failure, one of which only the length is on the disk.
-fn repair(path: &Path) -> io::Result<u64> {
-    let mut file = OpenOptions::new().read(true).write(true).open(path)?;
-    let length = file.metadata()?.len();
-    let mut ends = vec![0];
-    let mut header = [0; 4];
-    let whole = loop {
-        let start = ends.last().copied().unwrap_or(0);
-        if start + 4 > length {
-            break start;
-        }
-        file.seek(SeekFrom::Start(start))?;
-        file.read_exact(&mut header)?;
-        let end = start + 4 + u64::from(u32::from_be_bytes(header));
-        // No message is empty: zeros were never written.
-        if end > length || end == start + 4 {
-            break start;
-        }
-        ends.push(end);
-    };
-    let mut kept = whole;
-    while let Some([start, end]) = ends.last_chunk() {
-        let mut message = vec![0; (end - start - 4) as usize];
-        file.seek(SeekFrom::Start(start + 4))?;
-        file.read_exact(&mut message)?;
-        if count_items(&message, Wire::Protobuf, Signal::Traces).is_ok() {
-            break;
-        }
-        kept = *start;
-        ends.pop();
-    }
-    if kept < length {
-        file.set_len(kept)?;
-        file.sync_data()?;
-    }
-    Ok(length - kept)
 }
 
 #[cfg(test)]
@@ -342,29 +367,8 @@ mod tests {
         let folder = std::env::temp_dir().join(format!("causet-names-{}", std::process::id()));
         fs::create_dir_all(&folder).unwrap();
         fs::write(folder.join("traces-2999-12-31T23-59-59.999.parquet"), "").unwrap();
-        let names = [0; 2].map(|_| Segment::create(&folder).unwrap().path);
+        let names = [0; 2].map(|_| Segment::create(&folder).unwrap().name.file_name());
         fs::remove_dir_all(&folder).unwrap();
-        let expected = ["000", "001"].map(|end| folder.join(format!("traces-3000-01-01T00-00-00.{end}.otlp")));
-        assert_eq!(names, expected);
-    }
-
-    #[test]
-    fn only_what_is_incomplete_at_the_end_is_removed() {
-        let path = std::env::temp_dir().join(format!("causet-repair-{}", std::process::id()));
-        // Two messages with a group each, and what a failure of the power may leave after them.
-        let whole = [&4u32.to_be_bytes()[..], &[0x0a, 2, 0x12, 0], &2u32.to_be_bytes(), &[0x0a, 0]].concat();
-        let kept = |content: &[u8]| {
-            fs::write(&path, content).unwrap();
-            let removed = repair(&path).unwrap() as usize;
-            assert_eq!(fs::read(&path).unwrap(), content[..content.len() - removed]);
-            content.len() - removed
-        };
-        for cut in 0..=whole.len() {
-            assert_eq!(kept(&whole[..cut]), [0, 8, 14].into_iter().rfind(|end| *end <= cut).unwrap());
-        }
-        for tail in [&[0; 9][..], &[0, 0, 0, 3, 0, 0, 0], &[0, 0, 0, 1, 0, 0, 0, 0, 2, 0, 0]] {
-            assert_eq!(kept(&[&whole, tail].concat()), whole.len(), "{tail:?}");
-        }
-        fs::remove_file(&path).unwrap();
+        assert_eq!(names, ["000", "001"].map(|end| format!("traces-3000-01-01T00-00-00.{end}.otlp")));
     }
 }

@@ -2,6 +2,7 @@
 
 use super::counters::Counters;
 use super::protocol::Body;
+use super::refusals::Refusals;
 use hyper::body::Incoming;
 use hyper::service::service_fn;
 use hyper::{Request, Response};
@@ -9,6 +10,7 @@ use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
 use hyper_util::server::graceful::GracefulShutdown;
 use std::convert::Infallible;
+use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -25,7 +27,7 @@ const FIRST_REQUEST: Duration = Duration::from_secs(20);
 /// The same while more than half of the connections are in use. Clients that only connect can't keep others out for longer.
 const HURRIED: Duration = Duration::from_secs(2);
 /// Time for requests in progress when the collector shuts down.
-const DRAIN: Duration = Duration::from_secs(10);
+pub(super) const DRAIN: Duration = Duration::from_secs(10);
 
 /// Opens a port.
 pub(super) async fn bind(address: SocketAddr) -> Result<(TcpListener, SocketAddr), String> {
@@ -38,10 +40,10 @@ pub(super) async fn bind(address: SocketAddr) -> Result<(TcpListener, SocketAddr
 pub(super) async fn serve<S, F>(
     listener: TcpListener,
     service: S,
-    (counters, tls): (Arc<Counters>, Option<TlsAcceptor>),
+    (counters, refusals, tls): (Arc<Counters>, Arc<Refusals>, Option<TlsAcceptor>),
     mut stop: watch::Receiver<()>,
 ) where
-    S: Fn(Request<Incoming>) -> F + Clone + Send + 'static,
+    S: Fn(Request<Incoming>, SocketAddr) -> F + Clone + Send + 'static,
     F: Future<Output = Response<Body>> + Send + 'static,
 {
     let graceful = GracefulShutdown::new();
@@ -52,7 +54,7 @@ pub(super) async fn serve<S, F>(
             _ = stop.changed() => break,
             accepted = async { (place.await, listener.accept().await) } => accepted,
         };
-        let (Ok(place), Ok((stream, _))) = accepted else {
+        let (Ok(place), Ok((stream, client))) = accepted else {
             // Too many open files: some connections must end first.
             tokio::time::sleep(Duration::from_millis(50)).await;
             continue;
@@ -60,15 +62,21 @@ pub(super) async fn serve<S, F>(
         Counters::add(&counters.connections, 1);
         let patience = if places.available_permits() < CONNECTIONS / 2 { HURRIED } else { FIRST_REQUEST };
         let (service, watcher, tls) = (service.clone(), graceful.watcher(), tls.clone());
+        let refusals = Arc::clone(&refusals);
         tokio::spawn(async move {
             let _ = stream.set_nodelay(true);
-            match tls {
+            let service = move |request| service(request, client);
+            let fault = match tls {
                 None => connection(stream, service, watcher, patience).await,
-                Some(tls) => {
-                    if let Ok(Ok(stream)) = tokio::time::timeout(patience, tls.accept(stream)).await {
-                        connection(stream, service, watcher, patience).await;
-                    }
-                }
+                Some(tls) => match tokio::time::timeout(patience, tls.accept(stream)).await {
+                    Ok(Ok(stream)) => connection(stream, service, watcher, patience).await,
+                    // Probes of load balancers connect and leave; that is another kind of error.
+                    Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => Some(("tls", error.to_string())),
+                    _ => None,
+                },
+            };
+            if let Some((kind, reason)) = fault {
+                refusals.log(kind, &format!("refused a connection from {client} ({kind}): {reason}"));
             }
             drop(place);
         });
@@ -77,13 +85,14 @@ pub(super) async fn serve<S, F>(
     let _ = tokio::time::timeout(DRAIN, graceful.shutdown()).await;
 }
 
-/// Serves one connection: HTTP/1.1 or HTTP/2, as the client begins.
+/// Serves one connection: HTTP/1.1 or HTTP/2, as the client begins. Returns the kind and the reason if it is neither.
 async fn connection<S, F>(
     stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
     service: S,
     watcher: hyper_util::server::graceful::Watcher,
     patience: Duration,
-) where
+) -> Option<(&'static str, String)>
+where
     S: Fn(Request<Incoming>) -> F + Clone + Send + 'static,
     F: Future<Output = Response<Body>> + Send + 'static,
 {
@@ -108,7 +117,11 @@ async fn connection<S, F>(
     let served = watcher.watch(builder.serve_connection(TokioIo::new(stream), service).into_owned());
     tokio::pin!(served);
     // hyper's own limits begin after the first bytes, which a client may never send.
-    if tokio::time::timeout(patience, &mut served).await.is_err() && has_asked.load(Ordering::Relaxed) {
-        let _ = served.await;
-    }
+    let ended = match tokio::time::timeout(patience, &mut served).await {
+        Ok(ended) => ended,
+        Err(_) if has_asked.load(Ordering::Relaxed) => served.await,
+        Err(_) => return None,
+    };
+    let error = ended.err()?.downcast::<hyper::Error>().ok()?;
+    error.is_parse().then(|| ("http", error.to_string()))
 }

@@ -3,9 +3,18 @@
 //! The bodies have the same form as files, so the readers of `otlp-proto` and `otlp-json` decode them. A receiver must
 //! also distinguish a malformed request from one with some invalid spans (OTLP 1.x, "Partial Success").
 
-use super::{Reading, otlp_json, otlp_proto};
+use super::json_cursor::JsonCursor;
+use super::otlp_json_direct::{self, Recent};
+use super::otlp_json_parts::{self, ListNames};
+use super::{Reading, otlp_proto};
 use crate::store::SpanStore;
-use serde_json::Value;
+
+/// Bytes that the general decoders hold for each value of a span, resource or scope while they decode or encode it.
+const DECODED_VALUE_BYTES: usize = 128;
+/// Bytes that a value of JSON takes at most in the store, without its text.
+const STORED_VALUE_BYTES: usize = 24;
+/// Parts up to this size are not weighed: decoding them takes a few megabytes at most, on each of a few threads.
+const SMALL_PART_BYTES: usize = 64 << 10;
 
 /// How a request is encoded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,11 +38,11 @@ pub enum Signal {
 
 impl Signal {
     /// The names of the nested lists in OTLP/JSON.
-    fn lists(self) -> [&'static str; 3] {
+    fn lists(self) -> ListNames {
         match self {
-            Self::Traces => ["resourceSpans", "scopeSpans", "spans"],
-            Self::Metrics => ["resourceMetrics", "scopeMetrics", "metrics"],
-            Self::Logs => ["resourceLogs", "scopeLogs", "logRecords"],
+            Self::Traces => otlp_json_parts::TRACES,
+            Self::Metrics => otlp_json_parts::METRICS,
+            Self::Logs => otlp_json_parts::LOGS,
         }
     }
 }
@@ -43,7 +52,7 @@ impl Signal {
 pub struct ExportRequest {
     /// The accepted spans.
     pub spans: SpanStore,
-    /// The number of invalid spans, which are not in `spans`.
+    /// The number of invalid spans: those that were sent and are not in `spans`.
     pub rejected: u64,
     /// Why spans were rejected, or what is wrong with the others; the first reason.
     pub reason: Option<String>,
@@ -56,61 +65,125 @@ pub struct ExportRequest {
 /// # Errors
 /// When the request is malformed; the receiver must answer with "bad request".
 pub fn decode_traces(bytes: Vec<u8>, wire: Wire) -> Result<ExportRequest, String> {
-    let sent = match wire {
-        Wire::Protobuf => Some(count_protobuf(&bytes)?),
-        Wire::Json => {
-            check_json(&bytes)?;
-            None
+    decode_traces_within(bytes, wire, &mut |_| Ok(()), |reason| reason)
+}
+
+/// Decodes a request with traces within a limit on memory. `reserve` is called with the bytes that decoding needs in
+/// total, besides the request itself, whenever that grows; its error ends the decoding.
+pub(crate) fn decode_traces_within<E>(
+    bytes: Vec<u8>,
+    wire: Wire,
+    reserve: &mut dyn FnMut(usize) -> Result<(), E>,
+    malformed: impl FnOnce(String) -> E,
+) -> Result<ExportRequest, E> {
+    // Spans are counted independently of the decoders, so that whatever those omit is reported as rejected.
+    let (mut sent, mut values) = (0, 0);
+    let mut weigh = |part: &[u8], is_span: bool| {
+        sent += u64::from(is_span);
+        if part.len() > SMALL_PART_BYTES {
+            values = values.max(if wire == Wire::Json { json_values(part) } else { protobuf_values(part, 0) });
         }
     };
+    parts(&bytes, wire, Signal::Traces, &mut weigh).map_err(malformed)?;
+    let transient = values * DECODED_VALUE_BYTES;
     let mut reading = Reading::default();
-    match wire {
-        Wire::Protobuf => otlp_proto::decode_message(0, &bytes, &mut reading),
-        Wire::Json => otlp_json::decode_record(&bytes, 0, 1, &mut reading),
+    if wire == Wire::Json {
+        // Most commas are between values; only if they are many, those in strings are worth excluding.
+        let is_dense = memchr::memchr_iter(b',', &bytes).count() * STORED_VALUE_BYTES > 2 * bytes.len();
+        reserve(transient + bytes.len().max(if is_dense { json_values(&bytes) * STORED_VALUE_BYTES } else { 0 }))?;
+        if otlp_json_direct::document(&bytes, 0, 1, &mut Recent::default(), &mut reading).is_none() {
+            otlp_json_parts::document(&bytes, 0, 1, &mut reading);
+        }
+    } else {
+        let mut reserved = bytes.len();
+        let mut result = reserve(transient + reserved);
+        otlp_proto::decode_request(&bytes, &mut reading, &mut |spans| {
+            if result.is_ok() && spans.size() > reserved {
+                reserved = spans.size() + SMALL_PART_BYTES;
+                result = reserve(transient + reserved);
+            }
+            result.is_ok()
+        });
+        result?;
     }
     let spans = reading.spans.finish();
+    reserve(transient + spans.size())?;
+    let rejected = sent - spans.len() as u64;
     let skipped = reading.skipped.first();
-    let reason = skipped.first().map(|skip| format!("{}: {}", skip.position, skip.reason));
-    let rejected = match sent {
-        Some(sent) => sent.saturating_sub(spans.len() as u64),
-        None => skipped.iter().filter(|skip| skip.reason.starts_with("span skipped")).count() as u64,
-    };
+    let first = skipped.iter().find(|skip| skip.reason.starts_with("span skipped")).or(skipped.first());
+    let reason = first.map(|skip| format!("{}: {}", skip.position, skip.reason));
     // A valid protobuf request is kept as it was sent.
-    let is_kept = wire == Wire::Protobuf && reason.is_none() && otlp_proto::is_whole_message(&bytes);
-    let message = if is_kept { bytes } else { encode(&spans) };
+    if wire == Wire::Protobuf && reason.is_none() && otlp_proto::is_whole_message(&bytes) {
+        return Ok(ExportRequest { spans, rejected, reason, message: bytes });
+    }
+    drop(bytes);
+    let message = encode(&spans);
     Ok(ExportRequest { spans, rejected, reason, message })
 }
 
-/// The number of metrics or log records in a request.
+/// The number of metrics or log records in a request. Nothing is decoded, so that it takes no memory.
 pub fn count_items(bytes: &[u8], wire: Wire, signal: Signal) -> Result<u64, String> {
+    let mut items = 0;
+    parts(bytes, wire, signal, &mut |_, is_item| items += u64::from(is_item))?;
+    Ok(items)
+}
+
+/// Calls `part` with each span, metric or log record (`true`), and with each resource, scope or other field (`false`).
+fn parts(bytes: &[u8], wire: Wire, signal: Signal, part: &mut impl FnMut(&[u8], bool)) -> Result<(), String> {
     if wire == Wire::Protobuf {
-        return count_protobuf(bytes);
+        return protobuf_parts(bytes, 0, 0, part);
+    }
+    let (mut cursor, lists) = (JsonCursor { text: bytes, at: 0 }, signal.lists());
+    let is_walked = cursor.next() == b'{' && otlp_json_parts::walk(&mut cursor, &lists, part).is_some();
+    if is_walked && cursor.next() == 0 && cursor.at == bytes.len() {
+        return Ok(());
     }
     check_json(bytes)?;
-    let document: Value = serde_json::from_slice(bytes).map_err(|error| error.to_string())?;
-    let [groups, scopes, items] = signal.lists();
-    let list = |value: &Value, name: &str| value[name].as_array().cloned().unwrap_or_default();
-    let groups = list(&document, groups).into_iter().flat_map(|group| list(&group, scopes));
-    Ok(groups.map(|scope| list(&scope, items).len() as u64).sum())
+    let [groups, scopes, items] = lists.map(|names| names[0]);
+    Err(format!("byte {}: expected `{groups}`, `{scopes}` and `{items}` as nested lists of objects", cursor.at))
 }
 
-/// Counts the items in the nested lists, which have the same field numbers for every signal.
-fn count_protobuf(bytes: &[u8]) -> Result<u64, String> {
-    let groups = fields(bytes, 1)?;
-    let scopes = groups.into_iter().map(|group| fields(group, 2)).collect::<Result<Vec<_>, _>>()?;
-    let items = scopes.into_iter().flatten().map(|scope| Ok(fields(scope, 2)?.len() as u64));
-    items.sum()
-}
-
-/// The values of a repeated field of messages.
-fn fields(bytes: &[u8], number: u32) -> Result<Vec<&[u8]>, String> {
-    let mut found = Vec::new();
-    let end = otlp_proto::walk(bytes, |tag, range| {
-        if tag == number {
-            found.push(&bytes[range]);
+/// The parts of a request (level 0), of a group (1) or of a scope (2). Their field numbers are the same for every signal.
+fn protobuf_parts(bytes: &[u8], offset: usize, level: u8, part: &mut impl FnMut(&[u8], bool)) -> Result<(), String> {
+    let list = match level {
+        0 => 1,
+        1 => otlp_proto::scopes_field(bytes),
+        _ => 2,
+    };
+    let mut inner = Ok(());
+    let end = otlp_proto::walk(bytes, |tag, range| match level {
+        0 | 1 if tag == list && inner.is_ok() => {
+            inner = protobuf_parts(&bytes[range.clone()], offset + range.start, level + 1, part);
         }
+        _ => part(&bytes[range], level == 2 && tag == list),
     });
-    end.map(|()| found).map_err(|(at, reason)| format!("byte {at}: {reason}"))
+    end.map_err(|(at, reason)| format!("byte {}: {reason}", offset + at)).and(inner)
+}
+
+/// An upper bound of the nested messages and texts in a message: a text may look like a message, too.
+fn protobuf_values(bytes: &[u8], depth: usize) -> usize {
+    /// prost refuses deeper messages.
+    const MAX_DEPTH: usize = 100;
+    let mut values = 1;
+    if depth < MAX_DEPTH {
+        let _ = otlp_proto::walk(bytes, |_, range| values += protobuf_values(&bytes[range], depth + 1));
+    }
+    values
+}
+
+/// About the number of values in well-formed JSON.
+fn json_values(text: &[u8]) -> usize {
+    let (mut values, mut is_in_string, mut is_escaped) = (1, false, false);
+    for byte in text {
+        match byte {
+            _ if is_escaped => is_escaped = false,
+            b'\\' => is_escaped = true,
+            b'"' => is_in_string = !is_in_string,
+            b',' | b'[' if !is_in_string => values += 1,
+            _ => {}
+        }
+    }
+    values
 }
 
 /// Checks that the body is one JSON object.
@@ -174,7 +247,12 @@ mod tests {
     #[test]
     fn a_compact_copy_has_the_same_spans_and_nothing_of_the_others() {
         let mut reading = Reading::default();
-        otlp_json::decode_record(super::super::OTLP_SAMPLE.lines().next().unwrap().as_bytes(), 0, 1, &mut reading);
+        super::super::otlp_json::decode_record(
+            super::super::OTLP_SAMPLE.lines().next().unwrap().as_bytes(),
+            0,
+            1,
+            &mut reading,
+        );
         let store = reading.spans.finish();
         for kept in 1..=store.len() {
             let keep: Vec<bool> = (0..store.len()).map(|at| at < kept).collect();

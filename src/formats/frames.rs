@@ -12,6 +12,7 @@ use super::{Reading, Source, in_order, otlp_json, otlp_proto};
 use crate::store::{PositionUnit, ReadPosition};
 use memchr::memmem;
 use std::io::{self, Read};
+use std::ops::Range;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Encoding {
@@ -54,6 +55,21 @@ pub(super) fn recognise(head: &[u8]) -> Option<Encoding> {
     let length = length(head).filter(|length| (1..=LONGEST).contains(length))?;
     let is_json = body_of(&head[HEADER..], length) == Some(Body::Plain(Encoding::Json));
     is_json.then_some(Encoding::Json)
+}
+
+/// Whether an input whose beginning is damaged has length-prefixed protobuf messages.
+pub(super) fn has_protobuf(bytes: &[u8]) -> bool {
+    let is_message = |body: Range<usize>| {
+        let is_whole =
+            bytes.get(body.clone()).is_some_and(|body| !body.is_empty() && otlp_proto::is_whole_message(body));
+        is_whole && begins(&bytes[body.end..])
+    };
+    // If only the first length is damaged, the groups after it show where the first message ends.
+    let first = bytes.get(HEADER..).unwrap_or_default();
+    let end = otlp_proto::walk(first, |_, _| {}).err().map_or(first.len(), |(at, _)| at);
+    let mut later = memchr::memchr_iter(b'\n', first).filter(|at| surely_begins(&bytes[*at..]).is_some());
+    is_message(HEADER..HEADER + end)
+        || later.any(|at| is_message(at + HEADER..at + HEADER + length(&bytes[at..]).unwrap_or(0)))
 }
 
 pub(super) fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
@@ -169,7 +185,7 @@ impl Window<'_> {
                 continue;
             }
             let whole = self.is_right(length)?;
-            let end = if whole { HEADER + length } else { self.next_start()? };
+            let end = if whole { HEADER + length } else { self.next_start(usize::MAX)? };
             self.at += HEADER.min(end);
             let bytes = self.take(end.saturating_sub(HEADER));
             let found = bytes.len();
@@ -222,7 +238,7 @@ impl Window<'_> {
         bytes
     }
 
-    /// Whether a length prefix is plausible: another message or the end of the input follows, or the body is complete.
+    /// Whether a length prefix is plausible: the body is complete, or the next message or the end of the input follows it.
     fn is_right(&mut self, length: usize) -> io::Result<bool> {
         if length > LONGEST {
             return Ok(false);
@@ -230,12 +246,14 @@ impl Window<'_> {
         let end = HEADER + length;
         self.fill(end + HEADER + PEEK)?;
         let rest = self.rest();
-        Ok(rest.len() >= end && (begins(&rest[end..]) || is_whole(&rest[HEADER..end])))
+        let Some(body) = rest.get(HEADER..end) else { return Ok(false) };
+        // A damaged length may point at zeros in a later message, or at its beginning; no message in between may be lost.
+        Ok(is_whole(body) || begins(&rest[end..]) && self.next_start(end)? >= end)
     }
 
-    /// Distance to the next message, or to the end of the input.
-    fn next_start(&mut self) -> io::Result<usize> {
-        for at in HEADER.. {
+    /// Distance to the next message, or to the end of the input; at most `most`.
+    fn next_start(&mut self, most: usize) -> io::Result<usize> {
+        for at in HEADER..most {
             self.fill(at + HEADER + PEEK)?;
             let rest = self.rest();
             if rest.len() < at + HEADER + 2 || at > LONGEST {
@@ -253,7 +271,7 @@ impl Window<'_> {
                 return Ok(at);
             }
         }
-        unreachable!("the input ends")
+        Ok(most)
     }
 }
 

@@ -3,11 +3,11 @@
 pub use super::ignore::{HIDDEN, IgnoreRules};
 use super::search::is_segment;
 pub use super::search::{expand, not_a_glob};
+use super::segment::{self, FileKind, StoreName};
 use super::{Format, HEAD, Reading, Source, cobra, ignore, joined, rotation};
 pub use crate::deprecated::formats_input::*;
 use crate::outcome::{InputAccount, InputError, InputState};
 use crate::store::ReadPosition;
-use std::fs::{File, TryLockError};
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -137,7 +137,7 @@ pub fn load(
             }
         };
     }
-    let Some(format) = format.or_else(|| super::recognise(&head)).or(known) else {
+    let Some(format) = format.or_else(|| super::recognise(&head)).or_else(|| presumed(place, known)) else {
         return unrecognised_input(place, &head, input).map(Some);
     };
     let spans = reading.spans.len();
@@ -215,12 +215,7 @@ fn open(place: &InputPlace, stream: &mut RotatedStream) -> io::Result<Option<Sou
         InputPlace::Ignored { path, .. } => Source::open(path),
         InputPlace::File { path, .. } => match stream.begun.take_if(|(of, _)| of == path) {
             Some((_, begun)) => Ok(begun),
-            None if is_being_written(path) => Source::open(path).map(Source::growing),
-            None if is_segment(path) => Source::open(path).or_else(|error| match error.kind() {
-                // The collector converted it after the folder was searched.
-                io::ErrorKind::NotFound => Source::open(&path.with_extension("parquet")),
-                _ => Err(error),
-            }),
+            None if is_segment(path) => segment::open(path),
             None => Source::open(path),
         },
     };
@@ -230,16 +225,15 @@ fn open(place: &InputPlace, stream: &mut RotatedStream) -> io::Result<Option<Sou
     }
 }
 
-/// Whether a collector may be writing a file: it is the last segment of a folder that a collector has locked.
-fn is_being_written(path: &Path) -> bool {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let is_later = |other: io::Result<std::fs::DirEntry>| {
-        other.is_ok_and(|other| is_segment(&other.path()) && Some(&*other.file_name()) > path.file_name())
-    };
-    let is_locked = |lock: File| matches!(lock.try_lock_shared(), Err(TryLockError::WouldBlock));
-    is_segment(path)
-        && File::open(folder.join(".lock")).is_ok_and(is_locked)
-        && folder.read_dir().is_ok_and(|mut all| !all.any(is_later))
+/// The format of a file whose beginning is not recognized: that of the previous file of its stream. The collector's store
+/// is one stream of two formats.
+fn presumed(place: &InputPlace, known: Option<&'static Format>) -> Option<&'static Format> {
+    let InputPlace::File { path, .. } = place else { return known };
+    match StoreName::of(path).map(|name| name.kind) {
+        None => known,
+        Some(FileKind::Parquet) => super::by_id("parquet"),
+        Some(_) => known.filter(|known| known.entry.id != "parquet").or(super::by_id("otlp-proto")),
+    }
 }
 
 /// Reads the files of a rotated history as one; returns the name of the last file.

@@ -20,18 +20,24 @@ pub(super) const MAX_DEPTH: usize = 31;
 /// absent.
 #[derive(Clone, Copy)]
 pub(super) struct At<'f> {
-    depth: usize,
+    /// How many more levels of values may follow.
+    levels: usize,
     fault: &'f Cell<Option<&'static str>>,
 }
 
 impl<'f> At<'f> {
     /// The top level; errors are recorded in `fault`.
     pub(super) fn top(fault: &'f Cell<Option<&'static str>>) -> Self {
-        Self { depth: 0, fault }
+        Self { levels: MAX_DEPTH, fault }
+    }
+
+    /// The top level of values that may come from protobuf, where a list takes only two of the 100 levels.
+    pub(super) fn top_of_stored(fault: &'f Cell<Option<&'static str>>) -> Self {
+        Self { levels: 50, fault }
     }
 
     fn deeper(self) -> Self {
-        Self { depth: self.depth + 1, ..self }
+        Self { levels: self.levels - 1, ..self }
     }
 
     /// Records which type was expected.
@@ -427,7 +433,7 @@ impl<'de> Decode<'de> for AnyValue<'de> {
     const EXPECTED: &'static str = "an object that names the value's type, such as {\"stringValue\": …}";
 
     fn decode<D: Deserializer<'de>>(input: D, at: At<'_>) -> Result<Self, D::Error> {
-        if at.depth >= MAX_DEPTH {
+        if at.levels == 0 {
             input.deserialize_ignored_any(IgnoredAny)?;
             return Ok(Self::TooDeep);
         }

@@ -37,16 +37,19 @@ mod lines;
 mod otlp_json;
 mod otlp_json_decode;
 mod otlp_json_direct;
+mod otlp_json_parts;
 mod otlp_json_sink;
 mod otlp_proto;
 mod otlp_proto_direct;
 mod otlp_proto_write;
-mod parquet;
+pub(crate) mod parquet;
+mod parquet_parity;
 mod perfetto;
 mod plume;
 mod porcupine_kv;
 mod rotation;
 mod search;
+pub(crate) mod segment;
 mod shiviz;
 mod source;
 mod speedscope;
@@ -218,6 +221,10 @@ pub fn by_id(id: &str) -> Option<&'static Format> {
 
 /// The first format that recognizes the beginning of an input.
 pub fn recognise(head: &[u8]) -> Option<&'static Format> {
+    // The text in the spans of a segment may look like any other format.
+    if segment::begins(head) {
+        return by_id("otlp-proto");
+    }
     ALL.iter().find(|format| (format.recognises)(head))
 }
 

@@ -10,10 +10,11 @@
 
 use super::blocks::{BLOCK, Block, Blocks};
 use super::frames::{self, Encoding};
+use super::json_cursor::JsonCursor;
 use super::lines::BOM;
 use super::otlp_json_decode::{Document, Level, OTLP_LISTS, Sink};
 use super::otlp_json_direct::{self, Recent};
-use super::{Format, Reading, Source, Writes, in_order};
+use super::{Format, Reading, Source, Writes, in_order, otlp_json_parts};
 use serde::de::IgnoredAny;
 use std::cell::Cell;
 use std::io::{self, BufReader, Read};
@@ -207,10 +208,23 @@ fn decode_documents(record: &[u8], offset: u64, line: u64, recent: &mut Recent, 
 
 /// Decodes the document at the start of `text`, and returns its length; `None` at the end of the text and after damage.
 pub(super) fn decode_document(text: &[u8], offset: u64, line: u64, into: &mut Reading) -> Option<usize> {
-    let mut sink = Sink::of_document(into, offset, line);
+    let (mark, ignored) = (into.spans.mark(), into.ignored);
+    let earlier = std::mem::take(&mut into.skipped);
     let mut document = serde_json::Deserializer::from_slice(text);
     document.disable_recursion_limit();
-    if let Err(error) = <Document>::decode(&mut sink, &mut document) {
+    let result = <Document>::decode(&mut Sink::of_document(into, offset, line), &mut document);
+    let skipped = std::mem::replace(&mut into.skipped, earlier);
+    let is_well_formed = || {
+        let mut cursor = JsonCursor { text, at: 0 };
+        text.starts_with(b"{") && otlp_json_parts::walk(&mut cursor, &otlp_json_parts::TRACES, &mut |_, _| {}).is_some()
+    };
+    if result.is_err() && is_well_formed() {
+        into.spans.reset(&mark);
+        into.ignored = ignored;
+        return otlp_json_parts::document(text, offset, line, into).filter(|end| *end < text.trim_ascii_end().len());
+    }
+    into.skipped.append(skipped);
+    if let Err(error) = result {
         into.skipped.push(place_of(&error, text, offset, line), reason(&error));
         return None;
     }
@@ -233,11 +247,15 @@ fn reached(error: &serde_json::Error, slice: &[u8]) -> usize {
     line_start + error.column()
 }
 
-/// serde_json's message without its line and column.
 fn reason(error: &serde_json::Error) -> String {
-    let text = error.to_string();
-    let end = text.rfind(" at line ").unwrap_or(text.len());
-    format!("damaged JSON: {}", &text[..end])
+    format!("damaged JSON: {}", without_position(error))
+}
+
+/// serde_json's message without its line and column.
+pub(super) fn without_position(error: &serde_json::Error) -> String {
+    let mut text = error.to_string();
+    text.truncate(text.rfind(" at line ").unwrap_or(text.len()));
+    text
 }
 
 // ---- one document after another, streamed ----------------------------------------------------------------------

@@ -288,8 +288,7 @@ struct ResourceSpans;
 impl Level for ResourceSpans {
     const INDEX: Option<usize> = Some(0);
     fn decode<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D) -> Result<(), D::Error> {
-        const SCOPES: &[&str] =
-            &["scopeSpans", "scope_spans", "instrumentationLibrarySpans", "instrumentation_library_spans"];
+        const SCOPES: &[&str] = super::otlp_json_parts::TRACES[1];
         let first = sink.into.spans.len();
         let mut seen = <(ResourceFields<'de>, Text<'de>)>::default();
         let (name, fields, level) = ("ResourceSpans", [&["resource"][..], SCOPES], PhantomData::<ScopeSpans>);

@@ -2,17 +2,17 @@
 //!
 //! The outer messages are parsed field by field, so that a file can be streamed and a damaged span does not affect the
 //! others; prost decodes `Span`, `Resource` and `InstrumentationScope`. `frames.rs` handles messages with a 4-byte
-//! length prefix; this module handles varint prefixes.
+//! length prefix, and `segment.rs` the records of `causet collect`; this module handles varint prefixes.
 //!
 //! A protobuf message does not identify its type. A group without valid spans that is well-formed as logs or metrics is
 //! counted as logs or metrics.
 
 use super::blocks::{BLOCK, Block, Blocks};
 use super::frames::{self, Encoding};
-use super::{Format, Reading, Source, Writes, in_order, otlp_proto_direct};
+use super::{Format, Reading, Source, Writes, in_order, otlp_proto_direct, segment};
 use crate::store::{
     Any, Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, PositionUnit, ReadPosition, ResourceId, Rows,
-    ScopeId, StoreBuilder, Sym,
+    ScopeId, SpanStore, StoreBuilder, Sym,
 };
 use crate::trace_context::not_zero;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, EntityRef, InstrumentationScope, KeyValue, any_value};
@@ -31,19 +31,34 @@ pub(super) const FORMAT: Format = Format {
 };
 
 fn recognises(head: &[u8]) -> bool {
-    Packaging::of(head).is_some() || frames::recognise(head) == Some(Encoding::Proto)
+    Packaging::of(head).is_some() || frames::recognise(head) == Some(Encoding::Proto) || segment::has_record(head)
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let head = source.peek(super::HEAD)?;
-    // The user chose the format, but the beginning is damaged. A 4-byte length usually begins with a zero byte.
-    let guess = if head.first() == Some(&0) { Packaging::BigEndian } else { Packaging::Message };
-    let packaging = Packaging::of(&head).unwrap_or(guess);
+    if segment::begins(&head) {
+        return segment::read(source, into);
+    }
+    let packaging = match Packaging::of(&head) {
+        Some(packaging) => packaging,
+        None if frames::recognise(&head).is_some() => Packaging::BigEndian,
+        // The beginning is damaged, and the first message may be long.
+        None => match source.peek(AFTER_DAMAGE)? {
+            more if segment::has_record(&more) => return segment::read(source, into),
+            // A 4-byte length usually begins with a zero byte.
+            _ if head.first() == Some(&0) => Packaging::BigEndian,
+            more if Packaging::Message.fits(&head).0 == 0 && frames::has_protobuf(&more) => Packaging::BigEndian,
+            _ => Packaging::Message,
+        },
+    };
     if packaging == Packaging::BigEndian || frames::recognise(&head).is_some() {
         return frames::read(source, into);
     }
     read_units(source, packaging, BLOCK, into)
 }
+
+/// Bytes in which the packaging is looked for if the beginning is damaged: more than the largest usual request.
+const AFTER_DAMAGE: usize = 65 << 20;
 
 /// Decodes blocks of this size in parallel.
 fn read_units(source: &mut Source, packaging: Packaging, size: usize, into: &mut Reading) -> io::Result<()> {
@@ -112,7 +127,9 @@ impl Packaging {
     fn of(head: &[u8]) -> Option<Self> {
         let fits = [Self::Message, Self::BigEndian, Self::Varint].map(|packaging| (packaging, packaging.fits(head)));
         let whole = fits.iter().find(|(_, (units, whole))| *whole && *units > 0);
-        let most = fits.iter().rev().max_by_key(|(_, (units, _))| *units).filter(|(_, (units, _))| *units >= 2);
+        // A damaged file with 4-byte lengths fits varints, too: their zeros would be empty messages.
+        let likely = fits.iter().filter(|(packaging, _)| *packaging != Self::Varint || !head.starts_with(&[0, 0]));
+        let most = likely.rev().max_by_key(|(_, (units, _))| *units).filter(|(_, (units, _))| *units >= 2);
         whole.or(most).map(|(packaging, _)| *packaging)
     }
 
@@ -251,10 +268,9 @@ pub(super) fn begins_message(body: &[u8], length: u64) -> bool {
     !body.is_empty() && Packaging::BigEndian.plausible(body, length)
 }
 
-/// Whether the bytes consist of complete groups.
+/// Whether the bytes consist of complete groups, and of nothing at which [`decode_message`] would stop.
 pub(super) fn is_whole_message(bytes: &[u8]) -> bool {
-    let mut only_groups = true;
-    walk(bytes, |tag, _| only_groups &= tag == 1).is_ok() && only_groups
+    Packaging::Message.whole_units(bytes).0 == bytes.len()
 }
 
 /// Reads messages with a varint length prefix.
@@ -278,12 +294,32 @@ pub(super) fn decode_message(offset: u64, bytes: &[u8], into: &mut Reading) {
     }
 }
 
+/// Asked before each part of a request is decoded, with the spans so far; after `false`, the part is omitted.
+pub(super) type Proceed<'a> = &'a mut dyn FnMut(&SpanStore) -> bool;
+
+/// Reads a well-formed `ExportTraceServiceRequest`. Unlike a file, it has no other signal, and may have unknown fields.
+pub(super) fn decode_request(bytes: &[u8], into: &mut Reading, proceed: Proceed<'_>) {
+    let _ = walk(bytes, |tag, range| {
+        if tag == 1 && proceed(into.spans.store()) {
+            resource_spans(range.start as u64, &bytes[range], into, proceed);
+        }
+    });
+}
+
+/// The number of the field with the scopes of a group. OTLP 0.15 to 0.18 have a deprecated one, which counts only if
+/// the current one is absent.
+pub(super) fn scopes_field(group: &[u8]) -> u32 {
+    let mut number = 1000;
+    let _ = walk(group, |tag, _| number = if tag == 2 { 2 } else { number });
+    number
+}
+
 /// One group: spans of a resource, or logs, or metrics.
 fn group(offset: u64, bytes: &[u8], into: &mut Reading) {
     let mark = into.spans.mark();
     let skipped = std::mem::take(&mut into.skipped);
     let before = into.spans.len();
-    resource_spans(offset, bytes, into);
+    resource_spans(offset, bytes, into, &mut |_| true);
     let new = std::mem::replace(&mut into.skipped, skipped);
     if into.spans.len() == before && !new.is_empty() {
         if let Ok(logs) = ResourceLogs::decode(bytes) {
@@ -324,15 +360,17 @@ pub(super) fn walk(bytes: &[u8], mut field: impl FnMut(u32, Range<usize>)) -> Re
     Ok(())
 }
 
-fn resource_spans(offset: u64, bytes: &[u8], into: &mut Reading) {
-    let first = into.spans.len();
+fn resource_spans(offset: u64, bytes: &[u8], into: &mut Reading, proceed: Proceed<'_>) {
+    let (first, scopes) = (into.spans.len(), scopes_field(bytes));
     let (mut resource, mut schema_url) = (Resource::default(), Sym::EMPTY);
     let end = walk(bytes, |tag, range| match tag {
         1 => match Resource::decode(&bytes[range.clone()]) {
             Ok(decoded) => resource = decoded,
             Err(error) => skip(into, offset + range.start as u64, format!("resource skipped: {error}")),
         },
-        2 => scope_spans(offset + range.start as u64, &bytes[range], into),
+        _ if tag == scopes && proceed(into.spans.store()) => {
+            scope_spans(offset + range.start as u64, &bytes[range], into, proceed);
+        }
         3 => schema_url = into.spans.string(&String::from_utf8_lossy(&bytes[range])),
         _ => {}
     });
@@ -344,7 +382,7 @@ fn resource_spans(offset: u64, bytes: &[u8], into: &mut Reading) {
     into.spans.set_resource(spans, resource);
 }
 
-fn scope_spans(offset: u64, bytes: &[u8], into: &mut Reading) {
+fn scope_spans(offset: u64, bytes: &[u8], into: &mut Reading, proceed: Proceed<'_>) {
     let first = into.spans.len();
     let (mut scope, mut schema_url) = (InstrumentationScope::default(), Sym::EMPTY);
     let end = walk(bytes, |tag, range| match tag {
@@ -352,7 +390,7 @@ fn scope_spans(offset: u64, bytes: &[u8], into: &mut Reading) {
             Ok(decoded) => scope = decoded,
             Err(error) => skip(into, offset + range.start as u64, format!("scope skipped: {error}")),
         },
-        2 => {
+        2 if proceed(into.spans.store()) => {
             let (start, bytes) = (offset + range.start as u64, &bytes[range]);
             if !otlp_proto_direct::span(start, bytes, &mut into.spans) {
                 span(start, bytes, into);
@@ -506,80 +544,4 @@ fn store_value(store: &mut StoreBuilder, value: Option<&AnyValue>) -> Any {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::formats::testing::{json, sample, write};
-
-    fn message_with_length(message: &[u8]) -> Vec<u8> {
-        let mut bytes = Vec::new();
-        prost::encode_length_delimiter(message.len(), &mut bytes).unwrap();
-        bytes.extend_from_slice(message);
-        bytes
-    }
-
-    #[test]
-    fn every_packaging_round_trips() {
-        let store = sample();
-        let message = write("otlp-proto", &store);
-        let big_endian = [&(message.len() as u32).to_be_bytes()[..], &message].concat();
-        let varint = message_with_length(&message);
-        let twice = |bytes: &[u8]| [bytes, bytes].concat();
-        for (bytes, packaging) in [
-            (twice(&message), Packaging::Message),
-            (twice(&big_endian), Packaging::BigEndian),
-            (twice(&varint), Packaging::Varint),
-        ] {
-            assert_eq!(Packaging::of(&bytes), Some(packaging));
-            let mut reading = Reading::default();
-            read(&mut Source::memory(bytes), &mut reading).unwrap();
-            assert!(reading.skipped.is_empty(), "{:?}", reading.skipped);
-            let back = json(&reading.spans.finish());
-            assert_eq!(back, json(&store).repeat(2));
-        }
-    }
-
-    #[test]
-    fn a_cut_file_keeps_its_whole_spans() {
-        let store = sample();
-        let message = write("otlp-proto", &store);
-        let first_group = 3 + usize::from(message[1] & 0x7f) + (usize::from(message[2]) << 7);
-        for cut in 1..message.len() {
-            let mut reading = Reading::default();
-            read(&mut Source::memory(&message[..cut]), &mut reading).unwrap();
-            // Only a cut between two groups leaves nothing damaged.
-            let between = cut == first_group;
-            assert_eq!(reading.skipped.is_empty(), between, "cut at {cut}");
-            // The missing part may be after the last span.
-            assert!(reading.spans.len() <= store.len());
-        }
-    }
-
-    #[test]
-    fn blocks_end_between_units() {
-        let store = sample();
-        let message = write("otlp-proto", &store);
-        let read_all = |packaging, size, bytes: &[u8]| {
-            let mut reading = Reading::default();
-            read_units(&mut Source::memory(bytes), packaging, size, &mut reading).unwrap();
-            let skipped: Vec<String> = reading.skipped.first().iter().map(|skip| skip.position.clone()).collect();
-            (reading.spans.finish(), skipped)
-        };
-        let groups = message.repeat(5);
-        let messages =
-            [&message_with_length(&message)[..], &message_with_length(&groups[..4 * message.len()])].concat();
-        // What follows something unknown can't be delimited.
-        let damaged = [&groups[..], &[0x55], &message].concat();
-        for size in [11, 100, message.len() - 1, message.len(), message.len() + 1, 3 * message.len(), 1 << 20] {
-            for (packaging, bytes, skipped) in [
-                (Packaging::Message, &groups, vec![]),
-                (Packaging::Varint, &messages, vec![]),
-                (Packaging::Message, &damaged, vec![format!("byte {}", groups.len())]),
-            ] {
-                let whole = read_all(packaging, bytes.len() + 1, bytes).0;
-                let (spans, found) = read_all(packaging, size, bytes);
-                assert_eq!((spans.len(), found), (5 * store.len(), skipped), "{packaging:?}, blocks of {size}");
-                assert!(spans.iter().zip(whole.iter()).all(|(a, b)| a.position() == b.position()));
-            }
-        }
-    }
-}
+mod tests;

@@ -8,36 +8,52 @@ use opentelemetry_proto::tonic::common::v1::{
     AnyValue, ArrayValue, EntityRef, InstrumentationScope, KeyValue, KeyValueList, any_value,
 };
 use opentelemetry_proto::tonic::resource::v1::Resource;
-use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span, Status, TracesData, span};
-use prost::Message;
+use opentelemetry_proto::tonic::trace::v1::{Span, Status, span};
+use prost::encoding::{WireType, encode_key, encode_varint, message};
 use std::io::{self, Write};
 
-/// Maximum number of spans converted to messages at once.
+/// Maximum number of spans in a group.
 const GROUP: usize = 10_000;
+/// The field with the scopes of a group, and with the spans of a scope.
+const ITEMS: u32 = 2;
 
+/// Spans are encoded one by one, because prost's structs take many times the memory of their encoding.
 pub(super) fn write(store: &SpanStore, to: &mut (dyn Write + Send)) -> io::Result<()> {
     let mut spans = store.iter().peekable();
     while let Some(first) = spans.peek().copied() {
-        let mut group = ResourceSpans {
-            resource: Some(resource(store, first)),
-            scope_spans: Vec::new(),
-            schema_url: store.text(first.resource().schema_url).to_owned(),
-        };
-        let mut scope_id = None;
         let last = first.index() + GROUP;
         let belongs = |next: &StoredSpan<'_>| next.resource_id() == first.resource_id() && next.index() < last;
-        while let Some(next) = spans.next_if(belongs) {
-            if scope_id != Some(next.scope_id()) {
-                group.scope_spans.push(scope(store, next));
-                scope_id = Some(next.scope_id());
+        let mut group = Vec::new();
+        message::encode(1, &resource(store, first), &mut group);
+        while let Some(first) = spans.peek().copied().filter(belongs) {
+            let mut scoped = Vec::new();
+            message::encode(1, &scope(store, first), &mut scoped);
+            while let Some(next) = spans.next_if(|next| belongs(next) && next.scope_id() == first.scope_id()) {
+                message::encode(ITEMS, &span(store, next), &mut scoped);
             }
-            if let Some(scope) = group.scope_spans.last_mut() {
-                scope.spans.push(span(store, next));
-            }
+            schema_url(store.text(first.scope().schema_url), &mut scoped);
+            begin_field(ITEMS, scoped.len(), &mut group);
+            group.append(&mut scoped);
         }
-        to.write_all(&TracesData { resource_spans: vec![group] }.encode_to_vec())?;
+        schema_url(store.text(first.resource().schema_url), &mut group);
+        let mut header = Vec::new();
+        begin_field(1, group.len(), &mut header);
+        to.write_all(&header)?;
+        to.write_all(&group)?;
     }
     Ok(())
+}
+
+fn begin_field(number: u32, length: usize, to: &mut Vec<u8>) {
+    encode_key(number, WireType::LengthDelimited, to);
+    encode_varint(length as u64, to);
+}
+
+fn schema_url(url: &str, to: &mut Vec<u8>) {
+    if !url.is_empty() {
+        begin_field(3, url.len(), to);
+        to.extend_from_slice(url.as_bytes());
+    }
 }
 
 fn resource(store: &SpanStore, span: StoredSpan<'_>) -> Resource {
@@ -76,17 +92,13 @@ fn text(store: &SpanStore, value: Any) -> String {
     }
 }
 
-fn scope(store: &SpanStore, span: StoredSpan<'_>) -> ScopeSpans {
+fn scope(store: &SpanStore, span: StoredSpan<'_>) -> InstrumentationScope {
     let scope = span.scope();
-    ScopeSpans {
-        scope: Some(InstrumentationScope {
-            name: store.text(scope.name).to_owned(),
-            version: store.text(scope.version).to_owned(),
-            attributes: attributes(store, scope.attributes),
-            dropped_attributes_count: scope.dropped_attributes,
-        }),
-        spans: Vec::new(),
-        schema_url: store.text(scope.schema_url).to_owned(),
+    InstrumentationScope {
+        name: store.text(scope.name).to_owned(),
+        version: store.text(scope.version).to_owned(),
+        attributes: attributes(store, scope.attributes),
+        dropped_attributes_count: scope.dropped_attributes,
     }
 }
 

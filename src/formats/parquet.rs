@@ -4,12 +4,16 @@
 //! are an object that any SQL engine can query; events and links have their OTLP/JSON form. Attributes that a plain
 //! object can't represent exactly (bytes, maps, missing values, NaN and infinities, repeated keys) are written as
 //! OTLP's list of `{"key", "value"}`, so that the format is lossless.
+//!
+//! The footer has the format version, and `parquet_parity.rs` adds checksums. Files without them are version 0.
 
 use super::json::{AnyValue, At, KeyValue, List, Scalar, Seed, Text};
 use super::json_write::{Events, KeyValues, Links, Plain, span_hex, trace_hex};
 use super::otlp_json_decode::{ResourceFields, ScopeFields, Sink, SpanFields};
+use super::parquet_parity::{self, Verified};
+use super::segment::{Stamp, too_new};
 use super::{Format, Reading, Source, Writes};
-use crate::store::frames::{Column, ColumnTable, read_parquet, write_parquet};
+use crate::store::frames::{Column, ColumnTable, read_parquet, read_rows, row_groups, write_parquet_with};
 use crate::store::{Any, ResourceId, Rows, ScopeId, SpanStore, StoredSpan, Sym};
 use foldhash::{HashMap, HashMapExt};
 use serde::Serialize;
@@ -17,7 +21,7 @@ use serde::de::DeserializeSeed;
 use serde_json::{Map, Value};
 use std::borrow::Cow;
 use std::cell;
-use std::io::{self, Read, Write};
+use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::ops::Range;
 
 pub(super) const FORMAT: Format = Format {
@@ -28,35 +32,126 @@ pub(super) const FORMAT: Format = Format {
 const MAGIC: &[u8] = b"PAR1";
 /// Number of rows per row group, and per piece when reading.
 const PIECE: usize = 50_000;
+/// A row group also ends at this many bytes of resources and scopes. Each row repeats them, and readers limit that.
+const MAX_REPEATED_BYTES: usize = 128 << 20;
+/// The format version that is written, and the newest that is read.
+pub(crate) const VERSION: u32 = 1;
+/// Its key in the footer.
+const VERSION_KEY: &str = "causet.format_version";
 
 fn recognises(head: &[u8]) -> bool {
-    head.starts_with(MAGIC)
+    // A file with one damaged bit in its magic number is restored, if a page header follows: its first field is a number.
+    let wrong_bits = head.iter().zip(MAGIC).map(|(found, expected)| (found ^ expected).count_ones()).sum::<u32>();
+    let is_damaged = wrong_bits == 1 && head.get(MAGIC.len()) == Some(&0x15);
+    head.starts_with(MAGIC) || is_damaged
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let mut bytes = Vec::new();
     source.read_to_end(&mut bytes)?;
+    let Verified { stamp, faults, lost, is_footer_lost } = parquet_parity::verify(&mut bytes, VERSION);
+    let version = stamp.map_or_else(|| declared_version(&bytes), |stamp| stamp.version);
+    if version > VERSION {
+        into.skipped.push("byte 0", too_new(version, VERSION));
+        return Ok(());
+    }
+    faults.into_iter().for_each(|(at, reason)| into.skipped.push(format!("byte {at}"), reason));
+    if is_footer_lost {
+        return Ok(());
+    }
+    let like = piece(&SpanStore::default(), 0..0);
     let mut reader = Rowwise { into, resources: HashMap::new(), scopes: HashMap::new(), row: 0 };
-    let result = read_parquet(&bytes, &piece(&SpanStore::default(), 0..0), PIECE, |row, table| {
+    let mut take = |row: usize, table: Result<ColumnTable<'_>, String>| {
         reader.row = row as u64;
         match table {
             Ok(table) => reader.take(&table),
             Err(error) => reader.into.skipped.push(format!("row {row}"), error),
         }
-    });
+    };
+    let result = match stamp {
+        None => read_parquet(&bytes, &like, PIECE, take),
+        Some(_) => row_groups(&bytes).map(|groups| {
+            for group in groups {
+                let Range { start, end } = group.rows;
+                if lost.iter().any(|block| block.start < group.bytes.end && group.bytes.start < block.end) {
+                    take(start, Err(format!("rows {start} to {end} skipped: their row group is damaged")));
+                    continue;
+                }
+                (start..end).step_by(PIECE).for_each(|at| read_rows(&bytes, &like, at..end.min(at + PIECE), &mut take));
+            }
+        }),
+    };
     if let Err(error) = result {
         into.skipped.push("byte 0", error);
     }
     Ok(())
 }
 
+/// The version in the footer of a file that ends with these bytes; 0 if it has none. The footer is not decoded, because a
+/// later version may have one that can't be.
+fn declared_version(end: &[u8]) -> u32 {
+    let version = || {
+        let footer = &end[end.len().checked_sub(parquet_parity::footer_length(end)?)?..];
+        // In Thrift's compact protocol, the value follows as the next field of type binary, with its length.
+        let key = [&[VERSION_KEY.len() as u8], VERSION_KEY.as_bytes(), &[0x18]].concat();
+        let (length, value) = footer[memchr::memmem::find(footer, &key)? + key.len()..].split_first()?;
+        str::from_utf8(value.get(..usize::from(*length))?).ok()?.parse().ok()
+    };
+    version().unwrap_or(0)
+}
+
+/// What a file says about itself; only its end is read. The time is 0 unless an intact trailer has one.
+pub(crate) fn stamp(mut file: impl Read + Seek) -> io::Result<Stamp> {
+    const MAX_FOOTER_BYTES: usize = 64 << 20;
+    let length = file.seek(SeekFrom::End(0))?;
+    let mut last = |most: usize| {
+        let mut end = Vec::new();
+        file.seek(SeekFrom::Start(length.saturating_sub(most as u64)))?;
+        file.read_to_end(&mut end).map(|_| end)
+    };
+    let footer = parquet_parity::footer_length(&last(8)?).unwrap_or(0).min(MAX_FOOTER_BYTES);
+    let end = last(parquet_parity::TRAILER + footer)?;
+    Ok(parquet_parity::stamp(&end).unwrap_or_else(|| Stamp { version: declared_version(&end), time: 0 }))
+}
+
 fn write_spans(spans: &SpanStore, to: &mut (dyn Write + Send)) -> io::Result<()> {
-    // Without spans, the output is still a valid Parquet file with all columns.
-    let pieces = (0..spans.len().max(1)).step_by(PIECE).map(|start| {
-        let end = (start + PIECE).min(spans.len());
-        piece(spans, start..end)
-    });
-    write_parquet(pieces, to)
+    to.write_all(&encode(spans, 0)?)
+}
+
+/// A whole file. `time` is that of the collector's segment that it replaces, or 0.
+pub(crate) fn encode(spans: &SpanStore, time: i64) -> io::Result<Vec<u8>> {
+    let mut file = Vec::new();
+    let pieces = groups(spans).into_iter().map(|rows| piece(spans, rows));
+    write_parquet_with(pieces, &[(VERSION_KEY.to_owned(), VERSION.to_string())], &mut file)?;
+    parquet_parity::protect(&mut file, Stamp { version: VERSION, time });
+    Ok(file)
+}
+
+/// The spans of each row group. Without spans, there is an empty one, so that the file still has all columns.
+fn groups(store: &SpanStore) -> Vec<Range<usize>> {
+    let weigh = |span: StoredSpan<'_>| {
+        let (resource, scope) = (span.resource(), span.scope());
+        let lists = [attributes(store, resource.attributes), list(store, resource.entities)];
+        let texts = [resource.schema_url, scope.name, scope.version, scope.schema_url].map(|sym| text(store, sym));
+        lists.iter().chain(&texts).chain(&[attributes(store, scope.attributes)]).flatten().map(String::len).sum()
+    };
+    let (mut groups, mut start, mut bytes) = (Vec::new(), 0, 0);
+    let (mut weights, mut last) = (HashMap::new(), None);
+    for span in store.iter() {
+        if span.index() - start == PIECE || bytes > MAX_REPEATED_BYTES {
+            groups.push(start..span.index());
+            (start, bytes) = (span.index(), 0);
+        }
+        let owners = (span.resource_id(), span.scope_id());
+        let weight: usize = match last {
+            Some((known, weight)) if known == owners => weight,
+            _ => *weights.entry(owners).or_insert_with(|| weigh(span)),
+        };
+        last = Some((owners, weight));
+        bytes += weight;
+    }
+    groups.push(start..store.len());
+    groups
 }
 
 fn text(store: &SpanStore, sym: Sym) -> Option<String> {
@@ -287,7 +382,7 @@ fn parse<'a, T: super::json::Decode<'a>>(text: Option<&'a str>) -> Result<List<T
     let mut json = serde_json::Deserializer::from_str(text);
     json.disable_recursion_limit();
     let fault = cell::Cell::new(None);
-    let list = Seed::at(At::top(&fault)).deserialize(&mut json).map_err(|error| error.to_string())?;
+    let list = Seed::at(At::top_of_stored(&fault)).deserialize(&mut json).map_err(|error| error.to_string())?;
     fault.take().map_or(Ok(list), |expected| Err(format!("a value of a wrong type: expected {expected}")))
 }
 
@@ -332,6 +427,71 @@ mod tests {
             let back = read("parquet", bytes);
             assert!(back.skipped.is_empty(), "{:?}", back.skipped);
             assert_eq!(json(&back.spans.finish()), json(&store));
+        }
+    }
+
+    #[test]
+    fn the_deepest_value_of_protobuf_is_kept() {
+        let mut builder = crate::store::StoreBuilder::new();
+        let value = (0..49).fold(Any::Int(1), |value, _| Any::List(builder.rows(&[(Sym::EMPTY, value)])));
+        let attributes = builder.rows(&[(Sym::EMPTY, value)]);
+        builder.span(crate::store::NewSpan { trace_id: 1, id: 1, attributes, ..Default::default() });
+        let store = read("otlp-proto", write("otlp-proto", &builder.finish())).spans.finish();
+        assert_eq!((store.len(), json(&read("parquet", write("parquet", &store)).spans.finish())), (1, json(&store)));
+    }
+
+    /// The reader limits how much text a row group repeats.
+    #[test]
+    fn a_large_resource_ends_a_row_group_early() {
+        let mut builder = crate::store::StoreBuilder::new();
+        let schema_url = builder.string(&"x".repeat(1 << 20));
+        let resource = builder.resource(crate::store::NewResource { schema_url, ..Default::default() });
+        (1..=200).for_each(|id| builder.span(crate::store::NewSpan { trace_id: 1, id, ..Default::default() }));
+        builder.set_resource(0..200, resource);
+        assert_eq!(groups(&builder.finish()), [0..129, 129..200]);
+    }
+
+    #[test]
+    fn a_bit_flip_anywhere_costs_nothing() {
+        let (whole, expected) = (write("parquet", &sample()), json(&sample()));
+        let footer = whole.len() - parquet_parity::footer_length(&whole).unwrap();
+        let places =
+            (0..whole.len()).step_by(97).chain(0..4).chain(footer - 60..footer).chain(whole.len() - 8..whole.len());
+        for at in places {
+            let mut bytes = whole.clone();
+            bytes[at] ^= 1 << (at % 8);
+            assert!(recognises(&bytes), "byte {at}");
+            let back = read("parquet", bytes);
+            assert!(at >= 100 && at < footer || !back.skipped.is_empty(), "byte {at} is not reported");
+            assert_eq!(json(&back.spans.finish()), expected, "byte {at}");
+        }
+    }
+
+    #[test]
+    fn damage_beyond_the_parity_costs_its_row_group() {
+        let mut builder = crate::store::StoreBuilder::new();
+        for id in 1..=PIECE as u64 + 5000 {
+            builder.span(crate::store::NewSpan { trace_id: 1, id, ..Default::default() });
+        }
+        let mut bytes = write("parquet", &builder.finish());
+        let first = row_groups(&bytes).unwrap().remove(0).bytes;
+        bytes[first.start..first.end / 2].fill(0xff);
+        let back = read("parquet", bytes);
+        assert!(back.spans.store().iter().map(|span| span.id()).eq(PIECE as u64 + 1..=PIECE as u64 + 5000));
+        assert!(back.skipped.first().iter().any(|skip| skip.reason.contains("rows 0 to 50000 skipped")));
+    }
+
+    #[test]
+    fn a_newer_version_is_refused() {
+        let mut bytes = Vec::new();
+        let version = [(VERSION_KEY.to_owned(), "12".to_owned())];
+        write_parquet_with([piece(&sample(), 0..1)].into_iter(), &version, &mut bytes).unwrap();
+        let mut protected = bytes.clone();
+        parquet_parity::protect(&mut protected, Stamp { version: 12, time: 5 });
+        for bytes in [bytes, protected] {
+            assert_eq!(stamp(io::Cursor::new(&bytes)).unwrap().version, 12);
+            let back = read("parquet", bytes);
+            assert_eq!((back.spans.len(), &back.skipped.first()[0].reason), (0, &too_new(12, VERSION)));
         }
     }
 }

@@ -3,6 +3,7 @@
 use super::ignore::{HIDDEN, IgnoreRules};
 use super::input::InputPlace;
 use super::jepsen_run::{self, RunFiles};
+use super::segment::is_converted;
 use super::{cobra, rotation};
 use crate::outcome::{EMPTY_FOLDER, EMPTY_RUN, InputError};
 use std::collections::{BTreeSet, VecDeque};
@@ -45,7 +46,9 @@ pub fn expand(
         errors.extend(search.errors.into_iter().map(error));
     }
     // `causet collect` deletes a segment after it has converted it.
-    places.retain(|(path, _)| !is_segment(path) || !seen.contains(&path.with_extension("parquet")));
+    places.retain(|(path, _)| {
+        !is_segment(path) || !seen.contains(&path.with_extension("parquet")) || !is_converted(path)
+    });
     let files: Vec<&Path> = places.iter().map(|(path, _)| &**path).collect();
     let place = |(at, goes_on): (usize, bool)| match &places[at] {
         (path, _) if path == Path::new("-") => InputPlace::Stdin,
@@ -229,12 +232,13 @@ mod tests {
 
     #[test]
     fn a_segment_that_was_converted_is_read_once() {
+        let [converted, archive] = ["traces-2024-01-02T03-04-05.678.otlp", "traces-2024-01-02T03-04-05.678.parquet"];
         let files = found("segments", "", 9, |folder| {
-            for name in ["traces-a.otlp", "traces-b.otlp", "traces-a.parquet"] {
+            for name in [converted, archive, "traces-a.otlp", "traces-a.parquet"] {
                 fs::write(folder.join(name), "").unwrap();
             }
         });
-        assert_eq!(files, ["traces-a.parquet", "traces-b.otlp"]);
+        assert_eq!(files, [archive, "traces-a.otlp", "traces-a.parquet"]);
     }
 
     #[test]

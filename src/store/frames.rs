@@ -3,10 +3,12 @@
 pub use crate::deprecated::store_frames::*;
 
 use polars::prelude::{
-    DataFrame, IntoColumn, NamedFrom, ParquetReader, ParquetWriter, PolarsError, PolarsResult, SerReader, Series,
+    DataFrame, IntoColumn, KeyValueMetadata, NamedFrom, ParquetReader, ParquetWriter, PolarsError, PolarsResult,
+    SerReader, Series,
 };
 use std::borrow::Cow;
 use std::io::{self, Cursor, Write};
+use std::ops::Range;
 use std::panic::AssertUnwindSafe;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -31,11 +33,22 @@ pub fn write_parquet(
     pieces: impl Iterator<Item = ColumnTable<'static>>,
     to: &mut (dyn Write + Send),
 ) -> io::Result<()> {
+    write_parquet_with(pieces, &[], to)
+}
+
+/// Like [`write_parquet`], with keys and values in the footer.
+pub(crate) fn write_parquet_with(
+    pieces: impl Iterator<Item = ColumnTable<'static>>,
+    metadata: &[(String, String)],
+    to: &mut (dyn Write + Send),
+) -> io::Result<()> {
     let mut writer = None;
     for piece in pieces {
         let frame = frame(piece).map_err(io_error)?;
         if writer.is_none() {
-            writer = Some(ParquetWriter::new(&mut *to).batched(frame.schema()).map_err(io_error)?);
+            let metadata = Some(KeyValueMetadata::from_static(metadata.to_vec()));
+            let described = ParquetWriter::new(&mut *to).with_key_value_metadata(metadata);
+            writer = Some(described.batched(frame.schema()).map_err(io_error)?);
         }
         if let Some(writer) = &mut writer {
             writer.write_batch(&frame).map_err(io_error)?;
@@ -88,18 +101,59 @@ pub fn read_parquet(
     rows: usize,
     mut take: impl FnMut(usize, Result<ColumnTable<'_>, String>),
 ) -> Result<(), String> {
-    let reader = || ParquetReader::new(Cursor::new(bytes));
-    let total = guarded(|| reader().num_rows())?;
-    let names: Vec<String> = like.iter().map(|(name, _)| (*name).to_owned()).collect();
+    let total = guarded(|| ParquetReader::new(Cursor::new(bytes)).num_rows())?;
     for start in (0..total).step_by(rows) {
-        let frame = guarded(|| reader().with_columns(Some(names.clone())).with_slice(Some((start, rows))).finish());
-        let table = match &frame {
-            Ok(frame) => table(frame, like),
-            Err(error) => Err(error.clone()),
-        };
-        take(start, table.map_err(|error| format!("rows {start} to {}: {error}", (start + rows).min(total))));
+        read_rows(bytes, like, start..(start + rows).min(total), &mut take);
     }
     Ok(())
+}
+
+/// Reads one piece, as [`read_parquet`] does.
+pub(crate) fn read_rows(
+    bytes: &[u8],
+    like: &ColumnTable<'_>,
+    Range { start, end }: Range<usize>,
+    take: impl FnOnce(usize, Result<ColumnTable<'_>, String>),
+) {
+    let names = like.iter().map(|(name, _)| (*name).to_owned()).collect();
+    let frame = guarded(|| {
+        let mut reader = ParquetReader::new(Cursor::new(bytes));
+        // The decoder also opens the row groups outside of a slice, and would fail on a damaged one.
+        let mut metadata = (**reader.get_metadata()?).clone();
+        let (mut rows, mut omitted) = (0..0, 0);
+        metadata.row_groups.retain(|group| {
+            rows = rows.end..rows.end + group.num_rows();
+            omitted = if rows.end <= start { rows.end } else { omitted };
+            rows.start < end && start < rows.end
+        });
+        reader.set_metadata(metadata.into());
+        reader.with_columns(Some(names)).with_slice(Some((start - omitted, end - start))).finish()
+    });
+    let table = match &frame {
+        Ok(frame) => table(frame, like),
+        Err(error) => Err(error.clone()),
+    };
+    take(start, table.map_err(|error| format!("rows {start} to {end}: {error}")));
+}
+
+/// A row group of a Parquet file.
+pub(crate) struct RowGroup {
+    pub rows: Range<usize>,
+    pub bytes: Range<usize>,
+}
+
+/// The row groups, according to the footer.
+pub(crate) fn row_groups(bytes: &[u8]) -> Result<Vec<RowGroup>, String> {
+    guarded(|| {
+        let mut reader = ParquetReader::new(Cursor::new(bytes));
+        let mut groups: Vec<RowGroup> = Vec::new();
+        for group in &reader.get_metadata()?.row_groups {
+            let (first, Range { start, end }) =
+                (groups.last().map_or(0, |last| last.rows.end), group.full_byte_range());
+            groups.push(RowGroup { rows: first..first + group.num_rows(), bytes: start as usize..end as usize });
+        }
+        Ok(groups)
+    })
 }
 
 static DECODING: AtomicBool = AtomicBool::new(false);

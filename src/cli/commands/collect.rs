@@ -4,8 +4,8 @@ use crate::cli::args::{Configuration, Global};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, output, settings};
 use crate::collect::{
-    Addresses, ClusterConsistency, ClusterOptions, CollectOptions, Durability, Publish, Route, StoreOptions,
-    TlsOptions, collect,
+    Addresses, ClusterConsistency, ClusterOptions, CollectOptions, Collector, Durability, Publish, Route, StoreOptions,
+    TlsOptions,
 };
 use crate::config::Loaded;
 use crate::config::units::{duration, size};
@@ -54,12 +54,18 @@ pub(in crate::cli) struct Arguments {
     /// Largest request, compressed and decompressed
     #[arg(long, value_name = "SIZE", value_parser = size, default_value = "64MiB")]
     max_request: u64,
+    /// Time for a whole request to arrive; after it, the sender is asked to try again
+    #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "30s")]
+    upload_timeout: Duration,
     /// File with the bearer token that senders must have; it is also the password of the page
     #[arg(long, value_name = "PATH")]
     token_file: Option<PathBuf>,
     /// Let web pages of this origin send traces, such as https://shop.example; repeatable
     #[arg(long, value_name = "ORIGIN")]
     allow_origin: Vec<String>,
+    /// Accept requests for this name, such as traces.example or *.example, besides IP addresses and localhost; repeatable
+    #[arg(long, value_name = "HOST", value_delimiter = ',')]
+    allow_host: Vec<String>,
     /// Certificate for TLS on all ports, in PEM format, followed by its issuers
     #[arg(long, value_name = "PATH", requires = "tls_key")]
     tls_cert: Option<PathBuf>,
@@ -121,6 +127,15 @@ struct Sharing {
     /// Whether a majority must have every acknowledged span
     #[arg(long, value_enum, default_value_t = Promise::Strong, value_name = "HOW", requires = "peers")]
     consistency: Promise,
+    /// Issuers (CA) of the other instances' certificates, in PEM format [default: those in --tls-cert]
+    #[arg(long, value_name = "PATH", requires_all = ["peers", "tls_cert"])]
+    tls_peer_ca: Option<PathBuf>,
+    /// Client certificate for instances that have --tls-client-ca [default: --tls-cert]
+    #[arg(long, value_name = "PATH", requires_all = ["peers", "tls_cert", "tls_peer_key"])]
+    tls_peer_cert: Option<PathBuf>,
+    /// Private key of that certificate
+    #[arg(long, value_name = "PATH", requires = "tls_peer_cert")]
+    tls_peer_key: Option<PathBuf>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -239,7 +254,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     }
 }
 
-fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u8, String> {
+fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<Collector, String> {
     if args.store.is_none() && (args.keep.is_some() || args.keep_size.is_some() || args.durability != When::Os) {
         return Err("--durability, --keep and --keep-size need --store FOLDER".to_owned());
     }
@@ -255,7 +270,7 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
     });
     let defaults = CollectOptions::default();
     let (checks, thresholds) = questions(args, loaded)?;
-    let options = CollectOptions {
+    let mut collector = Collector::new(CollectOptions {
         addresses: addresses(&args.listen),
         store,
         largest_request: usize::try_from(args.max_request).unwrap_or(usize::MAX),
@@ -271,20 +286,24 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
         checks,
         thresholds,
         delay: args.live.max_delay,
-    };
+    });
+    collector.hosts.clone_from(&args.allow_host);
+    collector.upload_timeout = args.upload_timeout;
+    collector.peer_issuers.clone_from(&args.sharing.tls_peer_ca);
+    collector.peer_identity = args.sharing.tls_peer_cert.clone().zip(args.sharing.tls_peer_key.clone());
+    Ok(collector)
+}
+
+fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u8, String> {
+    let collector = collector(args, global, loaded)?;
     let stream = args.live.report;
     let publish: Publish = Arc::new(move |report| {
         let _ = output::print(&if stream == Stream::Ndjson { news_as_json(report) } else { news(report) });
     });
-    let Addresses { grpc, http, page } = options.addresses;
-    let public = [grpc, http, page].into_iter().find(|address| !address.ip().is_loopback());
-    if let Some(address) = public.filter(|_| options.token.is_none()) {
-        output::note(&format!("{address}: everyone who can reach this address has access; --token-file restricts it"));
-    }
     limits::serve(global, |context| {
         #[cfg(unix)]
         end_with_sigterm(context)?;
-        collect(&options, context, &publish, |addresses| {
+        collector.run(context, &publish, |addresses| {
             if !global.quiet {
                 let stored = args.store.as_ref().map_or_else(
                     || "traces are not stored; --store FOLDER keeps them".to_owned(),

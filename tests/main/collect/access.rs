@@ -1,6 +1,6 @@
-//! Who may send: bearer tokens, TLS and client certificates, web pages.
+//! Who may send and read: bearer tokens, TLS and client certificates, hosts, web pages.
 
-use super::{Collector, TRACES, folder, framed, request, stored};
+use super::{Collector, PROTOBUF, TRACES, block_on, connect, folder, framed, request, stored};
 use http_body_util::Full;
 use hyper::Request;
 use hyper::body::Bytes;
@@ -13,7 +13,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName}
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 /// Sends a request over TLS, with a client certificate or without.
-async fn send_encrypted(address: &str, has_certificate: bool) -> Result<u16, String> {
+pub(super) async fn send_encrypted(address: &str, has_certificate: bool) -> Result<u16, String> {
     let read = |name: &str| format!("testdata/tls/{name}");
     let mut issuers = RootCertStore::empty();
     issuers.add(CertificateDer::from_pem_file(read("issuer.pem")).unwrap()).unwrap();
@@ -74,10 +74,14 @@ fn only_pages_of_allowed_origins_may_send() {
     let ask = |collector: &Collector, method: &str, origin: &str| {
         let mut stream = std::net::TcpStream::connect(&collector.http).unwrap();
         let question = "access-control-request-method: POST\r\naccess-control-request-headers: content-type\r\n";
-        let headers = format!("host: x\r\nconnection: close\r\norigin: {origin}\r\n{}{question}", super::PROTOBUF);
+        let headers =
+            format!("host: localhost\r\nconnection: close\r\norigin: {origin}\r\n{}{question}", super::PROTOBUF);
         write!(stream, "{method} /v1/traces HTTP/1.1\r\n{headers}content-length: 0\r\n\r\n").unwrap();
         let (status, head, _) = super::answer(stream).unwrap();
-        (status, head.contains(&format!("access-control-allow-origin: {origin}\r\n")))
+        let is_allowed = head.contains(&format!("access-control-allow-origin: {origin}\r\n"));
+        // `navigator.sendBeacon` needs it.
+        assert_eq!(head.contains("access-control-allow-credentials: true\r\n"), is_allowed, "{head}");
+        (status, is_allowed)
     };
     let shop = "https://shop.example";
     let closed = Collector::start(&store, &[]);
@@ -88,4 +92,55 @@ fn only_pages_of_allowed_origins_may_send() {
     assert_eq!(ask(&open, "POST", shop), (200, true));
     assert_eq!(ask(&open, "OPTIONS", "https://other.example"), (405, false));
     open.stop();
+}
+
+/// Whether a request for this host is let in: by the page over HTTP/1.1 and HTTP/2, by OTLP/HTTP and by OTLP/gRPC.
+fn admitted(collector: &Collector, host: &str, headers: &str) -> [bool; 4] {
+    let mut stream = std::net::TcpStream::connect(&collector.http).unwrap();
+    let head = format!("host: {host}\r\nconnection: close\r\n{PROTOBUF}content-length: 0\r\n{headers}");
+    write!(stream, "POST /v1/traces HTTP/1.1\r\n{head}\r\n").unwrap();
+    let (page, grpc) = block_on(async {
+        let page = Request::get(format!("http://{host}/")).body(Full::default()).unwrap();
+        let call = super::grpc(host, TRACES, "identity", framed(b"", false));
+        let page = connect(&collector.page).await.send_request(page).await.unwrap();
+        (page, connect(&collector.grpc).await.send_request(call).await.unwrap())
+    });
+    [
+        collector.get("/", &format!("host: {host}\r\n{headers}")).0 != 403,
+        page.status() != 403,
+        super::answer(stream).unwrap().0 != 403,
+        grpc.headers().get("grpc-status").is_none_or(|status| status != "7"),
+    ]
+}
+
+#[test]
+fn the_host_is_checked_on_every_protocol() {
+    let store = folder("hosts");
+    let collector = Collector::start(&store, &[]);
+    assert_eq!(admitted(&collector, "rebound.example:4319", ""), [false; 4]);
+    assert_eq!(admitted(&collector, "localhost:4319", ""), [true; 4]);
+    // Containers send to each other by such names, but no browser may.
+    assert_eq!(admitted(&collector, "causet:4318", ""), [false, false, true, true]);
+    assert!(!admitted(&collector, "causet:4318", "origin: http://causet:4318\r\n")[2]);
+    assert_eq!(collector.get("/readyz", "host: probe.example\r\n").0, 200);
+    assert!(collector.stop().contains("\"rebound.example\" is not allowed"));
+    let collector =
+        Collector::start(&store, &["--allow-host", "traces.example", "--token-file", &super::token(&store)]);
+    assert_eq!(admitted(&collector, "traces.example:4319", ""), [true; 4]);
+    assert_eq!(admitted(&collector, "other.example", "authorization: Bearer secret\r\n"), [false, false, true, false]);
+    collector.stop();
+}
+
+/// Tests listen on loopback only: the first port is taken, so the collector ends before it opens the public one.
+#[test]
+fn a_public_listener_without_a_token_gets_a_warning() {
+    let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let said = |arguments: &[&str]| {
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
+        command.args(["collect", "--quiet", "--listen", &format!("grpc={}", taken.local_addr().unwrap())]);
+        command.args(["--listen", "http=127.0.0.1:0", "--listen", "page=0.0.0.0:0"]).args(arguments);
+        String::from_utf8(command.output().unwrap().stderr).unwrap()
+    };
+    assert!(said(&[]).contains("warning: 0.0.0.0:0: no token is required"));
+    assert!(!said(&["--token-file", &super::token(&folder("public"))]).contains("warning"));
 }

@@ -1,6 +1,8 @@
 //! `causet collect` as a process: what is acknowledged is stored, whatever happens, and the protocol is OTLP's.
 
 mod access;
+mod accounting;
+mod damage;
 mod integrations;
 mod live;
 mod receiving;
@@ -10,11 +12,13 @@ mod storing;
 use http_body_util::{BodyExt, Full};
 use hyper::Request;
 use hyper::body::Bytes;
+use hyper::client::conn::http2::SendRequest;
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value};
 use opentelemetry_proto::tonic::resource::v1::Resource;
 use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span, TracesData};
 use prost::Message;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
@@ -30,6 +34,8 @@ struct Collector {
     grpc: String,
     http: String,
     page: String,
+    /// What it said before it was listening.
+    said: String,
     /// Keeps the pipe open.
     notes: BufReader<std::process::ChildStderr>,
 }
@@ -39,6 +45,21 @@ impl Collector {
         let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
         command.args(["collect", "--store"]).arg(store).args(arguments);
         Self::run(command)
+    }
+
+    /// With a limit on the size of files, in KiB.
+    #[cfg(target_os = "linux")]
+    fn limited(store: &Path, kibibytes: u32, arguments: &[&str]) -> Self {
+        let mut command = Command::new("bash");
+        let script = format!("trap '' XFSZ; ulimit -S -f {kibibytes}; exec \"$0\" collect --store \"$@\"");
+        command.args(["-c", &script, env!("CARGO_BIN_EXE_causet")]).arg(store).args(arguments);
+        Self::run(command)
+    }
+
+    #[cfg(target_os = "linux")]
+    fn lift_limit(&self) {
+        let pid = self.process.id().to_string();
+        assert!(Command::new("prlimit").args(["--fsize=unlimited", "--pid", &pid]).status().unwrap().success());
     }
 
     /// Runs a command that takes the arguments of a collector.
@@ -52,23 +73,38 @@ impl Collector {
         }
         let mut process = command.stdin(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
         let mut notes = BufReader::new(process.stderr.take().unwrap());
+        let mut said = String::new();
         let mut address = |before: &str| {
             let mut line = String::new();
             while !line.starts_with(before) {
                 line.clear();
-                assert!(notes.read_line(&mut line).unwrap() > 0, "the collector did not start");
+                assert!(notes.read_line(&mut line).unwrap() > 0, "the collector did not start: {said}");
+                said += &line;
             }
             line[before.len()..].trim().to_owned()
         };
         let (grpc, http) = (address("OTLP/gRPC on "), address("OTLP/HTTP on "));
         let http = http.trim_start_matches("http://").to_owned();
         let page = address("live page ").trim_start_matches("http://").to_owned();
-        Self { process, grpc, http, page, notes }
+        Self { process, grpc, http, page, said, notes }
     }
 
     /// Sends a request over HTTP/1.1; returns the status, the head and the body of the response.
     fn post(&self, path: &str, headers: &str, body: &[u8]) -> Option<(u16, String, Vec<u8>)> {
         post(&self.http, path, headers, body)
+    }
+
+    /// Asks the port of the page; returns the status and the body.
+    fn get(&self, path: &str, headers: &str) -> (u16, String) {
+        let mut stream = TcpStream::connect(&self.page).unwrap();
+        write!(stream, "GET {path} HTTP/1.1\r\nconnection: close\r\n{headers}\r\n").unwrap();
+        let (status, _, body) = answer(stream).unwrap();
+        (status, String::from_utf8(body).unwrap())
+    }
+
+    fn metric(&self, name: &str) -> u64 {
+        let (_, metrics) = self.get("/metrics", "");
+        metrics.lines().find_map(|line| line.strip_prefix(name)).unwrap().trim().parse().unwrap()
     }
 
     fn send(&self, message: &[u8]) -> bool {
@@ -78,18 +114,9 @@ impl Collector {
 
     /// Sends a gRPC call; returns the status, its message, and the response.
     fn call(&self, path: &str, encoding: &str, body: Vec<u8>) -> (String, String, Vec<u8>) {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-        runtime.block_on(async {
-            let stream = tokio::net::TcpStream::connect(&self.grpc).await.unwrap();
-            let connected = hyper::client::conn::http2::handshake(TokioExecutor::new(), TokioIo::new(stream)).await;
-            let (mut sender, connection) = connected.unwrap();
-            tokio::spawn(connection);
-            let request = Request::post(format!("http://{}{path}", self.grpc))
-                .header("content-type", "application/grpc")
-                .header("grpc-encoding", encoding)
-                .body(Full::new(Bytes::from(body)))
-                .unwrap();
-            let response = sender.send_request(request).await.unwrap();
+        block_on(async {
+            let response =
+                connect(&self.grpc).await.send_request(grpc(&self.grpc, path, encoding, body)).await.unwrap();
             assert_eq!(response.status(), 200);
             let (head, body) = response.into_parts();
             let body = body.collect().await.unwrap();
@@ -109,7 +136,7 @@ impl Collector {
     /// Ends it as a service manager does; returns what it said.
     fn stop(mut self) -> String {
         self.signal("-TERM");
-        let mut said = String::new();
+        let mut said = std::mem::take(&mut self.said);
         self.notes.read_to_string(&mut said).unwrap();
         assert_eq!(self.process.wait().unwrap().code(), Some(0), "{said}");
         said
@@ -119,6 +146,62 @@ impl Collector {
         self.process.kill().unwrap();
         self.process.wait().unwrap();
     }
+}
+
+/// A test that fails leaves no process behind.
+impl Drop for Collector {
+    fn drop(&mut self) {
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}
+
+/// The command of a collector whose synchronizations `power.c` records.
+#[cfg(target_os = "linux")]
+fn recorded(store: &Path, durability: &str) -> Command {
+    let recorder = store.with_extension("so");
+    let arguments = ["-shared", "-fPIC", "tests/main/collect/power.c", "-o"];
+    assert!(Command::new("cc").args(arguments).arg(&recorder).status().unwrap().success());
+    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+    command.args(["collect", "--durability", durability, "--store"]).arg(store);
+    command.env("LD_PRELOAD", &recorder).env("CAUSET_DURABLE", store.with_extension("log"));
+    command
+}
+
+fn block_on<T>(work: impl Future<Output = T>) -> T {
+    tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(work)
+}
+
+/// A connection with HTTP/2.
+async fn connect(address: &str) -> SendRequest<Full<Bytes>> {
+    let stream = tokio::net::TcpStream::connect(address).await.unwrap();
+    let connected = hyper::client::conn::http2::handshake(TokioExecutor::new(), TokioIo::new(stream)).await;
+    let (sender, connection) = connected.unwrap();
+    tokio::spawn(connection);
+    sender
+}
+
+fn grpc(host: &str, path: &str, encoding: &str, body: Vec<u8>) -> Request<Full<Bytes>> {
+    let request = Request::post(format!("http://{host}{path}")).header("content-type", "application/grpc");
+    request.header("grpc-encoding", encoding).body(Full::new(Bytes::from(body))).unwrap()
+}
+
+/// Waits for something that a collector does in the background.
+fn until(what: &str, is_done: impl Fn() -> bool) {
+    for _ in 0..1200 {
+        if is_done() {
+            return;
+        }
+        std::thread::sleep(Duration::from_millis(50));
+    }
+    panic!("waited in vain until {what}");
+}
+
+/// The path of a file with the token `secret`, beside a store.
+fn token(store: &Path) -> String {
+    let path = store.with_extension("token");
+    std::fs::write(&path, "secret\n").unwrap();
+    path.to_str().unwrap().to_owned()
 }
 
 fn post(address: &str, path: &str, headers: &str, body: &[u8]) -> Option<(u16, String, Vec<u8>)> {
@@ -173,6 +256,22 @@ fn request(ids: impl IntoIterator<Item = u64>) -> Vec<u8> {
 
 fn framed(message: &[u8], is_compressed: bool) -> Vec<u8> {
     [&[u8::from(is_compressed)][..], &(message.len() as u32).to_be_bytes(), message].concat()
+}
+
+/// The files in a folder that are not hidden, by name.
+fn contents(store: &Path) -> BTreeMap<String, Vec<u8>> {
+    let names = std::fs::read_dir(store).unwrap().map(|file| file.unwrap().file_name().into_string().unwrap());
+    names
+        .filter(|name| !name.starts_with('.'))
+        .map(|name| (name.clone(), std::fs::read(store.join(name)).unwrap()))
+        .collect()
+}
+
+/// The ids of the spans that can be read from a damaged store, and whether the damage is reported.
+fn readable(store: &Path) -> (BTreeSet<u64>, bool) {
+    let data = causet::pipeline::read(&causet::pipeline::Inputs::new([store.to_str().unwrap()]), &Default::default());
+    let is_reported = !data.errors.is_empty() || data.inputs.iter().any(|input| !input.skipped.is_empty());
+    (data.spans.iter().map(|span| span.id()).collect(), is_reported)
 }
 
 /// The ids of all spans in a store, as any verb reads it.

@@ -1,5 +1,6 @@
 // Preloaded into a collector, this records what a failure of the power would leave: for each file that was synchronized, its
 // size (inode, time of its creation, size), and for each folder, the names in it (name, inode).
+// While the file that CAUSET_GATE names exists, the disk hangs.
 #define _GNU_SOURCE
 #include <dirent.h>
 #include <fcntl.h>
@@ -25,6 +26,7 @@ static int synchronize(long call, int file) {
         length = sprintf(line, "\nsize/%llu/%lld%09u/%llu", about.stx_ino, about.stx_btime.tv_sec,
                          about.stx_btime.tv_nsec, about.stx_size);
     }
+    while (getenv("CAUSET_GATE") && access(getenv("CAUSET_GATE"), F_OK) == 0) usleep(1000);
     long result = syscall(call, file);
     // Whoever is killed while writing leaves a line without an end.
     length += sprintf(line + length, "/end");

@@ -73,7 +73,7 @@ fn refusals_are_those_of_the_protocol() {
     for (path, encoding, body, code) in [
         (TRACES, "gzip", framed(&large, false), "8"),
         (TRACES, "zstd", framed(&bomb, true), "8"),
-        (TRACES, "snappy", framed(b"", false), "12"),
+        (TRACES, "br", framed(b"", false), "12"),
         (TRACES, "gzip", framed(b"no gzip", true), "3"),
         (TRACES, "gzip", vec![0, 0, 0], "3"),
         ("/opentelemetry.proto.collector.profiles.v1development.ProfilesService/Export", "gzip", Vec::new(), "12"),
@@ -119,7 +119,7 @@ fn hostile_clients_do_not_disturb_the_others() {
     let bomb = zstd::encode_all(&vec![0; 32 << 20][..], 1).unwrap();
     let headers = "content-type: application/x-protobuf\r\ncontent-encoding: zstd\r\n";
     let (status, head, _) = collector.post("/v1/traces", headers, &bomb).unwrap();
-    assert_eq!((status, head.contains("retry-after: 1")), (429, true), "{head}");
+    assert_eq!((status, head.contains("retry-after: 1")), (413, false), "{head}");
     assert!(collector.send(&request([1])));
     drop(idle);
     collector.stop();

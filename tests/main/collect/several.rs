@@ -1,6 +1,7 @@
 //! Several instances that share the load.
 
 use super::{Collector, folder, request, stored};
+use std::io::Read;
 use std::process::Command;
 
 #[test]
@@ -43,4 +44,58 @@ fn settings_that_contradict_each_other_are_errors() {
         let said = String::from_utf8(output.stderr).unwrap();
         assert_eq!((output.status.code(), said.contains(expected)), (Some(2), true), "{said}");
     }
+}
+
+/// Starts an instance with TLS and a token, whose spans are stored on both of two peers. Returns the status of a request.
+fn forward(
+    name: &str,
+    arguments: &[&str],
+    other: impl FnOnce(&str, &dyn Fn(usize) -> Collector) -> Option<Collector>,
+) -> u16 {
+    let free = [0; 2].map(|_| std::net::TcpListener::bind("127.0.0.1:0").unwrap());
+    let peers = free.map(|port| port.local_addr().unwrap().to_string());
+    let stores = [0, 1].map(|at| folder(&format!("{name}-{at}")));
+    let start = |at: usize| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+        command.args(["collect", "--store"]).arg(&stores[at]).args(["--token-file", &super::token(&stores[at])]);
+        command.args(["--tls-cert", "testdata/tls/server.pem", "--tls-key", "testdata/tls/server.key"]);
+        command.args(["--peers", &peers.join(","), "--own-address", &peers[at], "--replicas", "2"]).args(arguments);
+        Collector::run_with(command, &format!("http={}", peers[at]))
+    };
+    let (_first, second) = (start(0), other(&peers[1], &start));
+    let status = super::block_on(super::access::send_encrypted(&peers[0], true)).unwrap();
+    if let Some(second) = second {
+        second.stop();
+        assert_eq!(stored(&stores[1]).len(), usize::from(status == 200));
+    }
+    status
+}
+
+#[test]
+fn instances_with_certificates_forward_over_tls() {
+    let status = |arguments: &[&str]| forward("peers-tls", arguments, |_, start| Some(start(1)));
+    assert_eq!(status(&[]), 200, "the same certificate on both");
+    assert_eq!(status(&["--tls-peer-ca", "testdata/tls/issuer.pem"]), 200);
+    assert_eq!(status(&["--tls-peer-ca", "testdata/tls/client.pem"]), 503, "another issuer");
+    let clients = ["--tls-client-ca", "testdata/tls/issuer.pem"];
+    assert_eq!(status(&clients), 503, "a certificate for servers only");
+    let identity = ["--tls-peer-cert", "testdata/tls/client.pem", "--tls-peer-key", "testdata/tls/client.key"];
+    assert_eq!(status(&[&clients[..], &identity].concat()), 200);
+}
+
+#[test]
+#[expect(clippy::disallowed_methods, reason = "the other instance is a thread that listens")]
+fn nothing_is_forwarded_in_clear_text_with_a_certificate() {
+    let mut listening = None;
+    let status = forward("peers-clear", &[], |address, _| {
+        let listener = std::net::TcpListener::bind(address).unwrap();
+        listening = Some(std::thread::spawn(move || {
+            let mut first = [0; 2];
+            listener.accept().unwrap().0.read_exact(&mut first).unwrap();
+            first
+        }));
+        None
+    });
+    // The record type of a TLS handshake, and its major version.
+    assert_eq!((status, listening.unwrap().join().unwrap()), (503, [0x16, 3]));
 }

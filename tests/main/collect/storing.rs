@@ -7,7 +7,6 @@ use causet_checkers::verdict::CauseKind;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::channel;
@@ -116,15 +115,7 @@ fn lose_power(store: &Path, round: u64) {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_power_failure_loses_nothing_that_was_acknowledged_from_the_disk() {
-    let recorder = folder("power.so");
-    let arguments = ["-shared", "-fPIC", "tests/main/collect/power.c", "-o"];
-    assert!(Command::new("cc").args(arguments).arg(&recorder).status().unwrap().success());
-    let start = |store: &Path, durability: &str| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["collect", "--durability", durability, "--store"]).arg(store);
-        command.env("LD_PRELOAD", &recorder).env("CAUSET_DURABLE", store.with_extension("log"));
-        Collector::run(command)
-    };
+    let start = |store: &Path, durability: &str| Collector::run(super::recorded(store, durability));
     let empty = |name: &str| {
         let store = folder(name);
         let _ = fs::remove_file(store.with_extension("log"));
@@ -139,7 +130,7 @@ fn a_power_failure_loses_nothing_that_was_acknowledged_from_the_disk() {
     assert!(collector.send(&request([1])));
     collector.kill();
     lose_power(&store, 0);
-    assert!(fs::read_dir(&store).unwrap().all(|file| file.unwrap().metadata().unwrap().len() == 0));
+    assert_eq!(stored(&store), [0; 0]);
 }
 
 /// The limit on the size of files has the same effect as a full disk.
@@ -147,10 +138,7 @@ fn a_power_failure_loses_nothing_that_was_acknowledged_from_the_disk() {
 #[test]
 fn a_full_disk_throttles_and_recovers() {
     let store = folder("full");
-    let mut command = Command::new("bash");
-    let script = "trap '' XFSZ; ulimit -S -f 64; exec \"$0\" collect --store \"$@\"";
-    command.args(["-c", script, env!("CARGO_BIN_EXE_causet")]).arg(&store);
-    let collector = Collector::run(command);
+    let collector = Collector::limited(&store, 64, &[]);
     let sent =
         (0..100).take_while(|batch| collector.send(&request(batch * 100 + 1..=batch * 100 + 100))).count() as u64;
     assert!((1..100).contains(&sent), "{sent}");
@@ -159,8 +147,7 @@ fn a_full_disk_throttles_and_recovers() {
     assert_eq!((status, head.contains("retry-after: 1")), (503, true), "{head}");
     let (code, message, _) = collector.call(TRACES, "gzip", framed(&request(1..1000), false));
     assert_eq!((&*code, message.contains("can't store spans")), ("14", true), "{message}");
-    let pid = collector.process.id().to_string();
-    assert!(Command::new("prlimit").args(["--fsize=unlimited", "--pid", &pid]).status().unwrap().success());
+    collector.lift_limit();
     assert!(collector.send(&request(50_000..=50_010)));
     let said = collector.stop();
     assert!(said.contains("senders are asked to try again later") && said.contains("can be stored again"), "{said}");

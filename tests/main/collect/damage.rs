@@ -1,0 +1,305 @@
+//! Damage costs the damaged record only, and files that are not provably the collector's are never touched.
+
+use super::{Collector, PROTOBUF, contents, folder, readable, request, stored, until};
+use std::collections::BTreeSet;
+use std::fs;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::SystemTime;
+
+/// A name as the collector and the file exporter of the OpenTelemetry Collector give it.
+const NAME: &str = "traces-2024-01-02T03-04-05.678";
+
+/// A segment, and for each of its records the bytes and the ids of the spans.
+struct Segment {
+    name: String,
+    bytes: Vec<u8>,
+    records: Vec<(Range<usize>, Range<u64>)>,
+}
+
+/// Ten requests of different sizes.
+fn batches() -> impl Iterator<Item = Range<u64>> {
+    (0..10).map(|batch| batch * 100 + 1..batch * 100 + 2 + batch * 7 % 23)
+}
+
+impl Segment {
+    /// What a killed collector leaves.
+    fn collected(name: &str) -> Self {
+        let store = folder(name);
+        let collector = Collector::start(&store, &[]);
+        let (mut records, mut end) = (Vec::new(), 0);
+        for ids in batches() {
+            assert!(collector.send(&request(ids.clone())));
+            let length = contents(&store).values().map(Vec::len).sum();
+            records.push((std::mem::replace(&mut end, length)..length, ids));
+        }
+        collector.kill();
+        let (name, bytes) = contents(&store).pop_first().unwrap();
+        Self { name, bytes, records }
+    }
+
+    /// The same in format version 0.
+    fn unversioned() -> Self {
+        let (mut bytes, mut records) = (Vec::new(), Vec::new());
+        for ids in batches() {
+            let (start, message) = (bytes.len(), request(ids.clone()));
+            bytes.extend([&(message.len() as u32).to_be_bytes()[..], &message].concat());
+            records.push((start..bytes.len(), ids));
+        }
+        Self { name: format!("{NAME}.otlp"), bytes, records }
+    }
+
+    /// A store with these bytes in the place of the segment.
+    fn store(&self, name: &str, bytes: &[u8]) -> PathBuf {
+        let store = folder(name);
+        fs::create_dir_all(&store).unwrap();
+        fs::write(store.join(&self.name), bytes).unwrap();
+        store
+    }
+
+    /// The ids in the records that have none of these bytes.
+    fn outside(&self, damage: &Range<usize>) -> BTreeSet<u64> {
+        let spared = self.records.iter().filter(|(bytes, _)| bytes.end <= damage.start || damage.end <= bytes.start);
+        spared.flat_map(|(_, ids)| ids.clone()).collect()
+    }
+
+    /// A truncation, a bit flip anywhere or at the start of a record, or overwritten bytes; and which bytes that affects.
+    fn damaged(&self, seed: u64) -> (Vec<u8>, Range<usize>) {
+        let mut state = seed;
+        let mut below = |limit: usize| {
+            // SplitMix64.
+            state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
+            let mixed = (state ^ state >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+            ((mixed ^ mixed >> 27).wrapping_mul(0x94d0_49bb_1331_11eb) >> 32) as usize % limit
+        };
+        let mut bytes = self.bytes.clone();
+        let header = self.records[below(self.records.len())].0.start + below(32);
+        let at = if seed.is_multiple_of(4) { header } else { below(bytes.len()) };
+        let end = match seed % 4 {
+            0 | 1 => {
+                bytes[at] ^= 1 << below(8);
+                at + 1
+            }
+            2 => {
+                bytes.truncate(at);
+                usize::MAX
+            }
+            _ => {
+                let end = bytes.len().min(at + 1 + below(512));
+                bytes[at..end].fill([0, 0xff, b'{'][below(3)]);
+                end
+            }
+        };
+        (bytes, at..end)
+    }
+}
+
+/// `CAUSET_DAMAGES` changes the number of cases.
+#[test]
+fn after_any_damage_and_a_start_every_span_outside_the_damaged_records_is_there() {
+    let cases = std::env::var("CAUSET_DAMAGES").map_or(40, |cases| cases.parse().unwrap());
+    for (version, segment) in [Segment::unversioned(), Segment::collected("damage-source")].iter().enumerate() {
+        let sent = segment.outside(&(0..0));
+        // Reading is quick; a start is not.
+        for seed in 0..10 * cases {
+            let (bytes, damage) = segment.damaged(seed);
+            let store = segment.store("damage", &bytes);
+            let (before, is_reported) = readable(&store);
+            let case = format!("version {version}, seed {seed}, bytes {damage:?}");
+            assert!(segment.outside(&damage).is_subset(&before), "{case}");
+            if version > 0 {
+                assert!(before.is_subset(&sent), "{case}: a span was altered");
+                let is_between = segment.records.iter().any(|(record, _)| record.start == bytes.len());
+                assert!(is_reported || before == sent || is_between || bytes.len() == 32, "{case}: a silent loss");
+            }
+            if seed < cases {
+                Collector::start(&store, &[]).stop();
+                assert_eq!(readable(&store).0, before, "{case}");
+            }
+        }
+    }
+}
+
+#[test]
+fn without_checksums_a_damaged_length_or_beginning_costs_only_its_record() {
+    let segment = Segment::unversioned();
+    let check = |bytes: Vec<u8>, damage: Range<usize>| {
+        let (found, is_reported) = readable(&segment.store("length", &bytes));
+        assert!(segment.outside(&damage).is_subset(&found) && is_reported, "bytes {damage:?}: {} spans", found.len());
+    };
+    for ((record, _), bit) in segment.records.iter().flat_map(|record| (0..32).map(move |bit| (record, bit))) {
+        let (mut bytes, at) = (segment.bytes.clone(), record.start + bit / 8);
+        bytes[at] ^= 1 << (bit % 8);
+        check(bytes, at..at + 1);
+    }
+    for (damage, byte) in [(0..144, 0xff), (0..700, 0), (78..189, 0), (85..307, 0), (93..119, 0)] {
+        let mut bytes = segment.bytes.clone();
+        bytes[damage.clone()].fill(byte);
+        check(bytes, damage);
+    }
+}
+
+#[test]
+fn a_damaged_segment_is_kept_and_reported() {
+    for segment in [Segment::unversioned(), Segment::collected("aside-source")] {
+        let mut bytes = segment.bytes.clone();
+        bytes[segment.records[1].0.start + 1] ^= 1;
+        let store = segment.store("aside", &bytes);
+        let said = Collector::start(&store, &[]).stop();
+        assert!(said.contains("damaged") && said.contains(&segment.name) && said.contains("is kept"), "{said}");
+        Collector::start(&store, &[]).stop();
+        assert!(contents(&store).into_values().eq([bytes]));
+        assert!(readable(&store) == (segment.outside(&(0..0)), true));
+    }
+}
+
+#[test]
+fn a_bit_flip_in_a_parquet_file_of_the_store_costs_nothing() {
+    let store = folder("parquet-flip");
+    let collector = Collector::start(&store, &[]);
+    assert!(collector.send(&request(1..=1000)));
+    collector.stop();
+    let (name, whole) = contents(&store).pop_first().unwrap();
+    for at in (0..whole.len()).step_by(whole.len() / 20) {
+        let mut bytes = whole.clone();
+        bytes[at] ^= 0x10;
+        fs::write(store.join(&name), bytes).unwrap();
+        assert!(readable(&store).0.into_iter().eq(1..=1000), "byte {at}");
+    }
+}
+
+fn convert(input: &Path, to: &str) -> Vec<u8> {
+    let output = Command::new(env!("CARGO_BIN_EXE_causet")).args(["convert", "--to", to]).arg(input).output().unwrap();
+    assert!(output.status.success());
+    output.stdout
+}
+
+fn age(store: &Path) {
+    for name in contents(store).keys() {
+        fs::File::open(store.join(name)).unwrap().set_modified(SystemTime::UNIX_EPOCH).unwrap();
+    }
+}
+
+#[test]
+fn files_of_others_are_never_changed_or_deleted() {
+    let own = Segment::collected("others-source");
+    let store = own.store("others", &own.bytes);
+    Collector::start(&store, &[]).stop();
+    let (archive, archived) = contents(&store).pop_first().unwrap();
+    let sample = Path::new("testdata/otlp/sample.jsonl");
+    let kinds = [
+        ("otlp", fs::read(sample).unwrap()),
+        ("otlp", convert(sample, "otlp-proto")),
+        ("otlp", fs::read("testdata/collector/proto-zstd.frames").unwrap()),
+        ("otlp", Segment::unversioned().bytes),
+        ("otlp", own.bytes),
+        ("otlp", Vec::new()),
+        ("parquet", convert(sample, "parquet")),
+        ("parquet", archived),
+        ("parquet", b"notes".to_vec()),
+    ];
+    for (at, (extension, bytes)) in kinds.iter().enumerate() {
+        for stem in [format!("traces-golden{at}"), format!("traces-2024-01-02T03-04-05.00{at}")] {
+            fs::write(store.join(format!("{stem}.{extension}")), bytes).unwrap();
+        }
+    }
+    let hidden = [".lock", ".archiving"].map(|name| store.join(name));
+    hidden.iter().for_each(|path| fs::write(path, "notes").unwrap());
+    age(&store);
+    let mut others = contents(&store);
+    others.remove(&archive);
+    let collector = Collector::start(&store, &["--keep", "7d", "--keep-size", "1MiB"]);
+    until("the old archive is deleted", || !store.join(&archive).exists());
+    assert!(collector.send(&request([5000])));
+    let said = collector.stop();
+    let mut after = contents(&store);
+    assert!(after.extract_if(.., |name, _| !others.contains_key(name)).all(|(name, _)| name.ends_with(".parquet")));
+    assert!(after == others, "{:?}", after.keys());
+    assert!(hidden.iter().all(|path| fs::read(path).unwrap() == b"notes"));
+    let deletions: Vec<&str> = said.lines().filter(|line| line.starts_with("note: deleted")).collect();
+    assert!(deletions.len() == 1 && deletions[0].contains(&archive), "{said}");
+}
+
+#[test]
+fn a_segment_is_not_given_up_for_a_parquet_file_that_only_has_its_name() {
+    let segment = Segment::collected("namesake-source");
+    let store = segment.store("namesake", &segment.bytes);
+    let namesake = store.join(&segment.name).with_extension("parquet");
+    fs::write(namesake, convert(Path::new("testdata/otlp/sample.jsonl"), "parquet")).unwrap();
+    let before = contents(&store);
+    Collector::start(&store, &[]).stop();
+    assert!(contents(&store) == before);
+    assert!(segment.outside(&(0..0)).is_subset(&readable(&store).0));
+}
+
+#[test]
+fn a_store_of_version_0_takes_new_spans() {
+    let (released, store) = (Path::new("testdata/released/ad4881a/stored/store"), folder("version-0"));
+    fs::create_dir_all(&store).unwrap();
+    contents(released).iter().for_each(|(name, bytes)| fs::write(store.join(name), bytes).unwrap());
+    let mut expected = stored(released);
+    assert_eq!(expected.len(), 16);
+    let collector = Collector::start(&store, &[]);
+    assert!(collector.send(&request([77_777])));
+    collector.stop();
+    expected.push(77_777);
+    expected.sort_unstable();
+    assert_eq!(stored(&store), expected);
+}
+
+#[test]
+fn a_newer_version_is_refused() {
+    let segment = Segment::collected("newer-source");
+    let mut bytes = segment.bytes[..32].to_vec();
+    bytes[11] += 1;
+    let checksum = crc32c::crc32c(&bytes[..28]);
+    bytes[28..].copy_from_slice(&checksum.to_be_bytes());
+    let store = segment.store("newer", &bytes);
+    let ports = ["--listen=grpc=127.0.0.1:0", "--listen=http=127.0.0.1:0", "--listen=page=127.0.0.1:0"];
+    for verb in [&[&["collect", "--timeout", "1s"][..], &ports, &["--store"]].concat()[..], &["analyze"]] {
+        let output = Command::new(env!("CARGO_BIN_EXE_causet")).args(verb).arg(&store).output().unwrap();
+        let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(output.status.code() == Some(2) && said.contains("format version 2 is newer"), "{said}");
+    }
+    assert!(contents(&store).into_values().eq([bytes]));
+}
+
+/// The limit on the size of files has the same effect as a full disk: a small segment fits, but its Parquet file does not.
+#[cfg(target_os = "linux")]
+#[test]
+fn a_conversion_that_fills_the_disk_is_cleaned_up_and_readiness_tells_the_truth() {
+    let store = folder("conversion");
+    let collector = Collector::limited(&store, 8, &[]);
+    assert!(collector.send(&request(1..=3)));
+    assert!(collector.stop().contains("was not converted to Parquet"));
+    assert!(!store.join(".archiving").exists());
+    // As after a crash during the conversion.
+    fs::write(store.join(".archiving"), b"PAR1 and so on").unwrap();
+    let collector = Collector::limited(&store, 8, &[]);
+    assert_eq!(collector.get("/readyz", "").0, 200);
+    assert_eq!(collector.post("/v1/traces", PROTOBUF, &request(100..1000)).unwrap().0, 503);
+    assert_eq!((collector.get("/readyz", "").0, collector.get("/healthz", "").0), (503, 200));
+    collector.lift_limit();
+    until("it is ready without any request", || collector.get("/readyz", "").0 == 200);
+    assert!(collector.send(&request([4])));
+    collector.stop();
+    Collector::start(&store, &[]).stop();
+    assert!(contents(&store).keys().all(|name| name.ends_with(".parquet")) && !store.join(".archiving").exists());
+    assert_eq!(stored(&store), [1, 2, 3, 4]);
+    let full = Collector::limited(&store, 0, &[]);
+    assert_eq!(full.get("/readyz", "").0, 503, "before any request");
+    full.stop();
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn what_was_acknowledged_from_memory_waits_for_a_full_disk() {
+    let store = folder("memory-full");
+    let collector = Collector::limited(&store, 0, &["--durability", "memory"]);
+    let acknowledged = (1..1000).take_while(|id| collector.send(&request([*id]))).count() as u64;
+    assert!((1..999).contains(&acknowledged), "{acknowledged}");
+    collector.lift_limit();
+    collector.stop();
+    assert_eq!(stored(&store), Vec::from_iter(1..=acknowledged));
+}
