@@ -25,7 +25,15 @@ runs:
       env:
         CAUSET_ACTION: ${{ github.action_path }}
       run: |
-        command -v causet || cargo install --locked --path "$CAUSET_ACTION"
+        if command -v causet; then exit 0; fi
+        # The toolchain is causet's: the job's rust-toolchain.toml or default may be too old for it.
+        toolchain=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' "$CAUSET_ACTION/Cargo.toml")
+        cargo=(cargo)
+        if command -v rustup; then
+          rustup toolchain install "$toolchain" --profile minimal --no-self-update
+          cargo=(rustup run "$toolchain" cargo)
+        fi
+        "${cargo[@]}" install --locked --path "$CAUSET_ACTION"
     - name: Gate
       id: gate
       shell: bash

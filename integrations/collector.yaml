@@ -10,6 +10,8 @@ exporters:
   # Collectors before 0.144 call them `otlp`.
   otlp_grpc/causet:
     endpoint: causet:4317
+    headers:
+      authorization: Bearer ${env:CAUSET_TOKEN}
     tls:
       insecure: true
   otlp_grpc/jaeger:

@@ -66,7 +66,10 @@ fn commands() -> Vec<Vec<String>> {
 #[test]
 fn causet_accepts_the_commands() {
     let store = folder("integrations");
-    for words in commands() {
+    for mut words in commands() {
+        if let Some(flag) = words.iter().position(|word| word == "--token-file") {
+            words[flag + 1] = super::token(&store);
+        }
         let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
         let place = words.iter().position(|word| word == "--store").unwrap() + 1;
         command.args(&words[..place]).arg(&store).args(&words[place + 1..]);
@@ -90,6 +93,33 @@ fn the_services_know_each_other() {
     let files: Vec<&str> = mounted.filter_map(|volume| volume.trim_matches('"').split(':').next()).collect();
     let files = files.iter().filter(|name| name.starts_with("./"));
     assert!(files.clone().count() == 3 && files.clone().all(|name| Path::new("integrations").join(name).is_file()));
+}
+
+#[test]
+fn the_compose_file_has_fixed_versions_and_shows_no_spans_without_the_token() {
+    let compose = yaml("integrations/compose.yaml");
+    let all = |end: &'static str| compose.iter().filter(move |(path, _)| path.ends_with(end));
+    assert_eq!(all(".image").filter(|(_, image)| image[0].ends_with(|last: char| last.is_ascii_digit())).count(), 4);
+    let published: Vec<&String> = all(".ports").map(|(path, _)| path).collect();
+    assert_eq!(published, ["services.causet.ports", "services.collector.ports", "services.grafana.ports"]);
+    assert!(all(".ports").flat_map(|(_, ports)| ports).all(|port| port.starts_with("\"127.0.0.1:")));
+    let secret = &yaml("integrations/prometheus.yaml")["scrape_configs.authorization.credentials_file"][0];
+    assert!(compose["services.causet.command"].windows(2).any(|pair| pair == ["--token-file", secret]));
+    assert!(compose["services.grafana.environment.GF_SECURITY_ADMIN_PASSWORD"][0].starts_with("${CAUSET_TOKEN:?"));
+    assert!(!compose.keys().any(|path| path.contains("ANONYMOUS")));
+}
+
+/// The first script of the action, with a `rustup` that prints its arguments.
+#[cfg(unix)]
+#[test]
+fn the_action_builds_with_the_toolchain_of_causet() {
+    let action = std::fs::read_to_string("action.yml").unwrap();
+    let script = action.split_once("run: |\n").unwrap().1.split_once("    - name:").unwrap().0;
+    let script = format!("rustup() {{ echo \"$@\"; }}\n{script}");
+    let mut bash = Command::new("bash");
+    let output = bash.args(["-ec", &script]).env("PATH", "/usr/bin:/bin").env("CAUSET_ACTION", ".").output().unwrap();
+    let expected = format!("run {} cargo install --locked --path .\n", env!("CARGO_PKG_RUST_VERSION"));
+    assert!(String::from_utf8_lossy(&output.stdout).ends_with(&expected), "{output:?}");
 }
 
 #[cfg(target_os = "linux")]
