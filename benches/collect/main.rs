@@ -3,6 +3,7 @@
 //!     cargo bench --bench collect                                          # 10 s at full speed
 //!     cargo bench --bench collect -- --seconds 600 --rate 75000 --violations
 //!     cargo bench --bench collect -- --peer 'PROGRAM … ADDRESS …'          # the same load for another receiver
+//!     cargo bench --bench collect -- --compare OLD NEW                     # two builds of causet, side by side
 //!
 //! The senders and the collector share the machine. "Per core" is therefore spans per second of the collector's CPU time.
 //! With `--violations`, operations that no register allows are sent as well, and the time until each is reported is
@@ -10,6 +11,7 @@
 
 #![allow(clippy::disallowed_methods, reason = "senders wait in wall-clock time")]
 
+mod compare;
 mod load;
 mod receiver;
 mod stored;
@@ -33,18 +35,23 @@ fn argument(name: &str, default: &str) -> String {
 }
 
 fn main() {
+    if let [first, second, ..] =
+        &std::env::args().skip_while(|word| word != "--compare").skip(1).collect::<Vec<_>>()[..]
+    {
+        return compare::run([first, second]);
+    }
     let seconds: u64 = argument("--seconds", "10").parse().unwrap();
     let rate: u64 = argument("--rate", "0").parse().unwrap();
     let has_violations = std::env::args().any(|word| word == "--violations");
     let receiver = match &*argument("--peer", "") {
-        "" => Receiver::causet(has_violations),
+        "" => Receiver::causet(env!("CARGO_BIN_EXE_causet"), has_violations),
         command => Receiver::peer(command),
     };
 
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let begin = Instant::now();
     let end = begin + Duration::from_secs(seconds);
-    let send = |sender| send(receiver.address.clone(), sender, rate, end);
+    let send = |sender| send(receiver.address.clone(), sender, rate, end, u64::MAX);
     let senders: Vec<_> = (0..CONNECTIONS).map(|sender| runtime.spawn(send(sender))).collect();
     let violating = has_violations.then(|| runtime.spawn(violate(receiver.address.clone(), end)));
     let mut memory = Vec::new();
@@ -105,11 +112,12 @@ struct Sent {
     refused: u64,
 }
 
-/// Sends requests one after the other; all senders together send at most `rate` spans per second.
-async fn send(address: String, sender: u64, rate: u64, end: Instant) -> Sent {
+/// Sends requests one after the other; all senders together send at most `rate` spans per second, and `requests`
+/// in all.
+async fn send(address: String, sender: u64, rate: u64, end: Instant, requests: u64) -> Sent {
     let (mut client, template) = (connect(&address).await, Template::new());
     let (mut sent, begin) = (Sent::default(), Instant::now());
-    for request in (sender..).step_by(CONNECTIONS as usize) {
+    for request in (sender..requests).step_by(CONNECTIONS as usize) {
         let mut start = Instant::now();
         if rate > 0 {
             // A request that has to wait for the one before it has waited, too.

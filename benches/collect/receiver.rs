@@ -8,23 +8,21 @@ use std::process::{Child, Command, Stdio};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-const CAUSET: &str = env!("CARGO_BIN_EXE_causet");
-
 pub struct Receiver {
     process: Child,
     pub address: String,
-    /// What only causet has: the folder of its store, and its standard output.
-    causet: Option<(PathBuf, Lines)>,
+    /// What only causet has: its program, the folder of its store, and its standard output.
+    causet: Option<(String, PathBuf, Lines)>,
 }
 
 /// When each line was printed, and the line.
 type Lines = JoinHandle<Vec<(Instant, String)>>;
 
 impl Receiver {
-    pub fn causet(checks: bool) -> Self {
+    pub fn causet(program: &str, checks: bool) -> Self {
         let store = Path::new(env!("CARGO_TARGET_TMPDIR")).join("bench-collect");
         let _ = fs::remove_dir_all(&store);
-        let mut command = Command::new(CAUSET);
+        let mut command = Command::new(program);
         command.args(["collect", "--durability", &argument("--durability", "os"), "--store"]).arg(&store);
         for service in ["grpc", "http", "page"] {
             command.args(["--listen", &format!("{service}=127.0.0.1:0")]);
@@ -38,7 +36,7 @@ impl Receiver {
         std::thread::spawn(move || notes.for_each(|line| println!("{line}")));
         let lines = BufReader::new(process.stdout.take().unwrap()).lines().map_while(Result::ok);
         let lines = std::thread::spawn(move || lines.map(|line| (Instant::now(), line)).collect());
-        Self { process, address, causet: Some((store, lines)) }
+        Self { process, address, causet: Some((program.to_owned(), store, lines)) }
     }
 
     /// Another receiver. `ADDRESS` in its command is where it is to listen for gRPC.
@@ -53,6 +51,15 @@ impl Receiver {
             std::thread::sleep(Duration::from_millis(50));
         }
         Self { process, address, causet: None }
+    }
+
+    /// Waits until all closed segments are converted, so that no work is left undone at the end.
+    pub fn await_conversion(&self) {
+        let Some((_, store, _)) = &self.causet else { return };
+        let is_segment = |file: &fs::DirEntry| file.path().extension().is_some_and(|end| end == "otlp");
+        while fs::read_dir(store).unwrap().flatten().filter(is_segment).count() > 1 {
+            std::thread::sleep(Duration::from_millis(100));
+        }
     }
 
     /// Seconds of CPU time.
@@ -74,7 +81,7 @@ impl Receiver {
         Command::new("kill").arg(self.process.id().to_string()).status().unwrap();
         let status = self.process.wait().unwrap();
         let took = cpu("self", 13) - before;
-        let Some((store, lines)) = self.causet else { return took };
+        let Some((program, store, lines)) = self.causet else { return took };
         assert!(status.success());
         let lines = lines.join().unwrap();
         let reported = |at: usize| {
@@ -89,7 +96,7 @@ impl Receiver {
         let count =
             |extension: &str| files.iter().filter(|path| path.extension().is_some_and(|end| end == extension)).count();
         println!("files in the store: {} converted to Parquet, {} not yet", count("parquet"), count("otlp"));
-        stored::compare(CAUSET, &store, acknowledged, 3 * violations.len() as u64);
+        stored::compare(&program, &store, acknowledged, 3 * violations.len() as u64);
         let _ = fs::remove_dir_all(&store);
         took
     }

@@ -1,12 +1,13 @@
 // Opens the live page in headless Chromium, from a telephone to a wall, while spans arrive.
 //
 // It must follow what arrives, print no error, ask no other host, never be wider than the window, be readable in both color
-// schemes, and work with the keyboard.
+// schemes, and work with the keyboard. A page of an allowed origin must be able to send spans with `sendBeacon`.
 //
 //   node tests/clients/page.mjs target/debug/causet [CHROMIUM]
 
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -14,7 +15,10 @@ import { createInterface } from "node:readline";
 const [causet, chromium = "chromium"] = process.argv.slice(2);
 const ports = ["grpc", "http", "page"].flatMap((service) => ["--listen", `${service}=127.0.0.1:0`]);
 const checks = ["--check", "linearizable", "--model", "register"];
-const arguments_ = ["collect", "--max-delay", "300ms", ...checks, ...ports];
+const shop = createServer((_, response) => response.setHeader("content-type", "text/html").end("<p>shop"));
+await new Promise((done) => shop.listen(0, "127.0.0.1", done));
+const origin = `http://127.0.0.1:${shop.address().port}`;
+const arguments_ = ["collect", "--max-delay", "300ms", "--allow-origin", origin, ...checks, ...ports];
 const collector = spawn(causet, arguments_, { stdio: ["ignore", "ignore", "pipe"] });
 const profile = mkdtempSync(join(tmpdir(), "causet-page-"));
 const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
@@ -143,10 +147,20 @@ try {
     }
   }
   if (problems.length > 0) fail(problems.join("\n"));
+
+  await call("Page.navigate", { url: origin });
+  await wait("the other origin does not load", `location.origin === "${origin}"`);
+  const beacon = JSON.stringify(JSON.stringify({ resourceSpans: [group("beacon", [span(5, "", "GET /beacon")])] }));
+  await evaluate(`navigator.sendBeacon("${otlp}/v1/traces", new Blob([${beacon}], { type: "application/json" }))`);
+  for (let tries = 0; !(await (await fetch(page)).text()).includes("beacon"); tries++) {
+    if (tries > 100) fail(`sendBeacon is blocked: ${problems.at(-1)}`);
+    await sleep(200);
+  }
   console.log("the page follows what arrives, without errors and without other hosts, from 360 to 3840 pixels, with the keyboard");
 } finally {
   browser?.kill("SIGKILL");
   collector.kill();
+  shop.close();
   await sleep(300);
   rmSync(profile, { recursive: true, force: true, maxRetries: 5 });
 }

@@ -46,9 +46,12 @@ http=$(sed -n 's/^OTLP.HTTP on //p' "$work/notes")
 node "$cache/js/send.mjs" grpc "$grpc" "$number" >"$work/5.sent"
 node "$cache/js/send.mjs" http "$http" "$number" >"$work/6.sent"
 node "$cache/js/send.mjs" json "$http" "$number" >"$work/7.sent"
+"$python" send.py grpc "$grpc" "$number" Deflate >"$work/8.sent"
+"$python" send.py http "$http" "$number" Deflate >"$work/9.sent"
 kill -TERM "$collector"
 wait "$collector"
 collector=
+grep -q "rejected 1 of the spans" "$work/notes" || { echo "the span named 404 was not rejected"; exit 1; }
 "$causet" convert "$work/data" --to otlp-json --strict | "$python" compare.py "$work"/*.sent
 
 if ! command -v chromium >/dev/null && command -v apt-get >/dev/null && [ "$(id -u)" = 0 ]; then

@@ -15,6 +15,7 @@ const nanos = ([seconds, rest]) => `@${BigInt(seconds) * 1000000000n + BigInt(re
 const print = {
   onStart() {},
   onEnd(span) {
+    if (span.name === 404) return;
     const { traceId, spanId } = span.spanContext();
     const sent = {
       trace: traceId,
@@ -40,6 +41,8 @@ const provider = new NodeTracerProvider({
   spanProcessors: [print, exporting],
 });
 const tracer = provider.getTracer("clients");
+// The SDK sends a number as a name unchanged. That span is rejected, and those after it must not be.
+if (protocol === "json") tracer.startSpan(404).end();
 let links = [];
 for (let order = 0; order < number; order++) {
   const attributes = { order, items: ["tea", "ü"], gift: order % 2 === 0, price: 1.25 };

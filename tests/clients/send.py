@@ -1,6 +1,6 @@
 """Sends spans with the OpenTelemetry SDK for Python, and prints them, a JSON object each. Metrics are sent as well.
 
-Usage: send.py grpc|http ENDPOINT NUMBER
+Usage: send.py grpc|http ENDPOINT NUMBER [Gzip|Deflate]
 """
 
 import json
@@ -20,11 +20,12 @@ from opentelemetry.sdk.trace.export import BatchSpanProcessor
 from opentelemetry.trace import Link, SpanKind, StatusCode
 
 protocol, endpoint, number = sys.argv[1], sys.argv[2], int(sys.argv[3])
+compression = sys.argv[4] if len(sys.argv) > 4 else "Gzip"
 if protocol == "grpc":
-    spans = GrpcSpans(endpoint=endpoint, insecure=True, compression=GrpcCompression.Gzip)
+    spans = GrpcSpans(endpoint=endpoint, insecure=True, compression=GrpcCompression[compression])
     metrics = GrpcMetrics(endpoint=endpoint, insecure=True)
 else:
-    spans = HttpSpans(endpoint=f"{endpoint}/v1/traces", compression=HttpCompression.Gzip)
+    spans = HttpSpans(endpoint=f"{endpoint}/v1/traces", compression=HttpCompression[compression])
     metrics = HttpMetrics(endpoint=f"{endpoint}/v1/metrics")
 
 
