@@ -21,6 +21,8 @@ const COMPRESSED: [&str; 5] = [".gz", ".zst", ".xz", ".bz2", ".lz4"];
 /// What only Maelstrom writes.
 const MAELSTROM_FILES: [&str; 3] = ["net-journal", "node-logs", "messages.svg"];
 
+const FRESSIAN_TRUE: u8 = 0xf5;
+
 /// How much of a log or a serialized test is searched for options, in bytes.
 const HEAD_BYTES: usize = 64 * 1024;
 
@@ -83,7 +85,8 @@ pub(crate) struct JepsenRun {
     /// The names of the run's folder and of the one above it, which is the name of the test.
     pub(crate) folders: String,
     pub(crate) has_maelstrom_files: bool,
-    /// The words at the beginning of the log, or else of the serialized test. Both have the command line and all options.
+    /// The words at the beginning of the log, and then of the serialized test. Depending on the version of Jepsen, each has
+    /// the command line, all options, or both.
     words: Vec<String>,
 }
 
@@ -109,7 +112,14 @@ impl JepsenRun {
 
     /// For each mention of an option, as `--name`, `-n` or `:name`, the words that follow it.
     pub(crate) fn after<'r>(&'r self, option: &'r str) -> impl Iterator<Item = &'r [String]> {
-        (0..self.words.len()).filter(move |&at| self.words[at] == option).map(|at| &self.words[at + 1..])
+        (0..self.words.len())
+            .filter(move |&at| self.words[at].trim_start_matches('-') == option)
+            .map(|at| &self.words[at + 1..])
+    }
+
+    /// Whether a switch was on the command line, or is logged as true.
+    pub(crate) fn is_on(&self, option: &str) -> bool {
+        self.value(option) == Some("true") || self.words.iter().any(|word| word.strip_prefix("--") == Some(option))
     }
 
     /// The value at the first mention of an option.
@@ -118,11 +128,16 @@ impl JepsenRun {
     }
 }
 
-/// The words at the beginning of a file, without the dashes of options. Fressian, the format of a serialized test, stores
+/// The words at the beginning of a file. Fressian, the format of a serialized test, stores
 /// names and keywords as plain text between bytes that are no letters.
 fn words(path: &Path) -> Option<Vec<String>> {
     let head = path.is_file().then(|| Source::open(path).ok()).flatten()?.peek(HEAD_BYTES).ok()?;
+    let head: Vec<u8> = head
+        .iter()
+        .flat_map(|byte| if *byte == FRESSIAN_TRUE { b" true " } else { std::slice::from_ref(byte) })
+        .copied()
+        .collect();
     let words = head.split(|byte| !byte.is_ascii_alphanumeric() && !b"-_.+".contains(byte));
-    let words = words.map(|word| String::from_utf8_lossy(word).trim_start_matches(['-', '.', '+']).to_owned());
+    let words = words.map(|word| String::from_utf8_lossy(word).trim_start_matches(['.', '+']).to_owned());
     Some(words.filter(|word| !word.is_empty()).collect())
 }

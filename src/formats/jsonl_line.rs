@@ -261,8 +261,8 @@ fn return_time(value: &Value) -> Result<Option<i64>, String> {
     const MAX_SAFE_INTEGER: i64 = (1 << 53) - 1;
     match value {
         Value::Int(MAX_SAFE_INTEGER) => Ok(Some(OPEN)),
-        Value::BigInt(digits) if !digits.starts_with('-') && digits.len() <= 20 => Ok(Some(OPEN)),
-        Value::Float(time) if time.get() >= OPEN as f64 => Ok(Some(OPEN)),
+        Value::BigInt(digits) if digits.parse::<u64>().is_ok() => Ok(Some(OPEN)),
+        Value::Float(time) if (OPEN as f64..=u64::MAX as f64).contains(&time.get()) => Ok(Some(OPEN)),
         other => nanoseconds("return", other),
     }
 }

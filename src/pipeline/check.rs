@@ -315,7 +315,10 @@ impl CheckOptions {
             FailOn::Violated => result.answer != Answer::Unknown || missing,
             FailOn::Never => false,
         };
-        let counts = counts && result.counts;
+        // Beside a level that is required, the list of all levels is only information.
+        let is_listed =
+            result.property == STRONGEST && result.answer == Answer::Unknown && !missing && self.properties.len() > 1;
+        let counts = counts && result.counts && !is_listed;
         CheckResult { counts, undecided_counts: self.fail_on == FailOn::Unknown, ..result }
     }
 }

@@ -76,6 +76,11 @@ impl Workload {
         if let Some(origin) = whole_run.filter(|_| own.is_none() || given.model.is_none()) {
             workload.properties = promised;
             workload.describe(&origin.run);
+            if workload.model.as_deref() == Some("bank")
+                && given.model_options.iter().all(|option| option.0 != "balances")
+            {
+                workload.expect_total(&origin.run);
+            }
         } else if let Some((model, property)) = own {
             workload.properties = vec![(*property).to_owned()];
             workload.assumptions.push(format!("the workload {model} promises {property}"));
@@ -101,8 +106,7 @@ impl Workload {
             workload.options.push(("initial".into(), Value::Int(0)));
             workload.assumptions.push("registers start at 0, which the first reads return".to_owned());
         }
-        let mut mentions = run.after("negative-balances").chain(run.after("allow-negative-balances"));
-        let allows_debt = mentions.any(|words| words.first().is_none_or(|word| word != "false" && word != "nil"));
+        let allows_debt = run.is_on("negative-balances") || run.is_on("allow-negative-balances");
         if model == "bank" && !is_given("negative") && !allows_debt {
             workload.options.push(("negative".into(), Value::Bool(false)));
             workload
@@ -125,6 +129,17 @@ impl Workload {
             workload.properties.push(if is_total { "totally-available" } else { "available" }.to_owned());
         }
         workload
+    }
+
+    /// Sets the total of a bank. Only `constant-total` may get it: which account had the money is not known.
+    fn expect_total(&mut self, run: &JepsenRun) {
+        let total = run.value("total-amount").and_then(|total| total.parse().ok());
+        self.options
+            .extend(total.map(|total| ("balances".to_owned(), Value::map([("total".into(), Value::Int(total))]))));
+        self.assumptions.push(match total {
+            Some(total) => format!("the total is {total}, the `total-amount` of the run"),
+            None => "the run names no `total-amount`, so the total is the one that most reads show".to_owned(),
+        });
     }
 
     /// Says what was taken from a run, and what it asked for that is not checked.

@@ -1,7 +1,7 @@
 //! `github`: annotations for GitHub Actions, and a step summary in Markdown.
 
 use super::cases::{Case, Level, cases};
-use super::headline::{headline, ignored_files};
+use super::headline::{headline, ignored_files, warnings};
 use super::markup::{escape, shorten};
 use super::printable::{is_wild, printable};
 use super::{Look, Renderer, Syntax};
@@ -31,6 +31,9 @@ fn render(report: &FullReport, _: &Look) -> String {
         if of_level.len() > ANNOTATIONS {
             put!(out, "{ANNOTATIONS} of {} {} annotations; all are in the summary's table", of_level.len(), level.id());
         }
+    }
+    for warning in warnings(report).take(ANNOTATIONS) {
+        put!(out, "::notice title=causet::{}", data(&warning));
     }
     out
 }

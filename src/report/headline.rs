@@ -2,7 +2,7 @@
 
 use super::lattice;
 use super::numbers::{count, counted};
-use crate::outcome::{Answer, LabReport, Order, Report};
+use crate::outcome::{Answer, FullReport, LabReport, Order, RemarkKind, Report};
 
 /// The verdict, if there is one, and a summary: results that do not hold, then findings.
 pub(crate) fn headline(report: &Report) -> String {
@@ -25,6 +25,12 @@ pub(super) fn ignored_files(report: &Report) -> Option<String> {
     let files: Vec<String> = files.collect();
     let (named, more) = if files.len() > NAMED { (&files[..NAMED], ", …") } else { (&files[..], "") };
     (!files.is_empty()).then(|| format!("{} ignored: {}{more}", counted(files.len() as u64, "file"), named.join(", ")))
+}
+
+/// What the verdicts do not say, such as that a history tested nothing.
+pub(super) fn warnings(report: &FullReport) -> impl Iterator<Item = String> + Clone {
+    let warnings = report.remarks.iter().filter(|remark| remark.kind == RemarkKind::Warning);
+    warnings.map(|remark| format!("{}: {}", remark.input, remark.text))
 }
 
 /// `12 findings, 1 critical`, without known and suppressed ones; `None` if no spans were analyzed.

@@ -1,7 +1,7 @@
 //! `junit`: test cases as JUnit XML, for CI systems.
 
 use super::cases::{Case, Weight, cases, story_length};
-use super::headline::{headline, ignored_files};
+use super::headline::{headline, ignored_files, warnings};
 use super::markup::{escape, shorten};
 use super::{Look, Renderer, Syntax};
 use crate::outcome::{Answer, FullReport};
@@ -18,12 +18,13 @@ fn render(report: &FullReport, _: &Look) -> String {
     let mut out = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
     put!(out, "<testsuites name=\"causet {}\" {}>", report.command, totals(&all.iter().collect::<Vec<_>>()));
     let ignored = ignored_files(report).map(|text| ("ignored", text));
+    let notes = ignored.into_iter().chain(warnings(report).map(|text| ("warning", text)));
     for (name, suite) in suites {
         let skipped = suite.iter().filter(|case| outcome(case) == Some("skipped")).count();
         put!(out, "  <testsuite name=\"{}\" {} skipped=\"{skipped}\">", escape(name), totals(&suite));
         let filtered = report.filtered.as_ref().and_then(super::filtered::sentence).map(|text| ("filtered", text));
         out.push_str("    <properties>\n");
-        for (name, value) in [("summary", headline(report))].into_iter().chain(filtered).chain(ignored.clone()) {
+        for (name, value) in [("summary", headline(report))].into_iter().chain(filtered).chain(notes.clone()) {
             put!(out, "      <property name=\"{name}\" value=\"{}\"/>", escape(&value));
         }
         out.push_str("    </properties>\n");

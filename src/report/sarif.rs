@@ -1,7 +1,7 @@
 //! `sarif`: alerts in the Static Analysis Results Interchange Format, version 2.1.0.
 
 use super::cases::{Case, OWN_RULES, Weight, cases, story_length};
-use super::headline::{headline, ignored_files};
+use super::headline::{headline, ignored_files, warnings};
 use super::numbers::count;
 use super::printable::printable;
 use super::{Look, Renderer, Syntax};
@@ -39,6 +39,7 @@ fn render(report: &FullReport, look: &Look) -> String {
         notice("warning", format!("showing {kept} of {found} results; the json report has all"))
     });
     let ignored = ignored_files(report).map(|text| notice("note", text));
+    let warnings = warnings(report).map(|text| notice("warning", text));
     let log = json!({
         "$schema": SCHEMA,
         "version": "2.1.0",
@@ -48,7 +49,7 @@ fn render(report: &FullReport, look: &Look) -> String {
             "automationDetails": {"id": format!("causet/{}/", report.command)},
             "invocations": [{
                 "executionSuccessful": report.errors.is_empty(),
-                "toolExecutionNotifications": errors.chain(cut).chain(ignored).collect::<Value>(),
+                "toolExecutionNotifications": errors.chain(cut).chain(warnings).chain(ignored).collect::<Value>(),
             }],
             "results": results,
             "properties": {"summary": headline(report), "filtered": report.filtered},

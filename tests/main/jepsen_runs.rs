@@ -81,6 +81,9 @@ fn sets_and_counters_may_be_stale_but_lose_nothing() {
         ("g-counter", "-w g-counter", "0 ok add 2; 1 info add 3; 2 ok read nil => 0; 2 ok read nil => 5; 0 ok read nil => 2", 0, "durable", ""),
         ("g-counter", "-w g-counter", "0 ok add 2; 1 info add 3; 0 ok read nil => 3", 1, "durable", "is 3, not 2"),
         ("g-counter", "-w g-counter", "0 ok add 2; 0 ok read nil => 12", 1, "durable", "is 12, not 2"),
+        ("g-counter", "-w g-counter", "0 ok add 1; 0 ok read nil => 6; 1 info add 5", 1, "durable", "is 6, not 1"),
+        ("g-counter", "-w g-counter", "0 ok add 1; 1 info add 2; 2 info add 2; 3 info add 2; 4 info add 2; 0 ok read nil => 9; 5 ok read nil => 7", 0, "durable", ""),
+        ("g-counter", "-w g-counter", "0 ok add 1; 1 info add 2; 2 info add 2; 3 info add 2; 4 info add 2; 0 ok read nil => 11", 1, "durable", ""),
         ("pn-counter", "-w pn-counter", "0 ok add -2; 1 ok add 1; 0 ok read nil => -1; 1 ok read nil => 1", 1, "durable", "is 1, not -1"),
         ("db counter", "", "0 ok add 2; 1 info add 3; 2 ok read nil => 5; 2 ok read nil => 2", 0, "counter-bounds", "a Jepsen run"),
         ("db counter", "", "0 ok add 2; 2 ok read nil => 0; 2 ok read nil => 2", 1, "counter-bounds", "at least 2"),
@@ -103,6 +106,9 @@ fn queues_banks_locks_and_registers() {
         ("bank", "", &bank("{0 5, 1 12}"), 1, "constant-total", "the total is 17, not 10"),
         ("bank", "", &bank("{0 -2, 1 12}"), 1, "constant-total", "overdrawn"),
         ("bank", "--negative-balances", &bank("{0 -2, 1 12}"), 0, "constant-total", ""),
+        ("bank", ":negative-balances? false", &bank("{0 -2, 1 12}"), 1, "constant-total", "overdrawn"),
+        ("bank", "--total-amount 12", &bank("{0 5, 1 5}"), 1, "constant-total", "the total is 10, not 12"),
+        ("q", "", "0 ok enqueue 1; 0 ok enqueue 2; 1 ok dequeue nil; 1 ok dequeue nil => 1", 3, "durable", "not drained"),
         ("lock", "", "0 ok acquire nil; 1 fail acquire nil; 0 ok release nil; 1 ok acquire nil", 0, "linearizable", "mutex"),
         ("lock", "", "0 ok acquire nil; 1 ok acquire nil", 1, "linearizable", "mutex"),
         ("reentrant-lock", "", "0 ok acquire nil; 0 ok acquire nil", 0, "linearizable", "reentrant-mutex"),
@@ -233,4 +239,36 @@ fn without_a_log_the_options_come_from_the_serialized_test() {
     .unwrap();
     let (code, report) = causet(&run, &["check", "."]);
     assert_eq!((code, field(&report, "results", "property")), (0, vec!["read-committed".into(), "available".into()]));
+}
+
+#[test]
+fn levels_without_a_method_do_not_fail_the_one_that_is_required() {
+    let operations = "0 ok enqueue 1; 0 ok enqueue 2; 1 ok dequeue nil => 2; 1 ok drain nil => [1]";
+    let run = write_run(&scratch("at-least"), "queue", "", operations);
+    assert_eq!(causet(&run, &["check", ".", "--property", "strongest"]).0, 3);
+    assert_eq!(causet(&run, &["check", ".", "--at-least", "durable"]).0, 0);
+}
+
+#[test]
+fn a_run_that_tested_nothing_says_so_in_reports_for_ci() {
+    let run = write_run(&scratch("nothing"), "register", "", "0 ok write 1");
+    for format in ["junit", "sarif", "github"] {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+        let output = command.args(["check", ".", "--report", format]).current_dir(&run).output().unwrap();
+        assert!(String::from_utf8_lossy(&output.stdout).contains("nothing was tested"), "{format}: {output:?}");
+    }
+}
+
+#[test]
+fn values_from_nowhere_and_polls_without_messages_do_not_pass() {
+    let weakest = "-w txn-rw-register --consistency-models read-uncommitted";
+    let invented = "0 ok txn [[:w 1 1]]; 1 ok txn [[:r 1 nil]] => [[:r 1 999]]";
+    let unseen = r#"0 ok send [[:send "a" 1]] => [[:send "a" [0 1]]]; 1 ok poll [[:poll]] => [[:poll {}]]"#;
+    expect(
+        "nowhere",
+        &[
+            ("txn-rw-register", weakest, invented, 1, "read-uncommitted", "never written"),
+            ("kafka", "-w kafka", unseen, 3, "ordered-delivery", "no poll returned a message"),
+        ],
+    );
 }

@@ -142,10 +142,10 @@ impl Anomalies {
     }
 }
 
-const READ_UNCOMMITTED: Anomalies = Anomalies(0).and(&[A::DuplicateElements, A::G0]);
+const READ_UNCOMMITTED: Anomalies = Anomalies(0).and(&[A::DuplicateElements, A::UnwrittenRead, A::G0]);
 const READ_COMMITTED: Anomalies = READ_UNCOMMITTED
     .and(&[A::DirtyUpdate, A::G1a, A::G1b, A::G1c, A::IncompatibleOrder])
-    .and(&[A::UnwrittenRead, A::Internal, A::FutureRead]);
+    .and(&[A::Internal, A::FutureRead]);
 const CURSOR_STABILITY: Anomalies = READ_COMMITTED.and(&[A::LostUpdate]);
 const MONOTONIC_ATOMIC_VIEW: Anomalies = READ_COMMITTED.and(&[A::NonMonotonicRead]);
 const READ_ATOMIC: Anomalies = MONOTONIC_ATOMIC_VIEW.and(&[A::NonRepeatableRead, A::FracturedRead]);

@@ -5,7 +5,7 @@
 use super::{Access, AnyModel, BadOption, Call, Model, OptionDoc, Options, Unsupported, erase};
 use crate::history::Value;
 
-pub(super) const RESULTS: OptionDoc = OptionDoc {
+pub(crate) const RESULTS: OptionDoc = OptionDoc {
     name: "results",
     summary: "what a write or addition returns: the `previous` value, the `new` one, or something to be `ignored`",
     default: "auto",

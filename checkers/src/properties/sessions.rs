@@ -7,7 +7,7 @@
 use super::Subject;
 use crate::budget::Budget;
 use crate::explain::words;
-use crate::history::{OPEN, Operation, Status, Value};
+use crate::history::{History, OPEN, Operation, Status, Value};
 use crate::intern::{HASHER, Ids, intern};
 use crate::models::Access;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict};
@@ -197,6 +197,20 @@ pub(crate) fn in_order(subject: &Subject<'_>, budget: &Budget) -> Result<Vec<InS
         }
     }
     Ok(ops)
+}
+
+/// Whether it is enough for the order of sessions that each object is linearizable. It is not if a process calls one object
+/// at the very time at which another one returned, as with a coarse clock: each object alone takes the two for concurrent.
+pub(crate) fn follows_from_objects(history: &History, ops: &[InSession]) -> bool {
+    let keeps_order = |session: &[InSession]| {
+        let mut last: Option<(i64, u32)> = None;
+        session.iter().all(|&(_, call, op, object)| {
+            let touches = last.is_some_and(|(ret, other)| ret == call && other != object);
+            last = Some((history.operation(op).ret, object)).filter(|_| returned(history.operation(op))).or(last);
+            !touches
+        })
+    };
+    ops.chunk_by(|a, b| a.0 == b.0).all(keeps_order)
 }
 
 /// What to make of operations that do not say which values they wrote.

@@ -20,8 +20,10 @@ pub(super) fn model(history: &History, options: Options<'_>, stop: &Stop) -> Res
     for indices in [0..happened, happened..happened + history.failed() as u32] {
         narrow(&mut candidates, history, indices, options, stop);
     }
-    if stop.raised().is_some() {
-        // Any model will do, because the check is canceled.
+    let finds_nothing =
+        history.functions().iter().eq(["read"]) && history.operations().iter().all(|op| op.output.is_nil());
+    if finds_nothing || stop.raised().is_some() {
+        // Any model will do.
         candidates.truncate(1);
     }
     match candidates[..] {

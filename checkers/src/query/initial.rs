@@ -31,7 +31,9 @@ impl Prepared<'_> {
         // The isolation engine infers initial values itself.
         let is_inferred = matches!(property.decide, Decide::Transactions(_)) && self.has_transactions()
             || outcome.engines.contains_key(crate::isolation::ENGINE);
-        let Some(option) = self.unstated().filter(|_| !is_inferred && !outcome.violated.is_empty()) else {
+        // Totals that differ, and overdrawn accounts, are wrong from every start.
+        let is_certain = is_inferred || (self.entry.id == "bank" && outcome.is_by_invariants());
+        let Some(option) = self.unstated().filter(|_| !is_certain && !outcome.violated.is_empty()) else {
             return outcome;
         };
         let with_one = self.with_one_start(property, option, outcome.clone());

@@ -48,7 +48,9 @@ impl Prepared<'_> {
         if property.time == TimeUse::None && !self.has_transactions() {
             // Linearizability also holds for calls of one process that overlap, and these are no session.
             let (history, model, shrink) = (self.history, &*self.model, self.query.shrink);
-            sessions::in_order(&Subject { history, model, objects: &self.objects, shrink }, &self.query.budget).ok()?;
+            let ops =
+                sessions::in_order(&Subject { history, model, objects: &self.objects, shrink }, &self.query.budget);
+            ops.ok().filter(|ops| sessions::follows_from_objects(history, ops))?;
         }
         let stronger = self.relatives(property).filter(|level| implies(level.id, property.id) && wanted(level));
         let found = stronger.map(|level| self.trial(level)).find(|found| matches!(found.verdict, Verdict::Holds(_)))?;

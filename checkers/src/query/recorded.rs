@@ -12,14 +12,13 @@ use crate::budget::Budget;
 use crate::explain::{brief, words};
 use crate::history::{History, Operation, Status, Value};
 use crate::intern::HASHER;
-use crate::models::{ModelEntry, Options};
+use crate::models::{self, ModelEntry, Options};
 use crate::properties::{self, Object, invariants};
 use crate::verdict::{Cause, CauseKind, Verdict};
 use foldhash::fast::FixedState;
 use hashbrown::HashSet;
 
-/// The model option that says what changes return.
-const RESULTS: &str = "results";
+const RESULTS: &str = models::RESULTS.name;
 
 #[derive(Default)]
 pub(super) struct Recorded {
@@ -54,21 +53,27 @@ impl Recorded {
         };
         let (mut recorded, mut answered, mut blank) = (Self::default(), Vec::new(), Vec::new());
         let mut writes_null = vec![false; docs.len()];
-        for (index, op) in (0..).zip(history.operations()).filter(|(_, op)| is_change(op)) {
+        // Where booleans are written, `false` is a value like any other.
+        let may_refuse =
+            !is_stated(options) && !history.operations().iter().any(|op| matches!(op.input, Value::Bool(_)));
+        // The `add` of a set may have a result, and a `delete` returns `false` if there was nothing to delete.
+        let (add, delete) = (history.functions().find("add"), history.functions().find("delete"));
+        for (index, op) in (0..).zip(history.operations()).filter(|(_, op)| is_change(op) || Some(op.function) == add) {
+            writes_null[op.function as usize] |= op.status == Status::Ok && op.input.is_nil();
             match (op.status, &op.output) {
                 (Status::Info, _) if op.input.is_nil() && takes_value(op) => blank.push(index),
-                (Status::Ok, Value::Bool(false)) if op.input != op.output => recorded.refused.push(index),
-                (Status::Ok, output) => {
-                    writes_null[op.function as usize] |= op.input.is_nil();
-                    answered.extend((!is_acknowledgment(output) && *output != op.input).then_some(index));
+                _ if !is_change(op) => {}
+                (Status::Ok, Value::Bool(false)) if may_refuse && Some(op.function) != delete => {
+                    recorded.refused.push(index);
                 }
+                (Status::Ok, output) if !is_acknowledgment(output) && *output != op.input => answered.push(index),
                 _ => {}
             }
         }
         blank.retain(|&index| !writes_null[history.operation(index).function as usize]);
-        recorded.interpret(history, entry, options, &answered);
+        let doubt = recorded.interpret(history, entry, options, &answered);
         let is_void = |index: &u32| recorded.refused.binary_search(index).is_ok() || blank.binary_search(index).is_ok();
-        let is_plain = recorded.refused.is_empty() && blank.is_empty() && !recorded.stores_results;
+        let is_plain = recorded.refused.is_empty() && blank.is_empty() && !recorded.stores_results && doubt.is_none();
         let drain = history.functions().find("drain");
         for (key, indices) in objects.iter_mut().filter(|_| !is_plain || drain.is_some()) {
             let is_opaque = |index: &&u32| {
@@ -80,7 +85,7 @@ impl Recorded {
                 let (function, process) = (history.function(index as usize), history.process(index as usize));
                 format!("`{function}` of process {process} never returned, so its value is not recorded")
             });
-            recorded.doubts.extend(opaque.map(|doubt| (key.clone(), doubt)));
+            recorded.doubts.extend(doubt.clone().or(opaque).map(|doubt| (key.clone(), doubt)));
             let concurrent = drain.and_then(|drain| concurrent_drain(history, indices, drain));
             recorded.order_doubts.extend(concurrent.map(|doubt| (key.clone(), doubt)));
             indices.retain(|index| !is_void(index));
@@ -88,22 +93,29 @@ impl Recorded {
         recorded
     }
 
-    /// Decides what the results of changes are; `answered` are the changes that have one.
+    /// Decides what the results of changes are; `answered` are the changes that have one. Returns why no violation is
+    /// certain, if so.
     fn interpret(
         &mut self,
         history: &History,
         entry: &ModelEntry,
         options: &mut Vec<(String, Value)>,
         answered: &[u32],
-    ) {
-        let is_stated = Options(options).get(RESULTS).is_some_and(|given| given.as_str() != Some("auto"));
+    ) -> Option<String> {
+        let (is_stated, mut doubt) = (is_stated(options), None);
         let has_reading = |index: &u32| {
             entry.has_option(RESULTS) && matches!(history.function(*index as usize), "write" | "put" | "add")
         };
         let (writes, mut unchecked): (Vec<u32>, Vec<u32>) = answered.iter().copied().partition(has_reading);
         if !is_stated && let Some(&first) = writes.first() {
             match reading(history, &writes) {
-                Reading::Constant => {}
+                Reading::MaybeStored => {
+                    doubt = Some(format!(
+                        "`{}`: reads return what writes returned; if that is what they stored, state it with the model option \
+                         `{RESULTS}=new`, or set `{RESULTS}=ignored`",
+                        words(history, first)
+                    ));
+                }
                 Reading::Stored => {
                     self.stores_results = true;
                     options.push((RESULTS.into(), "new".into()));
@@ -117,7 +129,12 @@ impl Recorded {
         unchecked.sort_by_key(|&index| history.operation(index).function);
         unchecked.dedup_by_key(|index| history.operation(*index).function);
         self.unchecked = unchecked;
+        doubt
     }
+}
+
+fn is_stated(options: &[(String, Value)]) -> bool {
+    Options(options).get(RESULTS).is_some_and(|given| given.as_str() != Some("auto"))
 }
 
 /// Whether a result only says that the operation succeeded.
@@ -131,13 +148,13 @@ fn is_acknowledgment(output: &Value) -> bool {
 
 /// What the results of writes or additions look like.
 enum Reading {
-    /// Always the same, such as the number of changed rows.
-    Constant,
-    /// Reads return them, and not the inputs.
+    /// The stored values: the calls had none, or each result has the input as a part, and reads return them.
     Stored,
+    /// Reads return them, and not the inputs, but they have nothing of the inputs.
+    MaybeStored,
     /// One of these values of the option `results`.
     Maybe(&'static [&'static str]),
-    /// Something else, such as revision numbers.
+    /// Something else, such as revision numbers, or the number of changed rows.
     Other,
 }
 
@@ -147,7 +164,7 @@ fn reading(history: &History, writes: &[u32]) -> Reading {
     let alike = || history.operations().iter().filter(|op| op.function == first.function);
     let mut returned = alike().filter(|op| op.status == Status::Ok);
     if writes.len() > 2 && returned.all(|op| op.output == first.output) {
-        return Reading::Constant;
+        return Reading::Other;
     }
     if history.functions().get(first.function) == "add" {
         return if first.output.as_int().is_some() { Reading::Maybe(&["new", "previous"]) } else { Reading::Other };
@@ -161,10 +178,15 @@ fn reading(history: &History, writes: &[u32]) -> Reading {
     let is_read = |op: &&Operation| matches!(history.functions().get(op.function), "read" | "get");
     let seen = values(history.operations().iter().filter(is_read).map(|op| (&op.key, &op.output)));
     let was_read = |op: &Operation, value: &Value| !value.is_nil() && seen.contains(&(&op.key, value));
-    let has_blank_inputs = ops().all(|op| op.input.is_nil());
+    let are_read = ops().any(|op| was_read(op, &op.output)) && !ops().any(|op| was_read(op, &op.input));
+    let has_input = |op: &Operation| match &op.output {
+        Value::List(parts) => parts.contains(&op.input),
+        Value::Map(fields) => fields.iter().any(|(_, part)| *part == op.input),
+        _ => false,
+    };
     match written {
-        0 if has_blank_inputs => Reading::Stored,
-        0 if ops().any(|op| was_read(op, &op.output)) && !ops().any(|op| was_read(op, &op.input)) => Reading::Stored,
+        0 if ops().all(|op| op.input.is_nil()) || (are_read && ops().all(has_input)) => Reading::Stored,
+        0 if are_read => Reading::MaybeStored,
         _ => Reading::Other,
     }
 }
@@ -177,12 +199,16 @@ fn values<'h>(pairs: impl Iterator<Item = (&'h Value, &'h Value)>) -> HashSet<(&
 
 /// Says which drain ran beside another operation, if any did.
 fn concurrent_drain(history: &History, indices: &[u32], drain: u32) -> Option<String> {
-    let overlaps = |&one: &u32| {
-        let (op, is_other) = (history.operation(one), |other: &&u32| **other != one);
-        let mut others = indices.iter().filter(is_other).map(|&other| history.operation(other));
-        op.function == drain && others.any(|other| other.call <= op.ret && op.call <= other.ret)
+    let mut by_call: Vec<&Operation> = indices.iter().map(|&index| history.operation(index)).collect();
+    by_call.sort_by_key(|op| op.call);
+    let mut latest_return = i64::MIN;
+    let mut overlaps = |at: &usize| {
+        let (op, next) = (by_call[*at], by_call.get(at + 1));
+        let is_concurrent = op.call <= latest_return || next.is_some_and(|next| next.call <= op.ret);
+        latest_return = latest_return.max(op.ret);
+        op.function == drain && is_concurrent
     };
-    let process = history.process(indices.iter().copied().find(overlaps)? as usize);
+    let process = history.processes().get(by_call[(0..by_call.len()).find(&mut overlaps)?].process);
     Some(format!(
         "the `drain` of process {process} ran beside other operations, and it may not be atomic; check `durable`"
     ))
@@ -192,7 +218,7 @@ impl Prepared<'_> {
     /// The outcome with everything that the recording says, given the one without the results of changes.
     pub(super) fn as_recorded(&self, outcome: Outcome, budget: &Budget) -> Outcome {
         let mut outcome = outcome.doubting(&self.recorded.doubts);
-        if outcome.property != invariants::DURABLE.id {
+        if !outcome.is_by_invariants() {
             outcome = outcome.doubting(&self.recorded.order_doubts);
         }
         let (Verdict::Holds(_), Some((readings, example))) = (&outcome.verdict, self.recorded.readings) else {
@@ -225,6 +251,11 @@ impl Prepared<'_> {
 }
 
 impl Outcome {
+    /// Whether invariants alone show the violation, if there is one.
+    pub(super) fn is_by_invariants(&self) -> bool {
+        matches!(&self.verdict, Verdict::Violated(found) if found.iter().all(|one| one.engine == invariants::ENGINE))
+    }
+
     fn doubting(self, doubts: &[(Value, String)]) -> Self {
         let Some((_, detail)) = doubts.iter().find(|(key, _)| self.violated.binary_search(key).is_ok()) else {
             return self;

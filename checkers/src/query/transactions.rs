@@ -7,7 +7,7 @@ use crate::budget::Budget;
 use crate::history::Value;
 use crate::isolation::{IsolationAnalysis, Level, LevelScope};
 use crate::models::{AnyModel, ListAppend, MultiRegister, Unsupported};
-use crate::properties::{Decide, Object, PropertyEntry, Subject, linearizability, sequential};
+use crate::properties::{Decide, Object, PropertyEntry, Subject, linearizability, sequential, sessions};
 use crate::rounds::decide_all;
 use crate::verdict::{Cause, CauseKind, Verdict};
 
@@ -70,7 +70,11 @@ impl Prepared<'_> {
         let mut verdicts = each(subject);
         let holds = |verdict: &Verdict| matches!(verdict, Verdict::Holds(_));
         let mut stronger = "strict-serializable";
-        if level.scope != LevelScope::Time && !verdicts.iter().all(holds) {
+        let is_implied = || {
+            let ops = (level.scope == LevelScope::Session).then(|| sessions::in_order(subject, budget).ok()).flatten();
+            ops.is_none_or(|ops| sessions::follows_from_objects(self.history, &ops))
+        };
+        if level.scope != LevelScope::Time && !(verdicts.iter().all(holds) && is_implied()) {
             (stronger, verdicts) = match level.scope {
                 LevelScope::Plain => {
                     let history = &self.history.without_order();

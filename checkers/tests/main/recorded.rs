@@ -99,8 +99,10 @@ fn a_change_that_returned_false_did_not_happen() {
     assert_eq!(verdict("stack", &[ok("push", 1, false), ok("pop", NIL, 1)]), "violated");
     assert_eq!(verdict("kv", &[ok("put", 1, true), ok("put", 2, false), ok("get", NIL, 2)]), "violated");
     assert_eq!(verdict("mutex", &[ok("acquire", NIL, true), ok("acquire", NIL, false)]), "holds");
+    assert_eq!(verdict("kv", &[ok("put", 1, NIL), ok("delete", NIL, false), ok("get", NIL, 1)]), "violated");
     // This result repeats the input, and that of a set has a meaning of its own.
     assert_eq!(verdict("register", &[ok("write", false, false), ok("read", NIL, false)]), "holds");
+    assert_eq!(verdict("register", &[ok("write", true, false), ok("read", NIL, true)]), "holds");
     assert_eq!(verdict("set", &[ok("add", 1, false)]), "violated");
 }
 
@@ -115,6 +117,10 @@ fn results_of_writes_count() {
     for ((first, second), expected) in [((7, 12), "holds"), ((0, 7), "holds"), ((7, 8), "unknown")] {
         assert_eq!(verdict("counter", &[ok("add", 7, first), ok("add", 5, second)]), expected);
     }
+    assert_eq!(
+        verdict("register", &[ok("write", 1, 7), ok("read", NIL, 7), ok("write", 2, 7), ok("read", NIL, 7)]),
+        "unknown"
+    );
     let revisions = [ok("put", "a", 17), ok("put", "b", 18), ok("get", NIL, "b")];
     assert_eq!(verdict("kv", &revisions), "holds");
     assert!(warnings("kv", &revisions)[0].contains("does not check the results of `put`"));
@@ -125,6 +131,8 @@ fn results_of_writes_count() {
 fn a_value_that_was_never_recorded_accuses_nobody() {
     let rows = |last| [ok("write", 1, NIL), ("write", NIL, None), ok("read", NIL, last)];
     assert_eq!([1, 9].map(|last| verdict("register", &rows(last))), ["holds", "unknown"]);
+    let rows = [ok("add", 1, NIL), ("add", NIL, None), ok("read", NIL, Value::list([1, 2].map(int)))];
+    assert_eq!(verdict("set", &rows), "unknown");
 }
 
 #[test]
@@ -172,10 +180,44 @@ fn queues_can_be_drained() {
     assert_eq!([[1, 2], [2, 1]].map(|drained| verdict("fifo-queue", &rows(drained))), ["holds", "violated"]);
     assert_eq!([[2, 1], [2, 2]].map(|drained| verdict("unordered-queue", &rows(drained))), ["holds", "violated"]);
     // A drain that timed out runs beside all later operations.
-    for (last, expected) in [(NIL, "holds"), (int(2), "holds"), (int(3), "unknown")] {
+    for (last, expected) in [(NIL, "holds"), (int(2), "holds"), (int(3), "violated")] {
         let rows = [ok("enqueue", 1, NIL), ok("enqueue", 2, NIL), ("drain", NIL, None), ok("dequeue", NIL, last)];
         assert_eq!(["fifo-queue", "unordered-queue"].map(|model| verdict(model, &rows)), [expected; 2]);
     }
+}
+
+#[test]
+fn a_drain_beside_other_operations_only_excuses_their_order() {
+    let rows = [ok("enqueue", 1, NIL), ok("enqueue", 2, NIL), ("drain", NIL, None), ok("enqueue", 3, NIL)];
+    let with = |last: [i64; 2]| [&rows[..], &last.map(|value| ok("dequeue", NIL, value))].concat();
+    assert_eq!(verdict("fifo-queue", &with([3, 1])), "unknown");
+    let outcome = ask(&sequence(&with([1, 1])), "fifo-queue", "sequential", &[]);
+    assert!(format!("{outcome:?}").contains("1 is dequeued twice, but enqueued once"), "{outcome:?}");
+}
+
+#[test]
+fn the_total_of_a_bank_is_that_of_most_reads() {
+    let read = |first: i64, second: Value| ok("read", NIL, Value::list([int(first), second]));
+    let text = |rows: &[_], property| format!("{:?}", ask(&sequence(rows), "bank", property, &[]).verdict);
+    for property in ["constant-total", "linearizable"] {
+        let found = text(&[read(100, int(5)), read(95, int(5)), read(95, int(5))], property);
+        assert!(found.contains("the total is 105, not 100") && !found.contains("initial"), "{found}");
+    }
+    assert!(text(&[read(95, int(5)), read(95, NIL)], "constant-total").contains("an account has no balance"));
+}
+
+#[test]
+fn a_set_whose_final_read_timed_out_is_undecided() {
+    let rows = [ok("add", 1, NIL), ok("read", NIL, Value::list([int(1)])), ok("add", 2, NIL), ("read", NIL, None)];
+    assert_eq!(
+        [3, 4].map(|end| ask(&sequence(&rows[..end]), "set", "durable", &[]).verdict.id()),
+        ["holds", "unknown"]
+    );
+}
+
+#[test]
+fn reads_that_found_nothing_need_no_model() {
+    assert_eq!(check(&sequence(&[ok("read", NIL, NIL)]), &Query::default()).unwrap().model, "register");
 }
 
 #[test]
@@ -197,6 +239,24 @@ fn levels_settle_each_other() {
     let outcome = check(&history, &Query { budget, start_is_known: true, ..Query::default() }).unwrap();
     let Verdict::Violated(found) = outcome.verdict else { panic!("{outcome:?}") };
     assert_eq!(found[0].because[0].kind, "weaker-level");
+}
+
+/// Each process writes one key and then misses the write of the other one, all within two ticks of the clock.
+#[test]
+fn linearizable_keys_need_not_keep_the_order_of_a_process_that_touches() {
+    let mut builder = HistoryBuilder::new();
+    for (process, own, other) in [("p", "x", "y"), ("q", "y", "x")] {
+        for (function, key, input, call) in [("write", own, int(1), 0), ("read", other, NIL, 1)] {
+            let (key, completion) = (key.into(), Completion::Ok(NIL));
+            builder
+                .operation(Complete { process, function, key, input, call, ret: Some(call + 1), completion })
+                .unwrap();
+        }
+    }
+    let history = builder.finish();
+    for property in ["sequential", "strong-session-serializable"] {
+        assert_eq!(ask(&history, "register", property, &[]).verdict.id(), "violated", "{property}");
+    }
 }
 
 #[test]

@@ -119,13 +119,25 @@ fn with_failure(ops: Operations<'_>, breach: Breach, read: &Operation, excess: i
     }
 }
 
+/// Equal amounts in bundles of 1, 2, 4 and so on, of which a choice gives every number of them.
+fn bundles(equal: &[i128]) -> impl Iterator<Item = i128> {
+    let (amount, count) = (equal[0], equal.len() as i128);
+    (0..)
+        .map(|power| 1 << power)
+        .take_while(move |&size| size <= count)
+        .map(move |size: i128| amount * size.min(count + 1 - size))
+}
+
 /// Each of these reads returns the sum of the acknowledged additions and of any that timed out.
 pub(super) fn final_sums(ops: Operations<'_>, initial: i64, reads: &[u32]) -> Checked {
     let acknowledged = ops.returned(ADDS).filter(|(_, add)| add.ret != OPEN).map(|(_, add)| amount(add)).sum::<i128>();
     let acknowledged = acknowledged + i128::from(initial);
-    let pending: Vec<i128> = ops.of(ADDS).filter(|(_, add)| add.ret == OPEN).map(|(_, add)| amount(add)).collect();
+    let end = reads.iter().map(|&read| ops.history.operation(read).ret).max().unwrap_or(OPEN);
+    let mut pending: Vec<i128> =
+        ops.of(ADDS).filter(|(_, add)| add.ret == OPEN && add.call <= end).map(|(_, add)| amount(add)).collect();
+    pending.sort_unstable();
     let mut possible = vec![acknowledged];
-    for amount in &pending {
+    for amount in pending.chunk_by(|a, b| a == b).flat_map(bundles) {
         possible.extend(possible.clone().iter().map(|sum| sum + amount));
         // Two sorted runs, which the stable sort merges.
         possible.sort();

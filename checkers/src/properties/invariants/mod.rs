@@ -18,12 +18,12 @@ use crate::isolation::{Anomaly, Level};
 use crate::models::{Bank, Counter, FifoQueue, Kafka, Set, UnorderedQueue};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
 
-const ENGINE: &str = "invariants";
+pub(crate) const ENGINE: &str = "invariants";
 
 /// The maximum number of values that a sentence names, and of operations that are shown for them.
 const MAX_NAMED: usize = 8;
 
-pub(crate) static DURABLE: PropertyEntry = PropertyEntry {
+pub(super) static DURABLE: PropertyEntry = PropertyEntry {
     id: "durable",
     summary: "in the end, no acknowledged update is lost, and nothing appears that was never attempted",
     documentation: "What Jepsen's checkers `set`, `set-full` and `total-queue` and Maelstrom's counters require; earlier \
@@ -31,7 +31,8 @@ pub(crate) static DURABLE: PropertyEntry = PropertyEntry {
         it, and no read has one that was never added. A queue: every acknowledged value is dequeued once the queue is \
         drained, in any order and at least once, and no other value is. A counter: each process whose last operation is \
         a read after all additions reads the sum of the acknowledged ones, plus any of those that timed out. Duplicates, \
-        and elements whose addition was reported as failed, cause a warning. Without a final read, the result is unknown.",
+        and elements whose addition was reported as failed, cause a warning. So do additions to a set after its last read. \
+        The result is unknown if a set was never read, a final read is missing or did not return, or a queue was not drained.",
     time: TimeUse::Order,
     weaker: None,
     decide: Decide::EachObject(durable),
@@ -55,12 +56,14 @@ pub(super) static CONSTANT_TOTAL: PropertyEntry = PropertyEntry {
     id: "constant-total",
     summary: "every read of a bank shows the same total",
     documentation: "What Jepsen's bank test requires, and what snapshot isolation guarantees for it. The total is that of \
-        the model option `balances`; without it, the one that most reads show. With the option `negative=false`, no read \
-        may show a negative balance either. Which transfers a read includes is not checked, so it needs no search.",
+        the model option `balances`; without it, the one that most reads show. No balance may be null, and with the \
+        option `negative=false`, none may be negative. Which transfers a read includes is not checked, so it needs no search.",
     time: TimeUse::None,
     weaker: None,
     decide: Decide::EachObject(|subject, object, _| match subject.model.as_any().downcast_ref::<Bank>() {
-        Some(model) => on(subject, object, |ops| bank::constant_total(ops, model)),
+        Some(model) => {
+            verdict(subject, object, |ops| bank::constant_total(ops, model).and_then(|()| bank::complete(ops)))
+        }
         None => only_for("constant-total", "the model bank"),
     }),
 };
@@ -72,7 +75,7 @@ pub(super) static ORDERED_DELIVERY: PropertyEntry = PropertyEntry {
         message one offset; the sends of a process get increasing offsets; the polls of a process skip no message and \
         repeat none while the key stays assigned to it; a poll returns no message whose send failed or had not been \
         called; and no acknowledged message is passed over by all consumers. Messages that \
-        no consumer has reached cause a warning. If consumers subscribe, their positions may change between \
+        no consumer has reached cause a warning; if that is all of them, the result is unknown. If consumers subscribe, their positions may change between \
         polls. Cycles between transactions of several steps are not searched, so such a history never holds.",
     time: TimeUse::Order,
     weaker: None,
@@ -251,6 +254,9 @@ pub(crate) fn broken(subject: &Subject<'_>, object: &Object, property: &str) -> 
     let is_sequential = is_linearizable || matches!(property, "sequential" | "strong-session-serializable");
     let has_snapshots = is_sequential || level.is_some_and(|level| level.forbids.has(Anomaly::GSingle));
     let model = subject.model.as_any();
+    if is_sequential && is_queue(subject) {
+        return Some(on(subject, object, queue::plausible)).filter(|verdict| matches!(verdict, Verdict::Violated(_)));
+    }
     let invariant = |ops: Operations<'_>| {
         if let Some(counter) = model.downcast_ref::<Counter>() {
             if is_sequential || implies(property, "monotonic-reads") {

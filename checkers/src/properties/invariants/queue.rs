@@ -1,6 +1,7 @@
 //! Queues without their order: what goes in comes out, and nothing else does.
 
 use super::{Breach, Checked, MAX_NAMED, Operations, values_are};
+use crate::explain::brief;
 use crate::history::{Status, Value};
 use std::collections::BTreeMap;
 
@@ -23,7 +24,6 @@ fn traffic(ops: Operations<'_>) -> BTreeMap<&Value, Traffic> {
             _ => traffic.pending += 1,
         }
     }
-    ops.failed(&["enqueue"]).for_each(|(_, enqueue)| all.entry(&enqueue.input).or_default().failed += 1);
     let dequeued = ops.returned(&["dequeue"]).map(|(index, op)| (index, std::slice::from_ref(&op.output)));
     let drained = ops.returned(&["drain"]).map(|(index, op)| (index, op.output.as_list().unwrap_or_default()));
     for (index, values) in dequeued.chain(drained) {
@@ -31,6 +31,10 @@ fn traffic(ops: Operations<'_>) -> BTreeMap<&Value, Traffic> {
             .iter()
             .filter(|value| !value.is_nil())
             .for_each(|value| all.entry(value).or_default().deliveries.push(index));
+    }
+    // Failures are not grouped by key, so they are only searched if they could explain a delivery.
+    if all.values().any(|traffic| traffic.acknowledged.is_empty() && traffic.pending == 0) {
+        ops.failed(&["enqueue"]).for_each(|(_, enqueue)| all.entry(&enqueue.input).or_default().failed += 1);
     }
     all
 }
@@ -47,6 +51,27 @@ fn subject(values: &[(&Value, &Traffic)]) -> String {
     values_are(values.iter().map(|(value, _)| *value))
 }
 
+/// No value comes out more often than it went in.
+pub(super) fn plausible(ops: Operations<'_>) -> Checked {
+    let all = traffic(ops);
+    let excess = all.iter().filter_map(|(value, traffic)| {
+        Some((*traffic.deliveries.get(traffic.acknowledged.len() + traffic.pending)?, *value, traffic))
+    });
+    let Some((guilty, value, traffic)) = excess.min_by_key(|(index, ..)| ops.history.operation(*index).ret) else {
+        return Ok(());
+    };
+    let enqueues = || ops.of(&["enqueue"]).chain(ops.failed(&["enqueue"])).filter(|(_, op)| op.input == *value);
+    let (kind, what) = match (traffic.acknowledged.len() + traffic.pending, traffic.failed) {
+        (0, 0) => ("never-written", "dequeued, but never enqueued"),
+        (0, _) => ("aborted-read", "dequeued, although the enqueue failed"),
+        (1, _) => ("duplicate", "dequeued twice, but enqueued once"),
+        _ => ("duplicate", "dequeued more often than enqueued"),
+    };
+    let earlier = traffic.deliveries.iter().copied().take_while(|index| *index != guilty);
+    let breach = ops.blame(kind, guilty, format!("{} is {what}", brief(value)));
+    Err(breach.showing(enqueues().map(|(index, _)| index)).showing(earlier))
+}
+
 pub(super) fn durable(ops: Operations<'_>) -> Checked {
     let all = traffic(ops);
     let invented = select(&all, |traffic| traffic.acknowledged.len() + traffic.pending + traffic.failed == 0);
@@ -58,7 +83,9 @@ pub(super) fn durable(ops: Operations<'_>) -> Checked {
     if undelivered.is_empty() {
         return Ok(());
     }
-    let empty = ops.returned(&["dequeue"]).filter(|(_, dequeue)| dequeue.output.is_nil());
+    // An empty result before a later delivery was stale.
+    let delivered = ops.returned(&["dequeue"]).filter(|(_, op)| !op.output.is_nil()).map(|(_, op)| op.call).max();
+    let empty = ops.returned(&["dequeue"]).filter(|(_, op)| op.output.is_nil() && Some(op.ret) >= delivered);
     let emptied = ops.returned(&["drain"]).chain(empty).max_by_key(|(_, op)| op.call);
     let is_due = |&enqueue: &u32| emptied.is_some_and(|(_, last)| ops.history.operation(enqueue).ret < last.call);
     let missing = |traffic: &Traffic| {

@@ -134,6 +134,10 @@ impl<'h> Elements<'h> {
 
     /// The elements that were read but not added, split by whether an addition of them failed.
     fn unexpected(&self) -> (Vec<&Element<'h>>, Vec<&Element<'h>>) {
+        // Failures are not grouped by key, so they are only searched if they could explain an element.
+        if self.all.iter().all(|one| one.is_added) {
+            return Default::default();
+        }
         let mut failed: Vec<&Value> = self.ops.failed(ADDS).map(|(_, add)| &add.input).collect();
         failed.sort_unstable();
         self.all.iter().filter(|one| !one.is_added).partition(|one| failed.binary_search(&one.value).is_ok())
@@ -182,6 +186,11 @@ pub(super) fn durable(ops: Operations<'_>) -> Checked {
     }
     if let Some((index, _)) = ops.of(&["remove", "contains"]).next() {
         return Err(Breach::unsupported(format!("durable judges additions and reads, not {}", ops.name(index))));
+    }
+    let quiet = ops.returned(ADDS).map(|(_, add)| add.ret).max().filter(|&ret| ret >= ops.history.operation(last).call);
+    let is_final = |(_, read): (u32, &Operation)| quiet.is_some_and(|quiet| read.call > quiet);
+    if ops.of(&["read"]).chain(ops.failed(&["read"])).any(is_final) {
+        return Err(Breach::missing("no read after the last addition returned"));
     }
     // Otherwise no element had to be there, and none was.
     match members(ops.history.operation(last)).is_empty() {

@@ -11,7 +11,7 @@ mod search;
 
 use super::causal::explain;
 use super::precedence::{Demand, Precedence};
-use super::sessions::{Coverage, Sessions, in_order};
+use super::sessions::{Coverage, Sessions, follows_from_objects, in_order};
 use super::{Decide, Object, PropertyEntry, Subject, TimeUse, linearizability, strongest};
 use crate::Shrink;
 use crate::budget::Budget;
@@ -45,7 +45,7 @@ pub(crate) fn decide(subject: &Subject<'_>, budget: &Budget) -> Verdict {
         Ok(ops) => ops,
         Err(verdict) => return verdict,
     };
-    if is_linearizable(subject, budget) {
+    if follows_from_objects(subject.history, &ops) && is_linearizable(subject, budget) {
         return Verdict::Holds(Witness { engine: strongest::ENGINE, ..Witness::default() });
     }
     let mut meter = budget.meter();
