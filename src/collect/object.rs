@@ -59,9 +59,12 @@ impl Object {
     }
 
     pub(super) fn content(&self, model: Option<&ModelEntry>) -> Content {
-        // Without `append`, a key-value store holds values.
+        // Without `append`, a key-value store holds values; without `drain`, a queue is judged element by element.
         let knows = |model: &ModelEntry, functions: &[&str]| {
-            model.functions.iter().all(|function| functions.contains(&function.name) || function.name == "append")
+            model
+                .functions
+                .iter()
+                .all(|function| functions.contains(&function.name) || matches!(function.name, "append" | "drain"))
         };
         let is = |functions: &[&str]| self.has_only(functions) && model.is_none_or(|model| knows(model, functions));
         if self.follower.is_some() {

@@ -231,5 +231,6 @@ fn starts_at_zero(history: &History, run: &JepsenRun, model: &str) -> bool {
     let query = Query { model: Some(model), ..Query::default() };
     let is_read_first =
         || prepare(history, &query).is_ok_and(|prepared| prepared.initial_values().contains(&Value::Int(0)));
-    !is_maelstrom(run) && logged.map_or_else(is_read_first, |value| value == "0")
+    // Maelstrom's lin-kv starts empty; its check of transactions accepts any first value.
+    (!is_maelstrom(run) || model == "multi-register") && logged.map_or_else(is_read_first, |value| value == "0")
 }

@@ -260,15 +260,14 @@ fn a_run_that_tested_nothing_says_so_in_reports_for_ci() {
 }
 
 #[test]
-fn values_from_nowhere_and_polls_without_messages_do_not_pass() {
+fn no_level_allows_a_value_from_nowhere() {
     let weakest = "-w txn-rw-register --consistency-models read-uncommitted";
-    let invented = "0 ok txn [[:w 1 1]]; 1 ok txn [[:r 1 nil]] => [[:r 1 999]]";
-    let unseen = r#"0 ok send [[:send "a" 1]] => [[:send "a" [0 1]]]; 1 ok poll [[:poll]] => [[:poll {}]]"#;
+    let reading = |value: i64| format!("0 ok txn [[:r 1 nil] [:w 1 1]] => [[:r 1 {value}] [:w 1 1]]");
     expect(
         "nowhere",
         &[
-            ("txn-rw-register", weakest, invented, 1, "read-uncommitted", "never written"),
-            ("kafka", "-w kafka", unseen, 3, "ordered-delivery", "no poll returned a message"),
+            ("txn-rw-register", weakest, &reading(999), 1, "read-uncommitted", "never written"),
+            ("txn-rw-register", weakest, &reading(0), 0, "read-uncommitted", "registers start at 0"),
         ],
     );
 }

@@ -49,7 +49,8 @@ impl Recorded {
         let docs: Vec<_> = history.functions().iter().map(|name| entry.function(name)).collect();
         let is_change = |op: &Operation| docs[op.function as usize].is_some_and(|doc| !doc.has_result());
         let takes_value = |op: &Operation| {
-            docs[op.function as usize].is_some_and(|doc| !doc.shape.is_empty() && !doc.shape.contains("null"))
+            let input = docs[op.function as usize].and_then(|doc| doc.shape.split('→').next());
+            input.is_some_and(|input| !input.is_empty() && !input.contains("null"))
         };
         let (mut recorded, mut answered, mut blank) = (Self::default(), Vec::new(), Vec::new());
         let mut writes_null = vec![false; docs.len()];

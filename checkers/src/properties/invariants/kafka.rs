@@ -69,9 +69,6 @@ pub(super) fn ordered_delivery(ops: Operations<'_>) -> Checked {
     logs.by_key.iter().try_for_each(|(key, log)| logs.all_sent(key, log))?;
     logs.by_key.iter().try_for_each(|(key, log)| logs.none_lost(key, log))?;
     logs.in_order(&transactions.iter().map(|(index, steps)| (*index, &steps[..])).collect())?;
-    if logs.by_key.values().all(|log| log.polled.is_empty()) {
-        return Err(Breach::missing("no poll returned a message, so all of them may be lost"));
-    }
     match transactions.iter().find(|(_, steps)| steps.len() > 1) {
         Some((index, _)) => Err(Breach::unsupported(format!(
             "no message is lost or out of order, but cycles between transactions such as {} are not searched",

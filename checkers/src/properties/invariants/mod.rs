@@ -75,7 +75,7 @@ pub(super) static ORDERED_DELIVERY: PropertyEntry = PropertyEntry {
         message one offset; the sends of a process get increasing offsets; the polls of a process skip no message and \
         repeat none while the key stays assigned to it; a poll returns no message whose send failed or had not been \
         called; and no acknowledged message is passed over by all consumers. Messages that \
-        no consumer has reached cause a warning; if that is all of them, the result is unknown. If consumers subscribe, their positions may change between \
+        no consumer has reached cause a warning. If consumers subscribe, their positions may change between \
         polls. Cycles between transactions of several steps are not searched, so such a history never holds.",
     time: TimeUse::Order,
     weaker: None,
