@@ -51,10 +51,13 @@ impl Archive {
             counters: Arc::clone(counters),
             context: context.clone(),
             files,
+            foreign: others.iter().filter_map(|path| StoreName::of(path)).collect(),
             waiting: VecDeque::new(),
         };
+        worker.warn_about_limits();
         let thread = std::thread::spawn(move || {
-            others.iter().for_each(|path| worker.report_damage(path));
+            worker.retain();
+            others.iter().take_while(|_| !worker.is_over()).for_each(|path| worker.report_damage(path));
             worker.run(&closed);
         });
         Self { sender: Some(sender), thread: Some(thread), end }
@@ -96,6 +99,8 @@ struct Worker {
     context: Context,
     /// The own files that the limits may delete: Parquet files, and segments that are damaged or could not be converted.
     files: BTreeSet<StoreName>,
+    /// Files with the names of a store that are not the collector's. Finding that out may take reading all of one.
+    foreign: BTreeSet<StoreName>,
     /// The segments that are tried again, because only the disk was at fault.
     waiting: VecDeque<StoreName>,
 }
@@ -122,7 +127,7 @@ impl Worker {
                 Err(RecvTimeoutError::Timeout) => self.waiting.pop_front(),
                 Err(RecvTimeoutError::Disconnected) => return,
             };
-            if self.end.get().is_some_and(|end| Instant::now() >= *end) {
+            if self.is_over() {
                 return;
             }
             // When one conversion succeeds, there is space for those that failed.
@@ -130,6 +135,26 @@ impl Worker {
             while next.is_some_and(|segment| self.convert(segment)) && self.end.get().is_none() {
                 next = self.waiting.pop_front();
             }
+        }
+    }
+
+    fn is_over(&self) -> bool {
+        self.end.get().is_some_and(|end| Instant::now() >= *end)
+    }
+
+    fn has_limits(&self) -> bool {
+        self.options.keep_age.is_some() || self.options.keep_bytes.is_some()
+    }
+
+    fn warn_about_limits(&self) {
+        let sizes = self.foreign.iter().filter_map(|name| Some(fs::metadata(self.path(*name)).ok()?.len()));
+        if self.has_limits() && !self.foreign.is_empty() {
+            self.context.warn(&format!(
+                "--keep and --keep-size do not apply to files without a stamp, such as those of format version 0 ({}, {} \
+                 bytes); delete them yourself when they are old enough",
+                self.foreign.len(),
+                sizes.sum::<u64>()
+            ));
         }
     }
 
@@ -176,38 +201,40 @@ impl Worker {
         if !inventory::is_own(folder, segment) || is_taken && !inventory::is_own(folder, target) {
             return Err(Trouble::Damage("another file has its name".to_owned()));
         }
-        if !is_taken || read_whole(&self.path(target)).is_err() {
-            let spans = match read_whole(&self.path(segment)) {
-                Ok(spans) => spans,
-                Err(_) => match inventory::repair(folder, segment, &self.context)? {
-                    repaired if repaired == segment => read_whole(&self.path(segment)).map_err(Trouble::Damage)?,
-                    aside => {
-                        self.files.insert(aside);
-                        return Ok(());
-                    }
-                },
-            };
-            if !spans.is_empty() {
-                let content = parquet::encode(&spans, segment.time)?;
-                Temporary::create(folder, ARCHIVING)?.publish(&content, &self.path(target))?;
-                self.files.insert(target);
-                Counters::add(&self.counters.archived_segments, 1);
-            }
+        let spans = match read_whole(&self.path(segment)) {
+            Ok(spans) => spans,
+            Err(_) => match inventory::repair(folder, segment, &self.context)? {
+                repaired if repaired == segment => read_whole(&self.path(segment)).map_err(Trouble::Damage)?,
+                aside => {
+                    self.files.insert(aside);
+                    return Ok(());
+                }
+            },
+        };
+        // In a copy of a store, the Parquet file may have been made from an earlier state of the segment.
+        let is_converted = is_taken && read_whole(&self.path(target)).is_ok_and(|found| found.len() >= spans.len());
+        if !is_converted && !spans.is_empty() {
+            let content = parquet::encode(&spans, segment.time)?;
+            Temporary::create(folder, ARCHIVING)?.publish(&content, &self.path(target))?;
+            self.files.insert(target);
+            Counters::add(&self.counters.archived_segments, 1);
         }
         Ok(fs::remove_file(self.path(segment))?)
     }
 
     /// Deletes the oldest closed files beyond the limits. Segments that wait for their first conversion count, but stay.
     fn retain(&mut self) {
-        let StoreOptions { keep_age, keep_bytes, folder, .. } = &self.options;
-        if keep_age.is_none() && keep_bytes.is_none() {
+        if !self.has_limits() {
             return;
         }
+        let StoreOptions { keep_age, keep_bytes, folder, .. } = &self.options;
         let names = fs::read_dir(folder).into_iter().flatten().filter_map(|entry| StoreName::of(&entry.ok()?.path()));
         let mut newer = 0;
         for name in names.collect::<BTreeSet<_>>().into_iter().rev() {
             let (path, is_closed) = (self.path(name), self.files.contains(&name));
-            let counts = is_closed || name.kind == FileKind::Segment && inventory::is_own(folder, name);
+            let may_be_open = name.kind == FileKind::Segment && !self.foreign.contains(&name);
+            let counts = is_closed || may_be_open && inventory::is_own(folder, name);
+            self.foreign.extend((may_be_open && !counts).then_some(name));
             let Some(about) = fs::metadata(&path).ok().filter(|_| counts) else { continue };
             newer += about.len();
             let age = about.modified().ok().and_then(|time| SystemTime::now().duration_since(time).ok());

@@ -8,6 +8,8 @@ use flate2::bufread::{DeflateDecoder, MultiGzDecoder, ZlibDecoder};
 use hyper::header::HeaderValue;
 use std::io::{self, Read};
 
+/// Each stream of a body needs a new decoder, and empty ones reach no other limit.
+const MAX_STREAMS: usize = 4096;
 /// The names, as they are offered to senders.
 pub(super) const ACCEPTED: &str = "gzip, zstd, deflate, zlib, snappy, x-snappy-framed, lz4";
 /// zstd frames that need a larger window are refused: 2^26 bytes are the greatest useful window for the default limit.
@@ -52,7 +54,12 @@ impl Compression {
         let mut output = Output { bytes: Vec::new(), limit, held };
         let mut rest = &bytes[..];
         // Each decoder consumes one stream; others may follow.
-        while !rest.is_empty() {
+        for streams in 0.. {
+            if rest.is_empty() {
+                break;
+            } else if streams == MAX_STREAMS {
+                return Err(damaged(format!("more than {MAX_STREAMS} streams")));
+            }
             match self {
                 Self::None | Self::Gzip => output.append(MultiGzDecoder::new(&mut rest))?,
                 Self::Zstd => {
@@ -160,6 +167,14 @@ mod tests {
             assert_eq!(refusal(64 << 20, 4 << 20, 0), Refusal::TooLarge, "{compression:?}");
             assert_eq!(refusal(64 << 20, 8 << 20, 4 << 20), Refusal::Busy, "{compression:?}");
         }
+    }
+
+    #[test]
+    fn a_body_of_empty_streams_ends_early() {
+        let mut held = Held::new(&Allowance::new(1 << 20));
+        assert!(Compression::Deflate.decompress([3, 0].repeat(MAX_STREAMS), 100, &mut held).is_ok());
+        let failure = Compression::Deflate.decompress([3, 0].repeat(MAX_STREAMS + 1), 100, &mut held).unwrap_err();
+        assert_eq!(failure.refusal, Refusal::Malformed);
     }
 
     #[test]

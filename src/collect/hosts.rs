@@ -12,7 +12,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
 use tokio_rustls::rustls::server::ParsedCertificate;
 
 /// Endings that public DNS does not have, as in `causet.monitoring.svc.cluster.local`.
-const PRIVATE: [&str; 3] = [".local", ".internal", ".svc"];
+const PRIVATE: [&str; 7] = [".local", ".internal", ".svc", ".lan", ".localhost", ".localdomain", ".home.arpa"];
 
 /// IP addresses, `localhost`, the names of the certificate, and those that the operator allows.
 pub(super) struct Hosts {

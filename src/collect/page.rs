@@ -136,6 +136,8 @@ impl Page {
     fn refuse(&self, request: &Request<Incoming>, client: SocketAddr) -> Option<Response<Body>> {
         let lacks = |token: &String| !has_token(request, token) && !has_password(request, token);
         let (kind, status, reason) = match self.hosts.check(request) {
+            // No web page that misuses a name has the token.
+            _ if self.token.as_ref().is_some_and(|token| !lacks(token)) => return None,
             Err(failure) => ("page host", StatusCode::FORBIDDEN, failure.message),
             Ok(()) if self.token.as_ref().is_some_and(lacks) => {
                 ("page unauthorized", StatusCode::UNAUTHORIZED, "the password is the token".to_owned())

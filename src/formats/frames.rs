@@ -8,7 +8,7 @@
 //! of the next message and decodes the bytes before it as far as possible. Memory holds a few megabytes of
 //! messages, or a few messages if they are longer.
 
-use super::{Reading, Source, in_order, otlp_json, otlp_proto};
+use super::{Reading, Source, in_order, otlp_json, otlp_proto, segment};
 use crate::store::{PositionUnit, ReadPosition};
 use memchr::memmem;
 use std::io::{self, Read};
@@ -277,6 +277,11 @@ impl Window<'_> {
 
 /// Joins the beginning of a message (`start`, with its length prefix) with the rest, if the next file begins with it.
 fn joined(start: &[u8], sequel: &mut Source) -> io::Result<Option<Vec<u8>>> {
+    // In the collector's store, a segment that a crash cut may be followed by files of other formats.
+    let first = sequel.peek(2 * segment::HEADER)?;
+    if segment::begins(&first) || first.starts_with(b"PAR1") {
+        return Ok(None);
+    }
     let header = [start, &sequel.peek(HEADER)?].concat();
     let Some(announced) = length(&header).filter(|length| (1..=LONGEST).contains(length)) else { return Ok(None) };
     let Some(missing) = (HEADER + announced).checked_sub(start.len()) else { return Ok(None) };

@@ -127,7 +127,7 @@ fn the_host_is_checked_on_every_protocol() {
     let collector =
         Collector::start(&store, &["--allow-host", "traces.example", "--token-file", &super::token(&store)]);
     assert_eq!(admitted(&collector, "traces.example:4319", ""), [true; 4]);
-    assert_eq!(admitted(&collector, "other.example", "authorization: Bearer secret\r\n"), [false, false, true, false]);
+    assert_eq!(admitted(&collector, "other.example", "authorization: Bearer secret\r\n"), [true, false, true, false]);
     collector.stop();
 }
 

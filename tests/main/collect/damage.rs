@@ -234,15 +234,42 @@ fn a_segment_is_not_given_up_for_a_parquet_file_that_only_has_its_name() {
 }
 
 #[test]
+fn a_segment_is_not_given_up_for_the_parquet_file_of_its_beginning() {
+    let segment = Segment::collected("longer-source");
+    let store = segment.store("longer", &segment.bytes[..segment.records[4].0.end]);
+    Collector::start(&store, &[]).stop();
+    fs::write(store.join(&segment.name), &segment.bytes).unwrap();
+    Collector::start(&store, &[]).stop();
+    assert_eq!((contents(&store).len(), readable(&store).0), (1, segment.outside(&(0..0))));
+}
+
+#[test]
+fn a_cut_segment_of_version_0_takes_nothing_from_the_next_file() {
+    let (old, new) = (Segment::unversioned(), folder("cut-source"));
+    let collector = Collector::start(&new, &[]);
+    assert!(collector.send(&request([77_777])));
+    let mut next = contents(&new);
+    collector.stop();
+    next.extend(contents(&new));
+    let last = old.records.last().unwrap().0.clone();
+    for ((name, bytes), end) in next.iter().flat_map(|file| (last.end - 70..last.end).map(move |end| (file, end))) {
+        let store = old.store("cut", &old.bytes[..end]);
+        fs::write(store.join(name), bytes).unwrap();
+        let found = readable(&store).0;
+        assert!(found.contains(&77_777) && old.outside(&last).is_subset(&found), "{name}, {end} bytes");
+    }
+}
+
+#[test]
 fn a_store_of_version_0_takes_new_spans() {
     let (released, store) = (Path::new("testdata/released/ad4881a/stored/store"), folder("version-0"));
     fs::create_dir_all(&store).unwrap();
     contents(released).iter().for_each(|(name, bytes)| fs::write(store.join(name), bytes).unwrap());
     let mut expected = stored(released);
     assert_eq!(expected.len(), 16);
-    let collector = Collector::start(&store, &[]);
+    let collector = Collector::start(&store, &["--keep", "7d"]);
     assert!(collector.send(&request([77_777])));
-    collector.stop();
+    assert!(collector.stop().contains("warning: --keep and --keep-size do not apply"));
     expected.push(77_777);
     expected.sort_unstable();
     assert_eq!(stored(&store), expected);
