@@ -15,7 +15,9 @@ const REMEMBERED: u32 = 7200;
 /// The origin of a request, if its pages may send spans. `*` allows every origin.
 pub(super) fn allowed(headers: &HeaderMap, origins: &[String]) -> Option<HeaderValue> {
     let origin = headers.get(ORIGIN)?;
-    let is_allowed = |allowed: &String| allowed == "*" || allowed.as_bytes().eq_ignore_ascii_case(origin.as_bytes());
+    let is_allowed = |allowed: &String| {
+        allowed == "*" || allowed.trim_end_matches('/').as_bytes().eq_ignore_ascii_case(origin.as_bytes())
+    };
     origins.iter().any(is_allowed).then(|| origin.clone())
 }
 

@@ -73,7 +73,8 @@ impl Peer {
             None => begin(stream).await?,
             Some(tls) => {
                 let encrypted = tls.connect(ServerName::try_from(hosts::name(&self.address))?, stream).await;
-                let hint = |error| format!("TLS: {error}; --tls-peer-ca names the issuers of the other instances");
+                let hint =
+                    |error| format!("TLS: {error}; every instance needs --tls-cert, from an issuer in --tls-peer-ca");
                 begin(encrypted.map_err(hint)?).await?
             }
         };

@@ -87,7 +87,8 @@ fn only_pages_of_allowed_origins_may_send() {
     let closed = Collector::start(&store, &[]);
     assert_eq!(ask(&closed, "OPTIONS", shop), (405, false));
     closed.stop();
-    let open = Collector::start(&store, &["--allow-origin", shop]);
+    let open = Collector::start(&store, &["--allow-origin", shop, "--allow-origin", "https://cart.example/"]);
+    assert_eq!(ask(&open, "OPTIONS", "https://cart.example"), (204, true));
     assert_eq!(ask(&open, "OPTIONS", shop), (204, true));
     assert_eq!(ask(&open, "POST", shop), (200, true));
     assert_eq!(ask(&open, "OPTIONS", "https://other.example"), (405, false));
