@@ -10,7 +10,14 @@ fn project(name: &str, scenario: &str) -> PathBuf {
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).unwrap();
     fs::copy("examples/ci/causet.toml", folder.join("causet.toml")).unwrap();
-    let output = Command::new(env!("CARGO"))
+    let mut cargo = Command::new(env!("CARGO"));
+    // The build script of `ring` watches what cargo sets for a test, and everything above it would be built again.
+    for (name, _) in std::env::vars_os() {
+        if ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|start| name.to_string_lossy().starts_with(start)) {
+            cargo.env_remove(name);
+        }
+    }
+    let output = cargo
         .args(["run", "--quiet", "--locked", "--example", "ci", "--", scenario])
         .arg(folder.join("traces"))
         .output()

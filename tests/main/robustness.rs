@@ -38,6 +38,7 @@ fn cut_files_are_read_up_to_the_cut_and_say_so() {
 }
 
 #[test]
+#[ignore = "slow; `.ci/full slow` runs it"]
 fn damaged_exact_events_never_panic_and_have_an_order() {
     let bytes = fs::read("testdata/exact/restart.jsonl").unwrap();
     for at in 0..bytes.len() {

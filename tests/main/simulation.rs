@@ -347,6 +347,7 @@ fn all_orders_of_a_small_cluster_are_tried() {
 }
 
 #[test]
+#[ignore = "slow; `.ci/full slow` runs it"]
 fn examples_of_faults_inject_them() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("examples-of-faults");
     std::fs::create_dir_all(&folder).unwrap();
@@ -361,6 +362,7 @@ fn examples_of_faults_inject_them() {
 
 /// Every fault that a system claims to tolerate has an effect on it.
 #[test]
+#[ignore = "slow; `.ci/full slow` runs it"]
 fn tolerated_faults_act() {
     for system in algorithms::ALL {
         for id in system.about().tolerates {
