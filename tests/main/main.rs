@@ -31,3 +31,8 @@ mod simulation;
 mod tidy;
 mod trace_context;
 mod tracers;
+
+/// The slowest tests take every fifth case; `.ci/full exhaustive` takes all.
+fn stride() -> usize {
+    if std::env::var_os("CAUSET_EXHAUSTIVE").is_some() { 1 } else { 5 }
+}

@@ -38,10 +38,9 @@ fn cut_files_are_read_up_to_the_cut_and_say_so() {
 }
 
 #[test]
-#[ignore = "slow; `.ci/full slow` runs it"]
 fn damaged_exact_events_never_panic_and_have_an_order() {
     let bytes = fs::read("testdata/exact/restart.jsonl").unwrap();
-    for at in 0..bytes.len() {
+    for at in (0..bytes.len()).step_by(crate::stride()) {
         let mut bytes = bytes.clone();
         // A different digit causes the most damage.
         bytes[at] = if bytes[at].is_ascii_digit() { b'0' + (bytes[at] + 3) % 10 } else { b'"' };

@@ -347,11 +347,10 @@ fn all_orders_of_a_small_cluster_are_tried() {
 }
 
 #[test]
-#[ignore = "slow; `.ci/full slow` runs it"]
 fn examples_of_faults_inject_them() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("examples-of-faults");
     std::fs::create_dir_all(&folder).unwrap();
-    faults::ALL.par_iter().for_each(|fault| {
+    faults::ALL.par_iter().step_by(crate::stride()).for_each(|fault| {
         let example = fault.entry.example.strip_prefix("causet ").unwrap();
         let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
         let out = command.args(example.split(' ')).args(["--quiet", "--out"]).arg(folder.join(fault.entry.id));
@@ -362,10 +361,9 @@ fn examples_of_faults_inject_them() {
 
 /// Every fault that a system claims to tolerate has an effect on it.
 #[test]
-#[ignore = "slow; `.ci/full slow` runs it"]
 fn tolerated_faults_act() {
-    for system in algorithms::ALL {
-        for id in system.about().tolerates {
+    for (at, system) in algorithms::ALL.iter().enumerate() {
+        for id in system.about().tolerates.iter().skip(at % crate::stride()).step_by(crate::stride()) {
             let fault = faults::by_id(id).unwrap_or_else(|| panic!("there is no fault {id}"));
             let faults = FaultChoice::Kinds(vec![(fault, fault.knob.default)]);
             let of = |seed| Experiment { faults: faults.clone(), ..experiment(*system, seed) };
