@@ -24,6 +24,14 @@ pub mod algorithms_common {
 }
 
 pub mod causal {
+    #[doc(hidden)]
+    #[deprecated = "use `causet::calls`, `causet::latency` or `causet::overview`"]
+    pub use crate::{
+        calls::{Failures, Family, Peers, linked_spans},
+        latency::{CriticalPaths, PathSegment, critical_path, self_times},
+        overview::{LinksOfTrace, links_of_trace, missing_links, overview, overview_of, timeline, waterfall},
+    };
+
     aliases! {
         Answer = causal::RelationAnswer;
         Problem = causal::TraceProblem;

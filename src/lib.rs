@@ -35,6 +35,8 @@
 //! | [`outcome`] | the report that all of these return |
 //! | [`report`] | renders a report: text, JSON, HTML, JUnit, SARIF … |
 //! | [`formats`], [`store`] | file formats, and the spans that were read |
+//! | [`calls`] | what spans mean: calls, operations, requests, failures, and the graph of services |
+//! | [`latency`], [`overview`] | self times and critical paths, and the tables that `analyze` shows |
 //! | [`causal`], [`extract`] | the causal order of spans, and the operations that they carry |
 //! | [`detect`] | detectors: what is wrong in traces |
 //! | [`compare`], [`root_cause`] | what changed between two groups of traces, and the likely cause |
@@ -72,6 +74,7 @@ macro_rules! words {
 }
 
 pub mod algorithms;
+pub mod calls;
 pub mod causal;
 pub mod cli;
 #[cfg(feature = "collect")]
@@ -84,8 +87,10 @@ pub mod extract;
 pub mod formats;
 pub mod gate;
 pub mod lab;
+pub mod latency;
 pub mod node;
 pub mod outcome;
+pub mod overview;
 pub mod pipeline;
 pub mod registry;
 pub mod report;

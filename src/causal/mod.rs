@@ -14,64 +14,29 @@
 //! Broken traces are not rejected: `diagnose.rs` lists their problems, and the order is built from the valid parts.
 //! Nothing here recurses, so that deep traces can't overflow the stack.
 
-mod bottlenecks;
-mod build;
+mod clocks;
 mod compare;
-mod critical_path;
-mod critical_paths;
-mod diagnose;
 mod drawing;
 mod exact;
 mod extent;
-mod failures;
-mod family;
-mod gaps;
 mod graph;
-mod lamport;
 mod names;
-mod offsets;
-mod outline;
-mod overview;
-mod path;
-mod peers;
-mod problems;
-mod recorded;
-mod relation;
-mod schedule;
-mod span_clocks;
-mod span_order;
-mod stated;
-mod timeline;
-mod timing;
-mod waiting;
-mod waterfall;
+mod span_ref;
 
 pub use crate::deprecated::causal::*;
+pub use clocks::offsets::ClockOffsets;
+pub use clocks::recorded::{ClockKind, has_recorded_clocks};
+pub use clocks::span_clocks::{ServiceClocks, SpanDisagreement, SpanDisagreements, are_of_starts, span_disagreements};
+pub use clocks::span_order::SpanOrder;
 pub use compare::{At, Comparer};
-pub use critical_path::{PathSegment, critical_path};
-pub use critical_paths::CriticalPaths;
-pub use diagnose::{Diagnosis, TraceProblem};
 pub use exact::{
     Disagreement, ExactEdge, ExactEdges, ExactEvent, ExactKind, ExactOrder, Id, Lane, UnknownPairs, disagreements,
 };
-pub use failures::Failures;
-pub use family::{Family, linked_spans};
+pub use graph::diagnose::{Diagnosis, TraceProblem};
+pub use graph::outline::CausalOutline;
+pub use graph::relation::{Relation, RelationAnswer, RestsOn};
 pub use graph::{CausalGraph, EdgeKind, EventId, EventKind};
-pub use offsets::ClockOffsets;
-pub use outline::CausalOutline;
-pub use overview::{overview, overview_of, place, span_ref};
-pub use peers::Peers;
-pub use recorded::{ClockKind, has_recorded_clocks};
-pub use relation::{Relation, RelationAnswer, RestsOn};
-pub use span_clocks::{ServiceClocks, SpanDisagreement, SpanDisagreements, are_of_starts, span_disagreements};
-pub use span_order::SpanOrder;
-pub use timeline::timeline;
-pub use timing::self_times;
-pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
+pub use span_ref::{place, span_ref};
 
 #[cfg(test)]
-mod published_tests;
-#[cfg(test)]
-mod span_clocks_tests;
-#[cfg(test)]
-mod tests;
+pub(crate) mod tests;

@@ -5,7 +5,7 @@ use crate::store::{NewLink, NewSpan, SpanStore, StoreBuilder};
 
 /// One span per line: `trace id parent service start end link`, ids in hexadecimal, `-` for no parent. The service may
 /// have a span kind before it and a host after it: `client:service@host`.
-pub(super) fn store(lines: &str) -> SpanStore {
+pub(crate) fn store(lines: &str) -> SpanStore {
     let mut builder = StoreBuilder::new();
     for line in lines.lines().map(str::trim).filter(|line| !line.is_empty()) {
         let words: Vec<&str> = line.split_whitespace().collect();
@@ -211,7 +211,7 @@ fn the_critical_path_never_leaves_its_root() {
 }
 
 /// A pseudorandom trace: few processes, many equal times, some clock skew, and missing parents and links.
-pub(super) fn random_store(seed: u64) -> SpanStore {
+pub(crate) fn random_store(seed: u64) -> SpanStore {
     let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1;
     let mut next = |below: u64| {
         state ^= state << 13;

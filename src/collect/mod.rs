@@ -12,55 +12,34 @@
 
 #![expect(clippy::disallowed_methods, reason = "a server needs clocks and threads")]
 
-mod archive;
-mod body;
-mod compression;
-mod consistency;
-mod content;
-mod corrections;
 mod counters;
-mod follow;
-mod graph;
-mod homes;
-mod hosts;
-mod inventory;
 mod live;
-mod object;
-mod operation;
-mod origins;
 mod page;
-mod peer;
-mod protocol;
-mod receiver;
-mod refusals;
-mod route;
-mod segments;
-mod server;
-mod tls;
-mod traffic;
+mod receive;
+mod storage;
 
 pub use live::Publish;
-pub use route::{ClusterConsistency, ClusterOptions, Route};
-pub use segments::{Durability, StoreOptions};
-pub use tls::TlsOptions;
+pub use receive::route::{ClusterConsistency, ClusterOptions, Route};
+pub use receive::tls::TlsOptions;
+pub use storage::segments::{Durability, StoreOptions};
 
 use crate::detect::Settings;
 use crate::outcome::Report;
 use crate::pipeline::{CheckOptions, Context};
-use body::Allowance;
 use counters::Counters;
-use hosts::Hosts;
 use live::{Live, Snapshot};
 use page::{Page, Violations};
-use receiver::Receiver;
-use refusals::Refusals;
-use route::Cluster;
-use segments::Segments;
+use receive::body::Allowance;
+use receive::hosts::Hosts;
+use receive::receiver::Receiver;
+use receive::refusals::Refusals;
+use receive::route::Cluster;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
+use storage::segments::Segments;
 use tokio::sync::watch;
 use tokio_rustls::TlsAcceptor;
 
@@ -190,7 +169,7 @@ impl Collector {
             .max_blocking_threads(2 * std::thread::available_parallelism().map_or(2, usize::from))
             .build()
             .map_err(|error| format!("can't start threads: {error}"))?;
-        let tls = self.options.tls.as_ref().map(tls::acceptor).transpose()?;
+        let tls = self.options.tls.as_ref().map(receive::tls::acceptor).transpose()?;
         let latest = Arc::new(Mutex::new(Snapshot { report: Report::new("collect"), ..Snapshot::default() }));
         let violations = Arc::new(Violations::default());
         let (shown, told) = (Arc::clone(&violations), Arc::clone(publish));
@@ -221,11 +200,12 @@ impl Collector {
         let options = &self.options;
         let counters = Arc::new(Counters::default());
         let refusals = Arc::new(Refusals::new(&counters, context));
-        let certificates = options.tls.as_ref().map(|tls| tls::certificates(&tls.certificate)).transpose()?;
+        let certificates = options.tls.as_ref().map(|tls| receive::tls::certificates(&tls.certificate)).transpose()?;
         let own = options.cluster.as_ref().map(|cluster| &cluster.own);
         let hosts = Hosts::new(self.hosts.iter().chain(own), certificates.and_then(|all| all.into_iter().next()))?;
         let join = |cluster| {
-            let connector = |tls| tls::connector(tls, self.peer_issuers.as_deref(), self.peer_identity.as_ref());
+            let connector =
+                |tls| receive::tls::connector(tls, self.peer_issuers.as_deref(), self.peer_identity.as_ref());
             let tls = options.tls.as_ref().map(connector).transpose()?;
             Cluster::new(cluster, options.token.as_deref(), tls.as_ref(), &refusals)
         };
@@ -259,7 +239,8 @@ impl Collector {
             ));
         }
         let is_local = |name: String| name == "localhost" || name.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
-        let remote = cluster.iter().flat_map(|cluster| &cluster.peers).find(|peer| !is_local(hosts::name(peer)));
+        let remote =
+            cluster.iter().flat_map(|cluster| &cluster.peers).find(|peer| !is_local(receive::hosts::name(peer)));
         if let Some(peer) = remote.filter(|_| token.is_some() && tls.is_none()) {
             context.warn(&format!("{peer}: the token is forwarded in clear text; --tls-cert encrypts it"));
         }
@@ -273,9 +254,9 @@ async fn serve(
     context: &Context,
     started: impl FnOnce(&Addresses),
 ) -> Result<(), String> {
-    let (grpc, grpc_address) = server::bind(addresses.grpc).await?;
-    let (http, http_address) = server::bind(addresses.http).await?;
-    let (shown, page_address) = server::bind(addresses.page).await?;
+    let (grpc, grpc_address) = receive::server::bind(addresses.grpc).await?;
+    let (http, http_address) = receive::server::bind(addresses.http).await?;
+    let (shown, page_address) = receive::server::bind(addresses.page).await?;
     started(&Addresses { grpc: grpc_address, http: http_address, page: page_address });
     let (stop, stopped) = watch::channel(());
     let common = (Arc::clone(&receiver.counters), Arc::clone(&receiver.refusals), tls);
@@ -283,11 +264,11 @@ async fn serve(
     for listener in [grpc, http] {
         let receiver = Arc::clone(receiver);
         let respond = move |request, sender| Arc::clone(&receiver).respond(request, sender);
-        ports.spawn(server::serve(listener, respond, common.clone(), stopped.clone()));
+        ports.spawn(receive::server::serve(listener, respond, common.clone(), stopped.clone()));
     }
     let answering = Arc::clone(page);
     let respond = move |request, client| Arc::clone(&answering).respond(request, client);
-    ports.spawn(server::serve(shown, respond, common, stopped));
+    ports.spawn(receive::server::serve(shown, respond, common, stopped));
     let counting = Arc::clone(page);
     tokio::spawn(async move { counting.count_rates().await });
     while context.stopped().is_none() {
@@ -297,6 +278,6 @@ async fn serve(
     let _ = stop.send(());
     while ports.join_next().await.is_some() {}
     // Requests whose senders have left are still stored and judged.
-    let _ = tokio::time::timeout(server::DRAIN, receiver.storing.write()).await;
+    let _ = tokio::time::timeout(receive::server::DRAIN, receiver.storing.write()).await;
     Ok(())
 }

@@ -8,7 +8,7 @@
 //! span did. Traces are compared with others that begin with the same operation, because each operation has attributes
 //! of its own (the test of Mantel and Haenszel, 1959).
 
-use crate::causal::{Failures, Family};
+use crate::calls::{Failures, Family};
 use crate::outcome::{Distinction, TraceGroup};
 use crate::statistics::{grouped, quantile, sorted, two_sided};
 use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym};

@@ -1,6 +1,7 @@
 //! The calls of a group of traces, by caller, callee and operation.
 
-use crate::causal::{Failures, Family, span_ref};
+use crate::calls::{Failures, Family};
+use crate::causal::span_ref;
 use crate::outcome::{CallStats, SpanRef, TimeWindow};
 use crate::statistics::{grouped, nearest_rank, quantile};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};

@@ -1,7 +1,7 @@
 //! Made-up traffic with known differences, and without any.
 
 use super::*;
-use crate::causal::Family;
+use crate::calls::Family;
 use crate::outcome::{Aspect, ChangeKind, Severity, TraceGroup};
 use crate::store::{Any, NewSpan, SpanStore, StoreBuilder};
 

@@ -5,40 +5,21 @@
 //! read separately, and for the windows of a live stream. Traces that link to each other, that record exact events of the
 //! same run, or in which the nodes of one consensus system take part, must be in the same group.
 
-mod broken_propagation;
-mod clock_disagreement;
-mod clock_skew;
-mod cold_start;
-mod commit_stall;
 mod consensus;
-mod cyclic_calls;
-mod election_storm;
-mod error_status;
-mod exception_cascade;
-mod fan_out;
+mod errors;
 mod group;
-mod high_latency;
-mod hot_key;
-mod leader_flapping;
-mod n_plus_one;
-mod orphan_spans;
-mod queueing;
-mod retry_storm;
-mod sequential_calls;
+mod instrumentation;
+mod latency;
 mod settings;
-mod slow_follower;
-mod stale_leader_reads;
 mod tally;
-mod timeout;
-mod two_leaders;
-mod wasted_work;
 
 pub use crate::deprecated::detect::*;
 pub use consensus::{CONSENSUS_TERMS, ConsensusTerm};
 pub use settings::{Settings, Threshold, Thresholds};
 pub use tally::Tally;
 
-use crate::causal::{CausalOutline, Family};
+use crate::calls::Family;
+use crate::causal::CausalOutline;
 use crate::outcome::{Finding, Severity, SpanRef};
 use crate::registry::Entry;
 use crate::store::{SpanStore, StoredSpan};
@@ -59,29 +40,29 @@ mod prelude {
 
 /// All detectors, in the order in which they run.
 pub static ALL: &[Detector] = &[
-    error_status::DETECTOR,
-    high_latency::DETECTOR,
-    retry_storm::DETECTOR,
-    n_plus_one::DETECTOR,
-    timeout::DETECTOR,
-    wasted_work::DETECTOR,
-    exception_cascade::DETECTOR,
-    queueing::DETECTOR,
-    cold_start::DETECTOR,
-    sequential_calls::DETECTOR,
-    fan_out::DETECTOR,
-    cyclic_calls::DETECTOR,
-    hot_key::DETECTOR,
-    two_leaders::DETECTOR,
-    stale_leader_reads::DETECTOR,
-    commit_stall::DETECTOR,
-    leader_flapping::DETECTOR,
-    election_storm::DETECTOR,
-    slow_follower::DETECTOR,
-    orphan_spans::DETECTOR,
-    broken_propagation::DETECTOR,
-    clock_skew::DETECTOR,
-    clock_disagreement::DETECTOR,
+    errors::error_status::DETECTOR,
+    latency::high_latency::DETECTOR,
+    errors::retry_storm::DETECTOR,
+    latency::n_plus_one::DETECTOR,
+    errors::timeout::DETECTOR,
+    errors::wasted_work::DETECTOR,
+    errors::exception_cascade::DETECTOR,
+    latency::queueing::DETECTOR,
+    latency::cold_start::DETECTOR,
+    latency::sequential_calls::DETECTOR,
+    latency::fan_out::DETECTOR,
+    latency::cyclic_calls::DETECTOR,
+    latency::hot_key::DETECTOR,
+    consensus::two_leaders::DETECTOR,
+    consensus::stale_leader_reads::DETECTOR,
+    consensus::commit_stall::DETECTOR,
+    consensus::leader_flapping::DETECTOR,
+    consensus::election_storm::DETECTOR,
+    consensus::slow_follower::DETECTOR,
+    instrumentation::orphan_spans::DETECTOR,
+    instrumentation::broken_propagation::DETECTOR,
+    instrumentation::clock_skew::DETECTOR,
+    instrumentation::clock_disagreement::DETECTOR,
 ];
 
 /// A group of complete traces.
@@ -182,7 +163,7 @@ pub fn rank(findings: &mut [Finding]) {
         }
     }
     findings.sort_by_cached_key(|finding| {
-        let origins = finding.evidence.iter().find(|number| number.name == error_status::ORIGINS_NAME);
+        let origins = finding.evidence.iter().find(|number| number.name == errors::error_status::ORIGINS_NAME);
         let caused = origins.and_then(|_| caused.get(&place(&finding.span)));
         let severity = caused.map_or(finding.severity, |worst| finding.severity.max(*worst));
         let weight = origins.map_or(finding.count, |origins| origins.value as u64);

@@ -4,67 +4,18 @@
 //! and their positions; it fails only on I/O errors. Formats are recognized by content ([`recognise`]), never by file
 //! name.
 
-mod awdit;
-mod blocks;
-mod causal_jsonl;
-mod cobra;
-mod compression;
-mod dbcop;
-mod dot;
-mod edn;
-mod edn_atoms;
-mod edn_forms;
-mod events;
-pub mod export_request;
-mod folded;
-mod frames;
-mod ignore;
-mod in_order;
+mod export;
+mod histories;
 pub mod input;
-mod jaeger_json;
-mod jaeger_json_write;
-mod jepsen_edn;
-mod jepsen_json;
-mod jepsen_log;
-pub(crate) mod jepsen_run;
-mod joined;
-mod json;
-mod json_cursor;
-mod json_write;
-mod jsonl;
-mod jsonl_line;
-mod lines;
-mod otlp_json;
-mod otlp_json_decode;
-mod otlp_json_direct;
-mod otlp_json_parts;
-mod otlp_json_sink;
-mod otlp_proto;
-mod otlp_proto_direct;
-mod otlp_proto_write;
-pub(crate) mod parquet;
-mod parquet_parity;
-mod perfetto;
-mod plume;
-mod porcupine_kv;
-mod rotation;
-mod search;
-pub(crate) mod segment;
-mod shiviz;
-mod source;
-mod speedscope;
+mod syntax;
 #[cfg(test)]
 mod testing;
-#[cfg(test)]
-mod twins;
-mod untimed;
-mod values;
-mod zipkin_json;
-mod zipkin_json_write;
+pub(crate) mod traces;
 
 pub use crate::outcome::{Ignored, Skip, Skipped};
-pub use shiviz::log_regex;
-pub use source::Source;
+pub use input::source::Source;
+pub use traces::otlp::export_request;
+pub use traces::shiviz::log_regex;
 
 use crate::registry::Entry;
 use crate::store::{Drawing, Flames, OrderedEvent, SpanStore, StoreBuilder};
@@ -73,26 +24,26 @@ use std::io;
 
 /// Every format, in the order in which recognition tries them.
 pub static ALL: &[Format] = &[
-    parquet::FORMAT,
-    jepsen_log::FORMAT,
-    porcupine_kv::FORMAT,
-    jepsen_edn::FORMAT,
-    plume::FORMAT,
-    awdit::FORMAT,
-    jepsen_json::FORMAT,
-    dbcop::FORMAT,
-    cobra::FORMAT,
-    jsonl::FORMAT,
-    otlp_json::FORMAT,
-    jaeger_json::FORMAT,
-    zipkin_json::FORMAT,
-    shiviz::FORMAT,
-    otlp_proto::FORMAT,
-    causal_jsonl::FORMAT,
-    perfetto::FORMAT,
-    dot::FORMAT,
-    folded::FORMAT,
-    speedscope::FORMAT,
+    traces::parquet::FORMAT,
+    histories::jepsen_log::FORMAT,
+    histories::porcupine_kv::FORMAT,
+    histories::jepsen_edn::FORMAT,
+    histories::plume::FORMAT,
+    histories::awdit::FORMAT,
+    histories::jepsen_json::FORMAT,
+    histories::dbcop::FORMAT,
+    histories::cobra::FORMAT,
+    histories::jsonl::FORMAT,
+    traces::otlp::json::FORMAT,
+    traces::jaeger::FORMAT,
+    traces::zipkin::FORMAT,
+    traces::shiviz::FORMAT,
+    traces::otlp::proto::FORMAT,
+    export::causal_jsonl::FORMAT,
+    export::perfetto::FORMAT,
+    export::dot::FORMAT,
+    export::folded::FORMAT,
+    export::speedscope::FORMAT,
 ];
 
 /// A file format for traces or histories.
@@ -222,7 +173,7 @@ pub fn by_id(id: &str) -> Option<&'static Format> {
 /// The first format that recognizes the beginning of an input.
 pub fn recognise(head: &[u8]) -> Option<&'static Format> {
     // The text in the spans of a segment may look like any other format.
-    if segment::begins(head) {
+    if traces::otlp::segment::begins(head) {
         return by_id("otlp-proto");
     }
     ALL.iter().find(|format| (format.recognises)(head))
@@ -232,13 +183,13 @@ pub fn recognise(head: &[u8]) -> Option<&'static Format> {
 pub fn json_text(value: &Value) -> String {
     let mut text = Vec::new();
     // Writing to memory does not fail.
-    let _ = values::write_json(value, &mut text);
+    let _ = syntax::values::write_json(value, &mut text);
     String::from_utf8(text).unwrap_or_default()
 }
 
 /// Parses a value from JSON text embedded in another format; `None` if it is malformed.
 pub fn json_value(text: &str) -> Option<Value> {
-    let mut json = values::Json::new(text.as_bytes());
+    let mut json = syntax::values::Json::new(text.as_bytes());
     let value = json.value().ok()?;
     json.end().ok().map(|()| value)
 }
@@ -255,7 +206,7 @@ pub struct Reading {
     /// Readable data that is not analyzed, such as logs.
     pub ignored: Ignored,
     /// For formats with a file for each session: how many files were read into this history.
-    pub sessions: cobra::Sessions,
+    pub sessions: histories::cobra::Sessions,
     /// How to interpret keys in Jepsen values; set before reading.
     pub key_mode: KeyMode,
     /// Regex for logs with vector clocks, if they don't use ShiViz's default layout; set before reading.

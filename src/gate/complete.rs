@@ -1,6 +1,6 @@
 //! Whether traces are complete: a complete trace has a root that has ended, and the parent of each span.
 
-use crate::causal::Family;
+use crate::calls::Family;
 use crate::statistics::sorted;
 use crate::store::SpanStore;
 

@@ -1,7 +1,7 @@
 //! Measures the accuracy of the root-cause analysis on labeled incidents: traces of a normal and of a faulty period,
 //! with the known cause.
 
-use crate::causal::Family;
+use crate::calls::Family;
 use crate::outcome::RootCause;
 use crate::root_cause::{Traffic, scores, search, suspects};
 use crate::statistics::mixed;

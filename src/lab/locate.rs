@@ -3,7 +3,7 @@
 //! Each trial runs a system twice with the same seed, without faults and with one, and compares the traces.
 
 use super::{Experiment, FaultChoice};
-use crate::causal::Family;
+use crate::calls::Family;
 use crate::formats::json_text;
 use crate::node::{NodeId, System};
 use crate::outcome::RootCause;

@@ -1,11 +1,13 @@
 //! Analyzes traces: overview, causal order, critical paths, findings and root causes.
 
 use super::{Context, Data, Filter, filter::Selection};
-use crate::causal::{CausalOutline, Family, LinksOfTrace, links_of_trace, missing_links, overview_of, waterfall};
+use crate::calls::Family;
+use crate::causal::CausalOutline;
 use crate::compare::{Calls, changes, distinctions};
 use crate::detect::{self, Settings, Tallies, View};
 use crate::extract;
 use crate::outcome::{Analysis, ProblemCount, Report, Severity, Summary, Tables, Unknown};
+use crate::overview::{LinksOfTrace, links_of_trace, missing_links, overview_of, waterfall};
 use crate::root_cause::{self, Traffic};
 use crate::store::{SpanStore, StoredSpan};
 use std::borrow::Cow;

@@ -2,7 +2,7 @@
 
 use super::Context;
 use super::check::{CheckOptions, Source};
-use crate::causal::Family;
+use crate::calls::Family;
 use crate::config::FailOn;
 use crate::extract::{self, Doubt, Extraction};
 use crate::formats::json_value;

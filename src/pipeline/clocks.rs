@@ -1,6 +1,7 @@
 //! How a check finds out which operations came before others: by their times, whose clocks may differ, or causally.
 
-use crate::causal::{CausalGraph, ClockOffsets, EdgeKind, ExactOrder, Family};
+use crate::calls::Family;
+use crate::causal::{CausalGraph, ClockOffsets, EdgeKind, ExactOrder};
 use crate::config::units::ClockDifference;
 use crate::store::{SpanKind, SpanStore, StatusCode, StoredSpan};
 use causet_checkers::history::{History, OPEN};

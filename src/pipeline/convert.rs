@@ -1,9 +1,11 @@
 //! Converts data into another format.
 
 use super::{Context, Data, check_spans};
-use crate::causal::{CausalGraph, CriticalPaths, Diagnosis, ExactOrder, Family, SpanOrder};
+use crate::calls::Family;
+use crate::causal::{CausalGraph, Diagnosis, ExactOrder, SpanOrder};
 use crate::extract;
 use crate::formats::{Format, Writes, json_value};
+use crate::latency::CriticalPaths;
 use crate::store::SpanStore;
 use causet_checkers::history::History;
 use std::borrow::Cow;

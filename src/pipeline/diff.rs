@@ -1,9 +1,10 @@
 //! Two groups of traces in; what changed from one to the other out.
 
 use super::{Context, Data};
-use crate::causal::{Family, timeline};
+use crate::calls::Family;
 use crate::compare::{Calls, changes, distinctions};
 use crate::outcome::{Changes, Report, Severity, Unknown};
+use crate::overview::timeline;
 use crate::root_cause::{self, Traffic};
 
 /// Compares the calls of two groups of traces: how many there are, how many fail, and how long they take. Changes for the

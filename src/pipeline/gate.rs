@@ -4,7 +4,7 @@ use super::check::{Source, absolute, known_as};
 use super::plan::{Plan, beside, key_mode};
 use super::read::read_places;
 use super::{Context, Data, Inputs, faults};
-use crate::causal::{CausalGraph, overview};
+use crate::causal::CausalGraph;
 use crate::config::Incomplete;
 use crate::detect::{self, View};
 use crate::extract;
@@ -15,6 +15,7 @@ use crate::outcome::{
     Answer, Expectation, Finding, FullReport, Gap, Gate, InputAccount, InputState, Report, Skip, Warning, fingerprint,
     path_from,
 };
+use crate::overview::overview;
 use crate::store::SpanStore;
 use causet_checkers::history::History;
 use std::collections::BTreeSet;

@@ -2,8 +2,8 @@
 
 use super::context::{Context, Done};
 use super::workload::Origin;
+use crate::formats::input::jepsen_run::JepsenRun;
 use crate::formats::input::{self, IgnoreRules, InputPlace, RotatedStream};
-use crate::formats::jepsen_run::JepsenRun;
 use crate::formats::{self, Format, KeyMode, Reading};
 use crate::outcome::{InputAccount, InputError, InputState, Report, Skip, Skipped};
 use crate::registry::no_such;

@@ -3,7 +3,7 @@
 //! The operations decide the model. The names of the run break ties, and its options give the isolation level.
 
 use super::CheckOptions;
-use crate::formats::jepsen_run::JepsenRun;
+use crate::formats::input::jepsen_run::JepsenRun;
 use causet_checkers::history::{History, Value};
 use causet_checkers::isolation::LEVELS;
 use causet_checkers::{Query, QueryError, prepare, properties};

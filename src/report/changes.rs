@@ -1,17 +1,16 @@
 //! Changed calls between two groups of traces, as text and as HTML.
 
-use super::Look;
-use super::html;
 use super::numbers::{count, duration};
-use super::overview::{Table, distinctions};
+use super::text::overview::{Table, distinctions};
 use super::text::{BAD, DIM, GOOD, HEAD};
+use super::{Look, html};
 use crate::outcome::{Aspect, CallChange, CallStats, ChangeKind, Changes, Report};
 
 const COLUMNS: [&str; 8] = ["caller", "call", "change", "calls", "errors", "p50", "p95", "p99"];
 
 /// All of a comparison that was asked for.
 pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &Look) {
-    super::root_causes::text(out, report, look);
+    super::text::root_causes::text(out, report, look);
     put!(out, "{}", summary(changes));
     if look.verbosity >= 0 {
         super::course::text(out, report, look);

@@ -1,9 +1,10 @@
 //! The consistency levels of a history: which hold, and which follow from which. Part of `text` and `html`.
 
+use super::html;
+use super::html::svg;
 use super::markup::escape;
 use super::numbers::{count, duration};
 use super::text::{DIM, mark};
-use super::{html, svg};
 use crate::outcome::{Answer, CheckResult, LevelAnswer, Measured, Report};
 
 /// The word for a history that has some levels, but not all.

@@ -4,32 +4,19 @@
 
 mod cases;
 mod changes;
+mod ci;
 mod course;
 mod filtered;
-mod github;
 mod headline;
 mod html;
-mod html_waterfall;
 mod inert;
 mod json;
-mod junit;
-mod laboratory;
 mod lattice;
-#[cfg(feature = "collect")]
-mod live;
 mod markup;
 mod ndjson;
 mod numbers;
-mod order;
-mod overview;
 mod printable;
-mod root_causes;
-mod sarif;
-mod svg;
 mod text;
-mod text_gate;
-mod timeline;
-mod waterfall;
 
 pub(crate) use headline::headline;
 pub use inert::{Syntax, inert};
@@ -38,9 +25,9 @@ pub(crate) use printable::tame;
 #[cfg(feature = "collect")]
 pub(crate) use {
     headline::findings as findings_in_words,
-    live::{news, news_as_json},
     markup::escape,
     numbers::{counted, duration, moment},
+    text::live::{news, news_as_json},
 };
 
 use crate::outcome::{FullReport, Report};
@@ -51,11 +38,11 @@ pub static ALL: &[Renderer] = &[
     text::RENDERER,
     json::RENDERER,
     ndjson::RENDERER,
-    junit::RENDERER,
-    sarif::RENDERER,
-    github::RENDERER,
+    ci::junit::RENDERER,
+    ci::sarif::RENDERER,
+    ci::github::RENDERER,
     html::RENDERER,
-    svg::RENDERER,
+    html::svg::RENDERER,
 ];
 
 /// Renders reports in one format.

@@ -3,10 +3,10 @@
 //! A *visit* is a connected part of a trace within one service: from a span whose parent belongs to another service (or
 //! is missing) down to the calls to other services.
 
-use super::instance::InstanceKey;
+use super::evidence::instance::InstanceKey;
 use super::messages::Messages;
 use super::parties::Parties;
-use crate::causal::{Failures, Family, Peers, linked_spans};
+use crate::calls::{Failures, Family, Peers, linked_spans};
 use crate::store::{Lists, SpanKind, SpanStore, StoredSpan, Sym};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

@@ -5,7 +5,7 @@
 //! fastest in each direction are assumed to take equally long, as in NTP.
 
 use super::parties::Parties;
-use crate::causal::Family;
+use crate::calls::Family;
 use crate::store::{Lists, SpanKind, SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
 

@@ -7,43 +7,32 @@
 //! the requests that fail in all periods.
 
 mod calls;
-mod details;
-mod direct;
-mod early_end;
-mod error_origin;
+mod change_point;
+mod evidence;
+mod explain;
 mod failing;
-mod host;
-mod idle;
-mod instance;
-mod load;
 mod messages;
-mod more_calls;
-mod onset;
 mod parties;
-mod repertoire;
 mod samples;
+mod score;
 mod share;
 mod shift;
-mod stalls;
-mod story;
-mod timing;
 mod traffic;
-mod vanished;
-mod weigh;
 
 pub use traffic::Traffic;
 
-use crate::causal::{Family, span_ref};
+use crate::calls::Family;
+use crate::causal::span_ref;
 use crate::outcome::{Analysis, Comparison, Confidence, RootCause, SpanRef};
 use crate::registry::Entry;
 use crate::store::{SpanStore, Sym};
 use calls::Calls;
+use change_point::Incident;
 use failing::FailedRequests;
-use onset::Incident;
+use score::Clue;
 use std::borrow::Cow;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
-use weigh::Clue;
 
 /// The kinds of evidence, for `causet list` and `causet explain`.
 pub static RANKERS: &[Entry] = &[
@@ -72,14 +61,14 @@ pub fn suspects(normal: &Traffic, now: &Traffic) -> Vec<RootCause> {
 
 /// The same, each with the party and the clue that explains it.
 fn found<'a>(normal: &'a Traffic, now: &'a Traffic) -> Vec<(RootCause, &'a str, Option<Clue<'a>>)> {
-    let all = weigh::weigh(normal, now);
+    let all = score::weigh(normal, now);
     let weighed: Vec<_> = all.iter().filter(|(_, suspect)| suspect.is_worse()).cloned().collect();
     let significant = (weighed.iter().take(MOST).enumerate()).filter(|(at, (_, suspect))| {
         suspect.score >= LEAST && suspect.is_certain() || suspect.is_obvious(&weighed[..*at])
     });
-    let cause = |(at, (party, suspect)): (usize, &(&'a str, weigh::Suspect<'a>))| {
-        let mut cause = story::root_cause(at, &weighed);
-        cause.connection = weigh::connection(party, &all).map(str::to_owned);
+    let cause = |(at, (party, suspect)): (usize, &(&'a str, score::Suspect<'a>))| {
+        let mut cause = explain::root_cause(at, &weighed);
+        cause.connection = score::connection(party, &all).map(str::to_owned);
         // A node that is down only has normal traces.
         if let Some(service) = now.nodes.get(*party).or_else(|| normal.nodes.get(*party)) {
             cause.instance = Some(std::mem::replace(&mut cause.service, service.clone()));
@@ -102,16 +91,16 @@ struct Groups<'a> {
 impl Groups<'_> {
     fn suspects(&self, calls: &Calls<'_>) -> Vec<RootCause> {
         let is_now = |trace: usize| self.is_now.as_ref().is_none_or(|is_now| is_now[trace]);
-        let bad = LazyCell::new(|| details::bad_traces(calls, &self.normal, is_now));
+        let bad = LazyCell::new(|| explain::details::bad_traces(calls, &self.normal, is_now));
         let complete = |(mut cause, party, clue): (RootCause, &str, Option<Clue<'_>>)| {
-            clue.iter().for_each(|clue| details::complete(&mut cause, (party, clue), calls, &bad));
+            clue.iter().for_each(|clue| explain::details::complete(&mut cause, (party, clue), calls, &bad));
             if self.is_steady {
                 cause.onset_ns = None;
-                clue.iter().for_each(|clue| story::tell_all(&mut cause, party, clue));
+                clue.iter().for_each(|clue| explain::tell_all(&mut cause, party, clue));
             } else if matches!(clue, Some(Clue::Timing(..) | Clue::Load(..)))
-                && let Some(rates) = load::surge(party, &self.normal, &self.now)
+                && let Some(rates) = evidence::load::surge(party, &self.normal, &self.now)
             {
-                story::add_load(&mut cause, rates);
+                explain::add_load(&mut cause, rates);
             }
             cause
         };
@@ -122,15 +111,15 @@ impl Groups<'_> {
         };
         let mut causes: Vec<RootCause> =
             found(&self.normal, &self.now).into_iter().filter(|(.., clue)| !is_rare(clue)).map(complete).collect();
-        if let Some(host) = host::find(calls, &self.normal, is_now) {
+        if let Some(host) = evidence::host::find(calls, &self.normal, is_now) {
             // The host takes the place of its services, unless they have another kind of problem.
             let is_there = |cause: &mut RootCause| {
                 let is_slow = matches!(cause.fault.as_deref(), Some("cpu" | "network" | "load"));
-                is_slow != (host.symptom == host::Symptom::Errors)
+                is_slow != (host.symptom == evidence::host::Symptom::Errors)
                     && host.services.iter().any(|of| calls.store.text(*of) == cause.service)
             };
             let replaced: Vec<RootCause> = causes.extract_if(.., is_there).collect();
-            let cause = story::of_host(&host, calls.store);
+            let cause = explain::of_host(&host, calls.store);
             let score = replaced.iter().map(|of| of.score).fold(cause.score, f64::max);
             causes
                 .insert(0, RootCause { score, onset_ns: replaced.iter().filter_map(|of| of.onset_ns).min(), ..cause });
@@ -166,7 +155,7 @@ pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, ana
         (analysis.root_causes, analysis.compared) = (groups.suspects(&calls), Some(groups.comparison()));
     } else {
         let mut starts = store.trace_starts();
-        let mut incident = onset::find(&calls, &starts);
+        let mut incident = change_point::find(&calls, &starts);
         let is_usual = |trace: usize| incident.as_ref().is_none_or(|incident| !incident.is_now[trace]);
         let mut failing = failing::find(&calls, is_usual);
         if failing.share > 0.5 {
@@ -174,7 +163,7 @@ pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, ana
             failing = failing::find(&calls, |_| true);
             let others = starts.iter_mut().zip(&failing.fails).filter(|(_, fails)| **fails == Some(true));
             others.for_each(|(start, _)| *start = None);
-            incident = onset::find(&calls, &starts);
+            incident = change_point::find(&calls, &starts);
         }
         if let Some(Incident { normal, now, is_now }) = incident {
             let groups = Groups { normal: Cow::Owned(normal), now, is_now: Some(is_now), is_steady: false };
@@ -182,7 +171,7 @@ pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, ana
             analysis.compared = Some(groups.comparison());
         }
         add_failing(&calls, failing, analysis);
-        analysis.steady = analysis.compared.is_none() && onset::is_enough(starts.iter().flatten().count());
+        analysis.steady = analysis.compared.is_none() && change_point::is_enough(starts.iter().flatten().count());
     }
     name_examples(store, &mut analysis.root_causes);
 }
@@ -201,7 +190,7 @@ fn add_failing(calls: &Calls<'_>, FailedRequests { fails, share }: FailedRequest
     for normal in [normal, Traffic::default()] {
         let is_now = Some(is_now.clone());
         let groups = Groups { normal: Cow::Owned(normal), now: now.clone(), is_now, is_steady: true };
-        let weighted = |cause: RootCause| RootCause { score: story::rounded(cause.score * weight), ..cause };
+        let weighted = |cause: RootCause| RootCause { score: explain::rounded(cause.score * weight), ..cause };
         let mut new: Vec<RootCause> = groups.suspects(calls).into_iter().map(weighted).collect();
         new.retain(|cause| cause.score >= LEAST);
         if new.is_empty() {
@@ -227,7 +216,7 @@ fn rank(causes: &mut Vec<RootCause>) {
 /// The suspects of an incident that is searched for in the traces of a store; empty if nothing happened. `starts` has the
 /// time of each trace, so that the search can be tried on traces in another order.
 pub fn search(store: &SpanStore, family: &Family, starts: &[Option<u64>]) -> Vec<RootCause> {
-    let incident = onset::find(&Calls::new(store, family), starts);
+    let incident = change_point::find(&Calls::new(store, family), starts);
     incident.map_or_else(Vec::new, |Incident { normal, now, .. }| suspects(&normal, &now))
 }
 
@@ -250,7 +239,7 @@ fn name_examples(store: &SpanStore, causes: &mut [RootCause]) {
 
 /// All services with their scores, the highest first; used to measure the accuracy of the ranking.
 pub fn scores(normal: &Traffic, now: &Traffic) -> Vec<(String, f64)> {
-    let weighed = weigh::weigh(normal, now);
+    let weighed = score::weigh(normal, now);
     let mut known = BTreeSet::new();
     let service = |party: &str| now.nodes.get(party).map_or(party, |service| service).to_owned();
     let scores = weighed.into_iter().map(|(party, suspect)| (service(party), suspect.score));

@@ -3,7 +3,7 @@
 //! The instances of most services are replicas that do the same work, and don't talk to each other. Where they do, as in
 //! a database, each of them has a part of its own, and can slow the others down.
 
-use crate::causal::Family;
+use crate::calls::Family;
 use crate::store::{Lists, SpanStore, StoredSpan, Sym};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,6 +1,6 @@
 //! A bounded, reproducible sample of spans with a duration each.
 
-use super::instance::InstanceKey;
+use super::evidence::instance::InstanceKey;
 use crate::statistics::{mixed, quantiles};
 use crate::store::StoredSpan;
 use std::collections::BTreeSet;

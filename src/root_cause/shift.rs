@@ -1,6 +1,6 @@
 //! The change of the durations of a group.
 
-use super::instance::InstanceKey;
+use super::evidence::instance::InstanceKey;
 use super::samples::{Sample, Samples, Traces};
 use super::share::{CERTAIN, Share};
 use std::collections::BTreeSet;

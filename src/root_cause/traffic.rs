@@ -1,11 +1,12 @@
 //! The counts of a group of complete traces, for comparison with other traces.
 
 use super::calls::{Calls, Operation};
-use super::early_end::{self, Point, Points, Reached};
-use super::error_origin::{self, Failing, Failures};
+use super::evidence::early_end::{Point, Points, Reached};
+use super::evidence::error_origin::{Failing, Failures};
+use super::evidence::timing::{Place, Timings};
+use super::evidence::{early_end, error_origin, timing};
 use super::samples::Samples;
-use super::timing::{self, Place, Timings};
-use crate::causal::Family;
+use crate::calls::Family;
 use crate::outcome::TimeWindow;
 use crate::store::{SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;

@@ -1,10 +1,10 @@
 //! Edges, holes and clocks of exact events.
 
-use super::super::diagnose::{Diagnoses, TraceProblem};
 use super::read::{Event, Events, Id, Reference};
 use super::sources::{NONE, Sources};
 use super::tree::Tree;
 use super::{ExactEdges, ExactKind, ExactOrder, Lane};
+use crate::causal::graph::diagnose::{Diagnoses, TraceProblem};
 use foldhash::{HashMap, HashMapExt};
 
 /// A place where events are missing.

@@ -1,7 +1,7 @@
 //! The edges between exact events, by kind, and shortest paths of them.
 
-use super::super::path::shortest;
 use super::{ExactEvent, ExactOrder};
+use crate::causal::graph::path::shortest;
 
 /// Why an exact event is before another. All are certain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

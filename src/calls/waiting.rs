@@ -1,0 +1,130 @@
+//! When a span waited for its child. Self times, critical paths and the causal order follow this definition.
+//!
+//! - A child that runs beyond its parent is truncated to it, as in Jaeger and CRISP.
+//! - The two ends of a call may have different clocks. A span that serves a call is moved into the client span if it fits
+//!   there. It is moved no further than necessary.
+//! - The consumer of a message is not waited for, and neither is a linked span.
+
+use super::Family;
+use crate::store::{SpanKind, SpanStore, StatusCode, StoredSpan};
+
+/// When a parent waited for a child, by the parent's clock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Wait {
+    pub start: u64,
+    pub end: u64,
+    /// The difference between the parent's clock and the child's.
+    pub moved: i64,
+}
+
+/// Clocks jitter: a sibling that ends after the next one has started still precedes it if they overlap by at most this
+/// share of their parent's duration (CRISP) …
+const JITTER_OF_PARENT: u64 = 100;
+/// … and by at most this share of its own, so that the short parallel calls of a long span are not taken for sequential.
+const JITTER_OF_SIBLING: u64 = 10;
+
+/// Whether a child that ran from `start` to `end` had ended when its sibling was started.
+pub(crate) fn precedes(parent_duration: u64, (start, end): (u64, u64), sibling_start: u64) -> bool {
+    let overlap = end.saturating_sub(sibling_start);
+    overlap <= (parent_duration / JITTER_OF_PARENT).min((end - start) / JITTER_OF_SIBLING)
+}
+
+/// Whether the parent's end waited for the child's end.
+#[inline]
+pub(crate) fn ends_inside(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
+    let Some(moved) = moved(parent, child) else { return false };
+    let [start, end] = [child.start(), child.end()].map(|time| time.wrapping_add_signed(moved));
+    parent.start() <= start && start <= end && end <= parent.end()
+}
+
+/// Nothing if the parent did not wait.
+#[inline(always)]
+pub(crate) fn wait(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<Wait> {
+    let moved = moved(parent, child)?;
+    let (start, end) = (parent.start(), parent.start() + parent.duration());
+    let clipped = |time: u64| time.wrapping_add_signed(moved).clamp(start, end);
+    let wait = Wait { start: clipped(child.start()), end: clipped(child.start() + child.duration()), moved };
+    (wait.start < wait.end).then_some(wait)
+}
+
+/// The spans of a trace, each with the nanoseconds that convert its times to the clock of its root span. O(spans).
+pub(crate) fn aligned<'a>(store: &'a SpanStore, family: &Family, spans: &[u32]) -> Vec<(StoredSpan<'a>, i64)> {
+    let tops = spans.iter().map(|&span| span as usize).filter(|span| family.parent(*span).is_none());
+    let (mut all, mut next) = (Vec::with_capacity(spans.len()), 0);
+    all.extend(tops.map(|span| (store.span(span), 0i64)));
+    while let Some(&(parent, offset)) = all.get(next) {
+        for child in family.children(parent.index()).iter().map(|&child| store.span(child as usize)) {
+            let is_answered = parent.kind() == SpanKind::Client
+                && parent.status() != StatusCode::Error
+                && child.duration() <= parent.duration();
+            let offset = match moved(parent, child) {
+                _ if !parent.is_timed() || !child.is_timed() || child.resource_id() == parent.resource_id() => offset,
+                Some(moved) if is_answered => offset.wrapping_add(moved),
+                // The child may run much later, but it can't end before its parent begins.
+                _ => match parent.start().saturating_add_signed(offset) {
+                    start if child.end() < start => (start - child.start()) as i64,
+                    _ => 0,
+                },
+            };
+            all.push((child, offset));
+        }
+        next += 1;
+    }
+    all
+}
+
+/// How far a child is moved to compensate for the difference of the clocks; nothing if its parent does not wait for it.
+#[inline(always)]
+fn moved(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<i64> {
+    let is_remote = child.resource_id() != parent.resource_id();
+    // A process may also wait for a consumer of its own: the span around a poll, for instance.
+    if child.kind() == SpanKind::Consumer && (is_remote || parent.kind() == SpanKind::Producer) {
+        return None;
+    }
+    if parent.kind() != SpanKind::Client || !is_remote || child.duration() > parent.duration() {
+        return Some(0);
+    }
+    let latest = parent.start() + parent.duration() - child.duration();
+    Some(child.start().clamp(parent.start(), latest).wrapping_sub(child.start()) as i64)
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::calls::Family;
+    use crate::latency::{critical_path, self_times};
+    use crate::store::{NewSpan, SpanStore, StoreBuilder};
+
+    /// A span from 100 to 200, and a span that it caused in another service.
+    fn store(kinds: [i32; 2], start: u64, end: u64) -> SpanStore {
+        let mut builder = StoreBuilder::new();
+        for (at, (start, end)) in [(100, 200), (start, end)].into_iter().enumerate() {
+            let resource = builder.resource_of(&[("service.name", ["caller", "callee"][at])]);
+            let (id, parent, kind) = (at as u64 + 1, at as u64, kinds[at]);
+            builder.span(NewSpan { trace_id: 1, id, parent, kind, start, end, resource, ..NewSpan::default() });
+        }
+        builder.finish()
+    }
+
+    #[test]
+    fn self_time_and_critical_path_agree_on_when_a_span_waits() {
+        let (client_server, producer_consumer, server_consumer) = ([3, 2], [4, 5], [2, 5]);
+        for (kinds, start, end, own, path) in [
+            (client_server, 110, 190, 20, vec![(0, 100, 110), (1, 110, 190), (0, 190, 200)]),
+            // The server's clock is ahead, or behind, or far behind.
+            (client_server, 150, 230, 20, vec![(0, 100, 120), (1, 150, 230)]),
+            (client_server, 40, 120, 20, vec![(1, 40, 120), (0, 180, 200)]),
+            (client_server, 1, 81, 20, vec![(1, 1, 81), (0, 180, 200)]),
+            // The server worked longer than the client waited.
+            (client_server, 150, 400, 50, vec![(0, 100, 150), (1, 150, 200)]),
+            ([1, 1], 150, 230, 50, vec![(0, 100, 150), (1, 150, 200)]),
+            (producer_consumer, 110, 190, 100, vec![(0, 100, 200)]),
+            (server_consumer, 110, 190, 100, vec![(0, 100, 200)]),
+        ] {
+            let store = store(kinds, start, end);
+            let family = Family::new(&store);
+            let found = critical_path(&store, &family, 0);
+            let found: Vec<_> = found.iter().map(|segment| (segment.span, segment.from, segment.to)).collect();
+            assert_eq!((self_times(&store, &family)[0], found), (own, path), "{kinds:?} {start}..{end}");
+        }
+    }
+}

@@ -1,0 +1,121 @@
+//! Bounds for the differences between the clocks of processes, from the calls between them (as D. Mills, *NTP*, and
+//! R. Cristian, 1989).
+//!
+//! A call reaches the server after the client sent it, and its response arrives after the server sent that. So the times
+//! of both spans bound how much the two clocks differ, and chains of such bounds connect processes that never call each
+//! other. Clocks are assumed to be wrong by a constant.
+
+use crate::store::{SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
+use std::collections::BTreeMap;
+
+/// How much more may have to be added to one process's times than to another's, at most, in nanoseconds.
+#[derive(Clone, Debug, Default)]
+pub struct ClockOffsets {
+    /// Processes; see [`StoredSpan::process`].
+    processes: BTreeMap<(Sym, Sym), usize>,
+    /// The smallest bound for each pair of processes with calls between them: the first one minus the second one.
+    bounds: BTreeMap<(usize, usize), i64>,
+}
+
+impl ClockOffsets {
+    /// From all calls whose client waited for the response, as spans of the kind CLIENT do by their definition. O(spans · log processes).
+    pub fn new(store: &SpanStore, family: &crate::calls::Family) -> Self {
+        let mut made = Self::default();
+        for child in store.iter() {
+            let client = family.parent(child.index()).map(|parent| store.span(parent));
+            let is_call =
+                |client: &StoredSpan<'_>| client.kind() == SpanKind::Client && child.kind() == SpanKind::Server;
+            let Some(client) = client.filter(is_call) else { continue };
+            let (from, to) = (made.number(client), made.number(child));
+            if from == to || client.start() == 0 || child.start() == 0 {
+                continue;
+            }
+            made.bound(from, to, child.start().cast_signed().saturating_sub(client.start().cast_signed()));
+            // After a timeout, the server may still be busy when the client's span ends.
+            let has_waited = client.status() != StatusCode::Error && client.end() != 0 && child.end() != 0;
+            if has_waited && client.duration() >= child.duration() {
+                made.bound(to, from, client.end().cast_signed().saturating_sub(child.end().cast_signed()));
+            }
+        }
+        made
+    }
+
+    fn number(&mut self, span: StoredSpan<'_>) -> usize {
+        let next = self.processes.len();
+        *self.processes.entry(span.process()).or_insert(next)
+    }
+
+    fn bound(&mut self, from: usize, to: usize, most: i64) {
+        let known = self.bounds.entry((from, to)).or_insert(most);
+        *known = most.min(*known);
+    }
+
+    /// The bounds for the process of a span, each minus that of another span's process, in the order of `others`; none
+    /// where no calls connect them.
+    ///
+    /// # Errors
+    /// If no constant differences fit all calls: a clock was changed while the traces were recorded.
+    pub fn from(&self, span: StoredSpan<'_>, others: &[StoredSpan<'_>]) -> Result<Vec<Option<i64>>, String> {
+        let same = |other: &StoredSpan<'_>| (other.process() == span.process()).then_some(0);
+        let Some(&start) = self.processes.get(&span.process()) else {
+            return Ok(others.iter().map(same).collect());
+        };
+        let mut most = vec![None; self.processes.len()];
+        most[start] = Some(0i64);
+        // More rounds mean a cycle that makes its own bound smaller.
+        for _ in 0..=self.processes.len() {
+            let mut is_done = true;
+            for (&(from, to), &bound) in &self.bounds {
+                let Some(through) = most[from].map(|known| known.saturating_add(bound)) else { continue };
+                if most[to].is_none_or(|known| through < known) {
+                    (most[to], is_done) = (Some(through), false);
+                }
+            }
+            if is_done {
+                let of = |other: &StoredSpan<'_>| match self.processes.get(&other.process()) {
+                    Some(&at) => most[at],
+                    None => same(other),
+                };
+                return Ok(others.iter().map(of).collect());
+            }
+        }
+        Err("no constant difference between the clocks fits all calls: a clock was changed meanwhile".to_owned())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::store::{NewSpan, StoreBuilder};
+
+    /// Calls between processes: client, server, and the four times.
+    fn store(calls: &[(&str, &str, [u64; 4])]) -> SpanStore {
+        let mut builder = StoreBuilder::new();
+        for (id, (client, server, [sent, received, answered, ended])) in (1..).step_by(2).zip(calls) {
+            for (id, parent, kind, process, start, end) in
+                [(id, 0, 3, client, sent, ended), (id + 1, id, 2, server, received, answered)]
+            {
+                let resource = builder.resource_of(&[("service.name", process)]);
+                let (start, end) = (*start, *end);
+                builder.span(NewSpan { trace_id: 1, id, parent, kind, resource, start, end, ..NewSpan::default() });
+            }
+        }
+        builder.finish()
+    }
+
+    fn bounds(store: &SpanStore) -> Result<Vec<Option<i64>>, String> {
+        let all: Vec<StoredSpan<'_>> = store.iter().collect();
+        ClockOffsets::new(store, &crate::calls::Family::new(store)).from(all[0], &all)
+    }
+
+    #[test]
+    fn calls_bound_the_differences_of_clocks() {
+        // The clock of b is 1,000 fast. A call takes 10 each way.
+        let calls =
+            [("a", "b", [100, 1_110, 1_120, 130]), ("c", "b", [100, 1_105, 1_120, 140]), ("d", "e", [1, 2, 3, 4])];
+        assert_eq!(bounds(&store(&calls)), Ok(vec![Some(0), Some(1_010), Some(30), Some(1_010), None, None]));
+        // It was 5,000 fast later.
+        let changed = [calls[0], ("a", "b", [200, 5_210, 5_220, 230])];
+        assert!(bounds(&store(&changed)).is_err());
+    }
+}

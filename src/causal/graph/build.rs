@@ -1,0 +1,140 @@
+//! Builds the causal graph from parents, certain edges and assumed edges.
+//!
+//! A cycle with edges from timestamps means that a clock is wrong: these edges are removed, the others stay. Cycles are
+//! found as strongly connected components.
+
+use super::diagnose::{Diagnoses, TraceProblem};
+use super::outline::CausalOutline;
+use super::stated::{Edge, Layout, Stated, both_ways};
+use super::{CausalGraph, EdgeKind, components, ranks};
+use crate::calls::Family;
+use crate::calls::waiting::ends_inside;
+use crate::store::{SpanStore, StoredSpan};
+
+impl CausalGraph {
+    /// The causal order of everything in a store. O(n log n) in spans, events and links.
+    pub fn new(store: &SpanStore) -> Self {
+        let family = Family::new(store);
+        let stated = Stated::new(store, &family);
+        let mut edges = stated_edges(&stated);
+        let Stated { layout, process, processes, incomplete, mut problems, .. } = stated;
+        child_end_edges(store, &layout, &family, &mut edges);
+        let vertices = local_edges(store, &layout, &process, processes, &mut edges);
+        drop_contradictions(&layout, vertices, &mut edges, &mut problems);
+
+        let [forward, backward] = both_ways(vertices, edges.iter().copied());
+        let rank = ranks(&forward).expect("every cycle was broken before");
+        let graph = Self {
+            outline: CausalOutline::of(store, family),
+            first_event: layout.first_event,
+            event_span: layout.event_span,
+            unended: layout.unended,
+            incomplete,
+            vertices,
+            forward,
+            backward,
+            rank,
+            process,
+        };
+        let measured = (graph.measured(), problems.finish());
+        graph.outline.order.set(measured).expect("nobody has asked yet");
+        graph
+    }
+}
+
+/// Edges within spans, from parents, and from linked spans.
+fn stated_edges(stated: &Stated<'_>) -> Vec<Edge> {
+    let mut edges = program_edges(&stated.layout);
+    let mut links = stated.links.iter().copied().peekable();
+    for span in 0..stated.incomplete.len() {
+        edges.extend(stated.parent_edge(span));
+        let of_span = |(_, to, _): &Edge| stated.layout.event_span[*to as usize] as usize == span;
+        edges.extend(std::iter::from_fn(|| links.next_if(of_span)));
+    }
+    edges
+}
+
+fn program_edges(layout: &Layout) -> Vec<Edge> {
+    let same_span = |&at: &u32| layout.event_span[at as usize] == layout.event_span[at as usize + 1];
+    let last = (layout.event_span.len() as u32).saturating_sub(1);
+    (0..last).filter(same_span).map(|at| (at, at + 1, EdgeKind::Program)).collect()
+}
+
+fn child_end_edges(store: &SpanStore, layout: &Layout, family: &Family, edges: &mut Vec<Edge>) {
+    for span in store.iter() {
+        let Some(parent) = family.parent(span.index()) else { continue };
+        let (Some(end), Some(parent_end)) = (layout.end(span.index()), layout.end(parent)) else { continue };
+        if ends_inside(store.span(parent), span) {
+            edges.push((end, parent_end, EdgeKind::ChildEnd));
+        }
+    }
+}
+
+/// Passes on the events of a span that can be ordered by the clock of its process.
+#[inline(always)]
+pub(super) fn local_events(span: StoredSpan<'_>, layout: &Layout, mut take: impl FnMut(u64, u32)) {
+    // A span with invalid times says nothing about the order in its process.
+    if span.start() == 0 || (span.end() != 0 && span.end() < span.start()) {
+        return;
+    }
+    let first = layout.start(span.index());
+    let mut latest = span.start();
+    take(latest, first);
+    for (at, event) in span.events().enumerate() {
+        // Program order takes precedence over an event's timestamp.
+        if event.time >= latest {
+            latest = event.time;
+            take(latest, first + 1 + at as u32);
+        }
+    }
+    if let Some(end) = layout.end(span.index())
+        && span.end() >= latest
+    {
+        take(span.end(), end);
+    }
+}
+
+/// Orders the events of each process by its clock. Events at the same time stay unordered; if there
+/// are several, an extra vertex separates them from the next ones, so that the number of edges stays linear.
+/// Returns the number of vertices.
+fn local_edges(store: &SpanStore, layout: &Layout, process: &[u32], processes: usize, edges: &mut Vec<Edge>) -> usize {
+    let mut by_process: Vec<Vec<(u64, u32)>> = vec![Vec::new(); processes];
+    for span in store.iter() {
+        let events = &mut by_process[process[span.index()] as usize];
+        local_events(span, layout, |time, event| events.push((time, event)));
+    }
+    let mut vertices = layout.event_span.len() as u32;
+    for events in &mut by_process {
+        events.sort_unstable();
+        let mut groups = events.chunk_by(|a, b| a.0 == b.0).peekable();
+        while let Some(group) = groups.next() {
+            let Some(next) = groups.peek() else { break };
+            if let ([(_, from)], [(_, to)]) = (group, *next) {
+                edges.push((*from, *to, EdgeKind::Local));
+                continue;
+            }
+            let between = vertices;
+            vertices += 1;
+            edges.extend(group.iter().map(|(_, from)| (*from, between, EdgeKind::Local)));
+            edges.extend(next.iter().map(|(_, to)| (between, *to, EdgeKind::Local)));
+        }
+    }
+    vertices as usize
+}
+
+/// Removes the edges that were derived from timestamps inside each cycle that contains any.
+fn drop_contradictions(layout: &Layout, vertices: usize, edges: &mut Vec<Edge>, problems: &mut Diagnoses) {
+    let [forward, backward] = both_ways(vertices, edges.iter().copied());
+    if ranks(&forward).is_some() {
+        return;
+    }
+    let component = components(&forward, &backward);
+    edges.retain(|&(from, to, kind)| {
+        let keep = !kind.is_of_clocks() || component[from as usize] != component[to as usize];
+        if !keep {
+            let event = [from, to].into_iter().find_map(|vertex| layout.event_span.get(vertex as usize));
+            problems.note(TraceProblem::ContradictoryClock, event.map_or(0, |span| *span as usize));
+        }
+        keep
+    });
+}

@@ -1,0 +1,164 @@
+//! What spans state about their order: their parents and links. Timestamps only give hints for the rest.
+//!
+//! A cycle of parents or links is broken data: its edges are removed.
+
+use super::diagnose::{Diagnoses, TraceProblem};
+use super::problems::look_at_all;
+use super::{EdgeKind, Edges, components, ranks};
+use crate::calls::{Family, SpanIndex};
+use crate::store::{Lists, SpanStore, Sym};
+use foldhash::{HashMap, HashMapExt};
+
+/// From one event to a later one.
+pub(super) type Edge = (u32, u32, EdgeKind);
+
+/// The events of each span, and what spans state about their order.
+pub(super) struct Stated<'a> {
+    pub layout: Layout,
+    /// By span: its process.
+    pub process: Vec<u32>,
+    pub processes: usize,
+    pub family: &'a Family,
+    /// From linked spans, by the span that has the link.
+    pub links: Vec<Edge>,
+    /// By span: whether its parent or a linked span is missing or ignored.
+    pub incomplete: Vec<bool>,
+    pub problems: Diagnoses,
+}
+
+impl<'a> Stated<'a> {
+    /// O(spans, events and links).
+    pub(super) fn new(store: &SpanStore, family: &'a Family) -> Self {
+        let (process, processes) = processes(store);
+        let mut stated = Self {
+            layout: Layout::new(store),
+            process,
+            processes,
+            family,
+            links: Vec::new(),
+            incomplete: vec![false; store.len()],
+            problems: Diagnoses::default(),
+        };
+        stated.find_origins(store);
+        stated.break_link_cycles();
+        look_at_all(store, family, &mut stated.problems);
+        stated
+    }
+
+    /// Finds linked spans, and notes the parents and links that lead nowhere.
+    fn find_origins(&mut self, store: &SpanStore) {
+        let Self { layout, process, family, links, incomplete, problems, .. } = self;
+        family.duplicates.iter().for_each(|&span| problems.note(TraceProblem::DuplicateId, span as usize));
+        let by_id = store.has_links().then(|| SpanIndex::new(store));
+        for span in store.iter() {
+            let at = span.index();
+            let mut nowhere = |problem: TraceProblem| {
+                problems.note(problem, at);
+                incomplete[at] = true;
+            };
+            if span.parent() != 0 && family.parent(at).is_none() {
+                let is_circular = family.circular.binary_search(&(at as u32)).is_ok();
+                nowhere(if is_circular { TraceProblem::Cycle } else { TraceProblem::MissingParent });
+            }
+            for link in span.links() {
+                let linked = by_id.as_ref().and_then(|by_id| by_id.get(store, link.trace_id, link.span_id));
+                let Some(linked) = linked.map(|linked| linked as usize).filter(|linked| *linked != at) else {
+                    nowhere(if linked.is_some() { TraceProblem::Cycle } else { TraceProblem::MissingLink });
+                    continue;
+                };
+                let from = layout.start(linked);
+                links.extend(layout.end(at).map(|end| (from, end, EdgeKind::Link)));
+                // By one clock, the link was added after the start.
+                let is_late = process[linked] == process[at] && store.span(linked).start() > span.start();
+                links.extend((!is_late).then(|| (from, layout.start(at), EdgeKind::LinkStart)));
+            }
+        }
+    }
+
+    /// The edge from the start of a span's parent.
+    pub(super) fn parent_edge(&self, span: usize) -> Option<Edge> {
+        let parent = self.family.parent(span)?;
+        Some((self.layout.start(parent), self.layout.start(span), EdgeKind::Parent))
+    }
+
+    /// Removes the assumed link edges in each cycle of parents and links. Certain link edges lead to ends, so that no cycle
+    /// contains one.
+    fn break_link_cycles(&mut self) {
+        let is_assumed = |edge: &&Edge| edge.2 == EdgeKind::LinkStart;
+        if !self.links.iter().any(|edge| is_assumed(&edge)) {
+            return;
+        }
+        let vertices = self.layout.event_span.len();
+        let parents = (0..self.incomplete.len()).filter_map(|span| self.parent_edge(span));
+        let considered = parents.chain(self.links.iter().filter(is_assumed).copied());
+        let [forward, backward] = both_ways(vertices, considered);
+        if ranks(&forward).is_some() {
+            return;
+        }
+        let component = components(&forward, &backward);
+        let Self { layout, links, incomplete, problems, .. } = self;
+        links.retain(|&(from, to, kind)| {
+            let keep = kind != EdgeKind::LinkStart || component[from as usize] != component[to as usize];
+            if !keep {
+                let span = layout.event_span[to as usize] as usize;
+                problems.note(TraceProblem::Cycle, span);
+                incomplete[span] = true;
+            }
+            keep
+        });
+    }
+}
+
+/// Which vertices are the events of each span.
+pub(super) struct Layout {
+    pub first_event: Vec<u32>,
+    pub event_span: Vec<u32>,
+    pub unended: Vec<bool>,
+}
+
+impl Layout {
+    fn new(store: &SpanStore) -> Self {
+        let mut layout = Self {
+            first_event: Vec::with_capacity(store.len() + 1),
+            event_span: Vec::with_capacity(store.len() * 2),
+            unended: Vec::with_capacity(store.len()),
+        };
+        layout.first_event.push(0);
+        for span in store.iter() {
+            let unended = span.end() == 0;
+            let events = 1 + span.events().len() + usize::from(!unended);
+            layout.event_span.extend(std::iter::repeat_n(span.index() as u32, events));
+            layout.first_event.push(u32::try_from(layout.event_span.len()).expect("fewer than 2^32 events"));
+            layout.unended.push(unended);
+        }
+        layout
+    }
+
+    pub(super) fn start(&self, span: usize) -> u32 {
+        self.first_event[span]
+    }
+
+    pub(super) fn end(&self, span: usize) -> Option<u32> {
+        (!self.unended[span]).then(|| self.first_event[span + 1] - 1)
+    }
+}
+
+/// By vertex: the edges that leave it, and those that enter it.
+pub(super) fn both_ways(vertices: usize, edges: impl Iterator<Item = Edge> + Clone) -> [Edges; 2] {
+    let forward = Lists::new(vertices, edges.clone().map(|(from, to, kind)| (from, (to, kind))));
+    [forward, Lists::new(vertices, edges.map(|(from, to, kind)| (to, (from, kind))))]
+}
+
+/// By span: its process, identified by service, instance and host.
+fn processes(store: &SpanStore) -> (Vec<u32>, usize) {
+    let mut numbers: HashMap<[Sym; 3], u32> = HashMap::new();
+    let of_resource: Vec<u32> = store
+        .resources()
+        .iter()
+        .map(|resource| {
+            let next = numbers.len() as u32;
+            *numbers.entry([resource.service, resource.instance, resource.host]).or_insert(next)
+        })
+        .collect();
+    (store.iter().map(|span| of_resource[span.resource_id().index()]).collect(), numbers.len())
+}

@@ -1,0 +1,180 @@
+//! Judges spans while they arrive: one thread for each check of operations, and one that analyzes traces.
+//!
+//! They call the pipeline of `causet check` and `causet analyze`. Receiving and storing never waits for them: at high
+//! rates, only a share of the traces is analyzed, and if a thread still falls behind, spans are omitted and counted. The
+//! thread is told, because missing spans must not look like a fault.
+
+mod consistency;
+mod corrections;
+mod follow;
+mod homes;
+mod object;
+mod operation;
+mod traffic;
+
+use super::CollectOptions;
+use super::counters::Counters;
+use crate::outcome::Report;
+use crate::pipeline::{Context, Data};
+use crate::store::SpanStore;
+use consistency::Consistency;
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::thread::JoinHandle;
+use std::time::{Duration, Instant};
+use traffic::{LiveTraces, sample};
+
+/// Receives violations and findings as they appear.
+pub type Publish = Arc<dyn Fn(&Report) + Send + Sync>;
+
+/// How often operations are checked after new ones have arrived.
+const CHECK_PERIOD: Duration = Duration::from_millis(100);
+/// How often traces are analyzed, at most.
+const ANALYZE_PERIOD: Duration = Duration::from_secs(1);
+/// At the end, traces are analyzed as if no late span could come any more.
+const END: Duration = Duration::from_secs(24 * 3600);
+/// Bytes of spans that may wait for one of the threads.
+const WAITING: usize = 32 << 20;
+
+/// The threads that judge.
+pub(super) struct Live {
+    checks: Vec<Worker>,
+    traces: Worker,
+    /// Traces are analyzed if their hash is at most this.
+    share: Arc<AtomicU64>,
+    counters: Arc<Counters>,
+}
+
+/// The traces of the last minute, and their analysis.
+#[derive(Clone, Default)]
+pub(super) struct Snapshot {
+    pub data: Arc<Data>,
+    pub report: Report,
+}
+
+/// What a thread has to do.
+enum Task<'a> {
+    Add(&'a SpanStore),
+    /// Some spans were omitted.
+    Miss,
+    Judge,
+    /// For the last time.
+    End,
+}
+
+struct Worker {
+    sender: Sender<Arc<SpanStore>>,
+    /// Bytes of spans that were sent and not yet received.
+    waiting: Arc<AtomicUsize>,
+    has_missed: Arc<AtomicBool>,
+    thread: JoinHandle<()>,
+}
+
+impl Live {
+    /// Starts to judge. `latest` gets the analysis of the traces.
+    pub(super) fn start(
+        options: &CollectOptions,
+        counters: &Arc<Counters>,
+        publish: &Publish,
+        latest: &Arc<Mutex<Snapshot>>,
+    ) -> Self {
+        // What was received is judged even if the collector is to stop.
+        let context = Context::default();
+        let check = |check| {
+            let mut operations = Consistency::new(check, options.delay, counters, Instant::now());
+            let (publish, context) = (Arc::clone(publish), context.clone());
+            Worker::start(CHECK_PERIOD, move |task, now| match task {
+                Task::Add(spans) => operations.add(spans, now),
+                Task::Miss => operations.miss(now),
+                // Spans that exporters still hold could explain what can't be judged yet.
+                Task::Judge | Task::End => operations.judge(now, &context).iter().for_each(|report| publish(report)),
+            })
+        };
+        let checks = options.checks.iter().map(check).collect();
+        let share = Arc::new(AtomicU64::new(u64::MAX));
+        let mut traces = LiveTraces::new(options, counters, &share);
+        let (publish, shown) = (Arc::clone(publish), Arc::clone(latest));
+        let traces = Worker::start(ANALYZE_PERIOD, move |task, now| match task {
+            Task::Add(spans) => traces.add(spans, now),
+            Task::Miss => traces.miss(now),
+            Task::Judge | Task::End => {
+                let now = if matches!(task, Task::End) { now + END } else { now };
+                let Some((snapshot, news)) = traces.judge(now, &context) else { return };
+                news.iter().for_each(|news| publish(news));
+                *shown.lock().unwrap_or_else(PoisonError::into_inner) = snapshot;
+            }
+        });
+        Self { checks, traces, share, counters: Arc::clone(counters) }
+    }
+
+    /// Judges spans soon.
+    pub(super) fn add(&self, spans: SpanStore) {
+        let spans = Arc::new(spans);
+        for check in &self.checks {
+            check.send(&spans, &self.counters);
+        }
+        let sample = sample(&spans, self.share.load(Ordering::Relaxed));
+        Counters::add(&self.counters.unanalyzed_spans, (spans.len() - sample.len()) as u64);
+        if !sample.is_empty() {
+            self.traces.send(&sample, &self.counters);
+        }
+    }
+
+    /// Judges what has arrived, and ends.
+    pub(super) fn close(self) {
+        for Worker { sender, thread, .. } in self.checks.into_iter().chain([self.traces]) {
+            drop(sender);
+            let _ = thread.join();
+        }
+    }
+}
+
+impl Worker {
+    /// Calls `work` with spans as they arrive, and when it is time to judge.
+    fn start(period: Duration, mut work: impl FnMut(Task<'_>, Instant) + Send + 'static) -> Self {
+        let (sender, arriving): (_, Receiver<Arc<SpanStore>>) = channel();
+        let (waiting, has_missed) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicBool::new(false)));
+        let (left, missed) = (Arc::clone(&waiting), Arc::clone(&has_missed));
+        let thread = std::thread::spawn(move || {
+            let mut next = Instant::now() + period;
+            loop {
+                let arrived = arriving.recv_timeout(next.saturating_duration_since(Instant::now()));
+                if missed.swap(false, Ordering::Relaxed) {
+                    work(Task::Miss, Instant::now());
+                }
+                let is_over = match arrived {
+                    Ok(spans) => {
+                        work(Task::Add(&spans), Instant::now());
+                        left.fetch_sub(spans.size(), Ordering::Relaxed);
+                        false
+                    }
+                    Err(RecvTimeoutError::Timeout) => false,
+                    Err(RecvTimeoutError::Disconnected) => true,
+                };
+                let begin = Instant::now();
+                if begin >= next || is_over {
+                    work(if is_over { Task::End } else { Task::Judge }, begin);
+                    // At most a quarter of the time is spent on judging.
+                    next = Instant::now() + period.max(begin.elapsed() * 3);
+                }
+                if is_over {
+                    return;
+                }
+            }
+        });
+        Self { sender, waiting, has_missed, thread }
+    }
+
+    /// Sends spans to the thread, unless too many are waiting.
+    fn send(&self, spans: &Arc<SpanStore>, counters: &Counters) {
+        if self.waiting.fetch_add(spans.size(), Ordering::Relaxed) > WAITING {
+            self.waiting.fetch_sub(spans.size(), Ordering::Relaxed);
+            self.has_missed.store(true, Ordering::Relaxed);
+            Counters::add(&counters.unjudged_spans, spans.len() as u64);
+        } else {
+            // A thread that ended has no work left.
+            let _ = self.sender.send(Arc::clone(spans));
+        }
+    }
+}

@@ -1,0 +1,290 @@
+//! Several collectors that share the load: which of them store a span, and how many must have it.
+//!
+//! Every instance has the same list of instances and computes the same owners, so that nothing has to be agreed upon. Spans
+//! of others are forwarded over OTLP/HTTP, or refused. A request is acknowledged when a quorum of owners has stored it.
+
+use super::body::Held;
+use super::peer::Peer;
+use super::protocol::{Failure, Refusal};
+use super::refusals::Refusals;
+use crate::collect::storage::segments::Segments;
+use crate::formats::export_request::encode;
+use crate::store::{SpanStore, StoredSpan};
+use hyper::body::Bytes;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use tokio::task::JoinSet;
+use tokio_rustls::TlsConnector;
+
+/// In forwarded requests: the position of the receiver among the owners. Such requests are not forwarded again.
+pub(crate) const RANK: &str = "x-causet-rank";
+/// Spans that start within the same hour have the same owners.
+const HOUR: u64 = 3_600_000_000_000;
+
+/// What the owners of a span depend on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Route {
+    /// The trace id.
+    TraceId,
+    /// The name of the service.
+    Service,
+    /// The hour in which it starts.
+    Time,
+    /// The trace id, in a way that moves few traces when an instance is added.
+    ConsistentHash,
+}
+
+/// What is promised about reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ClusterConsistency {
+    /// A majority of the owners has every acknowledged span.
+    Strong,
+    /// Some owner has it.
+    Eventual,
+}
+
+/// Several collectors that share the load.
+#[derive(Clone, Debug)]
+pub struct ClusterOptions {
+    /// Host and port for OTLP/HTTP of every instance, in the same order on each.
+    pub peers: Vec<String>,
+    /// This instance, as it is called in `peers`.
+    pub own: String,
+    /// What the owners of a span depend on.
+    pub route: Route,
+    /// How many instances store each span.
+    pub replicas: usize,
+    /// How many must have stored it before it is acknowledged.
+    pub quorum: usize,
+    /// What a reader of any instance sees.
+    pub consistency: ClusterConsistency,
+    /// Whether spans of other instances are refused instead of forwarded.
+    pub refuses: bool,
+}
+
+impl ClusterOptions {
+    /// Finds settings that contradict each other.
+    ///
+    /// # Errors
+    /// What is wrong, and what would be right.
+    pub fn validate(&self) -> Result<(), String> {
+        let Self { peers, own, replicas, quorum, consistency, .. } = self;
+        let instances = peers.len();
+        let majority = replicas / 2 + 1;
+        if !peers.contains(own) {
+            return Err(format!("this instance, {own}, is not among the peers {}", peers.join(", ")));
+        }
+        if peers.iter().any(|peer| peers.iter().filter(|other| *other == peer).count() > 1) {
+            return Err("an instance is among the peers twice".to_owned());
+        }
+        if !(1..=instances).contains(replicas) {
+            return Err(format!("a replication factor of {replicas} is impossible with {instances} instances"));
+        }
+        if quorum > replicas {
+            return Err(format!(
+                "a quorum of {quorum} is above the replication factor of {replicas}: nothing would ever be acknowledged"
+            ));
+        }
+        if *quorum == 0 {
+            return Err("a quorum of 0 would acknowledge traces that nobody has stored".to_owned());
+        }
+        if *consistency == ClusterConsistency::Strong && *quorum < majority {
+            return Err(format!(
+                "strong consistency needs a majority: a quorum of at least {majority} with a replication factor of \
+                 {replicas}, not {quorum}"
+            ));
+        }
+        Ok(())
+    }
+
+    /// The instances that store a span, by position; the first one also judges it.
+    fn owners(&self, span: StoredSpan<'_>, service: &str) -> Vec<usize> {
+        let (count, trace) = (self.peers.len(), mix(span.trace_id() as u64 ^ (span.trace_id() >> 64) as u64));
+        let first = match self.route {
+            Route::TraceId => trace,
+            Route::Service => text_hash(service),
+            Route::Time => span.start() / HOUR,
+            Route::ConsistentHash => {
+                // The instances with the highest scores: without one of them, all others keep their order.
+                let mut all: Vec<usize> = (0..count).collect();
+                all.sort_by_key(|peer| Reverse(mix(trace ^ text_hash(&self.peers[*peer]))));
+                all.truncate(self.replicas);
+                return all;
+            }
+        };
+        (0..self.replicas).map(|next| ((first % count as u64) as usize + next) % count).collect()
+    }
+}
+
+/// Spreads the bits of a number. The same on every instance and in every version.
+pub(crate) fn mix(number: u64) -> u64 {
+    let mixed = number.wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    let mixed = (mixed ^ (mixed >> 32)).wrapping_mul(0xd6e8_feb8_6659_fd93);
+    mixed ^ (mixed >> 32)
+}
+
+pub(crate) fn text_hash(text: &str) -> u64 {
+    text.bytes().fold(0, |hash, byte| mix(hash ^ u64::from(byte)))
+}
+
+/// The instances, as this one sees them.
+pub(crate) struct Cluster {
+    options: ClusterOptions,
+    peers: Vec<Arc<Peer>>,
+    own: usize,
+    refusals: Arc<Refusals>,
+}
+
+/// What became of the spans of a request.
+pub(crate) struct Routed {
+    /// The spans that this instance has stored and judges, also if the request failed afterwards.
+    pub judged: SpanStore,
+    /// Spans that belong to other instances and were refused.
+    pub refused: u64,
+    /// Where they belong.
+    pub reason: Option<String>,
+    /// Why the request is not acknowledged.
+    pub failure: Option<Failure>,
+}
+
+impl Cluster {
+    pub(crate) fn new(
+        options: &ClusterOptions,
+        token: Option<&str>,
+        tls: Option<&TlsConnector>,
+        refusals: &Arc<Refusals>,
+    ) -> Result<Self, String> {
+        options.validate()?;
+        Ok(Self {
+            peers: options.peers.iter().map(|address| Arc::new(Peer::new(address, token, tls.cloned()))).collect(),
+            own: options.peers.iter().position(|peer| *peer == options.own).unwrap_or_default(),
+            options: options.clone(),
+            refusals: Arc::clone(refusals),
+        })
+    }
+
+    /// Stores each span on its owners. `held` has room for the spans and for one message with them.
+    pub(crate) async fn store(&self, spans: &SpanStore, segments: Option<&Segments>, held: &Held) -> Routed {
+        let mut groups: BTreeMap<Vec<usize>, Vec<bool>> = BTreeMap::new();
+        for span in spans.iter() {
+            let owners = self.options.owners(span, spans.text(span.service()));
+            groups.entry(owners).or_insert_with(|| vec![false; spans.len()])[span.index()] = true;
+        }
+        let mut routed = Routed { judged: SpanStore::default(), refused: 0, reason: None, failure: None };
+        let mut judged = vec![false; spans.len()];
+        for (owners, keep) in groups {
+            if self.options.refuses && !owners.contains(&self.own) {
+                routed.refused += keep.iter().filter(|kept| **kept).count() as u64;
+                routed.reason = Some(format!("some spans belong to {}", self.options.peers[owners[0]]));
+                continue;
+            }
+            let message = Bytes::from(encode(&spans.select(&keep)));
+            let (is_stored_here, result) = self.replicate(&owners, &message, segments, held).await;
+            if owners[0] == self.own && (is_stored_here || result.is_ok()) {
+                judged.iter_mut().zip(&keep).for_each(|(judged, kept)| *judged |= kept);
+            }
+            if let Err(failure) = result {
+                routed.failure = Some(failure);
+                break;
+            }
+        }
+        routed.judged = spans.select(&judged);
+        routed
+    }
+
+    /// Returns when enough of the owners have stored a message; the others go on. Also says whether this instance has it.
+    async fn replicate(
+        &self,
+        owners: &[usize],
+        message: &Bytes,
+        segments: Option<&Segments>,
+        held: &Held,
+    ) -> (bool, Result<(), Failure>) {
+        let mut writes = JoinSet::new();
+        for (rank, owner) in owners.iter().enumerate().filter(|(_, owner)| **owner != self.own) {
+            let (peer, message, refusals) =
+                (Arc::clone(&self.peers[*owner]), message.clone(), Arc::clone(&self.refusals));
+            writes.spawn(async move {
+                let log = |failure: &Failure| refusals.log("peer", &format!("can't forward to {}", failure.message));
+                peer.send(message, rank).await.inspect_err(log)
+            });
+        }
+        let own = match segments {
+            _ if !owners.contains(&self.own) => None,
+            Some(segments) => Some(segments.store(message.clone(), held.another()).await),
+            None => Some(Ok(())),
+        };
+        let is_stored_here = matches!(own, Some(Ok(())));
+        let (mut stored, mut failures) = (usize::from(is_stored_here), Vec::from_iter(own.and_then(Result::err)));
+        let quorum = self.options.quorum;
+        while stored < quorum {
+            match writes.join_next().await {
+                Some(Ok(Ok(()))) => stored += 1,
+                Some(Ok(Err(failure))) => failures.push(failure),
+                Some(Err(_)) => {}
+                None => {
+                    let never = failures.iter().filter(|failure| failure.refusal == Refusal::TooLarge).count();
+                    let refusal = if owners.len() - never < quorum { Refusal::TooLarge } else { Refusal::Unavailable };
+                    let last = failures.pop().map(|failure| failure.message).unwrap_or_default();
+                    return (
+                        is_stored_here,
+                        Err(refusal.because(format!("stored {stored} of {quorum} times: {last}"))),
+                    );
+                }
+            }
+        }
+        writes.detach_all();
+        (is_stored_here, Ok(()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::store::{NewSpan, StoreBuilder};
+
+    fn options(instances: usize, route: Route) -> ClusterOptions {
+        let peers: Vec<String> = (0..instances).map(|at| format!("collector-{at}:4318")).collect();
+        let own = peers[0].clone();
+        let consistency = ClusterConsistency::Strong;
+        ClusterOptions { peers, own, route, replicas: 2, quorum: 2, consistency, refuses: false }
+    }
+
+    #[test]
+    fn contradictions_are_errors_that_say_what_is_wrong() {
+        for (replicas, quorum, consistency, error) in [
+            (3, 2, ClusterConsistency::Strong, None),
+            (3, 1, ClusterConsistency::Eventual, None),
+            (2, 3, ClusterConsistency::Eventual, Some("a quorum of 3 is above the replication factor of 2")),
+            (3, 1, ClusterConsistency::Strong, Some("a quorum of at least 2 with a replication factor of 3, not 1")),
+            (4, 2, ClusterConsistency::Strong, Some("a replication factor of 4 is impossible with 3 instances")),
+            (3, 0, ClusterConsistency::Eventual, Some("a quorum of 0")),
+        ] {
+            let options = ClusterOptions { replicas, quorum, consistency, ..options(3, Route::TraceId) };
+            match (options.validate(), error) {
+                (Ok(()), None) => {}
+                (Err(found), Some(expected)) => assert!(found.contains(expected), "{found}"),
+                (found, expected) => panic!("{found:?}, expected {expected:?}"),
+            }
+        }
+    }
+
+    #[test]
+    fn owners_are_spread_and_few_traces_move_to_a_new_instance() {
+        let mut builder = StoreBuilder::new();
+        for id in 1..=3000 {
+            builder.span(NewSpan { trace_id: id, id: 1, ..NewSpan::default() });
+        }
+        let spans = builder.finish();
+        let first =
+            |options: &ClusterOptions| -> Vec<usize> { spans.iter().map(|span| options.owners(span, "")[0]).collect() };
+        for route in [Route::TraceId, Route::ConsistentHash] {
+            let owners = first(&options(3, route));
+            let counts = [0, 1, 2].map(|peer| owners.iter().filter(|owner| **owner == peer).count());
+            assert!(counts.iter().all(|count| (850..1150).contains(count)), "{route:?} {counts:?}");
+        }
+        let (three, four) = (first(&options(3, Route::ConsistentHash)), first(&options(4, Route::ConsistentHash)));
+        assert!(three.iter().zip(&four).all(|(before, after)| before == after || *after == 3));
+    }
+}

@@ -1,0 +1,374 @@
+//! The write-ahead log: spans are in a segment file before the request is acknowledged.
+//!
+//! `formats/traces/otlp/segment.rs` has the format, which every verb reads. One thread writes everything that has arrived since the last
+//! write at once (group commit). `inventory.rs` recovers the folder after a crash.
+
+use super::archive::Archive;
+use super::inventory::{self, CREATING, Inventory, Temporary};
+use crate::collect::counters::Counters;
+use crate::collect::receive::body::Held;
+use crate::collect::receive::protocol::{Failure, Refusal};
+use crate::formats::traces::otlp::segment::{FileKind, HEADER, StoreName, append_record};
+use crate::pipeline::Context;
+use hyper::body::Bytes;
+use jiff::Timestamp;
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
+use std::thread::JoinHandle;
+use std::time::{Duration, Instant};
+use tokio::sync::oneshot;
+
+/// When a request is acknowledged.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Durability {
+    /// When its spans are in memory: a crash loses the last ones.
+    Memory,
+    /// When the operating system has its spans: they survive a crash of the collector.
+    #[default]
+    Os,
+    /// When its spans are on the disk: they survive a power failure.
+    Disk,
+}
+
+/// The folder that spans are stored in, and for how long.
+#[derive(Clone, Debug)]
+pub struct StoreOptions {
+    /// The folder.
+    pub folder: PathBuf,
+    /// When a request is acknowledged.
+    pub durability: Durability,
+    /// A segment is closed at this size, in bytes, or at a quarter of `keep_bytes`.
+    pub segment_bytes: u64,
+    /// A segment is closed at this age.
+    pub segment_age: Duration,
+    /// Closed segments older than this are deleted.
+    pub keep_age: Option<Duration>,
+    /// The oldest closed segments are deleted above this total size, in bytes.
+    pub keep_bytes: Option<u64>,
+}
+
+impl StoreOptions {
+    /// A folder with the default limits.
+    pub fn new(folder: impl Into<PathBuf>) -> Self {
+        Self {
+            folder: folder.into(),
+            durability: Durability::default(),
+            segment_bytes: 64 << 20,
+            segment_age: Duration::from_secs(15 * 60),
+            keep_age: None,
+            keep_bytes: None,
+        }
+    }
+}
+
+type Reply = oneshot::Sender<Result<(), String>>;
+
+/// A message to be stored.
+struct Entry {
+    message: Bytes,
+    /// The memory that it takes until it is written.
+    held: Held,
+    /// `None` if it was acknowledged from memory.
+    stored: Option<Reply>,
+}
+
+/// What the writing thread is asked to do.
+enum Task {
+    Store(Entry),
+    /// Find out whether a write would succeed.
+    Probe(Reply),
+    Close,
+}
+
+/// Writes messages to segments, in a thread of its own.
+pub(crate) struct Segments {
+    sender: Sender<Task>,
+    thread: JoinHandle<()>,
+    durability: Durability,
+    /// Whether the last write failed.
+    is_failing: Arc<AtomicBool>,
+}
+
+/// Finds out whether spans can be stored.
+pub(crate) struct Readiness(Sender<Task>);
+
+/// Written together at most.
+const BATCH: usize = 8 << 20;
+/// How often the age of a segment is looked at, and how long the result of a probe holds.
+const PERIOD: Duration = Duration::from_millis(250);
+/// A probe writes at least one block.
+const MIN_PROBE_BYTES: usize = 4096;
+/// A disk that takes longer for a probe is not ready.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
+
+impl Segments {
+    /// Opens the folder, and repairs what a crash left.
+    pub(crate) fn open(options: &StoreOptions, counters: &Arc<Counters>, context: &Context) -> Result<Self, String> {
+        // Otherwise, a few segments that are not converted yet would push out everything else.
+        let segment_bytes = options.segment_bytes.min(options.keep_bytes.map_or(u64::MAX, |most| most / 4));
+        let options = &StoreOptions { segment_bytes, ..options.clone() };
+        let folder = &options.folder;
+        let fail = |error: io::Error| format!("{}: {error}", folder.display());
+        if !folder.is_dir() {
+            fs::create_dir_all(folder).map_err(fail)?;
+            // Makes the name of the folder durable. Some file systems can't.
+            let _ = fs::canonicalize(folder).and_then(|path| File::open(path.parent().unwrap_or(&path))?.sync_all());
+        }
+        let lock = OpenOptions::new().append(true).create(true).open(folder.join(".lock")).map_err(fail)?;
+        // Commands that read the folder hold the lock for a moment.
+        let is_free = (0..10).any(|attempt| {
+            std::thread::sleep(Duration::from_millis(5 * attempt));
+            lock.try_lock().is_ok()
+        });
+        if !is_free {
+            return Err(format!("{}: another `causet collect` stores spans in this folder", folder.display()));
+        }
+        let mut inventory = Inventory::of(folder)?;
+        inventory.recover(folder, context);
+        let (sender, tasks) = channel();
+        let is_failing = Arc::new(AtomicBool::new(false));
+        let mut writer = Writer {
+            options: options.clone(),
+            counters: Arc::clone(counters),
+            context: context.clone(),
+            archive: Archive::start(options, inventory, counters, context),
+            current: None,
+            is_failing: Arc::clone(&is_failing),
+            failed_bytes: 0,
+            unwritten: Vec::new(),
+            probed: None,
+            _lock: lock,
+        };
+        let thread = std::thread::spawn(move || writer.run(&tasks));
+        Ok(Self { sender, thread, durability: options.durability, is_failing })
+    }
+
+    /// Stores a message; returns when it is as durable as asked for.
+    pub(crate) async fn store(&self, message: Bytes, held: Held) -> Result<(), Failure> {
+        let (stored, done) = oneshot::channel();
+        // Memory is no promise while nothing leaves it.
+        let waits = self.durability != Durability::Memory || self.is_failing.load(Ordering::Relaxed);
+        let gone = || Refusal::Unavailable.because("the collector is shutting down");
+        self.sender.send(Task::Store(Entry { message, held, stored: waits.then_some(stored) })).map_err(|_| gone())?;
+        if !waits {
+            return Ok(());
+        }
+        done.await.map_err(|_| gone())?.map_err(|reason| Refusal::Unavailable.because(reason))
+    }
+
+    pub(crate) fn readiness(&self) -> Readiness {
+        Readiness(self.sender.clone())
+    }
+
+    /// Writes what is left, and closes the folder.
+    pub(crate) fn close(self) {
+        let _ = self.sender.send(Task::Close);
+        let _ = self.thread.join();
+    }
+}
+
+impl Readiness {
+    /// Tries a write: a collector that is not ready gets no spans that would show when it is again.
+    pub(crate) async fn check(&self) -> Result<(), String> {
+        let (reply, done) = oneshot::channel();
+        let _ = self.0.send(Task::Probe(reply));
+        let result = tokio::time::timeout(PROBE_TIMEOUT, done).await.ok().and_then(Result::ok);
+        result.unwrap_or_else(|| Err("the store does not respond".to_owned()))
+    }
+}
+
+/// The segment that is being written.
+struct Segment {
+    file: File,
+    name: StoreName,
+    /// Bytes of complete records.
+    length: u64,
+    opened: Instant,
+}
+
+struct Writer {
+    options: StoreOptions,
+    counters: Arc<Counters>,
+    context: Context,
+    archive: Archive,
+    current: Option<Segment>,
+    is_failing: Arc<AtomicBool>,
+    /// The size of the last write if it failed, otherwise 0.
+    failed_bytes: usize,
+    /// Messages that were acknowledged from memory, and wait for the disk to recover.
+    unwritten: Vec<Entry>,
+    /// The last probe.
+    probed: Option<(Instant, Result<(), String>)>,
+    /// Keeps other collectors out of the folder.
+    _lock: File,
+}
+
+impl Writer {
+    fn run(&mut self, tasks: &Receiver<Task>) {
+        let mut is_closing = false;
+        while !is_closing {
+            let first = tasks.recv_timeout(PERIOD);
+            is_closing = matches!(first, Err(RecvTimeoutError::Disconnected));
+            let (mut batch, mut probes, mut bytes) = (std::mem::take(&mut self.unwritten), Vec::new(), 0);
+            for task in first.into_iter().chain(tasks.try_iter()) {
+                match task {
+                    Task::Store(entry) => {
+                        bytes += entry.message.len();
+                        batch.push(entry);
+                    }
+                    Task::Probe(reply) => probes.push(reply),
+                    Task::Close => is_closing = true,
+                }
+                if bytes >= BATCH {
+                    break;
+                }
+            }
+            if !batch.is_empty() {
+                self.commit(batch);
+            }
+            let options = &self.options;
+            let is_done = |segment: &Segment| {
+                segment.length >= options.segment_bytes || segment.opened.elapsed() >= options.segment_age
+            };
+            if self.current.as_ref().is_some_and(is_done) {
+                self.finish_segment();
+            }
+            probes.into_iter().for_each(|reply| drop(reply.send(self.probe())));
+        }
+        if !self.unwritten.is_empty() {
+            Counters::add(&self.counters.lost_requests, self.unwritten.len() as u64);
+            let lost = self.unwritten.len();
+            self.context
+                .warn(&format!("{lost} of the requests that were acknowledged from memory could not be stored"));
+        }
+        self.finish_segment();
+        self.archive.close();
+    }
+
+    fn finish_segment(&mut self) {
+        if let Some(segment) = self.current.take() {
+            // The archive can read what the operating system has; a failure here loses no more than `os` promises.
+            let _ = segment.file.sync_data();
+            self.archive.add(segment.name);
+        }
+    }
+
+    /// Writes a batch and answers its senders.
+    fn commit(&mut self, batch: Vec<Entry>) {
+        let size = batch.iter().map(|entry| HEADER + entry.message.len()).sum();
+        let result = self.write(&batch, size);
+        match &result {
+            Ok(()) if self.failed_bytes > 0 => self.context.note("spans can be stored again"),
+            Err(error) if self.failed_bytes == 0 => {
+                let folder = self.options.folder.display();
+                self.context
+                    .warn(&format!("can't store spans in {folder}: {error}; senders are asked to try again later"));
+            }
+            _ => {}
+        }
+        self.failed_bytes = if result.is_ok() { 0 } else { size };
+        self.is_failing.store(result.is_err(), Ordering::Relaxed);
+        self.probed = result.is_ok().then(|| (Instant::now(), Ok(())));
+        Counters::add(&self.counters.commits, 1);
+        let result = result.map_err(|error| format!("can't store spans: {error}"));
+        for entry in batch {
+            match entry {
+                Entry { stored: Some(stored), held, .. } => {
+                    drop(held);
+                    let _ = stored.send(result.clone());
+                }
+                _ if result.is_err() => self.unwritten.push(entry),
+                _ => {}
+            }
+        }
+    }
+
+    fn write(&mut self, batch: &[Entry], size: usize) -> io::Result<()> {
+        let mut segment = match self.current.take() {
+            Some(segment) => segment,
+            None => Segment::create(&self.options.folder)?,
+        };
+        let mut bytes = Vec::with_capacity(size);
+        batch.iter().for_each(|entry| append_record(&mut bytes, segment.name.time, &entry.message));
+        let written = segment.file.write_all(&bytes).and_then(|()| match self.options.durability {
+            Durability::Disk => segment.file.sync_data(),
+            _ => Ok(()),
+        });
+        if segment.is_deleted() {
+            return Err(io::Error::new(io::ErrorKind::NotFound, format!("{} was deleted", segment.name.file_name())));
+        }
+        if written.is_ok() {
+            segment.length += bytes.len() as u64;
+            Counters::add(&self.counters.stored_bytes, bytes.len() as u64);
+            self.current = Some(segment);
+            return Ok(());
+        }
+        // Part of the batch may be in the file. Without it, the next record follows the last complete one.
+        match segment.file.set_len(segment.length) {
+            Ok(()) => self.current = Some(segment),
+            Err(_) => self.archive.add(segment.name),
+        }
+        written
+    }
+
+    /// Repeats the write that failed, or a small one, in a file of its own: readers of the segment would see it.
+    fn probe(&mut self) -> Result<(), String> {
+        if let Some((_, result)) = self.probed.as_ref().filter(|(time, _)| time.elapsed() < PERIOD) {
+            return result.clone();
+        }
+        let written = Temporary::create(&self.options.folder, CREATING).and_then(|mut probe| {
+            // A limit on the size of files depends on the position. The gap takes no space.
+            let segment = self.current.as_ref().filter(|_| self.failed_bytes > 0);
+            probe.file.set_len(segment.map_or(0, |segment| segment.length))?;
+            probe.file.write_all(&vec![0; self.failed_bytes.clamp(MIN_PROBE_BYTES, BATCH)])
+        });
+        let result = written.map_err(|error| format!("can't store spans: {error}"));
+        self.probed = Some((Instant::now(), result.clone()));
+        result
+    }
+}
+
+impl Segment {
+    /// Whether somebody deleted the file. What is written to it would be lost.
+    fn is_deleted(&self) -> bool {
+        #[cfg(unix)]
+        return self.file.metadata().is_ok_and(|about| std::os::unix::fs::MetadataExt::nlink(&about) == 0);
+        #[cfg(not(unix))]
+        return false;
+    }
+
+    /// A new file, named by the time. Its name follows that of the latest file, also if the clock was set back: the order of
+    /// the names tells which files are the oldest. It appears with its first record, which proves whose it is.
+    fn create(folder: &Path) -> io::Result<Self> {
+        let times = fs::read_dir(folder)?.filter_map(|entry| Some(StoreName::of(&entry.ok()?.path())?.time));
+        // A file at the end of the calendar must not use up the names.
+        let latest = times.filter(|time| *time < Timestamp::MAX.as_millisecond() / 2).max().unwrap_or(0);
+        let mut name = StoreName { time: Timestamp::now().as_millisecond().max(latest + 1), kind: FileKind::Segment };
+        while inventory::is_taken(folder, name) || inventory::is_taken(folder, name.with(FileKind::Parquet)) {
+            name.time += 1;
+        }
+        let mut first = Vec::new();
+        append_record(&mut first, name.time, &[]);
+        let file = Temporary::create(folder, CREATING)?.publish(&first, &folder.join(name.file_name()))?;
+        Ok(Self { file, name, length: first.len() as u64, opened: Instant::now() })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_are_in_order_after_the_clock_was_set_back() {
+        let folder = std::env::temp_dir().join(format!("causet-names-{}", std::process::id()));
+        fs::create_dir_all(&folder).unwrap();
+        fs::write(folder.join("traces-2999-12-31T23-59-59.999.parquet"), "").unwrap();
+        let names = [0; 2].map(|_| Segment::create(&folder).unwrap().name.file_name());
+        fs::remove_dir_all(&folder).unwrap();
+        assert_eq!(names, ["000", "001"].map(|end| format!("traces-3000-01-01T00-00-00.{end}.otlp")));
+    }
+}

@@ -1,0 +1,87 @@
+//! `slow-follower`: a node that acknowledges entries much later than the others.
+
+use super::{Cluster, Deed};
+use crate::detect::prelude::*;
+use crate::outcome::fingerprint;
+use crate::statistics::{Histogram, grouped};
+use crate::store::Sym;
+use std::collections::BTreeMap;
+
+/// The detector.
+pub(crate) const DETECTOR: Detector = Detector {
+    entry: Entry::documented("slow-follower", include_str!("../docs/slow-follower.md")),
+    thresholds: &[
+        threshold("least-entries", 20.0, "entries", "Minimum number of acknowledgments by the node"),
+        threshold(
+            "least-delay",
+            100.0,
+            "ms",
+            "Minimum median time from the first node's acknowledgment of an entry to that of the node",
+        ),
+        threshold("factor", 5.0, "times", "Minimum multiple of the median time of the fastest other node"),
+        threshold("high-delay", 1000.0, "ms", "Minimum median time for severity high"),
+    ],
+    tally,
+    reference: None,
+    judge,
+};
+
+/// How much later than the first node each node acknowledged an entry, by the clock of the leader.
+fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
+    let mut tally = Tally::default();
+    for cluster in &view.clusters {
+        for (node, delays) in grouped(delays(cluster).into_iter()) {
+            let mut durations = Histogram::default();
+            delays.iter().for_each(|(_, delay)| durations.add(*delay, 0));
+            let longest_first = |(span, delay): &(u32, u64)| (-(*delay as i64), *span);
+            let found = Examples::new(view.store, delays.iter().map(longest_first));
+            let counts = Counts { calls: found.count, found, durations, ..Counts::default() };
+            tally.add(named(view.store, &[cluster.service, node]), counts);
+        }
+    }
+    tally
+}
+
+fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
+    let median = |counts: &Counts| counts.durations.quantile(0.5).unwrap_or(0) as f64 / 1e6;
+    let slow = |([service, node, ..], counts): (&[String; 4], &Counts)| {
+        let is_other = |other: &&[String; 4]| other[0] == *service && other[1] != *node;
+        let others = tally.0.iter().filter(|(key, _)| is_other(key)).map(|(_, counts)| median(counts));
+        // Several nodes may be slow, but not the fastest ones.
+        let (delay, others) = (median(counts), others.min_by(f64::total_cmp)?);
+        let is_slow = counts.calls as f64 >= thresholds.get("least-entries")
+            && delay >= thresholds.get("least-delay")
+            && delay >= thresholds.get("factor") * others;
+        let title =
+            format!("{node} acknowledges entries {} after the first node (median)", duration((delay * 1e6) as u64),);
+        let severity = if delay >= thresholds.get("high-delay") { Severity::High } else { Severity::Medium };
+        let evidence = vec![
+            Evidence { baseline: Some(others), ..evidence("delay-median", delay, "ms") },
+            evidence("acknowledgments", counts.calls as f64, "entries"),
+        ];
+        let found = of_service(&DETECTOR, service, counts, (severity, title, evidence));
+        is_slow.then(|| Finding { fingerprint: fingerprint(&["slow-follower", service, node]), ..found })
+    };
+    tally.0.iter().filter_map(slow).collect()
+}
+
+/// For each acknowledgment of a new entry: the node, the span, and the time since the first node had acknowledged the
+/// entry to the same leader.
+fn delays(cluster: &Cluster) -> Vec<(Sym, (u32, u64))> {
+    let mut delays = Vec::new();
+    for (_, acts) in grouped(cluster.of(Deed::Acknowledged).map(|act| (act.node, act))) {
+        // When the first node acknowledged an entry; and the last entry that each node has acknowledged.
+        let mut first: BTreeMap<u64, u64> = BTreeMap::new();
+        let mut reached: BTreeMap<Sym, u64> = BTreeMap::new();
+        for act in acts {
+            let (index, of_node) = (act.index.unwrap_or(0), reached.entry(act.other).or_insert(0));
+            if index > *of_node {
+                *of_node = index;
+                let known = first.range(index..).next().map(|(_, time)| *time);
+                let since = known.unwrap_or_else(|| *first.entry(index).or_insert(act.time));
+                delays.push((act.other, (act.span, act.time - since)));
+            }
+        }
+    }
+    delays
+}

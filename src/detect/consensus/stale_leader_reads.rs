@@ -1,0 +1,104 @@
+//! `stale-leader-reads`: reads that a node answered as the leader although another node had been elected.
+
+use super::{Cluster, Deed};
+use crate::detect::prelude::*;
+use crate::statistics::grouped;
+use crate::store::{Any, StatusCode, StoredSpan, Sym};
+
+/// The detector.
+pub(crate) const DETECTOR: Detector = Detector {
+    entry: Entry::documented("stale-leader-reads", include_str!("../docs/stale-leader-reads.md")),
+    thresholds: &[
+        threshold("least-reads", 1.0, "reads", "Minimum number of such reads"),
+        threshold(
+            "least-time",
+            100.0,
+            "ms",
+            "Minimum time between the election of the other node and the read, by their clocks",
+        ),
+    ],
+    tally,
+    reference: None,
+    judge,
+};
+
+fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
+    let least = (thresholds.get("least-time") * 1e6) as u64;
+    let mut tally = Tally::default();
+    let Some(function) = view.store.key("causet.op.f") else { return tally };
+    for cluster in &view.clusters {
+        let stale = stale_leads(cluster, least);
+        if stale.is_empty() {
+            continue;
+        }
+        let seen = |span: StoredSpan<'_>| {
+            let answer = answer(view, span, function).filter(|answer| answer.service() == cluster.service)?;
+            let (node, time) = (answer.resource().instance, answer.start());
+            let lead = stale.iter().find(|lead| lead.node == node && (lead.from..lead.to).contains(&time))?;
+            Some((node, (answer.index() as u32, time - lead.from + least)))
+        };
+        for (node, reads) in grouped(view.store.iter().filter_map(seen)) {
+            let found = Examples::new(view.store, reads.iter().map(|(span, _)| (0, *span)));
+            let latest = reads.iter().map(|(_, late)| *late as i64).max();
+            let counts = Counts { calls: found.count, found, peaks: [latest, None, None, None], ..Counts::default() };
+            tally.add(named(view.store, &[cluster.service, node]), counts);
+        }
+    }
+    tally
+}
+
+fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
+    let stale = |([service, node, ..], counts): (&[String; 4], &Counts)| {
+        let late = u64::try_from(counts.peaks[0]?).ok()?;
+        let title = format!(
+            "{node} answered {} as the leader up to {} after another node had been elected",
+            counted(counts.calls, "read"),
+            duration(late)
+        );
+        let evidence =
+            vec![evidence("reads", counts.calls as f64, "spans"), evidence("latest", late as f64 / 1e6, "ms")];
+        (counts.calls as f64 >= thresholds.get("least-reads"))
+            .then(|| of_service(&DETECTOR, service, counts, (Severity::High, title, evidence)))
+    };
+    tally.0.iter().filter_map(stale).collect()
+}
+
+/// The time in which a node still acted as the leader although another one had been elected.
+struct StaleLead {
+    node: Sym,
+    from: u64,
+    to: u64,
+}
+
+fn stale_leads(cluster: &Cluster, least: u64) -> Vec<StaleLead> {
+    let mut stale = Vec::new();
+    for (at, act) in cluster.acts.iter().enumerate().filter(|(_, act)| act.deed == Deed::Elected) {
+        let later = &cluster.acts[at + 1..];
+        let end = later.iter().find(|end| end.node == act.node && matches!(end.deed, Deed::Deposed | Deed::Elected));
+        let successor = later.iter().find(|next| next.deed == Deed::Elected && next.node != act.node);
+        let from = successor.map_or(u64::MAX, |next| next.time.saturating_add(least));
+        let to = end.map_or(u64::MAX, |end| end.time);
+        if from < to {
+            stale.push(StaleLead { node: act.node, from, to });
+        }
+    }
+    stale
+}
+
+/// The functions of operations that only read.
+const READS: [&str; 2] = ["get", "read"];
+
+/// The span in which a server answered a successful read: the last one that the client called.
+fn answer<'a>(view: &View<'a>, read: StoredSpan<'_>, function: Sym) -> Option<StoredSpan<'a>> {
+    let store = view.store;
+    let Some(Any::Str(function)) = read.attribute(function) else { return None };
+    if !READS.contains(&store.text(function)) || read.status() == StatusCode::Error || read.end() == 0 {
+        return None;
+    }
+    let mut at = read.index();
+    while store.span(at).service() == read.service() {
+        let children = view.graph.family().children(at).iter();
+        at = children.copied().max_by_key(|&child| (store.span(child as usize).start(), child))? as usize;
+    }
+    Some(store.span(at))
+}

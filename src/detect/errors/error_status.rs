@@ -1,0 +1,162 @@
+//! `error-status`: operations whose calls fail, and where those errors began.
+
+use crate::causal::span_ref;
+use crate::detect::prelude::*;
+use crate::store::StatusCode;
+
+/// The detector.
+pub(crate) const DETECTOR: Detector = Detector {
+    entry: Entry::documented("error-status", include_str!("../docs/error-status.md")),
+    thresholds: &[
+        threshold("medium-share", 0.05, "ratio", "Minimum share of failed calls for severity medium"),
+        threshold("high-share", 0.5, "ratio", "Minimum share of failed calls for severity high"),
+        threshold("critical-share", 0.9, "ratio", "Minimum share of failed calls for severity critical"),
+        threshold("critical-calls", 20.0, "calls", "Minimum number of calls for severity critical"),
+    ],
+    tally,
+    reference: None,
+    judge,
+};
+
+/// Index in [`Counts::sums`] of errors that were not caused by a failed child.
+const ORIGINS: usize = 0;
+/// Name of this number in the evidence.
+pub(crate) const ORIGINS_NAME: &str = "errors-that-began-here";
+
+/// Maximum depth to which an error is followed. Real traces are less deep; the limit avoids quadratic time on
+/// artificial ones.
+const DEEPEST: usize = 1000;
+
+fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
+    let (store, family) = (view.store, view.graph.family());
+    let failed = |span: &u32| store.span(*span as usize).status() == StatusCode::Error;
+    let failed_child = |span: &usize| family.children(*span).iter().find(|child| failed(child)).map(|&at| at as usize);
+    let note = |span| {
+        let path: Vec<usize> = std::iter::successors(Some(span), failed_child).take(DEEPEST).collect();
+        // Use the message of the error that caused the others, because it is the most specific.
+        let messages = path.iter().rev().map(|&span| store.text(store.span(span).status_message()));
+        let text = messages.into_iter().find(|text| !text.is_empty()).unwrap_or_default().to_owned();
+        Note { text, cause: path[1..].last().map(|&origin| span_ref(store, origin)) }
+    };
+    let caused = |span: u32| family.children(span as usize).iter().any(failed);
+    let errors = (0..store.len() as u32).filter(failed).map(|span| (span, caused(span)));
+    Tally::by_operation(view, errors, |errors| {
+        let origins = errors.iter().filter(|(_, caused)| !caused).count() as u64;
+        // Prefer an example in which the error began.
+        let found = Examples::noted(store, errors.iter().map(|(span, caused)| (i64::from(*caused), *span)), note);
+        Counts { found, sums: [origins, 0, 0], ..Counts::default() }
+    })
+}
+
+fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
+    of_operations(&DETECTOR, tally, |_, counts| {
+        let Counts { calls, found, sums, .. } = counts;
+        let (message, errors, origins) = (&found.spans.first()?.note.text, found.count, sums[ORIGINS]);
+        let share = errors as f64 / *calls as f64;
+        let whole = severity(share, *calls, thresholds);
+        let mut title = some_of(errors, *calls, "call") + " failed";
+        if origins == 0 {
+            title += ", all caused by failed downstream calls";
+        } else if origins < errors {
+            title += &format!(", {} of them caused by failed downstream calls", errors - origins);
+        }
+        if !message.is_empty() {
+            title += &format!(": {message}");
+        }
+        let evidence = vec![
+            evidence("errors", errors as f64, "spans"),
+            evidence("calls", *calls as f64, "spans"),
+            evidence("error-share", share, "ratio"),
+            evidence(ORIGINS_NAME, origins as f64, "spans"),
+        ];
+        Some((if origins == 0 { lower(whole) } else { whole }, title, evidence))
+    })
+}
+
+fn severity(share: f64, calls: u64, thresholds: &Thresholds) -> Severity {
+    if share >= thresholds.get("critical-share") && calls as f64 >= thresholds.get("critical-calls") {
+        return Severity::Critical;
+    }
+    by_share(share, thresholds)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::detect::found_by;
+    use crate::store::{NewSpan, StoreBuilder};
+
+    #[test]
+    fn severity_follows_the_share() {
+        for (calls, errors, severity) in [
+            (1, 1, Severity::High),
+            (2, 1, Severity::High),
+            (20, 1, Severity::Medium),
+            (100, 1, Severity::Low),
+            (20, 18, Severity::Critical),
+        ] {
+            let mut builder = StoreBuilder::new();
+            for id in 1..=calls {
+                let status_code = if id <= errors { 2 } else { 0 };
+                builder.span(NewSpan { trace_id: 1, id, status_code, ..NewSpan::default() });
+            }
+            let found = found_by(&DETECTOR, &builder.finish());
+            assert_eq!(found.iter().map(|finding| finding.severity).collect::<Vec<_>>(), [severity], "of {calls}");
+        }
+    }
+
+    /// Each `order` makes a `query` that fails. Most queries are made by other spans, one per second, and succeed.
+    #[test]
+    fn the_cause_comes_first_and_with_its_time() {
+        let mut builder = StoreBuilder::new();
+        let [order, query, message] = ["order", "query", "disk full"].map(|text| builder.string(text));
+        for second in 1..=600 {
+            let (trace_id, start) = (u128::from(second), second * 1_000_000_000);
+            let span = NewSpan { trace_id, start, end: start + 1, ..NewSpan::default() };
+            let failed = second > 570;
+            let status_code = if failed { 2 } else { 0 };
+            if failed {
+                builder.span(NewSpan { id: 1, name: order, status_code, ..span });
+            }
+            let status_message = if failed { message } else { span.status_message };
+            builder.span(NewSpan {
+                id: 2,
+                parent: u64::from(failed),
+                name: query,
+                status_code,
+                status_message,
+                ..span
+            });
+        }
+        let mut found = found_by(&DETECTOR, &builder.finish());
+        crate::detect::rank(&mut found);
+        let told: Vec<_> = found.iter().map(|finding| (&*finding.title, finding.severity, finding.since_ns)).collect();
+        let caused = "30 of 30 calls failed, all caused by failed downstream calls: disk full";
+        assert_eq!(
+            told,
+            [
+                ("30 of 600 calls failed: disk full", Severity::Medium, Some(571_000_000_000)),
+                (caused, Severity::High, None)
+            ]
+        );
+        assert_eq!(found[1].cause, Some(found[0].span.clone()));
+    }
+
+    #[test]
+    fn errors_of_callers_are_told_from_those_that_caused_them() {
+        let mut builder = StoreBuilder::new();
+        let (outer, inner) = (builder.string("outer"), builder.string("inner"));
+        let span = |id, parent, name| NewSpan { trace_id: 1, id, parent, name, status_code: 2, ..NewSpan::default() };
+        builder.span(span(1, 0, outer));
+        builder.span(span(2, 1, inner));
+        let found = found_by(&DETECTOR, &builder.finish());
+        let told: Vec<(&str, Severity)> = found.iter().map(|finding| (&*finding.title, finding.severity)).collect();
+        assert_eq!(
+            told,
+            [
+                ("1 of 1 call failed", Severity::High),
+                ("1 of 1 call failed, all caused by failed downstream calls", Severity::Medium),
+            ]
+        );
+    }
+}

@@ -1,0 +1,62 @@
+//! `timeout`: calls whose caller gave up while the callee was still working.
+
+use crate::detect::prelude::*;
+use crate::statistics::Histogram;
+use crate::store::{SpanKind, StatusCode, StoredSpan};
+use std::collections::BTreeMap;
+
+/// The detector.
+pub(crate) const DETECTOR: Detector = Detector {
+    entry: Entry::documented("timeout", include_str!("../docs/timeout.md")),
+    thresholds: &[
+        threshold("least-calls", 1.0, "calls", "Minimum number of such calls to report"),
+        threshold("least-excess", 10.0, "ms", "Minimum time for which the callee continued"),
+        threshold("medium-share", 0.05, "ratio", "Minimum share of such calls for severity medium"),
+        threshold("high-share", 0.5, "ratio", "Minimum share of such calls for severity high"),
+    ],
+    tally,
+    reference: None,
+    judge,
+};
+
+fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
+    let excess = (thresholds.get("least-excess") * 1e6) as u64;
+    let found = given_up(view).filter(|(.., over)| *over >= excess);
+    // Of several callees, the last one is named.
+    let found: BTreeMap<u32, _> = found.map(|(caller, callee, _)| (caller.index() as u32, (caller, callee))).collect();
+    Tally::by_operation(view, found, |found| {
+        let durations = Histogram::of(found.iter().map(|(_, (caller, _))| (caller.duration(), 0)));
+        let callee = |span| Note { text: known(found, span).1.service_text().to_owned(), cause: None };
+        let found = Examples::noted(view.store, found.iter().map(|(span, _)| (0, *span)), callee);
+        Counts { found, durations, ..Counts::default() }
+    })
+}
+
+fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
+    of_operations(&DETECTOR, tally, |_, counts| {
+        let Counts { calls, found, durations, .. } = counts;
+        let (callee, after) = (&found.spans.first()?.note.text, durations.quantile(0.5)?);
+        let title = format!(
+            "{} gave up after {} (median) while {callee} was still working",
+            some_of(found.count, *calls, "call"),
+            duration(after)
+        );
+        let evidence = vec![
+            evidence("given-up", found.count as f64, "spans"),
+            evidence("calls", *calls as f64, "spans"),
+            evidence("given-up-after", after as f64 / 1e6, "ms"),
+        ];
+        let severity = by_share(found.count as f64 / *calls as f64, thresholds);
+        (found.count as f64 >= thresholds.get("least-calls")).then_some((severity, title, evidence))
+    })
+}
+
+/// Failed calls whose callee worked longer than the caller waited: the spans of both, and the difference. Only durations
+/// are compared, since the clocks may differ.
+pub(crate) fn given_up<'a>(view: &View<'a>) -> impl Iterator<Item = (StoredSpan<'a>, StoredSpan<'a>, u64)> {
+    view.calls().filter(|(caller, _)| caller.status() == StatusCode::Error).filter_map(|(caller, callee)| {
+        let waited = caller.duration() > 0 && callee.kind() != SpanKind::Consumer;
+        let over = callee.duration().checked_sub(caller.duration()).filter(|over| waited && *over > 0)?;
+        Some((caller, callee, over))
+    })
+}

@@ -1,0 +1,73 @@
+//! `cyclic-calls`: operations that call themselves through other services.
+
+use crate::detect::prelude::*;
+use crate::store::Sym;
+
+/// The detector.
+pub(crate) const DETECTOR: Detector = Detector {
+    entry: Entry::documented("cyclic-calls", include_str!("../docs/cyclic-calls.md")),
+    thresholds: &[
+        threshold("least-calls", 1.0, "calls", "Minimum number of calls that return to their operation"),
+        threshold("medium-rounds", 3.0, "rounds", "Minimum number of rounds in one trace for severity medium"),
+        threshold("high-rounds", 10.0, "rounds", "Minimum number of rounds in one trace for severity high"),
+    ],
+    tally,
+    reference: None,
+    judge,
+};
+
+fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
+    let store = view.store;
+    let calls = view.calls().filter(|(caller, callee)| caller.service() != callee.service());
+    let cycles = calls.filter_map(|(caller, callee)| {
+        Some((callee.index() as u32, cycle(view, caller.index(), (callee.service(), callee.name()))?))
+    });
+    Tally::by_operation(view, cycles, |cycles| {
+        let found = || cycles.iter().map(|(span, cycle)| (-cycle.rounds, *span));
+        let most = found().map(|(rounds, _)| -rounds).max();
+        let noted = |span| Note { text: way(store, &known(cycles, span).services), cause: None };
+        let found = Examples::noted(store, found(), noted);
+        Counts { found, peaks: [most, None, None, None], ..Counts::default() }
+    })
+}
+
+fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
+    of_operations(&DETECTOR, tally, |_, counts| {
+        let Counts { calls, found, peaks, .. } = counts;
+        let (way, rounds) = (&found.spans.first()?.note.text, peaks[0]? as f64);
+        let steps = [("high-rounds", Severity::High), ("medium-rounds", Severity::Medium)];
+        let title = format!("{} came from the operation itself: {way}", some_of(found.count, *calls, "call"));
+        let evidence = vec![
+            evidence("returning-calls", found.count as f64, "spans"),
+            evidence("calls", *calls as f64, "spans"),
+            evidence("most-rounds", rounds, "rounds"),
+        ];
+        let severity = graded(rounds, thresholds, &steps);
+        (found.count as f64 >= thresholds.get("least-calls")).then_some((severity, title, evidence))
+    })
+}
+
+/// The way from an operation back to itself.
+struct Cycle {
+    /// How often the operation is among the callers.
+    rounds: i64,
+    /// From the last time on.
+    services: Vec<Sym>,
+}
+
+fn cycle(view: &View<'_>, caller: usize, operation: (Sym, Sym)) -> Option<Cycle> {
+    let (store, family) = (view.store, view.graph.family());
+    let callers = || std::iter::successors(Some(caller), |&at| family.parent(at)).take(HIGHEST);
+    // Spans within the service that have the same name are not calls of it.
+    let is_entry = |at: usize| family.parent(at).is_none_or(|parent| store.span(parent).service() != operation.0);
+    let returns = |at: &usize| {
+        let span = store.span(*at);
+        (span.service(), span.name()) == operation && is_entry(*at)
+    };
+    let last = callers().position(|at| returns(&at))?;
+    let mut services = vec![operation.0];
+    services.extend(callers().take(last + 1).map(|at| store.span(at).service()));
+    services.dedup();
+    services.reverse();
+    Some(Cycle { rounds: callers().filter(returns).count() as i64, services })
+}

@@ -1,0 +1,93 @@
+//! `hot-key`: a key that receives most of the calls of an operation.
+
+use crate::detect::prelude::*;
+use crate::statistics::collected;
+use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use std::collections::BTreeMap;
+
+/// The detector.
+pub(crate) const DETECTOR: Detector = Detector {
+    entry: Entry::documented("hot-key", include_str!("../docs/hot-key.md")),
+    thresholds: &[
+        threshold("least-share", 0.5, "ratio", "Minimum share of the calls that have this key"),
+        threshold("least-calls", 100.0, "calls", "Minimum number of calls with a key"),
+        threshold("least-keys", 10.0, "keys", "Minimum number of different keys"),
+        threshold("medium-share", 0.8, "ratio", "Minimum share of the calls for severity medium"),
+    ],
+    tally,
+    reference: None,
+    judge,
+};
+
+fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
+    let keys = Keys::new(view.store);
+    if keys.is_empty() {
+        return Tally::default();
+    }
+    let calls = view.store.iter().filter_map(|span| Some(((span.service(), span.name()), (span, keys.of(span)?))));
+    let counts = collected(calls, |counts: &mut Counts, (span, key)| {
+        counts.calls += 1;
+        counts.keys.add(span, key);
+    });
+    Tally(counts.into_iter().map(|((service, name), counts)| (named(view.store, &[service, name]), counts)).collect())
+}
+
+fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
+    let hot = |([service, operation, ..], counts): (&[String; 4], &Counts)| {
+        let mut calls: BTreeMap<&str, u64> = BTreeMap::new();
+        counts.keys.kept().for_each(|key| *calls.entry(key).or_default() += 1);
+        let (key, most) = calls.iter().rev().max_by_key(|(_, calls)| **calls)?;
+        let share = *most as f64 / counts.keys.kept().count() as f64;
+        let is_hot = share >= thresholds.get("least-share")
+            && counts.calls as f64 >= thresholds.get("least-calls")
+            && calls.len() as f64 >= thresholds.get("least-keys");
+        let affected = (share * counts.calls as f64).round() as u64;
+        let found = Examples { count: affected, since: None, spans: counts.keys.examples(key, [service, operation]) };
+        let severity = if share >= thresholds.get("medium-share") { Severity::Medium } else { Severity::Low };
+        let title = format!("{:.0} % of {} calls have the key `{key}`", share * 100.0, counts.calls);
+        let evidence = vec![evidence("share", share, "ratio"), evidence("calls", counts.calls as f64, "spans")];
+        let counts = Counts { found, ..Counts::default() };
+        is_hot.then(|| finding(&DETECTOR, [service, operation], &counts, (severity, title, evidence)))
+    };
+    tally.0.iter().filter_map(hot).collect()
+}
+
+/// Attributes with the key of a call.
+const KEYS: [&str; 3] = ["causet.op.key", "messaging.kafka.message.key", "messaging.kafka.message_key"];
+/// Databases whose commands begin with a function and a key: `GET user:17`.
+const BY_COMMAND: [&str; 3] = ["redis", "memcached", "valkey"];
+
+/// The attributes that are read, as symbols of a store.
+struct Keys<'a> {
+    store: &'a SpanStore,
+    keys: Vec<Sym>,
+    systems: Vec<Sym>,
+    commands: Vec<Sym>,
+}
+
+impl<'a> Keys<'a> {
+    fn new(store: &'a SpanStore) -> Self {
+        let find = |names: &[&str]| names.iter().filter_map(|name| store.key(name)).collect();
+        Self {
+            store,
+            keys: find(&KEYS),
+            systems: find(&["db.system.name", "db.system"]),
+            commands: find(&["db.query.text", "db.statement"]),
+        }
+    }
+
+    fn is_empty(&self) -> bool {
+        self.keys.is_empty() && self.systems.is_empty()
+    }
+
+    fn of(&self, span: StoredSpan<'_>) -> Option<&'a str> {
+        let text = |keys: &[Sym]| match keys.iter().find_map(|key| span.attribute(*key))? {
+            Any::Str(text) => Some(self.store.text(text)),
+            _ => None,
+        };
+        text(&self.keys).or_else(|| {
+            text(&self.systems).filter(|system| BY_COMMAND.contains(system))?;
+            text(&self.commands)?.split_whitespace().nth(1)
+        })
+    }
+}

@@ -1,0 +1,86 @@
+//! `queueing`: calls and messages that wait long before they are handled.
+
+use crate::detect::prelude::*;
+use crate::statistics::{Histogram, collected};
+use crate::store::{SpanKind, StoredSpan};
+
+/// The detector.
+pub(crate) const DETECTOR: Detector = Detector {
+    entry: Entry::documented("queueing", include_str!("../docs/queueing.md")),
+    thresholds: &[
+        threshold("least-wait", 1000.0, "ms", "Minimum median time that calls spend outside of the called service"),
+        threshold("least-queue", 10000.0, "ms", "Minimum median time from sending a message to handling it"),
+        threshold("least-calls", 10.0, "calls", "Minimum number of calls or messages"),
+        threshold("factor", 2.0, "times", "Minimum multiple of the median time that it takes to handle them"),
+        threshold("high-factor", 20.0, "times", "Minimum multiple for severity high"),
+    ],
+    tally,
+    reference: None,
+    judge,
+};
+
+/// Counts are kept by service, operation, and whether it is called or handles messages.
+fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
+    let waits = view.calls().filter_map(|(sender, handler)| {
+        let (is_message, wait) = wait(sender, handler)?;
+        Some(((handler.service(), handler.name(), is_message), (handler, wait)))
+    });
+    let waits = collected(waits, |(times, found): &mut (Vec<[u64; 2]>, Candidates), (handler, wait)| {
+        times.push([wait, handler.duration()]);
+        found.add(descending(wait), handler);
+    });
+    let mut tally = Tally::default();
+    for ((service, name, is_message), (times, found)) in waits {
+        let [durations, handling] = [0, 1].map(|which| Histogram::of(times.iter().map(|times| (times[which], 0))));
+        let found = found.examples(view.store, |_| Note::default());
+        let [service, name] = [service, name].map(|sym| view.store.text(sym).to_owned());
+        let key =
+            |what: &str| [service.clone(), name.clone(), MEDIA[usize::from(is_message)].to_owned(), what.to_owned()];
+        tally.add(key(WAITING), Counts { calls: found.count, found, durations, ..Counts::default() });
+        tally.add(key(HANDLING), Counts { durations: handling, ..Counts::default() });
+    }
+    tally
+}
+
+fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
+    of_operations(&DETECTOR, tally, |key, counts| {
+        let [service, operation, medium, what] = key;
+        if what != WAITING || (counts.calls as f64) < thresholds.get("least-calls") {
+            return None;
+        }
+        let handling =
+            &tally.0.get(&[service.clone(), operation.clone(), medium.clone(), HANDLING.to_owned()])?.durations;
+        let (wait, work) = (counts.durations.quantile(0.5)?, handling.quantile(0.5)?);
+        let least = thresholds.get(if medium == MEDIA[1] { "least-queue" } else { "least-wait" });
+        let factor = wait as f64 / work.max(1) as f64;
+        let (waited, worked) = (duration(wait), duration(work));
+        let title = format!("{} {medium} wait {waited} (median) for {worked} of work", counts.calls);
+        let evidence = vec![
+            evidence("wait-median", wait as f64 / 1e6, "ms"),
+            evidence("work-median", work as f64 / 1e6, "ms"),
+            evidence(medium, counts.calls as f64, "spans"),
+        ];
+        let severity = if factor >= thresholds.get("high-factor") { Severity::High } else { Severity::Medium };
+        (wait as f64 / 1e6 >= least && factor >= thresholds.get("factor")).then_some((severity, title, evidence))
+    })
+}
+
+/// What an operation handles.
+const MEDIA: [&str; 2] = ["calls", "messages"];
+/// Fourth words of the keys: how long calls waited, and how long their handling took.
+const WAITING: &str = "wait";
+const HANDLING: &str = "work";
+
+/// Whether a span handles a message, and how long it waited. For a call, this is the part of the caller's time in which
+/// the callee did not work, so that the clocks may differ; it contains the network. For a message, it is the time between
+/// the starts of both spans.
+fn wait(sender: StoredSpan<'_>, handler: StoredSpan<'_>) -> Option<(bool, u64)> {
+    if sender.end() == 0 || handler.end() == 0 {
+        return None;
+    }
+    match (sender.kind(), handler.kind()) {
+        (SpanKind::Client, SpanKind::Server) => Some((false, sender.duration().saturating_sub(handler.duration()))),
+        (SpanKind::Producer, SpanKind::Consumer) => Some((true, handler.start().saturating_sub(sender.start()))),
+        _ => None,
+    }
+}

@@ -1,0 +1,555 @@
+//! Converts Jepsen's operation events to a history: handles keys, echoed values, transactions and the nemesis.
+//!
+//! Whether `[3 1]` means a key and a value depends on the whole history. Events are buffered until one of them decides
+//! it, usually the first. Every event that can't become part of the history is reported with its position.
+
+use crate::formats::input::lines::At;
+use crate::formats::{KeyMode, Reading};
+use causet_checkers::history::{Complete, Completion, HistoryBuilder, Malformed, Value};
+use foldhash::{HashMap, HashMapExt};
+use std::sync::Arc;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Kind {
+    Invoke,
+    Ok,
+    Fail,
+    Info,
+}
+
+impl Kind {
+    /// Parses the type, with or without a leading colon.
+    pub(super) fn of(word: &str) -> Option<Self> {
+        Some(match word.strip_prefix(':').unwrap_or(word) {
+            "invoke" => Self::Invoke,
+            "ok" => Self::Ok,
+            "fail" => Self::Fail,
+            "info" => Self::Info,
+            _ => return None,
+        })
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Event {
+    pub(super) at: At,
+    pub(super) kind: Kind,
+    pub(super) process: Arc<str>,
+    /// The operation's name; `None` if missing, which is common for transactions.
+    pub(super) function: Option<Arc<str>>,
+    /// The key, if the format has a separate field for it.
+    pub(super) key: Option<Value>,
+    pub(super) value: Value,
+    pub(super) time: Option<i64>,
+}
+
+/// Builds a history from events; they must be pushed in history order.
+pub(super) struct Events {
+    /// Whether values are `[key value]`; `None` until an event decides it.
+    tuples: Option<bool>,
+    /// Whether there was an invocation; a history of transactions may have only completions.
+    invoked: bool,
+    held: Vec<Event>,
+    calls: Calls,
+    /// Events that may be mere messages: `:info` without a value, of a process that has called nothing.
+    messages: Vec<Event>,
+}
+
+impl Events {
+    pub(super) fn new(mode: KeyMode) -> Self {
+        let tuples = match mode {
+            KeyMode::Auto => None,
+            KeyMode::Tuple => Some(true),
+            KeyMode::None => Some(false),
+        };
+        Self { tuples, invoked: false, held: Vec::new(), calls: Calls::default(), messages: Vec::new() }
+    }
+
+    pub(super) fn push(&mut self, mut event: Event, into: &mut Reading) {
+        let transaction = name_micro_operations(&mut event);
+        // Jepsen's long-fork workload calls its transactions `read` and `write`.
+        if transaction && event.function.as_deref().is_none_or(|name| matches!(name, "read" | "write")) {
+            event.function = Some("txn".into());
+        }
+        if self.tuples.is_none() && (transaction || !may_be_tuple(&event)) {
+            self.tuples = Some(false);
+        }
+        self.invoked |= event.kind == Kind::Invoke;
+        if self.tuples.is_none() || !self.invoked {
+            self.held.push(event);
+            return;
+        }
+        self.release(into);
+        self.feed(event, into);
+    }
+
+    /// Adds what was read at a position: an event of a client, or `None` for one of the nemesis.
+    pub(super) fn add(&mut self, at: At, event: Result<Option<Event>, String>, into: &mut Reading) {
+        match event {
+            Ok(Some(event)) => self.push(event, into),
+            Ok(None) => into.ignored.nemesis += 1,
+            Err(reason) => into.skipped.push(at, reason),
+        }
+    }
+
+    /// Ends the history and flushes buffered events.
+    pub(super) fn finish(mut self, into: &mut Reading) {
+        if !self.invoked && !self.held.is_empty() && self.held.iter().all(|event| is_transaction(&event.value)) {
+            return completions_alone(std::mem::take(&mut self.held), into);
+        }
+        self.tuples.get_or_insert(true);
+        self.release(into);
+        // Tests have clients log such events as the nemesis does. If the function is ever called, a call was lost instead.
+        for Event { at, process, function, .. } in self.messages {
+            let function = function.as_deref().unwrap_or_default().to_owned();
+            match into.history.has_function(&function) {
+                true => {
+                    into.skipped.push(at, Malformed::NotCalled { process: process.to_string(), function }.to_string());
+                }
+                false => into.ignored.nemesis += 1,
+            }
+        }
+    }
+
+    fn release(&mut self, into: &mut Reading) {
+        for event in std::mem::take(&mut self.held) {
+            self.feed(event, into);
+        }
+    }
+
+    fn feed(&mut self, event: Event, into: &mut Reading) {
+        let at = event.at;
+        let is_bare = event.kind == Kind::Info && event.value.is_nil();
+        let is_new = |function: &str| !into.history.has_function(function);
+        if is_bare && event.function.as_deref().is_some_and(is_new) && into.history.open_input(&event.process).is_none()
+        {
+            return self.messages.push(event);
+        }
+        if let Err(reason) = self.take(event, &mut into.history) {
+            into.skipped.push(at, reason);
+        }
+    }
+
+    fn take(&mut self, event: Event, history: &mut HistoryBuilder) -> Result<(), String> {
+        history.set_position(event.at.position());
+        let Event { at: _, kind, process, function, key, value, time } = event;
+        let called = (kind != Kind::Invoke).then(|| self.calls.function(&process)).flatten();
+        // A completion without a value does not show that it ends a transaction.
+        let renamed = called.as_deref() == Some("txn") && matches!(function.as_deref(), Some("read" | "write"));
+        let named = if renamed { called } else { function.or(called) };
+        let Some(function) = named else { return Err("expected `:f`, the name of the operation".into()) };
+        let (key, value) = match (key, kind) {
+            (None, Kind::Invoke | Kind::Ok) if self.tuples == Some(true) => match value.as_pair() {
+                Some((key, value)) => (Some(key.clone()), value.clone()),
+                None => return Err(format!("expected a value `[key value]`, found {}", brief(&value))),
+            },
+            (key, _) => (key, value),
+        };
+        if kind == Kind::Invoke {
+            let key = key.unwrap_or_default();
+            history.invoke(&process, &function, key.clone(), value, time).map_err(|bad| bad.to_string())?;
+            self.calls.called(&process, Some(function), key);
+            return Ok(());
+        }
+        let is_split = kind == Kind::Ok || self.tuples != Some(true);
+        if is_split {
+            take_late_input(history, &process, &function, kind, &value);
+        }
+        let completion = match kind {
+            Kind::Ok => {
+                let input = history.open_input(&process);
+                input.map_or(Ok(()), |input| same_transaction(&function, input, &value))?;
+                Completion::Ok(output(&function, value, input))
+            }
+            Kind::Fail => Completion::Fail,
+            _ => Completion::Info,
+        };
+        self.calls.check_key(&process, key.as_ref())?;
+        history.complete(&process, &function, completion, time).map_err(|bad| bad.to_string())?;
+        self.calls.completed(&process);
+        Ok(())
+    }
+}
+
+/// The pending call of each process. A completion may omit its name and key, but must not contradict them.
+#[derive(Default)]
+pub(super) struct Calls(HashMap<Arc<str>, Option<Call>>);
+
+struct Call {
+    function: Option<Arc<str>>,
+    key: Value,
+}
+
+impl Calls {
+    /// Records a call. `function` is needed only if completions may omit the name.
+    pub(super) fn called(&mut self, process: &str, function: Option<Arc<str>>, key: Value) {
+        let call = Some(Call { function, key });
+        match self.0.get_mut(process) {
+            Some(slot) => *slot = call,
+            None => drop(self.0.insert(process.into(), call)),
+        }
+    }
+
+    /// Removes the process's pending call.
+    pub(super) fn completed(&mut self, process: &str) {
+        if let Some(call) = self.0.get_mut(process) {
+            *call = None;
+        }
+    }
+
+    fn function(&self, process: &str) -> Option<Arc<str>> {
+        self.0.get(process)?.as_ref()?.function.clone()
+    }
+
+    /// Checks that a completion has the same key as its call; most completions have no key.
+    pub(super) fn check_key(&self, process: &str, key: Option<&Value>) -> Result<(), String> {
+        match (self.0.get(process), key) {
+            (Some(Some(call)), Some(key)) if *key != call.key => {
+                Err(format!("expected the key of the call, {}, found {}", brief(&call.key), brief(key)))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// The beginning of a value, for a message.
+pub(super) fn brief(value: &Value) -> String {
+    let text = value.to_string();
+    match text.char_indices().nth(60) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text,
+    }
+}
+
+/// Clients that choose the value of a change themselves record it only in the completion, and Knossos takes it from there.
+/// With `:info` or `:fail`, a keyword is the error instead.
+pub(super) fn take_late_input(history: &mut HistoryBuilder, process: &str, function: &str, kind: Kind, value: &Value) {
+    let is_value = match value {
+        Value::Nil | Value::Bool(_) => false,
+        Value::Str(text) => kind == Kind::Ok && !text.trim_start_matches(':').eq_ignore_ascii_case("ok"),
+        _ => true,
+    };
+    let is_change =
+        matches!(function, "write" | "add" | "enqueue" | "push" | "insert" | "transfer" | "cas" | "broadcast");
+    if is_value && is_change && history.open_input(process).is_some_and(Value::is_nil) {
+        history.set_open_input(process, value.clone());
+    }
+}
+
+/// The output of a completion. Many clients repeat the input as the output; such a value is dropped, unless the model
+/// could use it as a response: a success flag, an offset, or a token.
+pub(super) fn unless_repeated(function: &str, value: Value, input: Option<&Value>) -> Value {
+    let may_answer = matches!(
+        (function, &value),
+        (_, Value::Bool(_)) | ("append", Value::Int(_) | Value::BigInt(_)) | ("acquire" | "release", _)
+    );
+    if may_answer || Some(&value) != input { value } else { output(function, value, input) }
+}
+
+/// Jepsen's completions repeat the input if the operation has no output.
+fn output(function: &str, value: Value, input: Option<&Value>) -> Value {
+    match function {
+        "cas" => Value::Bool(value.as_bool().unwrap_or(true)),
+        "write" | "broadcast" | "add" | "append" | "put" | "remove" | "delete" | "enqueue" | "push" | "insert"
+        | "transfer" | "acquire" | "release"
+            if Some(&value) == input =>
+        {
+            Value::Nil
+        }
+        _ => value,
+    }
+}
+
+fn may_be_tuple(event: &Event) -> bool {
+    if matches!(event.kind, Kind::Fail | Kind::Info) {
+        return true;
+    }
+    match event.value.as_pair() {
+        Some((_, value)) => event.function.as_deref() != Some("cas") || value.as_pair().is_some(),
+        None => false,
+    }
+}
+
+/// The name of a micro-operation, as the models expect it.
+fn micro_name(item: &Value) -> Option<&str> {
+    let [name, _, ..] = item.as_list()? else { return None };
+    match name.as_str()?.trim_start_matches(':') {
+        "r" | "read" => Some("r"),
+        "w" | "write" => Some("w"),
+        "append" => Some("append"),
+        _ => None,
+    }
+}
+
+/// The name and key of each micro-operation of a transaction; `None` if the value is none.
+fn micro_operations(value: &Value) -> Option<Vec<(&str, &Value)>> {
+    value.as_list()?.iter().map(|item| Some((micro_name(item)?, &item.as_list()?[1]))).collect()
+}
+
+/// Checks that a completed transaction has the operations of its call, on the same keys: without the result of a read, a
+/// violation can disappear.
+pub(super) fn same_transaction(function: &str, call: &Value, completion: &Value) -> Result<(), String> {
+    if completion.is_nil() {
+        // The checker knows whether that matters: writes need no result.
+        return Ok(());
+    }
+    match micro_operations(call).filter(|parts| function == "txn" && !parts.is_empty()) {
+        Some(called) if micro_operations(completion).as_ref() != Some(&called) => Err(format!(
+            "expected the operations of the call, {}, with their results, found {}",
+            brief(call),
+            brief(completion)
+        )),
+        _ => Ok(()),
+    }
+}
+
+fn is_transaction(value: &Value) -> bool {
+    value.as_list().is_some_and(|items| !items.is_empty() && items.iter().all(|item| micro_name(item).is_some()))
+}
+
+/// Normalizes the names of micro-operations in a value or in a `[key value]` pair. Returns whether the value is a
+/// transaction.
+fn name_micro_operations(event: &mut Event) -> bool {
+    let named = event.function.as_deref() == Some("txn");
+    if is_transaction(&event.value) {
+        event.value = renamed(&event.value);
+        return true;
+    }
+    if let Some((key, inner)) = event.value.as_pair()
+        && is_transaction(inner)
+    {
+        event.value = Value::list([key.clone(), renamed(inner)]);
+        return false;
+    }
+    // A transaction with unknown or no micro-operations is not a `[key value]` pair either.
+    named && event.value.as_list().is_some_and(|items| items.iter().all(|item| item.as_list().is_some()))
+}
+
+fn renamed(transaction: &Value) -> Value {
+    let items = transaction.as_list().unwrap_or_default();
+    Value::list(items.iter().map(|item| {
+        let parts = item.as_list().unwrap_or_default();
+        let name = micro_name(item).map_or_else(|| parts[0].clone(), Value::str);
+        Value::list(std::iter::once(name).chain(parts[1..].iter().cloned()))
+    }))
+}
+
+/// A transaction as it was called: nothing was read yet.
+pub(super) fn without_results(steps: &[Value]) -> Value {
+    Value::list(steps.iter().map(|step| match step.as_list() {
+        Some([name, key, _]) if name.as_str() == Some("r") => Value::list([name.clone(), key.clone(), Value::Nil]),
+        _ => step.clone(),
+    }))
+}
+
+/// Builds a history from transactions without invocations, as in Elle's examples. Each call is assumed to start when
+/// the previous transaction of its process returned.
+fn completions_alone(events: Vec<Event>, into: &mut Reading) {
+    let mut returned: HashMap<Arc<str>, i64> = HashMap::new();
+    for (now, event) in (1_i64..).zip(events) {
+        let input = without_results(event.value.as_list().unwrap_or_default());
+        let completion = match event.kind {
+            Kind::Ok => Completion::Ok(event.value),
+            Kind::Fail => Completion::Fail,
+            _ => Completion::Info,
+        };
+        let call = returned.insert(event.process.clone(), now).unwrap_or(0);
+        let function = event.function.as_deref().unwrap_or("txn");
+        let ret = Some(now);
+        let complete = Complete { process: &event.process, function, key: Value::Nil, input, call, ret, completion };
+        into.history.set_position(event.at.position());
+        if let Err(bad) = into.history.operation(complete) {
+            into.skipped.push(event.at, bad.to_string());
+        }
+    }
+}
+
+/// Helpers for the tests of the history formats.
+#[cfg(test)]
+pub(super) mod testing {
+    use crate::formats::{Format, Ignored, KeyMode, Reading, Skipped, Source};
+    use causet_checkers::history::{History, OPEN};
+
+    /// An input text, its number of operations, and the expected skips: position and part of the reason.
+    pub(in crate::formats) type Case<'a> = (String, usize, &'a [(&'a str, &'a str)]);
+
+    pub(in crate::formats) fn read_as(format: &Format, text: &[u8], mode: KeyMode) -> (History, Skipped, Ignored) {
+        let mut reading = Reading { key_mode: mode, ..Reading::default() };
+        format.read(&mut Source::memory(text), &mut reading).unwrap();
+        (reading.history.finish(), reading.skipped, reading.ignored)
+    }
+
+    pub(in crate::formats) fn read(format: &Format, text: impl AsRef<[u8]>) -> (History, Skipped, Ignored) {
+        read_as(format, text.as_ref(), KeyMode::Auto)
+    }
+
+    /// Each operation as `process f key: input -> output [call..return]`; a missing key is omitted.
+    pub(in crate::formats) fn shown(history: &History) -> Vec<String> {
+        let show = |(index, op): (usize, &causet_checkers::history::Operation)| {
+            let key = if op.key.is_nil() { String::new() } else { format!(" {}:", op.key) };
+            let ret = if op.ret == OPEN { "open".to_owned() } else { op.ret.to_string() };
+            let (process, function) = (history.process(index), history.function(index));
+            format!("{process} {function}{key} {} -> {} [{}..{ret}]", op.input, op.output, op.call)
+        };
+        history.operations().iter().enumerate().map(show).collect()
+    }
+
+    /// Reads a text and expects these operations and nothing skipped.
+    pub(in crate::formats) fn check(format: &Format, text: &str, operations: &[&str]) {
+        let (history, skipped, _) = read(format, text);
+        assert_eq!(skipped.first(), [], "{text}");
+        assert_eq!(shown(&history), operations, "{text}");
+        assert!((format.recognises)(text.as_bytes()), "{text}");
+    }
+
+    /// Reads a text and checks the number of operations, and the positions and reasons of the skipped parts.
+    pub(in crate::formats) fn check_skips(
+        format: &Format,
+        text: impl AsRef<[u8]>,
+        operations: usize,
+        losses: &[(&str, &str)],
+    ) {
+        let text = text.as_ref();
+        let (history, skipped, _) = read(format, text);
+        let told = skipped.first();
+        let shown = String::from_utf8_lossy(&text[..text.len().min(300)]).into_owned();
+        assert_eq!(told.len(), losses.len(), "{shown}: {told:?}");
+        for (skip, (position, reason)) in told.iter().zip(losses) {
+            assert_eq!(skip.position, *position, "{shown}: {told:?}");
+            assert!(skip.reason.contains(reason), "{shown}: {told:?}");
+        }
+        assert_eq!(history.len() + history.failed(), operations, "{shown}: {told:?}");
+    }
+
+    /// Reads every prefix of a sample, and the sample with every byte changed in many ways: each of its events
+    /// (`expected` of the text) is read or reported. The sample's completions are all `ok` or `fail`.
+    pub(in crate::formats) fn survives(format: &Format, sample: &str, exact: bool, expected: impl Fn(&[u8]) -> usize) {
+        let account = |text: &[u8]| {
+            let (history, skipped, ignored) = read(format, text);
+            let returned = history.operations().iter().filter(|op| op.ret != OPEN).count();
+            let events = history.len() + returned + 2 * history.failed();
+            let told = events as u64 + skipped.total() + ignored.nemesis + ignored.logs;
+            let right = if exact { told == expected(text) as u64 } else { told >= expected(text) as u64 };
+            let shown = String::from_utf8_lossy(text);
+            assert!(right, "{told} of {}: {:?}\n{shown}", expected(text), skipped.first());
+        };
+        let sample = sample.as_bytes();
+        (0..=sample.len()).for_each(|end| account(&sample[..end]));
+        let odd = b"\0\n\r \"\\{}[]()#:;,^_-/09aN\x80\xff".iter().copied();
+        for at in 0..sample.len() {
+            let mut text = sample.to_vec();
+            for byte in odd.clone().chain([sample[at] ^ 1, sample[at] ^ 0x20]) {
+                text[at] = byte;
+                account(&text);
+            }
+            text.remove(at);
+            account(&text);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::testing::{check, check_skips, read_as, shown};
+    use super::*;
+    use crate::formats::histories::jepsen_edn;
+
+    fn history(operations: &[(&str, &str, &str)]) -> String {
+        let event = |kind, f, value| format!("{{:process 0, :type {kind}, :f {f}, :value {value}}}\n");
+        operations.iter().map(|(f, input, output)| event(":invoke", f, input) + &event(":ok", f, output)).collect()
+    }
+
+    #[test]
+    fn pairs_are_keys_only_when_all_are() {
+        type Case<'a> = (&'a [(&'a str, &'a str, &'a str)], &'a [&'a str]);
+        let cases: [Case<'_>; 8] = [
+            (&[(":read", "[x nil]", "[x 3]")], &["0 read \"'x\": null -> 3 [1..2]"]),
+            (&[(":cas", "[3 1]", "[3 1]")], &["0 cas [3, 1] -> true [1..2]"]),
+            (&[(":cas", "[7 [3 1]]", "[7 [3 1]]")], &["0 cas 7: [3, 1] -> true [1..2]"]),
+            (
+                &[(":write", "[7 1]", "[7 1]"), (":cas", "[3 1]", "[3 1]")],
+                &["0 write [7, 1] -> null [1..2]", "0 cas [3, 1] -> true [3..4]"],
+            ),
+            (
+                &[(":write", "[7 1]", "[7 1]"), (":read", "nil", "[7 1]")],
+                &["0 write [7, 1] -> null [1..2]", "0 read null -> [7, 1] [3..4]"],
+            ),
+            (
+                &[(":txn", "[[:r 1 nil] [:w 2 3]]", "[[:r 1 5] [:w 2 3]]")],
+                &[r#"0 txn [["r", 1, null], ["w", 2, 3]] -> [["r", 1, 5], ["w", 2, 3]] [1..2]"#],
+            ),
+            (
+                &[(":txn", "[9 [[:read 1 nil] [:append 2 3]]]", "[9 [[:read 1 [5]] [:append 2 3]]]")],
+                &[r#"0 txn 9: [["r", 1, null], ["append", 2, 3]] -> [["r", 1, [5]], ["append", 2, 3]] [1..2]"#],
+            ),
+            (&[(":txn", "[]", "[]")], &["0 txn [] -> [] [1..2]"]),
+        ];
+        for (operations, expected) in cases {
+            check(&jepsen_edn::FORMAT, &history(operations), expected);
+        }
+    }
+
+    #[test]
+    fn the_mode_overrules() {
+        let text = history(&[(":write", "[7 1]", "[7 1]")]);
+        let (plain, _, _) = read_as(&jepsen_edn::FORMAT, text.as_bytes(), KeyMode::None);
+        assert_eq!(shown(&plain), ["0 write [7, 1] -> null [1..2]"]);
+        let text = history(&[(":cas", "[3 1]", "[3 1]"), (":read", "nil", "[3 1]")]);
+        let (tuples, skipped, _) = read_as(&jepsen_edn::FORMAT, text.as_bytes(), KeyMode::Tuple);
+        assert_eq!(shown(&tuples), ["0 cas 3: 1 -> true [1..2]"]);
+        assert!(skipped.first()[0].reason.contains("[key value]"), "{skipped:?}");
+        assert_eq!(skipped.total(), 2, "the call of the read and its completion: {skipped:?}");
+    }
+
+    #[test]
+    fn echoes_are_no_outputs() {
+        let cases = [
+            ((":write", "3", "3"), "3 -> null"),
+            ((":cas", "[1 2]", "[1 2]"), "[1, 2] -> true"),
+            ((":cas", "[1 2]", "false"), "[1, 2] -> false"),
+            ((":enqueue", "3", "3"), "3 -> null"),
+            ((":append", "3", "17"), "3 -> 17"),
+            ((":add-and-get", "3", "3"), "3 -> 3"),
+            ((":read", "nil", ":timed-out"), "null -> \":timed-out\""),
+        ];
+        for (operation, expected) in cases {
+            let text = history(&[operation]);
+            let expected = format!("0 {} {expected} [1..2]", &operation.0[1..]);
+            check(&jepsen_edn::FORMAT, &text, &[&expected]);
+        }
+    }
+
+    #[test]
+    fn a_completion_that_contradicts_its_call_is_told() {
+        let text = "{:process 0 :type :invoke :f :read :value [1 nil]}{:process 0 :type :ok :f :read :value [2 5]}";
+        let (history, skipped, _) = read_as(&jepsen_edn::FORMAT, text.as_bytes(), KeyMode::Auto);
+        assert_eq!(shown(&history), ["0 read 1: null -> null [1..open]"]);
+        assert!(skipped.first()[0].reason.contains("key of the call, 1, found 2"), "{skipped:?}");
+    }
+
+    #[test]
+    fn a_message_of_a_client_is_no_operation() {
+        let text = |f: &str| format!("{{:process 1, :type :info, :f {f}}}\n{}", history(&[(":write", "3", "3")]));
+        check(&jepsen_edn::FORMAT, &text(":start-logging"), &["0 write 3 -> null [1..2]"]);
+        check_skips(&jepsen_edn::FORMAT, text(":write"), 1, &[("line 1, byte 0", "never called")]);
+    }
+
+    #[test]
+    fn a_value_may_come_with_the_completion() {
+        check(&jepsen_edn::FORMAT, &history(&[(":enqueue", "nil", "3")]), &["0 enqueue 3 -> null [1..2]"]);
+        check(&jepsen_edn::FORMAT, &history(&[(":write", "nil", ":ok")]), &["0 write null -> \":ok\" [1..2]"]);
+    }
+
+    #[test]
+    fn transactions_may_come_without_calls() {
+        let text = "{:type :ok, :process 0, :value [[:append x 1]]}\n{:type :ok, :process 1, :value [[:r x [1]]]}\n\
+                    {:type :info, :process 1, :value [[:w y 1]]}\n{:type :ok, :process 0, :value [[:r x nil]]}\n";
+        let expected = [
+            r#"0 txn [["append", "'x", 1]] -> [["append", "'x", 1]] [0..1]"#,
+            r#"1 txn [["r", "'x", null]] -> [["r", "'x", [1]]] [0..2]"#,
+            r#"1 txn [["w", "'y", 1]] -> null [2..open]"#,
+            r#"0 txn [["r", "'x", null]] -> [["r", "'x", null]] [1..4]"#,
+        ];
+        check(&jepsen_edn::FORMAT, text, &expected);
+    }
+}

@@ -1,0 +1,323 @@
+//! Loading an input: opens it, recognizes its format, reads it, and reports what was read and skipped.
+
+pub(super) mod blocks;
+mod compression;
+mod ignore;
+pub(super) mod in_order;
+pub(crate) mod jepsen_run;
+mod joined;
+pub(super) mod lines;
+mod rotation;
+mod search;
+pub(super) mod source;
+
+use super::histories::cobra;
+use super::traces::otlp::segment;
+use super::traces::otlp::segment::{FileKind, StoreName};
+use super::{Format, HEAD, Reading, Source};
+pub use crate::deprecated::formats_input::*;
+use crate::outcome::{InputAccount, InputError, InputState};
+use crate::store::ReadPosition;
+pub use ignore::{HIDDEN, IgnoreRules};
+use search::is_segment;
+pub use search::{expand, not_a_glob};
+use std::io;
+use std::path::{Path, PathBuf};
+
+/// One input to read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum InputPlace {
+    /// Standard input.
+    Stdin,
+    /// Bytes in memory.
+    Memory {
+        /// The input's name in reports.
+        name: String,
+        /// The content, compressed or not.
+        bytes: std::sync::Arc<[u8]>,
+    },
+    /// A file.
+    File {
+        /// The path.
+        path: PathBuf,
+        /// Whether the user named the file. A file found in a folder may have an unknown format.
+        named: bool,
+        /// Whether this file continues the previous one, because log rotation split the stream.
+        goes_on: bool,
+    },
+    /// A file or folder that is not read.
+    Ignored {
+        /// Its path.
+        path: PathBuf,
+        /// The rule that ignores it.
+        rule: String,
+    },
+}
+
+impl InputPlace {
+    /// The input's name in reports.
+    pub fn name(&self) -> String {
+        match self {
+            Self::Stdin => "-".to_owned(),
+            Self::Memory { name, .. } => name.clone(),
+            Self::File { path, .. } | Self::Ignored { path, .. } => shown(path),
+        }
+    }
+}
+
+/// A path as text. Invalid UTF-8 is escaped, so that different files keep different names.
+pub(super) fn shown(path: &Path) -> String {
+    let mut text = String::new();
+    for chunk in path.as_os_str().as_encoded_bytes().utf8_chunks() {
+        text += chunk.valid();
+        text.extend(chunk.invalid().iter().map(|byte| format!("\\x{byte:02x}")));
+    }
+    text
+}
+
+/// State carried from one file of a rotated stream to the next.
+#[derive(Default)]
+pub struct RotatedStream {
+    /// The next file, if a message that began in the previous one ends there; the source starts after that message.
+    begun: Option<(PathBuf, Source)>,
+    format: Option<&'static Format>,
+    /// The previous file.
+    before: Option<PathBuf>,
+    /// Files that were already read with the first one, as one history.
+    joined: Vec<PathBuf>,
+}
+
+/// The files at the beginning of `places` that continue a rotated stream, without empty files.
+pub fn continuation(places: &[InputPlace]) -> Vec<PathBuf> {
+    let stream = places.iter().map_while(|place| match place {
+        InputPlace::File { path, goes_on: true, .. } => Some(path),
+        _ => None,
+    });
+    let is_empty = |path: &Path| std::fs::metadata(path).is_ok_and(|about| about.len() == 0);
+    stream.filter(|path| !is_empty(path)).cloned().collect()
+}
+
+/// Reads one input into `reading`: appends spans, and replaces the history.
+///
+/// `watch` is called with the number of bytes read so far and can end the input early by returning `false`. `rest`
+/// lists the files that continue the same stream ([`continuation`]), and `stream` is the state left by the previous
+/// file. All files of a rotated history are read with the first one; for the others, the result is `None`. An unknown
+/// format is an error if the user named the file; a file found in a folder may be ignored by its name, or else its account
+/// says that it is unreadable.
+///
+/// # Errors
+/// When the input can't be opened, has an unknown format, or is damaged from the start.
+pub fn load(
+    place: &InputPlace,
+    rest: &[PathBuf],
+    stream: &mut RotatedStream,
+    format: Option<&'static Format>,
+    reading: &mut Reading,
+    watch: Box<dyn FnMut(u64) -> bool + Send>,
+) -> Result<Option<InputAccount>, InputError> {
+    if !matches!(place, InputPlace::File { goes_on: true, .. }) {
+        *stream = RotatedStream::default();
+    }
+    if let InputPlace::Ignored { rule, .. } = place {
+        return Ok(Some(InputAccount::ignored(place.name(), rule)));
+    }
+    if let InputPlace::File { path, .. } = place {
+        if stream.joined.contains(path) {
+            return Ok(None);
+        }
+        if let Some(missing) = stream.before.replace(path.clone()).and_then(|before| rotation::missing(&before, path)) {
+            lose(&missing, reading);
+        }
+    }
+    let known = stream.format;
+    let fail = |position: Option<String>, message: String| InputError { path: place.name(), position, message };
+    let io = |error: io::Error| fail(None, error.to_string());
+    let Some(mut source) = open(place, stream).map_err(io)? else {
+        return Ok(Some(InputAccount::ignored(place.name(), "deleted after the folder was searched")));
+    };
+    source.watch(watch);
+    if let Some(next) = rest.first() {
+        source.set_sequel(next.clone());
+    }
+    let head = source.peek(HEAD).map_err(io)?;
+    let mut input = InputAccount { path: place.name(), ..InputAccount::default() };
+    if head.iter().all(u8::is_ascii_whitespace) && head.len() < HEAD {
+        return match source.damage() {
+            None => Ok(Some(InputAccount { skipped: std::mem::take(&mut reading.skipped), ..input })),
+            Some((offset, reason)) => {
+                let message = format!("nothing could be read: {reason}");
+                Err(fail(Some(format!("byte {offset}")), message))
+            }
+        };
+    }
+    let Some(format) = format.or_else(|| super::recognise(&head)).or_else(|| presumed(place, known)) else {
+        return unrecognised_input(place, &head, input).map(Some);
+    };
+    let spans = reading.spans.len();
+    // Histories of different inputs are never merged.
+    (reading.history, reading.sessions) = Default::default();
+    reading.spans.begin_input(&input.path);
+    match place {
+        InputPlace::File { path, .. } if format.has_histories && !rest.is_empty() => {
+            input.path = read_rotated(format, &mut source, path, rest, reading).map_err(io)?;
+            stream.joined = rest.to_vec();
+        }
+        _ => format.read(&mut source, reading).map_err(io)?,
+    }
+    stream.begun = rest.first().cloned().zip(source.take_sequel());
+    stream.format = Some(format);
+    account(&mut input, format, &source, spans, reading);
+    Ok(Some(input))
+}
+
+/// Fills the account of an input that was read; the store had `spans` spans before it.
+fn account(input: &mut InputAccount, format: &Format, source: &Source, spans: usize, reading: &mut Reading) {
+    if let Some(doubt) = reading.sessions.doubt() {
+        reading.skipped.push("the whole history", doubt);
+    }
+    if let Some((offset, reason)) = source.damage() {
+        reading.skipped.push(format!("byte {offset}"), format!("nothing more could be read: {reason}"));
+    }
+    input.format = format.entry.id.to_owned();
+    input.bytes = source.offset();
+    input.spans = (reading.spans.len() - spans) as u64;
+    input.operations = reading.history.len() as u64;
+    input.skipped = std::mem::take(&mut reading.skipped);
+    input.ignored = std::mem::take(&mut reading.ignored);
+}
+
+/// Whether a file of the collector's store no longer exists, because the store exceeded its limits.
+fn is_deleted(place: &InputPlace, error: &io::Error) -> bool {
+    match place {
+        InputPlace::File { path, named: false, .. } => {
+            error.kind() == io::ErrorKind::NotFound && is_segment(&path.with_extension("otlp"))
+        }
+        _ => false,
+    }
+}
+
+/// The account of an input of unknown format: ignored by a rule, or unreadable; an error if the caller named the file.
+fn unrecognised_input(place: &InputPlace, head: &[u8], mut input: InputAccount) -> Result<InputAccount, InputError> {
+    let InputPlace::File { path, named: false, .. } = place else {
+        let position = Some("byte 0".to_owned());
+        return Err(InputError { path: input.path, position, message: unrecognised(head) });
+    };
+    if let Some(rule) = ignore::unless_recognized(path, head) {
+        return Ok(InputAccount::ignored(input.path, rule));
+    }
+    input.bytes = head.len() as u64;
+    input.state = InputState::Unreadable;
+    input.skipped.push("byte 0", unrecognised(head));
+    Ok(input)
+}
+
+/// The format of a file that has traces or a history.
+pub fn recorded(path: &Path) -> Option<&'static str> {
+    // Opening a pipe would wait for its other end.
+    let mut source = path.is_file().then(|| Source::open(path).ok()).flatten()?;
+    let head = source.peek(HEAD).ok()?;
+    super::recognise(&head).map(|format| format.entry.id)
+}
+
+/// Opens an input; `None` if the collector has deleted it.
+fn open(place: &InputPlace, stream: &mut RotatedStream) -> io::Result<Option<Source>> {
+    let opened = match place {
+        InputPlace::Stdin => Source::new(Box::new(io::BufReader::with_capacity(256 * 1024, io::stdin()))),
+        InputPlace::Memory { bytes, .. } => Source::new(Box::new(io::Cursor::new(bytes.clone()))),
+        // There may be an empty file between the two.
+        InputPlace::Ignored { path, .. } => Source::open(path),
+        InputPlace::File { path, .. } => match stream.begun.take_if(|(of, _)| of == path) {
+            Some((_, begun)) => Ok(begun),
+            None if is_segment(path) => segment::open(path),
+            None => Source::open(path),
+        },
+    };
+    match opened {
+        Err(error) if is_deleted(place, &error) => Ok(None),
+        opened => opened.map(Some),
+    }
+}
+
+/// The format of a file whose beginning is not recognized: that of the previous file of its stream. The collector's store
+/// is one stream of two formats.
+fn presumed(place: &InputPlace, known: Option<&'static Format>) -> Option<&'static Format> {
+    let InputPlace::File { path, .. } = place else { return known };
+    match StoreName::of(path).map(|name| name.kind) {
+        None => known,
+        Some(FileKind::Parquet) => super::by_id("parquet"),
+        Some(_) => known.filter(|known| known.entry.id != "parquet").or(super::by_id("otlp-proto")),
+    }
+}
+
+/// Reads the files of a rotated history as one; returns the name of the last file.
+fn read_rotated(
+    format: &Format,
+    source: &mut Source,
+    first: &Path,
+    rest: &[PathBuf],
+    reading: &mut Reading,
+) -> io::Result<String> {
+    if format.has_sessions_in_files {
+        return read_sessions(format, source, first, rest, reading);
+    }
+    let files: Vec<&Path> = std::iter::once(first).chain(rest.iter().map(|path| &**path)).collect();
+    let missing = files.windows(2).filter_map(|pair| rotation::missing(pair[0], pair[1]));
+    missing.for_each(|file| lose(&file, reading));
+    let parts = joined::join(source, shown(first), rest);
+    format.read(source, reading)?;
+    parts.relocate(reading);
+    Ok(files.last().map_or_else(String::new, |last| shown(last)))
+}
+
+/// Reads files with one session each as one history; returns the name of their folder.
+fn read_sessions(
+    format: &Format,
+    source: &mut Source,
+    first: &Path,
+    rest: &[PathBuf],
+    reading: &mut Reading,
+) -> io::Result<String> {
+    let mut read = |path: &Path, source: &mut Source| {
+        let (name, before) = (shown(path), std::mem::take(&mut reading.skipped));
+        let input = reading.spans.store().inputs().len();
+        reading.spans.begin_input(&name);
+        format.read(source, reading)?;
+        // Earlier files have their positions already.
+        reading.history.map_positions(|bits| match ReadPosition::from_bits(bits) {
+            position if position.input().is_none() => position.in_input(input).to_bits(),
+            _ => bits,
+        });
+        reading.skipped.map_positions(|position| format!("{name}, {position}"));
+        let own = std::mem::replace(&mut reading.skipped, before);
+        reading.skipped.append(own);
+        Ok::<_, io::Error>(())
+    };
+    read(first, source)?;
+    let (mut watch, mut damaged) = (source.take_watch(), Vec::new());
+    for path in rest {
+        let mut next = Source::open(path)?;
+        watch.into_iter().for_each(|watch| next.watch(watch));
+        read(path, &mut next)?;
+        damaged
+            .extend(next.damage().map(|(offset, reason)| (format!("{}, byte {offset}", shown(path)), reason.clone())));
+        watch = next.take_watch();
+    }
+    damaged.into_iter().for_each(|(position, reason)| reading.skipped.push(position, reason));
+    let all: Vec<&Path> = std::iter::once(first).chain(rest.iter().map(|path| &**path)).collect();
+    cobra::missing_log(&all).iter().for_each(|missing| lose(missing, reading));
+    let folder = first.parent().filter(|folder| !folder.as_os_str().is_empty());
+    Ok(folder.map_or_else(|| ".".to_owned(), shown))
+}
+
+/// Reports a missing file of a rotated stream, because its data may matter, unless the file exists and is empty.
+fn lose(missing: &Path, reading: &mut Reading) {
+    if !missing.exists() {
+        reading.skipped.push(shown(missing), "this file of a rotated log is missing");
+    }
+}
+
+fn unrecognised(head: &[u8]) -> String {
+    let start = String::from_utf8_lossy(&head[..head.len().min(24)]).into_owned();
+    let known: Vec<&str> = super::ALL.iter().filter(|format| format.is_read()).map(|format| format.entry.id).collect();
+    format!("unknown format, the input begins with {start:?}; choose one with --input-format: {}", known.join(", "))
+}

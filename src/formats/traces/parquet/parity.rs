@@ -1,0 +1,151 @@
+//! Checksums and parity for Parquet files, in a section before the footer that other readers never look at.
+//!
+//! ```text
+//! file    = row groups, parity blocks, CRC-32C of each block, trailer, footer
+//! trailer = length of the row groups (8) and of the footer (8), segment time (8), version (4),
+//!           CRC-32C of the checksums (4), CRC-32C of these 32 bytes (4), magic (8)
+//! ```
+//!
+//! A damaged byte in a compressed column would cost thousands of spans, and one in the footer all of them. So row groups
+//! and footer are cut into blocks, and each stripe of blocks has their XOR, as in RAID 4: one damaged block per stripe is
+//! restored. Stripes are interleaved, so that neighboring blocks are restored together. Later versions keep the trailer.
+
+use crate::formats::traces::otlp::segment::Stamp;
+use crc32c::crc32c;
+use memchr::memmem;
+use std::ops::Range;
+
+const MAGIC: &[u8; 8] = b"\x89parity\n";
+pub(super) const TRAILER: usize = 44;
+/// The size of a disk sector.
+const BLOCK: usize = 4096;
+const BLOCKS_PER_STRIPE: usize = 32;
+
+struct Trailer {
+    data_length: usize,
+    footer_length: usize,
+    stamp: Stamp,
+    checksum: u32,
+}
+
+impl Trailer {
+    fn parse(bytes: &[u8]) -> Option<Self> {
+        let bytes = bytes.get(..TRAILER).filter(|bytes| bytes.ends_with(MAGIC))?;
+        let number = |range: Range<usize>| bytes[range].iter().fold(0, |all, byte| all << 8 | u64::from(*byte));
+        (u64::from(crc32c(&bytes[..32])) == number(32..36)).then(|| Self {
+            data_length: number(0..8) as usize,
+            footer_length: number(8..16) as usize,
+            stamp: Stamp { time: number(16..24) as i64, version: number(24..28) as u32 },
+            checksum: number(28..32) as u32,
+        })
+    }
+}
+
+/// The stamp in the trailer at the start of `bytes`, if it is intact.
+pub(super) fn stamp(bytes: &[u8]) -> Option<Stamp> {
+    Trailer::parse(bytes).map(|trailer| trailer.stamp)
+}
+
+/// The length of the footer of a Parquet file that ends with these bytes, including its own length and the magic number.
+pub(super) fn footer_length(end: &[u8]) -> Option<usize> {
+    let length = end.strip_suffix(b"PAR1")?.last_chunk()?;
+    Some(u32::from_le_bytes(*length) as usize + 8)
+}
+
+fn xor(into: &mut [u8], block: &[u8]) {
+    into.iter_mut().zip(block).for_each(|(into, byte)| *into ^= byte);
+}
+
+/// Adds the section to a complete Parquet file.
+pub(super) fn protect(file: &mut Vec<u8>, stamp: Stamp) {
+    let footer_length = footer_length(file).expect("the writer ends a file with its footer");
+    let data_length = file.len() - footer_length;
+    let stripes = file.len().div_ceil(BLOCK).div_ceil(BLOCKS_PER_STRIPE);
+    let mut section = vec![0; stripes * BLOCK];
+    for (at, block) in file.chunks(BLOCK).enumerate() {
+        xor(&mut section[at % stripes * BLOCK..], block);
+        section.extend(crc32c(block).to_be_bytes());
+    }
+    let (trailer, checksum) = (section.len(), crc32c(&section[stripes * BLOCK..]));
+    section.extend((data_length as u64).to_be_bytes());
+    section.extend((footer_length as u64).to_be_bytes());
+    section.extend(stamp.time.to_be_bytes());
+    section.extend(stamp.version.to_be_bytes());
+    section.extend(checksum.to_be_bytes());
+    section.extend(crc32c(&section[trailer..]).to_be_bytes());
+    section.extend(MAGIC);
+    file.splice(data_length..data_length, section);
+}
+
+/// What the section of a file showed.
+#[derive(Default)]
+pub(super) struct Verified {
+    /// `None` if there is no section: an earlier release or another program wrote the file.
+    pub stamp: Option<Stamp>,
+    /// Positions in the file, and what is wrong there.
+    pub faults: Vec<(usize, String)>,
+    /// Bytes that are damaged and could not be restored.
+    pub lost: Vec<Range<usize>>,
+    /// Whether some of them are in the footer.
+    pub is_footer_lost: bool,
+}
+
+fn find_trailer(file: &[u8]) -> Option<(usize, Trailer)> {
+    memmem::rfind_iter(file, MAGIC).find_map(|magic| {
+        let start = (magic + MAGIC.len()).checked_sub(TRAILER)?;
+        Some((start, Trailer::parse(&file[start..])?))
+    })
+}
+
+/// Removes the section from a file, and restores the damaged blocks that it can. A file of a version after `supported`
+/// is not changed.
+pub(super) fn verify(file: &mut Vec<u8>, supported: u32) -> Verified {
+    let Some((at, Trailer { data_length, footer_length, stamp, checksum })) = find_trailer(file) else {
+        return Verified::default();
+    };
+    let mut verified = Verified { stamp: Some(stamp), ..Verified::default() };
+    if stamp.version > supported {
+        return verified;
+    }
+    let blocks = data_length.saturating_add(footer_length).div_ceil(BLOCK);
+    let stripes = blocks.div_ceil(BLOCKS_PER_STRIPE);
+    let start = at.checked_sub(stripes * BLOCK + 4 * blocks);
+    let Some(start) = start.filter(|start| crc32c(&file[start + stripes * BLOCK..at]) == checksum) else {
+        verified.faults.push((at, "damaged checksums; the spans were read without verification".to_owned()));
+        return verified;
+    };
+    let (found, expected) = (file.len(), data_length + (at + TRAILER - start) + footer_length);
+    if found != expected {
+        verified.faults.push((found.min(expected), format!("the file has {found} bytes instead of {expected}")));
+    }
+    let mut footer = file.split_off(at + TRAILER);
+    let section = file.split_off(start);
+    footer.resize(footer_length, 0);
+    file.resize(data_length, 0);
+    file.append(&mut footer);
+    let (parity, checksums) = section.split_at(stripes * BLOCK);
+    let length = file.len();
+    let range = |block: usize| block * BLOCK..length.min((block + 1) * BLOCK);
+    let matches = |block: usize, bytes: &[u8]| crc32c(bytes).to_be_bytes() == checksums[4 * block..4 * block + 4];
+    for block in 0..blocks {
+        if matches(block, &file[range(block)]) {
+            continue;
+        }
+        let stripe = block % stripes;
+        let mut restored = parity[stripe * BLOCK..][..range(block).len()].to_vec();
+        let others = (stripe..blocks).step_by(stripes).filter(|other| *other != block);
+        others.for_each(|other| xor(&mut restored, &file[range(other)]));
+        let position = range(block).start + if range(block).start < data_length { 0 } else { section.len() };
+        // The block may be missing at the end of the file.
+        let position = position.min(found);
+        if matches(block, &restored) {
+            file[range(block)].copy_from_slice(&restored);
+            verified.faults.push((position, "damaged block; it was restored from parity".to_owned()));
+        } else {
+            verified.faults.push((position, "damaged block: it does not match its checksum".to_owned()));
+            verified.is_footer_lost |= range(block).end > data_length;
+            verified.lost.push(range(block));
+        }
+    }
+    verified
+}

@@ -1,0 +1,92 @@
+//! The critical path of a span: what its end waited for.
+//!
+//! The path is found backwards from the span's end. The span waited for the child that ended last before the current
+//! point; the search continues at that child's start. Time that no child covers is the span's own. `waiting.rs` defines
+//! when a span waits for a child. (The rule of CRISP, Zhang et al., USENIX ATC 2022, but without quadratic rescans.)
+
+use crate::calls::Family;
+use crate::calls::waiting::{Wait, precedes, wait};
+use crate::store::SpanStore;
+use std::cmp::Reverse;
+
+/// An interval that the path spends in one span.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PathSegment {
+    /// Position of the span.
+    pub span: usize,
+    /// Nanoseconds since the Unix epoch, by the span's own clock.
+    pub from: u64,
+    /// Nanoseconds since the Unix epoch, by the span's own clock.
+    pub to: u64,
+}
+
+/// A span in the backward search: the current point in it, and the children that remain to be examined. All times are by
+/// the span's own clock.
+struct Frame {
+    span: usize,
+    now: u64,
+    /// The span's start, or that of the span that waits for it if that is later.
+    start: u64,
+    duration: u64,
+    /// Where its children begin in [`Waits`].
+    first: usize,
+}
+
+/// The children that remain to be examined, frame after frame, in ascending order of end. The last ones are examined first;
+/// of equal ends, the earlier start is.
+type Waits = Vec<(usize, Wait)>;
+
+impl Frame {
+    fn new(store: &SpanStore, family: &Family, span: usize, [floor, now]: [u64; 2], children: &mut Waits) -> Self {
+        let parent = store.span(span);
+        let waits = family.children(span).iter().filter_map(|&child| {
+            let wait = wait(parent, store.span(child as usize))?;
+            // The part after `now` is not waited for either.
+            (wait.start < now).then_some((child as usize, Wait { end: wait.end.min(now), ..wait }))
+        });
+        let first = children.len();
+        children.extend(waits);
+        children[first..].sort_unstable_by_key(|(child, wait)| (wait.end, Reverse((wait.start, *child))));
+        Self { span, now, start: parent.start().max(floor), duration: parent.duration(), first }
+    }
+
+    /// The child that the span waited for last before `now`.
+    fn next(&self, children: &mut Waits) -> Option<(usize, Wait)> {
+        while children.len() > self.first
+            && let Some((child, wait)) = children.pop()
+        {
+            let has_ended = precedes(self.duration, (wait.start, wait.end), self.now);
+            if has_ended && wait.end > self.start && wait.start < self.now {
+                return Some((child, Wait { end: wait.end.min(self.now), ..wait }));
+            }
+        }
+        None
+    }
+}
+
+/// The critical path of a span, in order of time. O(n log n) in its descendants.
+pub fn critical_path(store: &SpanStore, family: &Family, root: usize) -> Vec<PathSegment> {
+    let (mut path, mut children) = (Vec::with_capacity(64), Waits::with_capacity(16));
+    let end = store.span(root).start() + store.span(root).duration();
+    let mut stack = vec![Frame::new(store, family, root, [0, end], &mut children)];
+    while let Some(frame) = stack.last_mut() {
+        let waited_for = frame.next(&mut children);
+        let from = waited_for.map_or(frame.start, |(_, wait)| wait.end);
+        if from < frame.now {
+            path.push(PathSegment { span: frame.span, from, to: frame.now });
+        }
+        match waited_for {
+            Some((child, wait)) => {
+                frame.now = wait.start.max(frame.start);
+                let own = |time: u64| time.wrapping_add_signed(wait.moved.wrapping_neg());
+                let (now, floor) = (own(wait.end), own(frame.now));
+                stack.push(Frame::new(store, family, child, [floor, now], &mut children));
+            }
+            None => {
+                stack.pop();
+            }
+        }
+    }
+    path.reverse();
+    path
+}

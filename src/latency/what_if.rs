@@ -1,0 +1,214 @@
+//! What would change in a trace if an operation were faster or slower.
+//!
+//! A span runs by itself, then starts a child, and so on. A child starts after everything that had ended when it was
+//! started: its siblings that had ended, and the span's own work since. If one of them ends earlier, so does everything
+//! after it, as far as nothing else is waited for.
+
+use crate::calls::Family;
+use crate::calls::waiting::{precedes, wait};
+use crate::store::SpanStore;
+
+/// The spans under a root span that it waited for, directly or not.
+pub(super) struct Schedule {
+    /// Parents before their children.
+    steps: Vec<Step>,
+}
+
+struct Step {
+    span: u32,
+    duration: u64,
+    /// By start.
+    children: Vec<Child>,
+    /// The positions of the children, by end.
+    by_end: Vec<u32>,
+}
+
+/// When a span waited for a child, since its own start.
+struct Child {
+    step: u32,
+    start: u64,
+    end: u64,
+}
+
+impl Schedule {
+    /// Nothing if there are more than `most` spans. O(n log n).
+    pub(super) fn new(store: &SpanStore, family: &Family, root: u32, most: usize) -> Option<Self> {
+        let step = |span: u32| Step {
+            span,
+            duration: store.span(span as usize).duration(),
+            children: Vec::new(),
+            by_end: Vec::new(),
+        };
+        let mut steps = vec![step(root)];
+        let mut at = 0;
+        while at < steps.len() {
+            let parent = store.span(steps[at].span as usize);
+            let mut children = Vec::new();
+            for &child in family.children(parent.index()) {
+                if let Some(wait) = wait(parent, store.span(child as usize)) {
+                    let (start, end) = (wait.start - parent.start(), wait.end - parent.start());
+                    children.push(Child { step: steps.len() as u32, start, end });
+                    steps.push(step(child));
+                }
+            }
+            if steps.len() > most {
+                return None;
+            }
+            drop_wrappers(&mut children, |child| family.children(steps[child.step as usize].span as usize).is_empty());
+            children.sort_unstable_by_key(|child| (child.start, child.end, child.step));
+            let mut by_end: Vec<u32> = (0..children.len() as u32).collect();
+            by_end.sort_unstable_by_key(|&child| (children[child as usize].end, child));
+            (steps[at].children, steps[at].by_end) = (children, by_end);
+            at += 1;
+        }
+        Some(Self { steps })
+    }
+
+    /// How many spans.
+    pub(super) fn len(&self) -> usize {
+        self.steps.len()
+    }
+
+    /// The duration of the root span.
+    pub(super) fn duration(&self) -> u64 {
+        self.steps[0].duration
+    }
+
+    /// The duration of the root span if the own work of some spans took half the time. O(n).
+    pub(super) fn duration_if_faster(&self, is_faster: impl Fn(u32) -> bool) -> u64 {
+        let mut durations = vec![0u64; self.steps.len()];
+        for (at, step) in self.steps.iter().enumerate().rev() {
+            let halved = is_faster(step.span);
+            let own = |time: i64| if halved && time > 0 { time / 2 } else { time };
+            // When everything that was started so far has ended: as it would be, and as it was.
+            let (mut done, mut ended, mut next) = (0i64, 0i64, 0);
+            let mut ends = vec![0i64; step.children.len()];
+            let mut end_before = |start: Option<u64>, ends: &[i64]| {
+                while let Some(&child) = step.by_end.get(next) {
+                    let Child { start: from, end: to, .. } = step.children[child as usize];
+                    if start.is_some_and(|start| !precedes(step.duration, (from, to), start)) {
+                        break;
+                    }
+                    (done, ended, next) = (done.max(ends[child as usize]), to as i64, next + 1);
+                }
+                (done, ended)
+            };
+            for (number, child) in step.children.iter().enumerate() {
+                let (done, ended) = end_before(Some(child.start), &ends);
+                let (was, is) = (self.steps[child.step as usize].duration, durations[child.step as usize]);
+                let waited = u128::from(child.end - child.start) * u128::from(is) / u128::from(was.max(1));
+                ends[number] = (done + own(child.start as i64 - ended)).max(0) + waited as i64;
+            }
+            let (done, ended) = end_before(None, &ends);
+            durations[at] = (done + own(step.duration as i64 - ended)).max(0) as u64;
+        }
+        durations[0]
+    }
+
+    /// By span: how much longer it could have taken without any effect on the root span. O(n log n).
+    pub(super) fn slacks(&self) -> Vec<(u32, u64)> {
+        let mut slacks = vec![0u64; self.steps.len()];
+        for (at, step) in self.steps.iter().enumerate() {
+            let children = &step.children;
+            let mut from = 0;
+            while from < children.len() {
+                // Children that overlap: the span goes on when the last one has ended.
+                let (mut to, mut end) = (from + 1, children[from].end);
+                while to < children.len() && children[to].start < end {
+                    end = end.max(children[to].end);
+                    to += 1;
+                }
+                let group = &children[from..to];
+                // By child: the latest start of it and of those after it.
+                let mut latest = vec![u64::MAX; group.len() + 1];
+                for (number, child) in group.iter().enumerate().rev() {
+                    let next = group.partition_point(|other| other.start < child.end);
+                    let slack = (end + slacks[at]).min(latest[next]) - child.end;
+                    slacks[child.step as usize] = slack;
+                    latest[number] = latest[number + 1].min(child.start + slack);
+                }
+                from = to;
+            }
+        }
+        self.steps.iter().map(|step| step.span).zip(slacks).collect()
+    }
+}
+
+/// Removes spans that only wrap an asynchronous call: they call nothing and run as long as the call beside them.
+fn drop_wrappers(children: &mut Vec<Child>, is_leaf: impl Fn(&Child) -> bool) {
+    let length = |child: &Child| child.end - child.start;
+    let calls = children.iter().filter(|child| !is_leaf(child));
+    let Some((start, end)) = calls.max_by_key(|call| length(call)).map(|call| (call.start, call.end)) else { return };
+    children.retain(|child| {
+        let common = child.end.min(end).saturating_sub(child.start.max(start));
+        !is_leaf(child) || common / 9 < length(child).max(end - start) / 10
+    });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::causal::tests::{random_store, store};
+
+    fn schedule(store: &SpanStore) -> Schedule {
+        Schedule::new(store, &Family::new(store), 0, usize::MAX).unwrap()
+    }
+
+    #[test]
+    fn a_faster_operation_helps_as_far_as_it_is_waited_for() {
+        let store = store(
+            "1 a - x 1000 2000
+             1 b a y 1100 1500
+             1 c a z 1100 1400
+             1 d a y 1600 1800",
+        );
+        let schedule = schedule(&store);
+        let faster = |spans: &'static [u32]| schedule.duration_if_faster(move |span| spans.contains(&span));
+        assert_eq!(faster(&[]), 1000);
+        // Its own work: 100 before the first call, 100 between, and 200 after the last one.
+        assert_eq!(faster(&[0]), 800);
+        // The second call is waited for as well.
+        assert_eq!(faster(&[1]), 900);
+        assert_eq!(faster(&[2]), 1000);
+        assert_eq!(faster(&[3]), 900);
+        assert_eq!(faster(&[1, 2]), 800);
+        assert_eq!(schedule.slacks(), [(0, 0), (1, 0), (2, 100), (3, 0)]);
+    }
+
+    #[test]
+    fn a_wrapper_beside_its_call_does_not_hide_the_effect() {
+        let store = store(
+            "1 a - x 1000 2000
+             1 b a x 1000 1999
+             1 c a x 1001 2000
+             1 d c y 1101 1901",
+        );
+        assert_eq!(schedule(&store).duration_if_faster(|span| span == 3), 600);
+    }
+
+    #[test]
+    fn slack_passes_from_a_call_to_what_it_calls() {
+        let store = store(
+            "1 a - x 1000 2000
+             1 b a y 1000 1900
+             1 c a z 1000 1300
+             1 d c y 1000 1200
+             1 e a z 1500 1700",
+        );
+        // `c` may end 200 later, when `e` starts, and that 200 later still.
+        assert_eq!(schedule(&store).slacks(), [(0, 0), (1, 0), (2, 400), (4, 200), (3, 400)]);
+    }
+
+    #[test]
+    fn nothing_changes_if_nothing_is_faster() {
+        for seed in 0..300 {
+            let store = random_store(seed);
+            for root in 0..store.len() as u32 {
+                let schedule = Schedule::new(&store, &Family::new(&store), root, usize::MAX).unwrap();
+                let duration = store.span(root as usize).duration();
+                assert_eq!(schedule.duration_if_faster(|_| false), duration, "seed {seed}, span {root}");
+                assert!(schedule.duration_if_faster(|span| span % 2 == 0) <= duration, "seed {seed}, span {root}");
+            }
+        }
+    }
+}

@@ -1,0 +1,167 @@
+//! The suspected root causes, with which a text report begins.
+
+use super::overview::wrapped;
+use super::{BAD, DIM, GOOD, ODD};
+use crate::outcome::{Confidence, Impact, Report, RootCause, Severity, TimeWindow};
+use crate::report::Look;
+use crate::report::changes::what;
+use crate::report::markup::shorten;
+use crate::report::numbers::{clock, count, counted, moment};
+
+/// Minimum score of further suspects that are shown, relative to the first.
+const RIVAL: f64 = 0.25;
+/// Of fewer traces, nothing can be said about what is usual.
+const FEWEST: u64 = 5;
+/// With a greater share of spans of new operations, it means little that none of the others changed.
+const NEW: f64 = 0.5;
+
+/// The most likely cause and the reason, or a line that nothing changed; empty if nothing was compared.
+pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
+    if report.analysis.steady && report.analysis.findings.iter().all(|finding| finding.severity == Severity::Low) {
+        put!(out, "no period stands out; {DIM}use --reference to compare with normal operation{DIM:#}");
+    }
+    let Some(compared) = &report.analysis.compared else { return };
+    let causes = &report.analysis.root_causes;
+    let changes = report.diff.as_ref().or(report.analysis.changes.as_ref());
+    let mut changed = changes.into_iter().flat_map(|changes| &changes.calls);
+    match causes.first() {
+        Some(first) => suspect(out, report, first, look),
+        None if compared.new > NEW => {
+            let known = ((1.0 - compared.new) * 100.0).floor();
+            put!(
+                out,
+                "{ODD}only {known} % of these spans can be compared{ODD:#}: the operations of the others are new"
+            );
+        }
+        None if compared.suspect.traces.min(compared.reference.traces) < FEWEST => {
+            put!(out, "{ODD}too few traces to compare{ODD:#}");
+        }
+        None if let Some(call) = changed.find(|call| call.severity.is_some()) => {
+            let first = format!("{} `{}` ({})", call.service, call.operation, what(call));
+            put!(out, "{ODD}no likely cause{ODD:#}, but calls changed, first of all {first}");
+        }
+        None if report.analysis.findings.iter().any(|finding| finding.severity >= Severity::High) => {
+            put!(out, "{ODD}see the findings{ODD:#}: latency, errors and calls have not changed significantly");
+        }
+        None => put!(out, "{GOOD}✓{GOOD:#} no significant change of latency, errors or calls"),
+    }
+    for other in causes.iter().skip(1).filter(|other| other.score >= RIVAL * causes[0].score) {
+        let likely = if other.confidence == Confidence::Low { "unlikely" } else { "possible" };
+        let line = format!("{}. {} ({likely}): {}", other.rank, name(other), other.reason);
+        let line = if look.height.is_some() { shorten(&line, look.width) } else { line };
+        put!(out, "{line}");
+    }
+    let (now, normal) = (compared.suspect, compared.reference);
+    if normal.traces == 0 {
+        let requests = counted(now.traces, "request");
+        return put!(out, "{DIM}no reference given: looked at {requests} that failed{DIM:#}\n");
+    }
+    let searched = if compared.searched { "no reference given: " } else { "" };
+    let (traces, others) = (counted(now.traces, "trace"), count(normal.traces));
+    let sentence =
+        format!("{searched}compared {traces} ({}) with {others} normal ones ({})", period(now), period(normal));
+    for line in wrapped(&sentence, if look.height.is_some() { look.width } else { usize::MAX }) {
+        put!(out, "{DIM}{line}{DIM:#}");
+    }
+    put!(out);
+}
+
+/// When some traces started. The end has a date only if it is on another day.
+fn period(TimeWindow { start_ns, end_ns, .. }: TimeWindow) -> String {
+    const DAY: u64 = 86_400_000_000_000;
+    let end = if start_ns / DAY == end_ns / DAY { clock(end_ns) } else { moment(end_ns) };
+    format!("{} to {end}", moment(start_ns))
+}
+
+/// The suspect, as the subject of a sentence.
+pub(crate) fn name(cause: &RootCause) -> String {
+    match (&cause.connection, &cause.instance) {
+        _ if let Some(host) = &cause.host => format!("host {host}"),
+        (Some(other), None) => format!("the connection between {} and {other}", cause.service),
+        (Some(other), Some(instance)) => format!("the connection between {instance} and {other}"),
+        (None, Some(instance)) => format!("{} on {instance}", cause.service),
+        (None, None) => cause.service.clone(),
+    }
+}
+
+fn suspect(out: &mut String, report: &Report, cause: &RootCause, look: &Look) {
+    let (style, likely) = if cause.confidence == Confidence::High { (BAD, "likely") } else { (ODD, "possible") };
+    let start = format!("{} is the {likely} cause", name(cause));
+    let timed = report.analysis.summary.is_some_and(|summary| summary.timed);
+    let since = cause.onset_ns.filter(|_| timed).map_or_else(String::new, |onset| format!(", since {}", clock(onset)));
+    let sentence = format!("{start} (confidence {}): {}{since}", cause.confidence.id(), cause.reason);
+    let width = if look.height.is_some() { look.width } else { usize::MAX };
+    for (at, line) in wrapped(&sentence, width.saturating_sub(2)).into_iter().enumerate() {
+        match line.strip_prefix(&*start) {
+            Some(rest) if at == 0 => put!(out, "{style}{start}{style:#}{rest}"),
+            _ => put!(out, "{}{line}", if at == 0 { "" } else { "  " }),
+        }
+    }
+    for line in effects(cause) {
+        put!(out, "  {}", if width < usize::MAX { shorten(&line, width - 2) } else { line });
+    }
+    if let Some(command) = closer(report).filter(|_| look.verbosity >= 0) {
+        put!(out, "  {DIM}look closer:{DIM:#} {command}");
+    }
+}
+
+/// The suggested command that shows an example of the first suspect.
+pub(crate) fn closer(report: &Report) -> Option<&String> {
+    report.analysis.compared.as_ref()?;
+    let example = report.analysis.root_causes.first()?.exemplars.first()?;
+    report.next.iter().find(|command| command.ends_with(&example.trace_id))
+}
+
+/// The traces that a suspect explains, and the services that wait for it, as sentences.
+pub(crate) fn effects(cause: &RootCause) -> impl Iterator<Item = String> {
+    let slow = cause.impact.as_ref().is_none_or(|impact| !impact.failed);
+    [cause.impact.as_ref().map(explained), waiting(&cause.waiting, slow, &cause.service)].into_iter().flatten()
+}
+
+fn explained(impact: &Impact) -> String {
+    let Impact { operation, traces, explained, share, failed, .. } = impact;
+    let of = format!("{} of {}", count(*explained), count(*traces));
+    match failed {
+        true => format!("in {of} failed `{operation}` traces, the first error is there"),
+        false => format!("{of} slow `{operation}` traces spend {:.0} % of their critical path there", share * 100.0),
+    }
+}
+
+fn waiting(services: &[String], slow: bool, cause: &str) -> Option<String> {
+    let (last, others) = services.split_last()?;
+    let (names, verbs) = match (others, slow) {
+        ([], true) => (last.clone(), "is slow because it waits for"),
+        ([], false) => (last.clone(), "fails because it calls"),
+        (_, true) => (format!("{} and {last}", others.join(", ")), "are slow because they wait for"),
+        (_, false) => (format!("{} and {last}", others.join(", ")), "fail because they call"),
+    };
+    Some(format!("{names} {verbs} {cause}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::outcome::{Aspect, CallChange, Changes, Comparison};
+
+    #[test]
+    fn the_tick_is_only_for_good_news() {
+        let first_line = |traces: u64, severity: Option<Severity>, is_diff: bool| {
+            let window = TimeWindow { traces, ..TimeWindow::default() };
+            let call = CallChange { severity, changed: vec![Aspect::Calls], ..CallChange::default() };
+            let changes = Some(Changes { calls: vec![call], ..Changes::default() });
+            let mut report = Report::default();
+            report.analysis.compared =
+                Some(Comparison { reference: window, suspect: window, searched: false, new: 0.0 });
+            *(if is_diff { &mut report.diff } else { &mut report.analysis.changes }) = changes;
+            let mut text = String::new();
+            super::text(&mut text, &report, &Look::default());
+            anstream::adapter::strip_str(text.lines().next().unwrap()).to_string()
+        };
+        assert_eq!(first_line(50, None, false), "✓ no significant change of latency, errors or calls");
+        assert_eq!(first_line(4, None, false), "too few traces to compare");
+        for is_diff in [false, true] {
+            let text = first_line(50, Some(Severity::Low), is_diff);
+            assert!(text.starts_with("no likely cause, but calls changed, first of all"), "{text}");
+        }
+    }
+}

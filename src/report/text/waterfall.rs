@@ -1,0 +1,174 @@
+//! One trace as a waterfall in the text report.
+
+use super::overview::{more, root_time};
+use super::{BAD, DIM, GOOD, HEAD, ODD, shortened};
+use crate::outcome::{LinkDirection, Report, Waterfall, WaterfallLink, WaterfallRow};
+use crate::report::Look;
+use crate::report::numbers::{counted, duration, moment};
+use std::fmt::Write;
+
+/// Width of the columns for duration and self time.
+const TIMES: usize = 22;
+
+/// Minimum number of lines for spans.
+const LINES: usize = 4;
+
+/// The waterfall; it fits in `room` lines if that is given.
+pub(crate) fn text(out: &mut String, report: &Report, trace: &Waterfall, look: &Look, room: Option<usize>) {
+    let mut head = String::new();
+    let timed = timed(trace);
+    let [size, begin] = facts(trace);
+    put!(head, "{HEAD}Trace {}{HEAD:#}  {size}\n{begin}", trace.trace_id);
+    super::overview::account(&mut head, report, look);
+    let mut path = String::new();
+    let steps = match room {
+        None => look.limit.unwrap_or(usize::MAX),
+        Some(..20) => 2,
+        Some(_) => 5,
+    };
+    if timed {
+        critical_path(&mut path, trace, steps, look.width);
+    }
+    let taken = head.lines().count() + path.lines().count() + 3;
+    out.push_str(&head);
+    if look.verbosity >= 0 {
+        let lines = room.map(|room| room.saturating_sub(taken).max(LINES));
+        rows(out, trace, look, lines.unwrap_or(usize::MAX));
+        out.push_str(&path);
+    }
+}
+
+/// Duration, number of spans, and start time.
+pub(crate) fn facts(trace: &Waterfall) -> [String; 2] {
+    let errors = if trace.errors > 0 { format!(", {}", counted(trace.errors, "error")) } else { String::new() };
+    let size = format!("{}{errors}", counted(trace.spans_total, "span"));
+    match timed(trace) {
+        true => [
+            format!("{}, {size}{}", duration(trace.duration_ns), root_time(trace.root_ns, trace.duration_ns)),
+            format!("{} UTC", moment(trace.start_ns)),
+        ],
+        false => [size, "the trace has no wall-clock times, only an order within each process".to_owned()],
+    }
+}
+
+/// Whether the trace has wall-clock times: later than one second after 1970.
+pub(crate) fn timed(trace: &Waterfall) -> bool {
+    trace.end_ns >= 1_000_000_000
+}
+
+fn rows(out: &mut String, trace: &Waterfall, look: &Look, lines: usize) {
+    let limit = look.waterfall.unwrap_or(usize::MAX);
+    let rows = &trace.rows[..trace.rows.len().min(limit).min(lines)];
+    let longest = rows.iter().map(|row| indent(row) + name(row).chars().count() + 2).max().unwrap_or(0);
+    let names = longest.clamp(16, (look.width.min(240) * 45 / 100).max(16));
+    let bars = look.width.min((names + TIMES + 42).max(120)).saturating_sub(names + TIMES + 2).clamp(10, 80);
+    let timed = timed(trace);
+    let [took, own, from, to] = match timed {
+        true => ["duration", "self", "0", &duration(trace.duration_ns)],
+        false => ["", "", "first", "last"],
+    };
+    let ends = bars.saturating_sub(from.len());
+    put!(out, "\n {DIM}{:names$}{took:>10}{own:>10}  {from}{to:>ends$}{DIM:#}", "");
+    let (mut shown, mut used) = (0, 0);
+    for row in rows {
+        let mut line = String::new();
+        let indent = indent(row).min(names / 2);
+        let mark = if row.error { " ✗" } else { "" };
+        let name = shortened(&name(row), if look.is_terminal() { names - indent - 2 } else { usize::MAX });
+        let pad = names.saturating_sub(indent + name.chars().count() + mark.chars().count());
+        let [took, own] = if timed { times(row) } else { Default::default() };
+        let _ = write!(line, " {:indent$}{name}{BAD}{mark}{BAD:#}{:pad$}", "", "");
+        let _ = write!(line, "{took:>10}{own:>10}");
+        let bar = bar(row, trace, bars);
+        put!(line, "{}{bar}", if bar.is_empty() { "" } else { "  " });
+        for (style, text) in details(row, trace) {
+            let text = shortened(&text, look.width.saturating_sub(indent + 3).max(32));
+            put!(line, "   {:indent$}{style}{text}{style:#}", "");
+        }
+        used += line.lines().count();
+        if used > lines {
+            break;
+        }
+        out.push_str(&line);
+        shown += 1;
+    }
+    more(out, trace.spans_total - shown);
+}
+
+fn critical_path(out: &mut String, trace: &Waterfall, limit: usize, width: usize) {
+    put!(out, "\n{HEAD}Critical path{HEAD:#}  {DIM}{GOOD}█{GOOD:#} above{DIM:#}");
+    for step in trace.critical_path.iter().take(limit) {
+        let percent = format!("{:.0} %", step.share * 100.0);
+        let name = format!("{} {}", step.span.service, step.span.operation);
+        let name = shortened(&name, width.saturating_sub(18));
+        put!(out, " {:>8} {percent:>6}  {name}", duration(step.self_ns));
+    }
+    more(out, trace.critical_path.len().saturating_sub(limit) as u64);
+}
+
+fn indent(row: &WaterfallRow) -> usize {
+    usize::try_from(row.depth).unwrap_or(usize::MAX).min(1 << 16) * 2
+}
+
+/// Duration and self time of a span.
+pub(crate) fn times(row: &WaterfallRow) -> [String; 2] {
+    let took = if row.end_ns.is_none() { "unended".to_owned() } else { duration(row.duration_ns) };
+    [took, duration(row.self_ns)]
+}
+
+pub(crate) fn name(row: &WaterfallRow) -> String {
+    format!("{} {}", row.span.service, row.span.operation)
+}
+
+/// Lines below a span with their style: the error, a missing parent, links.
+pub(crate) fn details(row: &WaterfallRow, trace: &Waterfall) -> Vec<(anstyle::Style, String)> {
+    let mut lines = Vec::new();
+    if row.error && !row.message.is_empty() {
+        lines.push((BAD, row.message.clone()));
+    }
+    if let Some(parent) = row.parent_id.as_ref().filter(|_| !row.has_parent) {
+        let why = if row.in_cycle { "ignored: the span would be its own ancestor" } else { "not in the data" };
+        lines.push((ODD, format!("parent {parent} is {why}")));
+    }
+    for WaterfallLink { direction, trace_id, other, present } in &row.links {
+        let direction = match direction {
+            LinkDirection::To => "→ link to",
+            LinkDirection::From => "← link from",
+        };
+        let named = if *present { format!("{} {}, ", other.service, other.operation) } else { String::new() };
+        let place = if *trace_id == trace.trace_id { String::new() } else { format!(" of trace {trace_id}") };
+        let missing = if *present { "" } else { ", not in the data" };
+        lines.push((DIM, format!("{direction} {named}span {}{place}{missing}", other.span_id)));
+    }
+    lines
+}
+
+/// The bar of a span; the parts on the critical path are filled.
+fn bar(row: &WaterfallRow, trace: &Waterfall, width: usize) -> String {
+    let whole = (trace.end_ns - trace.start_ns).max(1);
+    let cell = |time: u64| {
+        let offset =
+            u128::from(time.saturating_add_signed(row.offset_ns).clamp(trace.start_ns, trace.end_ns) - trace.start_ns);
+        ((offset * width as u128) / u128::from(whole)).min(width as u128 - 1) as usize
+    };
+    if row.start_ns == 0 {
+        return String::new();
+    }
+    let mut cells = vec![' '; width];
+    let (first, last) = (cell(row.start_ns), cell(row.start_ns + row.duration_ns));
+    let instant = row.duration_ns == 0;
+    cells[first..=last].fill(if instant { '·' } else { '─' });
+    // A segment fills the cells whose center it covers, and at least the cell of its own center.
+    let middle =
+        |cell: usize| trace.start_ns + (u128::from(whole) * (2 * cell as u128 + 1) / (2 * width as u128)) as u64;
+    for &(from, to) in &row.critical {
+        cells[cell(from + (to - from) / 2)] = '█';
+        let covered =
+            (cell(from)..=cell(to)).filter(|at| (from..to).contains(&middle(*at).saturating_sub_signed(row.offset_ns)));
+        covered.for_each(|at| cells[at] = '█');
+    }
+    let text: String = cells.into_iter().collect();
+    let text = text.trim_end();
+    let style = if row.error { BAD } else { GOOD };
+    format!("{style}{text}{style:#}")
+}

@@ -1,0 +1,69 @@
+//! Direct calls: the caller records no client span, so that the callee's span is a child of its server span.
+//!
+//! The network then counts as self time of the caller, and a refused connection as its own failure. Only the other callers
+//! of the same service can tell whose fault it is.
+
+use super::early_end::Point;
+use super::repertoire::Repertoires;
+use super::timing::Place;
+use crate::root_cause::calls::Operation;
+use crate::root_cause::score::{Clue, Weighed};
+use crate::root_cause::traffic::Traffic;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Weight of the self time of a caller without client spans against its callee. Below 1, so that the caller comes first if
+/// both fit equally well; above a half, so that the callee does if two of its callers are slow.
+pub(crate) const WEIGHT: f64 = 0.8;
+
+/// The calling operation, the callee, and the number of such calls.
+pub(crate) fn calls(traffic: &Traffic) -> impl Iterator<Item = (&Operation<String>, &str, u64)> {
+    let direct = traffic.points.iter().filter(|(_, reached)| reached.direct > 0);
+    direct.map(|(point, reached)| (&point.of, &*point.after[0], reached.direct))
+}
+
+/// By service and operation: the services that it calls directly, but never first.
+pub(crate) struct Callees<'a>(BTreeMap<[&'a str; 2], BTreeSet<&'a str>>);
+
+impl<'a> Callees<'a> {
+    pub(crate) fn new(traffic: &'a Traffic) -> Self {
+        let mut all = Self(BTreeMap::new());
+        for (caller, callee, _) in calls(traffic) {
+            all.0.entry([&caller.service, &caller.name]).or_default().insert(callee);
+        }
+        for place in traffic.timings.keys() {
+            if let Place::Own { service, operation, direct: Some([first, _]) } = place {
+                all.0.entry([service, operation]).or_default().remove(&**first);
+            }
+        }
+        all
+    }
+
+    /// The services whose network is a part of the time at a place.
+    pub(crate) fn of(&self, place: &'a Place<String>) -> impl Iterator<Item = &'a str> {
+        let (called, direct) = match place {
+            Place::Own { direct: None, .. } => (None, None),
+            Place::Own { service, operation, direct: Some([first, _]) } => {
+                (Some(&**first), self.0.get(&[&**service, operation]))
+            }
+            Place::Gap { service, .. } => (Some(&**service), None),
+        };
+        direct.into_iter().flatten().copied().chain(called)
+    }
+}
+
+/// Removes the failures and early ends of direct callers that miss the responses of a service that others can't reach either.
+pub(crate) fn excuse(normal: &Traffic, repertoires: &Repertoires<'_>, clues: &mut Vec<Weighed<'_>>) {
+    let refused = clues.iter().filter(|(party, _, clue)| matches!(clue, Clue::Failures(of, _) if of.service != *party));
+    let unreachable: BTreeSet<&str> = refused.map(|(party, ..)| *party).collect();
+    let is_cut = |point: &Point<String>| {
+        unreachable.contains(&*point.after[0]) && normal.points.get(point).is_some_and(|of| of.direct > 0)
+    };
+    clues.retain(|(.., clue)| {
+        let (&Clue::Failures(of, [before, now]) | &Clue::EarlyEnd(Point { of, .. }, [before, now])) = clue else {
+            return true;
+        };
+        let Some(of) = repertoires.get(of) else { return true };
+        let mut cut = of.calls.iter().filter(|(point, _)| is_cut(point)).map(|(_, calls)| of.per_run(*calls));
+        !cut.any(|[usual, present]| 2.0 * (usual - present) > now.value() - before.value())
+    });
+}
