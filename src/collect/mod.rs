@@ -183,11 +183,14 @@ impl Collector {
         let result = runtime.block_on(serve(&self.options.addresses, tls, (&receiver, &page), context, started));
         // Ends the connections that did not finish in time, and with them their share of the receiver.
         runtime.shutdown_timeout(PERIOD);
-        receiver.refusals.summarize(true);
-        if let Some(Receiver { segments, live, .. }) = Arc::into_inner(receiver) {
-            segments.into_iter().for_each(Segments::close);
-            live.close();
+        // On a busy computer, threads take longer than that to let go of it. Spans may still be waiting to be written.
+        while Arc::strong_count(&receiver) > 1 {
+            std::thread::sleep(PERIOD);
         }
+        let Receiver { segments, live, refusals, .. } = Arc::into_inner(receiver).expect("nothing else has it");
+        refusals.summarize(true);
+        segments.into_iter().for_each(Segments::close);
+        live.close();
         result
     }
 

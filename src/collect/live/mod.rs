@@ -10,6 +10,8 @@ mod follow;
 mod homes;
 mod object;
 mod operation;
+#[cfg(test)]
+mod tests;
 mod traffic;
 
 use super::CollectOptions;

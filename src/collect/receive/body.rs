@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 /// The rest of a refused request is no longer awaited after a pause of this length.
-const PAUSE: Duration = Duration::from_secs(1);
+const PAUSE: Duration = Duration::from_secs(10);
 /// Requests up to this size may use all of the memory, and larger ones only three quarters of it, so that a few large ones
 /// that never end keep nobody else out.
 const SMALL: u64 = 1 << 20;

@@ -82,7 +82,12 @@ pub(crate) async fn serve<S, F>(
         });
     }
     drop(listener);
-    let _ = tokio::time::timeout(DRAIN, graceful.shutdown()).await;
+    let ended = async {
+        graceful.shutdown().await;
+        // A connection gives its place back after it has logged why it was refused.
+        let _ = places.acquire_many(CONNECTIONS as u32).await;
+    };
+    let _ = tokio::time::timeout(DRAIN, ended).await;
 }
 
 /// Serves one connection: HTTP/1.1 or HTTP/2, as the client begins. Returns the kind and the reason if it is neither.

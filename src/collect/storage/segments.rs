@@ -227,16 +227,8 @@ impl Writer {
                     break;
                 }
             }
-            if !batch.is_empty() {
-                self.commit(batch);
-            }
-            let options = &self.options;
-            let is_done = |segment: &Segment| {
-                segment.length >= options.segment_bytes || segment.opened.elapsed() >= options.segment_age
-            };
-            if self.current.as_ref().is_some_and(is_done) {
-                self.finish_segment();
-            }
+            self.commit(batch);
+            self.finish_segment_if_due();
             probes.into_iter().for_each(|reply| drop(reply.send(self.probe())));
         }
         if !self.unwritten.is_empty() {
@@ -249,6 +241,14 @@ impl Writer {
         self.archive.close();
     }
 
+    fn finish_segment_if_due(&mut self) {
+        let StoreOptions { segment_bytes, segment_age, .. } = self.options;
+        let is_due = |segment: &Segment| segment.length >= segment_bytes || segment.opened.elapsed() >= segment_age;
+        if self.current.as_ref().is_some_and(is_due) {
+            self.finish_segment();
+        }
+    }
+
     fn finish_segment(&mut self) {
         if let Some(segment) = self.current.take() {
             // The archive can read what the operating system has; a failure here loses no more than `os` promises.
@@ -257,10 +257,27 @@ impl Writer {
         }
     }
 
-    /// Writes a batch and answers its senders.
-    fn commit(&mut self, batch: Vec<Entry>) {
+    /// Writes a batch and answers its senders. A segment ends with the record that fills it, however many have piled up:
+    /// the limits of the store delete whole files, so a larger one would take the latest spans with it.
+    fn commit(&mut self, mut batch: Vec<Entry>) {
+        while !batch.is_empty() {
+            let mut length = self.current.as_ref().map_or(HEADER as u64, |segment| segment.length);
+            let last = batch.iter().position(|entry| {
+                length += (HEADER + entry.message.len()) as u64;
+                length >= self.options.segment_bytes
+            });
+            let count = last.map_or(batch.len(), |last| last + 1);
+            let result = self.append(&batch[..count]);
+            let answered = if result.is_ok() { count } else { batch.len() };
+            batch.drain(..answered).for_each(|entry| self.answer(entry, &result));
+            self.finish_segment_if_due();
+        }
+    }
+
+    /// Writes to one segment, and keeps track of whether writing works.
+    fn append(&mut self, batch: &[Entry]) -> Result<(), String> {
         let size = batch.iter().map(|entry| HEADER + entry.message.len()).sum();
-        let result = self.write(&batch, size);
+        let result = self.write(batch, size);
         match &result {
             Ok(()) if self.failed_bytes > 0 => self.context.note("spans can be stored again"),
             Err(error) if self.failed_bytes == 0 => {
@@ -274,16 +291,17 @@ impl Writer {
         self.is_failing.store(result.is_err(), Ordering::Relaxed);
         self.probed = result.is_ok().then(|| (Instant::now(), Ok(())));
         Counters::add(&self.counters.commits, 1);
-        let result = result.map_err(|error| format!("can't store spans: {error}"));
-        for entry in batch {
-            match entry {
-                Entry { stored: Some(stored), held, .. } => {
-                    drop(held);
-                    let _ = stored.send(result.clone());
-                }
-                _ if result.is_err() => self.unwritten.push(entry),
-                _ => {}
+        result.map_err(|error| format!("can't store spans: {error}"))
+    }
+
+    fn answer(&mut self, entry: Entry, result: &Result<(), String>) {
+        match entry {
+            Entry { stored: Some(stored), held, .. } => {
+                drop(held);
+                let _ = stored.send(result.clone());
             }
+            _ if result.is_err() => self.unwritten.push(entry),
+            _ => {}
         }
     }
 

@@ -90,7 +90,7 @@ fn unknown_and_deprecated_protobuf_fields_cost_nothing() {
 #[test]
 fn a_request_that_can_never_fit_is_refused_for_good() {
     let store = folder("never");
-    let collector = Collector::start(&store, &["--max-memory", "8MiB"]);
+    let collector = Collector::start(&store, &["--max-memory", "8MiB", "--upload-timeout", "1h"]);
     let large = request(1..60_000);
     assert!((3 << 20..6 << 20).contains(&large.len()));
     let compressed = zstd::encode_all(&large[..], 1).unwrap();

@@ -324,9 +324,11 @@ fn a_conversion_that_fills_the_disk_is_cleaned_up_and_readiness_tells_the_truth(
 fn what_was_acknowledged_from_memory_waits_for_a_full_disk() {
     let store = folder("memory-full");
     let collector = Collector::limited(&store, 0, &["--durability", "memory"]);
-    let acknowledged = (1..1000).take_while(|id| collector.send(&request([*id]))).count() as u64;
-    assert!((1..999).contains(&acknowledged), "{acknowledged}");
+    assert!(collector.send(&request([1])));
+    // The answer comes after the attempt to write.
+    assert_eq!(collector.get("/readyz", "").0, 503);
+    assert!(!collector.send(&request([2])));
     collector.lift_limit();
     collector.stop();
-    assert_eq!(stored(&store), Vec::from_iter(1..=acknowledged));
+    assert_eq!(stored(&store), [1]);
 }

@@ -1,13 +1,13 @@
-//! What is judged while spans arrive, and the page that shows it.
+//! What is judged while spans arrive, and the page that shows it. What depends on when they arrive is tested in simulated
+//! time, in `src/collect/live/tests.rs`.
 
-use super::{Collector, answer, request};
+use super::{Collector, answer, request, until};
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value};
 use opentelemetry_proto::tonic::trace::v1::TracesData;
 use prost::Message;
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
 use std::process::{Command, Stdio};
-use std::time::Duration;
 
 /// A request with operations on a register, as spans: function, input or output, start and end.
 fn operations(first_id: u64, operations: &[(&str, i64, u64, u64)]) -> Vec<u8> {
@@ -19,7 +19,7 @@ fn operations(first_id: u64, operations: &[(&str, i64, u64, u64)]) -> Vec<u8> {
             value: Some(AnyValue { value: Some(value) }),
             ..KeyValue::default()
         };
-        let value_of = if ["read", "dequeue"].contains(function) { "output" } else { "input" };
+        let value_of = if *function == "read" { "output" } else { "input" };
         span.attributes = vec![
             attribute("f", any_value::Value::StringValue((*function).to_owned())),
             attribute("key", any_value::Value::StringValue("x".to_owned())),
@@ -42,12 +42,11 @@ fn next_line(lines: &mut impl BufRead) -> serde_json::Value {
 fn a_violation_is_reported_with_the_span_that_proves_it_and_corrected_by_a_late_one() {
     let arguments = ["--check", "linearizable", "--model", "register", "--report", "ndjson"];
     let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.arg("collect").args(arguments).stdout(Stdio::piped());
+    command.args(["collect", "--max-delay", "1h"]).args(arguments).stdout(Stdio::piped());
     let mut collector = Collector::run(command);
     let mut lines = BufReader::new(collector.process.stdout.take().unwrap());
     // The write of 3 is missing, and may be late: no violation yet.
     assert!(collector.send(&operations(1, &[("write", 1, 10, 20), ("write", 2, 30, 40), ("read", 3, 50, 60)])));
-    std::thread::sleep(Duration::from_millis(300));
     // 1 was overwritten before this read.
     assert!(collector.send(&operations(11, &[("read", 1, 70, 80)])));
     let violated = next_line(&mut lines);
@@ -61,82 +60,6 @@ fn a_violation_is_reported_with_the_span_that_proves_it_and_corrected_by_a_late_
     let corrected = next_line(&mut lines);
     assert_eq!((&corrected["verdict"], &corrected["input"]), (&"holds".into(), &"live/x".into()), "{corrected}");
     collector.stop();
-}
-
-#[test]
-fn operations_that_come_too_late_accuse_nobody() {
-    let arguments = ["--max-delay", "200ms", "--check", "linearizable", "--model", "register", "--report", "ndjson"];
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.arg("collect").args(arguments).stdout(Stdio::piped());
-    let mut collector = Collector::run(command);
-    let lines = BufReader::new(collector.process.stdout.take().unwrap());
-    let pairs = (1..=150).flat_map(|value: i64| {
-        let at = value as u64 * 10;
-        [("write", value, at, at + 2), ("read", value, at + 4, at + 6)]
-    });
-    let pairs: Vec<_> = pairs.collect();
-    // Each time, the collector may forget what was before.
-    for (first, sent) in [
-        (1, &pairs[..]),
-        (1001, &[("write", 1000, 2000, 2002), ("read", 1000, 2004, 2006)]),
-        // Right at its time, long before.
-        (2001, &[("read", 50, 507, 508)]),
-        (3001, &[("write", 1001, 2010, 2012), ("read", 1000, 2020, 2022)]),
-    ] {
-        assert!(collector.send(&operations(first, sent)));
-        std::thread::sleep(Duration::from_millis(600));
-    }
-    collector.stop();
-    let objects = lines.lines().map(|line| serde_json::from_str::<serde_json::Value>(&line.unwrap()).unwrap());
-    let results: Vec<_> = objects.filter(|object| object["type"] == "result").collect();
-    assert_eq!(results.len(), 1, "{results:?}");
-    let because = results[0]["counterexamples"][0]["because"].to_string();
-    assert!(because.contains("returned 1000, but the value was 1001"), "{because}");
-}
-
-#[test]
-fn elements_from_before_the_start_accuse_nobody() {
-    let run = |model: &str, requests: &[&[(&str, i64, u64, u64)]]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args([
-            "collect",
-            "--max-delay",
-            "100ms",
-            "--check",
-            "linearizable",
-            "--model",
-            model,
-            "--report",
-            "ndjson",
-        ]);
-        command.stdout(Stdio::piped());
-        let mut collector = Collector::run(command);
-        let lines = BufReader::new(collector.process.stdout.take().unwrap());
-        for (at, operations) in (1..).zip(requests) {
-            // An exporter that waited too long for an answer sends the same spans again.
-            for _ in 0..2 {
-                assert!(collector.send(&self::operations(at * 100, operations)));
-            }
-            std::thread::sleep(Duration::from_millis(250));
-        }
-        collector.stop();
-        lines.lines().map(|line| serde_json::from_str(&line.unwrap()).unwrap()).collect::<Vec<serde_json::Value>>()
-    };
-    // 3 may have been removed before; 5 was added before. 7 overtakes 6.
-    let early = [("enqueue", 3, 10, 20)];
-    let right = [("dequeue", 5, 30, 40), ("enqueue", 6, 50, 60), ("enqueue", 7, 70, 80)];
-    assert_eq!(run("fifo-queue", &[&early, &right, &[("dequeue", 6, 90, 100)]]), [0; 0]);
-    let wrong = [("dequeue", 7, 90, 100), ("dequeue", 6, 110, 120)];
-    let results = run("fifo-queue", &[&early, &right, &wrong, &[("enqueue", 8, 130, 140)]]);
-    assert_eq!((results.len(), &results[0]["verdict"]), (1, &"violated".into()), "{results:?}");
-    // The sum at the start is unknown, and then 101.
-    let start = [("add", 1, 10, 20), ("read", 100, 30, 40)];
-    let sums = |last| [("add", 1, 50, 60), ("read", 101, 70, 80), ("add", 2, 90, 100), ("read", last, 110, 120)];
-    let end = [("read", 103, 130, 140)];
-    assert_eq!(run("counter", &[&start, &start, &sums(103), &end, &end]), [0; 0]);
-    let results = run("counter", &[&start, &start, &sums(102), &end, &end]);
-    let because = results[0]["counterexamples"][0]["because"].to_string();
-    assert!(because.contains("`read` returned 102, but the state was 103"), "{because}");
 }
 
 #[test]
@@ -154,11 +77,7 @@ fn the_page_shows_what_arrives() {
     assert_eq!(get("/healthz", host), (200, "ok\n".to_owned()));
     assert!(collector.send(&request(1..=3)));
     let page = || get("/", host).1;
-    let has_traces = || page().contains("Latest traces");
-    assert!((0..300).any(|_| {
-        std::thread::sleep(Duration::from_millis(50));
-        has_traces()
-    }));
+    until("the traces are shown", || page().contains("Latest traces"));
     let page = page();
     assert!(page.contains("GET /cart") && page.contains("/trace/00000000000000000000000000000003"), "{page}");
     assert!(!page.contains("src=") && !page.contains("http-equiv"), "it loads nothing");

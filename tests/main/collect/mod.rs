@@ -186,6 +186,23 @@ fn grpc(host: &str, path: &str, encoding: &str, body: Vec<u8>) -> Request<Full<B
     request.header("grpc-encoding", encoding).body(Full::new(Bytes::from(body))).unwrap()
 }
 
+/// An address that refuses connections until a collector listens on it, and that no other test gets meanwhile.
+struct Reserved {
+    address: String,
+    _socket: Option<tokio::net::TcpSocket>,
+}
+
+impl Reserved {
+    fn new() -> Self {
+        let socket = tokio::net::TcpSocket::new_v4().unwrap();
+        socket.set_reuseaddr(true).unwrap();
+        socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
+        let address = socket.local_addr().unwrap().to_string();
+        // Only Linux lets a second socket have the address of one that does not listen.
+        Self { address, _socket: cfg!(target_os = "linux").then_some(socket) }
+    }
+}
+
 /// Waits for something that a collector does in the background.
 fn until(what: &str, is_done: impl Fn() -> bool) {
     for _ in 0..1200 {

@@ -1,15 +1,13 @@
 //! Several instances that share the load.
 
-use super::{Collector, folder, request, stored};
+use super::{Collector, Reserved, folder, request, stored};
 use std::io::Read;
 use std::process::Command;
 
 #[test]
 fn instances_share_the_load_and_keep_copies() {
-    // Ports that are free now.
-    let free: Vec<_> = (0..3).map(|_| std::net::TcpListener::bind("127.0.0.1:0").unwrap()).collect();
-    let peers: Vec<String> = free.iter().map(|port| port.local_addr().unwrap().to_string()).collect();
-    drop(free);
+    let reserved = [0; 3].map(|_| Reserved::new());
+    let peers = reserved.each_ref().map(|port| port.address.clone());
     let stores = ["a", "b", "c"].map(|name| folder(&format!("peers-{name}")));
     let start = |at: usize| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
@@ -52,8 +50,8 @@ fn forward(
     arguments: &[&str],
     other: impl FnOnce(&str, &dyn Fn(usize) -> Collector) -> Option<Collector>,
 ) -> u16 {
-    let free = [0; 2].map(|_| std::net::TcpListener::bind("127.0.0.1:0").unwrap());
-    let peers = free.map(|port| port.local_addr().unwrap().to_string());
+    let reserved = [0; 2].map(|_| Reserved::new());
+    let peers = reserved.each_ref().map(|port| port.address.clone());
     let stores = [0, 1].map(|at| folder(&format!("{name}-{at}")));
     let start = |at: usize| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));

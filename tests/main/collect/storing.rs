@@ -1,6 +1,6 @@
 //! What is stored after a crash, a power failure, on a full disk, and when the store exceeds its limits.
 
-use super::{Collector, PROTOBUF, TRACES, folder, framed, post, request, stored};
+use super::{Collector, PROTOBUF, TRACES, folder, framed, post, request, stored, until};
 use causet::collect::{Addresses, CollectOptions, Durability, Publish, StoreOptions, collect};
 use causet::pipeline::Context;
 use causet_checkers::verdict::CauseKind;
@@ -203,26 +203,46 @@ fn collect_with(store: StoreOptions, requests: u64, is_done: impl Fn() -> bool) 
             let ids = batch * 100 + 1..=batch * 100 + 100;
             assert_eq!(post(&http, "/v1/traces", PROTOBUF, &request(ids)).unwrap().0, 200);
         }
-        let pause = || std::thread::sleep(Duration::from_millis(50));
-        let in_time = (0..1200).any(|_| {
-            is_done() || {
-                pause();
-                false
-            }
-        });
-        assert!(in_time, "the limits of the store are not applied");
+        until("the limits of the store are applied", is_done);
     });
+}
+
+/// The files of a store with this extension, the oldest first.
+fn files(store: &Path, extension: &str) -> Vec<PathBuf> {
+    let all = fs::read_dir(store).into_iter().flatten().map(|file| file.unwrap().path());
+    let mut files: Vec<_> = all.filter(|path| path.extension().is_some_and(|end| end == extension)).collect();
+    files.sort();
+    files
+}
+
+/// Whether all spans up to this one were written, and at most the open segment is not converted.
+fn is_archived(store: &Path, last: u64) -> bool {
+    stored(store).last() == Some(&last) && files(store, "otlp").len() <= 1
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn requests_that_pile_up_do_not_make_a_segment_larger() {
+    let store = folder("pile");
+    let gate = store.with_extension("gate");
+    let _ = fs::remove_file(&gate);
+    let mut command = super::recorded(&store, "memory");
+    command.args(["--keep-size", "120KB"]).env("CAUSET_GATE", &gate);
+    let collector = Collector::run(command);
+    fs::write(&gate, "").unwrap();
+    (0..30).for_each(|batch| assert!(collector.send(&request(batch * 100 + 1..=batch * 100 + 100))));
+    fs::remove_file(&gate).unwrap();
+    until("the segments are converted", || is_archived(&store, 3000));
+    collector.stop();
+    // Six requests fill a quarter of the store.
+    let counts: Vec<usize> = files(&store, "parquet").iter().map(|file| stored(file).len()).collect();
+    assert!(counts.len() >= 2 && counts.iter().all(|count| *count == 600), "{counts:?}");
 }
 
 #[test]
 fn the_oldest_traces_are_deleted_above_a_size_and_an_age() {
     let store = folder("limits");
-    let files = |extension: &str| -> Vec<PathBuf> {
-        let all = fs::read_dir(&store).into_iter().flatten().map(|file| file.unwrap().path());
-        let mut files: Vec<_> = all.filter(|path| path.extension().is_some_and(|end| end == extension)).collect();
-        files.sort();
-        files
-    };
+    let files = |extension: &str| files(&store, extension);
     let size =
         || files("parquet").iter().filter_map(|path| fs::metadata(path).ok()).map(|about| about.len()).sum::<u64>();
     let limits = StoreOptions {
@@ -231,8 +251,9 @@ fn the_oldest_traces_are_deleted_above_a_size_and_an_age() {
         keep_bytes: Some(120_000),
         ..StoreOptions::new(&store)
     };
-    // One segment is open.
-    collect_with(limits, 100, || files("otlp").len() <= 1 && size() <= 120_000);
+    // An acknowledgment from memory does not mean that anything is in the folder yet.
+    collect_with(limits, 100, || is_archived(&store, 10_000) && size() <= 120_000);
+    assert!(size() <= 120_000, "{} bytes after the last conversion", size());
     let kept = stored(&store);
     // The latest ones are there without a gap.
     assert!((1000..10_000).contains(&kept.len()), "{}", kept.len());
