@@ -51,7 +51,7 @@ impl Counters {
         let rows = [
             ("requests_total", "Export requests received", &self.requests),
             ("spans_total", "Spans accepted", &self.spans),
-            ("rejected_spans_total", "Invalid spans in accepted requests", &self.rejected_spans),
+            ("rejected_spans_total", "Invalid or oversized spans in accepted requests", &self.rejected_spans),
             ("misrouted_spans_total", "Spans refused because they belong to another instance", &self.misrouted_spans),
             ("ignored_metrics_total", "Metrics received; they are not stored", &self.metrics),
             ("ignored_logs_total", "Log records received; they are not stored", &self.logs),

@@ -137,7 +137,7 @@ const MAX_REQUEST_BYTES: usize = (1 << 31) - 1;
 /// Runs a [`Collector`] whose further options have their defaults.
 ///
 /// # Errors
-/// When a port or the store can't be opened.
+/// When a port or the store can't be opened, or spans that were acknowledged from memory could not be stored.
 pub fn collect(
     options: &CollectOptions,
     context: &Context,
@@ -158,7 +158,7 @@ impl Collector {
     /// with each violation and finding as soon as it is known.
     ///
     /// # Errors
-    /// When a port or the store can't be opened.
+    /// When a port or the store can't be opened, or spans that were acknowledged from memory could not be stored.
     pub fn run(&self, context: &Context, publish: &Publish, started: impl FnOnce(&Addresses)) -> Result<(), String> {
         // Each connection needs one, and the usual limit is 1024. With fewer, connections wait for others to end.
         let _ = rlimit::increase_nofile_limit(OPEN_FILES);
@@ -189,9 +189,9 @@ impl Collector {
         }
         let Receiver { segments, live, refusals, .. } = Arc::into_inner(receiver).expect("nothing else has it");
         refusals.summarize(true);
-        segments.into_iter().for_each(Segments::close);
+        let closed = segments.map_or(Ok(()), Segments::close);
         live.close();
-        result
+        result.and(closed)
     }
 
     fn receiver(

@@ -6,7 +6,7 @@
 
 use super::protocol::{Failure, Refusal};
 use http_body_util::BodyExt;
-use hyper::body::Incoming;
+use hyper::body::{Bytes, Incoming};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -57,9 +57,25 @@ impl Held {
         Self { allowance: Arc::clone(allowance), bytes: 0 }
     }
 
-    /// A share of its own for a copy that outlives the request.
-    pub(crate) fn another(&self) -> Self {
-        Self::new(&self.allowance)
+    /// Moves a part of the share to one of its own.
+    pub(crate) fn split_off(&mut self, bytes: usize) -> Self {
+        let bytes = self.bytes.min(bytes as u64);
+        self.bytes -= bytes;
+        Self { allowance: Arc::clone(&self.allowance), bytes }
+    }
+
+    /// Ties the share to a message, which may outlive the request: it is given back when the last clone is dropped.
+    pub(crate) fn attach(self, message: Vec<u8>) -> Bytes {
+        struct Counted {
+            message: Vec<u8>,
+            _held: Held,
+        }
+        impl AsRef<[u8]> for Counted {
+            fn as_ref(&self) -> &[u8] {
+                &self.message
+            }
+        }
+        Bytes::from_owner(Counted { message, _held: self })
     }
 
     /// Takes more, or refuses the request.

@@ -179,7 +179,7 @@ impl Receiver {
     async fn store(
         &self,
         request: ExportRequest,
-        held: Held,
+        mut held: Held,
         forwarded_as: Option<bool>,
     ) -> Result<(u64, Option<String>), Failure> {
         let ExportRequest { mut spans, mut rejected, mut reason, message } = request;
@@ -191,12 +191,13 @@ impl Receiver {
         match (&self.cluster, forwarded_as, &self.segments) {
             (Some(cluster), None, segments) => {
                 drop(message);
-                let Routed { judged, refused, reason: why, failure: failed } =
-                    cluster.store(&spans, segments.as_ref(), &held).await;
-                (spans, rejected, reason, failure) = (judged, rejected + refused, reason.or(why), failed);
+                let Routed { judged, refused, oversized, reason: why, failure: failed } =
+                    cluster.store(&spans, segments.as_ref(), &mut held).await?;
+                (spans, rejected, reason, failure) = (judged, rejected + refused + oversized, reason.or(why), failed);
                 Counters::add(&self.counters.misrouted_spans, refused);
+                Counters::add(&self.counters.rejected_spans, oversized);
             }
-            (_, _, Some(segments)) => segments.store(message.into(), held).await?,
+            (_, _, Some(segments)) => segments.store(held.attach(message)).await?,
             (_, _, None) => {}
         }
         Counters::add(&self.counters.spans, spans.len() as u64);

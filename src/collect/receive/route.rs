@@ -137,14 +137,17 @@ pub(crate) struct Cluster {
 }
 
 /// What became of the spans of a request.
+#[derive(Default)]
 pub(crate) struct Routed {
     /// The spans that this instance has stored and judges, also if the request failed afterwards.
     pub judged: SpanStore,
     /// Spans that belong to other instances and were refused.
     pub refused: u64,
-    /// Where they belong.
+    /// Spans that were too large for their owners.
+    pub oversized: u64,
+    /// Why some spans were refused or too large.
     pub reason: Option<String>,
-    /// Why the request is not acknowledged.
+    /// Why the request is not acknowledged. Some of its spans may be stored, so the sender is always asked to retry.
     pub failure: Option<Failure>,
 }
 
@@ -164,33 +167,53 @@ impl Cluster {
         })
     }
 
-    /// Stores each span on its owners. `held` has room for the spans and for one message with them.
-    pub(crate) async fn store(&self, spans: &SpanStore, segments: Option<&Segments>, held: &Held) -> Routed {
+    /// Stores each span on its owners. An error means that nothing was stored, because the copies do not fit in memory.
+    pub(crate) async fn store(
+        &self,
+        spans: &SpanStore,
+        segments: Option<&Segments>,
+        held: &mut Held,
+    ) -> Result<Routed, Failure> {
         let mut groups: BTreeMap<Vec<usize>, Vec<bool>> = BTreeMap::new();
         for span in spans.iter() {
             let owners = self.options.owners(span, spans.text(span.service()));
             groups.entry(owners).or_insert_with(|| vec![false; spans.len()])[span.index()] = true;
         }
-        let mut routed = Routed { judged: SpanStore::default(), refused: 0, reason: None, failure: None };
-        let mut judged = vec![false; spans.len()];
+        let count = |keep: &[bool]| keep.iter().filter(|kept| **kept).count() as u64;
+        let (mut routed, mut parts, mut bytes) = (Routed::default(), Vec::new(), spans.size());
         for (owners, keep) in groups {
             if self.options.refuses && !owners.contains(&self.own) {
-                routed.refused += keep.iter().filter(|kept| **kept).count() as u64;
+                routed.refused += count(&keep);
                 routed.reason = Some(format!("some spans belong to {}", self.options.peers[owners[0]]));
                 continue;
             }
-            let message = Bytes::from(encode(&spans.select(&keep)));
-            let (is_stored_here, result) = self.replicate(&owners, &message, segments, held).await;
+            let message = encode(&spans.select(&keep));
+            bytes += message.len();
+            held.resize(bytes)?;
+            parts.push((owners, keep, message));
+        }
+        let mut judged = vec![false; spans.len()];
+        for (owners, keep, message) in parts {
+            let message = held.split_off(message.len()).attach(message);
+            let (is_stored_here, result) = self.replicate(&owners, &message, segments).await;
             if owners[0] == self.own && (is_stored_here || result.is_ok()) {
                 judged.iter_mut().zip(&keep).for_each(|(judged, kept)| *judged |= kept);
             }
-            if let Err(failure) = result {
-                routed.failure = Some(failure);
-                break;
+            match result {
+                Ok(()) => {}
+                // A retry would not help, and refusing the request for good would disown the parts that are stored.
+                Err(failure) if failure.refusal == Refusal::TooLarge => {
+                    routed.oversized += count(&keep);
+                    routed.reason = Some(format!("some spans are too large for their owners: {}", failure.message));
+                }
+                Err(failure) => {
+                    routed.failure = Some(failure);
+                    break;
+                }
             }
         }
         routed.judged = spans.select(&judged);
-        routed
+        Ok(routed)
     }
 
     /// Returns when enough of the owners have stored a message; the others go on. Also says whether this instance has it.
@@ -199,7 +222,6 @@ impl Cluster {
         owners: &[usize],
         message: &Bytes,
         segments: Option<&Segments>,
-        held: &Held,
     ) -> (bool, Result<(), Failure>) {
         let mut writes = JoinSet::new();
         for (rank, owner) in owners.iter().enumerate().filter(|(_, owner)| **owner != self.own) {
@@ -212,7 +234,7 @@ impl Cluster {
         }
         let own = match segments {
             _ if !owners.contains(&self.own) => None,
-            Some(segments) => Some(segments.store(message.clone(), held.another()).await),
+            Some(segments) => Some(segments.store(message.clone()).await),
             None => Some(Ok(())),
         };
         let is_stored_here = matches!(own, Some(Ok(())));

@@ -6,7 +6,6 @@
 use super::archive::Archive;
 use super::inventory::{self, CREATING, Inventory, Temporary};
 use crate::collect::counters::Counters;
-use crate::collect::receive::body::Held;
 use crate::collect::receive::protocol::{Failure, Refusal};
 use crate::formats::traces::otlp::segment::{FileKind, HEADER, StoreName, append_record};
 use crate::pipeline::Context;
@@ -70,8 +69,6 @@ type Reply = oneshot::Sender<Result<(), String>>;
 /// A message to be stored.
 struct Entry {
     message: Bytes,
-    /// The memory that it takes until it is written.
-    held: Held,
     /// `None` if it was acknowledged from memory.
     stored: Option<Reply>,
 }
@@ -87,7 +84,8 @@ enum Task {
 /// Writes messages to segments, in a thread of its own.
 pub(crate) struct Segments {
     sender: Sender<Task>,
-    thread: JoinHandle<()>,
+    /// Returns the number of requests that were acknowledged and could not be written.
+    thread: JoinHandle<usize>,
     durability: Durability,
     /// Whether the last write failed.
     is_failing: Arc<AtomicBool>,
@@ -148,12 +146,12 @@ impl Segments {
     }
 
     /// Stores a message; returns when it is as durable as asked for.
-    pub(crate) async fn store(&self, message: Bytes, held: Held) -> Result<(), Failure> {
+    pub(crate) async fn store(&self, message: Bytes) -> Result<(), Failure> {
         let (stored, done) = oneshot::channel();
         // Memory is no promise while nothing leaves it.
         let waits = self.durability != Durability::Memory || self.is_failing.load(Ordering::Relaxed);
         let gone = || Refusal::Unavailable.because("the collector is shutting down");
-        self.sender.send(Task::Store(Entry { message, held, stored: waits.then_some(stored) })).map_err(|_| gone())?;
+        self.sender.send(Task::Store(Entry { message, stored: waits.then_some(stored) })).map_err(|_| gone())?;
         if !waits {
             return Ok(());
         }
@@ -164,10 +162,14 @@ impl Segments {
         Readiness(self.sender.clone())
     }
 
-    /// Writes what is left, and closes the folder.
-    pub(crate) fn close(self) {
+    /// Writes what is left, and closes the folder. An error means that acknowledged spans are lost.
+    pub(crate) fn close(self) -> Result<(), String> {
         let _ = self.sender.send(Task::Close);
-        let _ = self.thread.join();
+        match self.thread.join() {
+            Ok(0) => Ok(()),
+            Ok(lost) => Err(format!("{lost} of the requests that were acknowledged from memory could not be stored")),
+            Err(_) => Err("writing to the store ended unexpectedly".to_owned()),
+        }
     }
 }
 
@@ -208,7 +210,7 @@ struct Writer {
 }
 
 impl Writer {
-    fn run(&mut self, tasks: &Receiver<Task>) {
+    fn run(&mut self, tasks: &Receiver<Task>) -> usize {
         let mut is_closing = false;
         while !is_closing {
             let first = tasks.recv_timeout(PERIOD);
@@ -231,14 +233,10 @@ impl Writer {
             self.finish_segment_if_due();
             probes.into_iter().for_each(|reply| drop(reply.send(self.probe())));
         }
-        if !self.unwritten.is_empty() {
-            Counters::add(&self.counters.lost_requests, self.unwritten.len() as u64);
-            let lost = self.unwritten.len();
-            self.context
-                .warn(&format!("{lost} of the requests that were acknowledged from memory could not be stored"));
-        }
+        Counters::add(&self.counters.lost_requests, self.unwritten.len() as u64);
         self.finish_segment();
         self.archive.close();
+        self.unwritten.len()
     }
 
     fn finish_segment_if_due(&mut self) {
@@ -296,8 +294,9 @@ impl Writer {
 
     fn answer(&mut self, entry: Entry, result: &Result<(), String>) {
         match entry {
-            Entry { stored: Some(stored), held, .. } => {
-                drop(held);
+            Entry { stored: Some(stored), message } => {
+                // The sender's next request may need its memory.
+                drop(message);
                 let _ = stored.send(result.clone());
             }
             _ if result.is_err() => self.unwritten.push(entry),

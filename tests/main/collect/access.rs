@@ -60,7 +60,7 @@ fn certificates_and_tokens_keep_others_out() {
     let tls = ["--tls-cert", "testdata/tls/server.pem", "--tls-key", "testdata/tls/server.key"];
     let clients = ["--tls-client-ca", "testdata/tls/issuer.pem"];
     let encrypted = Collector::start(&store, &[&token[..], &tls, &clients].concat());
-    let address = encrypted.http.trim_start_matches("https://").to_owned();
+    let address = encrypted.http.clone();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     assert_eq!(runtime.block_on(send_encrypted(&address, true)), Ok(200));
     assert!(runtime.block_on(send_encrypted(&address, false)).is_err());

@@ -1,7 +1,7 @@
 //! Every span of a request is stored, or rejected in the response, or the request is refused whole; the sender learns
 //! whether to try again, and the operator learns of it.
 
-use super::{Collector, PROTOBUF, TRACES, answer, folder, framed, request, stored, until};
+use super::{Collector, PROTOBUF, Reserved, TRACES, answer, folder, framed, request, stored, until};
 use opentelemetry_proto::tonic::trace::v1::TracesData;
 use prost::Message;
 use serde_json::Value;
@@ -71,6 +71,25 @@ fn a_flaw_in_json_costs_at_most_its_span() {
     }
     collector.stop();
     assert_eq!(stored(&store), expected);
+}
+
+#[test]
+fn spans_in_unknown_json_fields_are_counted_as_rejected() {
+    let store = folder("misplaced");
+    let collector = Collector::start(&store, &[]);
+    let linked = format!(r#"{{"links":[{}],"spanId":"01","name":"\"spanId\":{{"}}"#, span(7, ""));
+    let two = format!("[{linked},{}]", span(8, r#","attributes":[{"key":"spanId"}]"#));
+    let batches = format!(r#""batches":[{{"scopeSpans":[{{"spans":{two}}}]}}]"#);
+    for body in [
+        format!("{{{batches}}}"),
+        document([&format!("{batches},"), "", ""], &span(1, "")),
+        document(["", &format!(r#""scopes":[{{"spans":{two}}}],"#), ""], &span(2, "")),
+        document(["", "", &format!(r#""Spans":{two},"#)], &span(3, "")),
+    ] {
+        assert_eq!(rejected(&collector, &body), Some(2), "{body}");
+    }
+    assert!(collector.stop().contains("spans in an unknown field"));
+    assert_eq!(stored(&store), [1, 2, 3]);
 }
 
 #[test]
@@ -242,12 +261,49 @@ fn every_kind_of_refusal_is_logged_but_not_every_refusal() {
     for (path, headers, body, _) in &refusals {
         (0..30).for_each(|_| _ = collector.post(path, headers, body));
     }
+    for _ in 0..30 {
+        let mut stream = TcpStream::connect(&collector.http).unwrap();
+        write!(stream, "GET /v1/traces HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n").unwrap();
+        assert_eq!(answer(stream).unwrap().0, 405);
+    }
     assert_eq!(collector.get("/", "").0, 401);
     let said = collector.stop();
     assert!(said.contains("(page unauthorized, 401)") && !said.contains("secret"), "{said}");
-    for (.., kind) in refusals {
-        let lines: Vec<&str> = said.lines().filter(|line| line.contains(kind) && line.contains("127.0.0.1")).collect();
-        let count = |line: &&str| line.split(' ').nth(1).unwrap().parse().unwrap_or(1);
-        assert!(lines.len() < 10 && lines.iter().map(count).sum::<u64>() == 30, "{kind}: {said}");
-    }
+    refusals.iter().map(|(.., kind)| *kind).chain(["(method, 405)"]).for_each(|kind| assert_logged(&said, kind));
+}
+
+/// A few lines account for 30 refusals of a kind.
+fn assert_logged(said: &str, kind: &str) {
+    let lines: Vec<&str> = said.lines().filter(|line| line.contains(kind) && line.contains("127.0.0.1")).collect();
+    let count = |line: &&str| line.split(' ').nth(1).unwrap().parse().unwrap_or(1);
+    assert!(lines.len() < 10 && lines.iter().map(count).sum::<u64>() == 30, "{kind}: {said}");
+}
+
+#[test]
+fn a_lack_of_memory_failed_handshakes_and_failures_to_forward_are_logged() {
+    let log = |collector: Collector, body: &[u8], expected: Option<u16>| {
+        for _ in 0..30 {
+            assert_eq!(collector.post("/v1/traces", PROTOBUF, body).map(|(status, ..)| status), expected);
+        }
+        collector
+    };
+    let collector = Collector::start(&folder("log-busy"), &["--max-memory", "1MiB", "--upload-timeout", "1h"]);
+    let mut other = begin(&collector, 500_000);
+    other.write_all(&vec![0; 499_999]).unwrap();
+    until("the memory is held", || collector.metric("causet_held_bytes") == 499_999);
+    let mut another = begin(&collector, 500_000);
+    another.write_all(&vec![0; 499_999]).unwrap();
+    until("more of it is held", || collector.metric("causet_held_bytes") == 2 * 499_999);
+    let collector = log(collector, &request(1..1000), Some(429));
+    drop((other, another));
+    assert_logged(&collector.stop(), "(busy, 429)");
+
+    let tls = ["--tls-cert", "testdata/tls/server.pem", "--tls-key", "testdata/tls/server.key"];
+    assert_logged(&log(Collector::start(&folder("log-tls"), &tls), b"", None).stop(), "(tls)");
+
+    let (own, absent) = ("127.0.0.1:0", Reserved::new());
+    let peers = ["--peers", &format!("{own},{}", absent.address), "--own-address", own, "--replicas", "2"];
+    let said = log(Collector::start(&folder("log-peer"), &peers), &request([1]), Some(503)).stop();
+    assert_logged(&said, &format!("can't forward to {}", absent.address));
+    assert_logged(&said, "(unavailable, 503)");
 }

@@ -332,3 +332,12 @@ fn what_was_acknowledged_from_memory_waits_for_a_full_disk() {
     collector.stop();
     assert_eq!(stored(&store), [1]);
 }
+
+#[cfg(target_os = "linux")]
+#[test]
+fn losing_what_was_acknowledged_from_memory_is_an_error() {
+    let collector = Collector::limited(&folder("memory-lost"), 0, &["--durability", "memory"]);
+    assert!(collector.send(&request([1])));
+    let said = collector.stop_with(2);
+    assert!(said.contains("1 of the requests that were acknowledged from memory could not be stored"), "{said}");
+}

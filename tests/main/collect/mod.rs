@@ -84,7 +84,7 @@ impl Collector {
             line[before.len()..].trim().to_owned()
         };
         let (grpc, http) = (address("OTLP/gRPC on "), address("OTLP/HTTP on "));
-        let http = http.trim_start_matches("http://").to_owned();
+        let http = http.split_once("://").unwrap().1.to_owned();
         let page = address("live page ").trim_start_matches("http://").to_owned();
         Self { process, grpc, http, page, said, notes }
     }
@@ -134,11 +134,15 @@ impl Collector {
     }
 
     /// Ends it as a service manager does; returns what it said.
-    fn stop(mut self) -> String {
+    fn stop(self) -> String {
+        self.stop_with(0)
+    }
+
+    fn stop_with(mut self, exit_code: i32) -> String {
         self.signal("-TERM");
         let mut said = std::mem::take(&mut self.said);
         self.notes.read_to_string(&mut said).unwrap();
-        assert_eq!(self.process.wait().unwrap().code(), Some(0), "{said}");
+        assert_eq!(self.process.wait().unwrap().code(), Some(exit_code), "{said}");
         said
     }
 

@@ -1,7 +1,10 @@
 //! Several instances that share the load.
 
-use super::{Collector, Reserved, folder, request, stored};
+use super::{Collector, PROTOBUF, Reserved, folder, request, stored, until};
+use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceResponse;
+use prost::Message;
 use std::io::Read;
+use std::path::Path;
 use std::process::Command;
 
 #[test]
@@ -21,12 +24,52 @@ fn instances_share_the_load_and_keep_copies() {
     third.kill();
     let headers = "content-type: application/x-protobuf\r\n";
     assert_eq!(first.post("/v1/traces", headers, &request(1000..=1060)).unwrap().0, 503);
-    first.stop();
-    second.stop();
+    let third = start(2);
+    until("the retry succeeds", || first.send(&request(1000..=1060)));
+    [first, second, third].into_iter().for_each(|collector| drop(collector.stop()));
     let found = stores.each_ref().map(|store| stored(store));
     let copies = |id: u64| found.iter().filter(|ids| ids.contains(&id)).count();
-    assert!((1..=120).all(|id| copies(id) == 2), "{found:?}");
+    assert!((1..=120).chain(1000..=1060).all(|id| copies(id) == 2), "{found:?}");
     assert!(found.iter().all(|ids| ids.iter().filter(|id| **id <= 120).count() > 40), "{found:?}");
+    assert!(found.iter().all(|ids| ids.is_sorted_by(|a, b| a < b)), "what was stored before the retry counts once");
+}
+
+/// An instance that knows one other.
+fn beside(other: &str, store: &Path, arguments: &[&str]) -> Collector {
+    // It never connects to itself.
+    let own = "127.0.0.1:0";
+    Collector::start(store, &[&["--peers", &format!("{own},{other}"), "--own-address", own], arguments].concat())
+}
+
+#[test]
+fn copies_for_a_slow_instance_count_against_the_memory_limit() {
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let arguments = ["--replicas", "2", "--quorum", "1", "--consistency", "eventual", "--max-memory", "1MiB"];
+    let store = folder("peers-slow");
+    let collector = beside(&silent.local_addr().unwrap().to_string(), &store, &arguments);
+    let batch = |number: u64| request(number * 1000 + 1..=number * 1000 + 1000);
+    let status = |number: &u64| collector.post("/v1/traces", PROTOBUF, &batch(*number)).unwrap().0;
+    let (refused, status) = (0..100).map(|number| (number, status(&number))).find(|(_, found)| *found != 200).unwrap();
+    assert!(status == 429 && refused > 0, "{status} for request {refused}");
+    assert!(collector.metric("causet_held_bytes") > 0);
+    drop(silent);
+    until("the copies are given up", || collector.metric("causet_held_bytes") == 0);
+    collector.stop();
+    assert_eq!(stored(&store), Vec::from_iter(1..=refused * 1000), "the last request is refused whole");
+}
+
+#[test]
+fn spans_that_are_too_large_for_their_owner_are_counted_as_rejected() {
+    let stores = ["peers-large", "peers-small"].map(folder);
+    let small = Collector::start(&stores[1], &["--max-request", "1KiB"]);
+    let large = beside(&small.http, &stores[0], &[]);
+    let (status, _, response) = large.post("/v1/traces", PROTOBUF, &request(1..=200)).unwrap();
+    let partial = ExportTraceServiceResponse::decode(&response[..]).unwrap().partial_success.unwrap();
+    assert!(status == 200 && partial.error_message.contains("too large"), "{partial:?}");
+    large.stop();
+    small.stop();
+    let [here, there] = stores.map(|store| stored(&store).len() as i64);
+    assert!(here > 0 && there == 0 && here + partial.rejected_spans == 200, "{here}, {there}, {partial:?}");
 }
 
 #[test]

@@ -78,9 +78,12 @@ pub(crate) fn decode_traces_within<E>(
     malformed: impl FnOnce(String) -> E,
 ) -> Result<ExportRequest, E> {
     // Spans are counted independently of the decoders, so that whatever those omit is reported as rejected.
-    let (mut sent, mut values) = (0, 0);
+    let (mut sent, mut misplaced, mut values) = (0, 0, 0);
     let mut weigh = |part: &[u8], is_span: bool| {
         sent += u64::from(is_span);
+        if wire == Wire::Json && !is_span {
+            misplaced += json_spans(part);
+        }
         if part.len() > SMALL_PART_BYTES {
             values = values.max(if wire == Wire::Json { json_values(part) } else { protobuf_values(part, 0) });
         }
@@ -109,10 +112,13 @@ pub(crate) fn decode_traces_within<E>(
     }
     let spans = reading.spans.finish();
     reserve(transient + spans.size())?;
-    let rejected = sent - spans.len() as u64;
+    let rejected = sent - spans.len() as u64 + misplaced;
     let skipped = reading.skipped.first();
     let first = skipped.iter().find(|skip| skip.reason.starts_with("span skipped")).or(skipped.first());
-    let reason = first.map(|skip| format!("{}: {}", skip.position, skip.reason));
+    let reason = match misplaced {
+        0 => first.map(|skip| format!("{}: {}", skip.position, skip.reason)),
+        _ => Some("spans in an unknown field are ignored; expected them in resourceSpans[].scopeSpans[].spans".to_owned()),
+    };
     // A valid protobuf request is kept as it was sent.
     if wire == Wire::Protobuf && reason.is_none() && proto::is_whole_message(&bytes) {
         return Ok(ExportRequest { spans, rejected, reason, message: bytes });
@@ -185,6 +191,30 @@ fn json_values(text: &[u8]) -> usize {
         }
     }
     values
+}
+
+/// The number of spans anywhere in well-formed JSON: the outermost objects with a span id, since links have one, too.
+/// OTLP requires that unknown fields are ignored, but the sender must learn that its spans were in one.
+fn json_spans(text: &[u8]) -> u64 {
+    if memchr::memmem::find(text, b"\"span").is_none() {
+        return 0;
+    }
+    let mut cursor = JsonCursor { text, at: 0 };
+    let (mut depth, mut least_depth, mut spans) = (0_i64, i64::MAX, 0);
+    while cursor.at < text.len() {
+        let next = cursor.next();
+        if next != b'"' {
+            depth += i64::from(next == b'{') - i64::from(next == b'}');
+            cursor.at += 1;
+            continue;
+        }
+        let Some(string) = cursor.skip() else { break };
+        if matches!(string, b"\"spanId\"" | b"\"span_id\"") && cursor.next() == b':' && depth <= least_depth {
+            spans = if depth < least_depth { 1 } else { spans + 1 };
+            least_depth = depth;
+        }
+    }
+    spans
 }
 
 /// Checks that the body is one JSON object.
