@@ -116,7 +116,8 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
                     // If a limit ended the reading, the incomplete end of the input is not damage.
                     account.skipped = Skipped::default();
                 }
-                let error = unreadable(&account, how.strict);
+                let is_tolerated = !how.strict && places.len() > 1 && input::is_damaged_part_of_store(place, &account);
+                let error = unreadable(&account, how.strict).filter(|_| !is_tolerated);
                 if error.is_some() && account.is_barren() {
                     account.state = InputState::Unreadable;
                 }

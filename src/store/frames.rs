@@ -37,8 +37,8 @@ pub fn write_parquet(
 }
 
 /// Like [`write_parquet`], with keys and values in the footer.
-pub(crate) fn write_parquet_with(
-    pieces: impl Iterator<Item = ColumnTable<'static>>,
+pub(crate) fn write_parquet_with<'a>(
+    pieces: impl Iterator<Item = ColumnTable<'a>>,
     metadata: &[(String, String)],
     to: &mut (dyn Write + Send),
 ) -> io::Result<()> {
@@ -109,7 +109,7 @@ pub fn read_parquet(
 }
 
 /// Reads one piece, as [`read_parquet`] does.
-pub(crate) fn read_rows(
+fn read_rows(
     bytes: &[u8],
     like: &ColumnTable<'_>,
     Range { start, end }: Range<usize>,
@@ -134,26 +134,6 @@ pub(crate) fn read_rows(
         Err(error) => Err(error.clone()),
     };
     take(start, table.map_err(|error| format!("rows {start} to {end}: {error}")));
-}
-
-/// A row group of a Parquet file.
-pub(crate) struct RowGroup {
-    pub rows: Range<usize>,
-    pub bytes: Range<usize>,
-}
-
-/// The row groups, according to the footer.
-pub(crate) fn row_groups(bytes: &[u8]) -> Result<Vec<RowGroup>, String> {
-    guarded(|| {
-        let mut reader = ParquetReader::new(Cursor::new(bytes));
-        let mut groups: Vec<RowGroup> = Vec::new();
-        for group in &reader.get_metadata()?.row_groups {
-            let (first, Range { start, end }) =
-                (groups.last().map_or(0, |last| last.rows.end), group.full_byte_range());
-            groups.push(RowGroup { rows: first..first + group.num_rows(), bytes: start as usize..end as usize });
-        }
-        Ok(groups)
-    })
 }
 
 static DECODING: AtomicBool = AtomicBool::new(false);

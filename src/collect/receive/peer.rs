@@ -5,10 +5,10 @@ use super::protocol::{Failure, Refusal};
 use super::route::RANK;
 use http_body_util::{BodyExt, Full};
 use hyper::body::Bytes;
-use hyper::client::conn::http2::{SendRequest, handshake};
+use hyper::client::conn::http2::{Builder, SendRequest};
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE};
 use hyper::{Request, StatusCode};
-use hyper_util::rt::{TokioExecutor, TokioIo};
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use std::error::Error;
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -18,6 +18,8 @@ use tokio_rustls::rustls::pki_types::ServerName;
 
 /// Time for another instance to store a request.
 const LONGEST: Duration = Duration::from_secs(10);
+/// An instance is asked whether it is there after it was silent for this long.
+const PING: Duration = Duration::from_secs(5);
 
 type AnyError = Box<dyn Error + Send + Sync>;
 
@@ -86,7 +88,10 @@ impl Peer {
 async fn begin(
     stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
 ) -> Result<SendRequest<Full<Bytes>>, AnyError> {
-    let (sender, driver) = handshake(TokioExecutor::new(), TokioIo::new(stream)).await?;
+    let mut builder = Builder::new(TokioExecutor::new());
+    // The connection to an instance that hangs is closed, which frees the copies that are queued in it.
+    builder.timer(TokioTimer::new()).keep_alive_interval(PING).keep_alive_timeout(LONGEST).keep_alive_while_idle(true);
+    let (sender, driver) = builder.handshake(TokioIo::new(stream)).await?;
     tokio::spawn(driver);
     Ok(sender)
 }

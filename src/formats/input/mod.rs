@@ -141,6 +141,9 @@ pub fn load(
     }
     let head = source.peek(HEAD).map_err(io)?;
     let mut input = InputAccount { path: place.name(), ..InputAccount::default() };
+    if head.is_empty() && store_name(place).is_some_and(|name| name.kind == FileKind::Parquet) {
+        reading.skipped.push("byte 0", "the file is cut: it is empty");
+    }
     if head.iter().all(u8::is_ascii_whitespace) && head.len() < HEAD {
         return match source.damage() {
             None => Ok(Some(InputAccount { skipped: std::mem::take(&mut reading.skipped), ..input })),
@@ -184,6 +187,20 @@ fn account(input: &mut InputAccount, format: &Format, source: &Source, spans: us
     input.operations = reading.history.len() as u64;
     input.skipped = std::mem::take(&mut reading.skipped);
     input.ignored = std::mem::take(&mut reading.ignored);
+}
+
+fn store_name(place: &InputPlace) -> Option<StoreName> {
+    let InputPlace::File { path, .. } = place else { return None };
+    StoreName::of(path)
+}
+
+/// Whether an input is a damaged file that was found in the collector's store. Even if nothing is left of it, that is
+/// damage to a part of the store, and no reason to refuse the rest.
+pub(crate) fn is_damaged_part_of_store(place: &InputPlace, input: &InputAccount) -> bool {
+    let is_found = matches!(place, InputPlace::File { named: false, .. });
+    is_found
+        && store_name(place).is_some()
+        && !input.skipped.first().iter().any(|skip| segment::is_too_new(&skip.reason))
 }
 
 /// Whether a file of the collector's store no longer exists, because the store exceeded its limits.
@@ -241,8 +258,7 @@ fn open(place: &InputPlace, stream: &mut RotatedStream) -> io::Result<Option<Sou
 /// The format of a file whose beginning is not recognized: that of the previous file of its stream. The collector's store
 /// is one stream of two formats.
 fn presumed(place: &InputPlace, known: Option<&'static Format>) -> Option<&'static Format> {
-    let InputPlace::File { path, .. } = place else { return known };
-    match StoreName::of(path).map(|name| name.kind) {
+    match store_name(place).map(|name| name.kind) {
         None => known,
         Some(FileKind::Parquet) => super::by_id("parquet"),
         Some(_) => known.filter(|known| known.entry.id != "parquet").or(super::by_id("otlp-proto")),

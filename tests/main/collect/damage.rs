@@ -1,6 +1,8 @@
 //! Damage costs the damaged record only, and files that are not provably the collector's are never touched.
 
 use super::{Collector, PROTOBUF, contents, folder, readable, request, stored, until};
+use parquet_format::FileMetaData;
+use parquet_format::thrift::protocol::TCompactInputProtocol;
 use std::collections::BTreeSet;
 use std::fs;
 use std::ops::Range;
@@ -11,7 +13,7 @@ use std::time::SystemTime;
 /// A name as the collector and the file exporter of the OpenTelemetry Collector give it.
 const NAME: &str = "traces-2024-01-02T03-04-05.678";
 
-/// A segment, and for each of its records the bytes and the ids of the spans.
+/// A segment or its Parquet file, and for each of its records or row groups the bytes and the ids of the spans.
 struct Segment {
     name: String,
     bytes: Vec<u8>,
@@ -48,6 +50,27 @@ impl Segment {
             records.push((start..bytes.len(), ids));
         }
         Self { name: format!("{NAME}.otlp"), bytes, records }
+    }
+
+    /// What a collector leaves that is stopped: three row groups.
+    fn converted(name: &str) -> Self {
+        let store = folder(name);
+        let collector = Collector::start(&store, &[]);
+        assert!(collector.send(&request(1..=2100)));
+        collector.stop();
+        let (name, bytes) = contents(&store).pop_first().unwrap();
+        // The footer tells independently of the markers where the row groups end.
+        let length = u32::from_le_bytes(bytes[bytes.len() - 8..][..4].try_into().unwrap()) as usize;
+        let mut footer = TCompactInputProtocol::new(&bytes[bytes.len() - 8 - length..], usize::MAX);
+        let (mut records, mut start, mut first) = (Vec::new(), 0, 1);
+        for group in FileMetaData::read_from_in_protocol(&mut footer).unwrap().row_groups {
+            let end = (group.file_offset.unwrap() + group.total_compressed_size.unwrap()) as usize;
+            let next = first + group.num_rows as u64;
+            records.push((start..end, first..next));
+            (start, first) = (end, next);
+        }
+        assert_eq!(records.len(), 3);
+        Self { name, bytes, records }
     }
 
     /// A store with these bytes in the place of the segment.
@@ -96,9 +119,13 @@ impl Segment {
 }
 
 /// `CAUSET_DAMAGES` changes the number of cases.
+fn cases() -> u64 {
+    std::env::var("CAUSET_DAMAGES").map_or(40, |cases| cases.parse().unwrap())
+}
+
 #[test]
 fn after_any_damage_and_a_start_every_span_outside_the_damaged_records_is_there() {
-    let cases = std::env::var("CAUSET_DAMAGES").map_or(40, |cases| cases.parse().unwrap());
+    let cases = cases();
     for (version, segment) in [Segment::unversioned(), Segment::collected("damage-source")].iter().enumerate() {
         let sent = segment.outside(&(0..0));
         // Reading is quick; a start is not.
@@ -118,6 +145,23 @@ fn after_any_damage_and_a_start_every_span_outside_the_damaged_records_is_there(
                 assert_eq!(readable(&store).0, before, "{case}");
             }
         }
+    }
+}
+
+#[test]
+fn after_any_damage_to_a_parquet_file_and_a_start_every_span_outside_the_damaged_row_groups_is_there() {
+    let file = Segment::converted("parquet-damage-source");
+    let sent = file.outside(&(0..0));
+    for seed in 0..cases() / 2 {
+        let (bytes, damage) = file.damaged(seed);
+        let store = file.store("parquet-damage", &bytes);
+        Collector::start(&store, &[]).stop();
+        let (found, is_reported) = readable(&store);
+        let case = format!("seed {seed}, bytes {damage:?}");
+        assert!(file.outside(&damage).is_subset(&found) && found.is_subset(&sent), "{case}");
+        assert!(damage.len() > 1 || found == sent, "{case}: parity restores a flipped bit");
+        assert!(is_reported || found == sent && bytes.len() == file.bytes.len(), "{case}: a silent loss or cut");
+        assert!(contents(&store).into_values().eq([bytes]), "{case}");
     }
 }
 
@@ -154,19 +198,46 @@ fn a_damaged_segment_is_kept_and_reported() {
     }
 }
 
+fn analyze(store: &Path, arguments: &[&str]) -> (i32, String) {
+    let output = Command::new(env!("CARGO_BIN_EXE_causet")).arg("analyze").args(arguments).arg(store).output().unwrap();
+    (output.status.code().unwrap(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
+}
+
 #[test]
-fn a_bit_flip_in_a_parquet_file_of_the_store_costs_nothing() {
-    let store = folder("parquet-flip");
-    let collector = Collector::start(&store, &[]);
-    assert!(collector.send(&request(1..=1000)));
-    collector.stop();
-    let (name, whole) = contents(&store).pop_first().unwrap();
-    for at in (0..whole.len()).step_by(whole.len() / 20) {
-        let mut bytes = whole.clone();
-        bytes[at] ^= 0x10;
-        fs::write(store.join(&name), bytes).unwrap();
-        assert!(readable(&store).0.into_iter().eq(1..=1000), "byte {at}");
+fn a_file_that_is_cut_before_its_first_span_does_not_refuse_the_store() {
+    let (segment, parquet) = (Segment::collected("stub-segment"), Segment::converted("stub-parquet"));
+    let store = segment.store("stub", &segment.bytes[..segment.records[5].0.end - 1]);
+    let (damaged, _) = analyze(&store, &[]);
+    assert_ne!(damaged, 2);
+    fs::write(store.join(&segment.name), &segment.bytes).unwrap();
+    for (file, extension, cuts) in [(&segment, "otlp", [1, 7, 31, 40]), (&parquet, "parquet", [0, 3, 31, 500])] {
+        let stub = store.join(format!("{NAME}.{extension}"));
+        for cut in cuts {
+            fs::write(&stub, &file.bytes[..cut]).unwrap();
+            let (code, said) = analyze(&store, &[]);
+            assert!(code == damaged && said.contains(NAME), "{extension}, {cut} bytes: {code} {said}");
+            assert_eq!(readable(&store), (segment.outside(&(0..0)), true));
+        }
+        assert_eq!((analyze(&store, &["--strict"]).0, analyze(&stub, &[]).0), (2, 2));
+        fs::remove_file(stub).unwrap();
     }
+}
+
+#[test]
+fn a_cut_parquet_file_is_still_the_collectors_own_and_does_not_hide_its_segment() {
+    let segment = Segment::collected("cut-own-source");
+    let store = segment.store("cut-own", &segment.bytes);
+    Collector::start(&store, &[]).stop();
+    let (name, whole) = contents(&store).pop_first().unwrap();
+    fs::write(store.join(&name), &whole[..100]).unwrap();
+    fs::write(store.join(&segment.name), &segment.bytes).unwrap();
+    assert_eq!(readable(&store), (segment.outside(&(0..0)), true));
+    Collector::start(&store, &[]).stop();
+    assert_eq!((contents(&store).len(), readable(&store)), (1, (segment.outside(&(0..0)), false)));
+    fs::write(store.join(&name), &whole[..100]).unwrap();
+    age(&store);
+    assert!(Collector::start(&store, &["--keep", "7d"]).stop().contains("note: deleted"));
+    assert!(contents(&store).is_empty());
 }
 
 fn convert(input: &Path, to: &str) -> Vec<u8> {

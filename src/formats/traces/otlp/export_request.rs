@@ -117,7 +117,9 @@ pub(crate) fn decode_traces_within<E>(
     let first = skipped.iter().find(|skip| skip.reason.starts_with("span skipped")).or(skipped.first());
     let reason = match misplaced {
         0 => first.map(|skip| format!("{}: {}", skip.position, skip.reason)),
-        _ => Some("spans in an unknown field are ignored; expected them in resourceSpans[].scopeSpans[].spans".to_owned()),
+        _ => Some(
+            "spans in an unknown field are ignored; expected them in resourceSpans[].scopeSpans[].spans".to_owned(),
+        ),
     };
     // A valid protobuf request is kept as it was sent.
     if wire == Wire::Protobuf && reason.is_none() && proto::is_whole_message(&bytes) {

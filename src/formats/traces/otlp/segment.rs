@@ -93,7 +93,14 @@ pub(crate) struct Stamp {
 
 /// Why data of a later release is refused.
 pub(crate) fn too_new(version: u32, supported: u32) -> String {
-    format!("format version {version} is newer than this causet supports ({supported}); upgrade causet")
+    format!("format version {version} is newer than this causet supports ({supported}){UPGRADE}")
+}
+
+const UPGRADE: &str = "; upgrade causet";
+
+/// Whether this is a reason from [`too_new`].
+pub(crate) fn is_too_new(reason: &str) -> bool {
+    reason.ends_with(UPGRADE)
 }
 
 #[derive(Clone, Copy)]
@@ -134,9 +141,10 @@ pub(crate) fn append_record(to: &mut Vec<u8>, time: i64, message: &[u8]) {
     to.extend_from_slice(message);
 }
 
-/// Whether an input begins like a segment, also if its first header is damaged.
+/// Whether an input begins like a segment, also if its first header is damaged or cut.
 pub(crate) fn begins(head: &[u8]) -> bool {
-    head.starts_with(MAGIC) || head.get(HEADER..).and_then(Header::parse).is_some()
+    let is_cut = !head.is_empty() && MAGIC.starts_with(head);
+    head.starts_with(MAGIC) || is_cut || head.get(HEADER..).and_then(Header::parse).is_some()
 }
 
 /// Whether there is a record anywhere in these bytes.
@@ -320,10 +328,10 @@ fn is_being_written(path: &Path) -> bool {
         && folder.read_dir().is_ok_and(|mut all| !all.any(is_later))
 }
 
-/// Whether the Parquet file beside a segment has its spans, and not just its name.
+/// Whether the Parquet file beside a segment has its spans, and not just its name or their beginning.
 pub(crate) fn is_converted(path: &Path) -> bool {
     let Some(name) = StoreName::of(path).filter(|name| name.kind == FileKind::Segment) else { return false };
-    match File::open(path.with_extension("parquet")).and_then(parquet::stamp) {
+    match File::open(path.with_extension("parquet")).and_then(parquet::final_stamp) {
         // Version 0 has nothing but names.
         Ok(Stamp { version: 0, .. }) => !matches!(File::open(path).and_then(stamp), Ok(Some(_))),
         Ok(Stamp { time, .. }) => time == name.time,

@@ -5,16 +5,20 @@
 //! object can't represent exactly (bytes, maps, missing values, NaN and infinities, repeated keys) are written as
 //! OTLP's list of `{"key", "value"}`, so that the format is lossless.
 //!
-//! The footer has the format version, and `parquet_parity.rs` adds checksums. Files without them are version 0.
+//! The footer has the format version. `markers.rs` makes each row group readable by itself, and `parity.rs` restores damaged
+//! blocks. Files without them, from version 0 or rewritten by another program, are read by their footer.
 
+mod markers;
 mod parity;
+#[cfg(test)]
+mod tests;
 
 use super::otlp::json_decode::{ResourceFields, ScopeFields, Sink, SpanFields};
 use super::otlp::json_write::{Events, KeyValues, Links, Plain, span_hex, trace_hex};
 use super::otlp::segment::{Stamp, too_new};
 use crate::formats::syntax::json::{AnyValue, At, KeyValue, List, Scalar, Seed, Text};
 use crate::formats::{Format, Reading, Source, Writes};
-use crate::store::frames::{Column, ColumnTable, read_parquet, read_rows, row_groups, write_parquet_with};
+use crate::store::frames::{Column, ColumnTable, read_parquet, write_parquet_with};
 use crate::store::{Any, ResourceId, Rows, ScopeId, SpanStore, StoredSpan, Sym};
 use foldhash::{HashMap, HashMapExt};
 use parity::Verified;
@@ -32,8 +36,14 @@ pub(crate) const FORMAT: Format = Format {
 };
 
 const MAGIC: &[u8] = b"PAR1";
-/// Number of rows per row group, and per piece when reading.
+/// Number of rows per piece when reading.
 const PIECE: usize = 50_000;
+/// A row group is what damage costs. This is the default size of a batch of the OpenTelemetry Collector.
+const MAX_GROUP_ROWS: usize = 8192;
+/// A small file has this many row groups, so that a cut leaves some of it.
+const MIN_GROUPS: usize = 4;
+/// The metadata of a row group takes as much space as about 200 rows.
+const MIN_GROUP_ROWS: usize = 1000;
 /// A row group also ends at this many bytes of resources and scopes. Each row repeats them, and readers limit that.
 const MAX_REPEATED_BYTES: usize = 128 << 20;
 /// The format version that is written, and the newest that is read.
@@ -42,49 +52,46 @@ pub(crate) const VERSION: u32 = 1;
 const VERSION_KEY: &str = "causet.format_version";
 
 fn recognises(head: &[u8]) -> bool {
-    // A file with one damaged bit in its magic number is restored, if a page header follows: its first field is a number.
-    let wrong_bits = head.iter().zip(MAGIC).map(|(found, expected)| (found ^ expected).count_ones()).sum::<u32>();
-    let is_damaged = wrong_bits == 1 && head.get(MAGIC.len()) == Some(&0x15);
-    head.starts_with(MAGIC) || is_damaged
+    head.starts_with(MAGIC) || markers::first_stamp(head).is_some()
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let mut bytes = Vec::new();
     source.read_to_end(&mut bytes)?;
-    let Verified { stamp, faults, lost, is_footer_lost } = parity::verify(&mut bytes, VERSION);
-    let version = stamp.map_or_else(|| declared_version(&bytes), |stamp| stamp.version);
+    let length = bytes.len();
+    let Verified { stamp: trailer, mut faults, is_damaged } = parity::verify(&mut bytes, VERSION);
+    let (has_footer, declared) = (parity::footer_length(&bytes).is_some(), declared_version(&bytes));
+    // In a complete file of version 0, only the spans can have something that looks like a marker.
+    let may_have_markers = trailer.is_some() || declared > 0 || !has_footer;
+    let marker = markers::first_stamp(&bytes).or_else(|| may_have_markers.then(|| markers::any_stamp(&bytes))?);
+    let version = trailer.or(marker).map_or(declared, |stamp| stamp.version);
     if version > VERSION {
         into.skipped.push("byte 0", too_new(version, VERSION));
         return Ok(());
     }
-    faults.into_iter().for_each(|(at, reason)| into.skipped.push(format!("byte {at}"), reason));
-    if is_footer_lost {
-        return Ok(());
+    let is_cut = match (trailer, marker) {
+        (Some(_), _) => false,
+        (None, Some(_)) => declared == 0,
+        (None, None) => !has_footer && MAGIC.starts_with(&bytes[..length.min(MAGIC.len())]),
+    };
+    if is_cut {
+        faults.push((length, "the file is cut: it ends without its footer".to_owned()));
+    } else if trailer.is_none() && marker.is_some() {
+        let footer = length - parity::footer_length(&bytes).unwrap_or(0);
+        faults.push((footer, "the parity before the footer is damaged".to_owned()));
     }
-    let like = piece(&SpanStore::default(), 0..0);
+    faults.into_iter().for_each(|(at, reason)| into.skipped.push(format!("byte {at}"), reason));
     let mut reader = Rowwise { into, resources: HashMap::new(), scopes: HashMap::new(), row: 0 };
-    let mut take = |row: usize, table: Result<ColumnTable<'_>, String>| {
-        reader.row = row as u64;
-        match table {
-            Ok(table) => reader.take(&table),
-            Err(error) => reader.into.skipped.push(format!("row {row}"), error),
-        }
-    };
-    let result = match stamp {
-        None => read_parquet(&bytes, &like, PIECE, take),
-        Some(_) => row_groups(&bytes).map(|groups| {
-            for group in groups {
-                let Range { start, end } = group.rows;
-                if lost.iter().any(|block| block.start < group.bytes.end && group.bytes.start < block.end) {
-                    take(start, Err(format!("rows {start} to {end} skipped: their row group is damaged")));
-                    continue;
-                }
-                (start..end).step_by(PIECE).for_each(|at| read_rows(&bytes, &like, at..end.min(at + PIECE), &mut take));
+    if marker.is_some() {
+        for stretch in markers::stretches(&bytes) {
+            let Range { start, end } = stretch.rows;
+            if let Err(reason) = stretch.to_file().and_then(|file| reader.file(&file, start)) {
+                let position = format!("byte {}", stretch.bytes.start.min(length));
+                reader.into.skipped.push(position, format!("rows {start} to {end} skipped: {reason}"));
             }
-        }),
-    };
-    if let Err(error) = result {
-        into.skipped.push("byte 0", error);
+        }
+    } else if let Some(Err(error)) = (!is_cut && !is_damaged).then(|| reader.file(&bytes, 0)) {
+        reader.into.skipped.push("byte 0", error);
     }
     Ok(())
 }
@@ -102,8 +109,16 @@ fn declared_version(end: &[u8]) -> u32 {
     version().unwrap_or(0)
 }
 
-/// What a file says about itself; only its end is read. The time is 0 unless an intact trailer has one.
+/// What a file says about itself, at its end or else at its beginning. The time is 0 unless one of them is intact and has one.
 pub(crate) fn stamp(mut file: impl Read + Seek) -> io::Result<Stamp> {
+    let mut head = Vec::new();
+    file.by_ref().take(markers::HEAD as u64).read_to_end(&mut head)?;
+    let last = final_stamp(file)?;
+    Ok(markers::first_stamp(&head).filter(|_| last.time == 0).unwrap_or(last))
+}
+
+/// What the end of a file says about it. The time is 0 unless an intact trailer has one, so also if the file is cut.
+pub(crate) fn final_stamp(mut file: impl Read + Seek) -> io::Result<Stamp> {
     const MAX_FOOTER_BYTES: usize = 64 << 20;
     let length = file.seek(SeekFrom::End(0))?;
     let mut last = |most: usize| {
@@ -122,42 +137,59 @@ fn write_spans(spans: &SpanStore, to: &mut (dyn Write + Send)) -> io::Result<()>
 
 /// A whole file. `time` is that of the collector's segment that it replaces, or 0.
 pub(crate) fn encode(spans: &SpanStore, time: i64) -> io::Result<Vec<u8>> {
-    let mut file = Vec::new();
-    let pieces = groups(spans).into_iter().map(|rows| piece(spans, rows));
-    write_parquet_with(pieces, &[(VERSION_KEY.to_owned(), VERSION.to_string())], &mut file)?;
-    parity::protect(&mut file, Stamp { version: VERSION, time });
+    let (mut plain, owners, stamp) = (Vec::new(), OwnerTexts::of(spans), Stamp { version: VERSION, time });
+    let pieces = groups(spans, &owners).into_iter().map(|rows| piece(spans, &owners, rows));
+    write_parquet_with(pieces, &[(VERSION_KEY.to_owned(), VERSION.to_string())], &mut plain)?;
+    let mut file = markers::mark(&plain, stamp)?;
+    parity::protect(&mut file, stamp);
     Ok(file)
 }
 
+/// The JSON text of each resource and scope, which all of their spans repeat.
+#[derive(Default)]
+struct OwnerTexts {
+    resources: HashMap<ResourceId, ResourceTexts>,
+    scope_attributes: HashMap<ScopeId, Option<String>>,
+}
+
+struct ResourceTexts {
+    attributes: Option<String>,
+    entities: Option<String>,
+}
+
+impl OwnerTexts {
+    fn of(store: &SpanStore) -> Self {
+        let mut texts = Self::default();
+        for span in store.iter() {
+            texts.resources.entry(span.resource_id()).or_insert_with(|| ResourceTexts {
+                attributes: attributes(store, span.resource().attributes),
+                entities: list(store, span.resource().entities),
+            });
+            texts.scope_attributes.entry(span.scope_id()).or_insert_with(|| attributes(store, span.scope().attributes));
+        }
+        texts
+    }
+}
+
 /// The spans of each row group. Without spans, there is an empty one, so that the file still has all columns.
-fn groups(store: &SpanStore) -> Vec<Range<usize>> {
+fn groups(store: &SpanStore, owners: &OwnerTexts) -> Vec<Range<usize>> {
     let weigh = |span: StoredSpan<'_>| {
-        let (resource, scope) = (span.resource(), span.scope());
-        let lists = [attributes(store, resource.attributes), list(store, resource.entities)];
-        let texts = [resource.schema_url, scope.name, scope.version, scope.schema_url].map(|sym| text(store, sym));
-        lists.iter().chain(&texts).chain(&[attributes(store, scope.attributes)]).flatten().map(String::len).sum()
+        let (resource, scope) = (&owners.resources[&span.resource_id()], span.scope());
+        let lists = [&resource.attributes, &resource.entities, &owners.scope_attributes[&span.scope_id()]];
+        let texts = [span.resource().schema_url, scope.name, scope.version, scope.schema_url];
+        lists.into_iter().flatten().map(String::len).chain(texts.map(|sym| store.text(sym).len())).sum::<usize>()
     };
+    let rows = store.len().div_ceil(MIN_GROUPS).clamp(MIN_GROUP_ROWS, MAX_GROUP_ROWS);
     let (mut groups, mut start, mut bytes) = (Vec::new(), 0, 0);
-    let (mut weights, mut last) = (HashMap::new(), None);
     for span in store.iter() {
-        if span.index() - start == PIECE || bytes > MAX_REPEATED_BYTES {
+        if span.index() - start == rows || bytes > MAX_REPEATED_BYTES {
             groups.push(start..span.index());
             (start, bytes) = (span.index(), 0);
         }
-        let owners = (span.resource_id(), span.scope_id());
-        let weight: usize = match last {
-            Some((known, weight)) if known == owners => weight,
-            _ => *weights.entry(owners).or_insert_with(|| weigh(span)),
-        };
-        last = Some((owners, weight));
-        bytes += weight;
+        bytes += weigh(span);
     }
     groups.push(start..store.len());
     groups
-}
-
-fn text(store: &SpanStore, sym: Sym) -> Option<String> {
-    (sym != Sym::EMPTY).then(|| store.text(sym).to_owned())
 }
 
 fn json(value: &impl Serialize) -> String {
@@ -198,6 +230,10 @@ enum Cells {
     U64(fn(StoredSpan<'_>) -> u64),
     I32(fn(StoredSpan<'_>) -> i32),
     Text(fn(&SpanStore, StoredSpan<'_>) -> Option<String>),
+    /// Text that the store has as it is.
+    Interned(fn(StoredSpan<'_>) -> Sym),
+    /// Text of the span's resource or scope.
+    Owner(for<'a> fn(&'a OwnerTexts, StoredSpan<'_>) -> &'a Option<String>),
 }
 
 /// The columns. Reading relies on this order.
@@ -205,40 +241,44 @@ const COLUMNS: &[(&str, Cells)] = &[
     ("trace_id", Cells::Text(|_, span| Some(trace_hex(span.trace_id())))),
     ("span_id", Cells::Text(|_, span| Some(span_hex(span.id())))),
     ("parent_span_id", Cells::Text(|_, span| (span.parent() != 0).then(|| span_hex(span.parent())))),
-    ("trace_state", Cells::Text(|store, span| text(store, span.trace_state()))),
+    ("trace_state", Cells::Interned(|span| span.trace_state())),
     ("flags", Cells::U32(|span| span.flags())),
-    ("service_name", Cells::Text(|store, span| text(store, span.service()))),
-    ("name", Cells::Text(|store, span| text(store, span.name()))),
+    ("service_name", Cells::Interned(|span| span.service())),
+    ("name", Cells::Interned(|span| span.name())),
     ("kind", Cells::I32(|span| span.kind_number())),
     ("start_time_unix_nano", Cells::U64(|span| span.start())),
     ("end_time_unix_nano", Cells::U64(|span| span.end())),
     ("status_code", Cells::I32(|span| span.status_number())),
-    ("status_message", Cells::Text(|store, span| text(store, span.status_message()))),
+    ("status_message", Cells::Interned(|span| span.status_message())),
     ("attributes", Cells::Text(|store, span| attributes(store, span.attributes()))),
     ("events", Cells::Text(|store, span| (span.events().len() > 0).then(|| json(&Events(store, span))))),
     ("links", Cells::Text(|store, span| (span.links().len() > 0).then(|| json(&Links(store, span))))),
     ("dropped_attributes_count", Cells::U32(|span| span.dropped()[0])),
     ("dropped_events_count", Cells::U32(|span| span.dropped()[1])),
     ("dropped_links_count", Cells::U32(|span| span.dropped()[2])),
-    ("resource_attributes", Cells::Text(|store, span| attributes(store, span.resource().attributes))),
+    ("resource_attributes", Cells::Owner(|owners, span| &owners.resources[&span.resource_id()].attributes)),
     ("resource_dropped_attributes_count", Cells::U32(|span| span.resource().dropped_attributes)),
-    ("resource_schema_url", Cells::Text(|store, span| text(store, span.resource().schema_url))),
-    ("resource_entities", Cells::Text(|store, span| list(store, span.resource().entities))),
-    ("scope_name", Cells::Text(|store, span| text(store, span.scope().name))),
-    ("scope_version", Cells::Text(|store, span| text(store, span.scope().version))),
-    ("scope_attributes", Cells::Text(|store, span| attributes(store, span.scope().attributes))),
+    ("resource_schema_url", Cells::Interned(|span| span.resource().schema_url)),
+    ("resource_entities", Cells::Owner(|owners, span| &owners.resources[&span.resource_id()].entities)),
+    ("scope_name", Cells::Interned(|span| span.scope().name)),
+    ("scope_version", Cells::Interned(|span| span.scope().version)),
+    ("scope_attributes", Cells::Owner(|owners, span| &owners.scope_attributes[&span.scope_id()])),
     ("scope_dropped_attributes_count", Cells::U32(|span| span.scope().dropped_attributes)),
-    ("scope_schema_url", Cells::Text(|store, span| text(store, span.scope().schema_url))),
+    ("scope_schema_url", Cells::Interned(|span| span.scope().schema_url)),
 ];
 
 /// The table of these spans.
-fn piece(store: &SpanStore, spans: Range<usize>) -> ColumnTable<'static> {
+fn piece<'a>(store: &'a SpanStore, owners: &'a OwnerTexts, spans: Range<usize>) -> ColumnTable<'a> {
     let spans = || spans.clone().map(|at| store.span(at));
     let column = |cells: &Cells| match cells {
         Cells::U32(cell) => Column::U32(spans().map(cell).collect()),
         Cells::U64(cell) => Column::U64(spans().map(cell).collect()),
         Cells::I32(cell) => Column::I32(spans().map(cell).collect()),
         Cells::Text(cell) => Column::Text(spans().map(|span| cell(store, span).map(Cow::Owned)).collect()),
+        Cells::Interned(cell) => {
+            Column::Text(spans().map(cell).map(|sym| (sym != Sym::EMPTY).then(|| store.text(sym).into())).collect())
+        }
+        Cells::Owner(cell) => Column::Text(spans().map(|span| cell(owners, span).as_deref().map(Cow::from)).collect()),
     };
     COLUMNS.iter().map(|(name, cells)| (*name, column(cells))).collect()
 }
@@ -252,6 +292,18 @@ struct Rowwise<'a> {
 }
 
 impl Rowwise<'_> {
+    /// Reads a file by its footer. Its rows are numbered from `first_row` on.
+    fn file(&mut self, bytes: &[u8], first_row: usize) -> Result<(), String> {
+        let (store, owners) = (SpanStore::default(), OwnerTexts::default());
+        read_parquet(bytes, &piece(&store, &owners, 0..0), PIECE, |row, table| {
+            self.row = first_row.wrapping_add(row) as u64;
+            match table {
+                Ok(table) => self.take(&table),
+                Err(error) => self.into.skipped.push(format!("row {}", self.row), error),
+            }
+        })
+    }
+
     fn take(&mut self, table: &ColumnTable<'_>) {
         let columns = Columns(table);
         let rows = match &table[0].1 {
@@ -260,7 +312,7 @@ impl Rowwise<'_> {
         };
         for at in 0..rows {
             let row = self.row;
-            self.row += 1;
+            self.row = row.wrapping_add(1);
             if let Err(reason) = self.row(&columns, at, row) {
                 self.into.skipped.push(format!("row {row}"), format!("span skipped: {reason}"));
             }
@@ -414,86 +466,4 @@ fn plain(value: Value) -> Result<AnyValue<'static>, String> {
         Value::Array(items) => AnyValue::List(items.into_iter().map(plain).collect::<Result<_, _>>()?),
         other => return Err(format!("expected a string, a number, a boolean or a list of them, found {other}")),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::formats::testing::{json, read, sample, write};
-
-    #[test]
-    fn nothing_is_lost_on_the_way_through() {
-        for store in [sample(), SpanStore::default()] {
-            let bytes = write("parquet", &store);
-            assert!(recognises(&bytes));
-            let back = read("parquet", bytes);
-            assert!(back.skipped.is_empty(), "{:?}", back.skipped);
-            assert_eq!(json(&back.spans.finish()), json(&store));
-        }
-    }
-
-    #[test]
-    fn the_deepest_value_of_protobuf_is_kept() {
-        let mut builder = crate::store::StoreBuilder::new();
-        let value = (0..49).fold(Any::Int(1), |value, _| Any::List(builder.rows(&[(Sym::EMPTY, value)])));
-        let attributes = builder.rows(&[(Sym::EMPTY, value)]);
-        builder.span(crate::store::NewSpan { trace_id: 1, id: 1, attributes, ..Default::default() });
-        let store = read("otlp-proto", write("otlp-proto", &builder.finish())).spans.finish();
-        assert_eq!((store.len(), json(&read("parquet", write("parquet", &store)).spans.finish())), (1, json(&store)));
-    }
-
-    /// The reader limits how much text a row group repeats.
-    #[test]
-    fn a_large_resource_ends_a_row_group_early() {
-        let mut builder = crate::store::StoreBuilder::new();
-        let schema_url = builder.string(&"x".repeat(1 << 20));
-        let resource = builder.resource(crate::store::NewResource { schema_url, ..Default::default() });
-        (1..=200).for_each(|id| builder.span(crate::store::NewSpan { trace_id: 1, id, ..Default::default() }));
-        builder.set_resource(0..200, resource);
-        assert_eq!(groups(&builder.finish()), [0..129, 129..200]);
-    }
-
-    #[test]
-    fn a_bit_flip_anywhere_costs_nothing() {
-        let (whole, expected) = (write("parquet", &sample()), json(&sample()));
-        let footer = whole.len() - parity::footer_length(&whole).unwrap();
-        let places =
-            (0..whole.len()).step_by(97).chain(0..4).chain(footer - 60..footer).chain(whole.len() - 8..whole.len());
-        for at in places {
-            let mut bytes = whole.clone();
-            bytes[at] ^= 1 << (at % 8);
-            assert!(recognises(&bytes), "byte {at}");
-            let back = read("parquet", bytes);
-            assert!(at >= 100 && at < footer || !back.skipped.is_empty(), "byte {at} is not reported");
-            assert_eq!(json(&back.spans.finish()), expected, "byte {at}");
-        }
-    }
-
-    #[test]
-    fn damage_beyond_the_parity_costs_its_row_group() {
-        let mut builder = crate::store::StoreBuilder::new();
-        for id in 1..=PIECE as u64 + 5000 {
-            builder.span(crate::store::NewSpan { trace_id: 1, id, ..Default::default() });
-        }
-        let mut bytes = write("parquet", &builder.finish());
-        let first = row_groups(&bytes).unwrap().remove(0).bytes;
-        bytes[first.start..first.end / 2].fill(0xff);
-        let back = read("parquet", bytes);
-        assert!(back.spans.store().iter().map(|span| span.id()).eq(PIECE as u64 + 1..=PIECE as u64 + 5000));
-        assert!(back.skipped.first().iter().any(|skip| skip.reason.contains("rows 0 to 50000 skipped")));
-    }
-
-    #[test]
-    fn a_newer_version_is_refused() {
-        let mut bytes = Vec::new();
-        let version = [(VERSION_KEY.to_owned(), "12".to_owned())];
-        write_parquet_with([piece(&sample(), 0..1)].into_iter(), &version, &mut bytes).unwrap();
-        let mut protected = bytes.clone();
-        parity::protect(&mut protected, Stamp { version: 12, time: 5 });
-        for bytes in [bytes, protected] {
-            assert_eq!(stamp(io::Cursor::new(&bytes)).unwrap().version, 12);
-            let back = read("parquet", bytes);
-            assert_eq!((back.spans.len(), &back.skipped.first()[0].reason), (0, &too_new(12, VERSION)));
-        }
-    }
 }

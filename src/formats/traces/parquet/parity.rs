@@ -84,10 +84,8 @@ pub(super) struct Verified {
     pub stamp: Option<Stamp>,
     /// Positions in the file, and what is wrong there.
     pub faults: Vec<(usize, String)>,
-    /// Bytes that are damaged and could not be restored.
-    pub lost: Vec<Range<usize>>,
-    /// Whether some of them are in the footer.
-    pub is_footer_lost: bool,
+    /// Whether a damaged block could not be restored.
+    pub is_damaged: bool,
 }
 
 fn find_trailer(file: &[u8]) -> Option<(usize, Trailer)> {
@@ -111,12 +109,14 @@ pub(super) fn verify(file: &mut Vec<u8>, supported: u32) -> Verified {
     let stripes = blocks.div_ceil(BLOCKS_PER_STRIPE);
     let start = at.checked_sub(stripes * BLOCK + 4 * blocks);
     let Some(start) = start.filter(|start| crc32c(&file[start + stripes * BLOCK..at]) == checksum) else {
-        verified.faults.push((at, "damaged checksums; the spans were read without verification".to_owned()));
+        verified.faults.push((at, "the checksums of the parity are damaged".to_owned()));
         return verified;
     };
     let (found, expected) = (file.len(), data_length + (at + TRAILER - start) + footer_length);
+    let missing = footer_length.saturating_sub(found - (at + TRAILER));
     if found != expected {
-        verified.faults.push((found.min(expected), format!("the file has {found} bytes instead of {expected}")));
+        let what = if missing > 0 { "the file is cut: it" } else { "the file" };
+        verified.faults.push((found.min(expected), format!("{what} has {found} bytes instead of {expected}")));
     }
     let mut footer = file.split_off(at + TRAILER);
     let section = file.split_off(start);
@@ -127,6 +127,7 @@ pub(super) fn verify(file: &mut Vec<u8>, supported: u32) -> Verified {
     let length = file.len();
     let range = |block: usize| block * BLOCK..length.min((block + 1) * BLOCK);
     let matches = |block: usize, bytes: &[u8]| crc32c(bytes).to_be_bytes() == checksums[4 * block..4 * block + 4];
+    let mut last_lost = None;
     for block in 0..blocks {
         if matches(block, &file[range(block)]) {
             continue;
@@ -136,15 +137,16 @@ pub(super) fn verify(file: &mut Vec<u8>, supported: u32) -> Verified {
         let others = (stripe..blocks).step_by(stripes).filter(|other| *other != block);
         others.for_each(|other| xor(&mut restored, &file[range(other)]));
         let position = range(block).start + if range(block).start < data_length { 0 } else { section.len() };
-        // The block may be missing at the end of the file.
-        let position = position.min(found);
-        if matches(block, &restored) {
+        let is_restored = matches(block, &restored);
+        if is_restored {
             file[range(block)].copy_from_slice(&restored);
-            verified.faults.push((position, "damaged block; it was restored from parity".to_owned()));
-        } else {
-            verified.faults.push((position, "damaged block: it does not match its checksum".to_owned()));
-            verified.is_footer_lost |= range(block).end > data_length;
-            verified.lost.push(range(block));
+        }
+        verified.is_damaged |= !is_restored;
+        let continues = !is_restored && last_lost.replace(block).is_some_and(|last| last + 1 == block);
+        // A run of lost blocks is one fault, and those that were cut off are already reported.
+        if !continues && range(block).end <= length - missing {
+            let reason = if is_restored { "; it was restored from parity" } else { ": it does not match its checksum" };
+            verified.faults.push((position.min(found), format!("damaged block{reason}")));
         }
     }
     verified
