@@ -99,3 +99,8 @@ pub mod sim;
 pub mod statistics;
 pub mod store;
 pub mod trace_context;
+
+/// Runs the examples of the manual as documentation tests.
+#[cfg(doctest)]
+#[doc = include_str!("../docs/library.md")]
+struct Manual;

@@ -1,7 +1,7 @@
 //! The common part of all registry entries.
 //!
 //! Formats, models, detectors and others are lists whose items have an [`Entry`]. `causet list`, `causet explain`, the
-//! README tables and the tests are derived from these lists.
+//! manual's tables and the tests are derived from these lists.
 
 pub use causet_checkers::{no_such, suggest};
 

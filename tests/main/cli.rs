@@ -1,12 +1,12 @@
-//! Commands with their output and exit code: trycmd runs each file in `testdata/cli/` as a session. `TRYCMD=overwrite
-//! cargo test cli` updates the files.
+//! Commands with their output and exit code: trycmd runs each file in `testdata/cli/` as a session, and the `console`
+//! blocks of the README and the manual. `TRYCMD=overwrite cargo test cli` updates the files.
 
 use std::io::Write;
 use std::process::{Command, Stdio};
 
 #[test]
 fn sessions_are_as_recorded() {
-    trycmd::TestCases::new().case("testdata/cli/*.trycmd").case("README.md");
+    trycmd::TestCases::new().case("testdata/cli/*.trycmd").case("README.md").case("docs/*.md");
 }
 
 fn causet() -> Command {

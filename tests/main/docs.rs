@@ -1,46 +1,125 @@
-//! The documents contain what is generated from the registries. `UPDATE=1 cargo test docs` writes it.
+//! The manual agrees with the product: its generated parts are current, and its links lead somewhere. `cli.rs` runs its
+//! examples.
+//!
+//! A generated part lies between `<!-- SOURCE -->` and `<!-- /SOURCE -->`; [`generate`] has the sources.
+//! `UPDATE=1 cargo test --workspace --test main -- docs::` writes them.
 
 use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
 
-/// A Markdown table of ids and summaries.
-fn table<'a>(entries: impl Iterator<Item = (&'a str, &'a str)>) -> String {
-    let mut text = String::from("| id | what |\n|---|---|\n");
-    for (id, summary) in entries {
-        text += &format!("| `{id}` | {} |\n", summary.replace('|', "\\|"));
+/// The files of `docs/`.
+fn manual() -> Vec<PathBuf> {
+    let paths = fs::read_dir("docs").unwrap().map(|entry| entry.unwrap().path());
+    paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
+}
+
+/// The manual and the other pages for users.
+fn pages() -> Vec<PathBuf> {
+    let others = ["README.md", "CHANGELOG.md", "SECURITY.md", "benches/README.md", "integrations/README.md"];
+    others.into_iter().map(PathBuf::from).chain(manual()).collect()
+}
+
+fn causet(arguments: &[&str]) -> String {
+    let output = Command::new(env!("CARGO_BIN_EXE_causet")).args(arguments).output().unwrap();
+    assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).unwrap()
+}
+
+fn row(cells: &[&str]) -> String {
+    let cells: Vec<String> = cells.iter().map(|cell| cell.replace('|', "\\|")).collect();
+    format!("| {} |\n", cells.join(" | "))
+}
+
+fn registry_table(registry: &str) -> String {
+    let list: serde_json::Value = serde_json::from_str(&causet(&["list", registry, "--report", "json"])).unwrap();
+    let mut table = String::from("| id | what |\n|---|---|\n");
+    for entry in list["entries"].as_array().unwrap() {
+        table += &row(&[&format!("`{}`", entry["id"].as_str().unwrap()), entry["summary"].as_str().unwrap()]);
+    }
+    table
+}
+
+fn format_table() -> String {
+    let mark = |is_supported| if is_supported { "✓" } else { "–" };
+    let mut table = String::from("| id | read | written | what |\n|---|---|---|---|\n");
+    for format in causet::formats::ALL {
+        let id = format!("`{}`", format.entry.id);
+        table += &row(&[&id, mark(format.is_read()), mark(format.is_written()), format.entry.summary]);
+    }
+    table
+}
+
+fn fuzzed_formats() -> String {
+    let ids = |is_fuzzed: bool| {
+        let ids = causet::formats::ALL.iter().filter(|format| format.is_read()).map(|format| format.entry.id);
+        let ids = ids.filter(|id| Path::new("fuzz/corpus").join(id).is_dir() == is_fuzzed);
+        let ids: Vec<String> = ids.map(|id| format!("`{id}`")).collect();
+        if ids.is_empty() { "none".to_owned() } else { ids.join(", ") }
+    };
+    format!("- Fuzzed: {}.\n- Not fuzzed: {}.\n", ids(true), ids(false))
+}
+
+fn generate(source: &str) -> String {
+    match source.split_once(' ') {
+        Some(("list", "formats")) => format_table(),
+        Some(("list", registry)) => registry_table(registry),
+        Some(("fuzzed", "formats")) => fuzzed_formats(),
+        Some(("file", path)) => {
+            let language = path.rsplit('.').next().unwrap();
+            format!("```{language}\n{}```\n", fs::read_to_string(path).unwrap())
+        }
+        _ => panic!("nothing generates <!-- {source} -->"),
+    }
+}
+
+/// A page with all its generated parts written anew.
+fn regenerate(page: &str) -> String {
+    let mut text = String::new();
+    let mut lines = page.lines();
+    while let Some(line) = lines.next() {
+        text += &format!("{line}\n");
+        if let Some(source) = line.strip_prefix("<!-- ").and_then(|rest| rest.strip_suffix(" -->")) {
+            let end = format!("<!-- /{source} -->");
+            assert!(lines.any(|line| line == end), "{line} has no {end}");
+            text += &format!("\n{}\n{end}\n", generate(source));
+        }
     }
     text
 }
 
 #[test]
-fn readme_lists_what_the_registries_list() {
-    let formats = table(causet::formats::ALL.iter().map(|format| (format.entry.id, format.entry.summary)));
-    let properties = table(causet_checkers::properties::all().iter().map(|property| (property.id, property.summary)));
-    let models = table(causet_checkers::models::all().iter().map(|model| (model.id, model.summary)));
-    let detectors = table(causet::detect::ALL.iter().map(|detector| (detector.entry.id, detector.entry.summary)));
-    let reports = table(causet::report::ALL.iter().map(|report| (report.entry.id, report.entry.summary)));
-    let systems = causet::algorithms::ALL.iter().map(|system| &system.about().entry);
-    let systems = table(systems.map(|entry| (entry.id, entry.summary)));
-    let before = fs::read_to_string("README.md").unwrap();
-    let mut after = before.clone();
-    let tables = [
-        ("formats", formats),
-        ("models", models),
-        ("properties", properties),
-        ("detectors", detectors),
-        ("reports", reports),
-        ("systems", systems),
-    ];
-    for (name, table) in tables {
-        let (begin, end) = (format!("<!-- {name} -->\n"), format!("<!-- /{name} -->"));
-        let from = after.find(&begin).unwrap_or_else(|| panic!("README.md lacks {begin}")) + begin.len();
-        let to = from + after[from..].find(&end).unwrap_or_else(|| panic!("README.md lacks {end}"));
-        after.replace_range(from..to, &format!("\n{table}\n"));
+fn generated_parts_are_current() {
+    for path in pages() {
+        let before = fs::read_to_string(&path).unwrap();
+        let after = regenerate(&before);
+        if before != after {
+            assert!(std::env::var_os("UPDATE").is_some(), "{} is outdated; UPDATE=1 writes it", path.display());
+            fs::write(&path, after).unwrap();
+        }
     }
-    if std::env::var_os("UPDATE").is_some() {
-        fs::write("README.md", &after).unwrap();
-        return;
+}
+
+#[test]
+fn each_registry_has_its_table() {
+    let manual: String = manual().iter().map(|path| fs::read_to_string(path).unwrap()).collect();
+    let help = causet(&["list", "--help"]);
+    let registries = help.split_once("values:").unwrap().1.split_once(']').unwrap().0;
+    // Known bugs are too many for a table; `causet explain SYSTEM` lists those of one system.
+    for registry in registries.split(',').map(str::trim).filter(|registry| *registry != "mutants") {
+        assert!(manual.contains(&format!("<!-- list {registry} -->")), "docs/ has no table of {registry}");
     }
-    assert!(before == after, "README.md is not what the registries say; UPDATE=1 cargo test docs writes it");
+}
+
+#[test]
+fn the_readme_is_short_and_leads_to_each_page() {
+    let readme = fs::read_to_string("README.md").unwrap();
+    assert!(readme.lines().count() < 200);
+    assert!(readme.contains(&format!("Rust {}", env!("CARGO_PKG_RUST_VERSION"))));
+    for path in manual() {
+        let link = format!("](docs/{})", path.file_name().unwrap().display());
+        assert!(readme.contains(&link), "README.md has no link to {}", path.display());
+    }
 }
 
 #[test]
@@ -52,9 +131,7 @@ fn exit_codes_are_the_same_everywhere_and_each_is_reached_by_a_test() {
     };
     let readme = fs::read_to_string("README.md").unwrap();
     let readme = codes(&readme, "| exit code | meaning |", "\n\n", |line| line.split('|').nth(1));
-    let help = std::process::Command::new(env!("CARGO_BIN_EXE_causet")).arg("--help").output().unwrap();
-    let help = String::from_utf8(help.stdout).unwrap();
-    let help = codes(&help, "Exit codes:\n", "\n\n", |line| line.split_whitespace().next());
+    let help = codes(&causet(&["--help"]), "Exit codes:\n", "\n\n", |line| line.split_whitespace().next());
     assert_eq!(readme, [0, 1, 2, 3, 4, 70, 130]);
     assert_eq!(readme, help);
     let sessions = ["testdata/cli/exit-codes.trycmd", "testdata/cli/gate.trycmd"];
