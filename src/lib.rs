@@ -43,7 +43,7 @@
 //! | `collect` | receives OTLP traces and stores them (feature `collect`) |
 //! | [`config`], [`gate`] | `causet.toml`, and its expectations, baseline and suppressions |
 //! | [`algorithms`], [`sim`], [`lab`], [`node`] | Raft, Paxos and others, the simulator, and what a node may do |
-//! | [`registry`], [`statistics`], [`trace_context`] | what several modules share |
+//! | [`registry`], [`statistics`], [`trace_context`], [`units`] | what several modules share |
 //! | [`cli`] | the program `causet` |
 //! | [`causet_checkers`] | consistency models and properties: a crate of its own, without traces or files |
 //!
@@ -99,6 +99,7 @@ pub mod sim;
 pub mod statistics;
 pub mod store;
 pub mod trace_context;
+pub mod units;
 
 /// Runs the examples of the manual as documentation tests.
 #[cfg(doctest)]

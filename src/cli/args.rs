@@ -2,12 +2,12 @@
 
 use super::commands;
 use super::ids::Ids;
-use crate::config::units::{duration, size};
 use crate::config::{self, Loaded};
 use crate::formats::input::IgnoreRules;
 use crate::formats::{Format, KeyMode};
 use crate::outcome::{InputError, Severity};
 use crate::pipeline::{self, Plan};
+use crate::units::{duration, size};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use std::path::PathBuf;
 use std::time::Duration;

@@ -6,16 +6,17 @@
 mod at_least;
 mod lists;
 mod load;
-pub mod units;
 
 pub use crate::deprecated::config::*;
+#[doc(hidden)]
+pub use crate::units;
 pub use load::{FILE_NAME, Loaded, find, load, parse};
 
 use crate::outcome::Severity;
+use crate::units::{ClockDifference, Duration, Size};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use toml::Spanned;
-use units::{ClockDifference, Duration, Size};
 
 /// The commented file that `causet init` writes.
 pub const TEMPLATE: &str = include_str!("assets/causet.toml");

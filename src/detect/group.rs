@@ -6,6 +6,8 @@ use crate::outcome::{Evidence, Finding, Severity, SpanRef, fingerprint};
 use crate::statistics::{covered, grouped};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 
+pub(super) use crate::units::show_duration as duration;
+
 /// A number as evidence.
 pub(super) fn evidence(name: &str, value: f64, unit: &str) -> Evidence {
     Evidence { name: name.to_owned(), value, baseline: None, unit: unit.to_owned() }
@@ -19,15 +21,6 @@ pub(super) fn counted(number: u64, noun: &str) -> String {
 /// `1 of 3 calls`, `1 of 1 call`.
 pub(super) fn some_of(part: u64, all: u64, noun: &str) -> String {
     format!("{part} of {}", counted(all, noun))
-}
-
-/// A duration for display.
-pub(super) fn duration(ns: u64) -> String {
-    match ns {
-        0..1_000_000 => format!("{:.3} ms", ns as f64 / 1e6),
-        1_000_000..10_000_000_000 => format!("{:.0} ms", ns as f64 / 1e6),
-        _ => format!("{:.1} s", ns as f64 / 1e9),
-    }
 }
 
 /// How severe a problem is, a sentence about it, and its numbers.

@@ -6,10 +6,10 @@
 //! A condition on a span has three answers: it is unknown while the span has not ended or if its attributes were dropped.
 
 use super::syntax::{Node, NodeKind as Syntax, Operator, SyntaxError};
-use crate::config::units::seconds_in;
 use crate::registry::suggest;
 use crate::statistics::sorted;
 use crate::store::{Any, SpanStore, StatusCode, StoredSpan, Sym};
+use crate::units::nanoseconds;
 use globset::{Glob, GlobMatcher};
 use std::collections::BTreeSet;
 
@@ -243,15 +243,12 @@ fn known_text(field: &Field, pattern: &Pattern, text: &str, at: usize, names: &N
 
 /// A duration in nanoseconds: `2s`, or the same in quotes.
 pub(super) fn duration(node: &Node) -> Result<f64, SyntaxError> {
-    let expected = || (node.at, "expected a duration with a unit, such as 500ms or \"2s\"".to_owned());
-    match &node.kind {
-        Syntax::Number(number, unit) => Ok(number * seconds_in(unit).ok_or_else(expected)? * 1e9),
-        Syntax::Text(text) => match super::syntax::parse(text) {
-            Ok(inner) if matches!(inner.kind, Syntax::Number(..)) => duration(&inner).map_err(|_| expected()),
-            _ => Err(expected()),
-        },
-        _ => Err(expected()),
-    }
+    let nanos = match &node.kind {
+        Syntax::Number(number, unit) => nanoseconds(&format!("{number}{unit}")),
+        Syntax::Text(text) => nanoseconds(text.trim_matches(['(', ')', ' '])),
+        _ => None,
+    };
+    nanos.ok_or_else(|| (node.at, "expected a duration with a unit, such as 500ms or \"2s\"".to_owned()))
 }
 
 impl Condition {

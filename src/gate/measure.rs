@@ -9,7 +9,7 @@ use crate::outcome::Severity;
 use crate::registry::suggest;
 use crate::statistics::quantile;
 use crate::store::{StatusCode, StoredSpan};
-use std::time::Duration;
+use crate::units::show_limit;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unit {
@@ -22,12 +22,7 @@ pub(super) enum Unit {
 impl Unit {
     pub(super) fn show(self, value: f64) -> String {
         match self {
-            Self::Nanos => {
-                // Three decimals, to distinguish a value from a limit that is close to it.
-                let text = format!("{:.3?}", Duration::from_nanos(value as u64));
-                let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
-                format!("{}{unit}", number.trim_end_matches('0').trim_end_matches('.'))
-            }
+            Self::Nanos => show_limit(value as u64),
             Self::Share => format!("{} %", (value * 1e5).round() / 1e3),
             Self::Count => format!("{value}"),
         }

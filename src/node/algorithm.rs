@@ -2,6 +2,7 @@
 
 use super::{Barrier, ClientOperation, ClockRules, Cluster, NodeId, Note, Random};
 use crate::registry::{Entry, suggest};
+use crate::units::duration;
 use causet_checkers::history::Value;
 
 /// What a system promises, for each kind of operation.
@@ -124,7 +125,7 @@ pub enum Allowed {
     Words(&'static [&'static str]),
     /// A whole number in this range, both ends included.
     Number(u64, u64),
-    /// A time in milliseconds in this range, written as `50ms`.
+    /// A time in milliseconds in this range, written as `50ms` or `1s`.
     Time(u64, u64),
 }
 
@@ -158,15 +159,17 @@ impl SystemInfo {
                 Err(format!("option {name}={value}: expected a whole number from {low} to {high}"))
             }
             Allowed::Time(low, high) if !milliseconds(value).is_some_and(|number| (low..=high).contains(&number)) => {
-                Err(format!("option {name}={value}: expected a time from {low}ms to {high}ms"))
+                Err(format!("option {name}={value}: expected a time from {low}ms to {high}ms, in whole milliseconds"))
             }
             _ => Ok(()),
         }
     }
 }
 
+/// Only whole milliseconds are valid, because the script of a failure states its times in them.
 fn milliseconds(text: &str) -> Option<u64> {
-    text.strip_suffix("ms")?.parse().ok()
+    let time = duration(text).ok().filter(|time| time.subsec_nanos() % 1_000_000 == 0)?;
+    time.as_millis().try_into().ok()
 }
 
 /// A stream of operations for clients.

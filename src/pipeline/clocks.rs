@@ -2,8 +2,8 @@
 
 use crate::calls::Family;
 use crate::causal::{CausalGraph, ClockOffsets, EdgeKind, ExactOrder};
-use crate::config::units::ClockDifference;
 use crate::store::{SpanKind, SpanStore, StatusCode, StoredSpan};
+use crate::units::ClockDifference;
 use causet_checkers::history::{History, OPEN};
 use causet_checkers::{ClockBounds, Clocks, HappensBefore};
 use std::collections::BTreeSet;

@@ -6,8 +6,8 @@
 #![expect(clippy::disallowed_methods, reason = "limits need a clock and a thread that watches it")]
 
 use super::memory::resident;
-use crate::config::units::show_size;
 use crate::outcome::Unknown;
+use crate::units::show_size;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
 use std::sync::Arc;

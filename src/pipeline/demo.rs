@@ -7,6 +7,7 @@ use crate::lab::{self, Experiment, FaultChoice, JudgedBy, Judgement};
 use crate::node::NodeId;
 use crate::outcome::{LabReport, Report};
 use crate::sim::{Recording, Run, SECOND, faults};
+use crate::units::show_seconds;
 use causet_checkers::Shrink;
 
 /// Maximum number of seeds to try until the bug shows.
@@ -129,15 +130,14 @@ fn why(experiment: &Experiment, run: &Run, judgement: &Judgement) -> Result<Stri
 /// The partition that was active during the read, and the leader elected on the other side.
 fn blame(text: &mut String, experiment: &Experiment, run: &Run, (server, at): (NodeId, u64)) {
     let cluster = experiment.cluster();
-    let seconds = |ns: u64| format!("{:.3} s", ns as f64 / 1e9);
     for fault in &run.faults {
         let Some(start) = fault.start_ns.filter(|start| *start <= at && at <= fault.end_ns) else { continue };
         let side: Vec<String> = fault.nodes.iter().map(|node| cluster.name(*node).to_string()).collect();
         put!(
             text,
             "  • From {} to {}, a network partition separated {} from the rest: {} (fault `{}`).",
-            seconds(start),
-            seconds(fault.end_ns),
+            show_seconds(start),
+            show_seconds(fault.end_ns),
             side.join(", "),
             if fault.nodes.contains(&server) {
                 format!("{} was one of them", cluster.name(server))
@@ -153,9 +153,9 @@ fn blame(text: &mut String, experiment: &Experiment, run: &Run, (server, at): (N
             text,
             "  • {} answered the read at {}, although {} had been elected leader at {}.",
             cluster.name(server),
-            seconds(at),
+            show_seconds(at),
             cluster.name(*leader),
-            seconds(*time)
+            show_seconds(*time)
         );
     }
 }

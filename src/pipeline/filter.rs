@@ -4,10 +4,10 @@
 //! a trace id select traces. A service and an operation select the traces that have a matching span, and only matching
 //! spans are shown. Omitted traces and spans are counted.
 
-use crate::config::units::duration;
 use crate::outcome::{Extent, FilterFlag, Filtered, Finding};
 use crate::store::{SpanStore, StoredSpan};
 use crate::trace_context::TraceParent;
+use crate::units::duration;
 use std::collections::BTreeSet;
 use std::str::FromStr;
 

@@ -11,6 +11,7 @@ use crate::outcome::{
 };
 use crate::sim::{Recording, Run};
 use crate::store::{SpanStore, StoreBuilder};
+use crate::units::show_seconds;
 use causet_checkers::Shrink;
 use causet_checkers::history::History;
 use cpu_time::ProcessTime;
@@ -178,8 +179,7 @@ pub fn describe(experiment: &Experiment, run: &Run, judgement: &Judgement) -> Si
         *windows += 1;
         *activations += fault.activations;
         let nodes: Vec<String> = fault.nodes.iter().map(|node| cluster.name(*node).to_string()).collect();
-        let lasts = fault.end_ns.saturating_sub(start) as f64 / 1e9;
-        let text = format!("{} for {lasts:.3} s", fault.fault);
+        let text = format!("{} for {}", fault.fault, show_seconds(fault.end_ns.saturating_sub(start)));
         story.push(StoryLine { time_ns: start, node: nodes.join(" "), text, fault: true });
     }
     for (time, node, note) in &run.story {

@@ -1,5 +1,7 @@
 //! Formats numbers for display: durations, counts, shares, times.
 
+pub(crate) use crate::units::show_duration as duration;
+
 /// A count with thousands separators: `12,345`.
 pub(super) fn count(number: u64) -> String {
     let digits = number.to_string();
@@ -10,21 +12,6 @@ pub(super) fn count(number: u64) -> String {
 /// A count with its noun: `1 span`, `2 spans`.
 pub(crate) fn counted(number: u64, noun: &str) -> String {
     format!("{} {noun}{}", count(number), if number == 1 { "" } else { "s" })
-}
-
-/// Nanoseconds with three significant digits and a unit: `12.3 ms`.
-pub(crate) fn duration(nanos: u64) -> String {
-    let units = [(1e9 * 3600.0, "h"), (1e9 * 60.0, "min"), (1e9, "s"), (1e6, "ms"), (1e3, "µs")];
-    let value = nanos as f64;
-    for (size, unit) in units {
-        let value = value / size;
-        // 0.9995 is shown as 1.00 of the larger unit, and 9.995 with one decimal less.
-        if value >= 0.9995 {
-            let decimals = if value < 9.995 { 2 } else { usize::from(value < 99.95) };
-            return format!("{value:.decimals$} {unit}");
-        }
-    }
-    format!("{nanos} ns")
 }
 
 /// A share as a percentage: `12.3 %`.
@@ -55,20 +42,6 @@ mod tests {
     fn numbers_read_well() {
         for (number, expected) in [(0, "0"), (999, "999"), (1_000, "1,000"), (1_234_567, "1,234,567")] {
             assert_eq!(count(number), expected);
-        }
-        for (nanos, expected) in [
-            (0, "0 ns"),
-            (999, "999 ns"),
-            (1_500, "1.50 µs"),
-            (12_345_678, "12.3 ms"),
-            (123_456_789, "123 ms"),
-            (999_970, "1.00 ms"),
-            (9_996_000, "10.0 ms"),
-            (99_960_000, "100 ms"),
-            (61_000_000_000, "1.02 min"),
-            (u64::MAX, "5124096 h"),
-        ] {
-            assert_eq!(duration(nanos), expected);
         }
         assert_eq!(share(1, 8), "12.5 %");
         assert_eq!(share(0, 0), "–");

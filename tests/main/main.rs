@@ -31,6 +31,7 @@ mod simulation;
 mod tidy;
 mod trace_context;
 mod tracers;
+mod units;
 
 /// The slowest tests take every fifth case; `.ci/full exhaustive` takes all.
 fn stride() -> usize {

@@ -157,7 +157,8 @@ fn impossible_scripts_are_refused() {
         ),
         ("nodes 0", "line 4: expected at least one server"),
         ("wait 18446744073709ms", "line 4: the script waits for more than 100 days"),
-        ("wait 18446744073710ms", "line 4: expected a time such as 200ms"),
+        ("wait 18446744073710ms", "line 4: the script waits for more than 100 days"),
+        ("wait 5", "line 4: expected a duration such as 500ms, 30s, 5m or 1h"),
     ] {
         let refused = Script::read(&format!("{head}{line}\n"), algorithms::by_id).err();
         assert_eq!(refused.as_deref(), Some(expected), "{line}");

@@ -8,9 +8,10 @@ use std::path::{Path, PathBuf};
 const LAYERS: &[(&str, &[&str])] = &[
     ("registry", &["checkers::no_such", "checkers::suggest"]),
     ("statistics", &[]),
+    ("units", &[]),
     ("trace_context", &[]),
     ("store", &["trace_context"]),
-    ("node", &["registry", "trace_context", "checkers::history", "checkers::order", "checkers::verdict"]),
+    ("node", &["registry", "units", "trace_context", "checkers::history", "checkers::order", "checkers::verdict"]),
     ("outcome", &["checkers::history", "checkers::verdict"]),
     ("formats", &["registry", "trace_context", "store", "outcome", "checkers::history", "checkers::order"]),
     ("calls", &["statistics", "store"]),
@@ -18,8 +19,8 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("latency", &["statistics", "store", "calls", "causal", "outcome"]),
     ("overview", &["statistics", "store", "calls", "causal", "latency", "outcome"]),
     ("extract", &["registry", "store", "calls", "causal", "checkers::history"]),
-    ("detect", &["registry", "statistics", "store", "calls", "causal", "latency", "outcome"]),
-    ("root_cause", &["registry", "statistics", "store", "calls", "causal", "latency", "outcome"]),
+    ("detect", &["registry", "units", "statistics", "store", "calls", "causal", "latency", "outcome"]),
+    ("root_cause", &["registry", "units", "statistics", "store", "calls", "causal", "latency", "outcome"]),
     ("compare", &["statistics", "store", "calls", "causal", "outcome"]),
     ("algorithms", &["registry", "node", "checkers::history"]),
     ("sim", &["registry", "trace_context", "node", "store", "checkers::history", "checkers::order"]),
@@ -27,6 +28,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "lab",
         &[
             "registry",
+            "units",
             "statistics",
             "node",
             "algorithms",
@@ -45,11 +47,12 @@ const LAYERS: &[(&str, &[&str])] = &[
             "checkers::verdict",
         ],
     ),
-    ("config", &["registry", "outcome"]),
+    ("config", &["registry", "units", "outcome"]),
     (
         "gate",
         &[
             "registry",
+            "units",
             "statistics",
             "config",
             "formats",
@@ -63,7 +66,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "checkers::history",
         ],
     ),
-    ("report", &["registry", "outcome"]),
+    ("report", &["registry", "units", "outcome"]),
 ];
 
 /// These may import all modules except those after them in the list; no other module imports them.

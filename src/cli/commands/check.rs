@@ -3,12 +3,12 @@
 use crate::cli::args::{self, Global};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
-use crate::config::units::ClockDifference;
 use crate::config::{KeyOption, Loaded};
 use crate::formats::json_value;
 use crate::gate::rules;
 use crate::outcome::Report;
 use crate::pipeline::{self, CheckOptions, CheckRequest, OperationOrder, clocks_within};
+use crate::units::ClockDifference;
 use causet_checkers::history::Value;
 use causet_checkers::{Clocks, Shrink};
 use clap::ValueEnum;

@@ -8,13 +8,13 @@ use crate::collect::{
     TlsOptions,
 };
 use crate::config::Loaded;
-use crate::config::units::{duration, size};
 use crate::detect::Settings;
 use crate::gate::rules;
 use crate::outcome::InputError;
 use crate::pipeline::{CheckOptions, Plan};
 use crate::registry::no_such;
 use crate::report::{news, news_as_json};
+use crate::units::{duration, size};
 #[cfg(unix)]
 use causet_checkers::verdict::CauseKind;
 use std::ffi::OsString;

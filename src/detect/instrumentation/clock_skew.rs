@@ -9,6 +9,7 @@ use crate::detect::prelude::*;
 use crate::outcome::fingerprint;
 use crate::statistics::collected;
 use crate::store::{Any, Resource, SpanKind, SpanStore, StatusCode, Sym};
+use crate::units::show_duration;
 use std::collections::BTreeMap;
 
 /// The detector.
@@ -163,9 +164,11 @@ fn grouped_by_clock(mut skews: Vec<Skew<'_>>) -> Vec<(usize, Vec<Skew<'_>>)> {
 fn skewed(side: usize, group: &[Skew<'_>], thresholds: &Thresholds) -> Option<Finding> {
     let largest = group.iter().max_by_key(|skew| skew.at_least)?;
     let Skew { hosts: [[behind, _], [ahead, _]], at_least, at_most, .. } = largest;
-    let offset = match at_most {
-        Some(most) => format!("{} to {}", ms(*at_least), ms(*most)),
-        None => format!("at least {}", ms(*at_least)),
+    let least = show_duration(at_least.unsigned_abs());
+    let offset = match at_most.map(|most| show_duration(most.unsigned_abs())) {
+        Some(most) if most == least => least,
+        Some(most) => format!("{least} to {most}"),
+        None => format!("at least {least}"),
     };
     let others = group.len();
     let title = match side {
@@ -194,10 +197,6 @@ fn skewed(side: usize, group: &[Skew<'_>], thresholds: &Thresholds) -> Option<Fi
     };
     let [x, y] = [lasting(0), lasting(1)];
     Some(Finding { fingerprint: fingerprint(&["clock-skew", x.min(y), x.max(y)]), ..found })
-}
-
-fn ms(ns: i64) -> String {
-    format!("{:.3} ms", ns as f64 / 1e6)
 }
 
 /// The clock of a span: that of its host, if the resource names one; otherwise of its instance or service.

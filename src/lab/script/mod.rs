@@ -34,6 +34,7 @@ pub use play::{Played, play};
 use crate::node::{Cluster, Mutant, NodeId, Role, System};
 use crate::registry::no_such;
 use crate::sim::{LONGEST, faults};
+use crate::units::duration;
 use causet_checkers::models;
 
 /// The operations of an administrator, which are not part of the history.
@@ -262,8 +263,7 @@ fn command(words: &[&str], cluster: Cluster) -> Result<ScriptCommand, String> {
         ["wipe", name] => ScriptCommand::Wipe(node(name)?),
         ["rot", name] => ScriptCommand::Rot(node(name)?),
         ["wait", time, ref names @ ..] => {
-            let ms = time.strip_suffix("ms").and_then(|number| number.parse::<u64>().ok());
-            let ns = ms.and_then(|ms| ms.checked_mul(1_000_000)).ok_or("expected a time such as 200ms")?;
+            let ns = u64::try_from(duration(time)?.as_nanos()).unwrap_or(u64::MAX);
             ScriptCommand::Wait { ns, nodes: nodes(names)? }
         }
         _ => return Err(format!("unknown command `{}`", words.join(" "))),

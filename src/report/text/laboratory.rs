@@ -8,6 +8,7 @@ use crate::outcome::{
 };
 use crate::report::Look;
 use crate::report::numbers::{count, counted, duration};
+use crate::units::show_seconds;
 use anstyle::Style;
 
 pub(super) fn simulation(out: &mut String, of: &Simulation, look: &Look) {
@@ -122,7 +123,7 @@ fn story(out: &mut String, lines: &[StoryLine], look: &Look) {
     let most = if look.verbosity > 0 { usize::MAX } else { look.limit.map_or(usize::MAX, |limit| limit * 2) };
     let width = lines.iter().map(|line| line.node.len()).max().unwrap_or(0);
     for line in lines.iter().take(most) {
-        let time = format!("{:.3} s", line.time_ns as f64 / 1e9);
+        let time = show_seconds(line.time_ns);
         let (style, mark) = if line.fault { (ODD, "⚡") } else { (Style::new(), " ") };
         put!(out, "{DIM}{time:>10}{DIM:#} {style}{mark} {:width$}  {}{style:#}", line.node, line.text);
     }

@@ -11,6 +11,7 @@ use super::share::Share;
 use super::shift::Shift;
 use crate::outcome::{Confidence, Evidence, RootCause, SpanRef};
 use crate::store::SpanStore;
+use crate::units::show_duration;
 
 /// Maximum number of examples for a suspect.
 const EXAMPLES: usize = 3;
@@ -217,16 +218,8 @@ fn change(shift: &Shift) -> String {
     let factor = now.max(before) / now.min(before).max(0.001);
     let sign = if now >= before { '×' } else { '÷' };
     let digits = usize::from(factor < 10.0);
-    format!("{verb} from {} to {} ({name}, {sign}{factor:.digits$})", duration(before), duration(now))
-}
-
-fn duration(ms: f64) -> String {
-    match ms {
-        ..0.1 => format!("{:.0} µs", ms * 1000.0),
-        0.1..10.0 => format!("{ms:.1} ms"),
-        10.0..10_000.0 => format!("{ms:.0} ms"),
-        _ => format!("{:.1} s", ms / 1000.0),
-    }
+    let [before, now] = [before, now].map(|ms| show_duration((ms * 1e6).round() as u64));
+    format!("{verb} from {before} to {now} ({name}, {sign}{factor:.digits$})")
 }
 
 fn rise([before, now]: &[Share; 2]) -> String {

@@ -1,4 +1,4 @@
-//! Durations and sizes with units: `1.5s`, `512MiB`.
+//! Durations and sizes with units, such as `1.5s` and `512MiB`: the one place that parses and formats them.
 
 use serde::{Deserialize, Serialize};
 use std::time;
@@ -90,24 +90,53 @@ impl From<Size> for String {
 
 /// Parses a duration with a unit, such as `1.5s`.
 pub fn duration(text: &str) -> Result<time::Duration, String> {
-    let expected = || "expected a duration such as 500ms, 30s, 5m or 1h".to_owned();
-    let (number, unit) = split_unit(text).ok_or_else(expected)?;
-    let seconds = seconds_in(unit).ok_or_else(expected)?;
-    time::Duration::try_from_secs_f64(number * seconds).map_err(|_| expected())
+    let nanos = nanosecond_terms(text).map(|(whole, fraction)| whole.saturating_add(fraction.round() as u128));
+    let nanos = nanos.filter(|nanos| *nanos <= time::Duration::MAX.as_nanos());
+    nanos.map(time::Duration::from_nanos_u128).ok_or_else(|| "expected a duration such as 500ms, 30s, 5m or 1h".into())
+}
+
+/// Parses a duration that is compared with measurements, in nanoseconds. A mean can lie between two of them.
+pub(crate) fn nanoseconds(text: &str) -> Option<f64> {
+    nanosecond_terms(text).map(|(whole, fraction)| whole as f64 + (fraction * 1e3).round() / 1e3)
+}
+
+/// The nanoseconds of the digits before and after the point. A product of floats would make 9ms longer than 9,000,000 ns.
+fn nanosecond_terms(text: &str) -> Option<(u128, f64)> {
+    let (number, unit) = split_unit(text)?;
+    let unit = (seconds_in(unit)? * 1e9).round();
+    Some(((number as u128).saturating_mul(unit as u128), number.fract() * unit))
 }
 
 /// The length of a unit of time in seconds.
 pub fn seconds_in(unit: &str) -> Option<f64> {
-    Some(match unit {
-        "ns" => 1e-9,
-        "us" | "µs" => 1e-6,
-        "ms" => 0.001,
-        "s" => 1.0,
-        "m" | "min" => 60.0,
-        "h" => 3600.0,
-        "d" => 86_400.0,
-        _ => return None,
-    })
+    let short = [("ns", 1e-9), ("us", 1e-6), ("µs", 1e-6), ("ms", 1e-3)];
+    let long = [("s", 1.0), ("m", 60.0), ("min", 60.0), ("h", 3600.0), ("d", 86_400.0)];
+    short.into_iter().chain(long).find(|(name, _)| *name == unit).map(|(_, seconds)| seconds)
+}
+
+/// Shows nanoseconds with three significant digits and a unit: `12.3 ms`.
+pub(crate) fn show_duration(nanos: u64) -> String {
+    for (size, unit) in [(1e9 * 3600.0, "h"), (1e9 * 60.0, "min"), (1e9, "s"), (1e6, "ms"), (1e3, "µs")] {
+        let value = nanos as f64 / size;
+        // 0.9995 is shown as 1.00 of the larger unit, and 9.995 with one decimal less.
+        if value >= 0.9995 {
+            let decimals = if value < 9.995 { 2 } else { usize::from(value < 99.95) };
+            return format!("{value:.decimals$} {unit}");
+        }
+    }
+    format!("{nanos} ns")
+}
+
+/// Shows nanoseconds as a limit is written, with up to three decimals to tell a value from a limit close to it: `500.25ms`.
+pub(crate) fn show_limit(nanos: u64) -> String {
+    let text = format!("{:.3?}", time::Duration::from_nanos(nanos));
+    let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
+    format!("{}{unit}", number.trim_end_matches('0').trim_end_matches('.'))
+}
+
+/// Shows nanoseconds of a simulated run in a fixed unit, so that its times line up: `0.596 s`.
+pub(crate) fn show_seconds(nanos: u64) -> String {
+    format!("{:.3} s", nanos as f64 / 1e9)
 }
 
 /// Parses a size, such as `512MiB`.
@@ -138,8 +167,9 @@ pub fn show_size(bytes: u64) -> String {
 }
 
 fn split_unit(text: &str) -> Option<(f64, &str)> {
-    let end = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
-    Some((text[..end].parse().ok()?, text[end..].trim()))
+    let text = text.trim().strip_prefix('+').unwrap_or(text.trim());
+    let end = text.find(|c: char| !c.is_ascii_digit() && c != '.' && c != '_').unwrap_or(text.len());
+    Some((text[..end].replace('_', "").parse().ok()?, text[end..].trim()))
 }
 
 #[cfg(test)]
@@ -161,16 +191,28 @@ mod tests {
 
     #[test]
     fn limits_are_read() {
-        assert_eq!(duration("1.5s"), Ok(Duration::from_millis(1500)));
-        assert_eq!(duration("500ms"), Ok(Duration::from_millis(500)));
+        for text in ["1.5s", "1500ms", "+1500ms", " 1_500 ms", ".025min", "1500000µs"] {
+            assert_eq!(duration(text), Ok(Duration::from_millis(1500)), "{text}");
+        }
+        assert_eq!(duration("9999999999s"), Ok(Duration::from_secs(9_999_999_999)));
+        assert_eq!(duration("8639999999ms"), Ok(Duration::from_millis(8_639_999_999)));
+        assert_eq!(["9ms", "1.1ms", "0.5ns"].map(nanoseconds), [9e6, 1.1e6, 0.5].map(Some));
         assert_eq!(size("2KiB"), Ok(2048));
         for text in ["2KiB", "1MB", "512MiB", "4GB", "20MB", "3GiB", "7 bytes"] {
             assert_eq!(show_size(size(text.trim_end_matches(" bytes")).unwrap()), text);
         }
         assert_eq!(size("1.5GB"), Ok(1_500_000_000));
-        for bad in ["", "s", "5", "-1s", "5 parsecs"] {
+        for bad in ["", "s", "5", "-1s", "5 parsecs", "_s", &format!("{}d", "9".repeat(400))] {
             assert!(duration(bad).is_err(), "{bad}");
         }
         assert!(size("many").is_err());
+    }
+
+    #[test]
+    fn durations_read_well() {
+        let nanos = [0, 999, 1_500, 12_345_678, 123_456_789, 999_970, 9_996_000, 99_960_000, 61_000_000_000, u64::MAX];
+        let shown = "0 ns, 999 ns, 1.50 µs, 12.3 ms, 123 ms, 1.00 ms, 10.0 ms, 100 ms, 1.02 min, 5124096 h";
+        assert_eq!(nanos.map(show_duration).join(", "), shown);
+        assert_eq!([0, 500_000_000, 500_250_000].map(show_limit), ["0ns", "500ms", "500.25ms"]);
     }
 }
