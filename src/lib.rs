@@ -31,7 +31,7 @@
 //!
 //! | module | what it does |
 //! |---|---|
-//! | [`pipeline`] | **start here**: read, analyze, check, order, convert, gate, simulate |
+//! | [`pipeline`] | **start here**: read, analyze, query, check, order, convert, gate, simulate |
 //! | [`outcome`] | the report that all of these return |
 //! | [`report`] | renders a report: text, JSON, HTML, JUnit, SARIF … |
 //! | [`formats`], [`store`] | file formats, and the spans that were read |
@@ -40,6 +40,7 @@
 //! | [`causal`], [`extract`] | the causal order of spans, and the operations that they carry |
 //! | [`detect`] | detectors: what is wrong in traces |
 //! | [`compare`], [`root_cause`] | what changed between two groups of traces, and the likely cause |
+//! | [`query`] | the spans as a polars `DataFrame` |
 //! | `collect` | receives OTLP traces and stores them (feature `collect`) |
 //! | [`config`], [`gate`] | `causet.toml`, and its expectations, baseline and suppressions |
 //! | [`algorithms`], [`sim`], [`lab`], [`node`] | Raft, Paxos and others, the simulator, and what a node may do |
@@ -92,6 +93,7 @@ pub mod node;
 pub mod outcome;
 pub mod overview;
 pub mod pipeline;
+pub mod query;
 pub mod registry;
 pub mod report;
 pub mod root_cause;

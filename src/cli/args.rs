@@ -46,6 +46,8 @@ pub(super) enum Command {
     Demo,
     /// Analyze traces: overview, slowest traces, causal order, findings
     Analyze(commands::analyze::Arguments),
+    /// Filter and group spans: counts, errors and percentiles as a table, JSON or CSV
+    Query(commands::query::Arguments),
     /// Compare two groups of traces: what became slower, fails, is new or vanished
     Diff(commands::diff::Arguments),
     /// Check histories of operations against consistency properties

@@ -66,7 +66,7 @@ pub(super) fn report<R: Into<FullReport>>(
     global: &Global,
     work: impl FnOnce(&Context, &Known) -> Result<R, String>,
 ) -> Result<u8, String> {
-    let destinations = Destinations::new(reporting, global)?;
+    let destinations = Destinations::new(command, reporting, global)?;
     let known = Known::new(&Report::new(command));
     let report = within(global, destinations.emergency(&known), |context| work(context, &known));
     Ok(match report {

@@ -64,6 +64,7 @@ fn run(cli: &Cli) -> u8 {
     let code = match &cli.command {
         Command::Demo => Ok(commands::demo::run(global)),
         Command::Analyze(args) => commands::analyze::run(args, global),
+        Command::Query(args) => commands::query::run(args, global),
         Command::Check(args) => commands::check::run(args, global),
         #[cfg(feature = "collect")]
         Command::Collect(args) => commands::collect::run(args, global),

@@ -80,6 +80,17 @@ fn warn_of(report: &FullReport) {
     }
 }
 
+/// Says on standard error why the rows of a query are incomplete or missing, which CSV has no place for.
+fn warn_of_missing_rows(report: &FullReport) {
+    let lost = report.inputs.iter().filter_map(|input| Some(format!("{}: {}", input.path, input.lost()?)));
+    let cause = report.cause.iter().map(|Unknown { kind, detail }| format!("{kind}: {detail}"));
+    let empty = (report.answer() == Some(Answer::Empty)).then(|| "no span matches".to_owned());
+    for mut line in lost.chain(cause).chain(empty) {
+        report::tame(&mut line);
+        note(&format!("warning: {line}"));
+    }
+}
+
 /// Names everything that has the same error in one line.
 fn complain_of(errors: &[InputError]) {
     const NAMED: usize = 3;
@@ -122,6 +133,16 @@ pub(super) fn outputs<T>(
     Ok(found)
 }
 
+/// Refuses a report that would omit the whole result: a query has only rows, and no other verb has any.
+fn check_fit(command: &str, report: &str) -> Result<(), String> {
+    match (command, report) {
+        (_, "text" | "json" | "ndjson") | ("query", "csv") => Ok(()),
+        ("query", _) => Err(format!("--report {report} can't show the rows of a query; use text, json, ndjson or csv")),
+        (_, "csv") => Err(format!("only `causet query` writes --report csv; for `causet {command}`, use json")),
+        _ => Ok(()),
+    }
+}
+
 #[derive(Clone)]
 pub(super) struct Destinations {
     reports: Vec<(&'static Renderer, Option<PathBuf>)>,
@@ -130,10 +151,11 @@ pub(super) struct Destinations {
 }
 
 impl Destinations {
-    pub(super) fn new(reporting: &Reporting, global: &Global) -> Result<Self, String> {
+    pub(super) fn new(command: &str, reporting: &Reporting, global: &Global) -> Result<Self, String> {
         let find = |id: &str, path: Option<&Path>| {
             let known = || report::ALL.iter().map(|renderer| renderer.entry.id);
             let renderer = report::by_id(id).ok_or_else(|| no_such("report", id, known()))?;
+            check_fit(command, id)?;
             match path.and_then(|path| Some((path.display(), input::recorded(path)?))) {
                 Some((path, format)) => {
                     Err(format!("{path}: a report would overwrite data ({format}); choose another file"))
@@ -168,6 +190,9 @@ impl Destinations {
         complain_of(&report.errors);
         if !self.reports.iter().any(|(renderer, path)| renderer.entry.id == "text" && path.is_none()) {
             warn_of(report);
+            if self.reports.iter().any(|(renderer, _)| renderer.entry.id == "csv") {
+                warn_of_missing_rows(report);
+            }
         }
         for (renderer, path) in &self.reports {
             let display = Display::start(self.look.verbosity < 0);

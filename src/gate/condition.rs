@@ -11,7 +11,6 @@ use crate::statistics::sorted;
 use crate::store::{Any, SpanStore, StatusCode, StoredSpan, Sym};
 use crate::units::nanoseconds;
 use globset::{Glob, GlobMatcher};
-use std::collections::BTreeSet;
 
 /// A condition whose names have been looked up.
 pub(super) enum Condition {
@@ -94,10 +93,7 @@ impl<'a> Names<'a> {
         if let Some(sym) = self.store.key(key) {
             return Ok(Some(sym));
         }
-        let rows = self.store.iter().flat_map(|span| [span.attributes(), span.resource().attributes]);
-        let known: BTreeSet<Sym> =
-            rows.flat_map(|rows| self.store.attributes().pairs(rows)).map(|(key, _)| key).collect();
-        match known.iter().map(|sym| self.store.text(*sym)).find(|known| is_similar(known, key)) {
+        match attribute_keys(self.store).into_iter().find(|known| is_similar(known, key)) {
             Some(similar) => Err((at, format!("no span has the attribute `{key}`; did you mean `{similar}`?"))),
             None => Ok(None),
         }
@@ -122,6 +118,14 @@ impl<'a> Names<'a> {
     }
 }
 
+/// The keys of all attributes of spans and of their resources, in order of first appearance. O(attributes).
+pub fn attribute_keys(store: &SpanStore) -> Vec<&str> {
+    let mut seen = vec![false; store.strings().len()];
+    let rows = store.iter().flat_map(|span| [span.attributes(), span.resource().attributes]);
+    let keys = rows.flat_map(|rows| store.attributes().pairs(rows)).map(|(key, _)| key);
+    keys.filter(|key| !std::mem::replace(&mut seen[key.index()], true)).map(|key| store.text(key)).collect()
+}
+
 /// Attributes that OpenTelemetry's semantic conventions renamed.
 const RENAMED: [(&str, &str); 12] = [
     ("db.name", "db.namespace"),
@@ -139,12 +143,21 @@ const RENAMED: [(&str, &str); 12] = [
 ];
 
 /// Whether one key was probably meant as the other: one edit away, the same but for case and separators, or renamed.
-fn is_similar(known: &str, key: &str) -> bool {
+pub(crate) fn is_similar(known: &str, key: &str) -> bool {
     let plain = |key: &str| key.to_lowercase().replace(['.', '_', '-'], "");
     strsim::osa_distance(known, key) == 1
         || plain(known) == plain(key)
         || RENAMED.contains(&(known, key))
         || RENAMED.contains(&(key, known))
+}
+
+/// A condition as a function of the spans of a store: see [`Condition::answer`].
+pub(crate) fn predicate<'a>(
+    node: &Node,
+    store: &'a SpanStore,
+) -> Result<impl Fn(StoredSpan<'_>) -> Option<bool> + Sync + use<'a>, SyntaxError> {
+    let condition = condition(node, &Names::new(store))?;
+    Ok(move |span: StoredSpan<'_>| condition.answer(store, span))
 }
 
 /// Builds a condition from a node.
@@ -298,7 +311,7 @@ fn all(parts: &[Condition], answer: impl Fn(&Condition) -> Option<bool>) -> Opti
 }
 
 /// An attribute of the span, or else of its resource.
-fn attribute(store: &SpanStore, span: StoredSpan<'_>, key: Sym) -> Option<Any> {
+pub(crate) fn attribute(store: &SpanStore, span: StoredSpan<'_>, key: Sym) -> Option<Any> {
     let attributes = store.attributes();
     attributes.find(span.attributes(), key).or_else(|| attributes.find(span.resource().attributes, key))
 }

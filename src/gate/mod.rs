@@ -6,7 +6,7 @@
 
 pub mod baseline;
 pub mod complete;
-mod condition;
+pub(crate) mod condition;
 pub mod judge;
 mod measure;
 pub mod rules;

@@ -3,7 +3,7 @@
 //! All fields of [`Report`] and of its parts are public, so another one would break programs that construct or destructure
 //! them. New sections go here instead. In JSON, both are one object.
 
-use super::Report;
+use super::{QueryRow, Report};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::ops::{Deref, DerefMut};
@@ -18,13 +18,19 @@ pub struct FullReport {
     /// What the checks assumed, and what their verdicts do not say.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Remark>,
+    /// The names of the fields that a query grouped by, in order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub by: Vec<String>,
+    /// The groups of a query, the largest first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rows: Option<Vec<QueryRow>>,
 }
 
 /// Something that a reader of the verdicts on an input should know. It does not affect the exit code.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Remark {
-    /// The input, as in the results.
+    /// The input, as in the results; for a query, the option or the columns.
     pub input: String,
     /// Which kind of remark it is.
     pub kind: RemarkKind,
@@ -57,10 +63,14 @@ impl FullReport {
         self.add_remarks(part.remarks);
     }
 
-    /// Merges the report of another part of the data, like [`Report::merge`].
+    /// Merges the report of another part of the data, like [`Report::merge`]. Percentiles can't be merged: of two
+    /// queries, the rows of the first are kept.
     pub fn merge(&mut self, other: Self) {
         self.report.merge(other.report);
         self.add_remarks(other.remarks);
+        if self.rows.is_none() {
+            (self.by, self.rows) = (other.by, other.rows);
+        }
     }
 
     fn add_remarks(&mut self, remarks: impl IntoIterator<Item = Remark>) {
@@ -74,7 +84,7 @@ impl FullReport {
 
 impl From<Report> for FullReport {
     fn from(report: Report) -> Self {
-        Self { report, remarks: Vec::new() }
+        Self { report, ..Self::default() }
     }
 }
 

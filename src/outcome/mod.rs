@@ -16,6 +16,7 @@ mod input;
 mod issue;
 mod merge;
 mod order;
+mod query;
 mod root_cause;
 mod simulation;
 mod span;
@@ -41,6 +42,7 @@ pub(crate) use input::EMPTY_RUN;
 pub use input::{EMPTY_FOLDER, Ignored, InputAccount, InputError, InputState, Skip, Skipped};
 pub use issue::{Difference, Issue, distinct};
 pub use order::{Concurrent, Evidenced, Order, Pair, SpanEvent, Step};
+pub use query::QueryRow;
 pub use root_cause::{Comparison, Confidence, Impact, RootCause, TimeWindow};
 pub use simulation::{
     ExhaustiveRun, FaultSummary, LabReport, MutantRow, RunFailure, ScriptRun, ScriptStep, SeedFailure, SeedSearch,
@@ -142,6 +144,11 @@ impl Report {
         }
     }
 
+    /// The number of spans that a query matched; `None` for other commands, and for a query that did not get that far.
+    pub(crate) fn queried_spans(&self) -> Option<u64> {
+        self.filtered.as_ref().filter(|_| self.command == "query").map(|filtered| filtered.matching.spans)
+    }
+
     /// The verdict of the whole run: the worst verdict of its parts. `None` if nothing was judged, such as traces
     /// without a severity threshold.
     pub fn answer(&self) -> Option<Answer> {
@@ -217,7 +224,7 @@ impl Report {
         let has_rows = match &self.lab {
             Some(LabReport::Mutants(rows)) => !rows.is_empty(),
             Some(LabReport::Sweep(sweep)) => !sweep.rows.is_empty(),
-            _ => false,
+            _ => self.queried_spans() > Some(0),
         };
         let has_content = has_rows || self.order.is_some() || self.diff.is_some() || self.analysis.spans() > 0;
         let nothing = (parts.peek().is_none() && !has_content).then_some(Answer::Empty);

@@ -1,7 +1,7 @@
 //! The functions behind the verbs of the command line. Each takes data and options and returns a
 //! [`Report`](crate::outcome::Report).
 //!
-//! [`read`] turns paths into [`Data`], which [`analyze`], [`check`], [`order`], [`diff`] and [`convert`] take. [`gate`] runs a
+//! [`read`] turns paths into [`Data`], which [`analyze`], [`query`], [`check`], [`order`], [`diff`] and [`convert`] take. [`gate`] runs a
 //! `causet.toml`, and [`simulate`] runs an included algorithm. Each takes a [`Context`] with limits, progress and
 //! cancellation. Nothing here prints, exits, reads arguments or uses a terminal, so that tests, services and the
 //! command line can call the same functions.
@@ -25,6 +25,7 @@ mod memory;
 mod order;
 mod output_file;
 mod plan;
+mod query;
 mod read;
 mod released;
 mod simulate;
@@ -45,6 +46,7 @@ pub use memory::available_memory;
 pub use order::{OrderQuestion, SpanName, order};
 pub use output_file::{OutputFile, discard_unfinished};
 pub use plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode, with_defaults};
+pub use query::{QueryOptions, query};
 pub use read::{Data, Inputs, read, read_bytes, readable_format};
 pub use released::{check, check_each, gate};
 pub use simulate::{SimulateOptions, describe, kill_mutants, play_script, simulate, simulate_seeds, traces};

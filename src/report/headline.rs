@@ -62,6 +62,9 @@ fn results(report: &Report) -> Option<String> {
 
 /// A summary for commands without a verdict.
 fn other(report: &Report) -> Option<String> {
+    if let Some(spans) = report.queried_spans() {
+        return Some(counted(spans, "matching span"));
+    }
     if let Some(diff) = &report.diff {
         let worse = diff.calls.iter().filter(|call| call.severity.is_some()).count() as u64;
         return Some(format!("{}, {} for the worse", counted(diff.significant, "significant change"), count(worse)));

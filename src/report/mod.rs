@@ -6,6 +6,7 @@ mod cases;
 mod changes;
 mod ci;
 mod course;
+mod csv;
 mod filtered;
 mod headline;
 mod html;
@@ -38,6 +39,7 @@ pub static ALL: &[Renderer] = &[
     text::RENDERER,
     json::RENDERER,
     ndjson::RENDERER,
+    csv::RENDERER,
     ci::junit::RENDERER,
     ci::sarif::RENDERER,
     ci::github::RENDERER,

@@ -14,6 +14,10 @@ fn render(report: &FullReport, _: &Look) -> String {
     let mut report = to_value(json::document(report)).expect("a report is plain data");
     let mut text = String::new();
     let mut line = |kind: &str, mut object: Value| {
+        // A query can group by an attribute of this name.
+        if let Some(value) = object.get_mut("type").filter(|_| kind == "row").map(Value::take) {
+            object["attribute(\"type\")"] = value;
+        }
         object["type"] = kind.into();
         text.push_str(&object.to_string());
         text.push('\n');
@@ -25,6 +29,7 @@ fn render(report: &FullReport, _: &Look) -> String {
         ("expectation", "/gate/expectations"),
         ("finding", "/findings"),
         ("change", "/diff/calls"),
+        ("row", "/rows"),
     ] {
         if let Some(Value::Array(items)) = report.pointer_mut(list).map(Value::take) {
             items.into_iter().for_each(|item| line(kind, item));

@@ -1,4 +1,4 @@
-//! Reading and writing tables as Parquet. No other module depends on polars or arrow.
+//! Reading and writing tables as Parquet. Readers and writers of formats do not depend on polars or arrow.
 
 pub use crate::deprecated::store_frames::*;
 

@@ -5,7 +5,7 @@
 //! scopes deduplicated, attributes typed. The store keeps all OTLP data and validates nothing: a span with an
 //! implausible time or a missing parent is stored unchanged.
 //!
-//! [`frames`] reads and writes tables as Parquet; no other module depends on the data frame library.
+//! [`frames`] reads and writes tables as Parquet.
 
 mod attributes;
 mod bloom;

@@ -21,6 +21,7 @@ mod licenses;
 mod looking;
 mod losing;
 mod pipeline;
+mod query;
 mod released;
 mod reports;
 mod robustness;

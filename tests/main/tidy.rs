@@ -66,6 +66,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "checkers::history",
         ],
     ),
+    ("query", &["statistics", "store", "formats", "calls", "gate", "outcome"]),
     ("report", &["registry", "units", "outcome"]),
 ];
 
@@ -161,9 +162,11 @@ fn modules_import_only_what_the_layering_allows() {
 }
 
 #[test]
-fn only_one_file_knows_the_frame_library() {
-    let knows = rust_files("src").into_iter().filter(|file| file.text.contains("use polars")).map(|file| file.path);
-    assert_eq!(knows.collect::<Vec<_>>(), [PathBuf::from("src/store/frames.rs")]);
+fn only_two_files_know_the_frame_library() {
+    let is_use =
+        |line: &str| !line.trim().starts_with("//") && (line.contains("use polars") || line.contains("polars::"));
+    let knows = rust_files("src").into_iter().filter(|file| file.text.lines().any(is_use)).map(|file| file.path);
+    assert_eq!(knows.collect::<Vec<_>>(), ["src/query/frame.rs", "src/store/frames.rs"].map(PathBuf::from));
 }
 
 #[test]

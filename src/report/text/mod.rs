@@ -6,6 +6,7 @@ mod laboratory;
 pub(super) mod live;
 mod order;
 pub(super) mod overview;
+mod query;
 pub(super) mod root_causes;
 pub(super) mod timeline;
 pub(super) mod waterfall;
@@ -68,6 +69,7 @@ fn render(report: &FullReport, look: &Look) -> String {
         let next: Vec<String> = report.next.iter().filter(|command| Some(*command) != closer).cloned().collect();
         laboratory::afterwards(&mut out, &[], &next, look);
     }
+    query::text(&mut out, report, look);
     if let Some(diff) = &report.diff {
         changes::text(&mut out, report, diff, look);
     }

@@ -1,0 +1,71 @@
+//! `causet query`: counts, errors and percentiles of groups of spans.
+
+use crate::cli::args::{self, Global};
+use crate::cli::limits;
+use crate::formats::KeyMode;
+use crate::pipeline::{self, Filter, Moment, QueryOptions, TracePrefix};
+use crate::query::split_fields;
+
+#[derive(Clone, Debug, clap::Args)]
+#[command(
+    after_help = "A condition compares service, operation, kind, status or attribute(\"key\") with text by ==, != or ~ (a glob),
+or duration or attribute(\"key\") with a number; and, or, not and parentheses combine conditions.
+Reports: text, json, ndjson, csv.
+
+Examples:
+  causet query traces.jsonl --by service,operation
+  causet query traces/ --where 'kind == \"server\" and duration > 500ms' --by http.route
+  causet query traces/ --since -1h --by k8s.pod.name --report csv=pods.csv"
+)]
+pub(in crate::cli) struct Arguments {
+    #[command(flatten)]
+    inputs: args::Inputs,
+    /// Group by service, operation, kind, status, or attributes of spans and resources; repeatable [default: one group]
+    #[arg(long, value_name = "FIELD,…")]
+    by: Vec<String>,
+    #[command(flatten)]
+    filters: Filters,
+    #[command(flatten)]
+    reporting: args::Reporting,
+}
+
+#[derive(Clone, Debug, clap::Args)]
+#[command(next_help_heading = "Filters")]
+struct Filters {
+    /// Only spans that meet this condition, as in `causet explain gate`; if repeated, all of them
+    #[arg(long = "where", value_name = "CONDITION")]
+    conditions: Vec<String>,
+    /// Only spans of this trace: the beginning of its id, or a `traceparent`
+    #[arg(long, value_name = "ID")]
+    trace_id: Option<TracePrefix>,
+    /// Only spans of this service; repeatable
+    #[arg(long, value_name = "NAME")]
+    service: Vec<String>,
+    /// Only spans with this name; repeatable
+    #[arg(long, value_name = "NAME")]
+    operation: Vec<String>,
+    /// Only traces that start at this time or later: 2026-01-31, 2026-01-31T12:00:00Z, nanoseconds since 1970, or relative
+    /// to the latest span in the data: -90s, -1h, -2d
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    since: Option<Moment>,
+    /// Only traces that start before this time
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    until: Option<Moment>,
+}
+
+pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
+    let Filters { conditions, trace_id, service, operation, since, until } = args.filters.clone();
+    let options = QueryOptions {
+        conditions,
+        by: args.by.iter().flat_map(|list| split_fields(list)).collect(),
+        filter: Filter { trace: trace_id, services: service, operations: operation, since, until, reference: None },
+        limit: args.reporting.limit.filter(|limit| *limit > 0),
+    };
+    limits::report("query", &args.reporting, global, |context, known| {
+        // A typo should not wait for gigabytes to be read.
+        options.parse()?;
+        let data = pipeline::read(&args.inputs.inputs(KeyMode::Auto)?, context);
+        known.keep(data.report("query"));
+        pipeline::query(&data, &options, context)
+    })
+}

@@ -1,0 +1,166 @@
+//! Selects spans by conditions, groups them, and measures each group.
+
+use super::{Context, Data, Filter};
+use crate::gate::condition::{attribute_keys, is_similar, predicate};
+use crate::gate::syntax::{self, Node, NodeKind, SyntaxError};
+use crate::outcome::{Extent, FilterFlag, FullReport, QueryRow, RemarkKind, Unknown};
+use crate::query::{SpanField, grouped_rows};
+use crate::registry::suggest;
+use crate::store::SpanStore;
+use rayon::prelude::*;
+
+/// Options of a query. The default measures all spans as one group.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct QueryOptions {
+    /// Conditions in the syntax of the gate, such as `kind == "server" and duration > 1s`. A span must meet all of them.
+    pub conditions: Vec<String>,
+    /// The fields to group by: `service`, `operation`, `kind`, `status`, the key of an attribute, or `attribute("key")`.
+    pub by: Vec<String>,
+    /// Selects spans before the conditions do.
+    pub filter: Filter,
+    /// Maximum number of rows; `None`: all.
+    pub limit: Option<usize>,
+}
+
+impl QueryOptions {
+    /// Parses the conditions and the fields, which needs no data.
+    pub(crate) fn parse(&self) -> Result<(Vec<Node>, Vec<SpanField>), String> {
+        let conditions = self.conditions.iter().map(|text| syntax::parse(text).map_err(|error| located(text, error)));
+        let mut by = Vec::new();
+        for text in &self.by {
+            let field = SpanField::parse(text).map_err(|message| format!("--by: {message}"))?;
+            if !by.contains(&field) {
+                by.push(field);
+            }
+        }
+        Ok((conditions.collect::<Result<_, _>>()?, by))
+    }
+}
+
+fn located(condition: &str, (at, message): SyntaxError) -> String {
+    let column = condition.char_indices().take_while(|(offset, _)| *offset < at).count() + 1;
+    format!("--where `{condition}`, column {column}: {message}")
+}
+
+/// Counts the spans, their errors and their percentiles in each group. The report has them in
+/// [`rows`](FullReport::rows), the largest group first, and is `empty` if no span matches.
+///
+/// ```
+/// use causet::pipeline::{Context, Inputs, QueryOptions, query, read};
+///
+/// let context = Context::default();
+/// let data = read(&Inputs::new(["testdata/gate/bad.jsonl"]), &context);
+/// let mut options = QueryOptions::default();
+/// options.conditions.push("status == 'error'".into());
+/// options.by.push("service".into());
+/// let rows = query(&data, &options, &context)?.rows.unwrap_or_default();
+/// assert!(rows[0].fields["service"].is_string() && rows[0].errors == rows[0].count);
+/// # Ok::<(), String>(())
+/// ```
+///
+/// # Errors
+/// If a condition, a field or the filter is invalid, or names a service or an operation that no span has.
+pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<FullReport, String> {
+    let (conditions, by) = options.parse()?;
+    let store = &data.spans;
+    let mut report = FullReport::from(data.report("query"));
+    (report.by, report.rows) = (by.iter().map(SpanField::name).collect(), Some(Vec::new()));
+    data.note_histories(context);
+    // The counts of a part of the input would look like those of the whole.
+    if let Some(cause) = context.stopped() {
+        report.cause =
+            Some(Unknown { detail: format!("{} after reading {} spans", cause.detail, store.len()), ..cause });
+        return Ok(report);
+    }
+    context.begin("filtering");
+    let selection = options.filter.select(store)?;
+    if store.is_empty() {
+        return Ok(report);
+    }
+    let selected = store.iter().filter(|span| selection.keep[span.index()] && options.filter.matches(*span));
+    let (spans, undecided) = meeting(store, selected.map(|span| span.index() as u32).collect(), options, &conditions)?;
+    context.begin("grouping");
+    let (rows, omitted) = grouped_rows(store, &spans, &by, options.limit.unwrap_or(usize::MAX))?;
+    report.rows = Some(rows);
+
+    let mut filtered = selection.account;
+    let flag = |condition: &String| FilterFlag { flag: "where".to_owned(), value: condition.clone() };
+    filtered.asked.extend(options.conditions.iter().map(flag));
+    (filtered.matching, filtered.context_spans) = (extent(store, &spans), 0);
+    filtered.rows.extend((omitted > 0).then(|| (QueryRow::TABLE.to_owned(), omitted as u64)));
+    report.filtered = Some(filtered);
+
+    let grouped_by = by.iter().filter_map(|field| match field {
+        SpanField::Attribute(key) => Some(&**key),
+        _ => None,
+    });
+    report.remark("--by", RemarkKind::Warning, absent(store, grouped_by.collect()));
+    report.remark("--where", RemarkKind::Warning, absent(store, conditions.iter().flat_map(keys_in).collect()));
+    let undecided = (undecided > 0).then(|| {
+        format!("not counted: {undecided} of the spans may match, but have no end, no duration or dropped attributes")
+    });
+    report.remark("--where", RemarkKind::Warning, undecided);
+    // Logs with vector clocks have positions instead of times, which all lie in the first second of 1970.
+    let is_logical = (1..1_000_000_000).contains(&store.iter().map(|span| span.end()).max().unwrap_or(0));
+    let logical = is_logical.then(|| "the traces have no wall-clock times, so these are not latencies".to_owned());
+    report.remark("percentiles", RemarkKind::Warning, logical);
+    Ok(report)
+}
+
+/// The spans that meet all conditions, and the number of spans that lack the data to tell.
+fn meeting(
+    store: &SpanStore,
+    spans: Vec<u32>,
+    options: &QueryOptions,
+    conditions: &[Node],
+) -> Result<(Vec<u32>, usize), String> {
+    let mut answers = vec![Some(true); spans.len()];
+    for (text, node) in options.conditions.iter().zip(conditions) {
+        let meets = predicate(node, store).map_err(|error| located(text, error))?;
+        let open = answers.par_iter_mut().zip(&spans).filter(|(answer, _)| **answer != Some(false));
+        open.for_each(|(answer, span)| match meets(store.span(*span as usize)) {
+            Some(true) => {}
+            other => *answer = other,
+        });
+    }
+    let met = spans.into_iter().zip(&answers).filter_map(|(span, answer)| (*answer == Some(true)).then_some(span));
+    Ok((met.collect(), answers.iter().filter(|answer| answer.is_none()).count()))
+}
+
+fn extent(store: &SpanStore, spans: &[u32]) -> Extent {
+    let mut traces = vec![false; store.traces().len()];
+    spans.iter().for_each(|span| traces[store.span(*span as usize).trace()] = true);
+    Extent { traces: traces.into_iter().filter(|seen| *seen).count() as u64, spans: spans.len() as u64 }
+}
+
+/// The keys of the attributes that a valid condition reads.
+fn keys_in(node: &Node) -> Vec<&str> {
+    match &node.kind {
+        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().flat_map(keys_in).collect(),
+        NodeKind::Not(inner) | NodeKind::Compare(_, inner, _) => keys_in(inner),
+        NodeKind::Call(name, arguments) if name == "attribute" => match &arguments[..] {
+            [Node { kind: NodeKind::Text(key), .. }] => vec![key],
+            _ => Vec::new(),
+        },
+        _ => Vec::new(),
+    }
+}
+
+/// A warning for each key that no span has. It is no error: attributes such as `error.type` are absent while all is well.
+fn absent(store: &SpanStore, mut keys: Vec<&str>) -> Vec<String> {
+    if keys.is_empty() {
+        return Vec::new();
+    }
+    let known = attribute_keys(store);
+    keys.retain(|key| !known.contains(key));
+    let names = || SpanField::BUILT_IN.into_iter().map(|(name, _)| name).chain(known.iter().copied());
+    let warning = |key: &str| {
+        let hint = match names().find(|name| is_similar(name, key)) {
+            Some(similar) => format!("; did you mean `{similar}`?"),
+            None => suggest(key, names()),
+        };
+        format!("no span has the attribute `{key}`{hint}")
+    };
+    keys.into_iter().map(warning).collect()
+}

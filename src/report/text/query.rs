@@ -1,0 +1,94 @@
+//! The rows of a query in the text report. Any number of columns with any text has to fit the terminal.
+
+use super::overview::{account, more, wrapped};
+use super::{HEAD, ODD};
+use crate::outcome::{FullReport, QueryRow};
+use crate::report::numbers::{count, duration};
+use crate::report::{Look, headline};
+use serde_json::Value;
+use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+
+const GAP: usize = 2;
+/// Percentiles are omitted before a field gets fewer columns than this.
+const READABLE: usize = 10;
+/// Without a terminal, a longer value does not widen its column.
+const LONG_VALUE: usize = 120;
+
+pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
+    let Some(rows) = &report.rows else { return };
+    for line in headline::warnings(report).flat_map(|warning| wrapped(&format!("warning: {warning}"), look.width)) {
+        put!(out, "{ODD}{line}{ODD:#}");
+    }
+    if rows.is_empty() {
+        return;
+    }
+    if look.verbosity >= 0 {
+        account(out, report, look);
+    }
+    // Lines for the header, the number of omitted rows, and the shell prompt.
+    let fitting = look.height.map(|height| usize::from(height).saturating_sub(out.lines().count() + 3).max(1));
+    let shown = &rows[..fitting.or(look.limit).unwrap_or(usize::MAX).min(rows.len())];
+    let names = report.by.iter().cloned().chain(["count", "errors", "p50", "p90", "p99"].map(str::to_owned));
+    let mut table: Vec<Vec<String>> = vec![names.collect()];
+    table.extend(shown.iter().map(|row| cells(row, &report.by)));
+    let widths = fit(&mut table, report.by.len(), look);
+    for (number, row) in table.iter().enumerate() {
+        let padded = row.iter().zip(&widths).enumerate().map(|(at, (cell, width))| {
+            let padding = " ".repeat(width.saturating_sub(cell.width()));
+            if at < report.by.len() { format!("{cell}{padding}") } else { format!("{padding}{cell}") }
+        });
+        let style = if number == 0 { HEAD } else { anstyle::Style::new() };
+        put!(out, "{style}{}{style:#}", padded.collect::<Vec<_>>().join(&" ".repeat(GAP)));
+    }
+    let omitted = report.filtered.as_ref().and_then(|filtered| filtered.rows.get(QueryRow::TABLE));
+    more(out, (rows.len() - shown.len()) as u64 + omitted.copied().unwrap_or(0));
+}
+
+fn cells(row: &QueryRow, by: &[String]) -> Vec<String> {
+    let values = row.values(by).map(|value| match value {
+        Value::Null => "–".to_owned(),
+        Value::String(text) if !text.trim().is_empty() => text.clone(),
+        other => other.to_string(),
+    });
+    let percentiles = [row.p50_ns, row.p90_ns, row.p99_ns].map(|nanos| nanos.map_or_else(|| "–".to_owned(), duration));
+    values.chain([count(row.count), count(row.errors)]).chain(percentiles).collect()
+}
+
+/// Fits a table whose first columns are `fields` to the terminal, and returns the width of each column.
+fn fit(table: &mut [Vec<String>], fields: usize, look: &Look) -> Vec<usize> {
+    let widest = |at: usize| table.iter().map(|row| row[at].width()).max().unwrap_or(0);
+    let mut widths: Vec<usize> = (0..table[0].len()).map(widest).collect();
+    let total = |widths: &[usize], most: usize| {
+        let capped = widths.iter().enumerate().map(|(at, width)| if at < fields { most.min(*width) } else { *width });
+        capped.sum::<usize>() + GAP * (widths.len() - 1)
+    };
+    let mut most = LONG_VALUE;
+    if look.is_terminal() {
+        // First p90, then p50.
+        for percentile in [fields + 3, fields + 2] {
+            if total(&widths, READABLE) > look.width {
+                widths.remove(percentile);
+                table.iter_mut().for_each(|row| drop(row.remove(percentile)));
+            }
+        }
+        // The widest fields are shortened to the same width, and the others stay whole.
+        most = (2..=look.width).rev().find(|most| total(&widths, *most) <= look.width).unwrap_or(2);
+        table.iter_mut().flat_map(|row| &mut row[..fields]).for_each(|cell| *cell = shortened(cell, most));
+    }
+    widths[..fields].iter_mut().for_each(|width| *width = most.min(*width));
+    widths
+}
+
+/// Shortens a text in its middle to this many columns of a terminal, where some characters take two.
+fn shortened(text: &str, width: usize) -> String {
+    fn within(characters: impl Iterator<Item = char>, mut room: usize) -> Vec<char> {
+        // A variation selector has no width, but can widen the character before it.
+        let fits = |c: &char| room.checked_sub(c.width().unwrap_or(1).max(1)).map(|rest| room = rest).is_some();
+        characters.take_while(fits).collect()
+    }
+    if text.width() <= width {
+        return text.to_owned();
+    }
+    let (head, tail) = (within(text.chars(), (width - 1) / 2), within(text.chars().rev(), width / 2));
+    head.into_iter().chain(['…']).chain(tail.into_iter().rev()).collect()
+}
