@@ -2,6 +2,7 @@
 
 use super::{Collector, PROTOBUF, Reserved, folder, request, stored, until};
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceResponse;
+use opentelemetry_proto::tonic::trace::v1::TracesData;
 use prost::Message;
 use std::io::Read;
 use std::path::Path;
@@ -47,15 +48,19 @@ fn copies_for_a_slow_instance_count_against_the_memory_limit() {
     let arguments = ["--replicas", "2", "--quorum", "1", "--consistency", "eventual", "--max-memory", "1MiB"];
     let store = folder("peers-slow");
     let collector = beside(&silent.local_addr().unwrap().to_string(), &store, &arguments);
-    let batch = |number: u64| request(number * 1000 + 1..=number * 1000 + 1000);
-    let status = |number: &u64| collector.post("/v1/traces", PROTOBUF, &batch(*number)).unwrap().0;
-    let (refused, status) = (0..100).map(|number| (number, status(&number))).find(|(_, found)| *found != 200).unwrap();
-    assert!(status == 429 && refused > 0, "{status} for request {refused}");
+    // A few spans with long names fill the memory long before a copy is given up, also on a slow computer.
+    let status = |id: u64| {
+        let mut data = TracesData::decode(&request([id])[..]).unwrap();
+        data.resource_spans[0].scope_spans[0].spans[0].name = "x".repeat(200_000);
+        collector.post("/v1/traces", PROTOBUF, &data.encode_to_vec()).unwrap().0
+    };
+    let (refused, status) = (1..100).map(|id| (id, status(id))).find(|(_, status)| *status != 200).unwrap();
+    assert!(status == 429 && refused > 1, "{status} for request {refused}");
     assert!(collector.metric("causet_held_bytes") > 0);
     drop(silent);
     until("the copies are given up", || collector.metric("causet_held_bytes") == 0);
     collector.stop();
-    assert_eq!(stored(&store), Vec::from_iter(1..=refused * 1000), "the last request is refused whole");
+    assert_eq!(stored(&store), Vec::from_iter(1..refused), "the last request is refused whole");
 }
 
 #[test]
