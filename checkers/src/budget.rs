@@ -36,6 +36,18 @@ impl Stop {
     }
 }
 
+/// How much effort to spend on minimizing a counterexample.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Shrink {
+    /// Not at all.
+    Off,
+    /// For about a second (counted in steps, so that every run gives the same result).
+    #[default]
+    Auto,
+    /// Until the counterexample is minimal.
+    Full,
+}
+
 /// The resource limits of a check.
 #[derive(Clone, Debug, Default)]
 pub struct Budget {

@@ -29,9 +29,7 @@
 //! pool). Results do not depend on the number of threads.
 
 pub mod budget;
-mod clocks;
 pub mod explain;
-mod happens_before;
 pub mod history;
 mod intern;
 pub mod isolation;
@@ -39,14 +37,15 @@ pub mod models;
 mod order;
 pub mod properties;
 mod query;
-mod rounds;
+mod search;
+mod spec;
 mod suggest;
 pub mod verdict;
 
-pub use clocks::{ClockBounds, Clocks};
-pub use happens_before::HappensBefore;
-pub use query::{Outcome, Prepared, Query, QueryError, Shrink};
+pub use budget::Shrink;
+pub use query::{ClockBounds, Clocks, HappensBefore, Prepared, Query, QueryError};
 pub use suggest::{no_such, suggest};
+pub use verdict::Outcome;
 
 /// Checks a history. Partitions are checked in parallel, which does not affect the result.
 ///

@@ -3,6 +3,7 @@
 //! It is never a bool, because a checker that ran out of time has not proven anything.
 
 use crate::history::Value;
+use std::collections::BTreeMap;
 use std::fmt;
 
 /// The result for one property of one history, or of one partition of it.
@@ -177,4 +178,27 @@ impl Verdict {
             Self::Unknown(_) => "unknown",
         }
     }
+}
+
+/// The result of a query.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Outcome {
+    /// The combined verdict; one counterexample for each violated partition, in order of keys.
+    pub verdict: Verdict,
+    /// The model that was used.
+    pub model: &'static str,
+    /// The property that was checked.
+    pub property: &'static str,
+    /// The number of checked partitions.
+    pub partitions: usize,
+    /// The keys that violate the property.
+    pub violated: Vec<Value>,
+    /// The keys without a verdict.
+    pub unknown: Vec<Value>,
+    /// The number of operations in the history.
+    pub operations: usize,
+    /// The number of operations that never returned.
+    pub pending: usize,
+    /// The number of partitions that each engine decided.
+    pub engines: BTreeMap<&'static str, usize>,
 }

@@ -5,11 +5,12 @@
 
 mod timeline;
 
+#[doc(hidden)]
+pub use crate::query::assert_linearizable;
 pub use timeline::{Style, timeline};
 
 use crate::history::{History, Status, Value};
-use crate::models::Model;
-use crate::verdict::{Counterexample, Verdict, case_depths};
+use crate::verdict::{Counterexample, case_depths};
 use std::fmt::Write;
 
 /// An operation as text: `write 1`, `read → 2`, `cas [1, 2] → true`, `dequeue → ?` if the output is unknown, `write 1 →
@@ -64,20 +65,4 @@ pub fn text(history: &History, counterexample: &Counterexample, style: Style) ->
     }
     text.push_str(&timeline(history, counterexample, style));
     text
-}
-
-/// The implementation of [`crate::assert_linearizable!`].
-///
-/// # Panics
-/// Unless the history is linearizable; the message explains the violation, or why the verdict is unknown.
-#[track_caller]
-pub fn assert_linearizable<M: Model>(history: &History, model: &M) {
-    match crate::check_model(history, model, &crate::budget::Budget::default()) {
-        Verdict::Holds(_) => {}
-        Verdict::Unknown(cause) => panic!("it is unknown whether the history is linearizable: {cause}"),
-        Verdict::Violated(found) => {
-            let texts: Vec<String> = found.iter().map(|found| text(history, found, Style::default())).collect();
-            panic!("the history is not linearizable:\n{}", texts.join("\n"));
-        }
-    }
 }

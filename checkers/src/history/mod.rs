@@ -5,11 +5,13 @@
 //! read files or clocks; the parser of the input creates the [`Value`]s.
 
 mod builder;
+mod numbers;
 mod operation;
 mod steps;
 mod value;
 
 pub use builder::{Complete, Completion, HistoryBuilder, Malformed};
+pub(crate) use numbers::Numbers;
 pub use operation::{History, Names, OPEN, Operation, Status};
 pub(crate) use steps::{Action, LIST, NIL, Step, Steps, parts, steps};
 pub use value::{Float, Value};

@@ -3,8 +3,8 @@
 //! The values of a history are scattered in memory, and touching them again is slower than checking an isolation level.
 //! So the builder numbers keys and values while they are in the cache, and the levels are checked on the numbers alone.
 
-use super::{Operation, Status, Value};
-use crate::intern::{HASHER, Numbers};
+use super::{Numbers, Operation, Status, Value};
+use crate::intern::HASHER;
 use crate::order::Rows;
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;

@@ -6,38 +6,17 @@
 //! OSDI 2020). The remaining pairs are guessed, but only where a [likely order](likely) of all transactions does not
 //! fit, and the search backtracks on a contradiction.
 
-use super::chains::{Part, Rule, kinds};
+use super::chains::{Block, Part, Rule, kinds};
 use super::cycles::Map;
 use super::dependencies::RW;
 use super::levels::LevelScope;
 use super::likely;
-use super::trace::Trace;
+use super::trace::{Edge, Trace};
 use super::transactions::{NONE, Transactions};
 use crate::budget::Meter;
 use crate::order::{Closure, Digraph, Edges, Rows};
 use crate::verdict::CauseKind;
 use std::ops::Range;
-
-/// A chain, with its transactions as nodes of the graph.
-pub(super) struct Block {
-    /// The first writer: the target of dependencies, and the target of anti-dependencies.
-    pub(super) first: (u32, u32),
-    /// The last writer: the source of dependencies.
-    pub(super) last: u32,
-    /// The readers of the last version: the sources of anti-dependencies.
-    pub(super) readers: Vec<u32>,
-    /// The place of its key.
-    pub(super) key: u32,
-}
-
-/// An edge, and the reason for it.
-pub(super) struct Edge {
-    pub(super) from: u32,
-    pub(super) to: u32,
-    /// The first block is before the second one, because the edges up to a limit exclude the reverse.
-    pub(super) pair: Option<(u32, u32)>,
-    pub(super) limit: u32,
-}
 
 /// No valid order exists. The reasons are paths, each with its ends, within a prefix of the edges; there are none if
 /// the search had to guess.

@@ -7,22 +7,20 @@
 use super::cycles::Map;
 use super::dependencies::{RW, SESSION, TIME, UNSURE, WR, WW};
 use super::levels::LevelScope;
-use super::transactions::{NONE, Transactions};
+use super::transactions::{Chain, NONE, Transactions};
 use crate::history::OPEN;
 use crate::order::{Edges, Rows};
 
-/// Consecutive writes of a key, with no other write between them.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Chain {
-    pub(super) key: u32,
-    /// The writers of the first and the last version.
-    pub(super) first: u32,
+/// A chain, with its transactions as nodes of the graph.
+pub(super) struct Block {
+    /// The first writer: the target of dependencies, and the target of anti-dependencies.
+    pub(super) first: (u32, u32),
+    /// The last writer: the source of dependencies.
     pub(super) last: u32,
-    /// The first version, and the last one.
-    pub(super) start: u32,
-    pub(super) version: u32,
-    /// Whether the first writer replaced the last version of the trunk, so that no other chain comes before.
-    pub(super) leads: bool,
+    /// The readers of the last version: the sources of anti-dependencies.
+    pub(super) readers: Vec<u32>,
+    /// The place of its key.
+    pub(super) key: u32,
 }
 
 /// Defines which cycles are forbidden.

@@ -1,10 +1,10 @@
 //! Counterexamples in which the order of writes is unknown: every possible order leads to a cycle.
 
 use super::analysis::{IsolationAnalysis, Judgement};
-use super::chains::Chain;
 use super::findings::{Finding, Oddity};
 use super::levels::Level;
 use super::shrink::shrink;
+use super::transactions::Chain;
 use super::words::{ENGINE, Narrator};
 use crate::budget::{Budget, CheckStage, Meter};
 use crate::verdict::{Because, CauseKind, Counterexample};

@@ -3,7 +3,7 @@
 //! They are taken one by one, the earliest first, as if each were executed alone: a write waits until all transactions
 //! that read the value before it have been taken. Some may wait for each other; so none waits for long.
 
-use super::arrange::Block;
+use super::chains::Block;
 use super::transactions::NONE;
 use crate::order::{Digraph, Rows};
 use std::cmp::Reverse;

@@ -1,10 +1,9 @@
 //! Explains why one transaction of a cycle is before the next one: the read or write that shows it.
 
-use super::chains::Chain;
 use super::findings::{Link, Relation};
 use super::levels::LevelScope;
 use super::sights::Sight;
-use super::transactions::Transactions;
+use super::transactions::{Chain, Transactions};
 
 impl Transactions<'_> {
     /// The edges of the cycle through these transactions, each with its most informative reason. An anti-dependency is

@@ -17,6 +17,7 @@ mod levels;
 mod likely;
 mod links;
 mod past;
+mod reading;
 mod shrink;
 mod sights;
 mod trace;

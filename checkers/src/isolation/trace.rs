@@ -1,11 +1,20 @@
 //! Finds the transactions that a contradiction depends on, by walking back to the dependencies that it follows from.
 
-use super::arrange::{Block, Edge};
+use super::chains::Block;
 use super::transactions::NONE;
 use crate::order::Rows;
 
 /// The maximum number of steps back.
 const STEPS: usize = 2000;
+
+/// An edge, and the reason for it.
+pub(super) struct Edge {
+    pub(super) from: u32,
+    pub(super) to: u32,
+    /// The first block is before the second one, because the edges up to a limit exclude the reverse.
+    pub(super) pair: Option<(u32, u32)>,
+    pub(super) limit: u32,
+}
 
 /// The edges that were added to a graph, in order, with their reasons.
 pub(super) struct Trace<'a> {

@@ -2,7 +2,7 @@
 
 use super::{AnyModel, Call, Guess};
 use crate::history::Value;
-use crate::properties::linearizability::AnyStream;
+use crate::search::AnyStream;
 
 /// An option with a value of the wrong kind: its name, and what was expected.
 pub type BadOption = (&'static str, &'static str);

@@ -5,8 +5,7 @@
 
 use super::Subject;
 use super::sessions::{Sessions, Unclear, Version};
-use crate::Shrink;
-use crate::budget::{Budget, Meter};
+use crate::budget::{Budget, Meter, Shrink};
 use crate::isolation::shrink;
 use crate::verdict::{Because, CauseKind, Counterexample, Verdict, Witness};
 

@@ -21,8 +21,7 @@ pub(crate) mod strongest;
 
 pub use strongest::{Standing, implies, overall};
 
-use crate::Shrink;
-use crate::budget::Budget;
+use crate::budget::{Budget, Shrink};
 use crate::history::{History, Value};
 use crate::isolation::Level;
 use crate::models::AnyModel;

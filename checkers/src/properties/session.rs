@@ -19,7 +19,7 @@
 //! O(n · sessions).
 
 use super::choices;
-use super::sessions::{Coverage, Sessions, Touch, Version};
+use super::sessions::{Coverage, ENGINE, Sessions, Touch, Version};
 use super::{Decide, PropertyEntry, Subject, TimeUse};
 use crate::budget::{Budget, Meter};
 use crate::explain::words;
@@ -27,8 +27,6 @@ use crate::order::{Digraph, Edges};
 use crate::verdict::{Because, CauseKind, Counterexample, Verdict};
 use std::collections::BTreeMap;
 use std::ops::Range;
-
-pub(super) const ENGINE: &str = "version-order";
 
 /// The guarantees.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

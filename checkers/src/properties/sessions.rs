@@ -15,6 +15,8 @@ use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 use hashbrown::hash_map::Entry;
 
+pub(super) const ENGINE: &str = "version-order";
+
 /// A value of a place: the initial one, or one that an operation wrote.
 pub(super) type Version = u32;
 
@@ -388,7 +390,7 @@ impl<'s> Matcher<'s> {
             minimal: true,
             failed_at: Some(raw.op),
             because: vec![Because { kind, from: raw.op, to: failed, text }],
-            engine: super::session::ENGINE,
+            engine: ENGINE,
             ..Counterexample::default()
         }])
     }

@@ -5,8 +5,7 @@
 use super::{Decide, PropertyEntry, TimeUse, all, find};
 use crate::history::History;
 use crate::isolation::{LEVELS, Level};
-use crate::query::Outcome;
-use crate::verdict::{Cause, CauseKind, Verdict, Witness};
+use crate::verdict::{Cause, CauseKind, Outcome, Verdict, Witness};
 
 pub(crate) const ENGINE: &str = "lattice";
 

@@ -4,13 +4,13 @@
 //! excused, as unknown, if one initial value explains the whole history. Each model proposes the values that are legal
 //! for it; a value that stands for a lost or a failed update is not.
 
-use super::{Outcome, Prepared, build};
+use super::rounds::AFTER_VIOLATION;
+use super::{Prepared, build};
 use crate::budget::Budget;
 use crate::history::Value;
 use crate::models::{Guess, Options};
 use crate::properties::{Decide, PropertyEntry};
-use crate::rounds::AFTER_VIOLATION;
-use crate::verdict::{Because, Cause, CauseKind, Verdict};
+use crate::verdict::{Because, Cause, CauseKind, Outcome, Verdict};
 
 /// The maximum number of keys whose initial values are tried one by one.
 const MAX_SEPARATE_KEYS: usize = 64;

@@ -4,11 +4,11 @@
 //! Real time leaves few orders to try, so a level that respects it is often easier to decide than a weaker one that does
 //! not. Those levels get a short search before a long one of the level itself begins.
 
-use super::{Outcome, Prepared};
+use super::Prepared;
 use crate::budget::Budget;
 use crate::isolation::Anomaly;
 use crate::properties::{self, Decide, PropertyEntry, Subject, TimeUse, implies, sessions};
-use crate::verdict::{Cause, CauseKind, Verdict, Witness};
+use crate::verdict::{Cause, CauseKind, Outcome, Verdict, Witness};
 
 /// The steps of a short search: about a second, and more for a long history.
 const TRIAL_STEPS: u64 = 1 << 23;

@@ -5,40 +5,34 @@
 //! ([`initial`]), results and values that the recording leaves open ([`recorded`]), and what other levels imply
 //! ([`lattice`]).
 
+mod clocks;
+mod happens_before;
 mod infer;
 mod initial;
 mod lattice;
 mod recorded;
+mod rounds;
 mod transactions;
 mod warnings;
 
-use crate::budget::Budget;
-use crate::history::{History, Value};
-use crate::intern::Numbers;
+pub use clocks::{ClockBounds, Clocks};
+pub use happens_before::HappensBefore;
+
+use crate::budget::{Budget, Shrink};
+use crate::explain::{Style, text};
+use crate::history::{History, Numbers, Value};
 use crate::isolation::IsolationAnalysis;
-use crate::models::{self, AnyModel, ModelEntry, Options, Unsupported};
+use crate::models::{self, AnyModel, Model, ModelEntry, Options, Unsupported};
 use crate::properties::{
     self, Decide, Object, PropertyEntry, Standing, Subject, invariants, linearizability, strongest,
 };
-use crate::rounds::decide_all;
 use crate::suggest::{no_such, suggest};
-use crate::verdict::{Verdict, Witness};
+use crate::verdict::{Outcome, Verdict, Witness};
 use recorded::Recorded;
+use rounds::decide_all;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Mutex, OnceLock};
-
-/// How much effort to spend on minimizing a counterexample.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Shrink {
-    /// Not at all.
-    Off,
-    /// For about a second (counted in steps, so that every run gives the same result).
-    #[default]
-    Auto,
-    /// Until the counterexample is minimal.
-    Full,
-}
 
 /// A query: which model and property to check, and how.
 #[derive(Clone, Debug)]
@@ -157,29 +151,6 @@ impl fmt::Display for QueryError {
 }
 
 impl std::error::Error for QueryError {}
-
-/// The result of a query.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Outcome {
-    /// The combined verdict; one counterexample for each violated partition, in order of keys.
-    pub verdict: Verdict,
-    /// The model that was used.
-    pub model: &'static str,
-    /// The property that was checked.
-    pub property: &'static str,
-    /// The number of checked partitions.
-    pub partitions: usize,
-    /// The keys that violate the property.
-    pub violated: Vec<Value>,
-    /// The keys without a verdict.
-    pub unknown: Vec<Value>,
-    /// The number of operations in the history.
-    pub operations: usize,
-    /// The number of operations that never returned.
-    pub pending: usize,
-    /// The number of partitions that each engine decided.
-    pub engines: BTreeMap<&'static str, usize>,
-}
 
 /// A history that is prepared for checks of several properties: the model is selected, and the operations are split by
 /// key.
@@ -368,6 +339,22 @@ pub(crate) fn run_model(model: &dyn AnyModel, history: &History, budget: &Budget
     let verdicts = decide_all(&objects, budget, false, decide);
     let all = verdicts.into_iter().reduce(Verdict::and);
     all.unwrap_or(Verdict::Holds(Witness::default()))
+}
+
+/// The implementation of [`crate::assert_linearizable!`].
+///
+/// # Panics
+/// Unless the history is linearizable; the message explains the violation, or why the verdict is unknown.
+#[track_caller]
+pub fn assert_linearizable<M: Model>(history: &History, model: &M) {
+    match run_model(model, history, &Budget::default()) {
+        Verdict::Holds(_) => {}
+        Verdict::Unknown(cause) => panic!("it is unknown whether the history is linearizable: {cause}"),
+        Verdict::Violated(found) => {
+            let texts: Vec<String> = found.iter().map(|found| text(history, found, Style::default())).collect();
+            panic!("the history is not linearizable:\n{}", texts.join("\n"));
+        }
+    }
 }
 
 fn build(entry: &'static ModelEntry, options: Options<'_>) -> Result<Box<dyn AnyModel>, QueryError> {

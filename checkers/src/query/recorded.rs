@@ -7,14 +7,14 @@
 //! - If clients record a value only when the call returns, a call that never returned wrote an unknown value.
 //! - A `drain` is a loop of dequeues. The model takes it for one step, which is only right if nothing ran beside it.
 
-use super::{Outcome, Prepared, Query, prepare};
+use super::{Prepared, Query, prepare};
 use crate::budget::Budget;
 use crate::explain::{brief, words};
 use crate::history::{History, Operation, Status, Value};
 use crate::intern::HASHER;
 use crate::models::{self, ModelEntry, Options};
 use crate::properties::{self, Object, invariants};
-use crate::verdict::{Cause, CauseKind, Verdict};
+use crate::verdict::{Cause, CauseKind, Outcome, Verdict};
 use foldhash::fast::FixedState;
 use hashbrown::HashSet;
 

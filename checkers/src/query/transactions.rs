@@ -3,12 +3,12 @@
 //! operations, whichever name it was asked by.
 
 use super::Prepared;
+use super::rounds::decide_all;
 use crate::budget::Budget;
 use crate::history::Value;
 use crate::isolation::{IsolationAnalysis, Level, LevelScope};
 use crate::models::{AnyModel, ListAppend, MultiRegister, Unsupported};
 use crate::properties::{Decide, Object, PropertyEntry, Subject, linearizability, sequential, sessions};
-use crate::rounds::decide_all;
 use crate::verdict::{Cause, CauseKind, Verdict};
 
 impl Prepared<'_> {

@@ -5,8 +5,7 @@
 
 use super::{Breach, Checked, MAX_NAMED, Operations, values_are};
 use crate::explain::brief;
-use crate::history::{OPEN, Operation, Status, Value};
-use crate::intern::Numbers;
+use crate::history::{Numbers, OPEN, Operation, Status, Value};
 use std::collections::BTreeMap;
 
 const ADDS: &[&str] = &["add", "broadcast"];

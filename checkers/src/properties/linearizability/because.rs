@@ -18,10 +18,11 @@
 //! | `written-later` | `to` was the first operation to write what `from` saw, but was called after `from` had returned |
 //! | `never-written` | no operation wrote what `from` saw |
 
-use super::problem::{Item, Problem};
 use crate::explain::words;
 use crate::history::{History, Status, Value};
 use crate::models::{Access, AnyModel, Transitions};
+use crate::search::STATES;
+use crate::search::problem::{Item, Problem};
 use crate::verdict::Because;
 
 /// The maximum number of steps that say which operation came first.
@@ -346,7 +347,7 @@ pub(super) fn list(items: impl ExactSizeIterator<Item = String>) -> String {
     let more = count - words.len();
     let last = match more {
         0 => words.pop(),
-        _ if count == super::STATES => Some(format!("one of more than {more} others")),
+        _ if count == STATES => Some(format!("one of more than {more} others")),
         _ => Some(format!("{more} others")),
     };
     match (words.is_empty(), last) {

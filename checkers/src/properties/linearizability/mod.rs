@@ -6,39 +6,31 @@
 //! separately.
 
 mod because;
-mod crashed;
-mod cut;
-mod depth;
 mod fast;
-mod frontier;
-mod minimise;
 mod obstacles;
-mod problem;
-mod race;
 mod split;
-mod stream;
-mod ties;
 mod values;
 mod verify;
-mod wgl;
-mod window;
 
+#[doc(hidden)]
 #[deprecated = "use `causet_checkers::models::AnyModel`"]
 pub use crate::models::AnyModel;
+pub use crate::search::Engine;
+#[doc(hidden)]
+pub use crate::search::{AnyStream, Settled, Stream, Ticket};
 pub use because::refused;
-pub use stream::{AnyStream, Settled, Stream, Ticket};
 pub use verify::verify;
 
 use super::{Decide, Object, PropertyEntry, Subject, TimeUse};
-use crate::Shrink;
-use crate::budget::{Budget, CheckStage, Meter};
+use crate::budget::{Budget, CheckStage, Meter, Shrink};
 use crate::history::{History, OPEN, Value};
 use crate::models::Transitions;
+use crate::search::problem::{self, Problem, Ties};
+use crate::search::{Answer, Failure, Stopped, minimise, search, ties};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
-use problem::{Problem, Ties};
-use race::Runners;
 
 /// An earlier name of [`Transitions`].
+#[doc(hidden)]
 #[deprecated = "use `causet_checkers::models::Transitions`"]
 pub type Table<'m> = Transitions<'m>;
 
@@ -53,67 +45,6 @@ pub(super) static ENTRY: PropertyEntry = PropertyEntry {
     weaker: Some(&["sequential", "regular"]),
     decide: Decide::EachObject(decide),
 };
-
-/// The result of an engine.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Answer {
-    /// An order that satisfies the model, as indices into the history.
-    Holds(Vec<u32>),
-    /// No valid order exists.
-    Violated(Failure),
-}
-
-/// The progress of a search that can be paused.
-pub(crate) enum Progress {
-    Done(Answer),
-    Paused,
-}
-
-/// The limit that was reached, and how many returns breadth first had passed.
-pub(crate) type Stopped = (CauseKind, usize);
-
-/// The maximum number of states to remember at a failure.
-pub(crate) const STATES: usize = 64;
-
-/// The point that no order could pass.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Failure {
-    /// The item whose return no order could pass: the furthest point that any order reached.
-    pub(crate) item: Option<u32>,
-    /// The states in which orders reached it, up to [`STATES`] of them. Empty if they are not known.
-    pub(crate) states: Vec<u32>,
-}
-
-impl Failure {
-    /// An order could not get past the return of `item`, being in `state`.
-    fn meet(&mut self, problem: &Problem, item: u32, state: u32) {
-        let ret = |item: u32| problem.items[item as usize].ret;
-        if self.item.is_none_or(|best| ret(best) < ret(item)) {
-            self.item = Some(item);
-            self.states.clear();
-        }
-        if self.item == Some(item) && !self.states.contains(&state) && self.states.len() < STATES {
-            self.states.push(state);
-        }
-    }
-}
-
-/// Which engine to use.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Engine {
-    /// An exact method if one fits, else three searches in turns.
-    #[default]
-    Auto,
-    /// The textbook search, which serves as the reference for the others.
-    Reference,
-    /// Depth first over configurations.
-    DepthFirst,
-    /// Breadth first over configurations, one return at a time.
-    Frontier,
-    /// The three in turns, with a separate check whenever the first is stuck for a step, and without keeping anything that
-    /// can be recomputed: for tests.
-    Impatient,
-}
 
 /// Decides one object.
 pub(crate) fn decide(subject: &Subject<'_>, (key, indices): &Object, budget: &Budget) -> Verdict {
@@ -372,25 +303,6 @@ impl Partition<'_> {
             engine,
         }
     }
-}
-
-/// The general engines.
-fn search(
-    problem: &Problem,
-    table: &mut Transitions<'_>,
-    meter: &mut Meter<'_>,
-    engine: Engine,
-) -> Result<(Answer, &'static str), Stopped> {
-    let runners = match engine {
-        Engine::Reference => {
-            return wgl::decide(problem, table, meter).map(|answer| (answer, "wgl")).map_err(|kind| (kind, 0));
-        }
-        Engine::Auto => Runners::All,
-        Engine::DepthFirst => Runners::Depth,
-        Engine::Frontier => Runners::Frontier,
-        Engine::Impatient => Runners::Impatient,
-    };
-    race::decide(problem, table, meter, runners)
 }
 
 fn stopped(meter: &Meter<'_>, kind: CauseKind, key: &Value, passed: usize, problem: &Problem) -> Cause {

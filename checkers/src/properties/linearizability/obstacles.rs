@@ -1,9 +1,10 @@
 //! Why an operation was not possible: the values that prevented it, who inserted them, and who removed them.
 
 use super::because::{Scene, list, refused, shorten};
-use super::problem::Item;
 use crate::history::{Operation, Value};
 use crate::models::{Access, Transitions};
+use crate::search::STATES;
+use crate::search::problem::Item;
 use crate::verdict::Because;
 
 /// A value, and what was the case: `(7, "was not in the set")`.
@@ -17,7 +18,7 @@ impl Scene<'_> {
             return None;
         }
         let obstacles: Vec<_> = self.states.iter().map(|&state| table.obstacles(state, class)).collect();
-        let (was, values) = if obstacles.iter().any(Vec::is_empty) || self.states.len() >= super::STATES {
+        let (was, values) = if obstacles.iter().any(Vec::is_empty) || self.states.len() >= STATES {
             let states = self.states.iter().map(|&state| table.describe(state));
             (format!("the {} was {}", table.noun(), list(states)), Vec::new())
         } else {

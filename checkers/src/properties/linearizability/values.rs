@@ -8,10 +8,10 @@
 
 use super::fast::{self, Found};
 use super::obstacles::is_about;
-use super::{Answer, EXPLAINED, Engine, Partition};
-use crate::Shrink;
-use crate::budget::{Budget, Meter, Stop};
+use super::{EXPLAINED, Partition};
+use crate::budget::{Budget, Meter, Shrink, Stop};
 use crate::history::{Status, Value};
+use crate::search::{Answer, Engine};
 use crate::verdict::Counterexample;
 
 impl Partition<'_> {

@@ -10,9 +10,9 @@
 //! early, the method first looks at intervals that allow more: the i-th copy is inserted between the i-th call and the
 //! i-th return of an insertion of this value, and removed likewise.
 
-use super::super::problem::{Item, NEVER, Problem};
 use super::queue::{EMPTY, lives, pattern};
 use super::{Found, Watch, holds_if_intervals};
+use crate::search::problem::{Item, NEVER, Problem};
 
 /// The maximum number of intervals to look at: each time, all operations are sorted.
 const TRIALS: usize = 64;

@@ -22,12 +22,12 @@
 //!
 //! Time O(n log n).
 
-use super::super::problem::{NEVER, Problem};
 use super::moments::{Moment, place, place_all, verdict};
 use super::{Found, Watch, argued, holds_if_intervals, kinds, known};
 use crate::explain::words;
 use crate::history::{History, Value};
 use crate::models::returned_sum;
+use crate::search::problem::{NEVER, Problem};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 use std::cmp::Reverse;

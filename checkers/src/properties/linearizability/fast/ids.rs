@@ -4,8 +4,7 @@
 //! only if no two known ids are equal; the intervals do not matter.
 
 use super::{Found, Watch, kinds, known, violated};
-use crate::history::History;
-use crate::intern::Numbers;
+use crate::history::{History, Numbers};
 
 pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<Found> {
     kinds(history, indices, &[&["generate"]])?;

@@ -23,13 +23,13 @@
 //!
 //! Time O(n log n).
 
-use super::super::problem::{Item, Problem};
 use super::moments::{Moment, place, verdict};
 use super::{Found, Watch, argued, holds_if_intervals, kinds, known};
 use crate::explain::words;
 use crate::history::{History, Value};
 use crate::intern::HASHER;
 use crate::models::MutexKind;
+use crate::search::problem::{Item, Problem};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 use std::cmp::Reverse;

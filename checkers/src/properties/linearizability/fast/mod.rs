@@ -2,7 +2,7 @@
 //!
 //! Each method is selected automatically if the model and the history satisfy its conditions, decides in O(n log n),
 //! and states its theorem. All of them reason about *intervals*. If operations of several processes touch at the same
-//! time, the order of operations is not an interval order ([`super::problem`]). Then a method runs twice: on intervals
+//! time, the order of operations is not an interval order ([`crate::search::problem`]). Then a method runs twice: on intervals
 //! that allow more orders than the history does, where a violation is real, and on intervals that allow fewer, where
 //! "holds" is right. If neither decides, the general engine does.
 //!
@@ -22,12 +22,12 @@ mod set;
 mod stack;
 mod trees;
 
-use super::problem::{Problem, Ties};
 use crate::budget::Stop;
 use crate::history::{History, Status};
 use crate::models::{
     AppendLog, CasRegister, Counter, FencedLock, FifoQueue, Kv, Mutex, PriorityQueue, Register, Set, Stack, UniqueIds,
 };
+use crate::search::problem::{Problem, Ties};
 use crate::verdict::Because;
 use std::any::Any;
 

@@ -17,10 +17,10 @@
 //! If e(x) > ret(x), then e(x) is the call of some y that must come before x, and x returned before y was called. These
 //! two are the core, together with the operations that show that y comes before x.
 
-use super::super::problem::{NEVER, Problem};
 use super::{Found, holds_if_intervals};
 use crate::explain::words;
 use crate::history::History;
+use crate::search::problem::{NEVER, Problem};
 use crate::verdict::Because;
 
 /// A moment just after the latest of some calls.

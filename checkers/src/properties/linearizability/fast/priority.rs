@@ -17,10 +17,10 @@
 //! removed, and can be omitted otherwise. This method is not used if a removal never returned. Union-find yields the
 //! first free gap; the time is O(n log n), for sorting.
 
-use super::super::problem::{NEVER, Problem};
 use super::queue::{EMPTY, Life, lives, operations, violated};
 use super::{Found, Watch, holds_if_intervals};
 use crate::history::{History, Value};
+use crate::search::problem::{NEVER, Problem};
 
 /// A value's priority, and the gaps it covers, `from..to`.
 struct Stay {

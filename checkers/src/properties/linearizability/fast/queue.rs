@@ -22,10 +22,9 @@
 //! The third pattern is found by a sweep over the enqueues that keeps the latest dequeue among those already returned;
 //! the fourth by merging the intervals in which values are present. Time O(n log n).
 
-use super::super::problem::{NEVER, Problem};
 use super::{Found, Watch, copies, holds_if_intervals, kinds, known};
-use crate::history::{History, Value};
-use crate::intern::Numbers;
+use crate::history::{History, Numbers, Value};
+use crate::search::problem::{NEVER, Problem};
 
 /// The operations on one value, as items.
 #[derive(Clone, Copy, Default)]

@@ -22,10 +22,9 @@
 //! If times are plain ([`History::has_plain_times`]), they are compared directly, with calls before returns at equal
 //! times; otherwise ranks are compared. Time O(n log n), to sort the zones.
 
-use super::super::problem::{NEVER, Problem};
 use super::{Found, Watch, holds_if_intervals, violated};
-use crate::history::{History, OPEN, Operation, Status, Value};
-use crate::intern::Numbers;
+use crate::history::{History, Numbers, OPEN, Operation, Status, Value};
+use crate::search::problem::{NEVER, Problem};
 use crate::verdict::Because;
 
 /// The index of an operation in the history, and the time of its call or return.

@@ -10,12 +10,11 @@
 //!
 //! Time O(n log n), plus the total length of the outputs of reads.
 
-use super::super::problem::Problem;
 use super::moments::{Late, Moment, place, place_all, verdict};
 use super::{Found, Watch, argued, holds_if_intervals, kinds};
 use crate::explain::{brief, words};
-use crate::history::{History, Value};
-use crate::intern::Numbers;
+use crate::history::{History, Numbers, Value};
+use crate::search::problem::Problem;
 use std::collections::BTreeSet;
 
 const ADD: u32 = 0;

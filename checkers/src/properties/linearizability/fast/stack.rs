@@ -27,11 +27,11 @@
 //! used if a pop never returned. Only pushes that are pending at one time have to be examined to find a spanning value:
 //! time O(n (log n) k) for k concurrent operations.
 
-use super::super::problem::{NEVER, Problem};
 use super::queue::{EMPTY, Life, covered, lives, never_put, operations, violated};
 use super::trees::{Cover, Earliest};
 use super::{Found, Watch, holds_if_intervals};
 use crate::history::History;
+use crate::search::problem::{NEVER, Problem};
 
 /// A value that is certainly on the stack at some time, with the ranks of its calls and returns.
 #[derive(Clone, Copy)]

@@ -5,10 +5,10 @@
 //! if there are clocks within the bounds for which it holds, which [`Search`] looks for. Otherwise the verdict is
 //! unknown: the orders that are left may need a clock that is fast at one operation and slow at another.
 
+use super::{Prepared, Query, QueryError, prepare};
 use crate::history::{History, OPEN};
 use crate::properties::{self, PropertyEntry, TimeUse, implies};
-use crate::query::{Outcome, Prepared, Query, QueryError, prepare};
-use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict};
+use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
 
 /// How much the clocks of the processes in a history may differ.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -5,12 +5,12 @@
 //! is real if all orders between its operations are causal; then the history is checked once more, with orders that are
 //! causal without exception. Otherwise, the next intervals lack one of the orders that are not.
 
-use crate::clocks::{explained, is_violated};
+use super::clocks::{explained, is_violated};
+use super::{Prepared, Query, QueryError, prepare};
 use crate::history::{History, OPEN};
 use crate::order::{Digraph, Edges};
 use crate::properties::{self, TimeUse};
-use crate::query::{Outcome, Prepared, Query, QueryError, prepare};
-use crate::verdict::{Cause, CauseKind, Counterexample, Verdict};
+use crate::verdict::{Cause, CauseKind, Counterexample, Outcome, Verdict};
 
 /// A causal order (L. Lamport 1978) in which operations are called and return.
 #[derive(Clone, Debug)]

@@ -6,122 +6,38 @@
 //! order of first appearance.
 
 use super::weight::weight;
-use super::{Access, Call, Model, Unsupported};
+use super::{Call, Model, Unsupported};
 use crate::budget::Stop;
 use crate::history::{History, Status, Value};
 use crate::intern::{HASHER, Ids, intern};
-use crate::properties::linearizability::{AnyStream, Stream};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
-use std::any::Any;
 
 /// An unsupported operation: its index in the history, and the reason.
 pub(crate) type Refused = (u32, Unsupported);
 
-/// A type-erased model.
-pub trait AnyModel: Send + Sync {
-    /// Parses the given operations: the class of each, and the transitions between states.
-    ///
-    /// # Errors
-    /// The first operation that the model does not support, or at which `stop` was raised.
-    fn prepare<'m>(
-        &'m self,
-        history: &History,
-        indices: &[u32],
-        stop: &Stop,
-    ) -> Result<(Vec<u32>, Transitions<'m>), Refused>;
-
-    /// What an operation read and wrote ([`Model::accesses`]).
-    ///
-    /// # Errors
-    /// If the model does not support it.
-    fn footprint(&self, history: &History, index: u32) -> Result<Option<Vec<Access>>, Unsupported>;
-
-    /// The same for all operations on one object ([`Model::all_accesses`]).
-    ///
-    /// # Errors
-    /// The first operation that the model does not support.
-    fn footprints(&self, history: &History, indices: &[u32]) -> Result<Vec<Option<Vec<Access>>>, Refused>;
-
-    /// The value that an operation inserted or removed ([`Model::moved`]).
-    fn moved(&self, history: &History, index: u32) -> Option<(Value, bool)>;
-
-    /// Whether an operation never changes the state ([`Model::is_pure`]).
-    ///
-    /// # Errors
-    /// If the model does not support it.
-    fn only_reads(&self, history: &History, index: u32) -> Result<bool, Unsupported> {
-        self.is_read(&call(history, index))
-    }
-
-    /// The same for an operation that is not part of a history.
-    ///
-    /// # Errors
-    /// If the model does not support it.
-    fn is_read(&self, call: &Call<'_>) -> Result<bool, Unsupported>;
-
-    /// The initial value of a place ([`Model::unwritten`]).
-    fn blank(&self) -> Value;
-
-    /// The model, for fast methods that depend on its concrete type.
-    fn as_any(&self) -> &dyn Any;
-
-    /// Checks operations as they are recorded ([`Stream::from_unknown`]).
-    fn stream(self: Box<Self>, limit: usize) -> Box<dyn AnyStream>;
-}
-
-impl<M: Model> AnyModel for M {
-    fn prepare<'m>(
-        &'m self,
-        history: &History,
-        indices: &[u32],
-        stop: &Stop,
-    ) -> Result<(Vec<u32>, Transitions<'m>), Refused> {
-        let mut interned = Interned::new(self, indices.len().min(64));
-        let mut classes = Vec::with_capacity(indices.len());
-        for &index in indices {
-            if let Some(kind) = stop.raised() {
-                return Err((index, Unsupported(kind.id().into())));
-            }
-            let parsed = self.parse(&call(history, index)).map_err(|refusal| (index, refusal))?;
-            classes.push(intern(&mut interned.ops, &mut interned.op_ids, parsed));
+/// Parses some operations of a history: the class of each, and the transitions between states.
+pub(crate) fn prepare<'m, M: Model>(
+    model: &'m M,
+    history: &History,
+    indices: &[u32],
+    stop: &Stop,
+) -> Result<(Vec<u32>, Transitions<'m>), Refused> {
+    let mut interned = Interned::new(model, indices.len().min(64));
+    let mut classes = Vec::with_capacity(indices.len());
+    for &index in indices {
+        if let Some(kind) = stop.raised() {
+            return Err((index, Unsupported(kind.id().into())));
         }
-        assert_eq!(classes.len(), indices.len(), "every operation has a class");
-        Ok((classes, Transitions::new(Box::new(interned))))
+        let parsed = model.parse(&call(history, index)).map_err(|refusal| (index, refusal))?;
+        classes.push(intern(&mut interned.ops, &mut interned.op_ids, parsed));
     }
-
-    fn footprint(&self, history: &History, index: u32) -> Result<Option<Vec<Access>>, Unsupported> {
-        self.parse(&call(history, index)).map(|op| self.accesses(&op))
-    }
-
-    fn moved(&self, history: &History, index: u32) -> Option<(Value, bool)> {
-        self.parse(&call(history, index)).ok().and_then(|op| Model::moved(self, &op))
-    }
-
-    fn footprints(&self, history: &History, indices: &[u32]) -> Result<Vec<Option<Vec<Access>>>, Refused> {
-        let parse = |&index: &u32| self.parse(&call(history, index)).map_err(|refusal| (index, refusal));
-        Ok(self.all_accesses(&indices.iter().map(parse).collect::<Result<Vec<M::Op>, Refused>>()?))
-    }
-
-    fn is_read(&self, call: &Call<'_>) -> Result<bool, Unsupported> {
-        self.parse(call).map(|op| self.is_pure(&op))
-    }
-
-    fn blank(&self) -> Value {
-        self.unwritten()
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
-
-    fn stream(self: Box<Self>, limit: usize) -> Box<dyn AnyStream> {
-        Box::new(Stream::from_unknown(*self, limit))
-    }
+    assert_eq!(classes.len(), indices.len(), "every operation has a class");
+    Ok((classes, Transitions::new(Box::new(interned))))
 }
 
 /// An operation of a history as models see it.
-fn call(history: &History, index: u32) -> Call<'_> {
+pub(crate) fn call(history: &History, index: u32) -> Call<'_> {
     let op = history.operation(index);
     Call {
         function: history.functions().get(op.function),
@@ -129,11 +45,6 @@ fn call(history: &History, index: u32) -> Call<'_> {
         output: (op.status == Status::Ok).then_some(&op.output),
         process: op.process,
     }
-}
-
-/// Erases a model's types.
-pub(crate) fn erase<M: Model + 'static>(model: M) -> Box<dyn AnyModel> {
-    Box::new(model)
 }
 
 /// The methods of a model that [`Transitions`] needs.

@@ -20,7 +20,7 @@ use super::problem::Problem;
 use super::race::{self, Runners};
 use super::{Answer, Failure};
 use crate::budget::{Budget, Meter, Stop};
-use crate::models::Transitions;
+use crate::spec::Transitions;
 
 /// The result of minimization.
 pub(crate) struct Minimal {

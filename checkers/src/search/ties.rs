@@ -9,7 +9,7 @@ use super::problem::Problem;
 use super::race::{self, Runners};
 use super::{Answer, Stopped};
 use crate::budget::Meter;
-use crate::models::Transitions;
+use crate::spec::Transitions;
 use crate::verdict::CauseKind;
 
 /// The steps of the first turn, and for each operation.

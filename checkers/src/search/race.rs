@@ -15,7 +15,7 @@ use super::wgl::Textbook;
 use super::window::{Layout, Mask};
 use super::{Answer, Failure, Progress, Stopped};
 use crate::budget::Meter;
-use crate::models::Transitions;
+use crate::spec::Transitions;
 use crate::verdict::CauseKind;
 
 /// Which of the searches may run.

@@ -1,0 +1,104 @@
+//! A model without its types, tied to the engines that search its states.
+
+use crate::budget::Stop;
+use crate::history::{History, Value};
+use crate::search::{AnyStream, Stream};
+use crate::spec::{Access, Call, Model, Refused, Transitions, Unsupported, call, prepare};
+use std::any::Any;
+
+/// A type-erased model.
+pub trait AnyModel: Send + Sync {
+    /// Parses the given operations: the class of each, and the transitions between states.
+    ///
+    /// # Errors
+    /// The first operation that the model does not support, or at which `stop` was raised.
+    fn prepare<'m>(
+        &'m self,
+        history: &History,
+        indices: &[u32],
+        stop: &Stop,
+    ) -> Result<(Vec<u32>, Transitions<'m>), Refused>;
+
+    /// What an operation read and wrote ([`Model::accesses`]).
+    ///
+    /// # Errors
+    /// If the model does not support it.
+    fn footprint(&self, history: &History, index: u32) -> Result<Option<Vec<Access>>, Unsupported>;
+
+    /// The same for all operations on one object ([`Model::all_accesses`]).
+    ///
+    /// # Errors
+    /// The first operation that the model does not support.
+    fn footprints(&self, history: &History, indices: &[u32]) -> Result<Vec<Option<Vec<Access>>>, Refused>;
+
+    /// The value that an operation inserted or removed ([`Model::moved`]).
+    fn moved(&self, history: &History, index: u32) -> Option<(Value, bool)>;
+
+    /// Whether an operation never changes the state ([`Model::is_pure`]).
+    ///
+    /// # Errors
+    /// If the model does not support it.
+    fn only_reads(&self, history: &History, index: u32) -> Result<bool, Unsupported> {
+        self.is_read(&call(history, index))
+    }
+
+    /// The same for an operation that is not part of a history.
+    ///
+    /// # Errors
+    /// If the model does not support it.
+    fn is_read(&self, call: &Call<'_>) -> Result<bool, Unsupported>;
+
+    /// The initial value of a place ([`Model::unwritten`]).
+    fn blank(&self) -> Value;
+
+    /// The model, for fast methods that depend on its concrete type.
+    fn as_any(&self) -> &dyn Any;
+
+    /// Checks operations as they are recorded ([`Stream::from_unknown`]).
+    fn stream(self: Box<Self>, limit: usize) -> Box<dyn AnyStream>;
+}
+
+impl<M: Model> AnyModel for M {
+    fn prepare<'m>(
+        &'m self,
+        history: &History,
+        indices: &[u32],
+        stop: &Stop,
+    ) -> Result<(Vec<u32>, Transitions<'m>), Refused> {
+        prepare(self, history, indices, stop)
+    }
+
+    fn footprint(&self, history: &History, index: u32) -> Result<Option<Vec<Access>>, Unsupported> {
+        self.parse(&call(history, index)).map(|op| self.accesses(&op))
+    }
+
+    fn moved(&self, history: &History, index: u32) -> Option<(Value, bool)> {
+        self.parse(&call(history, index)).ok().and_then(|op| Model::moved(self, &op))
+    }
+
+    fn footprints(&self, history: &History, indices: &[u32]) -> Result<Vec<Option<Vec<Access>>>, Refused> {
+        let parse = |&index: &u32| self.parse(&call(history, index)).map_err(|refusal| (index, refusal));
+        Ok(self.all_accesses(&indices.iter().map(parse).collect::<Result<Vec<M::Op>, Refused>>()?))
+    }
+
+    fn is_read(&self, call: &Call<'_>) -> Result<bool, Unsupported> {
+        self.parse(call).map(|op| self.is_pure(&op))
+    }
+
+    fn blank(&self) -> Value {
+        self.unwritten()
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+
+    fn stream(self: Box<Self>, limit: usize) -> Box<dyn AnyStream> {
+        Box::new(Stream::from_unknown(*self, limit))
+    }
+}
+
+/// Erases a model's types.
+pub(super) fn erase<M: Model + 'static>(model: M) -> Box<dyn AnyModel> {
+    Box::new(model)
+}

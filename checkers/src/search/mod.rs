@@ -1,0 +1,101 @@
+//! The engines that search for a linearization. They work for every model, and know none in particular.
+
+mod crashed;
+mod cut;
+mod depth;
+mod frontier;
+pub(crate) mod minimise;
+pub(crate) mod problem;
+mod race;
+mod stream;
+pub(crate) mod ties;
+mod wgl;
+mod window;
+
+pub use stream::{AnyStream, Settled, Stream, Ticket};
+
+use crate::budget::Meter;
+use crate::spec::Transitions;
+use crate::verdict::CauseKind;
+use problem::Problem;
+use race::Runners;
+
+/// The result of an engine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Answer {
+    /// An order that satisfies the model, as indices into the history.
+    Holds(Vec<u32>),
+    /// No valid order exists.
+    Violated(Failure),
+}
+
+/// The progress of a search that can be paused.
+pub(crate) enum Progress {
+    Done(Answer),
+    Paused,
+}
+
+/// The limit that was reached, and how many returns breadth first had passed.
+pub(crate) type Stopped = (CauseKind, usize);
+
+/// The maximum number of states to remember at a failure.
+pub(crate) const STATES: usize = 64;
+
+/// The point that no order could pass.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Failure {
+    /// The item whose return no order could pass: the furthest point that any order reached.
+    pub(crate) item: Option<u32>,
+    /// The states in which orders reached it, up to [`STATES`] of them. Empty if they are not known.
+    pub(crate) states: Vec<u32>,
+}
+
+impl Failure {
+    /// An order could not get past the return of `item`, being in `state`.
+    fn meet(&mut self, problem: &Problem, item: u32, state: u32) {
+        let ret = |item: u32| problem.items[item as usize].ret;
+        if self.item.is_none_or(|best| ret(best) < ret(item)) {
+            self.item = Some(item);
+            self.states.clear();
+        }
+        if self.item == Some(item) && !self.states.contains(&state) && self.states.len() < STATES {
+            self.states.push(state);
+        }
+    }
+}
+
+/// Which engine to use.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Engine {
+    /// An exact method if one fits, else three searches in turns.
+    #[default]
+    Auto,
+    /// The textbook search, which serves as the reference for the others.
+    Reference,
+    /// Depth first over configurations.
+    DepthFirst,
+    /// Breadth first over configurations, one return at a time.
+    Frontier,
+    /// The three in turns, with a separate check whenever the first is stuck for a step, and without keeping anything that
+    /// can be recomputed: for tests.
+    Impatient,
+}
+
+/// The general engines.
+pub(crate) fn search(
+    problem: &Problem,
+    table: &mut Transitions<'_>,
+    meter: &mut Meter<'_>,
+    engine: Engine,
+) -> Result<(Answer, &'static str), Stopped> {
+    let runners = match engine {
+        Engine::Reference => {
+            return wgl::decide(problem, table, meter).map(|answer| (answer, "wgl")).map_err(|kind| (kind, 0));
+        }
+        Engine::Auto => Runners::All,
+        Engine::DepthFirst => Runners::Depth,
+        Engine::Frontier => Runners::Frontier,
+        Engine::Impatient => Runners::Impatient,
+    };
+    race::decide(problem, table, meter, runners)
+}
