@@ -14,7 +14,7 @@ use super::likely;
 use super::trace::{Edge, Trace};
 use super::transactions::{NONE, Transactions};
 use crate::budget::Meter;
-use crate::order::{Closure, Digraph, Edges, Rows};
+use crate::order::{Closure, Digraph, Rows};
 use crate::verdict::CauseKind;
 use std::ops::Range;
 
@@ -189,10 +189,8 @@ impl<'a, 'b> Arrangement<'a, 'b> {
 
     /// All edges.
     fn graph(&self) -> Digraph {
-        let mut edges = Edges::default();
-        self.edges.iter().for_each(|edge| edges.push(edge.from, edge.to, 1));
-        self.guessed.iter().for_each(|&(from, to)| edges.push(from, to, 1));
-        Digraph::new(self.times.len(), &edges)
+        let edges = self.edges.iter().map(|edge| (edge.from, edge.to));
+        Digraph::of_pairs(self.times.len(), edges.chain(self.guessed.iter().copied()))
     }
 
     /// Adds everything that follows without a guess, one round at a time.

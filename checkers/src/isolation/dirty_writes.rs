@@ -6,7 +6,7 @@
 use super::findings::{Cycle, Link, Relation};
 use super::levels::{Anomaly, LevelScope};
 use super::transactions::{NONE, Transactions};
-use crate::order::{Digraph, Edges};
+use crate::order::Digraph;
 
 impl Transactions<'_> {
     pub(super) fn dirty_writes(&self) -> Option<Cycle> {
@@ -28,9 +28,7 @@ impl Transactions<'_> {
             })
         };
         let links: Vec<Link> = updates.chain(self.overwritten.iter().copied()).filter_map(link).collect();
-        let mut edges = Edges::with_capacity(links.len());
-        links.iter().for_each(|link| edges.push(link.from, link.to, 1));
-        let graph = Digraph::new(self.len(), &edges);
+        let graph = Digraph::of_pairs(self.len(), links.iter().map(|link| (link.from, link.to)));
         let mut component =
             graph.components(&(0..self.len() as u32).collect::<Vec<_>>(), 1).into_iter().min_by_key(Vec::len)?;
         component.sort_unstable();

@@ -16,8 +16,7 @@ const PATIENCE: u32 = 256;
 /// with a point.
 pub(super) fn places(graph: &Digraph, blocks: &[Block], starts: &Rows<u32>, times: &[i64]) -> Vec<u32> {
     let points = 0..graph.len() as u32;
-    let mut missing = vec![0u32; graph.len()];
-    points.clone().for_each(|point| graph.next(point, 1).for_each(|(next, _)| missing[next as usize] += 1));
+    let mut missing = graph.in_degrees(1);
     let entry = |point: u32| Reverse((times[point as usize], point));
     let mut ready: BinaryHeap<_> = points.filter(|&point| missing[point as usize] == 0).map(entry).collect();
     // The points that wait, and since which place.

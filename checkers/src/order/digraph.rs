@@ -1,5 +1,7 @@
 //! A compact, immutable directed graph whose edges have up to eight kinds.
 
+use super::Rows;
+
 /// The edges of a [`Digraph`] to be built.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Edges(Vec<(u32, u32, u8)>);
@@ -23,42 +25,37 @@ impl Edges {
     }
 }
 
+/// An edge in the adjacency list of its tail. Packed, because graphs of transactions have millions.
+#[derive(Clone, Copy, Debug)]
+#[repr(C, packed)]
+struct Outgoing {
+    to: u32,
+    kinds: u8,
+}
+
 /// A graph whose nodes are numbered from 0. Two nodes may have several edges.
 #[derive(Clone, Debug)]
-pub(crate) struct Digraph {
-    starts: Vec<u32>,
-    heads: Vec<u32>,
-    kinds: Vec<u8>,
-}
+pub(crate) struct Digraph(Rows<Outgoing>);
 
 impl Digraph {
     /// Builds a graph with this number of nodes.
     pub(crate) fn new(nodes: usize, edges: &Edges) -> Self {
-        let mut starts = vec![0u32; nodes + 2];
-        for &(from, _, _) in &edges.0 {
-            starts[from as usize + 2] += 1;
-        }
-        for node in 2..starts.len() {
-            starts[node] += starts[node - 1];
-        }
-        let (mut heads, mut kinds) = (vec![0; edges.0.len()], vec![0; edges.0.len()]);
-        for &(from, to, kind) in &edges.0 {
-            let place = &mut starts[from as usize + 1];
-            (heads[*place as usize], kinds[*place as usize]) = (to, kind);
-            *place += 1;
-        }
-        starts.pop();
-        Self { starts, heads, kinds }
+        Self(Rows::grouped(nodes, &edges.0, |&(from, to, kinds)| (from, Outgoing { to, kinds })))
+    }
+
+    /// Builds a graph whose edges all have the kind 1.
+    pub(crate) fn of_pairs(nodes: usize, pairs: impl Iterator<Item = (u32, u32)>) -> Self {
+        Self::new(nodes, &Edges(pairs.map(|(from, to)| (from, to, 1)).collect()))
     }
 
     /// The number of nodes.
     pub(crate) fn len(&self) -> usize {
-        self.starts.len() - 1
+        self.0.len()
     }
 
     /// The number of edges.
     pub(crate) fn edges(&self) -> usize {
-        self.heads.len()
+        self.0.items().len()
     }
 
     /// A graph with at least the same nodes, the edges of some kinds, and additional edges.
@@ -93,20 +90,33 @@ impl Digraph {
         Some(path)
     }
 
+    /// By node: whether a path leads to it from `from`, which includes the empty path.
+    pub(crate) fn reachable(&self, from: u32) -> Vec<bool> {
+        let (mut reached, mut todo) = (vec![false; self.len()], vec![from]);
+        reached[from as usize] = true;
+        while let Some(node) = todo.pop() {
+            let heads = self.0.get(node).iter().map(|edge| edge.to);
+            todo.extend(heads.filter(|&to| !std::mem::replace(&mut reached[to as usize], true)));
+        }
+        reached
+    }
+
     /// The outgoing edges of a node that have some of these kinds.
     #[inline]
     pub(crate) fn next(&self, node: u32, kinds: u8) -> impl Iterator<Item = (u32, u8)> {
-        let range = self.starts[node as usize] as usize..self.starts[node as usize + 1] as usize;
-        let all = self.heads[range.clone()].iter().zip(&self.kinds[range]);
-        all.map(move |(&to, &own)| (to, own & kinds)).filter(|edge| edge.1 != 0)
+        self.0.get(node).iter().map(move |edge| (edge.to, edge.kinds & kinds)).filter(|edge| edge.1 != 0)
+    }
+
+    /// By node: the number of incoming edges of these kinds.
+    pub(crate) fn in_degrees(&self, kinds: u8) -> Vec<u32> {
+        let mut degrees = vec![0; self.len()];
+        self.0.items().iter().for_each(|edge| degrees[edge.to as usize] += u32::from(edge.kinds & kinds != 0));
+        degrees
     }
 
     /// A topological order by the edges of these kinds. Nodes on cycles, and those after them, are missing.
     pub(crate) fn topological(&self, kinds: u8) -> Vec<u32> {
-        let mut before = vec![0u32; self.len()];
-        for (&to, &own) in self.heads.iter().zip(&self.kinds) {
-            before[to as usize] += u32::from(own & kinds != 0);
-        }
+        let mut before = self.in_degrees(kinds);
         let mut order = Vec::with_capacity(self.len());
         order.extend((0..self.len() as u32).filter(|&node| before[node as usize] == 0));
         let mut done = 0;
@@ -136,19 +146,17 @@ impl Digraph {
             if low[root as usize] != NEW {
                 continue;
             }
-            path.push((root, count, self.starts[root as usize]));
+            path.push((root, count, self.0.get(root).iter()));
             (low[root as usize], count) = (count, count + 1);
             stack.push(root);
-            while let Some((node, index, place)) = path.last_mut() {
+            while let Some((node, index, edges)) = path.last_mut() {
                 let (node, index) = (*node, *index);
-                if *place < self.starts[node as usize + 1] {
-                    let (to, own) = (self.heads[*place as usize], self.kinds[*place as usize]);
-                    *place += 1;
+                if let Some(&Outgoing { to, kinds: own }) = edges.next() {
                     if own & kinds == 0 || low[to as usize] == OUTSIDE {
                         continue;
                     }
                     if low[to as usize] == NEW {
-                        path.push((to, count, self.starts[to as usize]));
+                        path.push((to, count, self.0.get(to).iter()));
                         (low[to as usize], count) = (count, count + 1);
                         stack.push(to);
                     } else {

@@ -40,25 +40,31 @@ impl<T: Copy> Rows<T> {
 
     /// Builds this number of lists from pairs of a list's index and an item; items keep their order.
     pub(crate) fn of_pairs(count: usize, pairs: &[(u32, T)]) -> Self {
+        Self::grouped(count, pairs, |&pair| pair)
+    }
+
+    /// The same from anything that `pair` turns into an index and an item (a counting sort).
+    pub(crate) fn grouped<S>(count: usize, sources: &[S], pair: impl Fn(&S) -> (u32, T)) -> Self {
         let mut starts = vec![0u32; count + 2];
-        for (row, _) in pairs {
-            starts[*row as usize + 2] += 1;
+        for (row, _) in sources.iter().map(&pair) {
+            starts[row as usize + 2] += 1;
         }
         for row in 2..starts.len() {
             starts[row] += starts[row - 1];
         }
-        let Some(&(_, any)) = pairs.first() else {
-            starts.pop();
-            return Self { starts, items: Vec::new() };
-        };
-        let mut items = vec![any; pairs.len()];
-        for &(row, item) in pairs {
+        let mut items = sources.first().map_or_else(Vec::new, |any| vec![pair(any).1; sources.len()]);
+        for (row, item) in sources.iter().map(&pair) {
             let place = &mut starts[row as usize + 1];
             items[*place as usize] = item;
             *place += 1;
         }
         starts.pop();
         Self { starts, items }
+    }
+
+    /// The items of all lists.
+    pub(crate) fn items(&self) -> &[T] {
+        &self.items
     }
 
     /// The list at an index.

@@ -11,7 +11,7 @@
 
 use super::sessions::{Sessions, Touch};
 use crate::budget::Meter;
-use crate::order::{Digraph, Edges, Rows};
+use crate::order::{Digraph, Rows};
 use crate::verdict::CauseKind;
 use std::collections::BTreeMap;
 
@@ -199,9 +199,7 @@ impl Precedence {
         steps.extend(seen.map(|read| Step { limit: 0, from: read.source, to: read.node, why: Why::Reads }));
         let mut round = 0;
         loop {
-            let mut edges = Edges::default();
-            steps.iter().for_each(|step| edges.push(step.from, step.to, 1));
-            let graph = Digraph::new(self.nodes.len(), &edges);
+            let graph = Digraph::of_pairs(self.nodes.len(), steps.iter().map(|step| (step.from, step.to)));
             let order = graph.topological(1);
             meter.step((self.nodes.len() + steps.len()) as u64)?;
             if order.len() < self.nodes.len() {
@@ -348,9 +346,7 @@ impl Proof {
     /// Adds a shortest path of the steps before a limit.
     fn path(&mut self, from: u32, to: u32, limit: u32, found: &mut Vec<Step>) {
         let graph = self.graphs.entry(limit).or_insert_with(|| {
-            let mut edges = Edges::default();
-            self.steps[..limit as usize].iter().for_each(|step| edges.push(step.from, step.to, 1));
-            Digraph::new(self.nodes, &edges)
+            Digraph::of_pairs(self.nodes, self.steps[..limit as usize].iter().map(|step| (step.from, step.to)))
         });
         if let Some(path) = graph.path(from, to, 1) {
             self.add(&path, limit, found);

@@ -8,7 +8,7 @@
 use super::clocks::{explained, is_violated};
 use super::{Prepared, Query, QueryError, prepare};
 use crate::history::{History, OPEN};
-use crate::order::{Digraph, Edges};
+use crate::order::Digraph;
 use crate::properties::{self, TimeUse};
 use crate::verdict::{Cause, CauseKind, Counterexample, Outcome, Verdict};
 
@@ -54,12 +54,14 @@ impl HappensBefore {
         Outcome { verdict, violated: Vec::new(), ..outcome }
     }
 
-    fn graph(&self, more: &[(u32, u32)]) -> Digraph {
-        let mut edges = Edges::with_capacity(self.edges.len() + self.ends.len() + more.len());
+    /// The edges, and one from the call of each operation to its return.
+    fn pairs(&self) -> impl Iterator<Item = (u32, u32)> {
         let within = self.ends.iter().filter_map(|&(call, ret)| Some((call, ret?))).filter(|(call, ret)| call != ret);
-        let all = self.edges.iter().copied().chain(within).chain(more.iter().copied());
-        all.for_each(|(from, to)| edges.push(from, to, 1));
-        Digraph::new(self.nodes, &edges)
+        self.edges.iter().copied().chain(within)
+    }
+
+    fn graph(&self, more: &[(u32, u32)]) -> Digraph {
+        Digraph::of_pairs(self.nodes, self.pairs().chain(more.iter().copied()))
     }
 
     /// The shortest intervals that contain the order and these additional edges; `None` if they contradict each other.
@@ -93,20 +95,6 @@ impl HappensBefore {
         Some(self.ends.iter().map(interval).collect())
     }
 
-    /// The events that an event leads to, or with `back`, those that lead to it; including itself.
-    fn reach(graph: &Digraph, from: u32) -> Vec<bool> {
-        let (mut reached, mut todo) = (vec![false; graph.len()], vec![from]);
-        reached[from as usize] = true;
-        while let Some(node) = todo.pop() {
-            for (next, _) in graph.next(node, 1) {
-                if !std::mem::replace(&mut reached[next as usize], true) {
-                    todo.push(next);
-                }
-            }
-        }
-        reached
-    }
-
     /// Intervals whose orders are all causal. They keep the orders between some operations, which `intervals` has too, and
     /// many of those between these and the others.
     fn certain(&self, kept: &[u32], intervals: &[(i64, i64)]) -> Vec<(i64, i64)> {
@@ -117,9 +105,10 @@ impl HappensBefore {
         });
         let mut events: Vec<(i64, bool, u32)> = ends.flatten().collect();
         events.sort_unstable();
-        let (forward, backward) = (self.graph(&[]), self.reversed());
-        let after: Vec<Vec<bool>> = events.iter().map(|event| Self::reach(&forward, event.2)).collect();
-        let before: Vec<Vec<bool>> = events.iter().map(|event| Self::reach(&backward, event.2)).collect();
+        let (forward, backward) =
+            (self.graph(&[]), Digraph::of_pairs(self.nodes, self.pairs().map(|(from, to)| (to, from))));
+        let after: Vec<Vec<bool>> = events.iter().map(|event| forward.reachable(event.2)).collect();
+        let before: Vec<Vec<bool>> = events.iter().map(|event| backward.reachable(event.2)).collect();
         let count = events.len() as i64;
         let interval = |(op, &(call, ret)): (u32, &(u32, Option<u32>))| {
             if kept.contains(&op) {
@@ -135,14 +124,6 @@ impl HappensBefore {
         (0..).zip(&self.ends).map(interval).collect()
     }
 
-    fn reversed(&self) -> Digraph {
-        let edges = self.edges.iter().map(|&(from, to)| (to, from)).collect();
-        let ends = Vec::new();
-        let within = self.ends.iter().filter_map(|&(call, ret)| Some((ret?, call))).filter(|(ret, call)| call != ret);
-        let within: Vec<(u32, u32)> = within.collect();
-        Self { edges, ends, ..self.clone() }.graph(&within)
-    }
-
     /// Pairs of a counterexample that are ordered in these intervals, but not causally: the event of the second one's call
     /// and that of the first one's return, for the smallest gaps first.
     fn doubtful(&self, example: &Counterexample, intervals: &[(i64, i64)]) -> Vec<(u32, u32)> {
@@ -150,7 +131,7 @@ impl HappensBefore {
         let mut found = Vec::new();
         for &first in &example.operations {
             let (Some(ret), (_, end)) = (self.ends[first as usize].1, intervals[first as usize]) else { continue };
-            let reached = Self::reach(&graph, ret);
+            let reached = graph.reachable(ret);
             for &second in example.operations.iter().filter(|&&second| second != first) {
                 let (call, (start, _)) = (self.ends[second as usize].0, intervals[second as usize]);
                 if end < start && !reached[call as usize] {
