@@ -51,14 +51,52 @@ impl Op {
         matches!(self, Self::Read(_) | Self::Cas(_, _, Some(false)))
     }
 
-    pub(super) fn accesses(&self) -> Vec<Access> {
-        match self {
+    pub(super) fn accesses(&self) -> Option<Vec<Access>> {
+        Some(match self {
             Self::Read(seen) => saw(seen.as_ref()),
             Self::Write(value) => left(value),
             Self::Cas(old, new, done) => swapped(old, new, *done),
-        }
+        })
     }
 }
+
+/// The methods of a [`Model`] whose state is one value that starts as `self.initial`, and whose `Op` has the rule.
+macro_rules! one_value_methods {
+    () => {
+        fn initial(&self) -> Value {
+            self.initial.clone()
+        }
+
+        fn step(&self, state: &Value, op: &Op, next: &mut Vec<Value>) {
+            next.extend(op.step(state));
+        }
+
+        fn after(&self, op: &Op) -> Option<Vec<Value>> {
+            op.after()
+        }
+
+        fn is_pure(&self, op: &Op) -> bool {
+            op.is_pure()
+        }
+
+        fn accesses(&self, op: &Op) -> Option<Vec<Access>> {
+            op.accesses()
+        }
+
+        fn unwritten(&self) -> Value {
+            self.initial.clone()
+        }
+
+        fn noun(&self) -> &'static str {
+            "value"
+        }
+
+        fn describe(&self, state: &Value) -> String {
+            state.to_string()
+        }
+    };
+}
+pub(super) use one_value_methods;
 
 pub(super) const INITIAL: OptionDoc =
     OptionDoc { name: "initial", summary: "the value before all operations", default: "null", guess: Some(first_read) };
@@ -107,35 +145,5 @@ impl Model for CasRegister {
         }
     }
 
-    fn initial(&self) -> Value {
-        self.initial.clone()
-    }
-
-    fn step(&self, state: &Value, op: &Op, next: &mut Vec<Value>) {
-        next.extend(op.step(state));
-    }
-
-    fn after(&self, op: &Op) -> Option<Vec<Value>> {
-        op.after()
-    }
-
-    fn is_pure(&self, op: &Op) -> bool {
-        op.is_pure()
-    }
-
-    fn accesses(&self, op: &Op) -> Option<Vec<Access>> {
-        Some(op.accesses())
-    }
-
-    fn unwritten(&self) -> Value {
-        self.initial.clone()
-    }
-
-    fn noun(&self) -> &'static str {
-        "value"
-    }
-
-    fn describe(&self, state: &Value) -> String {
-        state.to_string()
-    }
+    one_value_methods!();
 }

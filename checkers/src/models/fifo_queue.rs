@@ -55,24 +55,34 @@ impl Op {
     pub(super) fn is_pure(&self) -> bool {
         matches!(self, Self::Take(Some(Value::Nil)))
     }
-
-    pub(super) fn moved(&self) -> Option<(Value, bool)> {
-        match self {
-            Self::Put(value) => Some((value.clone(), true)),
-            Self::Take(taken) => taken.clone().filter(|taken| !taken.is_nil()).map(|taken| (taken, false)),
-            Self::Drain(_) => None,
-        }
-    }
-
-    pub(super) fn accesses(&self) -> Option<Vec<Access>> {
-        match self {
-            Self::Put(value) => Some(member(value, None, true)),
-            Self::Take(Some(value)) if !value.is_nil() => Some(member(value, Some(true), false)),
-            // It is unknown which values were missing, or which one it removed.
-            Self::Take(_) | Self::Drain(_) => None,
-        }
-    }
 }
+
+/// The methods of a [`Model`] with this [`Op`] that track values, whatever the order in which they are removed.
+macro_rules! collection_methods {
+    () => {
+        fn moved(&self, op: &Op) -> Option<(Value, bool)> {
+            match op {
+                Op::Put(value) => Some((value.clone(), true)),
+                Op::Take(taken) => taken.clone().filter(|taken| !taken.is_nil()).map(|taken| (taken, false)),
+                Op::Drain(_) => None,
+            }
+        }
+
+        fn accesses(&self, op: &Op) -> Option<Vec<Access>> {
+            match op {
+                Op::Put(value) => Some(member(value, None, true)),
+                Op::Take(Some(value)) if !value.is_nil() => Some(member(value, Some(true), false)),
+                // It is unknown which values were missing, or which one it removed.
+                Op::Take(_) | Op::Drain(_) => None,
+            }
+        }
+
+        fn unwritten(&self) -> Value {
+            Value::Bool(false)
+        }
+    };
+}
+pub(super) use collection_methods;
 
 pub(super) const FUNCTIONS: &[FunctionDoc] = &[
     FunctionDoc { name: "enqueue", shape: "value" },
@@ -126,13 +136,7 @@ impl Model for FifoQueue {
         op.is_pure()
     }
 
-    fn accesses(&self, op: &Op) -> Option<Vec<Access>> {
-        op.accesses()
-    }
-
-    fn unwritten(&self) -> Value {
-        Value::Bool(false)
-    }
+    collection_methods!();
 
     fn noun(&self) -> &'static str {
         "queue"
@@ -146,10 +150,6 @@ impl Model for FifoQueue {
         let was = if taken.is_nil() { "was in the queue" } else { "was in the queue before it" };
         let before = queue[..place.unwrap_or(queue.len())].iter().map(|value| (value.clone(), was.to_owned()));
         missing.into_iter().chain(before).collect()
-    }
-
-    fn moved(&self, op: &Op) -> Option<(Value, bool)> {
-        op.moved()
     }
 
     fn describe(&self, queue: &Vec<Value>) -> String {

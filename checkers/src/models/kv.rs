@@ -4,7 +4,7 @@
 //! appends text to it (to "" if the key is absent); `delete` removes the key; `cas [old, new]` works as in a
 //! cas-register. Unknown outcome: a change happened or not. Pure: `get`, and a `cas` that returned false.
 
-use super::cas_register::Op as Plain;
+use super::cas_register::{Op as Plain, one_value_methods};
 use super::results::{RESULTS, with_results};
 use super::start::first_read;
 use super::values::{bad_input, cas, saw, unknown_function};
@@ -29,6 +29,30 @@ pub enum Op {
 }
 
 impl Op {
+    fn step(&self, state: &Value) -> Option<Value> {
+        match self {
+            Self::Plain(op) => op.step(state),
+            Self::Append(tail) => Some(appended(state, tail)),
+        }
+    }
+
+    /// `None` for an append: the new value depends on the old one, which is unknown.
+    fn plain(&self) -> Option<&Plain> {
+        if let Self::Plain(op) = self { Some(op) } else { None }
+    }
+
+    fn after(&self) -> Option<Vec<Value>> {
+        self.plain()?.after()
+    }
+
+    fn is_pure(&self) -> bool {
+        self.plain().is_some_and(Plain::is_pure)
+    }
+
+    fn accesses(&self) -> Option<Vec<Access>> {
+        self.plain()?.accesses()
+    }
+
     /// The text that it puts or appends; `Some(None)` if it only reads, and `None` if it changes the value otherwise.
     fn text(&self) -> Option<Option<&str>> {
         match self {
@@ -93,53 +117,13 @@ impl Model for Kv {
         }
     }
 
-    fn initial(&self) -> Value {
-        self.initial.clone()
-    }
-
-    fn step(&self, state: &Value, op: &Op, next: &mut Vec<Value>) {
-        next.extend(match op {
-            Op::Plain(op) => op.step(state),
-            Op::Append(tail) => Some(appended(state, tail)),
-        });
-    }
-
-    fn after(&self, op: &Op) -> Option<Vec<Value>> {
-        match op {
-            Op::Plain(op) => op.after(),
-            Op::Append(_) => None,
-        }
-    }
-
-    fn is_pure(&self, op: &Op) -> bool {
-        matches!(op, Op::Plain(op) if op.is_pure())
-    }
-
-    fn accesses(&self, op: &Op) -> Option<Vec<Access>> {
-        match op {
-            Op::Plain(op) => Some(op.accesses()),
-            // The new value depends on the old one, which is unknown.
-            Op::Append(_) => None,
-        }
-    }
+    one_value_methods!();
 
     fn all_accesses(&self, ops: &[Op]) -> Vec<Option<Vec<Access>>> {
         match appended_accesses(ops, &self.initial) {
             Some(found) => found.into_iter().map(Some).collect(),
             None => ops.iter().map(|op| self.accesses(op)).collect(),
         }
-    }
-
-    fn unwritten(&self) -> Value {
-        self.initial.clone()
-    }
-
-    fn noun(&self) -> &'static str {
-        "value"
-    }
-
-    fn describe(&self, state: &Value) -> String {
-        state.to_string()
     }
 }
 

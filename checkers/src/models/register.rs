@@ -2,7 +2,7 @@
 //!
 //! Rule: `read` returns the value of the last `write`. Unknown outcome: a `write` happened or not. Pure: `read`.
 
-use super::cas_register::{INITIAL, Op, READ, WRITE};
+use super::cas_register::{INITIAL, Op, READ, WRITE, one_value_methods};
 use super::results::{RESULTS, with_results};
 use super::values::unknown_function;
 use super::{Access, Call, CasRegister, Example, Model, ModelEntry, Unsupported};
@@ -54,35 +54,5 @@ impl Model for Register {
         }
     }
 
-    fn initial(&self) -> Value {
-        self.initial.clone()
-    }
-
-    fn step(&self, state: &Value, op: &Op, next: &mut Vec<Value>) {
-        next.extend(op.step(state));
-    }
-
-    fn after(&self, op: &Op) -> Option<Vec<Value>> {
-        op.after()
-    }
-
-    fn is_pure(&self, op: &Op) -> bool {
-        op.is_pure()
-    }
-
-    fn accesses(&self, op: &Op) -> Option<Vec<Access>> {
-        Some(op.accesses())
-    }
-
-    fn unwritten(&self) -> Value {
-        self.initial.clone()
-    }
-
-    fn noun(&self) -> &'static str {
-        "value"
-    }
-
-    fn describe(&self, state: &Value) -> String {
-        state.to_string()
-    }
+    one_value_methods!();
 }

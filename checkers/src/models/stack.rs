@@ -4,7 +4,8 @@
 //! Unknown outcome: a `push` happened or not; a `pop` removed an unknown value, found the stack empty, or did not
 //! happen. Pure: a `pop` that returned null.
 
-use super::fifo_queue::Op;
+use super::fifo_queue::{Op, collection_methods};
+use super::values::member;
 use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, Unsupported, erase};
 use crate::history::Value;
 
@@ -61,13 +62,7 @@ impl Model for Stack {
         op.is_pure()
     }
 
-    fn accesses(&self, op: &Op) -> Option<Vec<Access>> {
-        op.accesses()
-    }
-
-    fn unwritten(&self) -> Value {
-        Value::Bool(false)
-    }
+    collection_methods!();
 
     fn any_state(&self) -> Option<Vec<Value>> {
         Some(vec![UNKNOWN])
@@ -95,10 +90,6 @@ impl Model for Stack {
             (None, [UNKNOWN, .., top]) => vec![said(top, "was on top of the stack")],
             (None, _) => vec![said(taken, "was not on the stack")],
         }
-    }
-
-    fn moved(&self, op: &Op) -> Option<(Value, bool)> {
-        op.moved()
     }
 
     fn describe(&self, stack: &Vec<Value>) -> String {

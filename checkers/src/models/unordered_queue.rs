@@ -4,7 +4,8 @@
 //! removes all values. Unknown outcome: an `enqueue` happened or not; a `dequeue` removed any one value or none, and a
 //! `drain` any of them. No operation is pure: even an empty result shows which values such a drain removed.
 
-use super::fifo_queue::{FUNCTIONS, Op};
+use super::fifo_queue::{FUNCTIONS, Op, collection_methods};
+use super::values::member;
 use super::{Access, Call, Example, Model, ModelEntry, Unsupported, erase};
 use crate::history::Value;
 
@@ -72,20 +73,10 @@ impl Model for UnorderedQueue {
         }
     }
 
-    fn accesses(&self, op: &Op) -> Option<Vec<Access>> {
-        op.accesses()
-    }
-
-    fn unwritten(&self) -> Value {
-        Value::Bool(false)
-    }
+    collection_methods!();
 
     fn noun(&self) -> &'static str {
         "queue"
-    }
-
-    fn moved(&self, op: &Op) -> Option<(Value, bool)> {
-        op.moved()
     }
 
     fn describe(&self, bag: &Bag) -> String {

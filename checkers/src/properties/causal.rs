@@ -11,9 +11,8 @@ use super::choices;
 use super::precedence::{Demand, Precedence, START, Step, Why};
 use super::sessions::{Coverage, Sessions};
 use super::{Decide, PropertyEntry, Subject, TimeUse};
-use crate::budget::{Budget, Shrink};
+use crate::budget::Budget;
 use crate::explain::words;
-use crate::isolation::shrink;
 use crate::verdict::{Because, Counterexample, Verdict};
 
 const ENGINE: &str = "precedence";
@@ -101,14 +100,9 @@ pub(super) fn explain(
     ops.iter_mut().for_each(|node| *node = precedence.op(*node));
     ops.sort_unstable();
     ops.dedup();
-    let steps = if subject.shrink == Shrink::Full { budget.steps } else { Some(SHRINK_STEPS) };
-    let budget = Budget { steps, ..budget.clone() };
-    let mut meter = budget.meter();
-    let minimal = subject.shrink != Shrink::Off
-        && shrink(&mut ops, |ops| {
-            let part = Precedence::new(&sessions.only(ops), atomic);
-            part.contradiction(demand, &mut meter).ok().map(|found| found.is_some())
-        });
+    let minimal = subject.minimize(&mut ops, budget, SHRINK_STEPS, |ops, meter| {
+        Ok(Precedence::new(&sessions.only(ops), atomic).contradiction(demand, meter)?.is_some())
+    });
     let part = Precedence::new(&sessions.only(&ops), atomic);
     let found = part.contradiction(demand, &mut Budget::default().meter()).ok().flatten();
     let (part, proof) = found.as_ref().map_or((precedence, proof), |found| (&part, &found[..]));

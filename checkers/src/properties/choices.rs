@@ -5,8 +5,7 @@
 
 use super::Subject;
 use super::sessions::{Sessions, Unclear, Version};
-use crate::budget::{Budget, Meter, Shrink};
-use crate::isolation::shrink;
+use crate::budget::{Budget, Meter};
 use crate::verdict::{Because, CauseKind, Counterexample, Verdict, Witness};
 
 /// Whether a history in which every read has its write violates a property.
@@ -102,11 +101,9 @@ fn smallest(
     let mut ops: Vec<u32> = sessions.touches.iter().chain(reads).map(|touch| touch.op).collect();
     ops.sort_unstable();
     ops.dedup();
-    let steps = if subject.shrink == Shrink::Full { budget.steps } else { Some(SHRINK_STEPS) };
-    let budget = Budget { steps, ..budget.clone() };
-    let mut meter = budget.meter();
-    let minimal = subject.shrink != Shrink::Off
-        && shrink(&mut ops, |ops| fits(subject, &sessions.only(ops), contradicts, &mut meter).ok().map(|fits| !fits));
+    let minimal = subject.minimize(&mut ops, budget, SHRINK_STEPS, |ops, meter| {
+        Ok(!fits(subject, &sessions.only(ops), contradicts, meter)?)
+    });
     let shown = |unclear: &&Unclear| ops.binary_search(&unclear.read.op).is_ok();
     let failed = sessions.unclear.iter().rfind(shown).unwrap_or(&sessions.unclear[0]).read;
     let text = format!("no valid order exists for these {} operations, whichever write each read returned", ops.len());

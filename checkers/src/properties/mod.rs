@@ -21,11 +21,11 @@ pub(crate) mod strongest;
 
 pub use strongest::{Standing, implies, overall};
 
-use crate::budget::{Budget, Shrink};
+use crate::budget::{Budget, Meter, Shrink};
 use crate::history::{History, Value};
-use crate::isolation::Level;
+use crate::isolation::{Level, shrink};
 use crate::models::AnyModel;
-use crate::verdict::Verdict;
+use crate::verdict::{CauseKind, Verdict};
 use std::sync::LazyLock;
 
 /// A registered property.
@@ -85,6 +85,23 @@ pub(crate) struct Subject<'a> {
     /// Ordered by key. If keys are not independent objects, a single object with the key null has all operations.
     pub(crate) objects: &'a [Object],
     pub(crate) shrink: Shrink,
+}
+
+impl Subject<'_> {
+    /// Removes operations while the rest still `fails`, for up to `steps` unless a minimal result is asked for. Returns
+    /// whether the result is minimal.
+    fn minimize(
+        &self,
+        ops: &mut Vec<u32>,
+        budget: &Budget,
+        steps: u64,
+        mut fails: impl FnMut(&[u32], &mut Meter<'_>) -> Result<bool, CauseKind>,
+    ) -> bool {
+        let budget =
+            Budget { steps: if self.shrink == Shrink::Full { budget.steps } else { Some(steps) }, ..budget.clone() };
+        let mut meter = budget.meter();
+        self.shrink != Shrink::Off && shrink(ops, |ops| fails(ops, &mut meter).ok())
+    }
 }
 
 /// The registry of all properties.

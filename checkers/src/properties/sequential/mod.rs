@@ -15,7 +15,6 @@ use super::sessions::{Coverage, Sessions, follows_from_objects, in_order};
 use super::{Decide, Object, PropertyEntry, Subject, TimeUse, linearizability, strongest};
 use crate::budget::{Budget, Shrink};
 use crate::history::{Status, Value};
-use crate::isolation::shrink;
 use crate::models::Access;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
 use rayon::prelude::*;
@@ -147,14 +146,10 @@ fn smallest(subject: &Subject<'_>, problem: &Problem<'_>, budget: &Budget) -> Co
     let history = subject.history;
     let mut ops: Vec<u32> = problem.returned().collect();
     ops.sort_unstable();
-    let steps = if subject.shrink == Shrink::Full { budget.steps } else { Some(SHRINK_STEPS) };
-    let budget = Budget { steps, ..budget.clone() };
-    let mut meter = budget.meter();
-    let minimal = subject.shrink != Shrink::Off
-        && shrink(&mut ops, |ops| {
-            let wanted = |op: u32| ops.binary_search(&op).is_ok();
-            Search::new(problem, &wanted, false).run(&mut meter).ok().map(|order| order.is_none())
-        });
+    let minimal = subject.minimize(&mut ops, budget, SHRINK_STEPS, |ops, meter| {
+        let wanted = |op: u32| ops.binary_search(&op).is_ok();
+        Ok(Search::new(problem, &wanted, false).run(meter)?.is_none())
+    });
     let mut keys: Vec<_> = ops.iter().map(|&op| problem.object(op)).collect();
     keys.sort_unstable();
     let partition = keys.first().map(|&object| subject.objects[object as usize].0.clone()).unwrap_or_default();
