@@ -23,7 +23,8 @@
 //! ```
 //!
 //! Modules: [`history`] is the input, [`verdict`] the output, [`budget`] the limits; [`models`] and [`properties`] are
-//! registries with one file for each entry; [`explain`] formats the evidence as text.
+//! registries with one file for each entry; [`explain`] formats the evidence as text; [`online`] checks operations
+//! while they arrive.
 //!
 //! The crate does not read files or clocks and does not start threads (partitions run on rayon's thread
 //! pool). Results do not depend on the number of threads.
@@ -34,6 +35,7 @@ pub mod history;
 mod intern;
 pub mod isolation;
 pub mod models;
+pub mod online;
 mod order;
 pub mod properties;
 mod query;

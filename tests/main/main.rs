@@ -1,6 +1,7 @@
 //! The integration tests, in a single binary.
 
 mod ci;
+mod circles;
 mod cli;
 #[cfg(feature = "collect")]
 mod collect;

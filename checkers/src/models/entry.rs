@@ -47,6 +47,12 @@ impl ModelEntry {
         self.functions.iter().find(|function| function.name == name)
     }
 
+    /// Whether `false` is no result of a function, and so can mean that it was refused. A `delete` returns `false` if there
+    /// was nothing to delete.
+    pub(crate) fn can_refuse(&self, name: &str) -> bool {
+        name != "delete" && self.function(name).is_some_and(|function| !function.has_result())
+    }
+
     pub(crate) fn has_option(&self, name: &str) -> bool {
         self.options.iter().any(|option| option.name == name)
     }

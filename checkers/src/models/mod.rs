@@ -54,7 +54,7 @@ pub use multi_register::MultiRegister;
 pub use mutex::{Mutex, MutexKind};
 pub use priority_queue::PriorityQueue;
 pub use register::Register;
-pub(crate) use results::RESULTS;
+pub(crate) use results::{RESULTS, is_stated, may_refuse};
 pub use semaphore::Semaphore;
 pub use set::Set;
 pub use stack::Stack;

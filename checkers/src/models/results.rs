@@ -3,7 +3,7 @@
 //! Such a change is another operation of the same model, a compare-and-set or an `add-and-get`, so it is translated.
 
 use super::{Access, AnyModel, BadOption, Call, Model, OptionDoc, Options, Unsupported, erase};
-use crate::history::Value;
+use crate::history::{History, Value};
 
 pub(crate) const RESULTS: OptionDoc = OptionDoc {
     name: "results",
@@ -11,6 +11,16 @@ pub(crate) const RESULTS: OptionDoc = OptionDoc {
     default: "auto",
     guess: None,
 };
+
+/// Whether the options say what changes return.
+pub(crate) fn is_stated(options: &[(String, Value)]) -> bool {
+    Options(options).get(RESULTS.name).is_some_and(|given| given.as_str() != Some("auto"))
+}
+
+/// Whether a change that returned `false` was refused. Where booleans are written, `false` is a value like any other.
+pub(crate) fn may_refuse(options: &[(String, Value)], history: &History) -> bool {
+    !is_stated(options) && !history.operations().iter().any(|op| matches!(op.input, Value::Bool(_)))
+}
 
 #[derive(Clone, Copy, Debug)]
 enum Returned {

@@ -172,7 +172,7 @@ impl std::error::Error for QueryError {}
 pub struct Prepared<'a> {
     pub(crate) history: &'a History,
     pub(crate) query: &'a Query<'a>,
-    entry: &'static ModelEntry,
+    pub(crate) entry: &'static ModelEntry,
     /// The options of the query, and those that follow from the history.
     options: Vec<(String, Value)>,
     model: Box<dyn AnyModel>,

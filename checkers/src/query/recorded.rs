@@ -12,7 +12,7 @@ use crate::budget::Budget;
 use crate::explain::{brief, words};
 use crate::history::{History, Operation, Status, Value};
 use crate::intern::HASHER;
-use crate::models::{self, ModelEntry, Options};
+use crate::models::{self, ModelEntry, Options, is_stated};
 use crate::properties::{self, Object, invariants};
 use crate::verdict::{Cause, CauseKind, Outcome, Verdict};
 use foldhash::fast::FixedState;
@@ -54,19 +54,16 @@ impl Recorded {
         };
         let (mut recorded, mut answered, mut blank) = (Self::default(), Vec::new(), Vec::new());
         let mut writes_null = vec![false; docs.len()];
-        // Where booleans are written, `false` is a value like any other.
-        let may_refuse =
-            !is_stated(options) && !history.operations().iter().any(|op| matches!(op.input, Value::Bool(_)));
-        // The `add` of a set may have a result, and a `delete` returns `false` if there was nothing to delete.
-        let (add, delete) = (history.functions().find("add"), history.functions().find("delete"));
+        let may_refuse = models::may_refuse(options, history);
+        let refuses: Vec<bool> = history.functions().iter().map(|name| may_refuse && entry.can_refuse(name)).collect();
+        // The `add` of a set may have a result.
+        let add = history.functions().find("add");
         for (index, op) in (0..).zip(history.operations()).filter(|(_, op)| is_change(op) || Some(op.function) == add) {
             writes_null[op.function as usize] |= op.status == Status::Ok && op.input.is_nil();
             match (op.status, &op.output) {
                 (Status::Info, _) if op.input.is_nil() && takes_value(op) => blank.push(index),
                 _ if !is_change(op) => {}
-                (Status::Ok, Value::Bool(false)) if may_refuse && Some(op.function) != delete => {
-                    recorded.refused.push(index);
-                }
+                (Status::Ok, Value::Bool(false)) if refuses[op.function as usize] => recorded.refused.push(index),
                 (Status::Ok, output) if !is_acknowledgment(output) && *output != op.input => answered.push(index),
                 _ => {}
             }
@@ -132,10 +129,6 @@ impl Recorded {
         self.unchecked = unchecked;
         doubt
     }
-}
-
-fn is_stated(options: &[(String, Value)]) -> bool {
-    Options(options).get(RESULTS).is_some_and(|given| given.as_str() != Some("auto"))
 }
 
 /// Whether a result only says that the operation succeeded.

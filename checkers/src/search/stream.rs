@@ -37,7 +37,7 @@ pub enum Settled {
 /// ```
 /// use causet_checkers::history::Value;
 /// use causet_checkers::models::Register;
-/// use causet_checkers::properties::linearizability::{AnyStream, Settled, Stream};
+/// use causet_checkers::online::{AnyStream, Settled, Stream};
 ///
 /// let mut stream = Stream::new(Register::default());
 /// let write = stream.call(0, "write", Value::Int(1));

@@ -10,6 +10,7 @@ mod hard;
 mod isolation;
 mod limits;
 mod metamorphic;
+mod online;
 mod oracle;
 mod recorded;
 mod registers;

@@ -1,356 +1,159 @@
-//! Checks the operations that spans carry while they arrive, key by key.
-//!
-//! Spans arrive late and in any order, and a missing write must not look like a violation. In histories of reads and
-//! writes, a read is judged once the only write of its value has arrived, and never without one: `causet check` judges it
-//! in the store. Queues and stacks are judged after the time within which spans may be late. If a late span explains a
-//! violation after all, the result is corrected ([`Corrections`]).
-//!
-//! The state at the beginning is unknown. Of a queue or a stack, only those elements are judged that were added since: if a
-//! history is right, it is right without any of its elements, too. All other objects, such as counters and locks, are judged
-//! from an operation on that shows their state ([`Follower`]). Transactions are left to `causet check`.
-//!
-//! Old operations on a value are forgotten before an operation that determines the state and is concurrent with no other:
-//! what follows does not depend on what was before. Elements are forgotten after they were removed.
+//! Passes the operations that spans carry to a [`Monitor`], and turns what it finds into reports.
 
-use super::corrections::Corrections;
-use super::follow::Follower;
-use super::object::{Content, Object, path};
-use super::operation::{ADDING, LiveOperation, REMOVING, size};
 use crate::collect::counters::Counters;
-use crate::extract::{Extraction, Stream, extraction};
+use crate::extract::{Stream, extraction};
 use crate::formats::json_value;
-use crate::outcome::{Answer, InputError, Report};
-use crate::pipeline::{CheckOptions, Context};
+use crate::outcome::{Answer, CheckResult, Circumstances, InputAccount, InputError, Report, Unknown};
+use crate::pipeline::{CheckOptions, Context, Data, check};
 use crate::store::SpanStore;
-use causet_checkers::history::{History, HistoryBuilder, OPEN, Status, Value};
+use causet_checkers::history::{History, Value};
 use causet_checkers::models::{self, ModelEntry};
-use causet_checkers::{Query, prepare};
-use std::collections::{BTreeMap, BTreeSet};
+use causet_checkers::online::{Monitor, MonitorEvent, Reporter};
+use causet_checkers::verdict::Verdict;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// With more operations and no point at which the state is certain, checking an object starts over.
-const MOST: usize = 20_000;
-/// Bytes of the operations of all objects.
-const ALL: usize = 256 << 20;
 /// Different errors to report.
 const ERRORS: usize = 20;
 /// Steps of one search, about half a second.
 const STEPS: u64 = 3_000_000;
 
-/// The checks of all objects.
+/// One check of the operations in spans.
 pub(super) struct Consistency {
+    monitor: Monitor<Reports>,
     options: CheckOptions,
-    /// The model, if it is given.
-    model: Option<&'static ModelEntry>,
-    /// How late spans may be.
-    delay: Duration,
-    objects: BTreeMap<Value, Object>,
-    counters: Arc<Counters>,
-    /// When all operations began to be seen.
     began: Instant,
-    /// All operations that returned at this time or later are known.
-    known_from: Option<i64>,
+    stream: Stream,
+    counters: Arc<Counters>,
     /// The errors that were reported.
     errors: BTreeSet<String>,
-    corrections: Corrections,
-    /// Whether a value can be removed, so that finding none proves nothing yet.
-    has_deletions: bool,
-    stream: Stream,
-    /// The servers that acknowledged a write.
-    writable: BTreeSet<String>,
     /// Errors to report with the next results.
-    notices: Vec<Report>,
+    notices: Vec<MonitorEvent<Report>>,
 }
 
 impl Consistency {
-    pub(super) fn new(options: &CheckOptions, delay: Duration, counters: &Arc<Counters>, now: Instant) -> Self {
-        let options = CheckOptions { steps: options.steps.or(Some(STEPS)), ..options.clone() };
-        Self {
-            model: options.model.as_deref().and_then(models::find),
-            options,
-            delay,
-            objects: BTreeMap::new(),
-            counters: Arc::clone(counters),
-            began: now,
-            known_from: None,
-            errors: BTreeSet::new(),
-            corrections: Corrections::default(),
-            has_deletions: false,
-            stream: Stream::default(),
-            writable: BTreeSet::new(),
-            notices: Vec::new(),
-        }
+    pub(super) fn new(options: &CheckOptions, delay: Duration, counters: &Arc<Counters>, began: Instant) -> Self {
+        let reports = Reports(CheckOptions { steps: options.steps.or(Some(STEPS)), ..options.clone() });
+        let model = options.model.as_deref().and_then(models::find);
+        let monitor = Monitor::new(reports, model, &options.model_options, &options.properties, delay);
+        let (stream, errors, notices) = Default::default();
+        Self { monitor, options: options.clone(), began, stream, counters: Arc::clone(counters), errors, notices }
     }
 
     /// Adds the operations of some spans.
     pub(super) fn add(&mut self, spans: &SpanStore, now: Instant) {
+        let now = now - self.began;
         let extracted = extraction(spans, &self.options.rules, &json_value, Some(&mut self.stream));
         Counters::add(&self.counters.malformed_operations, extracted.unusable().len() as u64);
-        self.add_operations(&extracted.history(), spans, now);
-        self.add_doubts(&extracted, spans, now);
-    }
-
-    /// Forgets what a write that is not understood may have changed, and notes where keys are used.
-    fn add_doubts(&mut self, extracted: &Extraction, spans: &SpanStore, now: Instant) {
+        self.monitor.add(&extracted.history(), |span| spans.span(span as usize).id(), now);
         for doubt in extracted.doubts.iter().filter(|doubt| doubt.changes_state) {
             let start = i64::try_from(spans.span(doubt.span).start()).unwrap_or(0);
-            self.corrections.doubt((!doubt.reaches_any_key).then_some(&doubt.keys[..]), start);
             if doubt.reaches_any_key {
-                self.miss(now);
+                self.monitor.doubt(None, start, now);
             }
-            for key in &doubt.keys {
-                let object = self.objects.entry(key.clone()).or_default();
-                Counters::add(&self.counters.unchecked_operations, object.operations.len() as u64);
-                object.start_over(now);
-                object.latest = Some(now);
-            }
-            let notice =
-                self.fail(format!("the keys of a span are not checked until they are written again: {}", doubt.reason));
-            self.notices.extend(notice);
+            self.monitor.doubt(Some(&doubt.keys), start, now);
+            let notice = format!("the keys of a span are not checked until they are written again: {}", doubt.reason);
+            self.notices.push(MonitorEvent::Error(notice));
         }
-        for key in &extracted.expiring {
-            let object = self.objects.entry(key.clone()).or_default();
-            (object.may_expire, object.is_changed, object.latest) = (true, true, Some(now));
-        }
+        extracted.expiring.iter().for_each(|key| self.monitor.may_expire(key, now));
         for (key, origin) in &extracted.origins {
-            if origin.is_writable && !origin.server.is_empty() {
-                self.writable.insert(origin.server.clone());
-            }
-            self.objects.get_mut(key).into_iter().for_each(|object| object.homes.add(origin));
+            self.monitor.used_at(key, &origin.domain, &origin.server, origin.is_writable);
         }
     }
 
-    fn add_operations(&mut self, history: &History, spans: &SpanStore, now: Instant) {
-        if now < self.began {
-            let operations = history.len() + history.failed();
-            return Counters::add(&self.counters.unchecked_operations, operations as u64);
-        }
-        if self.known_from.is_none() && now >= self.began + 2 * self.delay {
-            // The latest, because some may be very late.
-            let returns = (0..history.len()).filter_map(|index| history.time_ns(index)).map(|(_, ret)| ret);
-            self.known_from = returns.filter(|ret| *ret < OPEN).max();
-        }
-        for index in 0..history.len() + history.failed() {
-            let operation = history.operation(index as u32);
-            let (call, ret) = history.time_ns(index).unwrap_or((operation.call, operation.ret));
-            let (process, function) = (history.process(index), history.function(index));
-            let texts = process.len() + function.len() + size(&operation.input) + size(&operation.output);
-            let key = &operation.key;
-            let operation = LiveOperation {
-                process: process.to_owned(),
-                function: function.to_owned(),
-                input: operation.input.clone(),
-                output: operation.output.clone(),
-                status: operation.status,
-                call,
-                ret,
-                span: history.position(index).map_or(0, |span| spans.span(span as usize).id()),
-                size: size_of::<LiveOperation>() + texts,
-                arrived: now,
-                is_judged: false,
-            };
-            // A consumer may have waited for its element since long ago.
-            let time = if [ADDING, REMOVING].concat().contains(&function) { ret } else { call };
-            let object = self.objects.entry(key.clone()).or_default();
-            let is_forgotten = object.start.is_some_and(|start| time < start);
-            // Until then, the operations of a violation are kept and judged again.
-            let is_final = object.reported.is_none_or(|reported| now - reported > 2 * self.delay);
-            if is_forgotten || is_final {
-                self.corrections.consider(key, &operation, self.delay);
-            }
-            if is_forgotten {
-                Counters::add(&self.counters.late_operations, 1);
-                // It may have changed the state that the kept part begins with.
-                if object.start.is_some_and(|start| ret >= start) {
-                    object.start_over(now);
-                }
-                continue;
-            }
-            (object.is_changed, object.latest) = (true, Some(now));
-            let is_late = object.follower.as_ref().is_some_and(|follower| follower.is_late(&operation));
-            Counters::add(&self.counters.late_operations, u64::from(is_late));
-            object.operations.push(operation);
-            self.has_deletions |= function == "delete";
-            Counters::add(&self.counters.operations, 1);
-        }
-    }
-
-    /// Some spans were omitted, because they arrived too fast. Others that belong to them may be late.
+    /// Some spans were omitted, because they arrived too fast.
     pub(super) fn miss(&mut self, now: Instant) {
-        let forgotten: usize = self.objects.values().map(|object| object.operations.len()).sum();
-        Counters::add(&self.counters.unchecked_operations, forgotten as u64);
-        self.objects.clear();
-        (self.began, self.known_from) = (now + self.delay, None);
+        self.monitor.miss(now - self.began);
     }
 
-    /// Checks what has changed, and returns violations, corrections and errors.
-    pub(super) fn judge(&mut self, now: Instant, context: &Context) -> Vec<Report> {
-        let mut objects = std::mem::take(&mut self.objects);
-        let mut reports = std::mem::take(&mut self.notices);
-        let judge = |(key, object): (&Value, &mut Object)| self.judge_object(key, object, now, context);
-        reports.extend(objects.iter_mut().filter_map(judge));
-        reports.splice(0..0, self.corrections.due());
-        self.objects = objects;
-        self.limit(now);
-        reports
-    }
-
-    fn judge_object(&mut self, key: &Value, object: &mut Object, now: Instant, context: &Context) -> Option<Report> {
-        if object.reported.is_some_and(|reported| now - reported > 2 * self.delay) {
-            // The violation stands. What comes after it is judged on its own.
-            object.start_over(now);
-        }
-        if !object.operations.is_empty() && object.homes.are_several(&self.writable) {
-            Counters::add(&self.counters.unchecked_operations, object.operations.len() as u64);
-            self.corrections.doubt(Some(std::slice::from_ref(key)), i64::MIN);
-            object.start_over(now);
-            return self.fail(unchecked("keys that several databases, servers or consumer groups have"));
-        }
-        if object.may_expire {
-            object.operations.retain(|operation| operation.found() != Some(&Value::Nil));
-        }
-        if object.is_changed {
-            object.remove_duplicates();
-        }
-        let content = object.content(self.model);
-        match content {
-            Content::Value => object.forget(now, self.delay),
-            Content::Elements => {
-                // Only values need an operation that determines them.
-                object.is_broken = false;
-                object.forget_elements(now, self.delay);
-            }
-            Content::Other => {
-                return self.follow(key, object, now).unwrap_or_else(|message| {
-                    Counters::add(&self.counters.unchecked_operations, object.operations.len() as u64);
-                    object.start_over(now);
-                    self.fail(message)
-                });
-            }
-        }
-        if object.operations.len() > MOST {
-            Counters::add(&self.counters.unchecked_operations, object.operations.len() as u64);
-            object.start_over(now);
-        }
-        if !object.is_changed || object.is_broken || context.stopped().is_some() {
-            return None;
-        }
-        let is_settled = |operation: &LiveOperation| now - operation.arrived >= self.delay;
-        let end = object.choose(content, is_settled, self.has_deletions);
-        if object.is_broken {
-            return None;
-        }
-        let certain = object.cleared.unwrap_or(self.began) + self.delay;
-        let unknown = if content == Content::Elements { object.unknown(certain, self.delay) } else { BTreeSet::new() };
-        let report = object.judge(key, end, &unknown, &self.options, context);
-        let is_violated = report.results.iter().any(|result| result.answer == Answer::Violated);
-        let is_news = is_violated != object.reported.is_some();
-        if is_violated || is_news {
-            self.corrections.keep(key, &report);
-        }
-        if let Some(error) = report.errors.first() {
-            return self.fail(error.message.clone());
-        }
-        if is_news {
-            object.reported = is_violated.then_some(now);
-        }
-        is_news.then_some(report)
-    }
-
-    /// Reports an error, if it is new: many objects can have the same.
-    fn fail(&mut self, message: String) -> Option<Report> {
-        let is_new = self.errors.len() < ERRORS && self.errors.insert(message.clone());
-        let error = InputError { path: "live".to_owned(), position: None, message };
-        is_new.then(|| Report { errors: vec![error], ..Report::new("collect") })
-    }
-
-    /// Checks an object of any model in order of time. Returns a violation, or an error that does not end the check.
-    fn follow(&mut self, key: &Value, object: &mut Object, now: Instant) -> Result<Option<Report>, String> {
-        object.is_changed = false;
-        if object.operations.iter().any(|operation| operation.function == "txn") {
-            return Err(unchecked("transactions"));
-        }
-        // An operation can take effect long before it returns, and then its span may be late.
-        let wait = 2 * self.delay;
-        let settled = object.operations.iter().filter(|one| now - one.arrived >= wait && one.has_returned());
-        let Some(end) = settled.map(|operation| operation.ret).max() else { return Ok(None) };
-        if object.start.take().is_some() {
-            // It was a value until now, of which a part was forgotten.
-            object.start_over(now);
-        }
-        if object.follower.is_none() {
-            let begin = match object.cleared {
-                None => self.known_from,
-                Some(cleared) => {
-                    let known =
-                        object.operations.iter().filter(|one| one.has_returned() && one.arrived >= cleared + wait);
-                    known.min_by_key(|operation| operation.arrived).map(|operation| operation.ret)
+    /// Checks what has changed, and returns violations, corrections and new errors.
+    pub(super) fn judge(&mut self, now: Instant) -> Vec<Report> {
+        let (events, counts) = self.monitor.judge(now - self.began);
+        Counters::add(&self.counters.operations, counts.accepted);
+        Counters::add(&self.counters.unchecked_operations, counts.unchecked);
+        Counters::add(&self.counters.late_operations, counts.late);
+        let report = |event| {
+            let message = match event {
+                MonitorEvent::Report(report) => return Some(report),
+                MonitorEvent::Unchecked(what) => {
+                    format!("{what} are not checked while traces arrive; `causet check` judges them in the store")
                 }
+                MonitorEvent::Error(message) => message,
+                _ => return None,
             };
-            let Some(begin) = begin else { return Ok(None) };
-            object.follower = Some(self.follower(key, object, begin)?);
-            if let Some(other) = self.options.properties.iter().find(|property| *property != LINEARIZABLE) {
-                return Ok(self.fail(unchecked(&format!("`{other}` of such objects"))));
-            }
-        }
-        let Some(follower) = &mut object.follower else { return Ok(None) };
-        let called = object.operations.extract_if(.., |operation| operation.call <= end);
-        let called = called.filter(|operation| operation.status != Status::Fail).collect();
-        let violation = follower.follow(called, end).map_err(|unsupported| unsupported.to_string())?;
-        Counters::add(&self.counters.unchecked_operations, follower.skipped());
-        let report = violation.map(|violation| follower.report(key, violation, &path(key)));
-        if let Some(report) = &report {
-            self.corrections.keep(key, report);
-            object.start_over(now);
-        }
-        Ok(report)
-    }
-
-    fn follower(&self, key: &Value, object: &Object, begin: i64) -> Result<Follower, String> {
-        let options = &self.options.model_options;
-        let model = match self.model {
-            Some(model) => model,
-            None => {
-                let mut builder = HistoryBuilder::new();
-                object.operations.iter().for_each(|operation| operation.record(&mut builder, key, false));
-                let query = Query { options, ..Query::default() };
-                let inferred = prepare(&builder.finish(), &query).map(|prepared| prepared.model());
-                inferred.map(models::find).map_err(|error| error.to_string())?.ok_or("no model")?
-            }
+            let is_new = self.errors.len() < ERRORS && self.errors.insert(message.clone());
+            let error = InputError { path: "live".to_owned(), position: None, message };
+            is_new.then(|| Report { errors: vec![error], ..Report::new("collect") })
         };
-        if !model.per_key && !key.is_nil() {
-            return Err(unchecked(&format!("`{}` objects with several keys", model.id)));
-        }
-        if !self.options.properties.iter().any(|property| property == LINEARIZABLE) {
-            return Err(unchecked(&format!("`{}` objects", self.options.properties.join("`, `"))));
-        }
-        Follower::new(model, options, begin)
-    }
-
-    /// Forgets the half of the objects that was not used for the longest time, if they need too much memory. An object that
-    /// is used again has an unknown state, which the checker allows for.
-    fn limit(&mut self, now: Instant) {
-        let size = |(key, object): (&Value, &Object)| {
-            let operations: usize = object.operations.iter().map(|operation| operation.size).sum();
-            operations + size(key) + size_of::<Object>() + object.follower.as_ref().map_or(0, |follower| follower.size)
-        };
-        if self.objects.iter().map(size).sum::<usize>() > ALL {
-            let mut used: Vec<Option<Instant>> = self.objects.values().map(|object| object.latest).collect();
-            used.sort_unstable();
-            let middle = used[used.len() / 2];
-            self.objects.retain(|_, object| object.latest > middle);
-            // What arrives soon may belong to what was forgotten.
-            (self.began, self.known_from) = (now, None);
-        }
+        self.notices.drain(..).chain(events).filter_map(report).collect()
     }
 }
 
-/// The only property that can be checked for every model from the middle of a history on.
-const LINEARIZABLE: &str = "linearizable";
+/// Makes reports like those of `causet check`.
+struct Reports(CheckOptions);
 
-fn unchecked(what: &str) -> String {
-    format!("{what} are not checked while traces arrive; `causet check` judges them in the store")
+impl Reporter for Reports {
+    type Report = Report;
+
+    fn check(&self, key: &Value, history: History) -> Result<Report, String> {
+        let mut data = Data::default();
+        data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
+        data.histories.push((0, history));
+        // What was received is judged even if the collector is to stop.
+        let report = check(&data, &self.0, &Context::default());
+        match report.errors.first() {
+            Some(error) => Err(error.message.clone()),
+            None => Ok(with_spans(Report { inputs: Vec::new(), ..report }, &data.histories[0].1)),
+        }
+    }
+
+    fn report(&self, key: &Value, model: &'static str, history: &History, verdict: &Verdict) -> Report {
+        let (input, property) = (&path(key), "linearizable");
+        let about = Circumstances { input, property, model, partitions: 1, ..Circumstances::default() };
+        with_spans(
+            Report { results: vec![CheckResult::new(history, verdict, &about)], ..Report::new("check") },
+            history,
+        )
+    }
+
+    fn retraction(&self, report: &Report) -> Option<(&'static ModelEntry, i64, Report)> {
+        let violated = || report.results.iter().filter(|result| result.answer == Answer::Violated);
+        let model = models::find(&violated().next()?.model)?;
+        let operations = violated().flat_map(|result| &result.counterexamples).flat_map(|example| &example.operations);
+        let end = operations.filter_map(|operation| operation.return_ns.or(operation.call_ns)).max();
+        let why = "an operation arrived later that may explain the violation; `causet check` judges the store";
+        let unknown = |result: &CheckResult| CheckResult {
+            answer: Answer::Unknown,
+            cause: Some(Unknown::new("missing-data", why)),
+            counterexamples: Vec::new(),
+            fingerprint: String::new(),
+            ..result.clone()
+        };
+        Some((
+            model,
+            end.unwrap_or(i64::MIN),
+            Report { results: violated().map(unknown).collect(), ..Report::new("check") },
+        ))
+    }
+}
+
+/// The name of an object in reports, so that a correction can be told from that of another one.
+fn path(key: &Value) -> String {
+    match key {
+        Value::Nil => "live".to_owned(),
+        key => format!("live/{}", key.as_str().map_or_else(|| key.to_string(), str::to_owned)),
+    }
+}
+
+/// Names the spans of the operations in a report instead of their positions.
+fn with_spans(mut report: Report, history: &History) -> Report {
+    let examples = report.results.iter_mut().flat_map(|result| &mut result.counterexamples);
+    for operation in examples.flat_map(|example| &mut example.operations) {
+        let span = history.position(operation.index as usize);
+        (operation.span_id, operation.place) = (span.map(|id| format!("{id:016x}")), None);
+    }
+    report
 }
 
 #[cfg(test)]
@@ -391,7 +194,7 @@ mod tests {
                 });
                 checks.add(&builder.finish(), now);
             }
-            reports.extend(checks.judge(now, &Context::default()));
+            reports.extend(checks.judge(now));
         }
         reports.iter().flat_map(|report| &report.results).map(|result| result.answer).collect()
     }
@@ -434,6 +237,21 @@ mod tests {
         };
         assert_eq!(verdicts("database", &spans(3)), [Answer::Violated, Answer::Unknown]);
         assert_eq!(verdicts("database", &spans(5)), [Answer::Violated]);
+    }
+
+    #[test]
+    fn false_is_a_refusal_unless_booleans_are_written() {
+        let span = |function, key, input, output| {
+            let names = ["causet.op.f", "causet.op.key", "causet.op.input", "causet.op.output"];
+            names.into_iter().zip([function, key, input, output]).collect()
+        };
+        let spans = |other| {
+            let writes =
+                [span("write", "j", other, "null"), span("write", "k", "1", "null"), span("write", "k", "2", "false")];
+            (1..).zip(writes.into_iter().chain([span("read", "k", "null", "2")])).collect::<Vec<_>>()
+        };
+        assert_eq!(verdicts("database", &spans("0")), [Answer::Violated]);
+        assert_eq!(verdicts("database", &spans("true")), []);
     }
 
     #[test]

@@ -5,11 +5,6 @@
 //! thread is told, because missing spans must not look like a fault.
 
 mod consistency;
-mod corrections;
-mod follow;
-mod homes;
-mod object;
-mod operation;
 #[cfg(test)]
 mod tests;
 mod traffic;
@@ -85,12 +80,12 @@ impl Live {
         let context = Context::default();
         let check = |check| {
             let mut operations = Consistency::new(check, options.delay, counters, Instant::now());
-            let (publish, context) = (Arc::clone(publish), context.clone());
+            let publish = Arc::clone(publish);
             Worker::start(CHECK_PERIOD, move |task, now| match task {
                 Task::Add(spans) => operations.add(spans, now),
                 Task::Miss => operations.miss(now),
                 // Spans that exporters still hold could explain what can't be judged yet.
-                Task::Judge | Task::End => operations.judge(now, &context).iter().for_each(|report| publish(report)),
+                Task::Judge | Task::End => operations.judge(now).iter().for_each(|report| publish(report)),
             })
         };
         let checks = options.checks.iter().map(check).collect();

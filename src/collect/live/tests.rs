@@ -4,7 +4,7 @@ use super::CHECK_PERIOD;
 use super::consistency::Consistency;
 use crate::collect::counters::Counters;
 use crate::outcome::{Answer, CheckResult};
-use crate::pipeline::{CheckOptions, Context};
+use crate::pipeline::CheckOptions;
 use crate::store::{Any, NewSpan, SpanStore, StoreBuilder};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -42,7 +42,7 @@ fn judge(model: &str, copies: usize, requests: &[&[Operation]]) -> (Vec<CheckRes
         (0..copies).for_each(|_| checks.add(&spans(number * 1000, operations), now));
         for _ in 0..ROUNDS {
             now += CHECK_PERIOD;
-            for report in checks.judge(now, &Context::default()) {
+            for report in checks.judge(now) {
                 assert!(report.errors.is_empty(), "{:?}", report.errors);
                 results.extend(report.results);
             }

@@ -1,10 +1,9 @@
-//! An operation that a span carries.
+//! An operation that has arrived.
 
-use crate::outcome::Report;
-use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Status, Value};
-use std::time::{Duration, Instant};
+use crate::history::{Complete, Completion, HistoryBuilder, OPEN, Status, Value};
+use crate::models::ModelEntry;
+use std::time::Duration;
 
-/// An operation, and the span that recorded it.
 pub(super) struct LiveOperation {
     pub process: String,
     pub function: String,
@@ -13,10 +12,13 @@ pub(super) struct LiveOperation {
     pub status: Status,
     pub call: i64,
     pub ret: i64,
-    pub span: u64,
+    /// Its position in the histories that are checked.
+    pub id: u64,
     /// Bytes in memory.
     pub size: usize,
-    pub arrived: Instant,
+    pub arrived: Duration,
+    /// Whether it is a change that returned `false`, and was refused unless its model has such a result.
+    pub is_refusal: bool,
     /// Whether it was judged before, and is from then on.
     pub is_judged: bool,
 }
@@ -42,7 +44,12 @@ impl LiveOperation {
         self.status == Status::Ok && self.ret < OPEN
     }
 
-    /// Whether it took longer than spans may be late, so that nobody waited for it.
+    /// Whether it certainly did not take effect.
+    pub(super) fn has_failed(&self, model: &ModelEntry) -> bool {
+        self.status == Status::Fail || (self.is_refusal && model.can_refuse(&self.function))
+    }
+
+    /// Whether it took longer than operations may be late, so that nobody waited for it.
     pub(super) fn is_slow(&self, delay: Duration) -> bool {
         i128::from(self.ret) - i128::from(self.call) > delay.as_nanos() as i128
     }
@@ -57,8 +64,8 @@ impl LiveOperation {
         };
         let ret = (self.ret < OPEN && !is_running).then_some(self.ret);
         let (key, input, call) = (key.clone(), self.input.clone(), *call);
-        builder.set_position(self.span);
-        // It was accepted when it was extracted.
+        builder.set_position(self.id);
+        // It was accepted when it arrived.
         let _ = builder.operation(Complete { process, function, key, input, call, ret, completion });
     }
 
@@ -98,15 +105,6 @@ impl LiveOperation {
     pub(super) fn determines(&self) -> bool {
         let is_certain =
             if self.is_read() { !self.output.is_nil() } else { matches!(&*self.function, "write" | "put") };
-        is_certain && self.status == Status::Ok && self.ret < OPEN
-    }
-}
-
-/// Names the spans of the operations in a report instead of their positions.
-pub(super) fn name_spans(report: &mut Report, history: &History) {
-    let examples = report.results.iter_mut().flat_map(|result| &mut result.counterexamples);
-    for operation in examples.flat_map(|example| &mut example.operations) {
-        let span = history.position(operation.index as usize);
-        (operation.span_id, operation.place) = (span.map(|id| format!("{id:016x}")), None);
+        is_certain && self.has_returned() && !self.is_refusal
     }
 }

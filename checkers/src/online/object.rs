@@ -1,14 +1,11 @@
-//! The operations on one key while spans arrive: which can be judged, and which can be forgotten.
+//! The operations on one key: which can be judged, and which can be forgotten.
 
 use super::follow::Follower;
-use super::homes::Homes;
-use super::operation::{ADDING, LiveOperation, REMOVING, VALUE_FUNCTIONS, name_spans};
-use crate::outcome::{InputAccount, Report};
-use crate::pipeline::{CheckOptions, Context, Data, check};
-use causet_checkers::history::{HistoryBuilder, OPEN, Status, Value};
-use causet_checkers::models::ModelEntry;
+use super::operation::{ADDING, LiveOperation, REMOVING, VALUE_FUNCTIONS};
+use crate::history::{History, HistoryBuilder, OPEN, Status, Value};
+use crate::models::ModelEntry;
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// Fewer operations of one object are never forgotten.
 const FEW: usize = 200;
@@ -19,20 +16,21 @@ pub(super) struct Object {
     pub operations: Vec<LiveOperation>,
     pub is_changed: bool,
     /// When its last operation arrived.
-    pub latest: Option<Instant>,
+    pub latest: Option<Duration>,
     /// Whether operations before these are missing, so that nothing can be judged until the state is certain again.
     pub is_broken: bool,
     /// What was called before this time is forgotten, and the first operation after it determines the value. For elements:
     /// what returned before this time may be forgotten.
     pub start: Option<i64>,
     /// When a violation was reported.
-    pub reported: Option<Instant>,
+    pub reported: Option<Duration>,
     /// When it was forgotten, if it was.
-    pub cleared: Option<Instant>,
+    pub cleared: Option<Duration>,
     /// Checks it, if it is neither a value nor made of elements.
     pub follower: Option<Follower>,
-    /// Where its key was used.
-    pub homes: Homes,
+    /// The namespaces and the servers in which its key was used.
+    pub namespaces: BTreeSet<String>,
+    pub servers: BTreeSet<String>,
     /// Whether it ever had a deadline, so that finding no value proves nothing.
     pub may_expire: bool,
 }
@@ -43,14 +41,6 @@ pub(super) enum Content {
     Value,
     Elements,
     Other,
-}
-
-/// The name of an object in reports, so that a correction can be told from that of another one.
-pub(super) fn path(key: &Value) -> String {
-    match key {
-        Value::Nil => "live".to_owned(),
-        key => format!("live/{}", key.as_str().map_or_else(|| key.to_string(), str::to_owned)),
-    }
 }
 
 impl Object {
@@ -80,7 +70,7 @@ impl Object {
 
     /// The elements that were added before `certain`, so that they may have been removed unseen, or whose first addition
     /// was not seen.
-    pub(super) fn unknown(&self, certain: Instant, delay: Duration) -> BTreeSet<Value> {
+    pub(super) fn unknown(&self, certain: Duration, delay: Duration) -> BTreeSet<Value> {
         // The first call that added it, the first return that removed it, and whether it is early.
         let mut elements: BTreeMap<&Value, (i64, i64, bool)> = BTreeMap::new();
         for operation in &self.operations {
@@ -115,13 +105,14 @@ impl Object {
         for operation in &self.operations {
             if let Some(value) = operation.written() {
                 let (count, first) = writes.entry(value.clone()).or_insert((0, operation.call));
-                (*count, *first) = (*count + 1, operation.call.min(*first));
+                // A refused write may have been tried again.
+                (*count, *first) = (*count + 1 + u32::from(operation.is_refusal), operation.call.min(*first));
             }
         }
         let mut end = i64::MAX;
         self.is_changed = false;
         for operation in &mut self.operations {
-            // Whether its result can be judged now, and whether it can be judged when no more spans are expected.
+            // Whether its result can be judged now, and whether it can be judged when no more operations are expected.
             let (now, later) = match operation.found() {
                 None => (true, true),
                 // The deletion may be late.
@@ -145,15 +136,8 @@ impl Object {
         end
     }
 
-    /// Checks the operations that can be judged.
-    pub(super) fn judge(
-        &self,
-        key: &Value,
-        end: i64,
-        unknown: &BTreeSet<Value>,
-        options: &CheckOptions,
-        context: &Context,
-    ) -> Report {
+    /// The operations that can be judged.
+    pub(super) fn history(&self, key: &Value, end: i64, unknown: &BTreeSet<Value>) -> History {
         let mut builder = HistoryBuilder::new();
         let is_known = |operation: &&LiveOperation| !operation.element().is_some_and(|one| unknown.contains(one));
         for operation in self.operations.iter().filter(|operation| operation.call <= end).filter(is_known) {
@@ -164,39 +148,31 @@ impl Object {
             }
             operation.record(&mut builder, key, is_running);
         }
-        let history = builder.finish();
-        let mut data = Data::default();
-        data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
-        data.histories.push((0, history));
-        let mut report = check(&data, options, context);
-        report.inputs.clear();
-        name_spans(&mut report, &data.histories[0].1);
-        report
+        builder.finish()
     }
 
-    /// Forgets everything. The next operation that determines the state is the new beginning.
-    pub(super) fn start_over(&mut self, now: Instant) {
+    /// Forgets all operations, and returns their number. The next one that determines the state is the new beginning.
+    pub(super) fn start_over(&mut self, now: Duration) -> u64 {
         self.is_broken = self.has_only(&VALUE_FUNCTIONS);
-        self.operations.clear();
-        self.follower = None;
-        (self.is_changed, self.reported, self.cleared) = (false, None, Some(now));
+        (self.follower, self.is_changed, self.reported, self.cleared) = (None, false, None, Some(now));
+        self.operations.drain(..).len() as u64
     }
 
     /// Forgets elements that were removed long ago.
-    pub(super) fn forget_elements(&mut self, now: Instant, delay: Duration) {
+    pub(super) fn forget_elements(&mut self, now: Duration, delay: Duration) {
         if self.operations.len() <= FEW || self.reported.is_some() {
             return;
         }
         self.operations.sort_by_key(|operation| operation.call);
         let recent = self.operations.len() - FEW / 2;
         // By then, it was judged.
-        let is_old = |at: usize, operation: &LiveOperation| at < recent && now - operation.arrived >= 2 * delay;
+        let is_old = |at: usize, operation: &LiveOperation| at < recent && now >= operation.arrived + 2 * delay;
         // How often each element was added and removed, and whether all of that was long ago.
         let mut elements: BTreeMap<&Value, (usize, usize, bool)> = BTreeMap::new();
         for (at, operation) in self.operations.iter().enumerate() {
             if let Some(element) = operation.element() {
                 let (added, removed, are_old) = elements.entry(element).or_insert((0, 0, true));
-                *(if operation.adds() { added } else { removed }) += 1;
+                *(if operation.adds() { added } else { removed }) += usize::from(!operation.is_refusal);
                 *are_old &= is_old(at, operation);
             }
         }
@@ -213,16 +189,16 @@ impl Object {
         self.operations.retain(|_| keep.next().unwrap_or(true));
     }
 
-    /// Exporters may send a span again after a timeout. Its operation happened once.
+    /// An operation may be sent again after a timeout. It happened once.
     pub(super) fn remove_duplicates(&mut self) {
-        // The span of a batch has several operations.
-        let identity = |one: &LiveOperation| (one.call, one.span, one.input.clone(), one.output.clone());
+        // The operations of a batch have one id.
+        let identity = |one: &LiveOperation| (one.call, one.id, one.input.clone(), one.output.clone());
         self.operations.sort_by_key(identity);
         self.operations.dedup_by_key(|operation| identity(operation));
     }
 
     /// Forgets what can't matter any more.
-    pub(super) fn forget(&mut self, now: Instant, delay: Duration) {
+    pub(super) fn forget(&mut self, now: Duration, delay: Duration) {
         let is_needed = self.is_broken || self.operations.len() > FEW;
         if !is_needed || self.reported.is_some() {
             return;
@@ -238,7 +214,7 @@ impl Object {
                 && is_later
                 && !operation.is_slow(delay)
                 && operation.determines()
-                && now - operation.arrived >= delay
+                && now >= operation.arrived + delay
             {
                 certain.push(at);
             }
