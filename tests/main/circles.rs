@@ -21,7 +21,8 @@ fn read(folder: &Path, module: &[String], found: &mut BTreeMap<Module, String>) 
             continue;
         }
         let text = fs::read_to_string(&path).unwrap();
-        let lines = text.lines().take_while(|line| *line != "#[cfg(test)]").filter(|line| !line.trim().starts_with("//"));
+        let lines =
+            text.lines().take_while(|line| *line != "#[cfg(test)]").filter(|line| !line.trim().starts_with("//"));
         let code = lines.collect::<Vec<_>>().join("\n");
         let is_shown = |statement: &&str| !(statement.contains("#[doc(hidden)]") && statement.contains("pub use"));
         found.insert(own, code.split_inclusive(';').filter(is_shown).collect());
@@ -34,7 +35,9 @@ fn paths(text: &str) -> Vec<Module> {
     let (head, rest) = text.split_at(text.find(|c| !is_path(c)).unwrap_or(text.len()));
     let head: Module = head.split("::").filter(|name| !name.is_empty()).map(String::from).collect();
     match rest.strip_prefix('{').and_then(|list| list.split('}').next()) {
-        Some(list) => list.split(',').flat_map(|item| paths(item.trim())).map(|tail| [head.clone(), tail].concat()).collect(),
+        Some(list) => {
+            list.split(',').flat_map(|item| paths(item.trim())).map(|tail| [head.clone(), tail].concat()).collect()
+        }
         None => vec![head],
     }
 }
@@ -52,8 +55,13 @@ fn resolve(modules: &BTreeMap<Module, String>, from: &Module, path: &[String]) -
             _ => {
                 let mut used = modules[&at].split("use ").skip(1).flat_map(paths);
                 let source = used.find(|source| source.len() > 1 && source.last() == Some(name));
-                let is_own = |first: &String| ["crate", "super"].contains(&&**first) || modules.contains_key(&[&at[..], std::slice::from_ref(first)].concat());
-                return source.filter(|source| is_own(&source[0])).map_or_else(|| at.clone(), |source| resolve(modules, &at, &source));
+                let is_own = |first: &String| {
+                    ["crate", "super"].contains(&&**first)
+                        || modules.contains_key(&[&at[..], std::slice::from_ref(first)].concat())
+                };
+                return source
+                    .filter(|source| is_own(&source[0]))
+                    .map_or_else(|| at.clone(), |source| resolve(modules, &at, &source));
             }
         }
     }
@@ -95,7 +103,9 @@ fn checkers() -> BTreeMap<Module, String> {
 
 #[test]
 fn no_import_of_the_checkers_goes_up() {
-    let layer = |name: &str| LAYERS.split(' ').position(|layer| layer == name).unwrap_or_else(|| panic!("`{name}` is no layer"));
+    let layer = |name: &str| {
+        LAYERS.split(' ').position(|layer| layer == name).unwrap_or_else(|| panic!("`{name}` is no layer"))
+    };
     let mut upward = imports(&checkers());
     upward.retain(|(from, to)| from.len() == 1 && layer(&from[0]) < layer(&to[0]));
     assert_eq!(upward, BTreeSet::new());

@@ -6,7 +6,7 @@
 use super::results::{RESULTS, with_results};
 use super::start::{MAX_CONCURRENT, answered};
 use super::values::{int_input, int_output, unknown_function};
-use super::{AnyModel, BadOption, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Options, Unsupported};
+use super::{AnyModel, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported};
 use crate::history::{History, Operation, Value};
 
 /// A sum.
@@ -50,7 +50,10 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
     options: OPTIONS,
     per_key: true,
     family: "counter",
-    build: |options| build(options),
+    build: |options| {
+        let model = Counter { initial: options.int("initial", 0)? };
+        with_results(options, model, model)
+    },
 };
 
 pub(super) static PN_ENTRY: ModelEntry = ModelEntry {
@@ -64,21 +67,12 @@ pub(super) static PN_ENTRY: ModelEntry = ModelEntry {
 "#,
         verdict: "holds",
     },
-    functions: FUNCTIONS,
-    options: OPTIONS,
-    per_key: true,
-    family: "counter",
-    build: |options| build(options),
+    ..ENTRY
 };
 
 /// The sum in the output of a read.
 pub(crate) fn returned_sum(output: &Value) -> Option<i64> {
     if output.is_nil() { Some(0) } else { output.as_int() }
-}
-
-fn build(options: &Options<'_>) -> Result<Box<dyn AnyModel>, BadOption> {
-    let model = Counter { initial: options.int("initial", 0)? };
-    with_results(options, model, model)
 }
 
 /// The first sum that was returned, minus the earlier additions; each concurrent addition may be included or not. A sum

@@ -125,10 +125,7 @@ pub(super) static BROADCAST_ENTRY: ModelEntry = ModelEntry {
         verdict: "violated",
     },
     functions: &[FunctionDoc { name: "broadcast", shape: "value" }, READ],
-    options: &[],
-    per_key: true,
-    family: "set",
-    build: |_| Ok(erase(Set { grow_only: true })),
+    ..G_ENTRY
 };
 
 impl Model for Set {

@@ -17,8 +17,8 @@
 
 use super::cut::{before_cut, leave_out, until, window};
 use super::problem::Problem;
-use super::race::{self, Runners};
-use super::{Answer, Failure};
+use super::race;
+use super::{Answer, Engine, Failure};
 use crate::budget::{Budget, Meter, Stop};
 use crate::spec::Transitions;
 
@@ -77,7 +77,7 @@ pub(crate) fn locate(
         problem,
         table,
         &mut meter,
-        Runners::Frontier,
+        Engine::Frontier,
     ) {
         Ok((Answer::Violated(found), _)) => {
             let index = found.item.map(|item| problem.items[item as usize].index);
@@ -121,7 +121,7 @@ struct Trials<'t, 'm, 'b> {
 impl Trials<'_, '_, '_> {
     /// Whether the problem is violated, and the search can prove it within the budget.
     fn is_violated(&mut self, problem: &Problem) -> bool {
-        match race::decide(problem, self.table, &mut self.meter, Runners::Frontier) {
+        match race::decide(problem, self.table, &mut self.meter, Engine::Frontier) {
             Ok((answer, _)) => matches!(answer, Answer::Violated(_)),
             Err(_) => {
                 self.limited = true;

@@ -6,7 +6,7 @@ mod depth;
 mod frontier;
 pub(crate) mod minimise;
 pub(crate) mod problem;
-mod race;
+pub(crate) mod race;
 mod stream;
 pub(crate) mod ties;
 mod wgl;
@@ -14,11 +14,8 @@ mod window;
 
 pub use stream::{AnyStream, Settled, Stream, Ticket};
 
-use crate::budget::Meter;
-use crate::spec::Transitions;
 use crate::verdict::CauseKind;
 use problem::Problem;
-use race::Runners;
 
 /// The result of an engine.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,23 +76,4 @@ pub enum Engine {
     /// The three in turns, with a separate check whenever the first is stuck for a step, and without keeping anything that
     /// can be recomputed: for tests.
     Impatient,
-}
-
-/// The general engines.
-pub(crate) fn search(
-    problem: &Problem,
-    table: &mut Transitions<'_>,
-    meter: &mut Meter<'_>,
-    engine: Engine,
-) -> Result<(Answer, &'static str), Stopped> {
-    let runners = match engine {
-        Engine::Reference => {
-            return wgl::decide(problem, table, meter).map(|answer| (answer, "wgl")).map_err(|kind| (kind, 0));
-        }
-        Engine::Auto => Runners::All,
-        Engine::DepthFirst => Runners::Depth,
-        Engine::Frontier => Runners::Frontier,
-        Engine::Impatient => Runners::Impatient,
-    };
-    race::decide(problem, table, meter, runners)
 }

@@ -11,22 +11,12 @@ use super::cut;
 use super::depth::Depth;
 use super::frontier::Frontier;
 use super::problem::Problem;
-use super::wgl::Textbook;
+use super::wgl::{self, Textbook};
 use super::window::{Layout, Mask};
-use super::{Answer, Failure, Progress, Stopped};
+use super::{Answer, Engine, Failure, Progress, Stopped};
 use crate::budget::Meter;
 use crate::spec::Transitions;
 use crate::verdict::CauseKind;
-
-/// Which of the searches may run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Runners {
-    All,
-    Depth,
-    Frontier,
-    /// All; every return at which the first is stuck is checked separately, and it drops candidates immediately.
-    Impatient,
-}
 
 pub(crate) const DEPTH: &str = "depth-first";
 pub(crate) const FRONTIER: &str = "frontier";
@@ -54,13 +44,16 @@ pub(crate) fn decide(
     problem: &Problem,
     table: &mut Transitions<'_>,
     meter: &mut Meter<'_>,
-    runners: Runners,
+    engine: Engine,
 ) -> Result<(Answer, &'static str), Stopped> {
+    if engine == Engine::Reference {
+        return wgl::decide(problem, table, meter).map(|answer| (answer, TEXTBOOK)).map_err(|kind| (kind, 0));
+    }
     let layout = Layout::new(problem);
     match layout.slot_count {
-        0..=64 => race::<[u64; 1]>(&layout, table, meter, runners),
-        65..=128 => race::<[u64; 2]>(&layout, table, meter, runners),
-        _ => race::<Box<[u64]>>(&layout, table, meter, runners),
+        0..=64 => race::<[u64; 1]>(&layout, table, meter, engine),
+        65..=128 => race::<[u64; 2]>(&layout, table, meter, engine),
+        _ => race::<Box<[u64]>>(&layout, table, meter, engine),
     }
 }
 
@@ -94,15 +87,15 @@ fn race<M: Mask>(
     layout: &Layout<'_>,
     table: &mut Transitions<'_>,
     meter: &mut Meter<'_>,
-    runners: Runners,
+    engine: Engine,
 ) -> Result<(Answer, &'static str), Stopped> {
-    let kept = if runners == Runners::Impatient { 4 } else { CANDIDATES };
+    let kept = if engine == Engine::Impatient { 4 } else { CANDIDATES };
     let mut searches = Searches {
-        depth: (runners != Runners::Frontier).then(|| Depth::<M>::new(layout, kept)),
+        depth: (engine != Engine::Frontier).then(|| Depth::<M>::new(layout, kept)),
         textbook: None,
         frontier: None,
     };
-    let result = searches.alternate(layout, table, meter, runners);
+    let result = searches.alternate(layout, table, meter, engine);
     if result.is_err() {
         // What a search held when it was stopped is part of the report.
         let _ = meter.hold(searches.bytes() + table.bytes());
@@ -129,15 +122,15 @@ impl<'l, 'p, M: Mask> Searches<'l, 'p, M> {
         layout: &'l Layout<'p>,
         table: &mut Transitions<'_>,
         meter: &mut Meter<'_>,
-        runners: Runners,
+        engine: Engine,
     ) -> Result<(Answer, &'static str), Stopped> {
         let mut fuel = 4 * layout.problem.items.len() as u64 + 256;
         let mut look = Look { item: None, fuel: CUT_FUEL };
-        let all = matches!(runners, Runners::All | Runners::Impatient);
+        let all = matches!(engine, Engine::Auto | Engine::Impatient);
         let mut patience = PATIENCE;
         // Either search that keeps all it has visited.
         let most = DEPTH_BYTES.max(WALK_BYTES * layout.problem.items.len() as u64);
-        if runners == Runners::Impatient {
+        if engine == Engine::Impatient {
             (patience, fuel) = (0, 8);
             self.textbook = Some(Textbook::new(layout.problem));
         }
@@ -155,7 +148,7 @@ impl<'l, 'p, M: Mask> Searches<'l, 'p, M> {
                 {
                     return Ok((Answer::Violated(failure), FRONTIER));
                 }
-                if runners == Runners::All && std::mem::replace(&mut patience, u64::MAX / 2) == PATIENCE {
+                if engine == Engine::Auto && std::mem::replace(&mut patience, u64::MAX / 2) == PATIENCE {
                     self.textbook = Some(Textbook::new(layout.problem));
                     continue;
                 }
@@ -171,7 +164,7 @@ impl<'l, 'p, M: Mask> Searches<'l, 'p, M> {
                     self.textbook = None;
                 }
             }
-            if runners != Runners::Depth {
+            if engine != Engine::DepthFirst {
                 let search = self.frontier.get_or_insert_with(|| Frontier::new(layout));
                 let progress = search.run(table, meter, fuel).map_err(|kind| (kind, passed))?;
                 if let Progress::Done(answer) = progress {

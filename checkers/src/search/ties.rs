@@ -6,8 +6,8 @@
 //! again with eight times as many steps, so all turns together take little longer than the last one.
 
 use super::problem::Problem;
-use super::race::{self, Runners};
-use super::{Answer, Stopped};
+use super::race;
+use super::{Answer, Engine, Stopped};
 use crate::budget::Meter;
 use crate::spec::Transitions;
 use crate::verdict::CauseKind;
@@ -48,7 +48,7 @@ pub(crate) fn decide(
             }
         }
         if !try_loose && !try_strict {
-            return race::decide(problem, table, meter, Runners::All);
+            return race::decide(problem, table, meter, Engine::Auto);
         }
         if let Some(decided) = turn(problem, table, meter, fuel)? {
             return Ok(decided);
@@ -64,7 +64,7 @@ fn turn(
     meter: &mut Meter<'_>,
     fuel: u64,
 ) -> Result<Option<(Answer, &'static str)>, Stopped> {
-    match meter.part(fuel, |meter| race::decide(problem, table, meter, Runners::All)) {
+    match meter.part(fuel, |meter| race::decide(problem, table, meter, Engine::Auto)) {
         Ok(decided) => Ok(Some(decided)),
         Err((CauseKind::Steps, passed)) => meter.step(0).map(|()| None).map_err(|kind| (kind, passed)),
         Err(stopped) => Err(stopped),

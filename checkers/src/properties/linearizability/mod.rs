@@ -26,7 +26,7 @@ use crate::budget::{Budget, CheckStage, Meter, Shrink};
 use crate::history::{History, OPEN, Value};
 use crate::models::Transitions;
 use crate::search::problem::{self, Problem, Ties};
-use crate::search::{Answer, Failure, Stopped, minimise, search, ties};
+use crate::search::{Answer, Failure, Stopped, minimise, race, ties};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
 
 /// An earlier name of [`Transitions`].
@@ -143,7 +143,7 @@ impl Partition<'_> {
         let mut problem = Problem::new(self.history, part, &classes, table, Ties::Exact);
         let decided = if problem.is_interval_order() || engine != Engine::Auto {
             drop(classes);
-            search(&problem, table, meter, engine)
+            race::decide(&problem, table, meter, engine)
         } else {
             let strict = Problem::new(self.history, part, &classes, table, Ties::Strict);
             ties::decide(&mut problem, &strict, table, meter)
