@@ -40,7 +40,7 @@ mod order;
 pub mod properties;
 mod query;
 mod search;
-mod spec;
+mod specification;
 mod suggest;
 pub mod verdict;
 

@@ -6,7 +6,7 @@ use std::path::Path;
 
 /// The modules of `checkers/src` from the bottom up. Each may import only those before it.
 const LAYERS: &str =
-    "suggest intern order history verdict budget explain spec search models isolation properties query online";
+    "suggest intern order history verdict budget explain specification search models isolation properties query online";
 
 /// A module as its path from the root of the crate.
 type Module = Vec<String>;
@@ -122,6 +122,6 @@ fn a_circle_is_found_through_lists_and_re_exports() {
     let mut add = |module: [&str; 2], code| modules.get_mut(&module.map(String::from)[..]).unwrap().push_str(code);
     add(["order", "rows"], "use super::{Digraph, Edges};");
     assert_eq!(circles(imports(&modules)), ["order::digraph -> order::rows", "order::rows -> order::digraph"]);
-    modules.get_mut(&["spec".to_owned()][..]).unwrap().push_str("fn f(_: crate::Query) {}");
-    assert!(circles(imports(&modules)).contains(&"spec -> query".to_owned()));
+    modules.get_mut(&["specification".to_owned()][..]).unwrap().push_str("fn f(_: crate::Query) {}");
+    assert!(circles(imports(&modules)).contains(&"specification -> query".to_owned()));
 }

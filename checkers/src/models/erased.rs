@@ -3,7 +3,7 @@
 use crate::budget::Stop;
 use crate::history::{History, Value};
 use crate::search::{AnyStream, Stream};
-use crate::spec::{Access, Call, Model, Refused, Transitions, Unsupported, call, prepare};
+use crate::specification::{Access, Call, Model, Refused, Transitions, Unsupported, call, prepare};
 use std::any::Any;
 
 /// A type-erased model.

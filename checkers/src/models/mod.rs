@@ -34,7 +34,7 @@ mod unordered_queue;
 mod values;
 mod word_count;
 
-pub use crate::spec::{Access, Call, Model, Transitions, Unsupported};
+pub use crate::specification::{Access, Call, Model, Transitions, Unsupported};
 pub use append_log::AppendLog;
 pub use bank::Bank;
 pub(crate) use bank::balances as account_balances;

@@ -14,7 +14,7 @@ use super::problem::{Item, NEVER, Problem};
 use super::window::{Layout, Mask};
 use super::{Answer, Failure, Progress};
 use crate::budget::Meter;
-use crate::spec::Transitions;
+use crate::specification::Transitions;
 use crate::verdict::CauseKind;
 
 /// A history with more reachable states than this is not cut; with more classes, the states are not computed.

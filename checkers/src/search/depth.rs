@@ -19,7 +19,7 @@ use super::problem::NEVER;
 use super::window::{Candidate, Layout, Mask, Window};
 use super::{Answer, Failure, Progress};
 use crate::budget::Meter;
-use crate::spec::Transitions;
+use crate::specification::Transitions;
 use crate::verdict::CauseKind;
 
 /// A configuration on the current path.

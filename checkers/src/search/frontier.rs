@@ -15,7 +15,7 @@ use super::crashed::{Seen, UsedSets};
 use super::window::{Candidate, Layout, Mask, Window};
 use super::{Answer, Failure, Progress};
 use crate::budget::Meter;
-use crate::spec::Transitions;
+use crate::specification::Transitions;
 use crate::verdict::CauseKind;
 
 #[derive(Clone)]

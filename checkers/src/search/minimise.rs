@@ -20,7 +20,7 @@ use super::problem::Problem;
 use super::race;
 use super::{Answer, Engine, Failure};
 use crate::budget::{Budget, Meter, Stop};
-use crate::spec::Transitions;
+use crate::specification::Transitions;
 
 /// The result of minimization.
 pub(crate) struct Minimal {

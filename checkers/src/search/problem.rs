@@ -10,7 +10,7 @@
 //! constraints, so a violation of them is a violation; [`Ties::Strict`] has more, so an order that satisfies them is valid.
 
 use crate::history::{History, OPEN, Status};
-use crate::spec::Transitions;
+use crate::specification::Transitions;
 
 /// The rank of the return of an operation that never returned.
 pub(crate) const NEVER: u32 = u32::MAX;

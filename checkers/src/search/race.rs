@@ -15,7 +15,7 @@ use super::wgl::{self, Textbook};
 use super::window::{Layout, Mask};
 use super::{Answer, Engine, Failure, Progress, Stopped};
 use crate::budget::Meter;
-use crate::spec::Transitions;
+use crate::specification::Transitions;
 use crate::verdict::CauseKind;
 
 pub(crate) const DEPTH: &str = "depth-first";

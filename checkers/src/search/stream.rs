@@ -15,7 +15,7 @@
 
 use crate::history::Value;
 use crate::intern::HASHER;
-use crate::spec::{Call, Model, Unsupported, weight};
+use crate::specification::{Call, Model, Unsupported, weight};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 use std::collections::{BTreeMap, VecDeque};

@@ -9,7 +9,7 @@ use super::problem::Problem;
 use super::race;
 use super::{Answer, Engine, Stopped};
 use crate::budget::Meter;
-use crate::spec::Transitions;
+use crate::specification::Transitions;
 use crate::verdict::CauseKind;
 
 /// The steps of the first turn, and for each operation.

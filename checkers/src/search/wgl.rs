@@ -16,7 +16,7 @@ use super::problem::{Item, NEVER, Problem};
 use super::{Answer, Failure, Progress};
 use crate::budget::Meter;
 use crate::intern::HASHER;
-use crate::spec::{Next, Transitions};
+use crate::specification::{Next, Transitions};
 use crate::verdict::CauseKind;
 use foldhash::fast::FixedState;
 use hashbrown::HashSet;

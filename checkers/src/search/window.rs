@@ -23,7 +23,7 @@
 //! ([`Problem::before`]), because then operations of one class cannot always be swapped.
 
 use super::problem::{Item, NEVER, Problem};
-use crate::spec::Transitions;
+use crate::specification::Transitions;
 use std::hash::Hash;
 
 /// A set of slots.

@@ -83,7 +83,7 @@ fn run(model: &dyn Any, history: &History, indices: &[u32], watch: &Watch<'_>) -
         return Some((register::decide(initial, names, history, indices, watch)?, "zones"));
     }
     if model.is::<FifoQueue>() {
-        return Some((queue::decide(history, indices, watch)?, "queue-patterns"));
+        return Some((queue::decide(history, indices, watch, copies::decide)?, "queue-patterns"));
     }
     if model.is::<Stack>() {
         return Some((stack::decide(history, indices, watch)?, "stack-peeling"));

@@ -22,7 +22,7 @@
 //! The third pattern is found by a sweep over the enqueues that keeps the latest dequeue among those already returned;
 //! the fourth by merging the intervals in which values are present. Time O(n log n).
 
-use super::{Found, Watch, copies, holds_if_intervals, kinds, known};
+use super::{Found, Watch, holds_if_intervals, kinds, known};
 use crate::history::{History, Numbers, Value};
 use crate::search::problem::{NEVER, Problem};
 
@@ -43,7 +43,10 @@ fn is_put(class: u32) -> bool {
     class.is_multiple_of(2)
 }
 
-pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<Found> {
+/// Decides a queue in which values repeat, given their number.
+type Repeated = fn(&Problem, usize, &Watch<'_>) -> Option<Found>;
+
+pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>, repeated: Repeated) -> Option<Found> {
     let (mut problem, values) = classified(history, indices, ("enqueue", "dequeue"), watch, |value| value)?;
     let pending: Vec<u32> =
         (0..).zip(&problem.items).filter(|(_, item)| item.class == UNKNOWN).map(|(at, _)| at).collect();
@@ -52,7 +55,7 @@ pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>) -> O
     let mut lives = match lives(&problem, values) {
         Some(Ok(lives)) => lives,
         Some(Err(twice)) => return Some(twice),
-        None if pending.is_empty() => return copies::decide(&problem, values, watch),
+        None if pending.is_empty() => return repeated(&problem, values, watch),
         None => return None,
     };
     let value = |put: u32| problem.items[put as usize].class as usize / 2;
