@@ -3,9 +3,8 @@
 //! With events, the order of the calls of `invoke` and `complete` defines the order of the history, and times are only
 //! informative. With complete operations, `call` and `ret` define it. Use only one of the two for a history.
 
-use super::operation::NOWHERE;
 use super::steps::StepsBuilder;
-use super::{History, OPEN, Operation, Status, Value};
+use super::{History, NOWHERE, OPEN, Operation, Status, Value};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 use std::fmt;

@@ -12,6 +12,247 @@ mod value;
 
 pub use builder::{Complete, Completion, HistoryBuilder, Malformed};
 pub(crate) use numbers::Numbers;
-pub use operation::{History, Names, OPEN, Operation, Status};
+pub use operation::{OPEN, Operation, Status};
 pub(crate) use steps::{Action, LIST, NIL, Step, Steps, parts, steps};
 pub use value::{Float, Value};
+
+use std::sync::Arc;
+
+/// A list of distinct names, addressed by index.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Names(Vec<Arc<str>>);
+
+impl Names {
+    /// The name at an index that came from this list.
+    pub fn get(&self, index: u32) -> &str {
+        &self.0[index as usize]
+    }
+
+    /// The index of a name.
+    pub fn find(&self, name: &str) -> Option<u32> {
+        self.0.iter().position(|known| &**known == name).map(|index| index as u32)
+    }
+
+    /// All names, in order of first appearance.
+    pub fn iter(&self) -> impl ExactSizeIterator<Item = &str> {
+        self.0.iter().map(|name| &**name)
+    }
+
+    /// How many there are.
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Whether there are none.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    fn push(&mut self, name: Arc<str>) -> u32 {
+        self.0.push(name);
+        (self.0.len() - 1) as u32
+    }
+}
+
+/// An immutable list of operations: first those that may have happened, then those that failed. Both parts keep the
+/// order in which they were given (for events: the order of the calls).
+///
+/// Verdicts refer to an operation by its index. [`History::operations`] excludes failed operations; use
+/// [`History::failures`] for those.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct History {
+    /// Failed operations last.
+    all: Vec<Operation>,
+    functions: Names,
+    processes: Names,
+    times: Vec<(i64, i64)>,
+    positions: Vec<u64>,
+    failed: usize,
+    initial: Option<Value>,
+    begins_late: bool,
+    plain: bool,
+    pending: usize,
+    /// By process; empty if clocks are exact.
+    slack: Vec<i64>,
+    steps: Arc<Steps>,
+}
+
+/// A correction of more than 18 years could overflow.
+const FAR: i64 = 1 << 59;
+
+/// The position of an operation if the reader did not provide one.
+const NOWHERE: u64 = u64::MAX;
+
+impl History {
+    /// The operations that happened or may have happened.
+    pub fn operations(&self) -> &[Operation] {
+        &self.all[..self.len()]
+    }
+
+    /// The operations that failed. Their indices follow those of the others: the first is at [`History::len`].
+    pub fn failures(&self) -> &[Operation] {
+        &self.all[self.len()..]
+    }
+
+    /// The operation at an index, failed or not.
+    pub fn operation(&self, index: u32) -> &Operation {
+        &self.all[index as usize]
+    }
+
+    /// The indices of all operations in order of their calls, including failed ones: the order for writing them.
+    pub fn by_call(&self) -> impl Iterator<Item = usize> {
+        let (mut happened, mut failed) = ((0..self.len()).peekable(), (self.len()..self.all.len()).peekable());
+        std::iter::from_fn(move || match (happened.peek(), failed.peek()) {
+            (Some(&one), Some(&other)) if self.all[other].call < self.all[one].call => failed.next(),
+            (None, _) => failed.next(),
+            _ => happened.next(),
+        })
+    }
+
+    /// The same operations for clocks that differ by up to `nanos`: see [`History::with_clocks`].
+    #[must_use]
+    pub(crate) fn with_uncertain_clocks(&self, nanos: i64) -> Self {
+        self.with_clocks(&vec![(0, nanos); self.processes.len()])
+    }
+
+    /// The same operations if the clock of each process needs a correction between two bounds: an operation comes before
+    /// one of another process only if it does so for all corrections. Operations of one process keep their order. Without
+    /// recorded times, operations of different processes have no order at all.
+    #[must_use]
+    pub(crate) fn with_clocks(&self, corrections: &[(i64, i64)]) -> Self {
+        let mut history = self.clone();
+        for (op, &(call, ret)) in history.all.iter_mut().zip(&self.times) {
+            (op.call, op.ret) = (call, if op.ret == OPEN { OPEN } else { ret.max(call) });
+        }
+        let calls = || history.all.iter().map(|op| op.call);
+        let last = history.all.iter().map(|op| if op.ret == OPEN { op.call } else { op.ret }).max();
+        // If clocks may differ by more than this, more changes nothing.
+        let most = last.zip(calls().min()).map_or(0, |(last, first)| last.saturating_sub(first).saturating_add(1));
+        let bounds = |&(least, greatest): &(i64, i64)| match self.times.is_empty() {
+            true => (0, most),
+            false if least > -FAR && greatest < FAR => (least, greatest),
+            false => (least.clamp(-most, most), greatest.clamp(-most, most)),
+        };
+        let corrections: Vec<(i64, i64)> = corrections.iter().map(bounds).collect();
+        for op in &mut history.all {
+            let (least, greatest) = corrections[op.process as usize];
+            op.call = op.call.saturating_add(least);
+            op.ret = if op.ret == OPEN { OPEN } else { op.ret.saturating_add(greatest).min(OPEN - 1) };
+        }
+        history.slack = corrections.iter().map(|(least, greatest)| greatest - least).collect();
+        history.plain = false;
+        history
+    }
+
+    /// The same operations with other times of call and return, failed ones last.
+    #[must_use]
+    pub(crate) fn with_times(&self, times: &[(i64, i64)]) -> Self {
+        let mut history = self.clone();
+        for (op, &(call, ret)) in history.all.iter_mut().zip(times) {
+            (op.call, op.ret) = (call, if op.ret == OPEN { OPEN } else { ret });
+        }
+        (history.plain, history.slack) = (false, Vec::new());
+        history
+    }
+
+    /// The same operations without any order, not even that of a process.
+    #[must_use]
+    pub(crate) fn without_order(&self) -> Self {
+        let mut history = self.clone();
+        for op in &mut history.all {
+            (op.call, op.ret) = (0, if op.ret == OPEN { OPEN } else { 1 });
+        }
+        (history.plain, history.slack) = (false, Vec::new());
+        history
+    }
+
+    /// How much longer than recorded the operations of a process take, because its clock is uncertain.
+    pub(crate) fn slack(&self, process: u32) -> i64 {
+        self.slack.get(process as usize).copied().unwrap_or(0)
+    }
+
+    /// Whether the clock of any process is uncertain.
+    pub(crate) fn has_slack(&self) -> bool {
+        self.slack.iter().any(|&slack| slack > 0)
+    }
+
+    /// Function names (`read`, `write`, …).
+    pub fn functions(&self) -> &Names {
+        &self.functions
+    }
+
+    /// Process names.
+    pub fn processes(&self) -> &Names {
+        &self.processes
+    }
+
+    /// The name of an operation's function, failed or not.
+    pub fn function(&self, index: usize) -> &str {
+        self.functions.get(self.all[index].function)
+    }
+
+    /// The name of an operation's process, failed or not.
+    pub fn process(&self, index: usize) -> &str {
+        self.processes.get(self.all[index].process)
+    }
+
+    /// The recorded times of call and return in nanoseconds, if there are any. They are for display only; the order is
+    /// given by [`Operation::call`] and [`Operation::ret`]. The return of a pending operation is [`OPEN`].
+    pub fn time_ns(&self, index: usize) -> Option<(i64, i64)> {
+        self.times.get(index).copied()
+    }
+
+    /// The position of the operation (for events: of its call) in the input: a line, a byte offset or a span, depending
+    /// on the reader ([`HistoryBuilder::set_position`]).
+    pub fn position(&self, index: usize) -> Option<u64> {
+        self.positions.get(index).copied().filter(|&position| position != NOWHERE)
+    }
+
+    /// The number of operations, without the failed ones.
+    pub fn len(&self) -> usize {
+        self.all.len() - self.failed
+    }
+
+    /// Whether there are no operations to check.
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
+    /// The number of operations that never returned.
+    pub fn pending(&self) -> usize {
+        self.pending
+    }
+
+    /// The initial value of objects, if the input format states it.
+    pub fn initial(&self) -> Option<&Value> {
+        self.initial.as_ref()
+    }
+
+    /// Marks a history that was recorded from a system that was already running, as traces are: each key may have had a
+    /// value of its own when it began.
+    #[must_use]
+    pub fn beginning_late(self) -> Self {
+        Self { begins_late: true, ..self }
+    }
+
+    /// See [`History::beginning_late`].
+    pub(crate) fn begins_late(&self) -> bool {
+        self.begins_late
+    }
+
+    /// Whether operations are in order of their calls, and each process calls strictly after its previous return, so
+    /// that equal times need no special handling.
+    pub(crate) fn has_plain_times(&self) -> bool {
+        self.plain
+    }
+
+    /// The steps of transactions.
+    pub(crate) fn steps(&self) -> &Steps {
+        &self.steps
+    }
+
+    /// The number of failed operations.
+    pub fn failed(&self) -> usize {
+        self.failed
+    }
+}
