@@ -1,4 +1,4 @@
-//! Published anomalies, as listed in `anomalies.txt`: each violates the levels that the literature says, and no others.
+//! The anomalies in `anomalies.txt`: each violates the levels that forbid it by their definitions, and no others.
 
 use super::axioms;
 use super::generate::history;
@@ -40,7 +40,7 @@ fn transaction(line: &str) -> Txn {
 }
 
 #[test]
-fn published_anomalies_violate_the_levels_that_forbid_them() {
+fn anomalies_violate_the_levels_that_forbid_them() {
     let text = include_str!("anomalies.txt");
     let cases = text.split("\n\n").filter(|case| !case.starts_with('#'));
     for case in cases {
