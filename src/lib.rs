@@ -11,7 +11,7 @@
 //! use causet::pipeline::{AnalyzeOptions, CheckOptions, Context, Inputs, analyze, check, read};
 //!
 //! let context = Context::default(); // no limits, no progress
-//! let traces = read(&Inputs::new(["testdata/demo/shop.jsonl.zst"]), &context);
+//! let traces = read(&Inputs::new(["testdata/normal/rides.jsonl.zst"]), &context);
 //! let report = analyze(&traces, &AnalyzeOptions::default(), &context)?;
 //! assert!(report.analysis.findings.is_empty());
 //!

@@ -15,14 +15,14 @@ const BYTES: usize = 100_000_000;
 const HISTORIES: usize = 50;
 const CONFIG: &str = "[traces]\ninputs = [\"traces.jsonl\"]\n
 [[expect]]\nthat = \"unbroken()\"\n[[expect]]\nthat = \"errors.rate < 0.01\"\n
-[[expect]]\nthat = 'latency.p99(\"frontend\") < \"5s\"'\n[analyze]\nfail-on = \"critical\"\n
+[[expect]]\nthat = 'latency.p99(\"gateway\") < \"5s\"'\n[analyze]\nfail-on = \"critical\"\n
 [[check]]\ninputs = [\"histories\"]\nfail-on = \"never\"\n";
 /// The reports that the GitHub action writes to files.
 const REPORTS: [&str; 4] = ["junit=causet.xml", "sarif=causet.sarif", "html=causet.html", "json=causet.json"];
 
-/// Repeats the recorded traces of the shop with new trace ids.
+/// Repeats the recorded traces of the ride service with new trace ids.
 fn traces() -> String {
-    let packed = fs::read("testdata/demo/shop.jsonl.zst").expect("the recorded shop");
+    let packed = fs::read("testdata/normal/rides.jsonl.zst").expect("the recording");
     let one = String::from_utf8(zstd::decode_all(&packed[..]).expect("zstd")).expect("JSON");
     let parts: Vec<&str> = one.split("\"traceId\":\"").collect();
     let mut text = String::with_capacity(BYTES + one.len());
@@ -39,12 +39,11 @@ fn traces() -> String {
     text
 }
 
-/// Fifty of the recorded etcd histories.
+/// Copies of two histories of a register, of which one is violated.
 fn histories(folder: &Path) {
-    let mut all: Vec<_> = fs::read_dir("testdata/histories/etcd").expect("recorded").flatten().collect();
-    all.sort_by_key(fs::DirEntry::path);
-    for entry in all.iter().take(HISTORIES) {
-        fs::copy(entry.path(), folder.join(entry.file_name())).expect("a copy");
+    for number in 0..HISTORIES {
+        let from = format!("testdata/histories/cas-register/{}.log", ["holds", "violated"][number % 2]);
+        fs::copy(from, folder.join(format!("{number}.log"))).expect("a copy");
     }
 }
 
@@ -77,6 +76,8 @@ fn cpu(mut work: impl FnMut()) -> f64 {
 
 fn main() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("bench-gate");
+    // The gate would read whatever an earlier run left there.
+    let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(folder.join("histories")).expect("a folder");
     let text = traces();
     fs::write(folder.join("traces.jsonl"), &text).expect("traces");

@@ -3,12 +3,15 @@
 //!     cargo bench --bench linearizability                       # ours alone
 //!     cargo bench --bench linearizability -- --driver PATH      # and a peer, as ratios
 //!     cargo bench --bench linearizability -- --only queue       # cases whose name contains a word
+//!     cargo bench --bench linearizability -- --only etcd        # etcd's histories, from the public data
 //!
 //! A driver is a program called as `PATH MODEL FILE LIMIT` that reads a history in our `jsonl` form, checks it on
 //! one core within the limit (such as `10s`), and prints `{"verdict": …, "cpu_ms": …, "bytes": …}`: CPU
 //! time of the check alone and bytes it allocated. Everything here runs on one thread.
 
 mod generate;
+#[path = "../../tests/main/public_data.rs"]
+mod public_data;
 
 use causet::formats::{Reading, Source, by_id, recognise};
 use causet_checkers::budget::{Budget, Stop};
@@ -212,10 +215,9 @@ fn print(name: &str, operations: usize, ours: &Measured, peer: Option<&Measured>
 
 /// The recorded etcd histories, one after another.
 fn etcd(pool: &rayon::ThreadPool, driver: Option<&Path>) {
-    let mut paths: Vec<PathBuf> = std::fs::read_dir("testdata/histories/etcd")
-        .expect("run from the root")
-        .map(|e| e.expect("readable").path())
-        .collect();
+    let Some(folder) = public_data::path("histories/etcd") else { return };
+    let mut paths: Vec<PathBuf> =
+        std::fs::read_dir(folder).expect("a folder").map(|e| e.expect("readable").path()).collect();
     paths.sort();
     let zero = || Measured { verdict: String::new(), cpu_ms: 0.0, bytes: 0 };
     let (mut own, mut other, mut operations) = (zero(), zero(), 0);
@@ -253,7 +255,7 @@ fn main() {
         return; // `cargo test` only asks whether it starts.
     }
     let pool = rayon::ThreadPoolBuilder::new().num_threads(1).stack_size(16 << 20).build().expect("a thread");
-    if "etcd".contains(&only) {
+    if only == "etcd" {
         etcd(&pool, driver.as_deref());
     }
     for case in cases().iter().filter(|case| case.name.contains(&only)) {

@@ -10,6 +10,3 @@ pub(crate) use bottlenecks::bottlenecks;
 pub use critical_path::{PathSegment, critical_path};
 pub use profile::CriticalPaths;
 pub use self_time::self_times;
-
-#[cfg(test)]
-mod published_tests;

@@ -65,7 +65,7 @@ fn converting_a_damaged_history_is_inconclusive() {
 #[test]
 fn a_closed_pipe_ends_quietly() {
     let mut child = causet()
-        .args(["convert", "testdata/demo/shop.jsonl.zst", "--to", "otlp-json"])
+        .args(["convert", "testdata/normal/rides.jsonl.zst", "--to", "otlp-json"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
@@ -127,7 +127,7 @@ fn limits_end_in_unknown_within_a_second() {
 #[test]
 fn memory_is_limited() {
     let output = causet()
-        .args(["analyze", "testdata/demo/shop.jsonl.zst", "--max-memory", "1MiB", "--report", "json"])
+        .args(["analyze", "testdata/normal/rides.jsonl.zst", "--max-memory", "1MiB", "--report", "json"])
         .output()
         .unwrap();
     let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -147,7 +147,7 @@ fn limits_are_no_bugs_and_keep_older_files() {
     for (arguments, said) in [
         (&["demo", "--timeout", "0s"][..], "timeout: "),
         (&["demo", "--max-memory", "1MB"], "memory: the limit of 1MB was reached"),
-        (&["convert", "testdata/demo/shop.jsonl.zst", "--to", &target, "--timeout", "0s"], "nothing was written"),
+        (&["convert", "testdata/normal/rides.jsonl.zst", "--to", &target, "--timeout", "0s"], "nothing was written"),
     ] {
         let output = causet().args(arguments).output().unwrap();
         let text = String::from_utf8_lossy(&output.stderr);
@@ -160,7 +160,7 @@ fn limits_are_no_bugs_and_keep_older_files() {
 #[test]
 fn times_can_be_relative_to_the_latest_span() {
     let spans = |arguments: &[&str]| {
-        let analyze = ["analyze", "testdata/demo/shop.jsonl.zst", "--report", "json"];
+        let analyze = ["analyze", "testdata/normal/rides.jsonl.zst", "--report", "json"];
         let output = causet().args(analyze).args(arguments).output().unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();

@@ -1,5 +1,6 @@
 //! Data with known results: recorded histories, OTLP quirks, registry examples.
 
+use crate::{public_data, recordings};
 use causet::detect::{self, Settings, Tallies, View};
 use causet::formats::{self, Reading, Source, by_id};
 use causet::store::SpanStore;
@@ -18,22 +19,34 @@ fn read(format: &str, bytes: impl Into<Vec<u8>>) -> Reading {
     reading
 }
 
+/// Whether a history is linearizable; it must be recognized and read completely.
+fn verdict(path: &Path, model: &str) -> &'static str {
+    let bytes = fs::read(path).unwrap();
+    let reading = read(formats::recognise(&bytes).unwrap().entry.id, bytes);
+    assert!(reading.skipped.is_empty(), "{}: {:?}", path.display(), reading.skipped.first());
+    let query = Query { model: Some(model), ..Query::default() };
+    check(&reading.history.finish(), &query).unwrap().verdict.id()
+}
+
+#[test]
+fn histories_get_the_verdicts_that_they_are_named_after() {
+    for (model, extension) in [("cas-register", "log"), ("kv", "txt")] {
+        for expected in ["holds", "violated"] {
+            let path = format!("testdata/histories/{model}/{expected}.{extension}");
+            assert_eq!(verdict(Path::new(&path), model), expected, "{path}");
+        }
+    }
+}
+
 #[test]
 fn recorded_histories_get_their_recorded_verdicts() {
-    let folder = Path::new("testdata/histories");
-    let verdicts: Value = serde_json::from_slice(&fs::read("testdata/verdicts/histories.json").unwrap()).unwrap();
+    let Some(folder) = public_data::path("histories") else { return };
+    let verdicts: Value = serde_json::from_slice(&fs::read(folder.join("verdicts.json")).unwrap()).unwrap();
     let mut wrong = Vec::new();
     for (name, expected) in verdicts.as_object().unwrap() {
-        let bytes = fs::read(folder.join(name)).unwrap();
-        let format = formats::recognise(&bytes).unwrap().entry.id;
-        let reading = read(format, bytes);
-        assert!(reading.skipped.is_empty(), "{name}: {:?}", reading.skipped.first());
-        let model = if name.starts_with("kv/") { "kv" } else { "cas-register" };
-        let history = reading.history.finish();
-        let query = Query { model: Some(model), ..Query::default() };
-        let verdict = check(&history, &query).unwrap().verdict;
-        if verdict.id() != expected["verdict"] {
-            wrong.push((name, verdict.id()));
+        let verdict = verdict(&folder.join(name), if name.starts_with("kv/") { "kv" } else { "cas-register" });
+        if verdict != expected["verdict"] {
+            wrong.push((name, verdict));
         }
     }
     assert_eq!(verdicts.as_object().unwrap().len(), 56);
@@ -109,19 +122,15 @@ fn every_detector_fires_and_stays_silent() {
 
 #[test]
 fn detectors_are_quiet_where_all_is_well() {
-    for file in fs::read_dir("testdata/normal").unwrap() {
-        let path = file.unwrap().path();
-        let mut reading = Reading::default();
-        by_id("otlp-json").unwrap().read(&mut Source::open(&path).unwrap(), &mut reading).unwrap();
-        let store = reading.spans.finish();
-        assert!(store.len() > 1000, "{}: {} spans", path.display(), store.len());
-        let graph = CausalGraph::new(&store);
-        let view = View::new(&store, &graph, &Settings::default());
+    for (system, store) in recordings::normal_traffic() {
+        assert!(store.len() > 1000, "{system}: {} spans", store.len());
+        let graph = CausalGraph::new(store);
+        let view = View::new(store, &graph, &Settings::default());
         let findings = detect::detect(&view, None, &Settings::default());
-        assert_eq!(findings, [], "{}", path.display());
+        assert_eq!(findings, [], "{system}");
         // Compared with itself, nothing has changed.
-        let reference = Tallies::reference(&store, graph.family(), |_| true);
-        assert_eq!(detect::detect(&view, Some(&reference), &Settings::default()), [], "{}", path.display());
+        let reference = Tallies::reference(store, graph.family(), |_| true);
+        assert_eq!(detect::detect(&view, Some(&reference), &Settings::default()), [], "{system}");
     }
 }
 
@@ -140,12 +149,7 @@ fn tallies_of_parts_merge_into_that_of_the_whole() {
     for detector in detect::ALL {
         stores.push((detector.entry.id.to_owned(), example(detector, "firing").spans.finish()));
     }
-    for path in ["demo/shop.jsonl.zst", "normal/online-boutique.jsonl.zst", "normal/train-ticket.jsonl.zst"] {
-        let mut reading = Reading::default();
-        let path = format!("testdata/{path}");
-        by_id("otlp-json").unwrap().read(&mut Source::open(Path::new(&path)).unwrap(), &mut reading).unwrap();
-        stores.push((path, reading.spans.finish()));
-    }
+    stores.extend(recordings::normal_traffic().into_iter().map(|(system, store)| (system.to_owned(), store.clone())));
     // Low thresholds, so that recorded traffic has findings too.
     let mut settings = Settings::default();
     for text in [
@@ -218,7 +222,7 @@ fn every_format_that_writes_reads_back_what_it_wrote() {
 fn formats_that_lose_something_lose_nothing_that_they_can_hold() {
     let sources = [
         ("otlp-json", fs::read("testdata/otlp/sample.jsonl").unwrap()),
-        ("otlp-json", zstd::decode_all(fs::File::open("testdata/normal/online-boutique.jsonl.zst").unwrap()).unwrap()),
+        ("otlp-json", zstd::decode_all(fs::File::open("testdata/normal/rides.jsonl.zst").unwrap()).unwrap()),
     ];
     for format in formats::ALL
         .iter()
@@ -300,11 +304,11 @@ fn reports_follow_their_schema_and_can_be_read_again() {
     for arguments in [
         &["check", "testdata/histories"][..],
         &["check", "testdata/cli/input/broken.jsonl"],
-        &["analyze", "testdata/demo/shop.jsonl.zst"],
+        &["analyze", "testdata/normal/rides.jsonl.zst"],
         &["analyze", "testdata/otlp", "testdata/cli/input/errors.json", "--fail-on", "low"],
         &["analyze", "testdata/exact"],
         &["analyze", "testdata/otlp", "testdata/cli/input/orphan.json", "--trace-id", "1"],
-        &["order", "testdata/demo/shop.jsonl.zst", "--from", "5b88b", "--to", "5b88b"],
+        &["order", "testdata/normal/rides.jsonl.zst", "--from", "a287519f", "--to", "a287519f"],
         &["order", "testdata/cli/input/steps.json", "--from", "b", "--to", "c"],
         &["order", "testdata/exact/restart.jsonl", "--concurrent-with", "0000000000000004"],
         &["analyze", "testdata/otlp", "--trace-id", "5b8efff798038103d269b633813fc60c", "--service", "checkout"],

@@ -1,9 +1,11 @@
 //! Isolation levels on histories with known verdicts.
 
+use crate::public_data;
 use causet::formats::{self, Reading, Source};
 use causet::outcome::Answer;
 use causet::pipeline::{self, CheckOptions, Context, Inputs};
 use causet_checkers::history::History;
+use causet_checkers::isolation::Level;
 use causet_checkers::{Query, prepare};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -39,13 +41,12 @@ fn files(folder: &Path) -> Vec<PathBuf> {
     found
 }
 
-/// AWDIT's levels include the order of sessions. The folder names the strongest one that holds.
-#[test]
-fn awdit_labels_are_met() {
+/// AWDIT's levels include the order of sessions. Each folder below `root` names the strongest one that holds.
+fn assert_levels_by_folder(root: &Path) {
     let levels = ["strong-session-monotonic-atomic-view", "strong-session-read-atomic", "transactional-causal"];
     let folders = ["none", "read-committed", "read-atomic", "causal"];
     for (holding, folder) in folders.into_iter().enumerate() {
-        let files = files(&Path::new("testdata/isolation/awdit").join(folder));
+        let files = files(&root.join(folder));
         assert!(!files.is_empty());
         for file in files {
             let expected: Vec<&str> =
@@ -53,6 +54,65 @@ fn awdit_labels_are_met() {
             assert_eq!(verdicts(&file, &levels), expected, "{}", file.display());
         }
     }
+}
+
+#[test]
+fn weak_levels_are_told_apart_in_every_format_without_times() {
+    let root = Path::new("testdata/isolation/levels");
+    assert_levels_by_folder(root);
+    for file in files(root) {
+        let format = formats::recognise(&fs::read(&file).unwrap()).unwrap().entry.id;
+        assert_eq!(file.file_stem().unwrap(), format);
+        // Even the causal history has a lost update.
+        let levels = ["read-committed", "strong-session-snapshot-isolation", "strong-session-serializable"];
+        assert_eq!(verdicts(&file, &levels), ["holds", "violated", "violated"], "{}", file.display());
+    }
+}
+
+#[test]
+fn awdit_labels_are_met() {
+    let Some(root) = public_data::path("isolation/awdit") else { return };
+    assert_levels_by_folder(&root);
+}
+
+/// The levels that we know among the keywords of a list in EDN.
+fn levels_in(list: &str) -> Vec<&'static str> {
+    let keywords = list.split([']', '}']).next().unwrap().split(':').skip(1);
+    keywords.filter_map(|keyword| Level::find(keyword.trim())).map(|level| level.id).collect()
+}
+
+/// The comments at the top of each history have Elle's options and its result.
+#[test]
+fn histories_of_elles_tests_get_its_verdicts() {
+    let Some(folder) = public_data::path("isolation/elle") else { return };
+    let mut compared = 0;
+    for file in files(&folder).iter().filter(|file| !file.ends_with("huge-scc.edn")) {
+        let text = fs::read_to_string(file).unwrap();
+        let field = |name: &str| text.lines().find_map(|line| line.strip_prefix(&format!(";; {name}: ")));
+        let options = field("opts").unwrap_or("");
+        let requested = options.split_once(":consistency-models [").map_or_else(Vec::new, |(_, list)| levels_in(list));
+        let (levels, allowed): (_, &[&str]) = match field("valid?") {
+            // Elle was given an order that is not in the history, or was told to ignore one that is.
+            _ if options.contains(":transaction-order") || options.contains(":wfr-keys? false") => continue,
+            // Some of these read a value that nobody wrote, which is `unknown` without a stated initial value.
+            Some("true") if options.contains(":linearizable-keys?") => (requested, &["holds", "unknown"]),
+            Some("true") => (requested, &["holds"]),
+            // Elle assumed of each key what these levels imply.
+            Some(_) if options.contains(":linearizable-keys?") => (vec!["strict-serializable"], &["violated"]),
+            Some(_) if options.contains(":sequential-keys?") => (vec!["strong-session-serializable"], &["violated"]),
+            Some(_) => (levels_in(field("not").unwrap()), &["violated"]),
+            // The example of Elle's paper has no comments; it is a G-single.
+            None => (vec!["snapshot-isolation"], &["violated"]),
+        };
+        let verdicts = verdicts(file, &levels);
+        assert!(
+            verdicts.iter().all(|verdict| allowed.contains(verdict)),
+            "{}: {levels:?} {verdicts:?}",
+            file.display()
+        );
+        compared += usize::from(!levels.is_empty());
+    }
+    assert_eq!(compared, 21);
 }
 
 #[test]
@@ -64,7 +124,7 @@ fn recorded_histories_violate_the_levels_that_isovista_reports() {
         "strong-session-snapshot-isolation",
         "strong-session-serializable",
     ];
-    let folder = Path::new("testdata/isolation/isovista");
+    let Some(folder) = public_data::path("isolation/isovista") else { return };
     let dgraph = ["holds", "holds", "violated", "violated", "violated"];
     assert_eq!(verdicts(&folder.join("dgraph_si.txt"), &levels), dgraph);
     let yugabyte = ["holds", "violated", "violated", "violated", "violated"];

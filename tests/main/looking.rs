@@ -30,13 +30,13 @@ pub fn on_a_terminal(args: &[&str], (width, height): (usize, u16), verbosity: i8
 fn traces() -> Vec<Vec<&'static str>> {
     let logged = r"(?<host>node\d+)\] (?<clock>\{.*\}) (?<event>.*)";
     vec![
-        vec!["testdata/demo/shop.jsonl.zst"],
+        vec!["testdata/normal/rides.jsonl.zst"],
         vec!["testdata/otlp/sample.jsonl"],
         vec!["testdata/otlp", "testdata/cli/input/errors.json", "testdata/cli/input/orphan.json"],
         vec!["testdata/exact/restart-sampled.jsonl"],
-        vec!["testdata/jaeger/orphans.json"],
-        vec!["testdata/zipkin/shared.json"],
-        vec!["testdata/shiviz/reliable-broadcast.log", "--input-format", "shiviz", "--log-regex", logged],
+        vec!["testdata/jaeger/missing-parents.json"],
+        vec!["testdata/zipkin/both-sides.json"],
+        vec!["testdata/shiviz/token-ring.log", "--input-format", "shiviz", "--log-regex", logged],
         vec!["testdata/cli/input/operations.json"],
     ]
 }
@@ -65,7 +65,7 @@ fn an_overview_and_a_trace_fit_the_screen() {
 }
 
 fn report(args: &[&str]) -> Value {
-    let args = [&["analyze", "testdata/demo/shop.jsonl.zst", "--report", "json"], args].concat();
+    let args = [&["analyze", "testdata/normal/rides.jsonl.zst", "--report", "json"], args].concat();
     serde_json::from_str(&text(causet(&args).output().unwrap())).unwrap()
 }
 
@@ -80,11 +80,11 @@ fn filters_compose_and_account_for_what_they_leave_out() {
             .collect()
     };
     // The numbers of a single service are the same as among the others.
-    let cart = report(&["--service", "cartservice"]);
-    assert_eq!(calls(&cart, "cartservice"), calls(&whole, "cartservice"));
-    assert_eq!(cart["operations"].as_array().unwrap().len(), calls(&cart, "cartservice").len());
+    let users = report(&["--service", "users"]);
+    assert_eq!(calls(&users, "users"), calls(&whole, "users"));
+    assert_eq!(users["operations"].as_array().unwrap().len(), calls(&users, "users").len());
     // Two halves of the time range contain all traces.
-    let middle = "2022-08-22T04:02:18Z";
+    let middle = "2026-12-25T09:01:15Z";
     let halves = [report(&["--until", middle]), report(&["--since", middle])];
     let number = |report: &Value, place: &str| report.pointer(place).unwrap().as_u64().unwrap();
     for place in ["/summary/spans", "/summary/traces"] {
@@ -100,16 +100,16 @@ fn filters_compose_and_account_for_what_they_leave_out() {
     };
     account(&halves[0], 0);
     // Two filters together select what both select.
-    let both = report(&["--until", middle, "--service", "cartservice", "--limit", "1"]);
-    let [in_half, in_whole] = [&halves[0], &whole].map(|report| calls(report, "cartservice"));
+    let both = report(&["--until", middle, "--service", "users", "--limit", "1"]);
+    let [in_half, in_whole] = [&halves[0], &whole].map(|report| calls(report, "users"));
     assert!(in_half.len() > 1 && in_half != in_whole);
-    let all = report(&["--until", middle, "--service", "cartservice"]);
-    assert_eq!(calls(&all, "cartservice"), in_half);
-    assert_eq!(calls(&both, "cartservice"), in_half[..1]);
+    let all = report(&["--until", middle, "--service", "users"]);
+    assert_eq!(calls(&all, "users"), in_half);
+    assert_eq!(calls(&both, "users"), in_half[..1]);
     assert_eq!(number(&both, "/filtered/rows/operations"), in_half.len() as u64 - 1);
     assert!(number(&both, "/filtered/context_spans") > 0);
     // Reference traces are not analyzed.
-    let compared = report(&["--reference-window", &format!("2022-08-22..{middle}")]);
+    let compared = report(&["--reference-window", &format!("2026-12-25..{middle}")]);
     assert_eq!(number(&compared, "/filtered/reference/spans"), number(&halves[0], "/summary/spans"));
     assert_eq!(compared["summary"], halves[1]["summary"]);
 }
@@ -161,7 +161,9 @@ type FlowEnd<'a> = (&'a str, Track, u64);
 /// Checks the properties that viewers of trace events rely on.
 #[test]
 fn trace_events_are_what_viewers_take() {
-    for from in ["-", "testdata/demo/shop.jsonl.zst", "testdata/zipkin/shared.json", "testdata/exact/restart.jsonl"] {
+    for from in
+        ["-", "testdata/normal/rides.jsonl.zst", "testdata/zipkin/both-sides.json", "testdata/exact/restart.jsonl"]
+    {
         let whole: Value = serde_json::from_str(&drawn("perfetto", from)).unwrap();
         let events = whole["traceEvents"].as_array().unwrap();
         let mut tracks: BTreeMap<Track, Vec<(u64, u64)>> = BTreeMap::new();
@@ -244,7 +246,8 @@ fn tokens(text: &str) -> Vec<String> {
 
 #[test]
 fn graphs_are_well_formed_whatever_the_names() {
-    for from in ["-", "testdata/cli/input/orphan.json", "testdata/exact/restart.jsonl", "testdata/jaeger/orphans.json"]
+    for from in
+        ["-", "testdata/cli/input/orphan.json", "testdata/exact/restart.jsonl", "testdata/jaeger/missing-parents.json"]
     {
         let text = drawn("dot", from);
         let all = tokens(&text);

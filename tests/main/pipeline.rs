@@ -39,13 +39,13 @@ impl Progress for Recorder {
 fn every_stage_reports_progress() {
     let recorder = Arc::new(Recorder::default());
     let context = Context::default().with_progress(recorder.clone());
-    let shop = "testdata/demo/shop.jsonl.zst";
-    let data = pipeline::read(&Inputs::new([shop]), &context);
+    let rides = "testdata/normal/rides.jsonl.zst";
+    let data = pipeline::read(&Inputs::new([rides]), &context);
     pipeline::analyze(&data, &AnalyzeOptions::default(), &context).unwrap();
     pipeline::convert(&data, causet::formats::by_id("dot").unwrap(), || Ok(std::io::sink()), &context).unwrap();
     pipeline::check_each(&Inputs::new(["testdata/histories/kv"]), &CheckOptions::default(), &context, |_| {});
     let stages = std::mem::take(&mut *recorder.stages.lock().unwrap());
-    let reading = format!("reading {shop}");
+    let reading = format!("reading {rides}");
     let expected = [&*reading, "joining", "overview and findings", "writing dot"];
     assert_eq!(stages[..expected.len()], expected);
     for stage in ["checking", "minimizing counterexamples"] {
@@ -60,9 +60,9 @@ fn writes(line: fn(usize, &str) -> String) -> Vec<u8> {
 
 /// An input for each format that can be read, large enough to be read in several pieces.
 fn inputs() -> Vec<(&'static str, Vec<u8>)> {
-    let shop = pipeline::read(&Inputs::new(["testdata/demo/shop.jsonl.zst"]), &Context::default());
-    // Parquet is small, and the first 64 KiB are read in one piece.
-    let more = Inputs::new(["testdata/demo/shop.jsonl.zst", "testdata/normal"]);
+    let rides = pipeline::read(&Inputs::new(["testdata/normal/rides.jsonl.zst"]), &Context::default());
+    // The binary formats are compact, and are read in large pieces.
+    let more = Inputs::new(["testdata/rides/refused-connections.jsonl.zst"]);
     let more = pipeline::read(&more, &Context::default());
     let readable = causet::formats::ALL.iter().filter(|format| format.is_read());
     let input = |format: &'static Format| {
@@ -99,7 +99,7 @@ fn inputs() -> Vec<(&'static str, Vec<u8>)> {
             _ => {
                 let mut bytes = Vec::new();
                 let to = &mut bytes;
-                let traces = if id == "parquet" { &more } else { &shop };
+                let traces = if matches!(id, "parquet" | "otlp-proto") { &more } else { &rides };
                 pipeline::convert(traces, format, move || Ok(to), &Context::default()).unwrap();
                 bytes
             }

@@ -1,6 +1,7 @@
 //! Validates reports: SARIF and JUnit by their schemas, Markdown and annotations by their limits, HTML in a browser.
 
 use super::looking::on_a_terminal;
+use crate::public_data;
 use serde_json::Value;
 use std::process::{Command, Stdio};
 
@@ -28,15 +29,29 @@ fn report(arguments: &[&str], format: &str) -> String {
 
 #[test]
 fn sarif_is_what_its_schema_says() {
-    let schema: Value =
-        serde_json::from_str(&std::fs::read_to_string("testdata/schemas/sarif-2.1.0.json").unwrap()).unwrap();
+    let Some(schema) = public_data::path("public/schemas/sarif-2.1.0.json") else { return };
+    let schema: Value = serde_json::from_slice(&std::fs::read(schema).unwrap()).unwrap();
     let schema = jsonschema::validator_for(&schema).unwrap();
     for arguments in RUNS {
-        let text = report(arguments, "sarif");
-        let log: Value = serde_json::from_str(&text).unwrap();
+        let log: Value = serde_json::from_str(&report(arguments, "sarif")).unwrap();
         let errors: Vec<String> = schema.iter_errors(&log).map(|error| error.to_string()).collect();
         assert_eq!(errors, Vec::<String>::new(), "{arguments:?}");
+    }
+}
+
+#[test]
+fn sarif_has_the_required_properties_and_locates_its_results() {
+    for arguments in RUNS {
+        let text = report(arguments, "sarif");
         assert_eq!(report(arguments, "sarif").replace(char::is_numeric, ""), text.replace(char::is_numeric, ""));
+        let log: Value = serde_json::from_str(&text).unwrap();
+        let driver = &log["runs"][0]["tool"]["driver"];
+        assert_eq!((log["version"].as_str(), driver["name"].as_str()), (Some("2.1.0"), Some("causet")));
+        for result in log["runs"][0]["results"].as_array().unwrap() {
+            assert!(result["message"]["text"].is_string(), "{result}");
+            assert!(["none", "note", "warning", "error"].iter().any(|level| result["level"] == *level), "{result}");
+            assert!(driver["rules"].as_array().unwrap().iter().any(|rule| rule["id"] == result["ruleId"]), "{result}");
+        }
     }
     let log: Value = serde_json::from_str(&report(RUNS[1], "sarif")).unwrap();
     let results = log["runs"][0]["results"].as_array().unwrap();
@@ -56,11 +71,14 @@ fn sarif_is_what_its_schema_says() {
 
 #[test]
 fn junit_is_what_its_schema_says() {
+    // Without the schema, xmllint checks that the report is well-formed.
+    let schema = public_data::path("public/schemas/junit-10.xsd");
     for arguments in RUNS {
         let text = report(arguments, "junit");
         assert!(text.starts_with("<?xml") && text.ends_with("</testsuites>\n"));
         let Ok(mut child) = Command::new("xmllint")
-            .args(["--noout", "--schema", "testdata/schemas/junit-10.xsd", "-"])
+            .args(schema.iter().flat_map(|schema| ["--schema".as_ref(), schema.as_os_str()]))
+            .args(["--noout", "-"])
             .stdin(Stdio::piped())
             .stderr(Stdio::piped())
             .spawn()
@@ -77,7 +95,7 @@ fn junit_is_what_its_schema_says() {
         text.contains("<failure type=\"violated\" message=\"no charge without a reservation: 1 of 3 traces"),
         "{text}"
     );
-    let text = report(&["check", "testdata/histories/kv/c01-bad.txt", "--model", "kv"], "junit");
+    let text = report(&["check", "testdata/histories/kv/violated.txt", "--model", "kv"], "junit");
     assert!(text.contains("linearizable kv, key "), "{text}");
     assert!(text.contains("the other keys"), "{text}");
 }

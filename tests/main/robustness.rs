@@ -302,20 +302,18 @@ fn empty_and_binary_inputs_are_of_no_format_or_of_no_content() {
 /// All real files, by the format that they are recognized as.
 fn real_files() -> Vec<(String, &'static Format, Vec<u8>)> {
     let mut found = Vec::new();
-    let mut todo: Vec<_> = [
-        "otlp",
-        "jaeger",
-        "zipkin",
-        "shiviz",
-        "collector",
-        "exact",
+    let ours = ["otlp", "jaeger", "zipkin", "shiviz", "collector", "exact", "histories", "isolation", "cli/input"];
+    let mut todo: Vec<_> = ours.map(|folder| std::path::Path::new("testdata").join(folder)).into();
+    let public = [
+        "public/jaeger",
+        "public/zipkin",
+        "public/shiviz",
         "histories/kv",
         "histories/etcd",
-        "isolation",
-        "cli/input",
-    ]
-    .map(|folder| std::path::Path::new("testdata").join(folder))
-    .into();
+        "isolation/awdit",
+        "isolation/isovista",
+    ];
+    todo.extend(public.into_iter().filter_map(crate::public_data::path));
     while let Some(path) = todo.pop() {
         if path.is_dir() {
             let mut inside: Vec<_> = fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path()).collect();

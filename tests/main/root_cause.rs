@@ -1,50 +1,27 @@
 //! Root causes: recorded incidents, normal traffic, and errors that callers propagate.
 
+use crate::recordings::{incidents, normal_traffic, public_incidents};
 use causet::causal::Family;
-use causet::formats::{self, Reading, Source};
-use causet::lab::incidents::{Incident, Label};
 use causet::outcome::{Analysis, Confidence};
 use causet::root_cause::{Traffic, compare, scores, search, suspects};
 use causet::statistics::mixed;
 use causet::store::{Any, NewEvent, NewLink, NewSpan, SpanStore, StoreBuilder};
-use std::collections::BTreeMap;
-use std::fs;
-use std::path::Path;
-
-fn read(path: &str) -> SpanStore {
-    let mut reading = Reading::default();
-    let mut source = Source::open(Path::new(path)).unwrap();
-    formats::by_id("otlp-json").unwrap().read(&mut source, &mut reading).unwrap();
-    reading.spans.finish()
-}
-
-fn incidents(folder: &str) -> Vec<(Incident, Label, SpanStore)> {
-    let text = |name: &str| fs::read_to_string(format!("testdata/{folder}/{name}")).unwrap();
-    let incidents: BTreeMap<String, Incident> = serde_json::from_str(&text("cases.json")).unwrap();
-    let mut labels: BTreeMap<String, Label> = serde_json::from_str(&text("labels.json")).unwrap();
-    let incident = |(id, incident): (String, Incident)| {
-        let store = read(&format!("testdata/{folder}/{}", incident.file));
-        (incident, labels.remove(&id).unwrap(), store)
-    };
-    incidents.into_iter().map(incident).collect()
-}
 
 #[test]
 fn the_faulty_service_of_recorded_incidents_comes_first() {
-    for (incident, label, store) in ["incidents", "rides"].into_iter().flat_map(incidents) {
-        let placing = incident.judge(&store, &label);
+    for (incident, label, store) in incidents("rides").iter().chain(public_incidents()) {
+        let placing = incident.judge(store, label);
         assert!(placing.place == 1.0 && placing.reported, "{}: {placing:?}", incident.file);
     }
 }
 
 #[test]
 fn normal_traffic_has_no_suspects() {
-    for path in ["testdata/normal/online-boutique.jsonl.zst", "testdata/normal/train-ticket.jsonl.zst"] {
-        let store = read(path);
+    for (system, store) in normal_traffic() {
         for bit in 40..44 {
             let side = |trace: usize| store.traces()[trace] as usize >> bit & 1;
-            let [one, other] = Traffic::split(&store, &Family::new(&store), |trace| Some(side(trace)));
-            assert_eq!(suspects(&one, &other), [], "{path}, bit {bit}");
+            let [one, other] = Traffic::split(store, &Family::new(store), |trace| Some(side(trace)));
+            assert_eq!(suspects(&one, &other), [], "{system}, bit {bit}");
         }
     }
 }
@@ -52,23 +29,24 @@ fn normal_traffic_has_no_suspects() {
 /// The best of many periods always differs from the rest, also in traffic in which nothing happened.
 #[test]
 fn searching_does_not_find_chance() {
-    let store = read("testdata/normal/online-boutique.jsonl.zst");
-    assert!(store.traces().len() >= 60, "enough to search in");
-    for seed in 0..4 {
-        let order = store.traces().iter().map(|trace| Some(mixed(*trace as u64 ^ seed))).collect::<Vec<_>>();
-        assert_eq!(search(&store, &Family::new(&store), &order), [], "seed {seed}");
+    for (system, store) in normal_traffic().into_iter().take(2) {
+        assert!(store.traces().len() >= 60, "enough to search in");
+        for seed in 0..4 {
+            let order = store.traces().iter().map(|trace| Some(mixed(*trace as u64 ^ seed))).collect::<Vec<_>>();
+            assert_eq!(search(store, &Family::new(store), &order), [], "{system}, seed {seed}");
+        }
     }
 }
 
 #[test]
 fn tallies_of_parts_merge_to_that_of_the_whole() {
-    for (_, _, store) in incidents("incidents") {
-        let family = Family::new(&store);
-        let [a, b, c] = Traffic::split(&store, &family, |trace| Some(trace % 3));
+    for (_, _, store) in incidents("incidents").iter().chain(public_incidents()) {
+        let family = Family::new(store);
+        let [a, b, c] = Traffic::split(store, &family, |trace| Some(trace % 3));
         let (mut forwards, mut backwards) = (a.clone(), c.clone());
         [b.clone(), c].into_iter().for_each(|part| forwards.merge(part));
         [b, a].into_iter().for_each(|part| backwards.merge(part));
-        let whole = Traffic::new(&store, &family);
+        let whole = Traffic::new(store, &family);
         assert!(forwards == whole && backwards == whole);
     }
 }

@@ -1,5 +1,6 @@
-//! Files of other tracers and tools, with their expected content.
+//! Files in the formats of other tracers and tools, with their expected content: our own, and those that they publish.
 
+use crate::public_data;
 use causet::causal::{CausalGraph, ExactOrder, Relation, disagreements};
 use causet::formats::{self, Reading, Source, by_id};
 use causet::store::{Any, SpanStore};
@@ -14,35 +15,161 @@ fn read(format: &str, bytes: impl Into<Vec<u8>>) -> Reading {
 }
 
 /// A file that is recognized and read completely.
-fn whole(file: &str, format: &str) -> SpanStore {
-    let bytes = fs::read(Path::new("testdata").join(file)).unwrap();
+fn whole(path: impl AsRef<Path>, format: &str) -> SpanStore {
+    let (file, bytes) = (path.as_ref().display(), fs::read(&path).unwrap());
     assert_eq!(formats::recognise(&bytes).map(|format| format.entry.id), Some(format), "{file}");
     let reading = read(format, bytes);
     assert!(reading.skipped.is_empty(), "{file}: {:?}", reading.skipped);
     reading.spans.finish()
 }
 
+fn count_spans_and_events(store: &SpanStore) -> (usize, usize) {
+    (store.len(), store.iter().map(|span| span.events().len()).sum())
+}
+
+fn problems(store: &SpanStore) -> Vec<(&'static str, u64)> {
+    CausalGraph::new(store).problems(store).iter().map(|problem| (problem.problem.id(), problem.count)).collect()
+}
+
+fn as_otlp(store: &SpanStore) -> Value {
+    let mut written = Vec::new();
+    by_id("otlp-json").unwrap().write_spans(store, &mut written).unwrap();
+    serde_json::from_slice(&written).unwrap()
+}
+
+/// An attribute in OTLP.
+fn text(key: &str, value: &str) -> Value {
+    serde_json::json!({"key": key, "value": {"stringValue": value}})
+}
+
+#[test]
+fn the_first_child_of_reference_is_the_parent_and_the_others_are_links() {
+    let store = whole("testdata/jaeger/two-parents.json", "jaeger-json");
+    let merge = store.span(4);
+    assert_eq!((merge.name_text(), merge.parent()), ("merge counts", 0xb2));
+    let links = merge.links().map(|link| {
+        let Some((key, Any::Str(kind))) = store.attributes().pairs(link.attributes).next() else { panic!("no type") };
+        assert_eq!(store.text(key), "opentracing.ref_type");
+        (link.span_id, store.text(kind))
+    });
+    assert_eq!(links.collect::<Vec<_>>(), [(0xb3, "follows_from"), (0xb1, "child_of")]);
+    let graph = CausalGraph::new(&store);
+    for count in 1..=3 {
+        assert_eq!(graph.relation(graph.start(count), graph.start(4)).relation, Relation::Before);
+    }
+    assert_eq!(problems(&store), []);
+}
+
+#[test]
+fn broken_references_of_jaeger_are_read_and_reported() {
+    for (file, parents, expected) in [
+        ("missing-link", &[0, 0xa1, 0][..], &[("several-roots", 1), ("missing-link", 1)][..]),
+        ("cycle", &[0xc1, 0xa1, 0xb1], &[("cycle", 3), ("no-root", 1)]),
+        ("missing-parents", &[0, 0xa2, 0xb1, 0xb1, 0xa3], &[("missing-parent", 2)]),
+    ] {
+        let store = whole(format!("testdata/jaeger/{file}.json"), "jaeger-json");
+        assert_eq!(store.iter().map(|span| span.parent()).collect::<Vec<_>>(), parents, "{file}");
+        assert_eq!(problems(&store), expected, "{file}");
+    }
+}
+
+#[test]
+fn tags_logs_and_processes_of_jaeger_become_fields_of_otlp() {
+    let expected = serde_json::json!({"resourceSpans": [{
+        "resource": {"attributes": [text("service.name", "loans"), text("host.name", "shelf-2")]},
+        "scopeSpans": [{"scope": {"name": "library.sql", "version": "2.1"}, "spans": [{
+            "traceId": "6c1b0a7e52d94f3388a1c07d2be4f519", "spanId": "71f3c2a9d05e8b46",
+            "parentSpanId": "2d8e64b1f7a09c35", "name": "SELECT loans", "kind": 3,
+            "startTimeUnixNano": "1767225600000250000", "endTimeUnixNano": "1767225600002125000",
+            "attributes": [
+                {"key": "db.response.returned_rows", "value": {"intValue": "0"}},
+                {"key": "db.cached", "value": {"boolValue": false}},
+            ],
+            "events": [{"timeUnixNano": "1767225600000900000", "name": "waiting", "attributes": [text("lock", "loans_pkey")]}],
+            "status": {"message": "lock timeout", "code": 2},
+        }]}],
+    }]});
+    assert_eq!(as_otlp(&whole("testdata/jaeger/query-api.json", "jaeger-json")), expected);
+}
+
+#[test]
+fn endpoints_annotations_and_short_ids_of_zipkin_become_fields_of_otlp() {
+    let expected = serde_json::json!([{
+        "traceId": "0000000000000000b65d02f8c41e97a3", "spanId": "93c7e05b1fa8d264",
+        "parentSpanId": "004e1a7c90d2b35f", "name": "receive", "kind": 5,
+        "startTimeUnixNano": "1767225600000125000", "endTimeUnixNano": "1767225600004855000",
+        "attributes": [text("queue", "overdue"), text("peer.service", "rabbitmq")],
+        "events": [{"timeUnixNano": "1767225600004000000", "name": "acknowledged"}],
+        "status": {},
+    }]);
+    let found = &as_otlp(&whole("testdata/zipkin/consumer.json", "zipkin-json"))["resourceSpans"][0];
+    assert_eq!(found["resource"]["attributes"][0], text("service.name", "mail"));
+    assert_eq!(found["scopeSpans"][0]["spans"], expected);
+}
+
+/// The client and the server of a call report the same span id, and the server's clock is ahead.
+#[test]
+fn a_shared_span_of_zipkin_becomes_a_client_and_a_server() {
+    let store = whole("testdata/zipkin/both-sides.json", "zipkin-json");
+    let find = |service: &str, name: &str| {
+        store.iter().find(|span| (span.service_text(), span.name_text()) == (service, name)).unwrap()
+    };
+    let (client, server) = (find("portal", "post /loans"), find("loans", "post /loans"));
+    assert_eq!((store.len(), client.id(), server.parent()), (5, 0xa2, 0xa2));
+    assert_eq!(find("loans", "insert loans").parent(), server.id());
+    assert_ne!(server.id(), client.id());
+    assert_eq!(server.start() - client.start(), 41_000_000);
+}
+
+#[test]
+fn the_clocks_of_a_log_give_its_order_in_every_layout() {
+    use Relation::{After, Before, Concurrent};
+    let text_first = [
+        ("leader:1", "audit:2", Before),
+        ("west:1", "east:3", Before),
+        ("east:2", "leader:2", Concurrent),
+        ("west:4", "audit:2", Concurrent),
+        ("leader:4", "east:2", After),
+    ];
+    let with_regex = [("keeper:1", "worker:3", Before), ("keeper:2", "worker:2", Concurrent)];
+    let executions = [
+        ("delivered/sender:1", "delivered/receiver:1", Before),
+        ("lost/sender:1", "lost/receiver:1", Concurrent),
+        ("delivered/sender:1", "sent again/sender:2", Concurrent),
+    ];
+    for (file, traces, counts, relations) in [
+        ("text-first", 1, (4, 13), &text_first[..]),
+        ("with-regex", 1, (2, 6), &with_regex),
+        ("executions", 3, (6, 9), &executions),
+    ] {
+        let store = whole(format!("testdata/shiviz/{file}.log"), "shiviz");
+        assert_eq!((store.traces().len(), count_spans_and_events(&store)), (traces, counts), "{file}");
+        let order = ExactOrder::new(&store).unwrap();
+        assert_eq!(disagreements(&order, &store), [], "{file}");
+        assert!(order.is_complete() && order.len() == counts.1, "{file}");
+        for (a, b, expected) in relations {
+            assert_eq!(relation(&order, a, b), *expected, "{file}: {a} {b}");
+        }
+    }
+}
+
 #[test]
 fn recorded_files_of_other_tracers_are_read() {
+    let Some(public) = public_data::path("public") else { return };
     for (file, format, spans, events) in [
         ("jaeger/orphans.json", "jaeger-json", 4, 0),
         ("zipkin/shared.json", "zipkin-json", 4, 0),
         ("shiviz/facebook.log", "shiviz", 4, 47),
         ("shiviz/rpc-client-server.log", "shiviz", 2, 10),
     ] {
-        let store = whole(file, format);
-        let found: usize = store.iter().map(|span| span.events().len()).sum();
-        assert_eq!((store.len(), found), (spans, events), "{file}");
+        assert_eq!(count_spans_and_events(&whole(public.join(file), format)), (spans, events), "{file}");
     }
 }
 
 #[test]
 fn references_of_jaeger_are_parents_links_and_circles() {
-    let problems = |store: &SpanStore| {
-        let graph = CausalGraph::new(store);
-        graph.problems(store).iter().map(|problem| (problem.problem.id(), problem.count)).collect::<Vec<_>>()
-    };
-    let store = whole("jaeger/multi-reference.json", "jaeger-json");
+    let Some(public) = public_data::path("public") else { return };
+    let store = whole(public.join("jaeger/multi-reference.json"), "jaeger-json");
     let linked = store.span(3);
     assert_eq!((linked.name_text(), linked.parent()), ("linked", 0x21));
     let links: Vec<_> = linked.links().collect();
@@ -52,11 +179,11 @@ fn references_of_jaeger_are_parents_links_and_circles() {
     let graph = CausalGraph::new(&store);
     assert_eq!(graph.relation(graph.start(2), graph.start(3)).relation, Relation::Before);
 
-    let store = whole("jaeger/follows-from-orphan.json", "jaeger-json");
+    let store = whole(public.join("jaeger/follows-from-orphan.json"), "jaeger-json");
     assert_eq!(store.iter().map(|span| span.parent()).collect::<Vec<_>>(), [0, 0]);
     assert_eq!(problems(&store), [("several-roots", 1), ("missing-link", 1)]);
 
-    let store = whole("jaeger/parent-cycle.json", "jaeger-json");
+    let store = whole(public.join("jaeger/parent-cycle.json"), "jaeger-json");
     assert_eq!(problems(&store), [("cycle", 2), ("no-root", 1)]);
 }
 
@@ -68,7 +195,8 @@ fn relation(order: &ExactOrder, a: &str, b: &str) -> Relation {
 
 #[test]
 fn logs_of_shiviz_have_the_order_that_their_clocks_say() {
-    let store = whole("shiviz/facebook.log", "shiviz");
+    let Some(public) = public_data::path("public") else { return };
+    let store = whole(public.join("shiviz/facebook.log"), "shiviz");
     let order = ExactOrder::new(&store).unwrap();
     assert_eq!(disagreements(&order, &store), []);
     for (a, b, expected) in [
@@ -83,13 +211,13 @@ fn logs_of_shiviz_have_the_order_that_their_clocks_say() {
     let said: usize = store.iter().flat_map(|span| span.events()).count();
     assert!(order.is_complete() && order.len() == said);
 
-    let store = whole("shiviz/rpc-client-server.log", "shiviz");
+    let store = whole(public.join("shiviz/rpc-client-server.log"), "shiviz");
     let order = ExactOrder::new(&store).unwrap();
     assert_eq!(relation(&order, "server:3", "client:3"), Relation::Before);
     assert_eq!(relation(&order, "server:1", "client:1"), Relation::Concurrent);
 
     // Five executions with the same hosts are independent of each other.
-    let store = whole("shiviz/multiple-comparison.log", "shiviz");
+    let store = whole(public.join("shiviz/multiple-comparison.log"), "shiviz");
     assert_eq!(store.traces().len(), 5);
     let order = ExactOrder::new(&store).unwrap();
     assert_eq!(disagreements(&order, &store), []);
@@ -100,14 +228,18 @@ fn logs_of_shiviz_have_the_order_that_their_clocks_say() {
 
 #[test]
 fn a_log_of_another_layout_needs_its_regex() {
-    let bytes = fs::read("testdata/shiviz/reliable-broadcast.log").unwrap();
-    assert!(formats::recognise(&bytes).is_none());
-    let regex = r"^\[INFO\] .*/user/(?<host>\w+)\] (?<clock>\{.*?\}) (?<event>.*)$";
-    let mut reading = Reading { log_regex: Some(formats::log_regex(regex).unwrap()), ..Reading::default() };
-    by_id("shiviz").unwrap().read(&mut Source::memory(bytes), &mut reading).unwrap();
-    assert!(reading.skipped.is_empty());
-    let store = reading.spans.finish();
-    assert_eq!((store.len(), store.iter().map(|span| span.events().len()).sum::<usize>()), (3, 21));
+    let read_with = |path: &Path, regex: &str| {
+        let bytes = fs::read(path).unwrap();
+        assert!(formats::recognise(&bytes).is_none());
+        let mut reading = Reading { log_regex: Some(formats::log_regex(regex).unwrap()), ..Reading::default() };
+        by_id("shiviz").unwrap().read(&mut Source::memory(bytes), &mut reading).unwrap();
+        assert!(reading.skipped.is_empty());
+        count_spans_and_events(&reading.spans.finish())
+    };
+    let regex = r"^DEBUG \[ring/(?<host>\w+)\] (?<clock>\{.*?\}) (?<event>.*)$";
+    assert_eq!(read_with(Path::new("testdata/shiviz/token-ring.log"), regex), (3, 10));
+    let Some(path) = public_data::path("public/shiviz/reliable-broadcast.log") else { return };
+    assert_eq!(read_with(&path, r"^\[INFO\] .*/user/(?<host>\w+)\] (?<clock>\{.*?\}) (?<event>.*)$"), (3, 21));
 }
 
 #[test]
@@ -184,12 +316,8 @@ fn a_log_for_shiviz_has_a_host_for_each_lane_and_the_names_of_its_events() {
 
 #[test]
 fn exports_of_jaeger_say_what_otlp_said() {
-    let reading = read("jaeger-json", fs::read("testdata/jaeger/exported.json").unwrap());
-    assert!(reading.skipped.is_empty());
-    let mut written = Vec::new();
-    by_id("otlp-json").unwrap().write_spans(&reading.spans.finish(), &mut written).unwrap();
+    let Some(path) = public_data::path("public/jaeger/exported.json") else { return };
     // The original data, except for the schema URL.
-    let text = |key: &str, value: &str| serde_json::json!({"key": key, "value": {"stringValue": value}});
     let expected = serde_json::json!({"resourceSpans": [{
         "resource": {"attributes": [text("service.name", "telemetrygen")]},
         "scopeSpans": [{"scope": {"name": "telemetrygen"}, "spans": [{
@@ -200,16 +328,13 @@ fn exports_of_jaeger_say_what_otlp_said() {
             "status": {},
         }]}],
     }]});
-    assert_eq!(serde_json::from_slice::<Value>(&written).unwrap(), expected);
+    assert_eq!(as_otlp(&whole(path, "jaeger-json")), expected);
 }
 
 #[test]
 fn spans_for_zipkin_say_what_they_say() {
-    let bytes = fs::read("testdata/zipkin/producer.json").unwrap();
-    assert_eq!(formats::recognise(&bytes).unwrap().entry.id, "zipkin-json");
-    let reading = read("zipkin-json", bytes);
-    assert!(reading.skipped.is_empty());
-    let store = reading.spans.finish();
+    let Some(path) = public_data::path("public/zipkin/producer.json") else { return };
+    let store = whole(path, "zipkin-json");
     let span = store.span(0);
     assert_eq!(
         (span.trace_id(), span.id(), span.parent()),

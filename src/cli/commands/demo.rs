@@ -1,6 +1,7 @@
 //! `causet demo`: the main features on built-in data. It simulates a Raft cluster with a known bug under a network
 //! partition, rebuilds the causal order from the recorded spans alone, checks the history, and finds the cause of the
-//! violation. Then it analyzes recorded traces of a web shop. Nothing is precomputed.
+//! violation. Then it analyzes recorded traces of a ride service in which a table of the database was locked.
+//! Nothing is precomputed.
 
 use crate::cli::args::Global;
 use crate::cli::output::{complain, print};
@@ -10,7 +11,7 @@ use crate::pipeline::{self, AnalyzeOptions, Context};
 use crate::report::{self, Look};
 use std::cell::Cell;
 
-const SHOP: &[u8] = include_bytes!("../../../testdata/demo/shop.jsonl.zst");
+const RIDES: &[u8] = include_bytes!("../../../testdata/rides/locked-table.jsonl.zst");
 
 pub(in crate::cli) fn run(global: &Global) -> u8 {
     match limits::within(global, limits::stopped, |context| (try_run(context), context.stopped())) {
@@ -45,12 +46,13 @@ fn try_run(context: &Context) -> Result<u8, String> {
         demonstration.seed
     ));
 
-    say("\n$ causet analyze shop.jsonl.zst     (recorded traces of a web shop)\n\n");
-    let shop = pipeline::read_bytes("shop.jsonl.zst", SHOP, context);
-    if shop.spans.is_empty() {
-        return Err("the shop has no spans".to_owned());
+    say("\n$ causet analyze rides.jsonl.zst     (recorded traces of a ride service whose requests became slow)\n\n");
+    let rides = pipeline::read_bytes("rides.jsonl.zst", RIDES, context);
+    if rides.spans.is_empty() {
+        return Err("the recording has no spans".to_owned());
     }
-    show(&pipeline::analyze(&shop, &AnalyzeOptions::default(), context)?, &Look { limit: Some(5), ..Look::default() });
+    let options = AnalyzeOptions { search: true, ..AnalyzeOptions::default() };
+    show(&pipeline::analyze(&rides, &options, context)?, &Look { limit: Some(5), ..Look::default() });
     say("\nNow with your own data: causet analyze traces.jsonl, causet check history.edn, causet --help\n");
     Ok(code.get())
 }
