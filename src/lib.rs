@@ -107,3 +107,5 @@ pub mod units;
 #[cfg(doctest)]
 #[doc = include_str!("../docs/library.md")]
 struct Manual;
+/// The version of petgraph whose graphs this crate returns.
+pub use petgraph;

@@ -1,12 +1,17 @@
 //! Which spans failed.
 
-use crate::store::{Any, SpanStore, StatusCode, StoredSpan, Sym};
+use crate::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
+use fixedbitset::FixedBitSet;
 
 /// The attributes and events that tell failures, as symbols of a store.
 pub struct Failures {
     http: Vec<Sym>,
     grpc: Vec<Sym>,
+    /// OpenTracing's `error`.
+    flag: Option<Sym>,
     exception: Option<Sym>,
+    escaped: Option<Sym>,
+    echo: Option<Sym>,
 }
 
 /// The gRPC codes that semantic conventions call errors of a server, as numbers and names.
@@ -26,7 +31,10 @@ impl Failures {
         Self {
             http: find(&["http.response.status_code", "http.status_code"]),
             grpc: find(&["rpc.grpc.status_code", "rpc.response.status_code"]),
+            flag: store.key("error"),
             exception: store.event_name("exception"),
+            escaped: store.key("exception.escaped"),
+            echo: store.key("asgi.event.type"),
         }
     }
 
@@ -35,27 +43,67 @@ impl Failures {
         self.http.iter().chain(&self.grpc).copied()
     }
 
-    /// By the status; where none was set, by the codes that semantic conventions call errors of a server, a rate
-    /// limit (HTTP 429), or a recorded exception.
+    /// By the status. Where none was set: by the codes that semantic conventions call errors of a server, a rate limit
+    /// (HTTP 429), `error=true`, or an exception that was not handled.
     pub fn has_failed(&self, store: &SpanStore, span: StoredSpan<'_>) -> bool {
-        let number = |key: &Sym| span.attribute(*key).and_then(|code| store.integer(code));
         match span.status() {
             StatusCode::Error => true,
             StatusCode::Ok => false,
-            StatusCode::Unset => {
-                self.http.iter().any(|key| number(key).is_some_and(|code| code >= 500 || code == 429))
-                    || self.grpc.iter().any(|key| is_grpc_error(store, span.attribute(*key)))
-                    || self.exception.is_some_and(|name| span.events().any(|event| event.name == name))
-            }
+            StatusCode::Unset => self.shows_failure(store, span) && !self.is_echo(span),
         }
+    }
+
+    /// Whether a span only records that its parent read the request or sent the response, as in Python's ASGI servers. It
+    /// repeats the code of the response.
+    pub(crate) fn is_echo(&self, span: StoredSpan<'_>) -> bool {
+        self.echo.is_some_and(|key| span.kind() == SpanKind::Internal && span.attribute(key).is_some())
+    }
+
+    fn shows_failure(&self, store: &SpanStore, span: StoredSpan<'_>) -> bool {
+        let http = self.http.iter().filter_map(|key| store.integer(span.attribute(*key)?));
+        let grpc = self.grpc.iter().filter_map(|key| span.attribute(*key));
+        let codes = http.map(|code| code >= 500 || code == 429).chain(grpc.map(|code| is_grpc_error(store, code)));
+        let by_code = codes.reduce(|one, other| one || other);
+        let by_flag = || self.flag.and_then(|key| truth(store, span.attribute(key)?)) == Some(true);
+        // Unless the event says otherwise, an exception was handled if a response without an error code followed.
+        let by_exception = |name: Sym| {
+            let escaped = |attributes| truth(store, store.attributes().find(attributes, self.escaped?)?);
+            span.events().any(|event| event.name == name && escaped(event.attributes).unwrap_or(by_code.is_none()))
+        };
+        by_code == Some(true) || by_flag() || self.exception.is_some_and(by_exception)
     }
 }
 
-fn is_grpc_error(store: &SpanStore, code: Option<Any>) -> bool {
-    let number = code.and_then(|code| store.integer(code));
-    let name = match code {
-        Some(Any::Str(name)) => store.text(name),
-        _ => "",
-    };
+impl StoredSpan<'_> {
+    /// [`Failures::has_failed`], which is computed once for all spans of the store.
+    #[inline]
+    pub(crate) fn has_failed(self) -> bool {
+        self.store().failed_spans().contains(self.index())
+    }
+}
+
+impl SpanStore {
+    /// The positions of the spans that failed.
+    #[inline]
+    pub(crate) fn failed_spans(&self) -> &FixedBitSet {
+        self.failed.get_or_init(|| {
+            let failures = Failures::new(self);
+            self.iter().filter(|span| failures.has_failed(self, *span)).map(StoredSpan::index).collect()
+        })
+    }
+}
+
+fn is_grpc_error(store: &SpanStore, code: Any) -> bool {
+    let number = store.integer(code);
+    let name = if let Any::Str(name) = code { store.text(name) } else { "" };
     GRPC_ERRORS.iter().any(|(code, text)| number == Some(*code) || name == *text)
+}
+
+/// A boolean, also as text: Python's SDK writes `False`.
+fn truth(store: &SpanStore, value: Any) -> Option<bool> {
+    match value {
+        Any::Bool(value) => Some(value),
+        Any::Str(text) => store.text(text).to_ascii_lowercase().parse().ok(),
+        _ => None,
+    }
 }

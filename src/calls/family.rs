@@ -1,10 +1,12 @@
 //! The parents and children of spans.
 
+use super::Operations;
 use crate::store::{Lists, SpanId, SpanStore, StoredSpan};
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
 use std::cmp::Reverse;
 use std::hash::BuildHasher;
+use std::sync::OnceLock;
 
 /// The parent and the children of each span.
 #[derive(Clone, Debug, Default)]
@@ -18,6 +20,7 @@ pub struct Family {
     pub(crate) duplicates: Vec<u32>,
     /// Spans that name themselves or a descendant as their parent, ascending.
     pub(crate) circular: Vec<u32>,
+    pub(super) operations: OnceLock<Operations>,
 }
 
 impl Family {
@@ -36,7 +39,8 @@ impl Family {
             tops.min_by_key(|&span| Reverse(store.span(span as usize).duration()))
         };
         let roots = by_trace.iter().map(root).collect();
-        Self { children: Lists::new(parent.len(), children), parent, by_trace, roots, duplicates, circular }
+        let children = Lists::new(parent.len(), children);
+        Self { children, parent, by_trace, roots, duplicates, circular, operations: OnceLock::new() }
     }
 
     /// The position of a span's parent, if it is in the store (and not part of a cycle).

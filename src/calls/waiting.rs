@@ -6,7 +6,8 @@
 //! - The consumer of a message is not waited for, and neither is a linked span.
 
 use super::Family;
-use crate::store::{SpanKind, SpanStore, StatusCode, StoredSpan};
+use super::call::is_answered;
+use crate::store::{SpanKind, SpanStore, StoredSpan};
 
 /// When a parent waited for a child, by the parent's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,12 +55,9 @@ pub(crate) fn aligned<'a>(store: &'a SpanStore, family: &Family, spans: &[u32]) 
     all.extend(tops.map(|span| (store.span(span), 0i64)));
     while let Some(&(parent, offset)) = all.get(next) {
         for child in family.children(parent.index()).iter().map(|&child| store.span(child as usize)) {
-            let is_answered = parent.kind() == SpanKind::Client
-                && parent.status() != StatusCode::Error
-                && child.duration() <= parent.duration();
             let offset = match moved(parent, child) {
                 _ if !parent.is_timed() || !child.is_timed() || child.resource_id() == parent.resource_id() => offset,
-                Some(moved) if is_answered => offset.wrapping_add(moved),
+                Some(moved) if is_answered(parent, child) => offset.wrapping_add(moved),
                 // The child may run much later, but it can't end before its parent begins.
                 _ => match parent.start().saturating_add_signed(offset) {
                     start if child.end() < start => (start - child.start()) as i64,

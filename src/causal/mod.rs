@@ -22,6 +22,7 @@ mod extent;
 mod graph;
 mod names;
 mod span_ref;
+mod to_petgraph;
 
 pub use crate::deprecated::causal::*;
 pub use clocks::offsets::ClockOffsets;

@@ -234,12 +234,7 @@ fn relations_agree_with_petgraph() {
     for seed in 0..300 {
         let store = random_store(seed);
         let graph = CausalGraph::new(&store);
-        let mut other = petgraph::graph::DiGraph::<(), ()>::new();
-        for _ in 0..graph.forward.len() {
-            other.add_node(());
-        }
-        let edges = graph.forward.iter().zip(0u32..).flat_map(|(to, from)| to.iter().map(move |(to, _)| (from, *to)));
-        other.extend_with_edges(edges);
+        let other = graph.to_petgraph();
         let mut space = petgraph::algo::DfsSpace::new(&other);
         for a in graph.events() {
             for b in graph.events() {

@@ -8,7 +8,7 @@
 //! span did. Traces are compared with others that begin with the same operation, because each operation has attributes
 //! of its own (the test of Mantel and Haenszel, 1959).
 
-use crate::calls::{Failures, Family};
+use crate::calls::{Failures, Family, Operation};
 use crate::outcome::{Distinction, TraceGroup};
 use crate::statistics::{grouped, quantile, sorted, two_sided};
 use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym};
@@ -55,24 +55,16 @@ struct Stratum {
 
 /// The few attribute values that distinguish slow and failed traces best. O(attributes).
 pub fn distinctions(store: &SpanStore, family: &Family) -> Vec<Distinction> {
-    let roots = family.roots();
-    let step = roots.len().div_ceil(TRACES).max(1);
-    let operation = |root: u32| {
-        let span = store.span(root as usize);
-        ((span.service(), span.name()), root)
-    };
-    let by_operation = grouped(roots.iter().copied().flatten().step_by(step).map(operation));
+    let step = family.roots().len().div_ceil(TRACES).max(1);
+    let by_operation =
+        grouped(family.requests(store).step_by(step).map(|root| (Operation::of(root), root.index() as u32)));
     let slow = |traces: &[u32]| {
         let duration = |root: u32| store.span(root as usize).duration();
         let durations = sorted(traces.iter().map(|root| duration(*root)));
         let limit = quantile(&durations, 0.5).unwrap_or(0).saturating_mul(2);
         traces.iter().map(|root| (*root, duration(*root) > limit)).collect()
     };
-    let failures = Failures::new(store);
-    let failed = |traces: &[u32]| {
-        let failed = |root: u32| failures.has_failed(store, store.span(root as usize));
-        traces.iter().map(|root| (*root, failed(*root))).collect()
-    };
+    let failed = |traces: &[u32]| traces.iter().map(|root| (*root, store.span(*root as usize).has_failed())).collect();
     let groups: [(TraceGroup, Mark<'_>); 2] = [(TraceGroup::Slow, &slow), (TraceGroup::Failed, &failed)];
     let mut found = Vec::new();
     for (group, mark) in groups {

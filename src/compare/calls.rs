@@ -1,21 +1,18 @@
 //! The calls of a group of traces, by caller, callee and operation.
 
-use crate::calls::{Failures, Family};
+use crate::calls::{Call, Family, Operation};
 use crate::causal::span_ref;
 use crate::outcome::{CallStats, SpanRef, TimeWindow};
 use crate::statistics::{grouped, nearest_rank, quantile};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
-/// Service and operation.
-pub(super) type Operation = [String; 2];
-
 /// A kind of call.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Call {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub(super) struct CallKind<T = String> {
     /// The calling service; nothing for all calls of the operation.
-    pub caller: Option<String>,
-    pub callee: Operation,
+    pub caller: Option<T>,
+    pub callee: Operation<T>,
 }
 
 /// The calls of a group of traces.
@@ -23,8 +20,8 @@ pub(super) struct Call {
 pub struct Calls {
     pub(super) traces: TimeWindow,
     /// How many traces begin with each operation.
-    pub(super) roots: BTreeMap<Operation, u64>,
-    pub(super) groups: BTreeMap<Call, Group>,
+    pub(super) roots: BTreeMap<Operation<String>, u64>,
+    pub(super) groups: BTreeMap<CallKind, Group>,
 }
 
 /// The calls of one kind.
@@ -34,7 +31,7 @@ pub(super) struct Group {
     /// Of those that ended, ascending.
     pub durations: Vec<u64>,
     /// By the operation with which their traces begin.
-    pub by_root: BTreeMap<Operation, PerTrace>,
+    pub by_root: BTreeMap<Operation<String>, PerTrace>,
     /// A slow one, and one that failed.
     pub slow: SpanRef,
     pub failed: Option<SpanRef>,
@@ -47,16 +44,13 @@ pub(super) struct PerTrace {
     pub squares: f64,
 }
 
-/// Caller, callee and operation.
-type Kind = (Option<Sym>, Sym, Sym);
-
 /// One call.
 #[derive(Clone, Copy)]
 struct Made {
     trace: u32,
     span: u32,
-    ns: u64,
-    ended: bool,
+    /// Of a call that ended.
+    latency: Option<u64>,
     failed: bool,
 }
 
@@ -65,57 +59,40 @@ impl Calls {
     pub fn new(store: &SpanStore, family: &Family, counts: impl Fn(usize) -> bool) -> Self {
         let mut calls = Self::default();
         let roots = family.roots();
-        let operation = |span: u32| (store.span(span as usize).service(), store.span(span as usize).name());
-        let root_of = |trace: u32| roots[trace as usize].map(operation);
+        let root_of = |trace: u32| roots[trace as usize].map(|root| Operation::of(store.span(root as usize)));
         for (trace, start) in store.trace_starts().into_iter().enumerate().filter(|(trace, _)| counts(*trace)) {
             let start = start.unwrap_or(calls.traces.end_ns);
             calls.traces = calls.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
             if let Some(root) = root_of(trace as u32) {
-                *calls.roots.entry(named(store, root)).or_default() += 1;
+                *calls.roots.entry(root.text(store)).or_default() += 1;
             }
         }
-        let failures = Failures::new(store);
         let counted = store.iter().filter(|span| counts(span.trace()));
-        let made = counted.flat_map(|span| made(store, family, span, &failures));
-        for ((caller, service, name), made) in grouped(made) {
-            let callee = named(store, (service, name));
+        let made = counted.flat_map(|span| made(family, span));
+        for (CallKind { caller, callee }, made) in grouped(made) {
             let caller = caller.map(|caller| store.text(caller).to_owned());
-            calls.groups.insert(Call { caller, callee }, group(store, made, root_of));
+            calls.groups.insert(CallKind { caller, callee: callee.text(store) }, group(store, made, root_of));
         }
         calls
     }
 }
 
 /// A span as a call of its operation, and as a call between services if it is one.
-fn made<'a>(
-    store: &'a SpanStore,
-    family: &'a Family,
-    span: StoredSpan<'a>,
-    failures: &Failures,
-) -> impl Iterator<Item = (Kind, Made)> + use<'a> {
-    let is_remote = |child: StoredSpan<'_>, parent: StoredSpan<'_>| child.service() != parent.service();
-    let call = |timed: StoredSpan<'_>| Made {
-        trace: span.trace() as u32,
-        span: span.index() as u32,
-        ns: timed.duration(),
-        ended: timed.end() > 0,
-        failed: [span, timed].iter().any(|span| failures.has_failed(store, *span)),
+fn made<'a>(family: &Family, span: StoredSpan<'a>) -> impl Iterator<Item = (CallKind<Sym>, Made)> + use<'a> {
+    let made = |caller, latency: Option<u64>, failed| {
+        let made = Made { trace: span.trace() as u32, span: span.index() as u32, latency, failed };
+        (CallKind { caller, callee: Operation::of(span) }, made)
     };
+    let between = |span: StoredSpan<'a>| Call::to(span, family).filter(|call| call.is_between_services());
     // The name of a client span is often that of the protocol. It counts as a call of what it calls.
-    let children = || family.children(span.index()).iter().map(|&child| store.span(child as usize));
-    let is_caller = span.kind() == SpanKind::Client && children().any(|child| is_remote(child, span));
-    let own = (!is_caller).then(|| ((None, span.service(), span.name()), call(span)));
-    let parent = family.parent(span.index()).map(|parent| store.span(parent));
-    let between = parent.filter(|parent| is_remote(span, *parent)).map(|parent| {
-        let timed = if parent.kind() == SpanKind::Client { parent } else { span };
-        let is_message = span.kind() == SpanKind::Consumer && parent.kind() == SpanKind::Producer && parent.is_timed();
-        let queued = if is_message { span.start().saturating_sub(parent.start()) } else { 0 };
-        ((Some(parent.service()), span.service(), span.name()), Made { ns: queued + timed.duration(), ..call(timed) })
-    });
-    own.into_iter().chain(between)
+    let mut children = family.children(span.index()).iter().map(|&child| span.store().span(child as usize));
+    let is_caller = span.kind() == SpanKind::Client && children.any(|child| between(child).is_some());
+    let own = (!is_caller).then(|| made(None, (span.end() > 0).then(|| span.duration()), span.has_failed()));
+    own.into_iter()
+        .chain(between(span).map(|call| made(Some(call.caller.service()), call.latency(), call.has_failed())))
 }
 
-fn group(store: &SpanStore, mut made: Vec<Made>, root_of: impl Fn(u32) -> Option<(Sym, Sym)>) -> Group {
+fn group(store: &SpanStore, mut made: Vec<Made>, root_of: impl Fn(u32) -> Option<Operation>) -> Group {
     let (mut group, mut by_root) = (Group::default(), BTreeMap::<_, PerTrace>::new());
     made.sort_unstable_by_key(|call| (call.trace, call.span));
     for calls in made.chunk_by(|a, b| a.trace == b.trace) {
@@ -127,20 +104,16 @@ fn group(store: &SpanStore, mut made: Vec<Made>, root_of: impl Fn(u32) -> Option
             per_trace.squares += number * number;
         }
     }
-    group.by_root = by_root.into_iter().map(|(root, per_trace)| (named(store, root), per_trace)).collect();
+    group.by_root = by_root.into_iter().map(|(root, per_trace)| (root.text(store), per_trace)).collect();
     let failed = made.iter().find(|call| call.failed);
     group.failed = failed.map(|call| span_ref(store, call.span as usize));
     group.stats.errors = made.iter().filter(|call| call.failed).count() as u64;
     group.stats.calls = made.len() as u64;
-    made.sort_by_key(|call| (call.ended, call.ns));
+    made.sort_by_key(|call| call.latency);
     let slow = &made[nearest_rank(0.9, made.len() as u64) as usize];
     group.slow = span_ref(store, slow.span as usize);
-    group.durations = made.iter().filter(|call| call.ended).map(|call| call.ns).collect();
+    group.durations = made.iter().filter_map(|call| call.latency).collect();
     let rank = |q| quantile(&group.durations, q).unwrap_or(0);
     (group.stats.p50_ns, group.stats.p95_ns, group.stats.p99_ns) = (rank(0.5), rank(0.95), rank(0.99));
     group
-}
-
-fn named(store: &SpanStore, (service, name): (Sym, Sym)) -> Operation {
-    [service, name].map(|sym| store.text(sym).to_owned())
 }

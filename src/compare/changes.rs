@@ -1,8 +1,8 @@
 //! Compares the calls of two groups of traces.
 
-use super::calls::{Call, Calls, Group};
+use super::calls::{CallKind, Calls, Group};
 use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Severity};
-use crate::statistics::{dominance, two_sided};
+use crate::statistics::{chance_of_rise, dominance, two_sided};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -28,7 +28,7 @@ const FAILING: [f64; 3] = [0.05, 0.5, 0.9];
 
 /// What changed from one group of traces to another.
 pub fn changes(base: &Calls, head: &Calls) -> Changes {
-    let kinds: BTreeSet<&Call> = base.groups.keys().chain(head.groups.keys()).collect();
+    let kinds: BTreeSet<&CallKind> = base.groups.keys().chain(head.groups.keys()).collect();
     let chance = CHANCE / (3 * kinds.len().max(1)) as f64;
     let mut calls: Vec<CallChange> = kinds.into_iter().map(|call| change(call, base, head, chance)).collect();
     calls.sort_by(|a, b| {
@@ -48,7 +48,7 @@ struct Difference {
     severity: Option<Severity>,
 }
 
-fn change(call: &Call, base: &Calls, head: &Calls, chance: f64) -> CallChange {
+fn change(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> CallChange {
     let (before, after) = (base.groups.get(call), head.groups.get(call));
     let (calls_ratio, more) = number(call, base, head, chance);
     let mut found: Vec<Difference> = more.into_iter().collect();
@@ -73,8 +73,8 @@ fn change(call: &Call, base: &Calls, head: &Calls, chance: f64) -> CallChange {
     });
     CallChange {
         caller: call.caller.clone(),
-        service: call.callee[0].clone(),
-        operation: call.callee[1].clone(),
+        service: call.callee.service.clone(),
+        operation: call.callee.name.clone(),
         kind,
         severity: found.iter().filter_map(|found| found.severity).max(),
         changed: found.iter().map(|found| found.aspect).collect(),
@@ -91,7 +91,7 @@ fn change(call: &Call, base: &Calls, head: &Calls, chance: f64) -> CallChange {
 /// The number of calls relative to the expected number, and the difference if it is significant. What is expected follows from the
 /// operations with which the traces begin, so that other requests are no change of the system. Operations that begin no
 /// trace of one group are not compared.
-fn number(call: &Call, base: &Calls, head: &Calls, chance: f64) -> (f64, Option<Difference>) {
+fn number(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> (f64, Option<Difference>) {
     let (mut expected, mut observed, mut variance) = (0.0, 0.0, 1.0);
     for (root, &traces) in &head.roots {
         let Some(&known) = base.roots.get(root) else { continue };
@@ -133,15 +133,20 @@ fn number(call: &Call, base: &Calls, head: &Calls, chance: f64) -> (f64, Option<
 /// Whether the share of failed calls differs.
 fn errors(before: &Group, after: &Group, chance: f64) -> Option<Difference> {
     let (old, new) = (before.stats.error_rate(), after.stats.error_rate());
-    let [n, m] = [before, after].map(|group| group.stats.traces as f64);
-    let pooled = (old * n + new * m) / (n + m);
-    let error = (pooled * (1.0 - pooled) * (1.0 / n + 1.0 / m)).sqrt();
-    let is_significant = old != new && two_sided((new - old) / error.max(f64::MIN_POSITIVE)) < chance;
+    let is_significant = differs([(before, old), (after, new)], chance);
     is_significant.then(|| Difference {
         aspect: Aspect::Errors,
         strength: MOST * (new - old).abs(),
         severity: (new > old).then(|| graded(new - old, FAILING)),
     })
+}
+
+/// Whether two shares of calls differ by more than chance. The calls of a trace are not independent, so the size of each
+/// sample is its number of traces.
+fn differs(shares: [(&Group, f64); 2], chance: f64) -> bool {
+    let [old, new] =
+        shares.map(|(group, share)| ((share * group.stats.traces as f64).round() as u64, group.stats.traces));
+    2.0 * chance_of_rise(old, new).min(chance_of_rise(new, old)) < chance
 }
 
 /// Cliff's delta of the durations, and the probability of such a value by chance.
@@ -162,19 +167,15 @@ fn latency(before: &Group, after: &Group, effect: f64, p_value: f64, chance: f64
         let slow = group.durations.len() - group.durations.partition_point(|ns| *ns <= limit);
         slow as f64 / group.durations.len().max(1) as f64
     };
-    let [n, m] = [before, after].map(|group| group.stats.traces as f64);
-    let is_more = |old: f64, new: f64, usual: f64| {
-        new > old && two_sided((new - old) / (usual * (1.0 - usual) * (1.0 / n + 1.0 / m)).sqrt()) < chance
-    };
+    let is_more = |old: f64, new: f64| new > old && differs([(before, old), (after, new)], chance);
     let is_known = before.stats.traces >= TAIL[0] && after.stats.traces >= TAIL[1];
     let tail = factor(before.stats.p95_ns, after.stats.p95_ns);
     let (old, new) = (above(before, limit), above(after, limit));
-    let of_slow = is_known && new >= 2.0 * old.max(0.05) && is_more(old, new, 0.05) && tail >= FACTOR.ln();
+    let of_slow = is_known && new >= 2.0 * old.max(0.05) && is_more(old, new) && tail >= FACTOR.ln();
     let far = (FAR * (limit as f64 + UNIT)) as u64;
     let (old, new) = (above(before, far), above(after, far));
     let longest = factor(before.stats.p99_ns, after.stats.p99_ns);
-    let of_few =
-        is_known && new >= old + FEW && is_more(old, new, (old * n + new * m) / (n + m)) && longest >= FACTOR.ln();
+    let of_few = is_known && new >= old + FEW && is_more(old, new) && longest >= FACTOR.ln();
     let strength = match (of_most, of_slow) {
         (true, false) => body,
         (false, true) => tail,

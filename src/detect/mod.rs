@@ -18,16 +18,16 @@ pub use consensus::{CONSENSUS_TERMS, ConsensusTerm};
 pub use settings::{Settings, Threshold, Thresholds};
 pub use tally::Tally;
 
-use crate::calls::Family;
+use crate::calls::{Call, Family, Operation, ServiceGraph};
 use crate::causal::CausalOutline;
 use crate::outcome::{Finding, Severity, SpanRef};
 use crate::registry::Entry;
-use crate::store::{SpanStore, StoredSpan};
+use crate::store::SpanStore;
 use consensus::Cluster;
 use rayon::prelude::*;
 use settings::threshold;
 use std::collections::BTreeMap;
-use tally::Operations;
+use tally::Period;
 
 /// What detectors need.
 mod prelude {
@@ -69,7 +69,9 @@ pub static ALL: &[Detector] = &[
 pub struct View<'a> {
     store: &'a SpanStore,
     graph: &'a CausalOutline,
-    operations: Operations,
+    /// The number of spans of each operation, with all peers together, and when they started.
+    operations: Vec<(Operation, (u64, Period))>,
+    services: ServiceGraph,
     /// The calls from one process to another: the positions of the caller's span and of the callee's.
     calls: Vec<(u32, u32)>,
     clusters: Vec<Cluster>,
@@ -78,18 +80,28 @@ pub struct View<'a> {
 impl<'a> View<'a> {
     /// Collects what several detectors need. O(spans).
     pub fn new(store: &'a SpanStore, graph: &'a CausalOutline, settings: &Settings) -> Self {
-        let call = |callee: StoredSpan<'_>| {
-            let caller = graph.family().parent(callee.index())?;
-            let is_remote = store.span(caller).resource_id() != callee.resource_id();
-            is_remote.then_some((caller as u32, callee.index() as u32))
+        let calls =
+            Call::all(store, graph.family()).map(|call| (call.caller.index() as u32, call.callee.index() as u32));
+        let spans = store.iter().map(|span| (span.index(), span));
+        let count = |(calls, period): &mut (u64, Period), span| {
+            *calls += 1;
+            period.add(span);
         };
-        let calls = store.iter().filter_map(call).collect();
-        Self { store, graph, operations: Operations::new(store), calls, clusters: consensus::clusters(store, settings) }
+        let mut view = Self {
+            store,
+            graph,
+            operations: graph.family().operations(store).collected_by_name(spans, count).collect(),
+            services: ServiceGraph::default(),
+            calls: calls.collect(),
+            clusters: consensus::clusters(store, settings),
+        };
+        view.services = ServiceGraph::of(store, view.calls());
+        view
     }
 
-    /// The calls from one process to another: the caller's span, and the callee's.
-    fn calls(&self) -> impl Iterator<Item = (StoredSpan<'a>, StoredSpan<'a>)> + '_ {
-        self.calls.iter().map(|&(caller, callee)| (self.store.span(caller as usize), self.store.span(callee as usize)))
+    fn calls(&self) -> impl Iterator<Item = Call<'a>> + '_ {
+        let span = |at: u32| self.store.span(at as usize);
+        self.calls.iter().map(move |&(caller, callee)| Call { caller: span(caller), callee: span(callee) })
     }
 }
 

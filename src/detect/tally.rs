@@ -2,6 +2,7 @@
 //! to the store, and its size depends on the number of operations and hosts, not of spans.
 
 use super::View;
+use crate::calls::Operation;
 use crate::causal::span_ref;
 use crate::outcome::SpanRef;
 use crate::statistics::{Histogram, mixed};
@@ -27,41 +28,6 @@ pub(super) fn descending(number: u64) -> i64 {
 /// What is known about one of the affected spans.
 pub(super) fn known<T>(affected: &[(u32, T)], span: usize) -> &T {
     &affected.iter().find(|(other, _)| *other as usize == span).expect("examples are affected").1
-}
-
-/// The spans with the same service and name.
-pub(super) struct Operation {
-    pub service: Sym,
-    pub name: Sym,
-    pub calls: u64,
-    pub period: Period,
-}
-
-/// The operations of a store.
-pub(super) struct Operations {
-    pub all: Vec<Operation>,
-    /// By span.
-    of: Vec<u32>,
-}
-
-impl Operations {
-    /// O(spans).
-    pub(super) fn new(store: &SpanStore) -> Self {
-        let mut numbers: HashMap<(Sym, Sym), u32> = HashMap::default();
-        let (mut all, mut of): (Vec<Operation>, _) = (Vec::new(), Vec::with_capacity(store.len()));
-        for span in store.iter() {
-            let (service, name) = (span.service(), span.name());
-            let number = *numbers.entry((service, name)).or_insert_with(|| {
-                all.push(Operation { service, name, calls: 0, period: Period::default() });
-                all.len() as u32 - 1
-            });
-            let operation = &mut all[number as usize];
-            operation.calls += 1;
-            operation.period.add(span);
-            of.push(number);
-        }
-        Self { all, of }
-    }
 }
 
 /// Start of the first and the last of some spans.
@@ -162,13 +128,14 @@ impl Tally {
         affected: impl IntoIterator<Item = (u32, T)>,
         count: impl Fn(&[(u32, T)]) -> Counts,
     ) -> Self {
-        let Operations { all, of } = &view.operations;
-        let mut groups: Vec<Vec<(u32, T)>> = all.iter().map(|_| Vec::new()).collect();
-        affected.into_iter().for_each(|span| groups[of[span.0 as usize] as usize].push(span));
-        let one = |(Operation { service, name, calls, period }, group): (&Operation, Vec<_>)| {
-            (named(view.store, &[*service, *name]), Counts { calls: *calls, period: *period, ..count(&group) })
+        let affected = affected.into_iter().map(|span| (span.0 as usize, span));
+        let operations = view.graph.family().operations(view.store);
+        let groups: HashMap<Operation, Vec<_>> = operations.collected_by_name(affected, Vec::push).collect();
+        let one = |&(operation, (calls, period)): &(Operation, _)| {
+            let counts = count(groups.get(&operation).map_or(&[], Vec::as_slice));
+            (named(view.store, &[operation.service, operation.name]), Counts { calls, period, ..counts })
         };
-        Self(all.iter().zip(groups).map(one).collect())
+        Self(view.operations.iter().map(one).collect())
     }
 }
 

@@ -149,14 +149,10 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
     // The calls of a service are its spans whose parent belongs to another service. Whole traces are measured at their
     // roots.
     let family = subject.graph.family();
-    let entry = |span: StoredSpan<'_>| {
-        let caller = family.parent(span.index()).map(|parent| store.span(parent).service());
-        caller != Some(span.service())
-    };
     let whole = arguments.is_empty() && name.starts_with("latency");
     let chosen = |span: &StoredSpan<'_>| match &condition {
-        _ if whole => family.parent(span.index()).is_none(),
-        Condition::Named(Name::Service(_)) => condition.meets(store, *span) && entry(*span),
+        _ if whole => family.roots()[span.trace()] == Some(span.index() as u32),
+        Condition::Named(Name::Service(_)) => condition.meets(store, *span) && family.is_entry(*span),
         _ => condition.meets(store, *span),
     };
     let spans: Vec<usize> = store.iter().filter(chosen).map(StoredSpan::index).collect();
@@ -168,8 +164,9 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
     let each = || spans.iter().map(|&span| store.span(span));
     if !name.starts_with("latency") {
         // A span without an end may still fail.
-        unseen += subject.count_open(each().filter(|span| span.end() == 0 && span.status() == StatusCode::Unset));
-        let failed = |&span: &usize| store.span(span).status() == StatusCode::Error;
+        let is_open = |span: &StoredSpan<'_>| span.end() == 0 && span.status() == StatusCode::Unset;
+        unseen += subject.count_open(each().filter(|span| is_open(span) && !span.has_failed()));
+        let failed = |&span: &usize| store.span(span).has_failed();
         return Ok(share_or_count(name, spans.into_iter().filter(failed).collect(), all, unseen, what));
     }
     unseen += subject.count_open(each().filter(|span| !span.is_timed()));

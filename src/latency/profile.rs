@@ -1,27 +1,9 @@
 //! The critical paths of all traces together: how long they stay in each operation, by call path.
 
 use super::critical_path;
-use crate::calls::Family;
-use crate::store::{FlameStacks, Flames, SpanKind, SpanStore, Sym};
+use crate::calls::{Family, Operation};
+use crate::store::{FlameStacks, Flames, SpanStore};
 use foldhash::{HashMap, HashMapExt};
-
-/// Service and name of spans; and the service that a client span calls, since its name is often that of the protocol.
-pub(super) type Operation = (Sym, Sym, Sym);
-
-/// The operation of a span.
-pub(super) fn operation(store: &SpanStore, family: &Family, span: u32) -> Operation {
-    let span = store.span(span as usize);
-    let children = || family.children(span.index()).iter().map(|&child| store.span(child as usize).service());
-    let callee =
-        if span.kind() == SpanKind::Client { children().find(|callee| *callee != span.service()) } else { None };
-    (span.service(), span.name(), callee.unwrap_or(Sym::EMPTY))
-}
-
-/// The name of an operation without its service.
-pub(super) fn name(store: &SpanStore, (_, name, callee): Operation) -> String {
-    let arrow = if callee == Sym::EMPTY { "" } else { " → " };
-    format!("{}{arrow}{}", store.text(name), store.text(callee))
-}
 
 /// Call paths deeper than this are attributed to their ancestor at this depth, so that the output stays linear.
 const DEEPEST: u32 = 256;
@@ -32,8 +14,6 @@ const NONE: u32 = u32::MAX;
 pub struct CriticalPaths {
     /// Parents before their children.
     nodes: Vec<Node>,
-    /// The root span of each trace, by trace.
-    pub(super) roots: Vec<u32>,
 }
 
 struct Node {
@@ -49,12 +29,12 @@ struct Node {
 impl CriticalPaths {
     /// O(n log n).
     pub fn new(store: &SpanStore, family: &Family) -> Self {
-        let mut paths = Self { nodes: Vec::new(), roots: family.roots().iter().copied().flatten().collect() };
+        let (mut paths, operations) = (Self { nodes: Vec::new() }, family.operations(store));
         let mut known: HashMap<(u32, Operation), u32> = HashMap::new();
         let mut node_of = vec![NONE; store.len()];
         let mut way = Vec::new();
-        for root in paths.roots.clone() {
-            for segment in critical_path(store, family, root as usize) {
+        for root in family.requests(store) {
+            for segment in critical_path(store, family, root.index()) {
                 let mut at = segment.span;
                 while node_of[at] == NONE {
                     way.push(at);
@@ -65,13 +45,14 @@ impl CriticalPaths {
                 }
                 let mut node = node_of[at];
                 for span in way.drain(..).rev() {
-                    let operation = operation(store, family, span as u32);
+                    let operation = operations.of(span);
                     if paths.nodes.get(node as usize).is_none_or(|parent| parent.depth < DEEPEST) {
                         node = *known.entry((node, operation)).or_insert_with(|| paths.add(node, operation));
                     }
                     node_of[span] = node;
                 }
-                paths.nodes[node as usize].ns += segment.to - segment.from;
+                let ns = &mut paths.nodes[node as usize].ns;
+                *ns = ns.saturating_add(segment.to - segment.from);
             }
         }
         paths
@@ -100,8 +81,8 @@ impl CriticalPaths {
             let mut at = Some(node);
             while let Some(node) = at {
                 stack.push(*frames.entry(node.operation).or_insert_with(|| {
-                    let service = store.text(node.operation.0);
-                    flames.frames.push(format!("{service} {}", name(store, node.operation)).trim().to_owned());
+                    let service = store.text(node.operation.service);
+                    flames.frames.push(format!("{service} {}", node.operation.label(store)).trim().to_owned());
                     flames.frames.len() as u32 - 1
                 }));
                 at = self.nodes.get(node.parent as usize);
@@ -112,7 +93,7 @@ impl CriticalPaths {
                 profiles.push((node.top, 0, FlameStacks { name: name.clone(), stacks: Vec::new() }));
                 profiles.len() - 1
             });
-            profiles[profile].1 += node.ns;
+            profiles[profile].1 = profiles[profile].1.saturating_add(node.ns);
             profiles[profile].2.stacks.push((stack, node.ns));
         }
         profiles.sort_by_key(|(top, ns, _)| (std::cmp::Reverse(*ns), *top));

@@ -64,7 +64,7 @@ pub struct Summary {
     pub services: u64,
     /// Number of spans that carry an operation on an object, which `causet check` can check.
     pub operations: u64,
-    /// Number of spans with status error.
+    /// Number of spans that failed.
     pub errors: u64,
     /// The earliest recorded time, in nanoseconds since the Unix epoch.
     pub start_ns: u64,
@@ -110,7 +110,7 @@ pub struct OperationStats {
     pub count: u64,
     /// Calls per second; null if the traces cover less than a second.
     pub rate: Option<f64>,
-    /// Number of calls with status error.
+    /// Number of calls that failed.
     pub errors: u64,
     /// Median duration.
     pub p50_ns: u64,
@@ -124,7 +124,7 @@ pub struct OperationStats {
     pub self_total_ns: u64,
 }
 
-/// Calls from one service to another. Durations are those of the callee's spans.
+/// Calls from one service to another. Durations are those of the client spans, or else of the callee's.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Dependency {
     /// The calling service.
@@ -133,7 +133,7 @@ pub struct Dependency {
     pub callee: String,
     /// Number of calls.
     pub calls: u64,
-    /// Number of calls with status error.
+    /// Number of calls that failed.
     pub errors: u64,
     /// Median duration.
     pub p50_ns: u64,
@@ -170,7 +170,7 @@ pub enum TraceGroup {
     /// The root span takes more than twice the median of its operation.
     #[default]
     Slow,
-    /// The status of the root span is error.
+    /// The root span failed.
     Failed,
 }
 
@@ -246,7 +246,7 @@ pub struct SlowTrace {
     pub root_ns: u64,
     /// Number of spans.
     pub spans: u64,
-    /// Number of spans with status error.
+    /// Number of spans that failed.
     pub errors: u64,
     /// The critical path by operation, the longest share first.
     pub critical_path: Vec<PathStep>,

@@ -90,7 +90,7 @@ pub struct CallStats {
     pub calls: u64,
     /// Traces that contain the call.
     pub traces: u64,
-    /// Calls with status error.
+    /// Calls that failed.
     pub errors: u64,
     /// Median duration.
     pub p50_ns: u64,

@@ -20,7 +20,7 @@ pub struct Waterfall {
     pub root_ns: u64,
     /// Number of spans in the trace, including those omitted by `--limit`.
     pub spans_total: u64,
-    /// Number of spans with status error.
+    /// Number of spans that failed.
     pub errors: u64,
     /// The spans: parents before their children, siblings by start.
     #[serde(rename = "spans")]
@@ -60,7 +60,7 @@ pub struct WaterfallRow {
     pub critical_ns: u64,
     /// The intervals of the span that are on the critical path: start and end.
     pub critical: Vec<(u64, u64)>,
-    /// Whether the status is error.
+    /// Whether the span failed.
     pub error: bool,
     /// The status message.
     pub message: String,

@@ -7,13 +7,14 @@ pub use timeline::timeline;
 pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
 
 use crate::calls::waiting::aligned;
+use crate::calls::{Call, Operation, ServiceCalls, ServiceGraph};
 use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
 use crate::latency::{CriticalPaths, PathSegment, bottlenecks, critical_path};
 use crate::outcome::{
     Analysis, CausalSummary, Dependency, ExactSummary, OperationStats, PathStep, SlowTrace, Summary, Tables,
 };
-use crate::statistics::{collected, grouped, quantiles};
-use crate::store::{SpanStore, StatusCode, StoredSpan, Sym};
+use crate::statistics::{grouped, quantiles};
+use crate::store::{SpanStore, StoredSpan, Sym};
 use std::collections::BTreeSet;
 
 /// Maximum number of slowest traces shown.
@@ -41,7 +42,7 @@ pub fn overview_of(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -
     let summary = summary(store, spans());
     let span_ns = summary.end_ns.saturating_sub(summary.start_ns);
     let seconds = (summary.timed && span_ns >= SECOND).then_some(span_ns as f64 / 1e9);
-    let operations = operations(store, spans(), graph.self_times(store), seconds);
+    let operations = operations(store, graph, spans(), seconds);
     let tables = Tables {
         self_total_ns: operations.iter().fold(0, |sum: u64, row| sum.saturating_add(row.self_total_ns)),
         operations,
@@ -55,16 +56,12 @@ pub fn overview_of(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -
     Analysis { summary: Some(summary), tables: Some(tables), ..Analysis::default() }
 }
 
-fn is_error(span: StoredSpan<'_>) -> bool {
-    span.status() == StatusCode::Error
-}
-
 fn summary<'a>(store: &SpanStore, spans: impl Iterator<Item = StoredSpan<'a>>) -> Summary {
     let (mut resources, mut traces) = (vec![false; store.resources().len()], vec![false; store.traces().len()]);
     let mut summary = Summary { start_ns: u64::MAX, ..Summary::default() };
     for span in spans {
         summary.spans += 1;
-        summary.errors += u64::from(is_error(span));
+        summary.errors += u64::from(span.has_failed());
         resources[span.resource_id().index()] = true;
         traces[span.trace()] = true;
         // Unset times are not part of the time range.
@@ -86,70 +83,40 @@ fn summary<'a>(store: &SpanStore, spans: impl Iterator<Item = StoredSpan<'a>>) -
 
 fn operations<'a>(
     store: &SpanStore,
+    graph: &CausalOutline,
     spans: impl Iterator<Item = StoredSpan<'a>>,
-    selves: &[u64],
     seconds: Option<f64>,
 ) -> Vec<OperationStats> {
-    let spans = spans.map(|span| ((span.service(), span.name()), span));
-    let calls = collected(spans, |(calls, self_total_ns): &mut (Calls, u64), span| {
-        calls.add(span);
-        *self_total_ns = self_total_ns.saturating_add(selves[span.index()]);
-    });
-    let stats = |((service, name), (Calls { count, errors, mut durations }, self_total_ns)): (_, (Calls, u64))| {
-        let [p50_ns, p90_ns, p99_ns, max_ns] = quantiles(&mut durations, [0.5, 0.9, 0.99, 1.0]);
-        OperationStats {
-            service: store.text(service).to_owned(),
-            operation: store.text(name).to_owned(),
-            count,
-            rate: seconds.map(|seconds| count as f64 / seconds),
-            errors,
-            p50_ns,
-            p90_ns,
-            p99_ns,
-            max_ns,
-            self_total_ns,
-        }
+    let selves = graph.self_times(store);
+    let add = |(row, durations): &mut (OperationStats, Vec<u64>), span: StoredSpan<'_>| {
+        row.count += 1;
+        row.errors += u64::from(span.has_failed());
+        row.self_total_ns = row.self_total_ns.saturating_add(selves[span.index()]);
+        durations.extend((span.end() > 0).then(|| span.duration()));
     };
-    let mut rows: Vec<OperationStats> = calls.into_iter().map(stats).collect();
+    let stats = |(operation, (row, mut durations)): (Operation, (OperationStats, Vec<u64>))| {
+        let [p50_ns, p90_ns, p99_ns, max_ns] = quantiles(&mut durations, [0.5, 0.9, 0.99, 1.0]);
+        let Operation { service, name: operation, .. } = operation.text(store);
+        let rate = seconds.map(|seconds| row.count as f64 / seconds);
+        OperationStats { service, operation, rate, p50_ns, p90_ns, p99_ns, max_ns, ..row }
+    };
+    let spans = spans.map(|span| (span.index(), span));
+    let mut rows: Vec<_> = graph.family().operations(store).collected_by_name(spans, add).map(stats).collect();
     rows.sort_by_key(|row| std::cmp::Reverse(row.self_total_ns));
     rows
 }
 
-#[derive(Default)]
-struct Calls {
-    count: u64,
-    errors: u64,
-    /// Of those that have ended.
-    durations: Vec<u64>,
-}
-
-impl Calls {
-    fn add(&mut self, span: StoredSpan<'_>) {
-        self.count += 1;
-        self.errors += u64::from(is_error(span));
-        self.durations.extend((span.end() > 0).then(|| span.duration()));
-    }
-}
-
-/// Calls between services: spans whose parent belongs to another service. Latency is the callee's.
+/// The edges of the graph of services, for the calls from or to selected spans.
 fn dependencies(store: &SpanStore, graph: &CausalOutline, selected: &[bool]) -> Vec<Dependency> {
-    let calls = store.iter().filter_map(|span| {
-        let parent = store.span(graph.family().parent(span.index())?);
-        let counts = parent.service() != span.service() && (selected[span.index()] || selected[parent.index()]);
-        counts.then(|| ((parent.service(), span.service()), span))
-    });
-    let dependency = |((caller, callee), Calls { count, errors, mut durations }): (_, Calls)| {
-        let [p50_ns, p99_ns] = quantiles(&mut durations, [0.5, 0.99]);
-        Dependency {
-            caller: store.text(caller).to_owned(),
-            callee: store.text(callee).to_owned(),
-            calls: count,
-            errors,
-            p50_ns,
-            p99_ns,
-        }
+    let is_selected = |call: &Call<'_>| selected[call.callee.index()] || selected[call.caller.index()];
+    let services = ServiceGraph::of(store, Call::all(store, graph.family()).filter(is_selected));
+    let (services, edges) = services.into_graph().into_nodes_edges();
+    let dependency = |mut edge: petgraph::graph::Edge<ServiceCalls>| {
+        let [caller, callee] = [edge.source(), edge.target()].map(|service| services[service.index()].weight.clone());
+        let [p50_ns, p99_ns] = quantiles(&mut edge.weight.latencies, [0.5, 0.99]);
+        Dependency { caller, callee, calls: edge.weight.calls, errors: edge.weight.errors, p50_ns, p99_ns }
     };
-    let mut rows: Vec<Dependency> = collected(calls, Calls::add).into_iter().map(dependency).collect();
+    let mut rows: Vec<Dependency> = edges.into_iter().map(dependency).collect();
     rows.sort_by_key(|row| std::cmp::Reverse(row.calls));
     rows
 }
@@ -184,7 +151,7 @@ fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
             duration_ns,
             root_ns: span.duration(),
             spans: members.len() as u64,
-            errors: members.iter().filter(|&&member| is_error(store.span(member as usize))).count() as u64,
+            errors: members.iter().filter(|&&member| store.span(member as usize).has_failed()).count() as u64,
             critical_path: path_steps(store, graph, root),
         })
     };
@@ -205,7 +172,7 @@ pub(super) fn path_steps(store: &SpanStore, graph: &CausalOutline, root: usize) 
     let whole = store.span(root).duration().max(1) as f64;
     let segments = critical_path(store, graph.family(), root).into_iter().map(|segment| {
         let span = store.span(segment.span);
-        ((span.service(), span.name()), segment)
+        (Operation::of(span), segment)
     });
     let step = |(_, segments): (_, Vec<PathSegment>)| {
         let self_ns = segments.iter().map(|segment| segment.to - segment.from).sum();

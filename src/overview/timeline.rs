@@ -1,6 +1,6 @@
 //! Traces, failures and durations over time.
 
-use crate::calls::{Failures, Family};
+use crate::calls::Family;
 use crate::outcome::{Interval, Timeline};
 use crate::statistics::{quantile, sorted};
 use crate::store::SpanStore;
@@ -14,10 +14,8 @@ const SECOND: u64 = 1_000_000_000;
 
 /// By the start of traces; nothing for few traces, or without wall-clock times. O(n log n).
 pub fn timeline(store: &SpanStore, family: &Family) -> Option<Timeline> {
-    let failures = Failures::new(store);
-    let roots = family.roots().iter().copied().flatten().map(|root| store.span(root as usize));
-    let timed = roots.filter(|root| root.start() >= SECOND);
-    let traces = sorted(timed.map(|root| (root.start(), root.duration(), failures.has_failed(store, root))));
+    let timed = family.requests(store).filter(|root| root.start() >= SECOND);
+    let traces = sorted(timed.map(|root| (root.start(), root.duration(), root.has_failed())));
     let (first, last) = (traces.first()?.0, traces.last()?.0);
     if traces.len() < LEAST || last - first < SECOND {
         return None;

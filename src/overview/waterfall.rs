@@ -5,7 +5,7 @@ use crate::calls::waiting::aligned;
 use crate::causal::{CausalOutline, Diagnosis, TraceProblem, span_ref};
 use crate::latency::critical_path;
 use crate::outcome::{LinkDirection, ProblemCount, SpanRef, Waterfall, WaterfallLink, WaterfallRow};
-use crate::store::{SpanId, SpanStore, StatusCode, StoredSpan};
+use crate::store::{SpanId, SpanStore, StoredSpan};
 use foldhash::{HashMap, HashMapExt, HashSet};
 
 /// The links from and to the spans of a trace, by span id. O(spans + links) of the whole store.
@@ -66,9 +66,9 @@ pub fn missing_links(store: &SpanStore, asked: impl Fn(StoredSpan<'_>) -> bool) 
 pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTrace) -> Waterfall {
     let selves = graph.self_times(store);
     let mut critical: Vec<Vec<(u64, u64)>> = vec![Vec::new(); store.len()];
-    let root = graph.family().roots().iter().copied().flatten().next();
+    let root = graph.family().requests(store).next().map(StoredSpan::index);
     if let Some(root) = root {
-        for segment in critical_path(store, graph.family(), root as usize) {
+        for segment in critical_path(store, graph.family(), root) {
             critical[segment.span].push((segment.from, segment.to));
         }
     }
@@ -92,7 +92,7 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
             self_ns: selves[at],
             critical_ns: critical[at].iter().map(|(from, to)| to - from).sum(),
             critical: std::mem::take(&mut critical[at]),
-            error: span.status() == StatusCode::Error,
+            error: span.has_failed(),
             message: store.text(span.status_message()).to_owned(),
             events: span.events().len() as u64,
             links: links.remove(&span.id()).unwrap_or_default(),
@@ -104,11 +104,11 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
         start_ns,
         end_ns,
         duration_ns: end_ns - start_ns,
-        root_ns: root.map_or(0, |root| store.span(root as usize).duration()),
+        root_ns: root.map_or(0, |root| store.span(root).duration()),
         spans_total: rows.len() as u64,
         errors: rows.iter().filter(|row| row.error).count() as u64,
         rows,
-        critical_path: root.map_or_else(Vec::new, |root| path_steps(store, graph, root as usize)),
+        critical_path: root.map_or_else(Vec::new, |root| path_steps(store, graph, root)),
     }
 }
 

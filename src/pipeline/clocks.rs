@@ -1,8 +1,8 @@
 //! How a check finds out which operations came before others: by their times, whose clocks may differ, or causally.
 
-use crate::calls::Family;
+use crate::calls::{Family, got_response};
 use crate::causal::{CausalGraph, ClockOffsets, EdgeKind, ExactOrder};
-use crate::store::{SpanKind, SpanStore, StatusCode, StoredSpan};
+use crate::store::{SpanStore, StoredSpan};
 use crate::units::ClockDifference;
 use causet_checkers::history::{History, OPEN};
 use causet_checkers::{ClockBounds, Clocks, HappensBefore};
@@ -93,11 +93,7 @@ fn causal(history: &History, spans: &SpanStore) -> Result<HappensBefore, String>
     let Some(exact) = ExactOrder::new(spans) else {
         let graph = CausalGraph::new(spans);
         let vertices = graph.linear_extension();
-        // After a timeout, the server may still be busy.
-        let is_awaited = |to, kind| {
-            let parent = spans.span(graph.span_of(to));
-            kind != EdgeKind::ChildEnd || (parent.kind() == SpanKind::Client && parent.status() != StatusCode::Error)
-        };
+        let is_awaited = |to, kind| kind != EdgeKind::ChildEnd || got_response(spans.span(graph.span_of(to)));
         let next = |&from: &_| {
             let known = graph.successors(from).filter(|&(to, kind)| to.index() >= graph.len() || is_awaited(to, kind));
             known.map(move |(to, _)| (from.index() as u32, to.index() as u32))

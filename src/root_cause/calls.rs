@@ -6,7 +6,7 @@
 use super::evidence::instance::InstanceKey;
 use super::messages::Messages;
 use super::parties::Parties;
-use crate::calls::{Failures, Family, Peers, linked_spans};
+use crate::calls::{Call, Failures, Family, Operation, Peers, linked_spans};
 use crate::store::{Lists, SpanKind, SpanStore, StoredSpan, Sym};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -21,10 +21,7 @@ pub(super) struct Calls<'a> {
     parties: Parties,
     /// By resource.
     instances: Vec<InstanceKey>,
-    /// The attribute that marks an echo; see [`is_echo`].
-    echo: Option<Sym>,
-    /// By span.
-    has_failed: Vec<bool>,
+    failures: Failures,
     /// By span: its first child that belongs to another service, if any.
     callee: Vec<Option<NonZeroU32>>,
     /// For each span, the number of its visit; 0 if the visit never waited for another service.
@@ -42,20 +39,6 @@ struct Wait {
     end: u64,
     /// Total length of this and all earlier waits of the visit.
     total: u64,
-}
-
-/// An operation of a service. Spans that call others often have the same name, so that the peer that they name counts too.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub(super) struct Operation<T> {
-    pub service: T,
-    pub name: T,
-    pub peer: T,
-}
-
-impl<T> Operation<T> {
-    pub(super) fn map<U>(self, of: impl Fn(T) -> U) -> Operation<U> {
-        Operation { service: of(self.service), name: of(self.name), peer: of(self.peer) }
-    }
 }
 
 /// A span with its calls to other services.
@@ -89,9 +72,6 @@ impl<'a> Calls<'a> {
 
     fn between(parties: Parties, store: &'a SpanStore, family: &'a Family, linked: &Lists<u32>) -> Self {
         let messages = Messages::new(store, family, linked, &parties);
-        let failures = Failures::new(store);
-        let echo = store.key("asgi.event.type");
-        let has_failed = store.iter().map(|span| failures.has_failed(store, span) && !is_echo(echo, span)).collect();
         let callee = callees(store, family, &parties);
         let mut visit = visits(store, family, &parties);
         let calling = store.iter().filter(|span| callee[span.index()].is_some());
@@ -118,8 +98,7 @@ impl<'a> Calls<'a> {
         wait_starts.push(waits.len() as u32);
         visit.iter_mut().for_each(|visit| *visit = numbers[*visit as usize]);
         Self {
-            echo,
-            has_failed,
+            failures: Failures::new(store),
             instances: store.resources().iter().map(|of| InstanceKey::of(store.text(of.process().1))).collect(),
             peers: Peers::new(store),
             store,
@@ -135,8 +114,9 @@ impl<'a> Calls<'a> {
 
     /// A span with its calls.
     pub(super) fn step(&self, span: StoredSpan<'a>) -> Step<'a> {
+        // As a call, an echo would always be the last one, and hide an early end.
         let mut children: Vec<StoredSpan<'a>> =
-            self.children(span).filter(|child| !is_echo(self.echo, *child)).collect();
+            self.children(span).filter(|child| !self.failures.is_echo(*child)).collect();
         children.sort_by_key(|child| (child.start(), Reverse(child.end())));
         Step { span, operation: self.operation(span), callee: self.callee(span), children }
     }
@@ -169,11 +149,8 @@ impl<'a> Calls<'a> {
         &self.parties.nodes
     }
 
-    pub(super) fn has_failed(&self, span: StoredSpan<'_>) -> bool {
-        self.has_failed[span.index()]
-    }
-
-    /// What a span does.
+    /// What a span does. The peer is the one that the span names: a call that fails often has no callee, and must still be
+    /// compared with those that succeed.
     pub(super) fn operation(&self, span: StoredSpan<'_>) -> Operation<Sym> {
         Operation {
             service: self.party(span),
@@ -199,12 +176,6 @@ impl<'a> Calls<'a> {
     }
 }
 
-/// Whether a span only records that its parent read the request or sent the response, as in Python's ASGI servers. As a call, it
-/// would always be the last one and hide an early end; and it repeats the status code of errors that began elsewhere.
-fn is_echo(key: Option<Sym>, span: StoredSpan<'_>) -> bool {
-    key.is_some_and(|key| span.kind() == SpanKind::Internal && span.attribute(key).is_some())
-}
-
 /// The time for which a visit waited for other services in an interval, from its waits.
 fn waited(waits: &[Wait], from: u64, to: u64) -> u64 {
     if waits.is_empty() || from == to {
@@ -220,10 +191,9 @@ fn waited(waits: &[Wait], from: u64, to: u64) -> u64 {
 /// By span: its first child that belongs to another service, with its position from 1.
 fn callees(store: &SpanStore, family: &Family, parties: &Parties) -> Vec<Option<NonZeroU32>> {
     let mut callees: Vec<Option<NonZeroU32>> = vec![None; store.len()];
-    for span in store.iter() {
-        let Some(parent) = family.parent(span.index()) else { continue };
-        let first = &mut callees[parent];
-        if parties.of(store.span(parent)) != parties.of(span)
+    for Call { caller, callee: span } in Call::all(store, family) {
+        let first = &mut callees[caller.index()];
+        if parties.of(caller) != parties.of(span)
             && first.is_none_or(|first| span.start() < store.span(first.get() as usize - 1).start())
         {
             *first = NonZeroU32::new(span.index() as u32 + 1);

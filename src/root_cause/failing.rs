@@ -1,7 +1,6 @@
 //! Requests that fail although the rest of the traffic is as usual. They are compared with those that succeed.
 
 use super::calls::Calls;
-use super::traffic::roots;
 
 /// The requests that fail, and those that succeed.
 pub(super) struct FailedRequests {
@@ -15,8 +14,8 @@ pub(super) struct FailedRequests {
 pub(super) fn find(calls: &Calls<'_>, is_usual: impl Fn(usize) -> bool) -> FailedRequests {
     let mut fails = vec![None; calls.store.traces().len()];
     let (mut all, mut failed) = (0, 0);
-    for root in roots(calls).filter(|root| is_usual(root.trace())) {
-        let fail = calls.has_failed(root);
+    for root in calls.family.requests(calls.store).filter(|root| is_usual(root.trace())) {
+        let fail = root.has_failed();
         (all, failed) = (all + 1, failed + u64::from(fail));
         fails[root.trace()] = Some(fail);
     }

@@ -6,7 +6,6 @@
 //! below the callee, which is involved in all of them. Errors, operations that stop early and missing work increase the score.
 
 use super::LEAST;
-use super::calls::Operation;
 use super::evidence::early_end::Point;
 use super::evidence::idle::idle;
 use super::evidence::repertoire::{Repertoires, repertoires};
@@ -15,6 +14,7 @@ use super::evidence::{direct, error_origin, instance, load, more_calls, stalls, 
 use super::share::Share;
 use super::shift::{STRONG, Shift};
 use super::traffic::Traffic;
+use crate::calls::Operation;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,6 +1,7 @@
 //! The share of affected spans in a group.
 
 use super::samples::Traces;
+use crate::statistics::chance_of_rise;
 use crate::store::StoredSpan;
 
 /// A number of spans, and how many of them are affected.
@@ -61,18 +62,7 @@ impl Share {
     /// The probability that at least this many of all affected spans are in this group by chance (Fisher's exact test). For rare
     /// events, it needs fewer of them than [`Self::rise`].
     pub(super) fn chance(self, normal: Self) -> f64 {
-        if self.value() <= normal.value() {
-            return 1.0;
-        }
-        let [a, b, c, d] = [self.some, self.all - self.some, normal.some, normal.all - normal.some].map(|n| n as f64);
-        let ways = |n: f64, k: f64| (0..k as u64).map(|at| ((n - at as f64) / (k - at as f64)).ln()).sum::<f64>();
-        let mut table = (ways(a + b, a) + ways(c + d, c) - ways(a + b + c + d, a + c)).exp();
-        let mut sum = table;
-        for moved in (0..b.min(c) as u64).map(|moved| moved as f64) {
-            table *= (b - moved) * (c - moved) / ((a + moved + 1.0) * (d + moved + 1.0));
-            sum += table;
-        }
-        sum
+        chance_of_rise((normal.some, normal.all), (self.some, self.all))
     }
 
     /// A lower bound on the rise of the share, from 0 to 1.
@@ -100,16 +90,4 @@ pub(super) fn doubled<T>(groups: impl Iterator<Item = (T, [Share; 2])>) -> Vec<T
     let level = CHANCE / tests.len() as f64;
     let rose = |[before, now]: [Share; 2]| now.value() > 2.0 * before.value() && now.chance(before) < level;
     tests.into_iter().filter(|(_, shares)| rose(*shares)).map(|(group, _)| group).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_lady_tastes_tea() {
-        // Fisher, The Design of Experiments: of 70 ways to choose four cups, 1 has all right, and 16 have three right.
-        assert!((Share::of(4, 4).chance(Share::of(0, 4)) - 1.0 / 70.0).abs() < 1e-12);
-        assert!((Share::of(3, 4).chance(Share::of(1, 4)) - 17.0 / 70.0).abs() < 1e-12);
-    }
 }

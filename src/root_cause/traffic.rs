@@ -1,14 +1,15 @@
 //! The counts of a group of complete traces, for comparison with other traces.
 
-use super::calls::{Calls, Operation};
+use super::calls::Calls;
 use super::evidence::early_end::{Point, Points, Reached};
 use super::evidence::error_origin::{Failing, Failures};
 use super::evidence::timing::{Place, Timings};
 use super::evidence::{early_end, error_origin, timing};
 use super::samples::Samples;
 use crate::calls::Family;
+use crate::calls::Operation;
 use crate::outcome::TimeWindow;
-use crate::store::{SpanStore, StoredSpan, Sym};
+use crate::store::{SpanStore, Sym};
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -127,7 +128,7 @@ impl Traffic<Sym> {
                 error_origin::add(&mut counted.failures, calls, &step);
             }
         }
-        for root in roots(calls) {
+        for root in calls.family.requests(calls.store) {
             if let Some(traffic) = window(root.trace()).and_then(|window| windows.get_mut(window)) {
                 traffic.roots.entry([calls.party(root), root.name()]).or_default().add(root, root.duration());
                 traffic.arrivals.add(root, root.start());
@@ -163,9 +164,4 @@ impl<T: Ord + Default> Traffic<T> {
         named.nodes = self.nodes.into_iter().map(|(node, service)| (of(node), of(service))).collect();
         named
     }
-}
-
-/// The root of each trace.
-pub(super) fn roots<'a>(calls: &Calls<'a>) -> impl Iterator<Item = StoredSpan<'a>> {
-    calls.family.roots().iter().copied().flatten().map(|root| calls.store.span(root as usize))
 }

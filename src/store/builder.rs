@@ -127,6 +127,7 @@ impl StoreBuilder {
         if let Some(symbols) = self.strings.finish(&mut store.strings) {
             store.attributes.rename_values(&symbols);
         }
+        store.failed.take();
         store.strings.shrink();
         store.attributes.shrink();
         store

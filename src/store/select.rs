@@ -56,6 +56,7 @@ impl SpanStore {
             inputs: self.inputs.clone(),
             traits: self.traits.clone(),
             urls: self.urls.clone(),
+            failed: std::sync::OnceLock::new(),
             traces,
             spans,
             events: pick(&self.events, &event_rows),

@@ -6,6 +6,8 @@ use super::position::ReadPosition;
 use super::strings::{Strings, Sym};
 use super::urls::Urls;
 use crate::trace_context::{KeyRules, MalformedHeader, TraceState};
+use fixedbitset::FixedBitSet;
+use std::sync::OnceLock;
 
 /// A span's 64-bit id; 0 is "none".
 pub type SpanId = u64;
@@ -123,6 +125,8 @@ pub struct SpanStore {
     pub(super) links: Vec<SpanLink>,
     pub(super) inputs: Vec<String>,
     pub(super) urls: Urls,
+    /// Filled by `calls`, which defines what a failure is.
+    pub(crate) failed: OnceLock<FixedBitSet>,
 }
 
 /// Fields that are the same in many spans; each combination is stored once.
@@ -320,6 +324,11 @@ pub struct StoredSpan<'a> {
 }
 
 impl<'a> StoredSpan<'a> {
+    #[inline]
+    pub(crate) fn store(self) -> &'a SpanStore {
+        self.store
+    }
+
     /// The span's position in the store.
     pub fn index(self) -> usize {
         self.index

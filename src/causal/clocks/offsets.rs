@@ -1,11 +1,11 @@
 //! Bounds for the differences between the clocks of processes, from the calls between them (as D. Mills, *NTP*, and
 //! R. Cristian, 1989).
 //!
-//! A call reaches the server after the client sent it, and its response arrives after the server sent that. So the times
-//! of both spans bound how much the two clocks differ, and chains of such bounds connect processes that never call each
-//! other. Clocks are assumed to be wrong by a constant.
+//! The times of each call bound how much two clocks differ, and chains of such bounds connect processes that never call
+//! each other. Clocks are assumed to be wrong by a constant.
 
-use crate::store::{SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
+use crate::calls::{Call, Family};
+use crate::store::{SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
 /// How much more may have to be added to one process's times than to another's, at most, in nanoseconds.
@@ -19,22 +19,14 @@ pub struct ClockOffsets {
 
 impl ClockOffsets {
     /// From all calls whose client waited for the response, as spans of the kind CLIENT do by their definition. O(spans · log processes).
-    pub fn new(store: &SpanStore, family: &crate::calls::Family) -> Self {
+    pub fn new(store: &SpanStore, family: &Family) -> Self {
         let mut made = Self::default();
-        for child in store.iter() {
-            let client = family.parent(child.index()).map(|parent| store.span(parent));
-            let is_call =
-                |client: &StoredSpan<'_>| client.kind() == SpanKind::Client && child.kind() == SpanKind::Server;
-            let Some(client) = client.filter(is_call) else { continue };
-            let (from, to) = (made.number(client), made.number(child));
-            if from == to || client.start() == 0 || child.start() == 0 {
-                continue;
-            }
-            made.bound(from, to, child.start().cast_signed().saturating_sub(client.start().cast_signed()));
-            // After a timeout, the server may still be busy when the client's span ends.
-            let has_waited = client.status() != StatusCode::Error && client.end() != 0 && child.end() != 0;
-            if has_waited && client.duration() >= child.duration() {
-                made.bound(to, from, client.end().cast_signed().saturating_sub(child.end().cast_signed()));
+        for call in Call::all(store, family).filter(|call| call.is_synchronous()) {
+            let (from, to) = (made.number(call.caller), made.number(call.callee));
+            let Some(bounds) = call.skew_bounds().filter(|_| from != to) else { continue };
+            made.bound(from, to, bounds.most);
+            if let Some(least) = bounds.least {
+                made.bound(to, from, -least);
             }
         }
         made
@@ -105,7 +97,7 @@ mod tests {
 
     fn bounds(store: &SpanStore) -> Result<Vec<Option<i64>>, String> {
         let all: Vec<StoredSpan<'_>> = store.iter().collect();
-        ClockOffsets::new(store, &crate::calls::Family::new(store)).from(all[0], &all)
+        ClockOffsets::new(store, &Family::new(store)).from(all[0], &all)
     }
 
     #[test]

@@ -5,7 +5,7 @@ use super::graph;
 use crate::collect::live::Snapshot;
 use crate::outcome::{Answer, CheckResult, Report};
 use crate::report::{self, Look, counted, duration, escape, findings_in_words, moment};
-use crate::store::{SpanStore, StatusCode};
+use crate::store::SpanStore;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
@@ -141,7 +141,7 @@ fn latest(out: &mut String, spans: &SpanStore) {
     }
     out.push_str("<h2>Latest traces</h2>\n<table class=\"rows\">\n<tr><th>start</th><th>trace</th><th class=\"num\">duration</th></tr>\n");
     for root in roots.iter().take(TRACES) {
-        let failed = if root.status() == StatusCode::Error { " <span class=\"error\">failed</span>" } else { "" };
+        let failed = if root.has_failed() { " <span class=\"error\">failed</span>" } else { "" };
         let _ = writeln!(
             out,
             "<tr><td>{}</td><td><a href=\"/trace/{:032x}\">{} {}</a>{failed}</td><td class=\"num\">{}</td></tr>",

@@ -2,11 +2,15 @@
 
 use crate::outcome::Dependency;
 use crate::report::{duration, escape};
+use petgraph::Incoming;
+use petgraph::algo::kosaraju_scc;
+use petgraph::graph::DiGraph;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 /// Services that are drawn.
 const MOST: usize = 40;
+const LAST_COLUMN: usize = 8;
 /// Size of a box, and the distances between boxes.
 const WIDTH: usize = 184;
 const HEIGHT: usize = 30;
@@ -73,6 +77,20 @@ pub(super) fn draw(out: &mut String, calls: &[Dependency]) {
     out.push_str("</svg>\n</div>\n");
 }
 
+/// The column of each service: right of its callers. Services that call each other in a cycle share a column.
+fn columns<'a>(services: &BTreeSet<&'a str>, calls: &[&'a Dependency]) -> BTreeMap<&'a str, usize> {
+    let mut graph = DiGraph::<&str, ()>::new();
+    let nodes: BTreeMap<&str, _> = services.iter().map(|name| (*name, graph.add_node(name))).collect();
+    graph.extend_with_edges(calls.iter().map(|call| (nodes[&*call.caller], nodes[&*call.callee])));
+    let mut columns = BTreeMap::new();
+    for group in kosaraju_scc(&graph).into_iter().rev() {
+        let callers = group.iter().flat_map(|node| graph.neighbors_directed(*node, Incoming));
+        let column = callers.filter_map(|caller| columns.get(graph[caller])).max().map_or(0, |left| left + 1);
+        columns.extend(group.into_iter().map(|node| (graph[node], column.min(LAST_COLUMN))));
+    }
+    columns
+}
+
 /// Where everything is.
 struct Layout<'a> {
     /// Column and top of each service.
@@ -86,15 +104,8 @@ struct Layout<'a> {
 
 impl<'a> Layout<'a> {
     fn new(services: &BTreeSet<&'a str>, calls: &[&'a Dependency]) -> Self {
-        let mut columns: BTreeMap<&str, usize> = services.iter().map(|name| (*name, 0)).collect();
-        // Callees are right of their callers; services that call each other in a circle stop moving at the last column.
-        let last = services.len().saturating_sub(1).min(8);
-        for _ in 0..last {
-            for call in calls {
-                let column = (columns[&*call.caller] + 1).min(last);
-                columns.entry(&call.callee).and_modify(|known| *known = column.max(*known));
-            }
-        }
+        let columns = columns(services, calls);
+        let last = columns.values().copied().max().unwrap_or(0);
         let mut layout = Self { boxes: BTreeMap::new(), lanes: BTreeMap::new(), width: 0, height: 0 };
         for column in 0..=last {
             let mut names: Vec<&str> = services.iter().copied().filter(|name| columns[name] == column).collect();

@@ -3,7 +3,7 @@
 use super::{Cluster, Deed};
 use crate::detect::prelude::*;
 use crate::statistics::grouped;
-use crate::store::{Any, StatusCode, StoredSpan, Sym};
+use crate::store::{Any, StoredSpan, Sym};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -92,7 +92,7 @@ const READS: [&str; 2] = ["get", "read"];
 fn answer<'a>(view: &View<'a>, read: StoredSpan<'_>, function: Sym) -> Option<StoredSpan<'a>> {
     let store = view.store;
     let Some(Any::Str(function)) = read.attribute(function) else { return None };
-    if !READS.contains(&store.text(function)) || read.status() == StatusCode::Error || read.end() == 0 {
+    if !READS.contains(&store.text(function)) || read.has_failed() || read.end() == 0 {
         return None;
     }
     let mut at = read.index();

@@ -2,7 +2,6 @@
 
 use crate::causal::span_ref;
 use crate::detect::prelude::*;
-use crate::store::StatusCode;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -29,7 +28,7 @@ const DEEPEST: usize = 1000;
 
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
     let (store, family) = (view.store, view.graph.family());
-    let failed = |span: &u32| store.span(*span as usize).status() == StatusCode::Error;
+    let failed = |span: &u32| store.span(*span as usize).has_failed();
     let failed_child = |span: &usize| family.children(*span).iter().find(|child| failed(child)).map(|&at| at as usize);
     let note = |span| {
         let path: Vec<usize> = std::iter::successors(Some(span), failed_child).take(DEEPEST).collect();
@@ -39,7 +38,7 @@ fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
         Note { text, cause: path[1..].last().map(|&origin| span_ref(store, origin)) }
     };
     let caused = |span: u32| family.children(span as usize).iter().any(failed);
-    let errors = (0..store.len() as u32).filter(failed).map(|span| (span, caused(span)));
+    let errors = store.failed_spans().ones().map(|span| (span as u32, caused(span as u32)));
     Tally::by_operation(view, errors, |errors| {
         let origins = errors.iter().filter(|(_, caused)| !caused).count() as u64;
         // Prefer an example in which the error began.

@@ -1,7 +1,8 @@
 //! `exception-cascade`: errors that make the calls of several other services fail.
 
 use crate::detect::prelude::*;
-use crate::store::{StatusCode, Sym};
+use crate::store::Sym;
+use foldhash::HashMap;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -26,10 +27,13 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let least = thresholds.get("least-services").max(2.0);
     // By span in which an error began: the services that it reached.
     let mut cascades: Vec<(u32, Vec<Sym>)> = Vec::new();
-    let failed = |span: usize| store.span(span).status() == StatusCode::Error;
-    for span in (0..store.len()).filter(|&span| failed(span)) {
+    let failed = |span: usize| store.span(span).has_failed();
+    let mut spreads_far: HashMap<Sym, bool> = HashMap::default();
+    for span in store.failed_spans().ones() {
+        let service = store.span(span).service();
+        let is_far = || view.services.affected_by(store.text(service)).nth(least as usize - 2).is_some();
         let children = view.graph.family().children(span);
-        if children.iter().any(|&child| failed(child as usize)) {
+        if !*spreads_far.entry(service).or_insert_with(is_far) || children.iter().any(|&child| failed(child as usize)) {
             continue;
         }
         let callers = std::iter::successors(Some(span), |&at| view.graph.family().parent(at));

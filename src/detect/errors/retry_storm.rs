@@ -1,7 +1,7 @@
 //! `retry-storm`: calls that are retried many times.
 
 use crate::detect::prelude::*;
-use crate::store::{SpanStore, StatusCode, StoredSpan, Sym};
+use crate::store::{SpanStore, StoredSpan, Sym};
 use foldhash::{HashSet, HashSetExt};
 
 /// The detector.
@@ -103,7 +103,7 @@ impl Said {
 fn repeated_siblings(view: &View<'_>, least: usize) -> HashSet<u32> {
     let store = view.store;
     let mut found = HashSet::new();
-    let failed = |call: &u32| store.span(*call as usize).status() == StatusCode::Error;
+    let failed = |call: &u32| store.span(*call as usize).has_failed();
     let may_be_retries = |calls: &[u32]| calls.iter().filter(|call| failed(call)).count() + 1 >= least;
     for (_, _, mut calls) in repeated_calls(view, least, may_be_retries) {
         calls.sort_by_key(|&call| (store.span(call as usize).start(), call));

@@ -1,8 +1,9 @@
 //! `timeout`: calls whose caller gave up while the callee was still working.
 
+use crate::calls::Call;
 use crate::detect::prelude::*;
 use crate::statistics::Histogram;
-use crate::store::{SpanKind, StatusCode, StoredSpan};
+use crate::store::{SpanKind, StoredSpan};
 use std::collections::BTreeMap;
 
 /// The detector.
@@ -54,7 +55,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
 /// Failed calls whose callee worked longer than the caller waited: the spans of both, and the difference. Only durations
 /// are compared, since the clocks may differ.
 pub(crate) fn given_up<'a>(view: &View<'a>) -> impl Iterator<Item = (StoredSpan<'a>, StoredSpan<'a>, u64)> {
-    view.calls().filter(|(caller, _)| caller.status() == StatusCode::Error).filter_map(|(caller, callee)| {
+    view.calls().filter(|call| call.caller.has_failed()).filter_map(|Call { caller, callee }| {
         let waited = caller.duration() > 0 && callee.kind() != SpanKind::Consumer;
         let over = callee.duration().checked_sub(caller.duration()).filter(|over| waited && *over > 0)?;
         Some((caller, callee, over))

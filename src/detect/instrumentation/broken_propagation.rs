@@ -2,7 +2,7 @@
 
 use crate::detect::prelude::*;
 use crate::statistics::collected;
-use crate::store::{SpanKind, StatusCode};
+use crate::store::SpanKind;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -76,7 +76,7 @@ fn has_caller(view: &View<'_>, span: usize) -> Option<bool> {
 /// have reached a server.
 fn has_server(view: &View<'_>, span: usize) -> Option<bool> {
     let client = view.store.span(span);
-    if client.kind() != SpanKind::Client || client.status() == StatusCode::Error || client.end() == 0 {
+    if client.kind() != SpanKind::Client || client.has_failed() || client.end() == 0 {
         return None;
     }
     let serves = |&child: &u32| {

@@ -8,7 +8,7 @@
 use crate::detect::prelude::*;
 use crate::outcome::fingerprint;
 use crate::statistics::collected;
-use crate::store::{Any, Resource, SpanKind, SpanStore, StatusCode, Sym};
+use crate::store::{Any, Resource, SpanStore, Sym};
 use crate::units::show_duration;
 use std::collections::BTreeMap;
 
@@ -29,15 +29,18 @@ pub(crate) const DETECTOR: Detector = Detector {
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let hosts = Hosts::new(view.store);
     let least = least_skew(thresholds);
-    let calls = calls(view, &hosts).map(|call| ((call.from.min(call.to), call.from.max(call.to)), call));
-    let calls = collected(calls, |(counts, early): &mut (Counts, Candidates), call| {
+    let calls = view.calls().filter_map(|call| {
+        let [from, to] = [call.caller, call.callee].map(|span| hosts.of[span.resource_id().index()]);
+        let bounds = call.skew_bounds().filter(|_| from != to)?;
+        Some(((from.min(to), from.max(to)), (call.callee, usize::from(from < to), bounds)))
+    });
+    let calls = collected(calls, |(counts, early): &mut (Counts, Candidates), (callee, server, bounds)| {
         counts.calls += 1;
-        if call.delay <= -least {
-            early.add(call.delay, view.store.span(call.child as usize));
+        if bounds.most <= -least {
+            early.add(bounds.most, callee);
         }
-        let server = usize::from(call.from < call.to);
-        counts.peaks[BEHIND[server]] = counts.peaks[BEHIND[server]].max(Some(-call.delay));
-        counts.peaks[AHEAD[server]] = counts.peaks[AHEAD[server]].max(call.overrun);
+        counts.peaks[BEHIND[server]] = counts.peaks[BEHIND[server]].max(Some(-bounds.most));
+        counts.peaks[AHEAD[server]] = counts.peaks[AHEAD[server]].max(bounds.least);
     });
     let mut tally = Tally::default();
     for ((a, b), (counts, early)) in calls {
@@ -62,43 +65,6 @@ const AHEAD: [usize; 2] = [2, 3];
 /// In nanoseconds; never 0.
 fn least_skew(thresholds: &Thresholds) -> i64 {
     ((thresholds.get("least-skew") * 1e6).min(i64::MAX as f64) as i64).max(1)
-}
-
-/// A call from one host to another.
-struct Call {
-    from: usize,
-    to: usize,
-    child: u32,
-    /// Nanoseconds from the client's start to the server's start, by their own clocks.
-    delay: i64,
-    /// Nanoseconds from the client's end to the server's end, if the client waits for the server.
-    overrun: Option<i64>,
-}
-
-fn calls<'a>(view: &'a View<'_>, hosts: &'a Hosts) -> impl Iterator<Item = Call> + 'a {
-    view.calls().filter_map(move |(parent, child)| {
-        let (from, to) = (hosts.of[parent.resource_id().index()], hosts.of[child.resource_id().index()]);
-        if from == to || parent.start() == 0 || child.start() == 0 {
-            return None;
-        }
-        let waits = parent.kind() == SpanKind::Client
-            && child.kind() == SpanKind::Server
-            && parent.status() != StatusCode::Error
-            && parent.end() > 0
-            && child.end() > 0;
-        Some(Call {
-            from,
-            to,
-            child: child.index() as u32,
-            delay: difference(child.start(), parent.start()),
-            overrun: waits.then(|| difference(child.end(), parent.end())),
-        })
-    })
-}
-
-/// `a - b`, clamped so that its negation does not overflow.
-fn difference(a: u64, b: u64) -> i64 {
-    (i128::from(a) - i128::from(b)).clamp(i128::from(-i64::MAX), i128::from(i64::MAX)) as i64
 }
 
 /// Two clocks that can't both be right.

@@ -1,7 +1,9 @@
 //! `cyclic-calls`: operations that call themselves through other services.
 
+use crate::calls::Operation;
 use crate::detect::prelude::*;
 use crate::store::Sym;
+use foldhash::HashMap;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -18,9 +20,15 @@ pub(crate) const DETECTOR: Detector = Detector {
 
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
     let store = view.store;
-    let calls = view.calls().filter(|(caller, callee)| caller.service() != callee.service());
-    let cycles = calls.filter_map(|(caller, callee)| {
-        Some((callee.index() as u32, cycle(view, caller.index(), (callee.service(), callee.name()))?))
+    // Only a call within a cycle of services can return to its operation.
+    let groups = view.services.cycles().into_iter().zip(0..);
+    let group: HashMap<&str, u32> = groups.flat_map(|(all, at)| all.into_iter().map(move |one| (one, at))).collect();
+    let group: Vec<_> = store.resources().iter().map(|resource| group.get(store.text(resource.service))).collect();
+    let cycles = view.calls().filter_map(|call| {
+        let [from, to] = [call.caller, call.callee].map(|span| group[span.resource_id().index()]);
+        let may_return = from.is_some() && from == to && call.is_between_services();
+        let cycle = may_return.then(|| cycle(view, call.caller.index(), Operation::of(call.callee)))??;
+        Some((call.callee.index() as u32, cycle))
     });
     Tally::by_operation(view, cycles, |cycles| {
         let found = || cycles.iter().map(|(span, cycle)| (-cycle.rounds, *span));
@@ -55,17 +63,13 @@ struct Cycle {
     services: Vec<Sym>,
 }
 
-fn cycle(view: &View<'_>, caller: usize, operation: (Sym, Sym)) -> Option<Cycle> {
+fn cycle(view: &View<'_>, caller: usize, operation: Operation) -> Option<Cycle> {
     let (store, family) = (view.store, view.graph.family());
     let callers = || std::iter::successors(Some(caller), |&at| family.parent(at)).take(HIGHEST);
     // Spans within the service that have the same name are not calls of it.
-    let is_entry = |at: usize| family.parent(at).is_none_or(|parent| store.span(parent).service() != operation.0);
-    let returns = |at: &usize| {
-        let span = store.span(*at);
-        (span.service(), span.name()) == operation && is_entry(*at)
-    };
+    let returns = |at: &usize| Operation::of(store.span(*at)) == operation && family.is_entry(store.span(*at));
     let last = callers().position(|at| returns(&at))?;
-    let mut services = vec![operation.0];
+    let mut services = vec![operation.service];
     services.extend(callers().take(last + 1).map(|at| store.span(at).service()));
     services.dedup();
     services.reverse();

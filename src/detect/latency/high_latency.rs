@@ -1,10 +1,10 @@
 //! `high-latency`: operations that take much longer than normal.
 
-use crate::calls::{Family, Peers};
+use crate::calls::{Family, Operation};
 use crate::detect::prelude::*;
 use crate::outcome::fingerprint;
-use crate::statistics::{Histogram, collected};
-use crate::store::{SpanStore, StoredSpan, Sym};
+use crate::statistics::Histogram;
+use crate::store::{SpanStore, StoredSpan};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -65,29 +65,28 @@ struct Calls {
     longest: Candidates,
 }
 
-/// Counts the spans of each operation and callee: client spans often have the name of the protocol, whatever they call. The
-/// longest ones are the examples.
+/// Counts the spans of each operation and callee. The longest ones are the examples.
 fn by_callee(
     store: &SpanStore,
     family: &Family,
     counts: impl Fn(usize) -> bool,
     self_time: impl Fn(usize) -> u64,
 ) -> Tally {
-    let peers = Peers::new(store);
-    let callee = |span: StoredSpan<'_>| peers.called(store, family, span).unwrap_or(Sym::EMPTY);
-    let spans = store.iter().filter(|span| counts(span.index()));
-    let spans = spans.map(|span| ([span.service(), span.name(), callee(span)], span));
-    let calls = collected(spans, |calls: &mut Calls, span| {
+    let spans = store.iter().filter(|span| counts(span.index())).map(|span| (span.index(), span));
+    let calls = family.operations(store).collected(spans, |calls: &mut Calls, span: StoredSpan<'_>| {
         calls.period.add(span);
         if span.end() > 0 {
             calls.times.push((span.duration(), self_time(span.index())));
             calls.longest.add(descending(span.duration()), span);
         }
     });
-    let counts = calls.into_iter().map(|(key, Calls { period, times, longest })| {
+    let counts = calls.map(|(Operation { service, name, peer }, Calls { period, times, longest })| {
         let found = longest.examples(store, |_| Note::default());
         let durations = Histogram::of(times.into_iter());
-        (named(store, &key), Counts { calls: found.count, period, found, durations, ..Counts::default() })
+        (
+            named(store, &[service, name, peer]),
+            Counts { calls: found.count, period, found, durations, ..Counts::default() },
+        )
     });
     Tally(counts.collect())
 }

@@ -1,9 +1,8 @@
 //! `n-plus-one`: a span that makes many sequential calls of one operation, where a single call would do.
 
-use crate::calls::Peers;
 use crate::detect::prelude::*;
 use crate::statistics::grouped;
-use crate::store::{SpanKind, SpanStore, StatusCode, Sym};
+use crate::store::{SpanKind, SpanStore, Sym};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -31,15 +30,14 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let least = thresholds.get("least-calls").max(2.0) as usize;
     let queries: Vec<Sym> = QUERIES.iter().filter_map(|name| store.key(name)).collect();
     let mut tally = Tally::default();
-    // Client spans often have the same name for all callees.
-    let peers = Peers::new(store);
-    let callee = |call: u32| (peers.called(store, view.graph.family(), store.span(call as usize)), call);
+    let operations = view.graph.family().operations(store);
+    let callee = |call: u32| (operations.of(call as usize).peer, call);
     let repeated = repeated_calls(view, least, |_| true).into_iter().flat_map(|(parent, operation, calls)| {
         grouped(calls.into_iter().map(callee)).into_iter().map(move |(_, calls)| (parent, operation, calls))
     });
     for (parent, (service, name), calls) in repeated {
         let leaves = |call: &&u32| leaves_process(store, **call, parent, &queries);
-        let fine = |call: &&u32| store.span(**call as usize).status() != StatusCode::Error;
+        let fine = |call: &&u32| !store.span(**call as usize).has_failed();
         let enough = calls.iter().filter(leaves).count() >= least && calls.iter().filter(fine).count() >= least;
         if !enough || !is_sequential(store, &calls) {
             continue;

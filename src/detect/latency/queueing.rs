@@ -1,8 +1,8 @@
 //! `queueing`: calls and messages that wait long before they are handled.
 
+use crate::calls::Call;
 use crate::detect::prelude::*;
 use crate::statistics::{Histogram, collected};
-use crate::store::{SpanKind, StoredSpan};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -21,9 +21,9 @@ pub(crate) const DETECTOR: Detector = Detector {
 
 /// Counts are kept by service, operation, and whether it is called or handles messages.
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
-    let waits = view.calls().filter_map(|(sender, handler)| {
-        let (is_message, wait) = wait(sender, handler)?;
-        Some(((handler.service(), handler.name(), is_message), (handler, wait)))
+    let waits = view.calls().filter_map(|call| {
+        let (handler, wait) = (call.callee, wait(call)?);
+        Some(((handler.service(), handler.name(), call.is_message()), (handler, wait)))
     });
     let waits = collected(waits, |(times, found): &mut (Vec<[u64; 2]>, Candidates), (handler, wait)| {
         times.push([wait, handler.duration()]);
@@ -71,16 +71,10 @@ const MEDIA: [&str; 2] = ["calls", "messages"];
 const WAITING: &str = "wait";
 const HANDLING: &str = "work";
 
-/// Whether a span handles a message, and how long it waited. For a call, this is the part of the caller's time in which
+/// How long a call or a message waited. For a call, this is the part of the caller's time in which
 /// the callee did not work, so that the clocks may differ; it contains the network. For a message, it is the time between
 /// the starts of both spans.
-fn wait(sender: StoredSpan<'_>, handler: StoredSpan<'_>) -> Option<(bool, u64)> {
-    if sender.end() == 0 || handler.end() == 0 {
-        return None;
-    }
-    match (sender.kind(), handler.kind()) {
-        (SpanKind::Client, SpanKind::Server) => Some((false, sender.duration().saturating_sub(handler.duration()))),
-        (SpanKind::Producer, SpanKind::Consumer) => Some((true, handler.start().saturating_sub(sender.start()))),
-        _ => None,
-    }
+fn wait(call: Call<'_>) -> Option<u64> {
+    let is_known = call.caller.end() > 0 && call.callee.end() > 0 && (call.is_synchronous() || call.is_message());
+    Some(call.latency().filter(|_| is_known)?.saturating_sub(call.callee.duration()))
 }

@@ -1,9 +1,7 @@
 //! `sequential-calls`: different calls that a span makes one after the other, where they could run at the same time.
 
-use crate::calls::Peers;
 use crate::detect::prelude::*;
 use crate::statistics::Histogram;
-use crate::store::{StatusCode, Sym};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -20,26 +18,24 @@ pub(crate) const DETECTOR: Detector = Detector {
 };
 
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
-    let (store, peers) = (view.store, Peers::new(view.store));
+    let (store, operations) = (view.store, view.graph.family().operations(view.store));
     let least = thresholds.get("least-calls").max(2.0) as usize;
     let mut savings: Vec<(u32, u64)> = Vec::new();
     let mut names = Vec::new();
     outgoing_calls(view, least, |span, calls| {
         let call = |&call: &u32| store.span(call as usize);
         // Repeated calls of one operation are the subject of `n-plus-one`.
-        let mut differ = |callee: &dyn Fn(&u32) -> Option<Sym>| {
+        let mut differ = || {
             names.clear();
-            names.extend(calls.iter().map(|span| (call(span).name(), callee(span))));
+            names.extend(calls.iter().map(|&span| operations.of(span as usize)).map(|of| (of.name, of.peer)));
             names.sort_unstable();
             names.dedup();
             names.len() >= least
         };
-        // Client spans of different callees often have the same name.
-        let mut differ = || differ(&|_| None) || differ(&|span| peers.called(store, view.graph.family(), call(span)));
         let times = || calls.iter().map(|span| call(span).duration());
         let saving = times().fold(0, u64::saturating_add) - times().max().unwrap_or(0);
         // A call after a failed one may be its fallback.
-        let succeed = || calls.iter().all(|span| call(span).status() != StatusCode::Error);
+        let succeed = || calls.iter().all(|span| !call(span).has_failed());
         if saving > 0 && succeed() && is_sequential(store, calls) && differ() {
             savings.push((span, saving.min(store.span(span as usize).duration())));
         }

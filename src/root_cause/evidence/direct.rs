@@ -6,7 +6,7 @@
 use super::early_end::Point;
 use super::repertoire::Repertoires;
 use super::timing::Place;
-use crate::root_cause::calls::Operation;
+use crate::calls::Operation;
 use crate::root_cause::score::{Clue, Weighed};
 use crate::root_cause::traffic::Traffic;
 use std::collections::{BTreeMap, BTreeSet};

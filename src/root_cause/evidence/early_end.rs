@@ -4,7 +4,8 @@
 //! errors.
 
 use super::error_origin::passes_on;
-use crate::root_cause::calls::{Calls, Operation, Step};
+use crate::calls::Operation;
+use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::samples::Samples;
 use crate::root_cause::share::Share;
 use crate::store::{StoredSpan, Sym};
@@ -62,7 +63,7 @@ pub(crate) fn reached<'a>(calls: &'a Calls<'_>, step: &'a Step<'_>) -> impl Iter
 
 /// If an operation fails because its last call did, its end says nothing: the error has an origin of its own.
 pub(crate) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>, is_timed: bool) {
-    let has_reason = step.children.last().is_some_and(|last| passes_on(calls, *last)) && calls.has_failed(step.span);
+    let has_reason = step.children.last().is_some_and(|last| passes_on(calls, *last)) && step.span.has_failed();
     let spans = std::iter::once(&step.span).chain(&step.children);
     for ((point, is_last), span) in reached(calls, step).zip(spans) {
         let reached = points.entry(point).or_default();

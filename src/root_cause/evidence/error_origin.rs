@@ -3,7 +3,8 @@
 //! If a call fails without a response, such as a refused connection, the error belongs to the called service. That
 //! service is known from the attributes of the client span, or from other calls of the same operation.
 
-use crate::root_cause::calls::{Calls, Operation, Step};
+use crate::calls::Operation;
+use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::samples::Traces;
 use crate::root_cause::share;
 use crate::root_cause::share::Share;
@@ -106,13 +107,13 @@ pub(crate) fn rare_rises<'a>(normal: &Traffic, now: &'a Traffic) -> BTreeSet<&'a
 
 /// Whether an error begins in a span: it failed, and no child explains it.
 pub(crate) fn begins(calls: &Calls<'_>, step: &Step<'_>) -> bool {
-    calls.has_failed(step.span) && !step.children.iter().any(|child| passes_on(calls, *child))
+    step.span.has_failed() && !step.children.iter().any(|child| passes_on(calls, *child))
 }
 
 /// Whether an error comes from a span, or through it: some libraries set no status on the caller's side.
 pub(crate) fn passes_on(calls: &Calls<'_>, span: StoredSpan<'_>) -> bool {
     let is_silent = span.kind() == SpanKind::Client && span.status() == StatusCode::Unset;
-    calls.has_failed(span) || is_silent && calls.children(span).take(FAR).any(|child| calls.has_failed(child))
+    span.has_failed() || is_silent && calls.children(span).take(FAR).any(|child| child.has_failed())
 }
 
 /// Whether the request went on after the error: a caller did not fail, or failed later because of another call.

@@ -5,7 +5,8 @@
 
 use super::error_origin;
 use super::timing::{self, Place};
-use crate::root_cause::calls::{Calls, Operation};
+use crate::calls::Operation;
+use crate::root_cause::calls::Calls;
 use crate::root_cause::samples::{Samples, Traces};
 use crate::root_cause::share::Share;
 use crate::root_cause::traffic::Traffic;
@@ -115,7 +116,7 @@ fn count(calls: &Calls<'_>, normal: &Traffic, hosts: &[Sym], is_now: impl Fn(usi
         {
             add(Symptom::Errors, &[span], error_origin::begins(calls, &step), usual);
         }
-        let Some((place, ns)) = timing::measure(calls, &step).filter(|_| !calls.has_failed(span)) else { continue };
+        let Some((place, ns)) = timing::measure(calls, &step).filter(|_| !span.has_failed()) else { continue };
         let known = limits.entry(place).or_insert_with(|| normal.timings.get(&place.map(text)).map(limit));
         match (*known, place, step.callee) {
             (Some((limit, usual)), Place::Own { .. }, _) => add(Symptom::SelfTime, &[span], ns > limit, usual),

@@ -1,7 +1,7 @@
 //! Which calls each operation makes, and how many of them each time that it runs.
 
 use super::early_end::Point;
-use crate::root_cause::calls::Operation;
+use crate::calls::Operation;
 use crate::root_cause::share::Share;
 use crate::root_cause::traffic::Traffic;
 use std::collections::BTreeMap;

@@ -116,7 +116,7 @@ pub(crate) fn all(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = (P
 
 /// A call that fails says nothing about how long it usually takes.
 pub(crate) fn add(timings: &mut HashMap<Place<Sym>, Samples>, calls: &Calls<'_>, step: &Step<'_>) {
-    if calls.has_failed(step.span) {
+    if step.span.has_failed() {
         return;
     }
     for (place, ns) in all(calls, step) {

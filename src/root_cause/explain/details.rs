@@ -1,16 +1,17 @@
 //! What the traces say about a suspect beside its score: since when, on which instances, which slow or failed traces it
 //! explains, and which services wait for it.
 
+use crate::calls::Operation;
 use crate::latency::critical_path;
 use crate::outcome::{Impact, RootCause};
-use crate::root_cause::calls::{Calls, Operation};
+use crate::root_cause::calls::Calls;
 use crate::root_cause::evidence::instance::InstanceKey;
 use crate::root_cause::evidence::timing::Place;
 use crate::root_cause::evidence::{early_end, error_origin, timing};
 use crate::root_cause::score::{Clue, WITNESSES};
 use crate::root_cause::share::Share;
 use crate::root_cause::shift::Shift;
-use crate::root_cause::traffic::{Traffic, roots};
+use crate::root_cause::traffic::Traffic;
 use crate::store::{StoredSpan, Sym};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -166,14 +167,14 @@ pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl F
         .map(|([service, operation], samples)| ([&**service, &**operation], samples.quantile(0.95)))
         .collect();
     let mut bad = Vec::new();
-    for root in roots(calls).filter(|root| is_now(root.trace())) {
+    for root in calls.family.requests(calls.store).filter(|root| is_now(root.trace())) {
         let limit = limits.get(&[calls.party_text(root), root.name_text()]);
         if limit.is_some_and(|limit| root.duration() > *limit) {
             let path = critical_path(calls.store, calls.family, root.index());
             let parts = path.into_iter().map(|part| (calls.store.span(part.span), part.to - part.from)).collect();
             bad.push(BadTrace { root, failed: false, parts });
         }
-        if calls.has_failed(root) {
+        if root.has_failed() {
             bad.push(BadTrace { root, failed: true, parts: first_errors(calls, root) });
         }
     }

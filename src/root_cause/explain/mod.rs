@@ -2,13 +2,13 @@
 
 pub(super) mod details;
 
-use super::calls::Operation;
 use super::evidence::early_end::Point;
 use super::evidence::host::{BadHost, Symptom};
 use super::evidence::timing::Place;
 use super::score::{Clue, Suspect};
 use super::share::Share;
 use super::shift::Shift;
+use crate::calls::Operation;
 use crate::outcome::{Confidence, Evidence, RootCause, SpanRef};
 use crate::store::SpanStore;
 use crate::units::show_duration;
