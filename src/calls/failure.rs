@@ -46,15 +46,16 @@ impl Failures {
     /// By the status. Where none was set: by the codes that semantic conventions call errors of a server, a rate limit
     /// (HTTP 429), `error=true`, or an exception that was not handled.
     pub fn has_failed(&self, store: &SpanStore, span: StoredSpan<'_>) -> bool {
-        match span.status() {
+        let is_error = match span.status() {
             StatusCode::Error => true,
             StatusCode::Ok => false,
-            StatusCode::Unset => self.shows_failure(store, span) && !self.is_echo(span),
-        }
+            StatusCode::Unset => self.shows_failure(store, span),
+        };
+        is_error && !self.is_echo(span)
     }
 
     /// Whether a span only records that its parent read the request or sent the response, as in Python's ASGI servers. It
-    /// repeats the code of the response.
+    /// repeats the outcome of its parent, so that it is no failure of its own.
     pub(crate) fn is_echo(&self, span: StoredSpan<'_>) -> bool {
         self.echo.is_some_and(|key| span.kind() == SpanKind::Internal && span.attribute(key).is_some())
     }

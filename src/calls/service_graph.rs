@@ -8,7 +8,7 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use petgraph::visit::{Bfs, EdgeFiltered, Reversed, Walker};
 
-/// The services of some traces, and the calls between them.
+/// The services of some traces that call or are called, and the calls between them.
 ///
 /// ```
 /// use causet::calls::{Family, ServiceGraph};
@@ -52,7 +52,7 @@ impl ServiceCalls {
 }
 
 impl ServiceGraph {
-    /// The graph of all calls of a store. A service without calls is a node without edges. O(spans).
+    /// The graph of all calls of a store. O(spans).
     pub fn new(store: &SpanStore, family: &Family) -> Self {
         Self::of(store, Call::all(store, family))
     }
@@ -64,9 +64,6 @@ impl ServiceGraph {
         for (ends, calls) in collected(pairs, ServiceCalls::add) {
             let [caller, callee] = ends.map(|service| services.node(store.text(service)));
             services.graph.add_edge(caller, callee, calls);
-        }
-        for resource in store.resources() {
-            services.node(store.text(resource.service));
         }
         services
     }

@@ -50,7 +50,7 @@ fn a_span_fails_by_status_code_flag_or_an_exception_that_was_not_handled() {
         ("exception=False", false),
         ("exception http.status_code=200", false),
         ("exception=true http.status_code=200", true),
-        ("http.status_code=500 asgi.event.type=http.response.start", false),
+        ("status=2 asgi.event.type=http.response.start", false),
     ] {
         assert_eq!(trace(&format!("1 0 shop internal 1 2 {said}")).span(0).has_failed(), has_failed, "{said}");
     }
@@ -100,7 +100,7 @@ fn the_graph_has_cycles_reachability_and_the_ways_of_errors() {
          6 0 cron internal 1 9",
     );
     let services = ServiceGraph::new(&store, &Family::new(&store));
-    assert_eq!((services.graph().node_count(), services.graph().edge_count()), (5, 4));
+    assert_eq!((services.graph().node_count(), services.graph().edge_count()), (4, 4));
     assert_eq!(services.cycles(), [["cart", "stock"]]);
     assert_eq!(services.downstream("shop").collect::<Vec<_>>(), ["cart", "stock"]);
     assert_eq!(services.affected_by("stock").collect::<Vec<_>>(), ["cart", "shop"]);

@@ -45,7 +45,7 @@ pub(crate) fn beside(out: &mut String, report: &Report, look: &Look) {
 fn head(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
     put!(
         out,
-        "{HEAD}{} in {} of {}{HEAD:#}, {} ({}) with status error",
+        "{HEAD}{} in {} of {}{HEAD:#}, {} ({}) failed",
         counted(summary.spans, "span"),
         counted(summary.traces, "trace"),
         counted(summary.services, "service"),
