@@ -49,6 +49,11 @@ impl Family {
         Some(self.parent[span]).filter(|parent| *parent != Self::NONE).map(|parent| parent as usize)
     }
 
+    /// The spans that name a parent which is not in the store, or is part of a cycle.
+    pub(crate) fn orphans<'a>(&self, store: &'a SpanStore) -> impl Iterator<Item = StoredSpan<'a>> {
+        store.iter().filter(|span| self.parent[span.index()] == Self::NONE && span.parent() != 0)
+    }
+
     /// By trace: its longest span without a parent in the data; the first of several.
     pub fn roots(&self) -> &[Option<u32>] {
         &self.roots

@@ -28,8 +28,7 @@ pub fn missing(store: &SpanStore) -> Option<String> {
 
 /// The trace of each span that is missing although a child of it is there.
 pub fn missing_parents(store: &SpanStore, family: &Family) -> Vec<usize> {
-    let is_orphan = |span: &crate::store::StoredSpan<'_>| span.parent() != 0 && family.parent(span.index()).is_none();
-    let mut missing = sorted(store.iter().filter(is_orphan).map(|span| (span.trace(), span.parent())));
+    let mut missing = sorted(family.orphans(store).map(|span| (span.trace(), span.parent())));
     missing.dedup();
     missing.into_iter().map(|(trace, _)| trace).collect()
 }

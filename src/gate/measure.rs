@@ -93,9 +93,7 @@ pub(super) fn measure(name: &str, node: &Node, arguments: &[Node], judge: &Judge
         }
         "orphans.rate" | "orphans.count" => {
             none(arguments)?;
-            let family = subject.graph.family();
-            let is_orphan = |span: &StoredSpan<'_>| span.parent() != 0 && family.parent(span.index()).is_none();
-            let found: Vec<usize> = store.iter().filter(is_orphan).map(StoredSpan::index).collect();
+            let found = subject.graph.family().orphans(store).map(StoredSpan::index).collect();
             Ok(share_or_count(name, found, store.len(), 0, "span"))
         }
         "spans.count" => {

@@ -144,6 +144,6 @@ fn state_assumptions(result: &mut CheckResult, history: &History, extraction: &E
 /// A span that is missing although a child of it is there: it may have carried an operation.
 pub(super) fn missing_parent(spans: &SpanStore) -> Option<String> {
     let family = Family::new(spans);
-    let orphan = spans.iter().find(|span| span.parent() != 0 && family.parent(span.index()).is_none())?;
+    let orphan = family.orphans(spans).next()?;
     Some(format!("span {:016x}, the parent of span {:016x}, is missing", orphan.parent(), orphan.id()))
 }

@@ -66,10 +66,7 @@ fn orphans(view: &View<'_>) -> HashSet<u32> {
 
 fn missing_parents(view: &View<'_>) -> HashSet<u32> {
     let (store, family) = (view.store, view.graph.family());
-    let candidates: Vec<u32> = (store.iter())
-        .filter(|span| span.parent() != 0 && family.parent(span.index()).is_none())
-        .map(|span| span.index() as u32)
-        .collect();
+    let candidates: Vec<u32> = family.orphans(store).map(|span| span.index() as u32).collect();
     if candidates.is_empty() {
         return HashSet::new();
     }
