@@ -21,6 +21,7 @@ pub(super) enum Condition {
     Named(Name),
     Text(Field, bool, Pattern),
     Has(Sym),
+    Failed,
     Duration(Operator, f64),
     Number(Sym, Operator, f64),
     /// An attribute that occurs in no span.
@@ -172,6 +173,7 @@ pub(super) fn condition(node: &Node, names: &Names<'_>) -> Result<Condition, Syn
             let key = attribute_key(node, arguments)?;
             Ok(names.attribute(key, node.at)?.map_or(Condition::Never, Condition::Has))
         }
+        Syntax::Call(name, arguments) if name == "failed" && arguments.is_empty() => Ok(Condition::Failed),
         Syntax::Compare(operator, left, right) => comparison(*operator, left, right, names),
         Syntax::Call(name, _) => Err((node.at, format!("expected a comparison, as in {name} == \"…\""))),
         Syntax::Number(..) => {
@@ -281,6 +283,8 @@ impl Condition {
             Self::Named(Name::Operation(sym)) => Some(span.name() == *sym),
             Self::Named(Name::Service(sym)) => Some(span.service() == *sym),
             Self::Has(key) => of_attribute(attribute(store, span, *key).map(|_| true)),
+            Self::Failed if is_open && span.status() == StatusCode::Unset => span.has_failed().then_some(true),
+            Self::Failed => Some(span.has_failed()),
             Self::Duration(..) if !span.is_timed() => None,
             Self::Duration(operator, nanos) => Some(operator.holds(span.duration() as f64, *nanos)),
             Self::Number(key, operator, number) => {

@@ -8,7 +8,7 @@ use super::syntax::{Node, NodeKind, SyntaxError};
 use crate::outcome::Severity;
 use crate::registry::suggest;
 use crate::statistics::quantile;
-use crate::store::{StatusCode, StoredSpan};
+use crate::store::StoredSpan;
 use crate::units::show_limit;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -162,8 +162,7 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
     let each = || spans.iter().map(|&span| store.span(span));
     if !name.starts_with("latency") {
         // A span without an end may still fail.
-        let is_open = |span: &StoredSpan<'_>| span.end() == 0 && span.status() == StatusCode::Unset;
-        unseen += subject.count_open(each().filter(|span| is_open(span) && !span.has_failed()));
+        unseen += subject.count_open(each().filter(|span| Condition::Failed.answer(store, *span).is_none()));
         let failed = |&span: &usize| store.span(span).has_failed();
         return Ok(share_or_count(name, spans.into_iter().filter(failed).collect(), all, unseen, what));
     }

@@ -1,5 +1,6 @@
 //! The integration tests, in a single binary.
 
+mod calls;
 mod ci;
 mod circles;
 mod cli;
