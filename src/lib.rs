@@ -103,9 +103,10 @@ pub mod store;
 pub mod trace_context;
 pub mod units;
 
+/// The version of petgraph whose graphs this crate returns.
+pub use petgraph;
+
 /// Runs the examples of the manual as documentation tests.
 #[cfg(doctest)]
 #[doc = include_str!("../docs/library.md")]
 struct Manual;
-/// The version of petgraph whose graphs this crate returns.
-pub use petgraph;

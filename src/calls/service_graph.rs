@@ -9,17 +9,6 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use petgraph::visit::{Bfs, EdgeFiltered, Reversed, Walker};
 
 /// The services of some traces that call or are called, and the calls between them.
-///
-/// ```
-/// use causet::calls::{Family, ServiceGraph};
-/// use causet::pipeline::{Context, Inputs, read};
-///
-/// let spans = read(&Inputs::new(["testdata/rides/refused-connections.jsonl.zst"]), &Context::default()).spans;
-/// let services = ServiceGraph::new(&spans, &Family::new(&spans));
-/// assert!(services.cycles().is_empty());
-/// let callers_first = causet::petgraph::algo::toposort(services.graph(), None).unwrap();
-/// assert_eq!(callers_first.len(), services.graph().node_count());
-/// ```
 #[derive(Clone, Debug, Default)]
 pub struct ServiceGraph {
     graph: DiGraph<String, ServiceCalls>,

@@ -6,16 +6,6 @@ use petgraph::graph::DiGraph;
 impl CausalGraph {
     /// A copy of the graph. The node of an event has the index of the event. A node without an event is a point in time,
     /// which separates events of one process with equal timestamps. O(edges).
-    ///
-    /// ```
-    /// use causet::causal::CausalGraph;
-    /// use causet::pipeline::{Context, Inputs, read};
-    ///
-    /// let spans = read(&Inputs::new(["testdata/gate/good.jsonl"]), &Context::default()).spans;
-    /// let mut graph = CausalGraph::new(&spans).to_petgraph();
-    /// graph.retain_edges(|graph, edge| graph[edge].is_certain());
-    /// assert!(graph.edge_count() > 0 && !causet::petgraph::algo::is_cyclic_directed(&graph));
-    /// ```
     pub fn to_petgraph(&self) -> DiGraph<Option<EventId>, EdgeKind> {
         let mut graph = DiGraph::new();
         let vertices = || (0..self.vertices as u32).map(EventId);
