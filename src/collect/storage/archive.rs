@@ -80,15 +80,19 @@ impl Archive {
     }
 }
 
-/// The spans of a file, if all of it is readable.
-fn read_whole(path: &Path) -> Result<SpanStore, String> {
+/// The readable spans of a file, and its first damage.
+fn read_intact(path: &Path) -> (SpanStore, Option<String>) {
     let data = read(&Inputs::new([path.display().to_string()]), &Context::default());
     let skipped = data.inputs.iter().flat_map(|input| input.skipped.first()).next();
     let skipped = skipped.map(|skip| format!("{}: {}", skip.position, skip.reason));
-    match skipped.or_else(|| data.errors.first().map(ToString::to_string)) {
-        Some(reason) => Err(reason),
-        None => Ok(data.spans),
-    }
+    let damage = skipped.or_else(|| data.errors.first().map(ToString::to_string));
+    (data.spans, damage)
+}
+
+/// The spans of a file, if all of it is readable.
+fn read_whole(path: &Path) -> Result<SpanStore, String> {
+    let (spans, damage) = read_intact(path);
+    damage.map_or(Ok(spans), Err)
 }
 
 struct Worker {
@@ -212,7 +216,11 @@ impl Worker {
             },
         };
         // In a copy of a store, the Parquet file may have been made from an earlier state of the segment.
-        let is_converted = is_taken && read_whole(&self.path(target)).is_ok_and(|found| found.len() >= spans.len());
+        let found = is_taken.then(|| read_intact(&self.path(target)));
+        if found.as_ref().is_some_and(|(found, damage)| damage.is_some() && found.len() > spans.len()) {
+            return Err(Trouble::Damage("its Parquet file is damaged, but has more spans; both are kept".to_owned()));
+        }
+        let is_converted = found.is_some_and(|(found, damage)| damage.is_none() && found.len() >= spans.len());
         if !is_converted && !spans.is_empty() {
             let content = parquet::encode(&spans, segment.time)?;
             Temporary::create(folder, ARCHIVING)?.publish(&content, &self.path(target))?;

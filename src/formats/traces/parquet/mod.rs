@@ -109,12 +109,18 @@ fn declared_version(end: &[u8]) -> u32 {
     version().unwrap_or(0)
 }
 
-/// What a file says about itself, at its end or else at its beginning. The time is 0 unless one of them is intact and has one.
+/// What a file says about itself, at its end or, if it is cut, at its beginning. The time is 0 unless that part is intact.
 pub(crate) fn stamp(mut file: impl Read + Seek) -> io::Result<Stamp> {
     let mut head = Vec::new();
     file.by_ref().take(markers::HEAD as u64).read_to_end(&mut head)?;
-    let last = final_stamp(file)?;
-    Ok(markers::first_stamp(&head).filter(|_| last.time == 0).unwrap_or(last))
+    let mut end = Vec::new();
+    file.seek(SeekFrom::End(-(head.len().min(MAGIC.len()) as i64)))?;
+    file.read_to_end(&mut end)?;
+    // A footer without the trailer may be that of another program, which appended rows.
+    match markers::first_stamp(&head) {
+        Some(first) if end != MAGIC => Ok(first),
+        _ => final_stamp(file),
+    }
 }
 
 /// What the end of a file says about it. The time is 0 unless an intact trailer has one, so also if the file is cut.

@@ -108,6 +108,15 @@ fn a_cut_is_reported_and_costs_the_row_groups_after_it() {
 }
 
 #[test]
+fn a_file_that_another_program_extended_has_no_stamp() {
+    let (mut file, groups) = three_groups();
+    let (footer, rows) = (file.len() - parity::footer_length(&file).unwrap(), file[groups[0].clone()].to_vec());
+    assert_eq!(stamp(io::Cursor::new(&file)).unwrap().time, 7);
+    file.splice(footer..footer, rows);
+    assert_eq!(stamp(io::Cursor::new(&file)).unwrap().time, 0);
+}
+
+#[test]
 fn damage_beyond_the_parity_costs_its_row_group() {
     let (file, [first, second, third]) = three_groups();
     let footer = file.len() - parity::footer_length(&file).unwrap();
