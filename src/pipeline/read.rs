@@ -98,6 +98,7 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
     let mut data = Data::default();
     let mut reading = Reading { key_mode: how.keys, log_regex: how.log_regex.clone(), ..Reading::default() };
     let mut stream = RotatedStream::default();
+    let files = places.iter().filter(|place| !matches!(place, InputPlace::Ignored { .. })).count();
     for (at, place) in places.iter().enumerate() {
         let cut = Arc::new(AtomicBool::new(false));
         let watch = watch(place, cut.clone(), context.clone());
@@ -116,7 +117,7 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
                     // If a limit ended the reading, the incomplete end of the input is not damage.
                     account.skipped = Skipped::default();
                 }
-                let is_tolerated = !how.strict && places.len() > 1 && input::is_damaged_part_of_store(place, &account);
+                let is_tolerated = !how.strict && files > 1 && input::is_damaged_part_of_store(place, &account);
                 let error = unreadable(&account, how.strict).filter(|_| !is_tolerated);
                 if error.is_some() && account.is_barren() {
                     account.state = InputState::Unreadable;

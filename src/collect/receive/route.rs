@@ -12,7 +12,7 @@ use crate::formats::export_request::encode;
 use crate::store::{SpanStore, StoredSpan};
 use hyper::body::Bytes;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use tokio::task::JoinSet;
 use tokio_rustls::TlsConnector;
@@ -151,6 +151,36 @@ pub(crate) struct Routed {
     pub failure: Option<Failure>,
 }
 
+/// The spans of a request that have the same owners.
+struct Part {
+    owners: Vec<usize>,
+    /// By span of the request: whether it is in this part.
+    keep: Vec<bool>,
+    message: Bytes,
+    is_stored_here: bool,
+}
+
+fn count(keep: &[bool]) -> usize {
+    keep.iter().filter(|kept| **kept).count()
+}
+
+impl Part {
+    /// Two smaller parts, for owners that accept less than this instance does.
+    fn halves(self, spans: &SpanStore, held: &mut Held) -> Result<[Self; 2], Failure> {
+        let Self { owners, keep: mut first, is_stored_here, .. } = self;
+        let (mut second, half) = (vec![false; first.len()], count(&first) / 2);
+        let moved = first.iter_mut().zip(&mut second).filter(|(kept, _)| **kept).skip(half);
+        moved.for_each(|(first, second)| std::mem::swap(first, second));
+        let mut part = |keep: Vec<bool>| {
+            let message = encode(&spans.select(&keep));
+            held.grow(message.len())?;
+            let message = held.split_off(message.len()).attach(message);
+            Ok(Self { owners: owners.clone(), keep, message, is_stored_here })
+        };
+        Ok([part(first)?, part(second)?])
+    }
+}
+
 impl Cluster {
     pub(crate) fn new(
         options: &ClusterOptions,
@@ -179,36 +209,44 @@ impl Cluster {
             let owners = self.options.owners(span, spans.text(span.service()));
             groups.entry(owners).or_insert_with(|| vec![false; spans.len()])[span.index()] = true;
         }
-        let count = |keep: &[bool]| keep.iter().filter(|kept| **kept).count() as u64;
-        let (mut routed, mut parts, mut bytes) = (Routed::default(), Vec::new(), spans.size());
+        let (mut routed, mut encoded, mut bytes) = (Routed::default(), Vec::new(), spans.size());
         for (owners, keep) in groups {
             if self.options.refuses && !owners.contains(&self.own) {
-                routed.refused += count(&keep);
+                routed.refused += count(&keep) as u64;
                 routed.reason = Some(format!("some spans belong to {}", self.options.peers[owners[0]]));
                 continue;
             }
             let message = encode(&spans.select(&keep));
             bytes += message.len();
             held.resize(bytes)?;
-            parts.push((owners, keep, message));
+            encoded.push((owners, keep, message));
         }
+        let part = |(owners, keep, message): (_, _, Vec<u8>)| Part {
+            owners,
+            keep,
+            message: held.split_off(message.len()).attach(message),
+            is_stored_here: false,
+        };
+        let mut parts: VecDeque<Part> = encoded.into_iter().map(part).collect();
         let mut judged = vec![false; spans.len()];
-        for (owners, keep, message) in parts {
-            let message = held.split_off(message.len()).attach(message);
-            let (is_stored_here, result) = self.replicate(&owners, &message, segments).await;
-            if owners[0] == self.own && (is_stored_here || result.is_ok()) {
-                judged.iter_mut().zip(&keep).for_each(|(judged, kept)| *judged |= kept);
+        while let Some(mut part) = parts.pop_front().filter(|_| routed.failure.is_none()) {
+            let result;
+            let own = segments.filter(|_| !part.is_stored_here);
+            (part.is_stored_here, result) = self.replicate(&part.owners, &part.message, own).await;
+            if part.owners[0] == self.own && (part.is_stored_here || result.is_ok()) {
+                judged.iter_mut().zip(&part.keep).for_each(|(judged, kept)| *judged |= kept);
             }
             match result {
                 Ok(()) => {}
+                Err(failure) if failure.refusal != Refusal::TooLarge => routed.failure = Some(failure),
+                Err(_) if count(&part.keep) > 1 => match part.halves(spans, held) {
+                    Ok(halves) => parts.extend(halves),
+                    Err(failure) => routed.failure = Some(Refusal::Busy.because(failure.message)),
+                },
                 // A retry would not help, and refusing the request for good would disown the parts that are stored.
-                Err(failure) if failure.refusal == Refusal::TooLarge => {
-                    routed.oversized += count(&keep);
-                    routed.reason = Some(format!("some spans are too large for their owners: {}", failure.message));
-                }
                 Err(failure) => {
-                    routed.failure = Some(failure);
-                    break;
+                    routed.oversized += 1;
+                    routed.reason = Some(format!("some spans are too large for their owners: {}", failure.message));
                 }
             }
         }

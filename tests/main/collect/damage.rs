@@ -315,6 +315,31 @@ fn a_segment_is_not_given_up_for_the_parquet_file_of_its_beginning() {
 }
 
 #[test]
+fn a_damaged_parquet_file_is_not_given_up_for_a_shorter_segment() {
+    let store = folder("shorter");
+    let collector = Collector::start(&store, &[]);
+    assert!(collector.send(&request([1])));
+    let (segment, beginning) = contents(&store).pop_first().unwrap();
+    assert!(collector.send(&request(2..=2100)));
+    collector.stop();
+    let (parquet, whole) = contents(&store).pop_first().unwrap();
+    fs::write(store.join(parquet), &whole[..whole.len() * 3 / 5]).unwrap();
+    fs::write(store.join(segment), beginning).unwrap();
+    let before = contents(&store);
+    assert!(readable(&store).0.len() >= 1000);
+    assert!(Collector::start(&store, &[]).stop().contains("both are kept"));
+    assert!(contents(&store) == before);
+}
+
+#[test]
+fn a_store_of_which_nothing_is_left_is_an_error() {
+    let parquet = Segment::converted("nothing-left-source");
+    let store = parquet.store("nothing-left", &parquet.bytes[..31]);
+    fs::write(store.join(".lock"), "").unwrap();
+    assert_eq!(analyze(&store, &[]).0, 2);
+}
+
+#[test]
 fn a_cut_segment_of_version_0_takes_nothing_from_the_next_file() {
     let (old, new) = (Segment::unversioned(), folder("cut-source"));
     let collector = Collector::start(&new, &[]);

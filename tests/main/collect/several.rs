@@ -64,17 +64,19 @@ fn copies_for_a_slow_instance_count_against_the_memory_limit() {
 }
 
 #[test]
-fn spans_that_are_too_large_for_their_owner_are_counted_as_rejected() {
+fn only_spans_that_are_too_large_for_their_owner_are_rejected() {
     let stores = ["peers-large", "peers-small"].map(folder);
     let small = Collector::start(&stores[1], &["--max-request", "1KiB"]);
-    let large = beside(&small.http, &stores[0], &[]);
-    let (status, _, response) = large.post("/v1/traces", PROTOBUF, &request(1..=200)).unwrap();
+    let large = beside(&small.http, &stores[0], &["--replicas", "2", "--quorum", "2"]);
+    let mut data = TracesData::decode(&request(1..=200)[..]).unwrap();
+    data.resource_spans[0].scope_spans[0].spans[0].name = "x".repeat(2000);
+    let (status, _, response) = large.post("/v1/traces", PROTOBUF, &data.encode_to_vec()).unwrap();
     let partial = ExportTraceServiceResponse::decode(&response[..]).unwrap().partial_success.unwrap();
     assert!(status == 200 && partial.error_message.contains("too large"), "{partial:?}");
     large.stop();
     small.stop();
-    let [here, there] = stores.map(|store| stored(&store).len() as i64);
-    assert!(here > 0 && there == 0 && here + partial.rejected_spans == 200, "{here}, {there}, {partial:?}");
+    let [here, there] = stores.map(|store| stored(&store));
+    assert_eq!((partial.rejected_spans, here, there), (1, Vec::from_iter(1..=200), Vec::from_iter(2..=200)));
 }
 
 #[test]
