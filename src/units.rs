@@ -172,6 +172,18 @@ fn split_unit(text: &str) -> Option<(f64, &str)> {
     Some((text[..end].replace('_', "").parse().ok()?, text[end..].trim()))
 }
 
+/// A count with thousands separators: `12,345`.
+pub(crate) fn show_count(number: u64) -> String {
+    let digits = number.to_string();
+    let groups = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy);
+    groups.collect::<Vec<_>>().join(",")
+}
+
+/// A count with its noun: `1 span`, `2 spans`.
+pub(crate) fn counted(number: u64, noun: &str) -> String {
+    format!("{} {noun}{}", show_count(number), if number == 1 { "" } else { "s" })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -36,7 +36,8 @@ mod intern;
 pub mod isolation;
 pub mod models;
 pub mod online;
-mod order;
+#[doc(hidden)]
+pub mod order;
 pub mod properties;
 mod query;
 mod search;

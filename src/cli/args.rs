@@ -6,7 +6,7 @@ use crate::config::{self, Loaded};
 use crate::formats::input::IgnoreRules;
 use crate::formats::{Format, KeyMode};
 use crate::outcome::{InputError, Severity};
-use crate::pipeline::{self, Plan};
+use crate::pipeline::{self, Moment, Plan};
 use crate::units::{duration, size};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use std::path::PathBuf;
@@ -166,6 +166,18 @@ impl Inputs {
             ignore: self.ignored.rules()?,
         })
     }
+}
+
+/// A period in which traces start.
+#[derive(Clone, Debug, Args)]
+pub(super) struct Period {
+    /// Only traces that start at this time or later: 2026-01-31, 2026-01-31T12:00:00Z, nanoseconds since 1970, or relative
+    /// to the latest span in the data: -90s, -1h, -2d
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    pub since: Option<Moment>,
+    /// Only traces that start before this time
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    pub until: Option<Moment>,
 }
 
 /// Options of verbs that use causet.toml.

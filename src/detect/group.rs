@@ -5,6 +5,7 @@ use super::{Detector, Tally, Thresholds, View};
 use crate::outcome::{Evidence, Finding, Severity, SpanRef, fingerprint};
 use crate::statistics::{covered, grouped};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
+pub(super) use crate::units::counted;
 
 pub(super) use crate::units::show_duration as duration;
 
@@ -13,14 +14,9 @@ pub(super) fn evidence(name: &str, value: f64, unit: &str) -> Evidence {
     Evidence { name: name.to_owned(), value, baseline: None, unit: unit.to_owned() }
 }
 
-/// A number with its noun: `1 call`, `3 calls`.
-pub(super) fn counted(number: u64, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
-}
-
 /// `1 of 3 calls`, `1 of 1 call`.
 pub(super) fn some_of(part: u64, all: u64, noun: &str) -> String {
-    format!("{part} of {}", counted(all, noun))
+    format!("{} of {}", crate::units::show_count(part), counted(all, noun))
 }
 
 /// How severe a problem is, a sentence about it, and its numbers.

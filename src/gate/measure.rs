@@ -9,7 +9,7 @@ use crate::outcome::Severity;
 use crate::registry::suggest;
 use crate::statistics::quantile;
 use crate::store::StoredSpan;
-use crate::units::show_limit;
+use crate::units::{counted, show_limit};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unit {
@@ -88,7 +88,7 @@ pub(super) fn measure(name: &str, node: &Node, arguments: &[Node], judge: &Judge
         }
         "traces.count" => {
             none(arguments)?;
-            let of = counted(store.len(), "span");
+            let of = counted(store.len() as u64, "span");
             Ok(Measured::exact(store.traces().len() as f64, Vec::new(), of))
         }
         "orphans.rate" | "orphans.count" => {
@@ -120,11 +120,7 @@ fn share_or_count(name: &str, found: Vec<usize>, all: usize, unseen: usize, what
         }
         (false, _) => (Some(number), (number, number + unseen as f64)),
     };
-    Measured { value, range, exemplars: found, of: counted(all, what) }
-}
-
-fn counted(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+    Measured { value, range, exemplars: found, of: counted(all as u64, what) }
 }
 
 /// Computes `latency.…`, `errors.…` and `calls.count` of the spans that match the arguments.
@@ -174,7 +170,7 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
         let of = format!("no {what} has a known duration");
         return Ok(Measured { value: None, range: (0.0, f64::MAX), exemplars: Vec::new(), of });
     }
-    let of = counted(durations.len(), what);
+    let of = counted(durations.len() as u64, what);
     let (fastest, slowest) = (vec![0; unseen], vec![u64::MAX; unseen]);
     let range =
         (statistic(name, &[&fastest[..], &durations].concat()), statistic(name, &[&durations[..], &slowest].concat()));

@@ -15,9 +15,7 @@ impl Random {
     /// not change another.
     pub fn stream(seed: u64, label: &str) -> Self {
         // FNV-1a over the label, mixed with the seed by one step of the generator.
-        let hash = label
-            .bytes()
-            .fold(0xcbf2_9ce4_8422_2325u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3));
+        let hash = crate::statistics::fnv1a(label.bytes());
         let mut random = Self(seed ^ hash);
         random.next();
         Self(random.next() ^ hash.rotate_left(32))

@@ -17,9 +17,7 @@ use std::path::{Component, Path, PathBuf};
 /// `["a", "bc"]` differ.
 pub fn fingerprint(words: &[&str]) -> String {
     let bytes = words.iter().flat_map(|word| word.bytes().chain([0xff]));
-    let hash = bytes
-        .fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3));
-    format!("{hash:016x}")
+    format!("{:016x}", crate::statistics::fnv1a(bytes))
 }
 
 /// A path relative to a folder, with `/`, so that it stays the same when the folder is moved or renamed. A path that has only

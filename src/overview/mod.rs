@@ -92,7 +92,7 @@ fn operations<'a>(
         row.count += 1;
         row.errors += u64::from(span.has_failed());
         row.self_total_ns = row.self_total_ns.saturating_add(selves[span.index()]);
-        durations.extend((span.end() > 0).then(|| span.duration()));
+        durations.extend(span.is_timed().then(|| span.duration()));
     };
     let stats = |(operation, (row, mut durations)): (Operation, (OperationStats, Vec<u64>))| {
         let [p50_ns, p90_ns, p99_ns, max_ns] = quantiles(&mut durations, [0.5, 0.9, 0.99, 1.0]);

@@ -2,7 +2,6 @@
 
 use super::field::{FieldValues, SpanField, compare};
 use super::frame::group_by;
-use crate::calls::Failures;
 use crate::outcome::QueryRow;
 use crate::statistics::quantiles;
 use crate::store::SpanStore;
@@ -27,7 +26,6 @@ pub(crate) fn grouped_rows(
     by: &[SpanField],
     limit: usize,
 ) -> Result<(Vec<QueryRow>, usize), String> {
-    let failures = Failures::new(store);
     let fields: Vec<FieldValues> = by.par_iter().map(|field| field.values(store, spans)).collect();
     let summarize = |members: &[u32]| {
         let each = || members.iter().map(|member| store.span(spans[*member as usize] as usize));
@@ -35,7 +33,7 @@ pub(crate) fn grouped_rows(
         Group {
             member: members[0] as usize,
             count: members.len() as u64,
-            errors: each().filter(|span| failures.has_failed(store, *span)).count() as u64,
+            errors: each().filter(|span| span.has_failed()).count() as u64,
             // Not the quantiles of polars, so that a percentile is the same number as in the gate and the overview.
             percentiles: (!durations.is_empty()).then(|| quantiles(&mut durations, [0.5, 0.9, 0.99])),
         }

@@ -1,18 +1,6 @@
 //! Formats numbers for display: durations, counts, shares, times.
 
-pub(crate) use crate::units::show_duration as duration;
-
-/// A count with thousands separators: `12,345`.
-pub(super) fn count(number: u64) -> String {
-    let digits = number.to_string();
-    let groups = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy);
-    groups.collect::<Vec<_>>().join(",")
-}
-
-/// A count with its noun: `1 span`, `2 spans`.
-pub(crate) fn counted(number: u64, noun: &str) -> String {
-    format!("{} {noun}{}", count(number), if number == 1 { "" } else { "s" })
-}
+pub(crate) use crate::units::{counted, show_count as count, show_duration as duration};
 
 /// A share as a percentage: `12.3 %`.
 pub(super) fn share(part: u64, whole: u64) -> String {

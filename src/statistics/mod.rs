@@ -88,6 +88,11 @@ pub fn mixed(value: u64) -> u64 {
     value ^ (value >> 31)
 }
 
+/// FNV-1a of 64 bits (Fowler, Noll, Vo). Seeds and fingerprints depend on it, so it never changes.
+pub(crate) fn fnv1a(bytes: impl Iterator<Item = u8>) -> u64 {
+    bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

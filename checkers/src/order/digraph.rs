@@ -40,7 +40,7 @@ pub(crate) struct Digraph(Rows<Outgoing>);
 impl Digraph {
     /// Builds a graph with this number of nodes.
     pub(crate) fn new(nodes: usize, edges: &Edges) -> Self {
-        Self(Rows::grouped(nodes, &edges.0, |&(from, to, kinds)| (from, Outgoing { to, kinds })))
+        Self(Rows::grouped(nodes, edges.0.iter().map(|&(from, to, kinds)| (from, Outgoing { to, kinds }))))
     }
 
     /// Builds a graph whose edges all have the kind 1.
@@ -180,6 +180,15 @@ impl Digraph {
         }
         found
     }
+}
+
+/// By node: one node of its strongly connected component. An edge is on a cycle if its ends have the same.
+pub fn component_roots(nodes: usize, edges: impl Iterator<Item = (u32, u32)>) -> Vec<u32> {
+    let mut roots: Vec<u32> = (0..nodes as u32).collect();
+    for members in Digraph::of_pairs(nodes, edges).components(&roots, 1) {
+        members.iter().for_each(|member| roots[*member as usize] = members[0]);
+    }
+    roots
 }
 
 #[cfg(test)]

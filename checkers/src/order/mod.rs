@@ -1,9 +1,11 @@
-//! Graphs and orders of numbered nodes, independent of what the nodes represent.
+//! Graphs and orders of numbered nodes, independent of what the nodes represent. `causet` shares
+//! them; they are not part of the API.
 
 mod closure;
 mod digraph;
 mod rows;
 
 pub(crate) use closure::Closure;
+pub use digraph::component_roots;
 pub(crate) use digraph::{Digraph, Edges};
-pub(crate) use rows::Rows;
+pub use rows::Rows;

@@ -2,7 +2,7 @@
 
 /// A sequence of lists, addressed by index.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Rows<T> {
+pub struct Rows<T> {
     /// The start of each list, and the end of the last one.
     starts: Vec<u32>,
     items: Vec<T>,
@@ -40,20 +40,18 @@ impl<T: Copy> Rows<T> {
 
     /// Builds this number of lists from pairs of a list's index and an item; items keep their order.
     pub(crate) fn of_pairs(count: usize, pairs: &[(u32, T)]) -> Self {
-        Self::grouped(count, pairs, |&pair| pair)
+        Self::grouped(count, pairs.iter().copied())
     }
 
-    /// The same from anything that `pair` turns into an index and an item (a counting sort).
-    pub(crate) fn grouped<S>(count: usize, sources: &[S], pair: impl Fn(&S) -> (u32, T)) -> Self {
+    /// The same from an iterator, which is run twice (a counting sort).
+    pub fn grouped(count: usize, pairs: impl Iterator<Item = (u32, T)> + Clone) -> Self {
         let mut starts = vec![0u32; count + 2];
-        for (row, _) in sources.iter().map(&pair) {
-            starts[row as usize + 2] += 1;
-        }
+        pairs.clone().for_each(|(row, _)| starts[row as usize + 2] += 1);
         for row in 2..starts.len() {
             starts[row] += starts[row - 1];
         }
-        let mut items = sources.first().map_or_else(Vec::new, |any| vec![pair(any).1; sources.len()]);
-        for (row, item) in sources.iter().map(&pair) {
+        let mut items = pairs.clone().next().map_or_else(Vec::new, |(_, any)| vec![any; starts[count + 1] as usize]);
+        for (row, item) in pairs {
             let place = &mut starts[row as usize + 1];
             items[*place as usize] = item;
             *place += 1;
@@ -63,13 +61,13 @@ impl<T: Copy> Rows<T> {
     }
 
     /// The items of all lists.
-    pub(crate) fn items(&self) -> &[T] {
+    pub fn items(&self) -> &[T] {
         &self.items
     }
 
     /// The list at an index.
     #[inline]
-    pub(crate) fn get(&self, row: u32) -> &[T] {
+    pub fn get(&self, row: u32) -> &[T] {
         &self.items[self.starts[row as usize] as usize..self.starts[row as usize + 1] as usize]
     }
 
@@ -78,6 +76,11 @@ impl<T: Copy> Rows<T> {
         for ends in self.starts.windows(2) {
             change(&mut self.items[ends[0] as usize..ends[1] as usize]);
         }
+    }
+
+    /// All lists, in order.
+    pub fn lists(&self) -> impl ExactSizeIterator<Item = &[T]> {
+        self.starts.windows(2).map(|ends| &self.items[ends[0] as usize..ends[1] as usize])
     }
 
     /// The number of lists.

@@ -83,9 +83,7 @@ impl Hot {
 
     fn places(key: &str) -> impl Iterator<Item = usize> + use<> {
         // FNV-1a; its bits are mixed once more for each counter.
-        let hash = key
-            .bytes()
-            .fold(0xcbf2_9ce4_8422_2325u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3));
+        let hash = crate::statistics::fnv1a(key.bytes());
         (0..HASHES).map(move |at| {
             let mixed = (hash ^ u64::from(at)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
             (mixed >> 32) as usize % COUNTERS

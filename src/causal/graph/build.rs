@@ -5,11 +5,12 @@
 
 use super::diagnose::{Diagnoses, TraceProblem};
 use super::outline::CausalOutline;
-use super::stated::{Edge, Layout, Stated, both_ways};
-use super::{CausalGraph, EdgeKind, components, ranks};
+use super::stated::{Edge, Layout, Stated};
+use super::{CausalGraph, EdgeKind, ranks};
 use crate::calls::Family;
 use crate::calls::waiting::ends_inside;
-use crate::store::{SpanStore, StoredSpan};
+use crate::store::{Lists, SpanStore, StoredSpan};
+use causet_checkers::order::component_roots;
 
 impl CausalGraph {
     /// The causal order of everything in a store. O(n log n) in spans, events and links.
@@ -22,8 +23,9 @@ impl CausalGraph {
         let vertices = local_edges(store, &layout, &process, processes, &mut edges);
         drop_contradictions(&layout, vertices, &mut edges, &mut problems);
 
-        let [forward, backward] = both_ways(vertices, edges.iter().copied());
-        let rank = ranks(&forward).expect("every cycle was broken before");
+        let forward = Lists::new(vertices, edges.iter().map(|&(from, to, kind)| (from, (to, kind))));
+        let backward = Lists::new(vertices, edges.iter().map(|&(from, to, kind)| (to, (from, kind))));
+        let rank = ranks(&forward);
         let graph = Self {
             outline: CausalOutline::of(store, family),
             first_event: layout.first_event,
@@ -124,11 +126,7 @@ fn local_edges(store: &SpanStore, layout: &Layout, process: &[u32], processes: u
 
 /// Removes the edges that were derived from timestamps inside each cycle that contains any.
 fn drop_contradictions(layout: &Layout, vertices: usize, edges: &mut Vec<Edge>, problems: &mut Diagnoses) {
-    let [forward, backward] = both_ways(vertices, edges.iter().copied());
-    if ranks(&forward).is_some() {
-        return;
-    }
-    let component = components(&forward, &backward);
+    let component = component_roots(vertices, edges.iter().map(|&(from, to, _)| (from, to)));
     edges.retain(|&(from, to, kind)| {
         let keep = !kind.is_of_clocks() || component[from as usize] != component[to as usize];
         if !keep {

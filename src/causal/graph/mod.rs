@@ -73,11 +73,12 @@ impl EdgeKind {
 /// By vertex: its edges in one direction.
 pub(super) type Edges = Lists<(u32, EdgeKind)>;
 
-/// All vertices, each before those that its edges lead to, except in a cycle. Without recursion: a vertex comes before all
-/// that a depth-first search has left earlier.
-fn in_order(edges: &Edges) -> Vec<u32> {
-    let (mut entered, mut left) = (vec![false; edges.len()], vec![false; edges.len()]);
-    let (mut order, mut todo) = (Vec::with_capacity(edges.len()), Vec::new());
+/// By vertex of an acyclic graph: its topological rank. The order is depth-first, which keeps the events of a trace together:
+/// a vertex comes before all that the search has left earlier.
+fn ranks(edges: &Edges) -> Vec<u32> {
+    const UNRANKED: u32 = u32::MAX;
+    let (mut entered, mut rank) = (vec![false; edges.len()], vec![UNRANKED; edges.len()]);
+    let (mut unranked, mut todo) = (edges.len() as u32, Vec::new());
     for first in 0..edges.len() as u32 {
         todo.push(first);
         while let Some(&vertex) = todo.last() {
@@ -86,36 +87,15 @@ fn in_order(edges: &Edges) -> Vec<u32> {
                 continue;
             }
             todo.pop();
-            if !std::mem::replace(&mut left[vertex as usize], true) {
-                order.push(vertex);
+            if rank[vertex as usize] == UNRANKED {
+                unranked -= 1;
+                rank[vertex as usize] = unranked;
             }
         }
     }
-    order.reverse();
-    order
-}
-
-/// By vertex: a number that is less than those of all vertices that its edges lead to. `None` if there is a cycle.
-pub(super) fn ranks(edges: &Edges) -> Option<Vec<u32>> {
-    let mut rank = vec![0; edges.len()];
-    in_order(edges).into_iter().zip(0..).for_each(|(vertex, at)| rank[vertex as usize] = at);
     let ascends = |(from, to): (usize, &[(u32, EdgeKind)])| to.iter().all(|(to, _)| rank[from] < rank[*to as usize]);
-    edges.iter().enumerate().all(ascends).then_some(rank)
-}
-
-/// By vertex: the first vertex of its strongly connected component (Kosaraju's algorithm).
-pub(super) fn components(forward: &Edges, backward: &Edges) -> Vec<u32> {
-    let mut component = vec![None; forward.len()];
-    for first in in_order(forward) {
-        let mut todo = vec![first];
-        while let Some(vertex) = todo.pop() {
-            if component[vertex as usize].is_none() {
-                component[vertex as usize] = Some(first);
-                todo.extend(backward.of(vertex).iter().map(|(before, _)| *before));
-            }
-        }
-    }
-    component.into_iter().map(|first| first.unwrap_or(0)).collect()
+    assert!(edges.iter().enumerate().all(ascends), "every cycle was broken before");
+    rank
 }
 
 /// The causal order of all events of a store. Acyclic; vertices beyond the events are points in time

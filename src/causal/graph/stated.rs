@@ -2,11 +2,12 @@
 //!
 //! A cycle of parents or links is broken data: its edges are removed.
 
+use super::EdgeKind;
 use super::diagnose::{Diagnoses, TraceProblem};
 use super::problems::look_at_all;
-use super::{EdgeKind, Edges, components, ranks};
 use crate::calls::{Family, SpanIndex};
-use crate::store::{Lists, SpanStore, Sym};
+use crate::store::{SpanStore, Sym};
+use causet_checkers::order::component_roots;
 use foldhash::{HashMap, HashMapExt};
 
 /// From one event to a later one.
@@ -91,11 +92,7 @@ impl<'a> Stated<'a> {
         let vertices = self.layout.event_span.len();
         let parents = (0..self.incomplete.len()).filter_map(|span| self.parent_edge(span));
         let considered = parents.chain(self.links.iter().filter(is_assumed).copied());
-        let [forward, backward] = both_ways(vertices, considered);
-        if ranks(&forward).is_some() {
-            return;
-        }
-        let component = components(&forward, &backward);
+        let component = component_roots(vertices, considered.map(|(from, to, _)| (from, to)));
         let Self { layout, links, incomplete, problems, .. } = self;
         links.retain(|&(from, to, kind)| {
             let keep = kind != EdgeKind::LinkStart || component[from as usize] != component[to as usize];
@@ -141,12 +138,6 @@ impl Layout {
     pub(super) fn end(&self, span: usize) -> Option<u32> {
         (!self.unended[span]).then(|| self.first_event[span + 1] - 1)
     }
-}
-
-/// By vertex: the edges that leave it, and those that enter it.
-pub(super) fn both_ways(vertices: usize, edges: impl Iterator<Item = Edge> + Clone) -> [Edges; 2] {
-    let forward = Lists::new(vertices, edges.clone().map(|(from, to, kind)| (from, (to, kind))));
-    [forward, Lists::new(vertices, edges.map(|(from, to, kind)| (to, (from, kind))))]
 }
 
 /// By span: its process, identified by service, instance and host.

@@ -49,13 +49,8 @@ struct Filters {
     /// Show only spans with this name, and findings about them; repeatable
     #[arg(long, value_name = "NAME")]
     operation: Vec<String>,
-    /// Only traces that start at this time or later: 2026-01-31, 2026-01-31T12:00:00Z, nanoseconds since 1970, or relative
-    /// to the latest span in the data: -90s, -1h, -2d
-    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
-    since: Option<Moment>,
-    /// Only traces that start before this time
-    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
-    until: Option<Moment>,
+    #[command(flatten)]
+    period: args::Period,
     /// Compare with the traces that start in this window, and omit them
     #[arg(long, value_name = "START..END", value_parser = window, conflicts_with = "reference", allow_hyphen_values = true)]
     reference_window: Option<(Moment, Moment)>,
@@ -75,7 +70,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     for text in &args.threshold {
         options.thresholds.set_text(text).map_err(|message| format!("--threshold: {message}"))?;
     }
-    let Filters { trace_id, service, operation, since, until, reference_window } = args.filters.clone();
+    let Filters { trace_id, service, operation, period: args::Period { since, until }, reference_window } =
+        args.filters.clone();
     options.filter =
         Filter { trace: trace_id, services: service, operations: operation, since, until, reference: reference_window };
     limits::report("analyze", &args.reporting, global, |context, known| {

@@ -3,7 +3,7 @@
 use crate::cli::args::{self, Global};
 use crate::cli::limits;
 use crate::formats::KeyMode;
-use crate::pipeline::{self, Filter, Moment, QueryOptions, TracePrefix};
+use crate::pipeline::{self, Filter, QueryOptions, TracePrefix};
 use crate::query::split_fields;
 
 #[derive(Clone, Debug, clap::Args)]
@@ -44,17 +44,13 @@ struct Filters {
     /// Only spans with this name; repeatable
     #[arg(long, value_name = "NAME")]
     operation: Vec<String>,
-    /// Only traces that start at this time or later: 2026-01-31, 2026-01-31T12:00:00Z, nanoseconds since 1970, or relative
-    /// to the latest span in the data: -90s, -1h, -2d
-    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
-    since: Option<Moment>,
-    /// Only traces that start before this time
-    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
-    until: Option<Moment>,
+    #[command(flatten)]
+    period: args::Period,
 }
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    let Filters { conditions, trace_id, service, operation, since, until } = args.filters.clone();
+    let Filters { conditions, trace_id, service, operation, period: args::Period { since, until } } =
+        args.filters.clone();
     let options = QueryOptions {
         conditions,
         by: args.by.iter().flat_map(|list| split_fields(list)).collect(),

@@ -10,6 +10,7 @@ pub(super) mod lines;
 mod rotation;
 mod search;
 pub(super) mod source;
+pub(super) mod window;
 
 use super::histories::cobra;
 use super::traces::otlp::segment;

@@ -10,6 +10,7 @@
 
 use super::{json, proto, segment};
 use crate::formats::input::in_order;
+use crate::formats::input::window::Window;
 use crate::formats::{Reading, Source};
 use crate::store::{PositionUnit, ReadPosition};
 use memchr::memmem;
@@ -36,7 +37,6 @@ const PEEK: usize = 24;
 const LONGEST: usize = 1 << 30;
 /// After damage, only messages up to this length are searched for.
 const PLAUSIBLE: usize = 64 << 20;
-const BLOCK: usize = 256 << 10;
 const ZSTD: [u8; 4] = [0x28, 0xb5, 0x2f, 0xfd];
 const GROUPS: [&[u8]; 3] = [b"{\"resourceSpans\"", b"{\"resourceLogs\"", b"{\"resourceMetrics\""];
 
@@ -74,7 +74,8 @@ pub(super) fn has_protobuf(bytes: &[u8]) -> bool {
 }
 
 pub(super) fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let mut window = Window { offset: source.offset(), source, bytes: Vec::new(), at: 0, ended: false };
+    let offset = source.offset();
+    let mut window = Window::new(source, offset);
     in_order::decode(|| window.next(), |message| message.bytes.len(), decode, into)
 }
 
@@ -138,38 +139,11 @@ fn is_whole(body: &[u8]) -> bool {
     }
 }
 
-/// A sliding window over the input.
-struct Window<'a> {
-    source: &'a mut Source,
-    /// Input bytes from `offset` on; those before `at` are consumed.
-    bytes: Vec<u8>,
-    at: usize,
-    offset: u64,
-    ended: bool,
-}
-
-impl Window<'_> {
-    fn rest(&self) -> &[u8] {
-        &self.bytes[self.at..]
-    }
-
-    /// Reads until the window has `most` unconsumed bytes, or the input ends.
-    fn fill(&mut self, most: usize) -> io::Result<()> {
-        if self.ended || self.rest().len() >= most {
-            return Ok(());
-        }
-        self.bytes.drain(..self.at);
-        self.offset += self.at as u64;
-        self.at = 0;
-        let more = (most - self.bytes.len()).max(BLOCK) as u64;
-        self.ended = ((&mut *self.source).take(more).read_to_end(&mut self.bytes)? as u64) < more;
-        Ok(())
-    }
-
+impl Window<&mut Source> {
     fn next(&mut self) -> io::Result<Option<Message>> {
         loop {
             self.fill(HEADER + PEEK)?;
-            let offset = self.offset + self.at as u64;
+            let offset = self.offset();
             if let Some(message) = self.across_files()? {
                 return Ok(Some(message));
             }
@@ -190,7 +164,7 @@ impl Window<'_> {
             self.at += HEADER.min(end);
             let bytes = self.take(end.saturating_sub(HEADER));
             let found = bytes.len();
-            let fault = match (whole, self.ended && self.rest().is_empty()) {
+            let fault = match (whole, self.has_ended && self.rest().is_empty()) {
                 (true, _) => None,
                 (false, true) if found < length && self.source.is_growing => return Ok(None),
                 (false, true) if found < length => Some(cut(length, found)),
@@ -209,7 +183,7 @@ impl Window<'_> {
             self.fill(HEADER + announced)?;
         }
         let have = self.rest().len();
-        let is_cut = self.ended && have > 0 && (have < HEADER || have - HEADER < announced);
+        let is_cut = self.has_ended && have > 0 && (have < HEADER || have - HEADER < announced);
         if !is_cut {
             return Ok(None);
         }
@@ -228,7 +202,7 @@ impl Window<'_> {
 
     /// Consumes the rest of the file, which `bytes` completes as its last message.
     fn ending(&mut self, bytes: Vec<u8>) -> Message {
-        let offset = self.offset + self.at as u64;
+        let offset = self.offset();
         self.at = self.bytes.len();
         Message { offset, bytes, fault: None }
     }

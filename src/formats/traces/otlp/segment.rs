@@ -12,6 +12,7 @@
 
 use super::proto;
 use crate::formats::input::in_order;
+use crate::formats::input::window::Window;
 use crate::formats::traces::parquet;
 use crate::formats::{Reading, Source};
 use crc32c::crc32c;
@@ -29,7 +30,6 @@ pub(crate) const VERSION: u32 = 1;
 pub(crate) const HEADER: usize = 32;
 /// The first byte is neither text nor the beginning of a plausible length.
 const MAGIC: &[u8; 8] = b"\x89causet\n";
-const BLOCK: usize = 256 << 10;
 /// Damage is reported in pieces of at most this size, which bounds the memory for it.
 const MAX_DAMAGE_BYTES: usize = 128 << 20;
 /// The time in the names of files.
@@ -157,9 +157,9 @@ pub(crate) fn stamp(file: impl Read) -> io::Result<Option<Stamp>> {
     let mut records = Records::new(file, 0);
     let mut size = 2 * HEADER;
     loop {
-        records.fill(size)?;
-        match Header::find(records.rest()) {
-            None if !records.has_ended && size < MAX_DAMAGE_BYTES => size = 4 * records.rest().len(),
+        records.window.fill(size)?;
+        match Header::find(records.window.rest()) {
+            None if !records.window.has_ended && size < MAX_DAMAGE_BYTES => size = 4 * records.window.rest().len(),
             header => return Ok(header.map(|header| header.stamp)),
         }
     }
@@ -198,12 +198,7 @@ impl Piece {
 
 /// Splits a segment into intact records and the damage between them.
 pub(crate) struct Records<R> {
-    source: R,
-    /// Input bytes from `offset` on; those before `at` are consumed.
-    bytes: Vec<u8>,
-    at: usize,
-    offset: u64,
-    has_ended: bool,
+    window: Window<R>,
     /// Bytes of messages that failed their checksum. Overlapping records could make that quadratic.
     failed_bytes: u64,
 }
@@ -211,7 +206,7 @@ pub(crate) struct Records<R> {
 impl<R: Read> Records<R> {
     /// Reads from `source`, which is at this offset of its input.
     pub(crate) fn new(source: R, offset: u64) -> Self {
-        Self { source, bytes: Vec::new(), at: 0, offset, has_ended: false, failed_bytes: 0 }
+        Self { window: Window::new(source, offset), failed_bytes: 0 }
     }
 
     /// The next piece; `None` at the end.
@@ -223,16 +218,16 @@ impl<R: Read> Records<R> {
                 _ => self.take(length, false, Some(Fault::Version(version))),
             }));
         }
-        if self.rest().is_empty() {
+        if self.window.rest().is_empty() {
             return Ok(None);
         }
         let length = self.distance_to_record()?;
-        let bytes = &self.rest()[..length];
+        let bytes = &self.window.rest()[..length];
         let is_begun = match Header::parse(bytes) {
             Some(header) => HEADER + header.length > length,
             None => length < HEADER && MAGIC.starts_with(&bytes[..length.min(MAGIC.len())]),
         };
-        let is_last = self.has_ended && length == self.rest().len();
+        let is_last = self.window.has_ended && length == self.window.rest().len();
         if is_last && (is_begun || bytes.iter().all(|byte| *byte == 0)) {
             return Ok(Some(self.take(length, false, Some(Fault::Unfinished))));
         }
@@ -240,31 +235,14 @@ impl<R: Read> Records<R> {
         Ok(Some(self.take(length, has_message, Some(Fault::Damaged))))
     }
 
-    fn rest(&self) -> &[u8] {
-        &self.bytes[self.at..]
-    }
-
-    /// Reads until there are `most` unconsumed bytes, or the input ends.
-    fn fill(&mut self, most: usize) -> io::Result<()> {
-        if self.has_ended || self.rest().len() >= most {
-            return Ok(());
-        }
-        self.bytes.drain(..self.at);
-        self.offset += self.at as u64;
-        self.at = 0;
-        let more = (most - self.bytes.len()).max(BLOCK) as u64;
-        self.has_ended = (self.source.by_ref().take(more).read_to_end(&mut self.bytes)? as u64) < more;
-        Ok(())
-    }
-
     /// The header of the record at this distance, if all of the record is intact.
     fn intact(&mut self, distance: usize) -> io::Result<Option<Header>> {
-        self.fill(distance + HEADER)?;
-        let Some(header) = Header::parse(&self.rest()[distance..]) else { return Ok(None) };
+        self.window.fill(distance + HEADER)?;
+        let Some(header) = Header::parse(&self.window.rest()[distance..]) else { return Ok(None) };
         let end = distance + HEADER + header.length;
-        self.fill(end)?;
-        let affordable = 4 * (self.offset + self.bytes.len() as u64) >= self.failed_bytes;
-        match self.rest().get(distance + HEADER..end) {
+        self.window.fill(end)?;
+        let affordable = 4 * (self.window.offset() + self.window.rest().len() as u64) >= self.failed_bytes;
+        match self.window.rest().get(distance + HEADER..end) {
             Some(message) if affordable && crc32c(message) == header.checksum => return Ok(Some(header)),
             Some(_) if affordable => self.failed_bytes += header.length as u64,
             _ => {}
@@ -277,21 +255,21 @@ impl<R: Read> Records<R> {
     fn distance_to_record(&mut self) -> io::Result<usize> {
         let mut from = 1;
         while from < MAX_DAMAGE_BYTES {
-            self.fill(from + HEADER)?;
-            match memmem::find(&self.rest()[from..], MAGIC) {
+            self.window.fill(from + HEADER)?;
+            match memmem::find(&self.window.rest()[from..], MAGIC) {
                 Some(found) if self.intact(from + found)?.is_some() => return Ok(from + found),
                 Some(found) => from += found + 1,
-                None if self.has_ended => return Ok(self.rest().len()),
-                None => from = self.rest().len() + 1 - MAGIC.len(),
+                None if self.window.has_ended => return Ok(self.window.rest().len()),
+                None => from = self.window.rest().len() + 1 - MAGIC.len(),
             }
         }
         Ok(from)
     }
 
     fn take(&mut self, length: usize, has_message: bool, fault: Option<Fault>) -> Piece {
-        let message = if has_message { self.rest()[HEADER..length].to_vec() } else { Vec::new() };
-        let offset = self.offset + self.at as u64;
-        self.at += length;
+        let message = if has_message { self.window.rest()[HEADER..length].to_vec() } else { Vec::new() };
+        let offset = self.window.offset();
+        self.window.at += length;
         Piece { offset, length: length as u64, message, fault }
     }
 }
@@ -355,6 +333,7 @@ pub(crate) fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::formats::input::window::BLOCK;
 
     fn segment(messages: &[&[u8]]) -> Vec<u8> {
         let mut bytes = Vec::new();
