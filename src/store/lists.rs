@@ -1,15 +1,15 @@
 //! Lists of different lengths in one allocation.
 
-use causet_checkers::order::Rows;
+use causet_checkers::order::PackedLists;
 
 /// Numbered lists.
 #[derive(Clone, Debug, Default)]
-pub struct Lists<T>(Rows<T>);
+pub struct Lists<T>(PackedLists<T>);
 
 impl<T: Copy> Lists<T> {
     /// Puts each item into the list with the given number; they stay in order. O(lists + items).
     pub fn new(lists: usize, items: impl Iterator<Item = (u32, T)> + Clone) -> Self {
-        Self(Rows::grouped(lists, items))
+        Self(PackedLists::grouped(lists, items))
     }
 
     /// The number of lists.

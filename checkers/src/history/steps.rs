@@ -5,7 +5,7 @@
 
 use super::{Numbers, Operation, Status, Value};
 use crate::intern::HASHER;
-use crate::order::Rows;
+use crate::order::PackedLists;
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 
@@ -58,7 +58,7 @@ pub(crate) struct Steps {
     /// By number.
     pub(crate) values: Vec<Value>,
     /// By list that was read: the numbers of its elements.
-    pub(crate) lists: Rows<u32>,
+    pub(crate) lists: PackedLists<u32>,
 }
 
 /// The operation is not a transaction of reads, writes and appends, or its end is not known yet.

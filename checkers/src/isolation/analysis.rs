@@ -13,7 +13,7 @@ use super::words::ENGINE;
 use crate::budget::{Budget, Meter};
 use crate::history::{History, Value};
 use crate::models::Unsupported;
-use crate::order::{Digraph, Edges, Rows};
+use crate::order::{Digraph, Edges, PackedLists};
 use crate::verdict::{Cause, CauseKind, Verdict, Witness};
 use std::sync::OnceLock;
 
@@ -152,7 +152,7 @@ impl<'h> IsolationAnalysis<'h> {
         if is_missed {
             return Ok(false);
         }
-        let seen = Rows::of_pairs(made.len(), &seen);
+        let seen = PackedLists::of_pairs(made.len(), &seen);
         let kinds = WW | UNSURE | if is_session { SESSION } else { 0 };
         Ok(self.past().in_order(made, kinds, Some(&seen)).is_some())
     }

@@ -14,7 +14,7 @@ use super::likely;
 use super::trace::{Edge, Trace};
 use super::transactions::{NONE, Transactions};
 use crate::budget::Meter;
-use crate::order::{Closure, Digraph, Rows};
+use crate::order::{Closure, Digraph, PackedLists};
 use crate::verdict::CauseKind;
 use std::ops::Range;
 
@@ -29,7 +29,7 @@ pub(super) struct Arrangement<'a, 'b> {
     /// By key: its blocks.
     keys: Vec<Range<u32>>,
     /// By point: the blocks that start with it.
-    starts: Rows<u32>,
+    starts: PackedLists<u32>,
     /// Where a level has no edges for them: reads, and the writes that they missed.
     missed: Vec<(u32, u32)>,
     edges: Vec<Edge>,
@@ -73,7 +73,7 @@ struct Guess {
 /// The limit that was reached.
 pub(super) fn contradiction(
     map: Map<'_, '_>,
-    readers: &Rows<u32>,
+    readers: &PackedLists<u32>,
     (rule, scope): (Rule, LevelScope),
     part: &Part,
     places: &mut [u32],
@@ -107,7 +107,7 @@ pub(super) fn contradiction(
 impl<'a, 'b> Arrangement<'a, 'b> {
     fn new(
         map: Map<'_, '_>,
-        readers: &Rows<u32>,
+        readers: &PackedLists<u32>,
         (rule, scope): (Rule, LevelScope),
         part: &Part,
         places: &[u32],
@@ -156,7 +156,7 @@ impl<'a, 'b> Arrangement<'a, 'b> {
             rule,
             blocks,
             keys,
-            starts: Rows::of_pairs(points, &starts),
+            starts: PackedLists::of_pairs(points, &starts),
             missed,
             edges,
             closure: Closure::new(points),

@@ -9,7 +9,7 @@ use super::dependencies::{RW, SESSION, TIME, UNSURE, WR, WW};
 use super::levels::LevelScope;
 use super::transactions::{Chain, NONE, Transactions};
 use crate::history::OPEN;
-use crate::order::{Edges, Rows};
+use crate::order::{Edges, PackedLists};
 
 /// A chain, with its transactions as nodes of the graph.
 pub(super) struct Block {
@@ -58,12 +58,12 @@ pub(super) fn kinds(rule: Rule, scope: LevelScope) -> u8 {
 
 impl Transactions<'_> {
     /// By version: the other transactions that read it.
-    pub(super) fn readers(&self) -> Rows<u32> {
+    pub(super) fn readers(&self) -> PackedLists<u32> {
         let mut pairs = Vec::new();
         for reader in 0..self.len() as u32 {
             pairs.extend(self.reads.get(reader).iter().map(|read| (read.version, reader)));
         }
-        Rows::of_pairs(self.versions.len(), &pairs)
+        PackedLists::of_pairs(self.versions.len(), &pairs)
     }
 
     /// The writers of the versions of a chain.
@@ -87,7 +87,7 @@ impl Transactions<'_> {
 }
 
 /// Splits the chains into independent problems. Chains that fit anywhere are omitted.
-pub(super) fn parts(map: Map<'_, '_>, readers: &Rows<u32>, rule: Rule, scope: LevelScope) -> Vec<Part> {
+pub(super) fn parts(map: Map<'_, '_>, readers: &PackedLists<u32>, rule: Rule, scope: LevelScope) -> Vec<Part> {
     let made = map.transactions;
     let mut edges = Edges::default();
     let mut nodes = map.graph.len() as u32;
@@ -134,7 +134,7 @@ pub(super) fn parts(map: Map<'_, '_>, readers: &Rows<u32>, rule: Rule, scope: Le
 /// end before this one began.
 fn connect(
     made: &Transactions<'_>,
-    readers: &Rows<u32>,
+    readers: &PackedLists<u32>,
     chains: &[Chain],
     rule: Rule,
     scope: LevelScope,

@@ -2,16 +2,16 @@
 
 use super::transactions::{NONE, Transactions};
 use crate::history::OPEN;
-use crate::order::Rows;
+use crate::order::PackedLists;
 
 /// The committed transactions of each client.
 pub(super) struct Clients {
     /// By transaction: its client, and its place among the client's.
     pub(super) place: Vec<(u32, u32)>,
     /// By client: its transactions, in order.
-    pub(super) members: Rows<u32>,
+    pub(super) members: PackedLists<u32>,
     /// By process: its clients.
-    pub(super) of_process: Rows<u32>,
+    pub(super) of_process: PackedLists<u32>,
 }
 
 impl Clients {
@@ -36,8 +36,8 @@ impl Clients {
             place[one as usize] = (client, 0);
         }
         let members: Vec<(u32, u32)> = by_call.iter().map(|&one| (place[one as usize].0, one)).collect();
-        let members = Rows::of_pairs(processes.len(), &members);
-        Self { place, members, of_process: Rows::of_pairs(open.len(), &processes) }
+        let members = PackedLists::of_pairs(processes.len(), &members);
+        Self { place, members, of_process: PackedLists::of_pairs(open.len(), &processes) }
     }
 
     /// The transactions of all clients of a process, in order of their calls.

@@ -13,7 +13,7 @@ use super::dependencies::{RW, SEEN, SESSION, TIME, UNSURE, WR, WW};
 use super::levels::LevelScope;
 use super::transactions::Transactions;
 use crate::budget::Meter;
-use crate::order::{Digraph, Edges, Rows};
+use crate::order::{Digraph, Edges, PackedLists};
 use crate::verdict::CauseKind;
 
 /// Which anti-dependencies a cycle may have.
@@ -81,7 +81,7 @@ pub(super) struct Cycles {
     /// Everything that is on a cycle of any kind.
     nodes: Vec<u32>,
     /// By session: its transactions that are on cycles, in order of their calls.
-    sessions: Rows<u32>,
+    sessions: PackedLists<u32>,
 }
 
 impl Cycles {
@@ -101,7 +101,7 @@ impl Cycles {
             .map(|&node| (transactions.span(node).session, node))
             .collect();
         members.sort_by_key(|&(_, node)| (transactions.span(node).call, node));
-        let sessions = Rows::of_pairs(transactions.history.processes().len(), &members);
+        let sessions = PackedLists::of_pairs(transactions.history.processes().len(), &members);
         Self { nodes, sessions }
     }
 

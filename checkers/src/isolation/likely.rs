@@ -5,7 +5,7 @@
 
 use super::chains::Block;
 use super::transactions::NONE;
-use crate::order::{Digraph, Rows};
+use crate::order::{Digraph, PackedLists};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 
@@ -14,7 +14,7 @@ const PATIENCE: u32 = 256;
 
 /// Returns the place of each point. `graph` has the edges that every order respects, and `starts` the blocks that start
 /// with a point.
-pub(super) fn places(graph: &Digraph, blocks: &[Block], starts: &Rows<u32>, times: &[i64]) -> Vec<u32> {
+pub(super) fn places(graph: &Digraph, blocks: &[Block], starts: &PackedLists<u32>, times: &[i64]) -> Vec<u32> {
     let points = 0..graph.len() as u32;
     let mut missing = graph.in_degrees(1);
     let entry = |point: u32| Reverse((times[point as usize], point));

@@ -5,7 +5,7 @@
 
 use super::clients::Clients;
 use super::transactions::{NONE, Read, Transactions};
-use crate::order::{Digraph, Rows};
+use crate::order::{Digraph, PackedLists};
 
 /// What precedes each transaction, beyond what it read: backwards, the orders of list versions and of sessions.
 pub(super) struct Past {
@@ -38,7 +38,12 @@ impl Past {
 
     /// All nodes, each after what precedes it by reads, by orders of some kinds, and by `more`, which has a list for each
     /// transaction. `None` if there is a cycle.
-    pub(super) fn in_order(&self, made: &Transactions<'_>, kinds: u8, more: Option<&Rows<u32>>) -> Option<Vec<u32>> {
+    pub(super) fn in_order(
+        &self,
+        made: &Transactions<'_>,
+        kinds: u8,
+        more: Option<&PackedLists<u32>>,
+    ) -> Option<Vec<u32>> {
         #[derive(Clone, Copy, PartialEq, Eq)]
         enum Mark {
             New,

@@ -6,7 +6,7 @@ use super::version_ids::VersionIds;
 use crate::history::{Action, History, LIST, NIL, Operation, Status, Step, Steps, Value};
 use crate::intern::HASHER;
 use crate::models::Unsupported;
-use crate::order::Rows;
+use crate::order::PackedLists;
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 use std::cmp::Ordering;
@@ -27,7 +27,7 @@ impl<'h> Transactions<'h> {
             reading.writes_of(transaction);
         }
         let reads = reading.steps.len() + reading.made.keys.len() - reading.made.versions.len();
-        reading.made.reads = Rows::with_capacity(reading.made.len(), reads);
+        reading.made.reads = PackedLists::with_capacity(reading.made.len(), reads);
         for transaction in 0..reading.made.len() as u32 {
             if reading.made.is_committed(transaction) && reading.made.span(transaction).is_sure {
                 reading.reads_of(transaction)?;

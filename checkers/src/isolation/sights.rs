@@ -14,7 +14,7 @@ use super::past::{Past, reads};
 use super::transactions::{NONE, Read, Transactions};
 use crate::budget::Meter;
 use crate::intern::HASHER;
-use crate::order::Rows;
+use crate::order::PackedLists;
 use crate::verdict::CauseKind;
 use foldhash::fast::FixedState;
 use hashbrown::HashSet;
@@ -240,7 +240,7 @@ struct Write {
 }
 
 /// By key: the committed transactions that wrote it, by client and in the client's order.
-struct Writes(Rows<Write>);
+struct Writes(PackedLists<Write>);
 
 impl Writes {
     fn new(made: &Transactions<'_>, clients: &Clients) -> Self {
@@ -254,7 +254,7 @@ impl Writes {
                 }
             }
         }
-        let mut by_key = Rows::of_pairs(made.keys.len(), &writes);
+        let mut by_key = PackedLists::of_pairs(made.keys.len(), &writes);
         by_key.each_mut(|writes| {
             for at in (1..writes.len()).rev() {
                 if writes[at - 1].client == writes[at].client {

@@ -2,7 +2,7 @@
 
 use super::chains::Block;
 use super::transactions::NONE;
-use crate::order::Rows;
+use crate::order::PackedLists;
 
 /// The maximum number of steps back.
 const STEPS: usize = 2000;
@@ -21,7 +21,7 @@ pub(super) struct Trace<'a> {
     blocks: &'a [Block],
     edges: &'a [Edge],
     /// By point: its edges, as places in `edges`.
-    next: Rows<u32>,
+    next: PackedLists<u32>,
     /// By point: the last search that reached it, and the edge it used.
     reached: Vec<(u32, u32)>,
     searches: u32,
@@ -30,7 +30,13 @@ pub(super) struct Trace<'a> {
 impl<'a> Trace<'a> {
     pub(super) fn new(points: usize, blocks: &'a [Block], edges: &'a [Edge]) -> Self {
         let pairs: Vec<(u32, u32)> = edges.iter().zip(0..).map(|(edge, at)| (edge.from, at)).collect();
-        Self { blocks, edges, next: Rows::of_pairs(points, &pairs), reached: vec![(0, NONE); points], searches: 0 }
+        Self {
+            blocks,
+            edges,
+            next: PackedLists::of_pairs(points, &pairs),
+            reached: vec![(0, NONE); points],
+            searches: 0,
+        }
     }
 
     /// The points that matter to paths between these points, and the blocks whose order matters; `None` if there are

@@ -16,7 +16,7 @@
 
 use super::findings::Finding;
 use crate::history::{History, OPEN, Value};
-use crate::order::Rows;
+use crate::order::PackedLists;
 use std::ops::Range;
 use std::sync::OnceLock;
 
@@ -118,7 +118,7 @@ pub(super) struct Order {
     /// By key: the last version of the trunk.
     pub(super) trunk: Vec<u32>,
     /// By key: the first version of each chain.
-    pub(super) chains: Rows<u32>,
+    pub(super) chains: PackedLists<u32>,
     /// Transactions that replaced a version after another one had done so.
     pub(super) lost: Vec<Finding>,
 }
@@ -134,17 +134,17 @@ pub(super) struct Transactions<'h> {
     pub(super) fates: Vec<Fate>,
     /// By transaction: the versions of other transactions that it read, in program order. A version may be repeated if
     /// other versions were read in between.
-    pub(super) reads: Rows<Read>,
+    pub(super) reads: PackedLists<Read>,
     /// By transaction: see [`Transactions::writes`].
     pub(super) written: Vec<(u32, u32)>,
     /// By transaction: the versions that it read and then replaced.
-    pub(super) updates: Rows<u32>,
+    pub(super) updates: PackedLists<u32>,
     /// Versions of registers that their own writer found replaced, each with the version that it read instead.
     pub(super) overwritten: Vec<(u32, u32)>,
     pub(super) versions: Vec<Version>,
     pub(super) keys: Vec<Key<'h>>,
     /// By key: the versions in the order that reads of the list show, and the transaction that read the longest list.
-    pub(super) trunks: Rows<u32>,
+    pub(super) trunks: PackedLists<u32>,
     pub(super) shown: Vec<u32>,
     /// See [`Transactions::order`].
     pub(super) order: OnceLock<Order>,
@@ -166,13 +166,13 @@ impl<'h> Transactions<'h> {
             start: &Value::Nil,
             spans: Vec::new(),
             fates: Vec::new(),
-            reads: Rows::default(),
+            reads: PackedLists::default(),
             written: Vec::new(),
-            updates: Rows::default(),
+            updates: PackedLists::default(),
             overwritten: Vec::new(),
             versions: Vec::new(),
             keys: Vec::new(),
-            trunks: Rows::default(),
+            trunks: PackedLists::default(),
             shown: Vec::new(),
             order: OnceLock::new(),
             assumed: Vec::new(),

@@ -9,7 +9,7 @@
 
 use super::findings::{Finding, Oddity};
 use super::transactions::{NONE, Order, Transactions};
-use crate::order::Rows;
+use crate::order::PackedLists;
 
 impl Order {
     /// The version right after another one, if it is known.
@@ -51,7 +51,7 @@ fn order(made: &Transactions<'_>) -> Order {
         }
     }
     let heads = chains(made, is_placed, &mut order);
-    order.chains = Rows::of_pairs(made.keys.len(), &heads);
+    order.chains = PackedLists::of_pairs(made.keys.len(), &heads);
     order
 }
 

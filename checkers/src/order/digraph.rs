@@ -1,6 +1,6 @@
 //! A compact, immutable directed graph whose edges have up to eight kinds.
 
-use super::Rows;
+use super::PackedLists;
 
 /// The edges of a [`Digraph`] to be built.
 #[derive(Clone, Debug, Default)]
@@ -35,12 +35,12 @@ struct Outgoing {
 
 /// A graph whose nodes are numbered from 0. Two nodes may have several edges.
 #[derive(Clone, Debug)]
-pub(crate) struct Digraph(Rows<Outgoing>);
+pub(crate) struct Digraph(PackedLists<Outgoing>);
 
 impl Digraph {
     /// Builds a graph with this number of nodes.
     pub(crate) fn new(nodes: usize, edges: &Edges) -> Self {
-        Self(Rows::grouped(nodes, edges.0.iter().map(|&(from, to, kinds)| (from, Outgoing { to, kinds }))))
+        Self(PackedLists::grouped(nodes, edges.0.iter().map(|&(from, to, kinds)| (from, Outgoing { to, kinds }))))
     }
 
     /// Builds a graph whose edges all have the kind 1.

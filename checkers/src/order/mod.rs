@@ -3,9 +3,9 @@
 
 mod closure;
 mod digraph;
-mod rows;
+mod lists;
 
 pub(crate) use closure::Closure;
 pub use digraph::component_roots;
 pub(crate) use digraph::{Digraph, Edges};
-pub use rows::Rows;
+pub use lists::PackedLists;

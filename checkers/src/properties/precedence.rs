@@ -11,7 +11,7 @@
 
 use super::sessions::{Sessions, Touch};
 use crate::budget::Meter;
-use crate::order::{Digraph, Rows};
+use crate::order::{Digraph, PackedLists};
 use crate::verdict::CauseKind;
 use std::collections::BTreeMap;
 
@@ -82,7 +82,7 @@ pub(super) struct Precedence {
     lanes: usize,
     reads: Vec<Read>,
     /// By place: its writes as lane, place in the lane, and node; in this order.
-    writes: Rows<(u32, u32, u32)>,
+    writes: PackedLists<(u32, u32, u32)>,
     steps: Vec<Step>,
 }
 
@@ -96,7 +96,7 @@ impl Precedence {
             nodes: vec![Node { op: NONE, lane: NONE, place_in_lane: 0 }],
             lanes: 0,
             reads: Vec::new(),
-            writes: Rows::default(),
+            writes: PackedLists::default(),
             steps: Vec::new(),
         };
         let mut node_of = Vec::with_capacity(touches.len());
@@ -157,7 +157,7 @@ impl Precedence {
         }
         writes.sort_unstable();
         writes.dedup();
-        self.writes = Rows::of_pairs(sessions.objects.len(), &writes);
+        self.writes = PackedLists::of_pairs(sessions.objects.len(), &writes);
     }
 
     /// The operation of a node.

@@ -2,19 +2,19 @@
 
 /// A sequence of lists, addressed by index.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rows<T> {
+pub struct PackedLists<T> {
     /// The start of each list, and the end of the last one.
     starts: Vec<u32>,
     items: Vec<T>,
 }
 
-impl<T> Default for Rows<T> {
+impl<T> Default for PackedLists<T> {
     fn default() -> Self {
         Self { starts: vec![0], items: Vec::new() }
     }
 }
 
-impl<T: Copy> Rows<T> {
+impl<T: Copy> PackedLists<T> {
     /// No lists, with memory for this many lists and items.
     pub(crate) fn with_capacity(lists: usize, items: usize) -> Self {
         let mut starts = Vec::with_capacity(lists + 1);
@@ -22,7 +22,7 @@ impl<T: Copy> Rows<T> {
         Self { starts, items: Vec::with_capacity(items) }
     }
 
-    /// Adds an item to the current list, which [`Rows::close`] ends.
+    /// Adds an item to the current list, which [`PackedLists::close`] ends.
     #[inline]
     pub(crate) fn push(&mut self, item: T) {
         self.items.push(item);
@@ -95,9 +95,9 @@ mod tests {
 
     #[test]
     fn pairs_are_sorted_into_rows() {
-        let rows = Rows::of_pairs(4, &[(2, 'a'), (0, 'b'), (2, 'c')]);
+        let rows = PackedLists::of_pairs(4, &[(2, 'a'), (0, 'b'), (2, 'c')]);
         assert_eq!((0..4).map(|row| rows.get(row)).collect::<Vec<_>>(), [&['b'][..], &[], &['a', 'c'], &[]]);
         assert_eq!(rows.len(), 4);
-        assert_eq!(Rows::<u8>::of_pairs(2, &[]).get(1), []);
+        assert_eq!(PackedLists::<u8>::of_pairs(2, &[]).get(1), []);
     }
 }
