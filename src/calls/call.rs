@@ -59,7 +59,7 @@ impl<'a> Call<'a> {
     #[inline]
     pub(crate) fn latency(self) -> Option<u64> {
         let observer = self.observer();
-        (observer.end() > 0).then(|| self.queued().saturating_add(observer.duration()))
+        observer.is_timed().then(|| self.queued().saturating_add(observer.duration()))
     }
 
     /// How long a message waited until its handling began; 0 for other calls.

@@ -4,8 +4,15 @@ use super::Family;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
 
 /// Attributes that name the other side of a call, from the most specific to the least.
-const PEERS: [&str; 6] =
-    ["peer.service", "server.address", "net.peer.name", "db.system.name", "db.system", "messaging.system"];
+const PEERS: [&str; 7] = [
+    "service.peer.name",
+    "peer.service",
+    "server.address",
+    "net.peer.name",
+    "db.system.name",
+    "db.system",
+    "messaging.system",
+];
 /// On one machine, or behind a sidecar, all servers have these addresses.
 const LOOPBACK: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
 

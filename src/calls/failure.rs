@@ -2,6 +2,7 @@
 
 use crate::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
 use fixedbitset::FixedBitSet;
+use std::borrow::Cow;
 
 /// The attributes and events that tell failures, as symbols of a store.
 pub struct Failures {
@@ -12,6 +13,8 @@ pub struct Failures {
     exception: Option<Sym>,
     escaped: Option<Sym>,
     echo: Option<Sym>,
+    /// The type and the message of an exception.
+    descriptions: Vec<Sym>,
 }
 
 /// The gRPC codes that semantic conventions call errors of a server, as numbers and names.
@@ -30,11 +33,12 @@ impl Failures {
         let find = |names: &[&str]| names.iter().filter_map(|name| store.key(name)).collect();
         Self {
             http: find(&["http.response.status_code", "http.status_code"]),
-            grpc: find(&["rpc.grpc.status_code", "rpc.response.status_code"]),
+            grpc: find(&["rpc.grpc.status_code", "rpc.response.status_code", "rpc.status_code"]),
             flag: store.key("error"),
             exception: store.event_name("exception"),
             escaped: store.key("exception.escaped"),
             echo: store.key("asgi.event.type"),
+            descriptions: find(&["exception.type", "exception.message"]),
         }
     }
 
@@ -52,6 +56,37 @@ impl Failures {
             StatusCode::Unset => self.shows_failure(store, span),
         };
         is_error && !self.is_echo(span)
+    }
+
+    /// Whether the code of a span says that it ran out of time: HTTP 504, or gRPC's `DEADLINE_EXCEEDED`.
+    pub(crate) fn is_deadline(&self, span: StoredSpan<'_>) -> bool {
+        let store = span.store();
+        let has = |keys: &[Sym], code: i64, name: &str| {
+            let mut values = keys.iter().filter_map(|key| span.attribute(*key));
+            values.any(|value| {
+                store.integer(value) == Some(code) || matches!(value, Any::Str(text) if store.text(text) == name)
+            })
+        };
+        has(&self.http, 504, "504") || has(&self.grpc, 4, "DEADLINE_EXCEEDED")
+    }
+
+    /// Why a span failed: the message of its status, and its last exception unless that says the same. May be empty.
+    pub(crate) fn reason<'a>(&self, span: StoredSpan<'a>) -> Cow<'a, str> {
+        let store = span.store();
+        let status = store.text(span.status_message());
+        let Some(event) = span.events().filter(|event| Some(event.name) == self.exception).last() else {
+            return status.into();
+        };
+        let text = |key: &Sym| match store.attributes().find(event.attributes, *key) {
+            Some(Any::Str(text)) if text != Sym::EMPTY => Some(store.text(text)),
+            _ => None,
+        };
+        let parts: Vec<&str> = self.descriptions.iter().filter_map(text).collect();
+        match parts.join(": ") {
+            _ if parts.last().is_none_or(|message| status.contains(message)) => status.into(),
+            exception if exception.contains(status) => exception.into(),
+            exception => format!("{status} ({exception})").into(),
+        }
     }
 
     /// Whether a span only records that its parent read the request or sent the response, as in Python's ASGI servers. It

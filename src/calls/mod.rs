@@ -14,7 +14,9 @@ mod failure;
 mod family;
 mod operation;
 mod request;
+mod sampling;
 mod service_graph;
+mod statement;
 pub(crate) mod waiting;
 
 pub(crate) use call::{Call, got_response};
@@ -23,7 +25,9 @@ pub use failure::Failures;
 pub(crate) use family::SpanIndex;
 pub use family::{Family, linked_spans};
 pub(crate) use operation::{Operation, Operations};
+pub(crate) use sampling::Sampling;
 pub use service_graph::{ServiceCalls, ServiceGraph};
+pub(crate) use statement::Statements;
 
 #[cfg(test)]
 mod tests;

@@ -27,12 +27,17 @@ pub struct ServiceCalls {
     pub propagated_errors: u64,
     /// How long the calls that ended took for the caller, in nanoseconds.
     pub latencies: Vec<u64>,
+    /// For each of these, the position of the callee's span.
+    pub(crate) callees: Vec<u32>,
 }
 
 impl ServiceCalls {
     fn add(&mut self, call: Call<'_>) {
         self.calls += 1;
-        self.latencies.extend(call.latency());
+        if let Some(latency) = call.latency() {
+            self.latencies.push(latency);
+            self.callees.push(call.callee.index() as u32);
+        }
         if call.has_failed() {
             self.errors += 1;
             self.propagated_errors += u64::from(call.callee.has_failed() && call.caller.has_failed());

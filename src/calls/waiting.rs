@@ -4,10 +4,12 @@
 //! - The two ends of a call may have different clocks. A span that serves a call is moved into the client span if it fits
 //!   there. It is moved no further than necessary.
 //! - The consumer of a message is not waited for, and neither is a linked span.
+//! - Nor is the span in which an ASGI server listens for the client to disconnect: it ends with the response.
 
 use super::Family;
 use super::call::is_answered;
-use crate::store::{SpanKind, SpanStore, StoredSpan};
+use crate::store::{Any, SpanKind, SpanStore, StoredSpan};
+use fixedbitset::FixedBitSet;
 
 /// When a parent waited for a child, by the parent's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,6 +30,19 @@ const JITTER_OF_SIBLING: u64 = 10;
 pub(crate) fn precedes(parent_duration: u64, (start, end): (u64, u64), sibling_start: u64) -> bool {
     let overlap = end.saturating_sub(sibling_start);
     overlap <= (parent_duration / JITTER_OF_PARENT).min((end - start) / JITTER_OF_SIBLING)
+}
+
+/// A span that begins this long after its parent ended, and ten times its duration, belongs to other work.
+const LEAK_NS: u64 = 1_000_000_000;
+
+/// Whether a span only has its parent because a thread or connection kept the context of an earlier request.
+#[inline]
+pub(crate) fn is_leaked(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
+    child.start().saturating_sub(parent.end()) > LEAK_NS.max(parent.duration().saturating_mul(10))
+        && parent.is_timed()
+        && child.resource_id() == parent.resource_id()
+        && child.kind() != SpanKind::Consumer
+        && parent.kind() != SpanKind::Producer
 }
 
 /// Whether the parent's end waited for the child's end.
@@ -79,9 +94,18 @@ fn moved(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<i64> {
     if child.kind() == SpanKind::Consumer && (is_remote || parent.kind() == SpanKind::Producer) {
         return None;
     }
+    if child.store().listeners.get_or_init(|| listeners(child.store())).contains(child.index()) {
+        return None;
+    }
     if parent.kind() != SpanKind::Client || !is_remote || child.duration() > parent.duration() {
         return Some(0);
     }
     let latest = parent.start() + parent.duration() - child.duration();
     Some(child.start().clamp(parent.start(), latest).wrapping_sub(child.start()) as i64)
+}
+
+fn listeners(store: &SpanStore) -> FixedBitSet {
+    let Some(key) = store.key("asgi.event.type") else { return FixedBitSet::new() };
+    let listens = |span: &StoredSpan<'_>| matches!(span.attribute(key), Some(Any::Str(event)) if store.text(event) == "http.disconnect");
+    store.iter().filter(listens).map(StoredSpan::index).collect()
 }

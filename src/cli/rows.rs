@@ -22,7 +22,9 @@ pub(super) fn limit(report: &mut Report, limit: Option<usize>, read: &SpanStore)
         cut(&mut tables.slowest, "slowest_traces", limit, &mut omitted);
     }
     if let Some(trace) = &mut report.analysis.trace {
-        cut(&mut trace.rows, "trace", limit, &mut omitted);
+        omitted.extend((trace.rows.len() > limit).then(|| ("trace".to_owned(), (trace.rows.len() - limit) as u64)));
+        let mut is_shown = trace.telling_rows(limit).into_iter();
+        trace.rows.retain(|_| is_shown.next() == Some(true));
     }
     if let Some(Order::Concurrent(found)) = &mut report.order {
         cut(&mut found.concurrent, "concurrent", limit, &mut omitted);

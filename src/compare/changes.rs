@@ -93,8 +93,10 @@ fn change(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> CallChang
 /// trace of one group are not compared.
 fn number(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> (f64, Option<Difference>) {
     let (mut expected, mut observed, mut variance) = (0.0, 0.0, 1.0);
-    for (root, &traces) in &head.roots {
-        let Some(&known) = base.roots.get(root) else { continue };
+    let roots =
+        [base, head].into_iter().filter_map(|calls| calls.groups.get(call)).flat_map(|group| group.by_root.keys());
+    for root in roots.collect::<BTreeSet<_>>() {
+        let (Some(&known), Some(&traces)) = (base.roots.get(root), head.roots.get(root)) else { continue };
         let (traces, known) = (traces as f64, known as f64);
         let per_trace = |calls: &Calls| {
             calls.groups.get(call).and_then(|group| group.by_root.get(root)).copied().unwrap_or_default()

@@ -2,6 +2,7 @@
 
 use super::tally::{Counts, Key};
 use super::{Detector, Tally, Thresholds, View};
+use crate::calls::waiting::is_leaked;
 use crate::outcome::{Evidence, Finding, Severity, SpanRef, fingerprint};
 use crate::statistics::{covered, grouped};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
@@ -84,13 +85,20 @@ pub(super) fn lower(severity: Severity) -> Severity {
     }
 }
 
-/// Whether spans mostly run one at a time: the union of their intervals is at least 80 % of the sum of their lengths.
-/// O(n log n).
+/// Whether spans mostly run one at a time: the union of their intervals is at least 80 % of the sum of their lengths, and
+/// at most a fifth of them begin while most of their own time is still taken by an earlier one. O(n log n).
 pub(super) fn is_sequential(store: &SpanStore, spans: &[u32]) -> bool {
     let interval = |span: StoredSpan<'_>| (span.start(), span.start() + span.duration());
     let mut intervals: Vec<(u64, u64)> = spans.iter().map(|&span| interval(store.span(span as usize))).collect();
     let sum = intervals.iter().fold(0u64, |sum, (start, end)| sum.saturating_add(end - start));
-    covered(&mut intervals) >= sum - sum / 5
+    let is_mostly_apart = covered(&mut intervals) >= sum - sum / 5;
+    let mut reached = 0;
+    let overlaps = |(start, end): &&(u64, u64)| {
+        let earlier = reached;
+        reached = reached.max(*end);
+        earlier > u64::midpoint(*start, *end)
+    };
+    is_mostly_apart && intervals.iter().filter(overlaps).count() <= spans.len() / 5
 }
 
 /// The children of each span with the same service and name, if there are at least `least`: the parent, the service and
@@ -108,7 +116,8 @@ pub(super) fn repeated_calls(
             let span = store.span(child as usize);
             ((span.service(), span.name()), child)
         };
-        let groups = grouped(family.children(parent).iter().map(named));
+        let is_call = |&&child: &&u32| !is_leaked(store.span(parent), store.span(child as usize));
+        let groups = grouped(family.children(parent).iter().filter(is_call).map(named));
         let many = groups.into_iter().filter(|(_, calls)| calls.len() >= least);
         found.extend(many.map(|(called, calls)| (parent, called, calls)));
     }
@@ -132,7 +141,9 @@ pub(super) fn outgoing_calls(view: &View<'_>, least: usize, mut found: impl FnMu
         let service = store.span(parent).service();
         let leaves = |&&child: &&u32| {
             let child = store.span(child as usize);
-            child.end() > 0 && (child.kind() == SpanKind::Client || child.service() != service)
+            child.end() > 0
+                && (child.kind() == SpanKind::Client || child.service() != service)
+                && !is_leaked(store.span(parent), child)
         };
         calls.clear();
         calls.extend(family.children(parent).iter().filter(leaves));
@@ -140,4 +151,15 @@ pub(super) fn outgoing_calls(view: &View<'_>, least: usize, mut found: impl FnMu
             found(parent as u32, &calls);
         }
     }
+}
+
+/// The greatest number of spans that run at the same time.
+pub(super) fn at_once(store: &SpanStore, spans: &[u32]) -> usize {
+    let spans = || spans.iter().map(|&span| store.span(span as usize));
+    let [mut starts, mut ends]: [Vec<u64>; 2] =
+        [spans().map(|span| span.start()).collect(), spans().map(|span| span.start() + span.duration()).collect()];
+    starts.sort_unstable();
+    ends.sort_unstable();
+    let ended = |start: u64| ends.partition_point(|end| *end <= start);
+    starts.iter().enumerate().map(|(at, start)| (at + 1).saturating_sub(ended(*start))).max().unwrap_or(0)
 }

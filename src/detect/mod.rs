@@ -50,6 +50,7 @@ pub static ALL: &[Detector] = &[
     latency::queueing::DETECTOR,
     latency::cold_start::DETECTOR,
     latency::sequential_calls::DETECTOR,
+    latency::concurrency_limit::DETECTOR,
     latency::fan_out::DETECTOR,
     latency::cyclic_calls::DETECTOR,
     latency::hot_key::DETECTOR,
@@ -164,22 +165,23 @@ impl Tallies {
 }
 
 /// Sorts findings by severity and then by count. An error comes before the errors that it caused in callers, even if
-/// those are more severe.
+/// those are more severe, and before an equal one that caused fewer.
 pub fn rank(findings: &mut [Finding]) {
     let place = |span: &SpanRef| (span.service.clone(), span.operation.clone());
-    let mut caused: BTreeMap<(String, String), Severity> = BTreeMap::new();
+    let mut caused: BTreeMap<(String, String), (Severity, usize)> = BTreeMap::new();
     for finding in findings.iter() {
         if let Some(cause) = &finding.cause {
-            let worst = caused.entry(place(cause)).or_insert(finding.severity);
+            let (worst, effects) = caused.entry(place(cause)).or_default();
+            *effects += 1;
             *worst = finding.severity.max(*worst);
         }
     }
     findings.sort_by_cached_key(|finding| {
         let origins = finding.evidence.iter().find(|number| number.name == errors::error_status::ORIGINS_NAME);
         let caused = origins.and_then(|_| caused.get(&place(&finding.span)));
-        let severity = caused.map_or(finding.severity, |worst| finding.severity.max(*worst));
+        let severity = caused.map_or(finding.severity, |(worst, _)| finding.severity.max(*worst));
         let weight = origins.map_or(finding.count, |origins| origins.value as u64);
-        std::cmp::Reverse((severity, weight, finding.count))
+        std::cmp::Reverse((severity, weight, finding.count, caused.map(|(_, effects)| *effects)))
     });
 }
 

@@ -128,7 +128,7 @@ pub fn attribute_keys(store: &SpanStore) -> Vec<&str> {
 }
 
 /// Attributes that OpenTelemetry's semantic conventions renamed.
-const RENAMED: [(&str, &str); 12] = [
+const RENAMED: [(&str, &str); 18] = [
     ("db.name", "db.namespace"),
     ("db.operation", "db.operation.name"),
     ("db.statement", "db.query.text"),
@@ -141,6 +141,12 @@ const RENAMED: [(&str, &str); 12] = [
     ("http.user_agent", "user_agent.original"),
     ("net.peer.name", "server.address"),
     ("net.peer.port", "server.port"),
+    ("peer.service", "service.peer.name"),
+    ("rpc.grpc.status_code", "rpc.response.status_code"),
+    ("rpc.grpc.status_code", "rpc.status_code"),
+    ("rpc.response.status_code", "rpc.status_code"),
+    ("rpc.system", "rpc.system.name"),
+    ("deployment.environment", "deployment.environment.name"),
 ];
 
 /// Whether one key was probably meant as the other: one edit away, the same but for case and separators, or renamed.

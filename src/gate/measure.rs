@@ -5,10 +5,11 @@
 use super::condition::{Condition, Name, condition};
 use super::judge::{Judge, Subject};
 use super::syntax::{Node, NodeKind, SyntaxError};
+use crate::calls::{Family, Sampling};
 use crate::outcome::Severity;
 use crate::registry::suggest;
-use crate::statistics::quantile;
-use crate::store::StoredSpan;
+use crate::statistics::weighted_quantile;
+use crate::store::{SpanStore, StoredSpan};
 use crate::units::{counted, show_limit};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -144,7 +145,9 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
     // roots.
     let family = subject.graph.family();
     let whole = arguments.is_empty() && name.starts_with("latency");
+    let is_of_services = arguments.is_empty() && name == "errors.rate";
     let chosen = |span: &StoredSpan<'_>| match &condition {
+        _ if is_of_services => family.is_entry(*span),
         _ if whole => family.roots()[span.trace()] == Some(span.index() as u32),
         Condition::Named(Name::Service(_)) => condition.meets(store, *span) && family.is_entry(*span),
         _ => condition.meets(store, *span),
@@ -156,38 +159,67 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
         return Ok(share_or_count(name, spans, all, unseen, what));
     }
     let each = || spans.iter().map(|&span| store.span(span));
+    let sampling = Sampling::new(store);
     if !name.starts_with("latency") {
         // A span without an end may still fail.
-        unseen += subject.count_open(each().filter(|span| Condition::Failed.answer(store, *span).is_none()));
-        let failed = |&span: &usize| store.span(span).has_failed();
-        return Ok(share_or_count(name, spans.into_iter().filter(failed).collect(), all, unseen, what));
+        let is_open = |span: &StoredSpan<'_>| Condition::Failed.answer(store, *span).is_none();
+        unseen += if is_of_services {
+            subject.count_open(store.iter().filter(is_open))
+        } else {
+            subject.count_open(each().filter(is_open))
+        };
+        let failed: Vec<usize> = match is_of_services {
+            true => failed_entries(store, family),
+            false => each().filter(|span| span.has_failed()).map(StoredSpan::index).collect(),
+        };
+        if name != "errors.rate" || all == 0 {
+            return Ok(share_or_count(name, failed, all, unseen, what));
+        }
+        let weight = |spans: &[usize]| spans.iter().fold(0.0, |sum, span| sum + sampling.weight(store.span(*span)));
+        let (errors, calls, unseen) = (weight(&failed), weight(&spans), unseen as f64 * sampling.max_weight());
+        let range = (errors / (calls + unseen), ((errors + unseen) / (calls + unseen)).min(1.0));
+        return Ok(Measured { value: Some(errors / calls), range, exemplars: failed, of: counted(all as u64, what) });
     }
     unseen += subject.count_open(each().filter(|span| !span.is_timed()));
     let mut spans: Vec<usize> = spans.into_iter().filter(|&span| store.span(span).is_timed()).collect();
     spans.sort_by_key(|&span| (std::cmp::Reverse(store.span(span).duration()), span));
-    let durations: Vec<u64> = spans.iter().rev().map(|&span| store.span(span).duration()).collect();
+    let weighted = |&span: &usize| (store.span(span).duration(), sampling.weight(store.span(span)));
+    let durations: Vec<(u64, f64)> = spans.iter().rev().map(weighted).collect();
     if durations.is_empty() {
         let of = format!("no {what} has a known duration");
         return Ok(Measured { value: None, range: (0.0, f64::MAX), exemplars: Vec::new(), of });
     }
     let of = counted(durations.len() as u64, what);
-    let (fastest, slowest) = (vec![0; unseen], vec![u64::MAX; unseen]);
+    let [fastest, slowest] = [0, u64::MAX].map(|ns| vec![(ns, sampling.max_weight()); unseen]);
     let range =
         (statistic(name, &[&fastest[..], &durations].concat()), statistic(name, &[&durations[..], &slowest].concat()));
     Ok(Measured { value: Some(statistic(name, &durations)), range, exemplars: spans, of })
 }
 
-/// Computes a statistic of sorted durations; there must be at least one.
-fn statistic(name: &str, ascending: &[u64]) -> f64 {
-    let rank = |share: f64| quantile(ascending, share).unwrap_or_default() as f64;
+/// The calls of services in which any span of the service failed, so that the rate is only 0 if nothing failed. O(spans).
+fn failed_entries(store: &SpanStore, family: &Family) -> Vec<usize> {
+    let (mut is_seen, mut entries) = (vec![false; store.len()], Vec::new());
+    for failed in store.failed_spans().ones() {
+        let ancestors = std::iter::successors(Some(failed), |span| family.parent(*span));
+        let mut unseen = ancestors.take_while(|span| !std::mem::replace(&mut is_seen[*span], true));
+        entries.extend(unseen.find(|span| family.is_entry(store.span(*span))));
+    }
+    entries.sort_unstable();
+    entries
+}
+
+/// Computes a statistic of sorted durations with their weights; there must be at least one.
+fn statistic(name: &str, ascending: &[(u64, f64)]) -> f64 {
+    let rank = |share: f64| weighted_quantile(ascending, share).unwrap_or_default() as f64;
+    let sum = |of: fn(&(u64, f64)) -> f64| ascending.iter().map(of).sum::<f64>();
     match name {
         "latency.min" => rank(0.0),
-        "latency.mean" => ascending.iter().map(|&nanos| nanos as f64).sum::<f64>() / ascending.len() as f64,
+        "latency.mean" => sum(|(ns, weight)| *ns as f64 * weight) / sum(|(_, weight)| *weight),
         "latency.p50" => rank(0.5),
         "latency.p90" => rank(0.9),
         "latency.p95" => rank(0.95),
         "latency.p99" => rank(0.99),
-        _ => rank(1.0),
+        _ => ascending.last().map_or(0.0, |(ns, _)| *ns as f64),
     }
 }
 

@@ -2,8 +2,8 @@
 //! with the known cause.
 
 use crate::calls::Family;
-use crate::outcome::RootCause;
-use crate::root_cause::{Traffic, scores, search, suspects};
+use crate::outcome::{Analysis, RootCause};
+use crate::root_cause::{Traffic, compare, scores, search, suspects};
 use crate::statistics::mixed;
 use crate::store::SpanStore;
 use serde::Deserialize;
@@ -149,12 +149,14 @@ impl Incident {
     }
 }
 
-/// The suspects of an incident that is searched for in the traces.
+/// The suspects that the traces show without a reference.
 pub fn searched(store: &SpanStore) -> Vec<RootCause> {
-    search(store, &Family::new(store), &store.trace_starts())
+    let mut analysis = Analysis::default();
+    compare(store, &Family::new(store), None, &mut analysis);
+    analysis.root_causes
 }
 
-/// The same for the traces in random order. Nothing happens in the course of such traces: every suspect is a false
+/// The suspects of a period of the traces in random order. Nothing happens in the course of such traces: every suspect is a false
 /// positive.
 fn shuffled(store: &SpanStore, seed: u64) -> Vec<RootCause> {
     let order = store.traces().iter().map(|trace| Some(mixed(*trace as u64 ^ mixed((trace >> 64) as u64 ^ seed))));

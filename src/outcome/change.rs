@@ -23,6 +23,15 @@ pub struct Changes {
     pub timeline: Option<Timeline>,
 }
 
+impl Changes {
+    /// With fewer traces in a group, even a drastic change of a few kinds of calls may not be significant.
+    pub(crate) const MIN_TRACES: u64 = 10;
+
+    pub(crate) fn has_too_few_traces(&self) -> bool {
+        self.base.traces.min(self.head.traces) < Self::MIN_TRACES
+    }
+}
+
 /// One kind of call in both groups.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct CallChange {

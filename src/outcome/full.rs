@@ -6,6 +6,7 @@
 use super::{QueryRow, Report};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 
 /// The whole result of a command. It dereferences to its [`Report`].
@@ -24,6 +25,34 @@ pub struct FullReport {
     /// The groups of a query, the largest first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rows: Option<Vec<QueryRow>>,
+    /// What was wrong with the traces, and how the results allow for it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub repairs: Vec<Repair>,
+    /// The events of the spans of the selected trace, by span id.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub span_events: BTreeMap<String, Vec<TimedEvent>>,
+}
+
+/// A defect of the traces that was repaired before they were analyzed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Repair {
+    /// Id of the defect, such as `shared-span-id`.
+    pub id: String,
+    /// Number of spans that have it.
+    pub spans: u64,
+    /// What is wrong with them, and what was done.
+    pub summary: String,
+}
+
+/// An event of a span.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct TimedEvent {
+    /// The name.
+    pub name: String,
+    /// The time since the start of the span.
+    pub offset_ns: u64,
 }
 
 /// Something that a reader of the verdicts on an input should know. It does not affect the exit code.
@@ -68,8 +97,20 @@ impl FullReport {
     pub fn merge(&mut self, other: Self) {
         self.report.merge(other.report);
         self.add_remarks(other.remarks);
+        self.add_repairs(other.repairs);
+        self.span_events.extend(other.span_events);
         if self.rows.is_none() {
             (self.by, self.rows) = (other.by, other.rows);
+        }
+    }
+
+    /// Adds the repairs of further traces.
+    pub(crate) fn add_repairs(&mut self, repairs: impl IntoIterator<Item = Repair>) {
+        for repair in repairs {
+            match self.repairs.iter_mut().find(|known| known.id == repair.id) {
+                Some(known) => known.spans += repair.spans,
+                None => self.repairs.push(repair),
+            }
         }
     }
 

@@ -36,7 +36,7 @@ pub use fault::{FaultDuring, FaultWindow};
 pub use filtered::{Extent, FilterFlag, Filtered};
 pub use finding::{Evidence, Finding, Severity};
 pub use fingerprint::{fingerprint, path_from};
-pub use full::{FullReport, Remark, RemarkKind};
+pub use full::{FullReport, Remark, RemarkKind, Repair, TimedEvent};
 pub use gate::{Excuse, ExcuseKind, Expectation, Gap, Gate, Warning};
 pub(crate) use input::EMPTY_RUN;
 pub use input::{EMPTY_FOLDER, Ignored, InputAccount, InputError, InputState, Skip, Skipped};
@@ -185,12 +185,22 @@ impl Report {
         }))
     }
 
-    /// If findings or changes could fail the run, unreadable parts of the traces leave it undecided.
+    /// If findings or changes could fail the run, unreadable parts of the traces leave it undecided, and so does a
+    /// comparison of too few traces.
     pub fn note_losses(&mut self) {
         let lost = |input: &InputAccount| Some(format!("{}: {}", input.path, input.lost()?));
         if self.fail_on.is_some() && self.cause.is_none() {
             let lost = self.inputs.iter().find_map(lost);
-            self.cause = lost.map(|lost| Unknown::new("missing-data", lost));
+            let compared = self.diff.as_ref().or(self.analysis.changes.as_ref());
+            let few = compared.filter(|changes| changes.has_too_few_traces()).map(|Changes { base, head, .. }| {
+                format!(
+                    "too few traces to compare: {} and {}, but each side needs {}",
+                    base.traces,
+                    head.traces,
+                    Changes::MIN_TRACES
+                )
+            });
+            self.cause = lost.or(few).map(|why| Unknown::new("missing-data", why));
         }
     }
 

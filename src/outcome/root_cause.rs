@@ -18,15 +18,14 @@ pub struct RootCause {
     /// The other service, if only the connection between the two is affected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub connection: Option<String>,
-    /// The host, if it is the suspect: several services are affected there. `service` is then the most affected one, and the
-    /// baselines of the evidence are those of the other hosts.
+    /// The host, if it is the suspect: several services are affected there. `service` is then the most affected one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub host: Option<String>,
     /// How strong the evidence is; comparable only within one report.
     pub score: f64,
     /// How likely the service is the cause.
     pub confidence: Confidence,
-    /// The kind of fault: `cpu`, `network`, `dependency`, `load`, `more-calls`, `error`, `early-return` or `unavailable`.
+    /// The kind of fault: `cpu`, `network`, `dependency`, `load`, `more-calls`, `sequential-calls`, `error`, `early-return` or `unavailable`.
     pub fault: Option<String>,
     /// What changed, as a sentence whose subject is the service.
     pub reason: String,

@@ -29,6 +29,39 @@ pub struct Waterfall {
     pub critical_path: Vec<PathStep>,
 }
 
+impl Waterfall {
+    /// By row: whether it is among `limit` rows that tell most. These are the spans in which errors began and those that take
+    /// a tenth of the critical path, with their ancestors; then the first ones.
+    pub(crate) fn telling_rows(&self, limit: usize) -> Vec<bool> {
+        let rows = &self.rows;
+        let (mut parents, mut path) = (Vec::with_capacity(rows.len()), Vec::<usize>::new());
+        let mut is_origin: Vec<bool> = rows.iter().map(|row| row.error).collect();
+        for (at, row) in rows.iter().enumerate() {
+            path.truncate(usize::try_from(row.depth).unwrap_or(usize::MAX));
+            parents.push(path.last().copied());
+            path.last().filter(|_| row.error).into_iter().for_each(|parent| is_origin[*parent] = false);
+            path.push(at);
+        }
+        let is_long = |at: usize| rows[at].critical_ns > self.root_ns / 10;
+        let mut wanted: Vec<usize> = (0..rows.len()).filter(|at| is_origin[*at] || is_long(*at)).collect();
+        // The longest error, then the longest spans, then other errors.
+        let worst = wanted.iter().copied().filter(|at| is_origin[*at]).rev().max_by_key(|at| rows[*at].duration_ns);
+        wanted
+            .sort_by_key(|at| std::cmp::Reverse((Some(*at) == worst, rows[*at].critical_ns * u64::from(is_long(*at)))));
+        let (mut shown, mut left) = (vec![false; rows.len()], limit);
+        for row in wanted.into_iter().chain(0..rows.len()) {
+            let missing = std::iter::successors(Some(row), |at| parents[*at]).take_while(|at| !shown[*at]);
+            let missing: Vec<usize> = missing.take(left.saturating_add(1)).collect();
+            // Only the error is shown without some of its ancestors.
+            if missing.len() <= left || Some(row) == worst {
+                missing.iter().take(left).for_each(|at| shown[*at] = true);
+                left = left.saturating_sub(missing.len());
+            }
+        }
+        shown
+    }
+}
+
 /// A span of a waterfall.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct WaterfallRow {
@@ -62,7 +95,7 @@ pub struct WaterfallRow {
     pub critical: Vec<(u64, u64)>,
     /// Whether the span failed.
     pub error: bool,
-    /// The status message.
+    /// The status message; for a span that failed, also its exception.
     pub message: String,
     /// Number of span events.
     pub events: u64,

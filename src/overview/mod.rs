@@ -4,16 +4,17 @@ mod timeline;
 mod waterfall;
 
 pub use timeline::timeline;
+pub(crate) use waterfall::span_events;
 pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
 
-use crate::calls::waiting::aligned;
-use crate::calls::{Call, Operation, ServiceCalls, ServiceGraph};
+use crate::calls::waiting::{aligned, ends_inside};
+use crate::calls::{Call, Operation, Sampling, ServiceCalls, ServiceGraph};
 use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
 use crate::latency::{CriticalPaths, PathSegment, bottlenecks, critical_path};
 use crate::outcome::{
     Analysis, CausalSummary, Dependency, ExactSummary, OperationStats, PathStep, SlowTrace, Summary, Tables,
 };
-use crate::statistics::{grouped, quantiles};
+use crate::statistics::grouped;
 use crate::store::{SpanStore, StoredSpan, Sym};
 use std::collections::BTreeSet;
 
@@ -88,16 +89,19 @@ fn operations<'a>(
     seconds: Option<f64>,
 ) -> Vec<OperationStats> {
     let selves = graph.self_times(store);
-    let add = |(row, durations): &mut (OperationStats, Vec<u64>), span: StoredSpan<'_>| {
+    let sampling = Sampling::new(store);
+    let add = |(row, weight, timed): &mut (OperationStats, f64, Vec<u32>), span: StoredSpan<'_>| {
         row.count += 1;
         row.errors += u64::from(span.has_failed());
         row.self_total_ns = row.self_total_ns.saturating_add(selves[span.index()]);
-        durations.extend(span.is_timed().then(|| span.duration()));
+        *weight += sampling.weight(span);
+        timed.extend(span.is_timed().then_some(span.index() as u32));
     };
-    let stats = |(operation, (row, mut durations)): (Operation, (OperationStats, Vec<u64>))| {
-        let [p50_ns, p90_ns, p99_ns, max_ns] = quantiles(&mut durations, [0.5, 0.9, 0.99, 1.0]);
+    let stats = |(operation, (row, weight, timed)): (Operation, (OperationStats, f64, Vec<u32>))| {
+        let durations = timed.into_iter().map(|span| (store.span(span as usize).duration(), span as usize));
+        let [p50_ns, p90_ns, p99_ns, max_ns] = sampling.quantiles(store, durations, [0.5, 0.9, 0.99, 1.0]);
         let Operation { service, name: operation, .. } = operation.text(store);
-        let rate = seconds.map(|seconds| row.count as f64 / seconds);
+        let rate = seconds.map(|seconds| weight / seconds);
         OperationStats { service, operation, rate, p50_ns, p90_ns, p99_ns, max_ns, ..row }
     };
     let spans = spans.map(|span| (span.index(), span));
@@ -111,9 +115,12 @@ fn dependencies(store: &SpanStore, graph: &CausalOutline, selected: &[bool]) -> 
     let is_selected = |call: &Call<'_>| selected[call.callee.index()] || selected[call.caller.index()];
     let services = ServiceGraph::of(store, Call::all(store, graph.family()).filter(is_selected));
     let (services, edges) = services.into_graph().into_nodes_edges();
-    let dependency = |mut edge: petgraph::graph::Edge<ServiceCalls>| {
+    let sampling = Sampling::new(store);
+    let dependency = |edge: petgraph::graph::Edge<ServiceCalls>| {
         let [caller, callee] = [edge.source(), edge.target()].map(|service| services[service.index()].weight.clone());
-        let [p50_ns, p99_ns] = quantiles(&mut edge.weight.latencies, [0.5, 0.99]);
+        let latencies =
+            edge.weight.latencies.iter().zip(&edge.weight.callees).map(|(ns, callee)| (*ns, *callee as usize));
+        let [p50_ns, p99_ns] = sampling.quantiles(store, latencies, [0.5, 0.99]);
         Dependency { caller, callee, calls: edge.weight.calls, errors: edge.weight.errors, p50_ns, p99_ns }
     };
     let mut rows: Vec<Dependency> = edges.into_iter().map(dependency).collect();
@@ -152,10 +159,27 @@ fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
             root_ns: span.duration(),
             spans: members.len() as u64,
             errors: members.iter().filter(|&&member| store.span(member as usize).has_failed()).count() as u64,
-            critical_path: path_steps(store, graph, root),
+            critical_path: match last_part(store, graph, members).filter(|part| part.duration() / 2 > span.duration()) {
+                Some(part) => path_steps(store, graph, part.index()),
+                None => path_steps(store, graph, root),
+            },
         })
     };
     slow.into_iter().filter_map(trace).take(SLOWEST).collect()
+}
+
+/// The span that ends last in a trace, or its highest ancestor that waited for it: the root, or asynchronous work.
+fn last_part<'a>(store: &'a SpanStore, graph: &CausalOutline, spans: &[u32]) -> Option<StoredSpan<'a>> {
+    let all = aligned(store, graph.family(), spans).into_iter();
+    let (last, _) = all.max_by_key(|(span, offset)| span.end().saturating_add_signed(*offset))?;
+    let waiting = |span: &StoredSpan<'a>| {
+        graph
+            .family()
+            .parent(span.index())
+            .map(|parent| store.span(parent))
+            .filter(|parent| ends_inside(*parent, *span))
+    };
+    std::iter::successors(Some(last), waiting).last()
 }
 
 /// The shortest unique prefix of a trace id, but at least [`PREFIX`] digits. The zeros that begin an id of 64 bits say

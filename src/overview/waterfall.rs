@@ -1,12 +1,14 @@
 //! The waterfall view of one trace: its spans with their depth, times, critical path and links.
 
 use super::{extent, path_steps};
+use crate::calls::Failures;
 use crate::calls::waiting::aligned;
 use crate::causal::{CausalOutline, Diagnosis, TraceProblem, span_ref};
 use crate::latency::critical_path;
-use crate::outcome::{LinkDirection, ProblemCount, SpanRef, Waterfall, WaterfallLink, WaterfallRow};
-use crate::store::{SpanId, SpanStore, StoredSpan};
+use crate::outcome::{LinkDirection, ProblemCount, SpanRef, TimedEvent, Waterfall, WaterfallLink, WaterfallRow};
+use crate::store::{Event, SpanId, SpanStore, StoredSpan};
 use foldhash::{HashMap, HashMapExt, HashSet};
+use std::collections::BTreeMap;
 
 /// The links from and to the spans of a trace, by span id. O(spans + links) of the whole store.
 pub type LinksOfTrace = HashMap<SpanId, Vec<WaterfallLink>>;
@@ -64,6 +66,7 @@ pub fn missing_links(store: &SpanStore, asked: impl Fn(StoredSpan<'_>) -> bool) 
 
 /// The waterfall of a store that has one trace. O(n log n).
 pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTrace) -> Waterfall {
+    let failures = Failures::new(store);
     let selves = graph.self_times(store);
     let mut critical: Vec<Vec<(u64, u64)>> = vec![Vec::new(); store.len()];
     let root = graph.family().requests(store).next().map(StoredSpan::index);
@@ -93,7 +96,11 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
             critical_ns: critical[at].iter().map(|(from, to)| to - from).sum(),
             critical: std::mem::take(&mut critical[at]),
             error: span.has_failed(),
-            message: store.text(span.status_message()).to_owned(),
+            message: if span.has_failed() {
+                failures.reason(span).into()
+            } else {
+                store.text(span.status_message()).into()
+            },
             events: span.events().len() as u64,
             links: links.remove(&span.id()).unwrap_or_default(),
         });
@@ -110,6 +117,20 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
         rows,
         critical_path: root.map_or_else(Vec::new, |root| path_steps(store, graph, root)),
     }
+}
+
+/// The events of the spans of a store that has one trace, by span id and in order of time.
+pub(crate) fn span_events(store: &SpanStore) -> BTreeMap<String, Vec<TimedEvent>> {
+    let events = |span: StoredSpan<'_>| {
+        let timed = |event: Event| TimedEvent {
+            name: store.text(event.name).to_owned(),
+            offset_ns: event.time.saturating_sub(span.start()),
+        };
+        let mut events: Vec<TimedEvent> = span.events().map(timed).collect();
+        events.sort_by_key(|event| event.offset_ns);
+        (format!("{:016x}", span.id()), events)
+    };
+    store.iter().filter(|span| span.events().len() > 0 && span.start() > 0).map(events).collect()
 }
 
 /// All spans with their depths: parents before their children, siblings by start.

@@ -1,15 +1,18 @@
 //! Analyzes traces: overview, causal order, critical paths, findings and root causes.
 
+use super::repair::leaked_contexts;
 use super::{Context, Data, Filter, filter::Selection};
 use crate::calls::Family;
 use crate::causal::CausalOutline;
 use crate::compare::{Calls, changes, distinctions};
 use crate::detect::{self, Settings, Tallies, View};
 use crate::extract;
-use crate::outcome::{Analysis, ProblemCount, Report, Severity, Summary, Tables, Unknown};
-use crate::overview::{LinksOfTrace, links_of_trace, missing_links, overview_of, waterfall};
+use crate::outcome::{Analysis, FullReport, ProblemCount, Report, Severity, Summary, Tables, Unknown};
+use crate::overview::{LinksOfTrace, links_of_trace, missing_links, overview_of, span_events, waterfall};
 use crate::root_cause::{self, Traffic};
+use crate::store::repair::{ID_PLACEHOLDER, name_templates};
 use crate::store::{SpanStore, StoredSpan};
+use foldhash::HashSet;
 use std::borrow::Cow;
 
 /// Options of an analysis.
@@ -34,11 +37,18 @@ pub struct AnalyzeOptions {
 impl AnalyzeOptions {
     /// Compares with the selected spans, by position: all spans of some traces of normal operation.
     pub fn compare_with(&mut self, normal: &SpanStore, counts: impl Fn(usize) -> bool) {
+        let selected: HashSet<u128> =
+            normal.iter().filter(|span| counts(span.index())).map(|span| span.trace_id()).collect();
+        let normal = &*normal.repaired().with_names(&name_templates(&[normal])).store;
+        let traces: Vec<bool> = normal.traces().iter().map(|id| selected.contains(id)).collect();
+        self.compare_with_traces(normal, &traces);
+    }
+
+    /// The same for some traces of a store that is already repaired.
+    fn compare_with_traces(&mut self, normal: &SpanStore, traces: &[bool]) {
         let family = Family::new(normal);
-        let mut traces = vec![false; normal.traces().len()];
-        normal.iter().filter(|span| counts(span.index())).for_each(|span| traces[span.trace()] = true);
         let [traffic] = Traffic::split(normal, &family, |trace| traces[trace].then_some(0));
-        self.reference = Some(Tallies::reference(normal, &family, counts));
+        self.reference = Some(Tallies::reference(normal, &family, |span| traces[normal.span(span).trace()]));
         self.normal = Some(traffic);
         self.calls = Some(Calls::new(normal, &family, |trace| traces[trace]));
     }
@@ -49,9 +59,20 @@ impl AnalyzeOptions {
 /// # Errors
 /// If the filter is invalid or matches nothing.
 pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Result<Report, String> {
-    let mut report = Report { fail_on: options.fail_on, ..data.report("analyze") };
+    full_analysis(data, options, context).map(|full| full.report)
+}
+
+/// The same with the repairs of the traces, and the events of a selected trace.
+pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Context) -> Result<FullReport, String> {
+    let mut report = FullReport::from(Report { fail_on: options.fail_on, ..data.report("analyze") });
     data.note_histories(context);
-    let (mut store, mut part) = (Cow::Borrowed(&data.spans), Part::default());
+    let mut templates = name_templates(&[&data.spans]);
+    templates.extend(
+        options.calls.iter().flat_map(Calls::names).filter(|name| name.contains(ID_PLACEHOLDER)).map(str::to_owned),
+    );
+    let repaired = data.spans.repaired().with_names(&templates);
+    report.repairs = repaired.account();
+    let (mut store, mut part) = (repaired.store, Part::default());
     let mut options = Cow::Borrowed(options);
     if !options.filter.is_empty() {
         context.begin("filtering");
@@ -60,7 +81,9 @@ pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Resu
             if account.reference.spans == 0 && !store.is_empty() {
                 return Err(format!("none of {} traces starts in the reference window", account.read.traces));
             }
-            options.to_mut().compare_with(&store, |span| window[span]);
+            let mut traces = vec![false; store.traces().len()];
+            store.iter().for_each(|span| traces[span.trace()] = window[span.index()]);
+            options.to_mut().compare_with_traces(&store, &traces);
         }
         report.filtered = Some(account);
         part.links = trace.map(|trace| links_of_trace(&store, trace));
@@ -68,6 +91,9 @@ pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Resu
             part.missing_links = Some(missing_links(&store, |span| keep[span.index()]));
             store = Cow::Owned(store.select(&keep));
         }
+    }
+    if part.links.is_some() {
+        report.span_events = span_events(&store);
     }
     look(&store, part, &options, context, &mut report);
     let calls = options.calls.as_ref().filter(|_| options.filter.trace.is_none());
@@ -88,7 +114,7 @@ struct Part {
 }
 
 /// Fills the report, and checks the limits between the steps.
-fn look(store: &SpanStore, part: Part, options: &AnalyzeOptions, context: &Context, report: &mut Report) {
+fn look(store: &SpanStore, part: Part, options: &AnalyzeOptions, context: &Context, report: &mut FullReport) {
     let stopped =
         |step: &str| context.stopped().map(|cause| Unknown { detail: format!("{} {step}", cause.detail), ..cause });
     let spans = store.len() as u64;
@@ -100,6 +126,7 @@ fn look(store: &SpanStore, part: Part, options: &AnalyzeOptions, context: &Conte
     }
     context.begin("overview and findings");
     let graph = CausalOutline::new(store);
+    report.repairs.extend(leaked_contexts(store, graph.family()));
     let (seen, found) = rayon::join(
         || overview(store, &graph, part, &options.filter),
         || stopped("before the detectors ran").map_or_else(|| Ok(findings(store, &graph, options)), Err),
@@ -111,8 +138,9 @@ fn look(store: &SpanStore, part: Part, options: &AnalyzeOptions, context: &Conte
     let findings = found.findings.len();
     report.analysis = Analysis { summary: seen.summary, tables: seen.tables, trace: seen.trace, ..found };
     report.analysis.findings.retain(|finding| options.filter.shows(finding));
+    let hidden = findings - report.analysis.findings.len();
     if let Some(filtered) = &mut report.filtered {
-        filtered.findings = (findings - report.analysis.findings.len()) as u64;
+        filtered.findings = hidden as u64;
     }
 }
 
@@ -141,7 +169,7 @@ fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) 
     // In a selection of traces, a change may be due to the selection.
     let compares = options.normal.is_some() || options.search && !options.filter.selects_spans();
     let mut analysis = Analysis::default();
-    let (findings, ()) = rayon::join(
+    let (mut findings, ()) = rayon::join(
         || {
             let view = View::new(store, graph, &options.thresholds);
             detect::detect(&view, options.reference.as_ref(), &options.thresholds)
@@ -152,5 +180,10 @@ fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) 
             }
         },
     );
+    // A cause comes before its symptoms of the same severity.
+    for cause in analysis.root_causes.iter().rev().filter_map(root_cause::finding) {
+        let place = findings.iter().position(|finding| finding.severity <= cause.severity).unwrap_or(findings.len());
+        findings.insert(place, cause);
+    }
     Analysis { findings, ..analysis }
 }

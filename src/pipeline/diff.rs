@@ -3,14 +3,20 @@
 use super::{Context, Data};
 use crate::calls::Family;
 use crate::compare::{Calls, changes, distinctions};
-use crate::outcome::{Changes, Report, Severity, Unknown};
+use crate::outcome::{Changes, FullReport, Report, Severity, Unknown};
 use crate::overview::timeline;
 use crate::root_cause::{self, Traffic};
+use crate::store::repair::name_templates;
 
 /// Compares the calls of two groups of traces: how many there are, how many fail, and how long they take. Changes for the
 /// worse of severity `fail_on` and above are violations; without it, none are.
 pub fn diff(base: &Data, head: &Data, fail_on: Option<Severity>, context: &Context) -> Report {
-    let mut report = Report { fail_on, ..base.report("diff") };
+    full_diff(base, head, fail_on, context).report
+}
+
+/// The same with the repairs of the traces.
+pub(crate) fn full_diff(base: &Data, head: &Data, fail_on: Option<Severity>, context: &Context) -> FullReport {
+    let mut report = FullReport::from(Report { fail_on, ..base.report("diff") });
     [base, head].iter().for_each(|data| data.note_histories(context));
     report.inputs.extend(head.inputs.iter().cloned());
     report.errors.extend(head.errors.iter().cloned());
@@ -20,14 +26,18 @@ pub fn diff(base: &Data, head: &Data, fail_on: Option<Severity>, context: &Conte
         return report;
     }
     context.begin("comparing calls");
-    let families = [base, head].map(|data| Family::new(&data.spans));
+    let templates = name_templates(&[&base.spans, &head.spans]);
+    let repaired = [base, head].map(|data| data.spans.repaired().with_names(&templates));
+    report.add_repairs(repaired.iter().flat_map(|side| side.account()));
+    let [base, head] = [&*repaired[0].store, &*repaired[1].store];
+    let families = [base, head].map(Family::new);
     let [old, new] =
-        [(base, &families[0]), (head, &families[1])].map(|(data, family)| Calls::new(&data.spans, family, |_| true));
-    let (distinctions, timeline) = (distinctions(&head.spans, &families[1]), timeline(&head.spans, &families[1]));
+        [(base, &families[0]), (head, &families[1])].map(|(store, family)| Calls::new(store, family, |_| true));
+    let (distinctions, timeline) = (distinctions(head, &families[1]), timeline(head, &families[1]));
     report.diff = Some(Changes { distinctions, timeline, ..changes(&old, &new) });
     context.begin("root causes");
-    let normal = Traffic::new(&base.spans, &families[0]);
-    root_cause::compare(&head.spans, &families[1], Some(&normal), &mut report.analysis);
+    let normal = Traffic::new(base, &families[0]);
+    root_cause::compare(head, &families[1], Some(&normal), &mut report.analysis);
     report.note_losses();
     report
 }

@@ -5,6 +5,7 @@
 //! spans are shown. Omitted traces and spans are counted.
 
 use crate::outcome::{Extent, FilterFlag, Filtered, Finding};
+use crate::store::repair::{ID_PLACEHOLDER, without_ids};
 use crate::store::{SpanStore, StoredSpan};
 use crate::trace_context::TraceParent;
 use crate::units::duration;
@@ -125,8 +126,8 @@ impl Filter {
         if is_empty(since, until) || is_empty(window.map(|of| of.0), window.map(|of| of.1)) {
             return Err("a range of times ends before it starts".to_owned());
         }
-        known("service", &self.services, store, StoredSpan::service_text)?;
-        known("name", &self.operations, store, StoredSpan::name_text)?;
+        known("service", (&self.services, means_service), store, StoredSpan::service_text)?;
+        known("name", (&self.operations, means_operation), store, StoredSpan::name_text)?;
         let trace = self.trace(store)?;
         let starts = store.trace_starts();
         let within = |at: Option<u64>, (from, to): (u64, u64)| at.is_some_and(|at| (from..to).contains(&at));
@@ -191,15 +192,28 @@ impl Filter {
     }
 
     fn has(&self, service: &str, operation: &str) -> bool {
-        let is_one = |names: &[String], name: &str| names.is_empty() || names.iter().any(|known| known == name);
-        is_one(&self.services, service) && is_one(&self.operations, operation)
+        let is_one = |names: &[String], name: &str, means: Means| {
+            names.is_empty() || names.iter().any(|asked| means(asked, name))
+        };
+        is_one(&self.services, service, means_service) && is_one(&self.operations, operation, means_operation)
     }
+}
+
+/// Whether a name that was asked for means another one, which may have been repaired.
+type Means = fn(&str, &str) -> bool;
+
+fn means_service(asked: &str, name: &str) -> bool {
+    name.strip_suffix(asked).is_some_and(|namespace| namespace.is_empty() || namespace.ends_with('/'))
+}
+
+fn means_operation(asked: &str, name: &str) -> bool {
+    asked == name || name.contains(ID_PLACEHOLDER) && without_ids(asked).is_some_and(|(template, _)| template == name)
 }
 
 /// Checks that each name occurs in some span.
 fn known<'a>(
     what: &str,
-    asked: &[String],
+    (asked, means): (&[String], Means),
     store: &'a SpanStore,
     name: impl Fn(StoredSpan<'a>) -> &'a str,
 ) -> Result<(), String> {
@@ -207,7 +221,7 @@ fn known<'a>(
         return Ok(());
     }
     let known: BTreeSet<&str> = store.iter().map(name).collect();
-    let Some(unknown) = asked.iter().find(|asked| !known.contains(asked.as_str())) else { return Ok(()) };
+    let Some(unknown) = asked.iter().find(|asked| !known.iter().any(|name| means(asked, name))) else { return Ok(()) };
     let likeness = |name: &str| strsim::jaro_winkler(&name.to_lowercase(), &unknown.to_lowercase());
     // A name that contains the word counts as similar, regardless of its length.
     let contains = |name: &str| name.to_lowercase().contains(&unknown.to_lowercase());

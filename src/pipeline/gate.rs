@@ -242,15 +242,18 @@ impl Run<'_> {
 
     /// Judges the traces: operations, findings and expectations, without known and suppressed problems.
     fn traces(&mut self, data: &Data) {
-        let (context, store) = (self.context, &data.spans);
+        // Names stay as recorded, because expectations and baselines refer to them.
+        let repaired = data.spans.repaired();
+        let (context, store) = (self.context, &*repaired.store);
         context.begin("causal order");
         let graph = CausalGraph::new(store);
         if self.plan.wants_traces() {
+            self.report.repairs = repaired.account();
             context.begin("overview");
             self.report.analysis = overview(store, &graph);
             self.missing(store);
         }
-        self.unchecked_operations(store);
+        self.unchecked_operations(&data.spans);
         self.operations(data);
         if context.stopped().is_some() {
             return;

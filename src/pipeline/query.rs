@@ -63,8 +63,9 @@ fn located(condition: &str, (at, message): SyntaxError) -> String {
 /// If a condition, a field or the filter is invalid, or names a service or an operation that no span has.
 pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<FullReport, String> {
     let (conditions, by) = options.parse()?;
-    let store = &data.spans;
-    let mut report = FullReport::from(data.report("query"));
+    let repaired = data.spans.repaired();
+    let (store, mut report) = (&*repaired.store, FullReport::from(data.report("query")));
+    report.repairs = repaired.account();
     (report.by, report.rows) = (by.iter().map(SpanField::name).collect(), Some(Vec::new()));
     data.note_histories(context);
     // The counts of a part of the input would look like those of the whole.

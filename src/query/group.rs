@@ -2,8 +2,8 @@
 
 use super::field::{FieldValues, SpanField, compare};
 use super::frame::group_by;
+use crate::calls::Sampling;
 use crate::outcome::QueryRow;
-use crate::statistics::quantiles;
 use crate::store::SpanStore;
 use rayon::prelude::*;
 use serde_json::Value;
@@ -27,15 +27,17 @@ pub(crate) fn grouped_rows(
     limit: usize,
 ) -> Result<(Vec<QueryRow>, usize), String> {
     let fields: Vec<FieldValues> = by.par_iter().map(|field| field.values(store, spans)).collect();
+    let sampling = Sampling::new(store);
     let summarize = |members: &[u32]| {
         let each = || members.iter().map(|member| store.span(spans[*member as usize] as usize));
-        let mut durations: Vec<u64> = each().filter(|span| span.is_timed()).map(|span| span.duration()).collect();
+        let mut durations =
+            each().filter(|span| span.is_timed()).map(|span| (span.duration(), span.index())).peekable();
         Group {
             member: members[0] as usize,
             count: members.len() as u64,
             errors: each().filter(|span| span.has_failed()).count() as u64,
             // Not the quantiles of polars, so that a percentile is the same number as in the gate and the overview.
-            percentiles: (!durations.is_empty()).then(|| quantiles(&mut durations, [0.5, 0.9, 0.99])),
+            percentiles: durations.peek().is_some().then(|| sampling.quantiles(store, durations, [0.5, 0.9, 0.99])),
         }
     };
     let mut groups = match (spans, by) {

@@ -15,6 +15,9 @@ pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &
     if look.verbosity >= 0 {
         super::course::text(out, report, look);
         table(out, "Changed calls, what matters most first", changes, look, look.limit.unwrap_or(usize::MAX));
+        if changes.has_too_few_traces() {
+            unproven(out, changes, look);
+        }
         distinctions(out, &changes.distinctions, look, changes.distinctions.len());
     }
 }
@@ -24,6 +27,9 @@ pub(super) fn summary(changes: &Changes) -> String {
     let all = changes.calls.len() as u64;
     let worse = changes.calls.iter().filter(|call| call.severity.is_some()).count() as u64;
     match changes.significant {
+        0 if changes.has_too_few_traces() => {
+            format!("none of {} changed significantly, but the traces are too few to tell", kinds(all))
+        }
         0 => format!("{GOOD}✓{GOOD:#} none of {} changed significantly", kinds(all)),
         changed => {
             let style = if worse > 0 { BAD } else { HEAD };
@@ -39,11 +45,6 @@ fn kinds(number: u64) -> String {
 /// The significant changes.
 pub(super) fn table(out: &mut String, title: &str, changes: &Changes, look: &Look, rows: usize) {
     let significant = changes.calls.iter().filter(|call| !call.changed.is_empty());
-    let row = |call: &CallChange| {
-        let name = format!("{} {}", call.service, call.operation);
-        let caller = call.caller.as_ref().map_or_else(String::new, |caller| format!("{caller} →"));
-        [caller, name, what(call)].into_iter().chain(numbers(call)).collect()
-    };
     let shown = significant.take(rows).map(row).collect::<Vec<_>>();
     let more = changes.significant.saturating_sub(shown.len() as u64);
     let table = Table { title, names: 3, columns: COLUMNS.to_vec(), rows: shown, more };
@@ -52,6 +53,44 @@ pub(super) fn table(out: &mut String, title: &str, changes: &Changes, look: &Loo
     if let Some(CallChange { example, .. }) = example {
         put!(out, " {DIM}for example span {} of trace {}{DIM:#}", example.span_id, example.trace_id);
     }
+}
+
+fn row(call: &CallChange) -> Vec<String> {
+    let name = format!("{} {}", call.service, call.operation);
+    let caller = call.caller.as_ref().map_or_else(String::new, |caller| format!("{caller} →"));
+    [caller, name, what(call)].into_iter().chain(numbers(call)).collect()
+}
+
+/// The calls that differ plainly, though not significantly; the largest difference in time first.
+fn differences(changes: &Changes) -> Vec<CallChange> {
+    let difference = |call: &CallChange| {
+        let (base, head) = (call.base.unwrap_or_default(), call.head.unwrap_or_default());
+        let calls_ratio =
+            head.calls as f64 * changes.base.traces as f64 / (base.calls * changes.head.traces).max(1) as f64;
+        let (is_in_both, ns) = (call.kind == ChangeKind::Both, base.p50_ns.abs_diff(head.p50_ns));
+        let aspects = [
+            (Aspect::Calls, !is_in_both || !(0.67..1.5).contains(&calls_ratio)),
+            (Aspect::Errors, is_in_both && (base.error_rate() - head.error_rate()).abs() >= 0.25),
+            (Aspect::Latency, is_in_both && ns > (base.p50_ns.min(head.p50_ns) / 2).max(1_000_000)),
+        ];
+        let changed: Vec<Aspect> =
+            aspects.into_iter().filter(|(_, differs)| *differs).map(|(aspect, _)| aspect).collect();
+        (!changed.is_empty()).then(|| (ns, CallChange { changed, calls_ratio, ..call.clone() }))
+    };
+    let mut found: Vec<_> =
+        changes.calls.iter().filter(|call| call.changed.is_empty()).filter_map(difference).collect();
+    found.sort_by_key(|(ns, _)| std::cmp::Reverse(*ns));
+    found.into_iter().map(|(_, call)| call).collect()
+}
+
+const UNPROVEN: &str = "Differences, which may be chance";
+
+fn unproven(out: &mut String, changes: &Changes, look: &Look) {
+    let found = differences(changes);
+    let rows: Vec<_> = found.iter().take(look.limit.unwrap_or(usize::MAX)).map(row).collect();
+    let table =
+        Table { title: UNPROVEN, names: 3, columns: COLUMNS.to_vec(), more: (found.len() - rows.len()) as u64, rows };
+    table.without(&["p95", "p99"]).print(out, look);
 }
 
 /// `vanished`, `slower ×74, more errors`.
@@ -124,4 +163,8 @@ pub(super) fn page(out: &mut String, changes: &Changes, most: usize) {
         out.push_str("<p>No kind of call changed significantly.</p>\n");
     }
     html::table(out, &COLUMNS, 3, most, rows);
+    if changes.has_too_few_traces() {
+        put!(out, "<h2>{UNPROVEN}</h2>");
+        html::table(out, &COLUMNS, 3, most, differences(changes).iter().map(row).collect());
+    }
 }

@@ -33,6 +33,11 @@ pub(super) fn warnings(report: &FullReport) -> impl Iterator<Item = String> + Cl
     warnings.map(|remark| format!("{}: {}", remark.input, remark.text))
 }
 
+/// The repairs of the traces, a line each.
+pub(super) fn repairs(report: &FullReport) -> impl Iterator<Item = String> {
+    report.repairs.iter().map(|repair| format!("{} ({}): {}", repair.id, counted(repair.spans, "span"), repair.summary))
+}
+
 /// `12 findings, 1 critical`, without known and suppressed ones; `None` if no spans were analyzed.
 pub(crate) fn findings(report: &Report) -> Option<String> {
     if report.analysis.spans() == 0 {

@@ -26,6 +26,7 @@ fn render(report: &FullReport, _: &Look) -> String {
         ("input", "/inputs"),
         ("result", "/results"),
         ("remark", "/remarks"),
+        ("repair", "/repairs"),
         ("expectation", "/gate/expectations"),
         ("finding", "/findings"),
         ("change", "/diff/calls"),

@@ -13,16 +13,29 @@ pub(super) fn is_wild(c: char) -> bool {
     c.is_control() || sets_direction || matches!(c, '\u{2028}' | '\u{2029}')
 }
 
-/// Replaces unsafe characters in a text, line feeds by spaces. Returns whether there were any.
+/// A text without the escape sequences that set colors (ECMA-48, SGR), which error messages often contain.
+fn without_colors(text: &str) -> String {
+    let mut parts = text.split("\u{1b}[");
+    let mut plain = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        match part.trim_start_matches(|c: char| c.is_ascii_digit() || c == ';').strip_prefix('m') {
+            Some(rest) => plain += rest,
+            None => plain.extend(["\u{1b}[", part]),
+        }
+    }
+    plain
+}
+
+/// Removes colors from a text, and replaces other unsafe characters: line ends and tabs by spaces. Returns whether there were any.
 pub(crate) fn tame(text: &mut String) -> bool {
     let wild = text.contains(is_wild);
     if wild {
         let tamed = |c| match c {
-            '\n' => ' ',
+            '\n' | '\r' | '\t' => ' ',
             c if is_wild(c) => '\u{fffd}',
             c => c,
         };
-        *text = text.chars().map(tamed).collect();
+        *text = without_colors(text).chars().map(tamed).collect();
     }
     wild
 }

@@ -3,13 +3,14 @@
 //! A *visit* is a connected part of a trace within one service: from a span whose parent belongs to another service (or
 //! is missing) down to the calls to other services.
 
-use super::evidence::instance::InstanceKey;
 use super::messages::Messages;
-use super::parties::Parties;
+use super::parties::{Parties, Party};
+use super::request::{Request, Requests};
+use super::targets::Targets;
+use crate::calls::waiting::is_leaked;
 use crate::calls::{Call, Failures, Family, Operation, Peers, linked_spans};
-use crate::store::{Lists, SpanKind, SpanStore, StoredSpan, Sym};
+use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
 /// The calls between the services of a store.
@@ -18,10 +19,10 @@ pub(super) struct Calls<'a> {
     pub family: &'a Family,
     peers: Peers,
     pub messages: Messages,
-    parties: Parties,
-    /// By resource.
-    instances: Vec<InstanceKey>,
-    failures: Failures,
+    pub parties: Parties,
+    pub requests: Requests,
+    targets: Targets,
+    pub failures: Failures,
     /// By span: its first child that belongs to another service, if any.
     callee: Vec<Option<NonZeroU32>>,
     /// For each span, the number of its visit; 0 if the visit never waited for another service.
@@ -44,6 +45,7 @@ struct Wait {
 /// A span with its calls to other services.
 pub(super) struct Step<'a> {
     pub span: StoredSpan<'a>,
+    pub request: Request,
     pub operation: Operation<Sym>,
     /// By start.
     pub children: Vec<StoredSpan<'a>>,
@@ -62,16 +64,8 @@ impl<'a> Calls<'a> {
     /// O(n log n).
     pub(super) fn new(store: &'a SpanStore, family: &'a Family) -> Self {
         let linked = linked_spans(store);
-        Self::between(Parties::new(store, family, &linked), store, family, &linked)
-    }
-
-    /// The calls between services, without regard to the nodes of clusters.
-    pub(super) fn of_services(store: &'a SpanStore, family: &'a Family) -> Self {
-        Self::between(Parties::services(store), store, family, &linked_spans(store))
-    }
-
-    fn between(parties: Parties, store: &'a SpanStore, family: &'a Family, linked: &Lists<u32>) -> Self {
-        let messages = Messages::new(store, family, linked, &parties);
+        let parties = Parties::new(store, family, &linked);
+        let messages = Messages::new(store, family, &linked, &parties);
         let callee = callees(store, family, &parties);
         let mut visit = visits(store, family, &parties);
         let calling = store.iter().filter(|span| callee[span.index()].is_some());
@@ -97,9 +91,10 @@ impl<'a> Calls<'a> {
         }
         wait_starts.push(waits.len() as u32);
         visit.iter_mut().for_each(|visit| *visit = numbers[*visit as usize]);
-        Self {
+        let mut calls = Self {
             failures: Failures::new(store),
-            instances: store.resources().iter().map(|of| InstanceKey::of(store.text(of.process().1))).collect(),
+            requests: Requests::new(store),
+            targets: Targets::default(),
             peers: Peers::new(store),
             store,
             family,
@@ -109,16 +104,23 @@ impl<'a> Calls<'a> {
             visit,
             waits,
             wait_starts,
-        }
+        };
+        calls.targets = Targets::new(&calls);
+        calls
+    }
+
+    /// Visits the spans of a trace, request after request.
+    pub(super) fn visit(&self, trace: usize, mut visit: impl FnMut(Request, StoredSpan<'a>)) {
+        self.requests.visit((self.store, self.family), trace, &mut visit);
     }
 
     /// A span with its calls.
-    pub(super) fn step(&self, span: StoredSpan<'a>) -> Step<'a> {
+    pub(super) fn step(&self, request: Request, span: StoredSpan<'a>) -> Step<'a> {
         // As a call, an echo would always be the last one, and hide an early end.
         let mut children: Vec<StoredSpan<'a>> =
-            self.children(span).filter(|child| !self.failures.is_echo(*child)).collect();
+            self.children(span).filter(|child| !self.failures.is_echo(*child) && !is_leaked(span, *child)).collect();
         children.sort_by_key(|child| (child.start(), Reverse(child.end())));
-        Step { span, operation: self.operation(span), callee: self.callee(span), children }
+        Step { span, request, operation: self.operation(span), callee: self.callee(span), children }
     }
 
     pub(super) fn children(&self, span: StoredSpan<'_>) -> impl Iterator<Item = StoredSpan<'a>> {
@@ -130,30 +132,26 @@ impl<'a> Calls<'a> {
         self.callee[span.index()].map(|callee| self.store.span(callee.get() as usize - 1))
     }
 
-    /// Who runs a span: a service, or a node of a cluster.
-    pub(super) fn party(&self, span: StoredSpan<'_>) -> Sym {
+    /// Who runs a span.
+    pub(super) fn party(&self, span: StoredSpan<'_>) -> Party<Sym> {
         self.parties.of(span)
     }
 
-    /// The same as text.
-    pub(super) fn party_text(&self, span: StoredSpan<'_>) -> &'a str {
-        self.store.text(self.party(span))
-    }
-
-    pub(super) fn instance(&self, span: StoredSpan<'_>) -> InstanceKey {
-        self.instances[span.resource_id().index()]
-    }
-
-    /// The nodes of clusters, each with its service.
-    pub(super) fn nodes(&self) -> &BTreeMap<Sym, Sym> {
-        &self.parties.nodes
+    /// Who does the work of a span, or fails to: whom it calls, or else its own party.
+    pub(super) fn worker(&self, step: &Step<'_>) -> Party<Sym> {
+        match (step.callee, step.span.kind()) {
+            (None, _) => self.targets.worker(self, step.span, step.operation),
+            (Some(callee), SpanKind::Client | SpanKind::Producer) => self.party(callee),
+            (Some(callee), SpanKind::Internal | SpanKind::Unspecified) if !step.span.has_failed() => self.party(callee),
+            (Some(_), _) => self.party(step.span),
+        }
     }
 
     /// What a span does. The peer is the one that the span names: a call that fails often has no callee, and must still be
     /// compared with those that succeed.
     pub(super) fn operation(&self, span: StoredSpan<'_>) -> Operation<Sym> {
         Operation {
-            service: self.party(span),
+            service: span.service(),
             name: span.name(),
             peer: self.peers.named(self.store, span).unwrap_or(Sym::EMPTY),
         }
@@ -193,7 +191,7 @@ fn callees(store: &SpanStore, family: &Family, parties: &Parties) -> Vec<Option<
     let mut callees: Vec<Option<NonZeroU32>> = vec![None; store.len()];
     for Call { caller, callee: span } in Call::all(store, family) {
         let first = &mut callees[caller.index()];
-        if parties.of(caller) != parties.of(span)
+        if parties.are_apart(caller, span)
             && first.is_none_or(|first| span.start() < store.span(first.get() as usize - 1).start())
         {
             *first = NonZeroU32::new(span.index() as u32 + 1);
@@ -214,7 +212,7 @@ fn visits(store: &SpanStore, family: &Family, parties: &Parties) -> Vec<u32> {
             }
             path.push(at);
             match family.parent(at) {
-                Some(parent) if parties.of(store.span(parent)) == parties.of(store.span(at)) => at = parent,
+                Some(parent) if !parties.are_apart(store.span(parent), store.span(at)) => at = parent,
                 _ => break at as u32,
             }
         };

@@ -10,12 +10,14 @@
 //! system usually varies, without assumptions about distributions.
 
 use super::calls::Calls;
-use super::evidence::{host, instance};
-use super::score::Clue;
+use super::causes;
+use super::clue::Change;
+use super::contrast::{Baseline, Contrast};
+use super::evidence::timing::End;
+use super::moments::Moments;
 use super::share::Share;
-use super::shift::Moments;
+use super::shift::MAX_WEIGHT;
 use super::traffic::Traffic;
-use super::{LEAST, score};
 use crate::statistics::{grouped, mixed};
 use crate::store::Sym;
 use std::collections::BTreeMap;
@@ -32,8 +34,6 @@ const SHUFFLES: usize = 49;
 const ENOUGH: usize = 500 * SLICES;
 /// Fewer traces are no sample of normal operation.
 const FEWEST: f64 = 30.0;
-/// Traffic changes in the course of time: the change must be stronger than one against a known reference.
-const CHANGED: f64 = 0.5;
 
 /// Traces of normal operation, and those with which something is wrong.
 pub(super) struct Incident {
@@ -60,16 +60,13 @@ pub(super) fn find(calls: &Calls<'_>, starts: &[Option<u64>]) -> Option<Incident
     for (at, trace) in order.iter().enumerate() {
         block[*trace] = Some(at * BLOCKS / order.len());
     }
-    let sample = sample(calls, &order);
+    let sample = sample(calls, order.iter().copied());
     let blocks: [Traffic<Sym>; BLOCKS] = Traffic::<Sym>::count(calls, |trace| block[trace], Some(&sample));
     let (from, to) = incident(&blocks, least as usize)?;
     let period = from * PARTS..to * PARTS;
     let side = |trace: usize| block[trace].map(|block| usize::from(period.contains(&block)));
     let [outside, inside] = Traffic::<Sym>::count(calls, side, None).map(|side| side.named(calls.store));
-    let harms = [
-        harm(calls, &outside, &inside, |trace| side(trace) == Some(1)),
-        harm(calls, &inside, &outside, |trace| side(trace) == Some(0)),
-    ];
+    let harms = [harm(&outside, &inside), harm(&inside, &outside)];
     let is_inside = match harms {
         [None, None] => return None,
         // Calls that one period adds are missing in the other. Then a much longer period is normal, or else the earlier one.
@@ -97,30 +94,26 @@ enum Harm {
 }
 
 /// How much worse some traces are than others, and in what; nothing if it is not worth a report.
-fn harm(calls: &Calls<'_>, normal: &Traffic, now: &Traffic, is_now: impl Fn(usize) -> bool) -> Option<(f64, Harm)> {
-    let weighed = score::weigh(normal, now);
-    let first = weighed.first().filter(|(_, first)| first.is_worse());
-    let of_service = first.and_then(|(_, first)| {
-        let (harm, least) = match first.telling()? {
-            Clue::EarlyEnd(..) | Clue::MoreCalls(..) | Clue::Vanished(..) => (Harm::Calls, CHANGED),
-            Clue::Failures(..) => (Harm::Errors, LEAST),
-            _ => (Harm::Other, CHANGED),
-        };
-        (first.score >= least && first.is_certain() || first.is_obvious(&[])).then_some((first.score, harm))
-    });
-    of_service.or_else(|| host::find(calls, normal, is_now).map(|host| (host.score, Harm::Other)))
+fn harm(normal: &Traffic, now: &Traffic) -> Option<(f64, Harm)> {
+    let causes = causes::find(Contrast { normal, now, baseline: Baseline::Period });
+    let harm = match causes.first()?.clue.change {
+        Change::EarlyEnd(..) | Change::MoreCalls(..) | Change::Vanished(..) => Harm::Calls,
+        Change::Failures(..) => Harm::Errors,
+        _ => Harm::Other,
+    };
+    Some((causes[0].reported.score, harm))
 }
 
 /// By trace: whether it is looked at. Of each kind of request, this is one of several neighbors, chosen by a hash, because
 /// load balancers distribute requests in turn.
-fn sample(calls: &Calls<'_>, order: &[usize]) -> Vec<bool> {
+pub(super) fn sample(calls: &Calls<'_>, order: impl Iterator<Item = usize>) -> Vec<bool> {
     let roots = calls.family.roots();
-    let kind = |&trace: &usize| {
+    let kind = |trace: usize| {
         let root = roots[trace].map(|root| calls.store.span(root as usize));
-        (root.map(|root| (calls.party(root), root.name())), trace)
+        (root.map(|root| (root.service(), root.name())), trace)
     };
     let mut sample = vec![false; roots.len()];
-    for (_, traces) in grouped(order.iter().map(kind)) {
+    for (_, traces) in grouped(order.map(kind)) {
         for neighbors in traces.chunks(traces.len().div_ceil(ENOUGH)) {
             let hash = mixed(calls.store.traces()[neighbors[0]] as u64);
             sample[neighbors[hash as usize % neighbors.len()]] = true;
@@ -135,7 +128,7 @@ fn incident(blocks: &[Traffic<Sym>; BLOCKS], least: usize) -> Option<(usize, usi
     let periods: Vec<(usize, usize)> = periods.filter(|(from, to)| SLICES - (to - from) >= least).collect();
     let order: [usize; BLOCKS] = std::array::from_fn(|block| block);
     let (mut groups, mut differences) = (Vec::new(), vec![0.0; periods.len()]);
-    let timings = by_block(blocks, |block| block.timings.iter().map(|(place, samples)| (place, Moments::of(samples))));
+    let timings = by_block(blocks, |block| block.timings.iter().map(|(place, times)| (place, Moments::of(&times.all))));
     // Additional calls only show in the duration of the whole request.
     let roots = by_block(blocks, |block| block.roots.iter().map(|(root, samples)| (root, Moments::of(samples))));
     for blocks in timings.into_values().chain(roots.into_values()).chain(by_instance(blocks)) {
@@ -149,7 +142,8 @@ fn incident(blocks: &[Traffic<Sym>; BLOCKS], least: usize) -> Option<(usize, usi
         let sums = running(&blocks, &order, Share::plus);
         // A share that is always 0 or 1 does not change in any order.
         if (1..sums[SLICES].all).contains(&sums[SLICES].some) {
-            let change = |[inside, outside]: [Share; 2]| score::BROKEN * inside.rise(outside).max(outside.rise(inside));
+            let change =
+                |[inside, outside]: [Share; 2]| 2.0 * MAX_WEIGHT * inside.rise(outside).max(outside.rise(inside));
             add(&mut differences, &periods, &sums, Share::minus, change);
             groups.push(blocks.map(Moments::of_share));
         }
@@ -204,11 +198,11 @@ fn by_block<'a, K: Ord, V: Copy + Default, I: Iterator<Item = (K, V)>>(
 fn by_instance(blocks: &[Traffic<Sym>; BLOCKS]) -> Vec<[Moments; BLOCKS]> {
     let mut places: BTreeMap<_, BTreeMap<_, Vec<(usize, Moments)>>> = BTreeMap::new();
     for (at, block) in blocks.iter().enumerate() {
-        for (place, samples) in &block.timings {
+        for (place, times) in &block.timings {
             let instances = places.entry(place).or_default();
-            instance::moments(samples)
-                .into_iter()
-                .for_each(|(key, of)| instances.entry(key).or_default().push((at, of)));
+            for ((_, instance), samples) in times.sites.iter().filter(|((end, _), _)| *end == End::Worker) {
+                instances.entry(instance).or_default().push((at, Moments::of(samples)));
+            }
         }
     }
     let shared = places.into_values().filter(|instances| instances.len() > 1).flat_map(BTreeMap::into_values);
@@ -242,7 +236,7 @@ fn add<V: Copy>(
     let insides = periods.iter().map(|(from, to)| minus(sums[*to], sums[*from]));
     let changes: Vec<f64> = insides.map(|inside| change([inside, minus(sums[SLICES], inside)])).collect();
     // If large changes were capped instead of scaled, a period that is too long would score higher than the right one.
-    let scale = score::MOST / changes.iter().copied().fold(score::MOST, f64::max);
+    let scale = MAX_WEIGHT / changes.iter().copied().fold(MAX_WEIGHT, f64::max);
     for ((difference, change), (from, to)) in differences.iter_mut().zip(changes).zip(periods) {
         *difference += (scale * change).powi(2) * ((to - from) * (SLICES - (to - from))) as f64;
     }
@@ -269,12 +263,11 @@ mod tests {
         let store = builder.finish();
         let family = Family::new(&store);
         let calls = Calls::new(&store, &family);
-        let order: Vec<usize> = (0..10_000).collect();
-        assert_eq!(sample(&calls, &order).into_iter().filter(|is_seen| *is_seen).count(), 5000);
+        assert_eq!(sample(&calls, 0..10_000).into_iter().filter(|is_seen| *is_seen).count(), 5000);
         let Incident { normal, now, .. } = find(&calls, &store.trace_starts()).expect("it is obvious");
         assert_eq!(normal.traces.traces + now.traces.traces, 10_000);
         assert!((1500..3000).contains(&now.traces.traces), "{:?}", now.traces);
-        let seen: u64 = now.timings.values().map(|samples| samples.count).sum();
+        let seen: u64 = now.timings.values().map(|times| times.all.spans).sum();
         assert_eq!(seen, now.traces.traces);
     }
 }

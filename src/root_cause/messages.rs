@@ -4,7 +4,7 @@
 //! between the starts of both spans. Their clocks may differ; where messages go both ways between two processes, the
 //! fastest in each direction are assumed to take equally long, as in NTP.
 
-use super::parties::Parties;
+use super::parties::{Parties, Party};
 use crate::calls::Family;
 use crate::store::{Lists, SpanKind, SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
@@ -12,8 +12,7 @@ use std::collections::BTreeMap;
 /// A message that was handled.
 #[derive(Clone, Copy)]
 pub(super) struct Message {
-    /// Who sent it: a service, or a node of a cluster.
-    pub sender: Sym,
+    pub sender: Party<Sym>,
     /// In nanoseconds.
     pub wait: u64,
 }

@@ -1,71 +1,83 @@
-//! Who can be a suspect: services, and the nodes of clusters.
+//! Who does the work: services, their instances, and the hosts of these.
 //!
 //! The instances of most services are replicas that do the same work, and don't talk to each other. Where they do, as in
-//! a database, each of them has a part of its own, and can slow the others down.
+//! a database, they are the nodes of a *cluster*: each of them has a part of its own, and can slow the others down.
 
 use crate::calls::Family;
-use crate::store::{Lists, SpanStore, StoredSpan, Sym};
+use crate::store::{Any, Lists, Resource, SpanStore, StoredSpan, Sym};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// A service and one of its instances; the instance is empty if it is unknown, or the only one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub(super) struct Party<T> {
+    pub service: T,
+    pub instance: T,
+}
+
+impl<T> Party<T> {
+    pub(super) fn map<U>(self, of: impl Fn(T) -> U) -> Party<U> {
+        Party { service: of(self.service), instance: of(self.instance) }
+    }
+}
 
 /// The parties of a store.
 pub(super) struct Parties {
     /// By resource.
-    party: Vec<Sym>,
-    /// The nodes of clusters, each with its service.
-    pub nodes: BTreeMap<Sym, Sym>,
+    parties: Vec<Party<Sym>>,
+    /// By resource: the service, or the instance if it is a node of a cluster. Calls go from one of these to another.
+    ends: Vec<Party<Sym>>,
+    pub clusters: BTreeSet<Sym>,
+    /// The host of each party that has one.
+    pub hosts: BTreeMap<Party<Sym>, Sym>,
 }
 
 impl Parties {
     /// `linked` are the spans that each span is linked to. O(n).
     pub(super) fn new(store: &SpanStore, family: &Family, linked: &Lists<u32>) -> Self {
-        let mut instances: BTreeMap<Sym, BTreeSet<Sym>> = BTreeMap::new();
-        for resource in store.resources().iter().filter(|resource| resource.instance != Sym::EMPTY) {
-            instances.entry(resource.service).or_default().insert(resource.instance);
-        }
-        instances.retain(|_, instances| instances.len() > 1);
-        let clusters = clusters(store, family, linked, &instances);
-        let mut nodes = BTreeMap::new();
-        for (service, instances) in instances.into_iter().filter(|(service, _)| clusters.contains(service)) {
-            // Nodes of different clusters with the same name could not be told apart.
-            if instances.iter().all(|instance| !nodes.contains_key(instance)) {
-                nodes.extend(instances.into_iter().map(|instance| (instance, service)));
-            }
-        }
-        let party = store.resources().iter().map(|resource| match nodes.get(&resource.instance) {
-            Some(service) if *service == resource.service => resource.instance,
-            _ => resource.service,
-        });
-        Self { party: party.collect(), nodes }
+        let processes: BTreeSet<(Sym, Sym)> = store.resources().iter().map(Resource::process).collect();
+        let services: Vec<Sym> = processes.into_iter().map(|(service, _)| service).collect();
+        let replicated: BTreeSet<Sym> = services.windows(2).filter(|two| two[0] == two[1]).map(|two| two[0]).collect();
+        let clusters = clusters(store, family, linked, &replicated);
+        let parties = |with_instances: &BTreeSet<Sym>| {
+            let party = |(service, instance): (Sym, Sym)| Party {
+                service,
+                instance: if with_instances.contains(&service) { instance } else { Sym::EMPTY },
+            };
+            store.resources().iter().map(Resource::process).map(party).collect::<Vec<_>>()
+        };
+        let (ends, parties) = (parties(&clusters), parties(&replicated));
+        // In Kubernetes, `host.name` is usually the pod.
+        let node = store.key("k8s.node.name");
+        let host = |of: &Resource| match node.and_then(|node| store.attributes().find(of.attributes, node)) {
+            Some(Any::Str(node)) => node,
+            _ => of.host,
+        };
+        let hosts = parties.iter().copied().zip(store.resources().iter().map(host));
+        Self { hosts: hosts.filter(|(_, host)| *host != Sym::EMPTY).collect(), parties, ends, clusters }
     }
 
-    /// Services alone.
-    pub(super) fn services(store: &SpanStore) -> Self {
-        let party = store.resources().iter().map(|resource| resource.service).collect();
-        Self { party, nodes: BTreeMap::new() }
+    pub(super) fn of(&self, span: StoredSpan<'_>) -> Party<Sym> {
+        self.parties[span.resource_id().index()]
     }
 
-    pub(super) fn of(&self, span: StoredSpan<'_>) -> Sym {
-        self.party[span.resource_id().index()]
+    /// Whether any service has several instances.
+    pub(super) fn has_peers(&self) -> bool {
+        self.parties.iter().any(|party| party.instance != Sym::EMPTY)
+    }
+
+    /// Whether two spans belong to different services, or to different nodes of a cluster.
+    pub(super) fn are_apart(&self, one: StoredSpan<'_>, other: StoredSpan<'_>) -> bool {
+        self.ends[one.resource_id().index()] != self.ends[other.resource_id().index()]
     }
 }
 
 /// The services whose instances send each other messages: a span has a parent, or a link, in another instance.
-fn clusters(
-    store: &SpanStore,
-    family: &Family,
-    linked: &Lists<u32>,
-    instances: &BTreeMap<Sym, BTreeSet<Sym>>,
-) -> BTreeSet<Sym> {
+fn clusters(store: &SpanStore, family: &Family, linked: &Lists<u32>, replicated: &BTreeSet<Sym>) -> BTreeSet<Sym> {
     let mut clusters = BTreeSet::new();
-    for span in store.iter().filter(|span| instances.contains_key(&span.service())) {
-        if clusters.contains(&span.service()) {
-            continue;
-        }
+    for span in store.iter().filter(|span| replicated.contains(&span.service())) {
         let linked = linked.of(span.index() as u32).iter().map(|&linked| linked as usize);
         let mut senders = family.parent(span.index()).into_iter().chain(linked).map(|sender| store.span(sender));
-        if senders
-            .any(|sender| sender.service() == span.service() && sender.resource().instance != span.resource().instance)
-        {
+        if senders.any(|sender| sender.service() == span.service() && sender.process() != span.process()) {
             clusters.insert(span.service());
         }
     }

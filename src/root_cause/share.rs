@@ -1,44 +1,60 @@
-//! The share of affected spans in a group.
+//! How many spans, and how many requests, show something: a failure, for instance.
 
-use super::samples::Traces;
-use crate::statistics::chance_of_rise;
+use super::request::Request;
+use super::significance::Test;
 use crate::store::StoredSpan;
+
+/// A rise is reported less this many standard errors, so that small samples weigh less.
+const STANDARD_ERRORS: f64 = 2.0;
 
 /// A number of spans, and how many of them are affected.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Share {
     pub all: u64,
     pub some: u64,
-    pub traces: Traces,
+    /// The requests of all spans, and of the affected ones.
+    pub requests: u64,
+    pub affected_requests: u64,
     /// Trace id and span id of the smallest affected span.
     pub example: Option<(u128, u64)>,
+    last: LastRequests,
 }
 
-/// Minimum significance of a rise in standard errors. Hundreds of shares are tested at once; by chance, one test in
-/// 30,000 exceeds four standard errors.
-pub(super) const CERTAIN: f64 = 4.0;
+/// The keys of the last request that was added, and of the last affected one. They are no part of the value.
+#[derive(Clone, Copy, Debug, Default, Eq)]
+struct LastRequests([Option<u64>; 2]);
 
-/// Minimum number of traces to compare shares.
-const LEAST: u64 = 3;
+impl PartialEq for LastRequests {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
 
 impl Share {
-    /// A share of independent events, such as traces.
+    /// A share of requests.
     pub(super) fn of(some: u64, all: u64) -> Self {
-        Self { all, some: some.min(all), traces: Traces::of(all), example: None }
+        let some = some.min(all);
+        Self { all, some, requests: all, affected_requests: some, ..Self::default() }
     }
 
-    pub(super) fn add(&mut self, span: StoredSpan<'_>, shows: bool) {
-        self.traces.add(span);
+    /// The spans of a request must be added one after the other.
+    pub(super) fn add(&mut self, request: Request, span: StoredSpan<'_>, is_affected: bool) {
+        let [last, last_affected] = &mut self.last.0;
         self.all += 1;
-        if shows {
-            self.merge(Self { some: 1, example: Some((span.trace_id(), span.id())), ..Self::default() });
+        self.requests += u64::from(last.replace(request.key) != Some(request.key));
+        if is_affected {
+            self.some += 1;
+            self.affected_requests += u64::from(last_affected.replace(request.key) != Some(request.key));
+            let ids = (span.trace_id(), span.id());
+            self.example = Some(self.example.map_or(ids, |known| known.min(ids)));
         }
     }
 
     pub(super) fn merge(&mut self, other: Self) {
         self.all += other.all;
         self.some += other.some;
-        self.traces.merge(other.traces);
+        self.requests += other.requests;
+        self.affected_requests += other.affected_requests;
         self.example = [self.example, other.example].into_iter().flatten().min();
     }
 
@@ -50,44 +66,52 @@ impl Share {
 
     /// The rest without a part, without an example.
     pub(super) fn minus(self, part: Self) -> Self {
-        let mut traces = self.traces;
-        traces.number = traces.number.saturating_sub(part.traces.number);
-        Self { all: self.all - part.all, some: self.some - part.some, traces, example: None }
+        Self {
+            all: self.all.saturating_sub(part.all),
+            some: self.some.saturating_sub(part.some),
+            requests: self.requests.saturating_sub(part.requests),
+            affected_requests: self.affected_requests.saturating_sub(part.affected_requests),
+            ..Self::default()
+        }
     }
 
+    /// The same spans, of which another number is affected. They are taken to be in as few requests as possible.
+    pub(super) fn with_affected(self, some: u64) -> Self {
+        Self { some, affected_requests: some * self.requests / self.all.max(1), ..self }
+    }
+
+    /// The share of spans.
     pub(super) fn value(self) -> f64 {
         self.some as f64 / self.all.max(1) as f64
     }
 
-    /// The probability that at least this many of all affected spans are in this group by chance (Fisher's exact test). For rare
-    /// events, it needs fewer of them than [`Self::rise`].
-    pub(super) fn chance(self, normal: Self) -> f64 {
-        chance_of_rise((normal.some, normal.all), (self.some, self.all))
+    /// The requests, each affected if any of its spans is.
+    pub(super) fn by_request(self) -> Self {
+        Self::of(self.affected_requests, self.requests)
     }
 
-    /// A lower bound on the rise of the share, from 0 to 1.
+    /// The share of spans, as a sample of the size that the number of requests justifies.
+    pub(super) fn sample(self) -> (u64, u64) {
+        (
+            ((self.value() * self.requests as f64).round() as u64).min(self.affected_requests).min(self.requests),
+            self.requests,
+        )
+    }
+
+    /// Whether the share of spans rose.
+    pub(super) fn test(self, normal: Self) -> Test {
+        Test::of_counts(normal.sample(), self.sample())
+    }
+
+    /// A lower bound on the rise of the share of spans, from 0 to 1.
     pub(super) fn rise(self, normal: Self) -> f64 {
-        if self.traces.number < LEAST || normal.traces.number < LEAST {
+        if self.requests == 0 || normal.requests == 0 {
             return 0.0;
         }
-        // Half a span of each kind is added (Jeffreys prior), so that 0 of 5 does not count as a share of exactly 0.
-        let estimate = |share: Self| (share.some as f64 + 0.5) / (share.all as f64 + 1.0);
-        let (now, before) = (estimate(self), estimate(normal));
-        let variance = now * (1.0 - now) / self.all as f64 + before * (1.0 - before) / normal.all as f64;
-        (now - before - CERTAIN * variance.sqrt()).max(0.0)
+        // Half a request of each kind is added (Jeffreys prior), so that 0 of 5 does not count as a share of exactly 0.
+        let estimate = |(some, all): (u64, u64)| (some as f64 + 0.5) / (all as f64 + 1.0);
+        let (now, before) = (estimate(self.sample()), estimate(normal.sample()));
+        let variance = now * (1.0 - now) / self.requests as f64 + before * (1.0 - before) / normal.requests as f64;
+        (now - before - STANDARD_ERRORS * variance.sqrt()).max(0.0)
     }
-}
-
-/// The probability that chance makes any of the groups seem to have doubled.
-const CHANCE: f64 = 0.005;
-/// Fewer events can't reach that probability in two samples of the same size.
-const TESTABLE: u64 = 8;
-
-/// The groups in which a rare event is at least twice as frequent as before, and not by chance.
-pub(super) fn doubled<T>(groups: impl Iterator<Item = (T, [Share; 2])>) -> Vec<T> {
-    // What hardly ever happens can raise no false alarm, and does not count as a test (Tarone, 1990).
-    let tests: Vec<_> = groups.filter(|(_, [_, now])| now.some >= TESTABLE).collect();
-    let level = CHANCE / tests.len() as f64;
-    let rose = |[before, now]: [Share; 2]| now.value() > 2.0 * before.value() && now.chance(before) < level;
-    tests.into_iter().filter(|(_, shares)| rose(*shares)).map(|(group, _)| group).collect()
 }

@@ -1,20 +1,21 @@
 //! The counts of a group of complete traces, for comparison with other traces.
 
 use super::calls::Calls;
-use super::evidence::early_end::{Point, Points, Reached};
-use super::evidence::error_origin::{Failing, Failures};
-use super::evidence::timing::{Place, Timings};
-use super::evidence::{early_end, error_origin, timing};
+use super::evidence::early_end::{self, Point, Reached};
+use super::evidence::error_origin::{self, Failing};
+use super::evidence::more_calls::Runs;
+use super::evidence::timing::{self, Place, Times};
+use super::parties::Party;
 use super::samples::Samples;
-use crate::calls::Family;
-use crate::calls::Operation;
+use super::share::Share;
+use crate::calls::{Family, Operation};
 use crate::outcome::TimeWindow;
 use crate::store::{SpanStore, Sym};
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The counts of some traces. They can be merged, and the result does not depend on the order. Their size depends on
-/// the number of operations, not of spans.
+/// the number of operations and instances, not of spans.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Traffic<T: Ord = String> {
     pub(super) traces: TimeWindow,
@@ -22,19 +23,28 @@ pub struct Traffic<T: Ord = String> {
     pub(super) roots: BTreeMap<[T; 2], Samples>,
     /// The start times of traces, in the place of durations.
     pub(super) arrivals: Samples,
-    pub(super) timings: Timings<T>,
-    pub(super) points: Points<T>,
-    pub(super) failures: Failures<T>,
-    /// The nodes of clusters, each with its service.
-    pub(super) nodes: BTreeMap<T, T>,
+    pub(super) timings: BTreeMap<Place<T>, Times<T>>,
+    pub(super) points: BTreeMap<Point<T>, Reached>,
+    pub(super) runs: BTreeMap<Operation<T>, Runs>,
+    pub(super) failures: BTreeMap<Operation<T>, Failing<T>>,
+    /// The errors that begin in each service, or in the calls to it.
+    pub(super) service_failures: BTreeMap<T, Share>,
+    pub(super) all_failures: Share,
+    /// By node of a cluster and name of an operation: its spans there.
+    pub(super) work: BTreeMap<(Party<T>, T), Share>,
+    pub(super) clusters: BTreeSet<T>,
+    pub(super) hosts: BTreeMap<Party<T>, T>,
 }
 
 /// What is counted for each span, in tables that are faster while they change.
 #[derive(Default)]
 struct Counted {
-    timings: HashMap<Place<Sym>, Samples>,
+    timings: HashMap<Place<Sym>, Times<Sym>>,
     points: HashMap<Point<Sym>, Reached>,
-    failures: HashMap<Operation<Sym>, Failing<Sym>>,
+    operations: HashMap<Operation, (Runs, Failing<Sym>)>,
+    service_failures: HashMap<Sym, Share>,
+    all_failures: Share,
+    work: HashMap<(Party<Sym>, Sym), Share>,
 }
 
 impl Traffic {
@@ -61,50 +71,54 @@ impl Traffic {
 
     /// Merges the counts of other traces.
     pub fn merge(&mut self, other: Self) {
-        self.traces = self.traces.and(other.traces);
-        other.roots.into_iter().for_each(|(root, samples)| self.roots.entry(root).or_default().merge(samples));
-        other.timings.into_iter().for_each(|(place, samples)| self.timings.entry(place).or_default().merge(samples));
-        other.points.into_iter().for_each(|(point, reached)| self.points.entry(point).or_default().merge(reached));
-        other.failures.into_iter().for_each(|(key, failing)| self.failures.entry(key).or_default().merge(failing));
-        self.arrivals.merge(other.arrivals);
-        self.nodes.extend(other.nodes);
-        *self = std::mem::take(self).trimmed();
+        self.add(other, |name| name);
+        self.trim();
     }
 
-    fn trimmed(mut self) -> Self {
-        let calls = self.points.values_mut().map(|reached| &mut reached.durations);
-        self.roots.values_mut().chain(self.timings.values_mut()).chain(calls).for_each(Samples::trim);
-        self.arrivals.trim();
-        self
+    /// Adds other counts, whose names are converted.
+    fn add<T: Ord>(&mut self, other: Traffic<T>, name: impl Fn(T) -> String + Copy) {
+        self.traces = self.traces.and(other.traces);
+        self.arrivals.merge(other.arrivals);
+        self.all_failures.merge(other.all_failures);
+        add_all(&mut self.roots, other.roots, |root| root.map(name), Samples::merge);
+        add_all(&mut self.timings, other.timings, |place| place.map(name), |ours, theirs| ours.add(theirs, name));
+        add_all(&mut self.points, other.points, |point| point.map(name), Reached::merge);
+        add_all(&mut self.runs, other.runs, |operation| operation.map(name), Runs::merge);
+        add_all(&mut self.failures, other.failures, |of| of.map(name), |ours, theirs| ours.add(theirs, name));
+        add_all(&mut self.service_failures, other.service_failures, name, Share::merge);
+        add_all(&mut self.work, other.work, |(node, operation)| (node.map(name), name(operation)), Share::merge);
+        self.clusters.extend(other.clusters.into_iter().map(name));
+        let greater = |ours: &mut String, theirs: T| *ours = name(theirs).max(std::mem::take(ours));
+        add_all(&mut self.hosts, other.hosts, |party| party.map(name), greater);
+    }
+
+    fn trim(&mut self) {
+        let runs = self.runs.values_mut().map(|runs| &mut runs.durations);
+        self.roots.values_mut().chain(runs).chain([&mut self.arrivals]).for_each(Samples::trim);
+        self.timings.values_mut().for_each(Times::trim);
     }
 
     /// The share of spans whose operation the normal traffic does not have.
     pub(super) fn new_calls(&self, normal: &Self) -> f64 {
         let known: BTreeSet<[&str; 2]> = normal.failures.keys().map(|of| [&*of.service, &*of.name]).collect();
-        let [mut all, mut new] = [0, 0];
-        for (of, failing) in &self.failures {
-            all += failing.share.all;
-            new += if known.contains(&[&*of.service, &*of.name]) { 0 } else { failing.share.all };
-        }
-        new as f64 / all.max(1) as f64
+        let new = self.failures.iter().filter(|(of, _)| !known.contains(&[&*of.service, &*of.name]));
+        new.map(|(_, failing)| failing.share.all).sum::<u64>() as f64 / self.all_failures.all.max(1) as f64
     }
+}
 
-    /// Whether the nodes of clusters, if there are any, can be recognized among those of other traces.
-    pub(super) fn knows_nodes(&self, nodes: &BTreeMap<Sym, Sym>, store: &SpanStore) -> bool {
-        let all = nodes.len() + self.nodes.len();
-        all == 0 || nodes.keys().any(|node| self.nodes.contains_key(store.text(*node)))
-    }
-
-    /// The same for services as a whole.
-    pub(super) fn without_nodes(&self) -> Self {
-        let whole = |party: String| self.nodes.get(&party).cloned().unwrap_or(party);
-        Self { nodes: BTreeMap::new(), ..self.clone().map(whole) }.trimmed()
-    }
+/// Adds the entries of one map to those of another.
+pub(super) fn add_all<K: Ord, V: Default, OtherKey, OtherValue>(
+    ours: &mut BTreeMap<K, V>,
+    theirs: BTreeMap<OtherKey, OtherValue>,
+    key: impl Fn(OtherKey) -> K,
+    add: impl Fn(&mut V, OtherValue),
+) {
+    theirs.into_iter().for_each(|(their_key, value)| add(ours.entry(key(their_key)).or_default(), value));
 }
 
 impl Traffic<Sym> {
     /// Counts the traces of several windows in one pass. A `sample` is for a quick search: it selects the traces to look
-    /// into, and the durations at points are omitted.
+    /// into, and the runs of operations are omitted.
     pub(super) fn count<const N: usize>(
         calls: &Calls<'_>,
         window: impl Fn(usize) -> Option<usize>,
@@ -113,55 +127,58 @@ impl Traffic<Sym> {
         let mut windows: [Self; N] = std::array::from_fn(|_| Self::default());
         let mut counted: [Counted; N] = std::array::from_fn(|_| Counted::default());
         for (trace, start) in calls.store.trace_starts().into_iter().enumerate() {
-            if let Some(traffic) = window(trace).and_then(|window| windows.get_mut(window)) {
-                let start = start.unwrap_or(0);
-                traffic.traces = traffic.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
-            }
+            let Some(window) = window(trace).filter(|window| *window < N) else { continue };
+            let (traffic, start) = (&mut windows[window], start.unwrap_or(0));
+            traffic.traces = traffic.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
+            let Some(root) = calls.family.roots()[trace].filter(|_| sample.is_none_or(|sample| sample[trace])) else {
+                continue;
+            };
+            let root = calls.store.span(root as usize);
+            let request = calls.requests.of(root);
+            traffic.roots.entry([root.service(), root.name()]).or_default().add(request, root, root.duration());
+            traffic.arrivals.add(request, root, root.start());
+            counted[window].add_trace(calls, trace, sample.is_none());
         }
-        let window = |trace: usize| window(trace).filter(|_| sample.is_none_or(|sample| sample[trace]));
-        for (trace, spans) in calls.family.by_trace().iter().enumerate() {
-            let Some(counted) = window(trace).and_then(|window| counted.get_mut(window)) else { continue };
-            for &span in spans {
-                let step = calls.step(calls.store.span(span as usize));
-                timing::add(&mut counted.timings, calls, &step);
-                early_end::add(&mut counted.points, calls, &step, sample.is_none());
-                error_origin::add(&mut counted.failures, calls, &step);
-            }
-        }
-        for root in calls.family.requests(calls.store) {
-            if let Some(traffic) = window(root.trace()).and_then(|window| windows.get_mut(window)) {
-                traffic.roots.entry([calls.party(root), root.name()]).or_default().add(root, root.duration());
-                traffic.arrivals.add(root, root.start());
-            }
-        }
-        for (traffic, Counted { timings, points, failures }) in windows.iter_mut().zip(counted) {
-            traffic.nodes.clone_from(calls.nodes());
-            traffic.timings = timings.into_iter().collect();
-            traffic.points = points.into_iter().collect();
-            traffic.failures = failures.into_iter().collect();
+        for (traffic, counted) in windows.iter_mut().zip(counted) {
+            traffic.clusters.clone_from(&calls.parties.clusters);
+            traffic.timings = counted.timings.into_iter().collect();
+            traffic.points = counted.points.into_iter().collect();
+            let operations = counted.operations.into_iter();
+            (traffic.runs, traffic.failures) = operations.map(|(of, (runs, fails))| ((of, runs), (of, fails))).unzip();
+            traffic.service_failures = counted.service_failures.into_iter().collect();
+            traffic.all_failures = counted.all_failures;
+            traffic.work = counted.work.into_iter().collect();
+            traffic.hosts.clone_from(&calls.parties.hosts);
         }
         windows
     }
 
     /// With text for symbols, so that it can be compared with the traffic of other stores.
     pub(super) fn named(self, store: &SpanStore) -> Traffic {
-        self.map(|sym| store.text(sym).to_owned()).trimmed()
+        let mut named = Traffic::default();
+        named.add(self, |sym| store.text(sym).to_owned());
+        named.trim();
+        named
     }
 }
 
-impl<T: Ord + Default> Traffic<T> {
-    /// With other names; what gets the same name is merged.
-    fn map<U: Ord + Default>(self, of: impl Fn(T) -> U) -> Traffic<U> {
-        let mut named = Traffic { traces: self.traces, arrivals: self.arrivals, ..Traffic::default() };
-        self.roots.into_iter().for_each(|(root, samples)| named.roots.entry(root.map(&of)).or_default().merge(samples));
-        let timings = self.timings.into_iter();
-        timings.for_each(|(place, samples)| named.timings.entry(place.map(&of)).or_default().merge(samples));
-        self.points
-            .into_iter()
-            .for_each(|(point, reached)| named.points.entry(point.map(&of)).or_default().merge(reached));
-        let failures = self.failures.into_iter();
-        failures.for_each(|(key, failing)| named.failures.entry(key.map(&of)).or_default().merge(failing.map(&of)));
-        named.nodes = self.nodes.into_iter().map(|(node, service)| (of(node), of(service))).collect();
-        named
+impl Counted {
+    fn add_trace(&mut self, calls: &Calls<'_>, trace: usize, with_runs: bool) {
+        calls.visit(trace, |request, span| {
+            let step = calls.step(request, span);
+            timing::add(&mut self.timings, calls, &step);
+            early_end::add(&mut self.points, calls, &step);
+            let (runs, failing) = self.operations.entry(step.operation).or_default();
+            if with_runs {
+                runs.add(&step);
+            }
+            let (worker, began_here) = (calls.worker(&step), error_origin::begins(calls, &step));
+            failing.add_span(calls, &step, worker, began_here);
+            self.service_failures.entry(worker.service).or_default().add(request, span, began_here);
+            self.all_failures.add(request, span, began_here);
+            if calls.parties.clusters.contains(&span.service()) {
+                self.work.entry((calls.party(span), span.name())).or_default().add(request, span, false);
+            }
+        });
     }
 }

@@ -39,6 +39,16 @@ pub fn quantiles<const N: usize>(values: &mut [u64], ascending: [f64; N]) -> [u6
     })
 }
 
+/// The smallest of some ascending values up to which they have at least the share `q` of all weight.
+pub(crate) fn weighted_quantile(ascending: &[(u64, f64)], q: f64) -> Option<u64> {
+    let mut missing = q * ascending.iter().map(|(_, weight)| weight).sum::<f64>() * (1.0 - f64::EPSILON);
+    let reached = ascending.iter().find(|(_, weight)| {
+        missing -= weight;
+        missing <= 0.0
+    });
+    reached.or(ascending.last()).map(|(value, _)| *value)
+}
+
 /// Items in ascending order.
 pub fn sorted<T: Ord>(items: impl Iterator<Item = T>) -> Vec<T> {
     let mut items: Vec<T> = items.collect();
@@ -112,6 +122,10 @@ mod tests {
                 };
                 let expected = values.iter().find(enough).copied();
                 assert_eq!(quantile(&values, q), expected, "{q} of {n}");
+                assert_eq!(
+                    weighted_quantile(&values.iter().map(|value| (*value, 1.0)).collect::<Vec<_>>(), q),
+                    expected
+                );
                 let mut shuffled = values.clone();
                 shuffled.sort_by_key(|value| mixed(*value));
                 assert_eq!(quantiles(&mut shuffled, [0.05, q.max(0.05)])[1], quantile(&values, q.max(0.05)).unwrap());

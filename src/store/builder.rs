@@ -128,6 +128,7 @@ impl StoreBuilder {
             store.attributes.rename_values(&symbols);
         }
         store.failed.take();
+        store.listeners.take();
         store.strings.shrink();
         store.attributes.shrink();
         store

@@ -14,7 +14,7 @@ impl SpanStore {
     /// own to the resource. Spans that share only their ids are kept. O(spans).
     pub fn distinct(self) -> (Self, Vec<u64>) {
         let mut by_input = vec![0; self.inputs.len()];
-        let suspects = self.suspects();
+        let suspects = self.suspects(0);
         if suspects.is_empty() {
             return (self, by_input);
         }
@@ -38,8 +38,9 @@ impl SpanStore {
         }
     }
 
-    /// Candidates for duplicates, in order: every span that shares its ids with another, and a few others.
-    fn suspects(&self) -> Vec<u32> {
+    /// Candidates for duplicates, in order: every span that shares its ids with another, and a few others. Spans before
+    /// position `first` are not looked at.
+    pub(super) fn suspects(&self, first: usize) -> Vec<u32> {
         let seed = RandomState::default().hash_one(0) | 1;
         let spans = &self.spans;
         let hash = |span: usize| {
@@ -47,8 +48,8 @@ impl SpanStore {
             let product = ids * u128::from(seed);
             (product >> 64) as u64 ^ product as u64
         };
-        let again = Again::among(self.len(), (0..self.len()).map(hash));
-        (0..self.len() as u32).filter(|&span| again.has(hash(span as usize))).collect()
+        let again = Again::among(self.len() - first, (first..self.len()).map(hash));
+        (first as u32..self.len() as u32).filter(|&span| again.has(hash(span as usize))).collect()
     }
 
     fn hash_span(&self, span: u32, hasher: &RandomState) -> u64 {
@@ -117,6 +118,6 @@ mod tests {
     fn what_is_not_there_twice_is_hardly_suspected() {
         let mut builder = StoreBuilder::new();
         (1..=10_000).for_each(|id| add(&mut builder, u128::from(id / 10 + 1), id, 5));
-        assert!(builder.finish().suspects().len() < 200);
+        assert!(builder.finish().suspects(0).len() < 200);
     }
 }

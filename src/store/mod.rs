@@ -3,7 +3,7 @@
 //! A [`StoreBuilder`] takes spans one at a time and can append another builder, so that chunks are decoded in parallel
 //! and merged in order. The rest of the program reads the finished [`SpanStore`]. Strings are interned, resources and
 //! scopes deduplicated, attributes typed. The store keeps all OTLP data and validates nothing: a span with an
-//! implausible time or a missing parent is stored unchanged.
+//! implausible time or a missing parent is stored unchanged. Analyses work on a copy with the repairs of `repair`.
 //!
 //! [`frames`] reads and writes tables as Parquet.
 
@@ -16,6 +16,7 @@ pub mod frames;
 mod lists;
 mod order;
 mod position;
+pub(crate) mod repair;
 mod repeated;
 mod select;
 mod spans;

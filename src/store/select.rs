@@ -57,6 +57,7 @@ impl SpanStore {
             traits: self.traits.clone(),
             urls: self.urls.clone(),
             failed: std::sync::OnceLock::new(),
+            listeners: std::sync::OnceLock::new(),
             traces,
             spans,
             events: pick(&self.events, &event_rows),

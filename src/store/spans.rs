@@ -127,6 +127,8 @@ pub struct SpanStore {
     pub(super) urls: Urls,
     /// Filled by `calls`, which defines what a failure is.
     pub(crate) failed: OnceLock<FixedBitSet>,
+    /// Filled by `calls`: the spans that only listen beside the work of their parent.
+    pub(crate) listeners: OnceLock<FixedBitSet>,
 }
 
 /// Fields that are the same in many spans; each combination is stored once.

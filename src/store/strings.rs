@@ -80,6 +80,17 @@ impl Strings {
         same.find(|sym| self.unused.binary_search(sym).is_err())
     }
 
+    /// The symbols of some texts, which are added if they are new. O(size of the table).
+    pub(super) fn intern_all(&mut self, texts: &[&str]) -> Vec<Sym> {
+        let mut symbols: foldhash::HashMap<&str, Option<Sym>> = texts.iter().map(|text| (*text, None)).collect();
+        for (sym, text) in self.iter() {
+            if let Some(found) = symbols.get_mut(text).filter(|_| self.unused.binary_search(&sym).is_err()) {
+                *found = Some(sym);
+            }
+        }
+        texts.iter().map(|text| *symbols.entry(text).or_default().get_or_insert_with(|| self.push(text))).collect()
+    }
+
     fn push(&mut self, text: &str) -> Sym {
         let sym = Sym(u32::try_from(self.ends.len()).expect("fewer than 2^32 strings"));
         self.text.push_str(text);

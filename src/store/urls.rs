@@ -38,6 +38,15 @@ impl Urls {
 }
 
 impl SpanStore {
+    /// Finds the operations with too many servers anew, after spans or services were renamed.
+    pub(super) fn index_urls_again(&mut self) {
+        let known = self.urls.servers.clone();
+        let symbol = |store: &mut Self, text: &str| {
+            known.get(text).copied().unwrap_or_else(|| store.strings.intern_all(&[text])[0])
+        };
+        Urls::index(self, symbol);
+    }
+
     /// Host and port of the URL that a client span requests.
     pub fn url_server(&self, span: StoredSpan<'_>) -> Option<Sym> {
         let server = *self.urls.servers.get(self.url_server_text(span)?)?;

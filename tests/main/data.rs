@@ -329,8 +329,8 @@ fn reports_follow_their_schema_and_can_be_read_again() {
         let report: Value = serde_json::from_slice(&output.stdout).unwrap();
         let errors: Vec<String> = schema.iter_errors(&report).map(|error| error.to_string()).collect();
         assert_eq!(errors, Vec::<String>::new(), "{arguments:?}");
-        let again: causet::outcome::Report = serde_json::from_slice(&output.stdout).unwrap();
-        let again = report::by_id("json").unwrap().render(&again, &report::Look::default());
+        let again: causet::outcome::FullReport = serde_json::from_slice(&output.stdout).unwrap();
+        let again = report::by_id("json").unwrap().render_full(&again, &report::Look::default());
         assert_eq!(serde_json::from_str::<Value>(&again).unwrap(), report, "{arguments:?}");
     }
 }

@@ -75,3 +75,8 @@ fn histories_of_jepsen_and_others() {
 fn shapes_from_bug_reports() {
     run("reports");
 }
+
+#[test]
+fn traces_with_defects_and_faults() {
+    run("traces");
+}

@@ -273,3 +273,33 @@ fn diff_says_what_slow_traces_have_in_common() {
     let changes = diff(&site(&[(1..201, 1000, HEALTHY)]), &head, None, &Context::default()).diff.unwrap();
     assert_eq!((&*changes.distinctions[0].value, changes.timeline.is_some()), ("node-1", true));
 }
+
+#[test]
+fn without_a_reference_an_instance_is_compared_with_its_peers() {
+    let named = |change: Change| {
+        let report = analyzed(&site(&[(1..301, 1000, change)]), None);
+        (cause(&report), report.analysis.root_causes.first().and_then(|cause| cause.instance.clone()))
+    };
+    assert_eq!(named(|call| pods(call, 10, 4)), ("pay: cpu".to_owned(), Some("node-12".to_owned())));
+    assert_eq!(named(|call| slow_if(call.host == 2 && call.service != "db", call)).0, "node-2: cpu");
+    assert_eq!(named(|call| pods(call, 10, 1)), (String::new(), None));
+}
+
+#[test]
+fn a_few_faulty_traces_in_the_reference_do_not_hide_the_incident() {
+    let few: Change = |call| slow_if(call.service == "pay" && call.trace % 10 == 0, call);
+    assert_eq!(cause(&compared(few, 1000, |call| slow_if(call.service == "pay", call))), "pay: cpu");
+}
+
+/// In each of a few requests, `pay` makes many queries, which are all slow or all fast.
+#[test]
+fn many_calls_of_one_request_are_one_observation() {
+    let change: Change = |call| {
+        call.calls = call.calls.repeat(if call.service == "pay" { 60 } else { 1 });
+        slow_if(call.service == "db" && mixed(call.trace).is_multiple_of(3), call);
+    };
+    let groups: Vec<Data> = (0..6).map(|group| site(&[(10 * group + 1..10 * group + 11, 1000, change)])).collect();
+    for pair in groups.windows(2) {
+        assert_eq!(cause(&analyzed(&pair[0], Some(&pair[1]))), "");
+    }
+}

@@ -285,7 +285,8 @@ fn a_slow_database_is_a_suspect_though_it_records_no_spans() {
 
 #[test]
 fn a_few_slow_or_failed_calls_have_a_cause() {
-    let is_hit = |trace: u128| trace % 6 == 3;
+    // On both pods.
+    let is_hit = |trace: u128| [3, 10].contains(&(trace % 12));
     let slow = shop(|trace, span, row, _| {
         if is_hit(trace) && span != "cart SELECT" {
             slower(row);
@@ -475,4 +476,28 @@ fn a_node_that_does_nothing_is_suspect_unless_it_has_another_role() {
     // Of these, 200 are sent by the servers, usually 25 % by `c`, and 100 received, usually 50 %.
     assert_eq!(found[0].reason, "it handles 0 of 300 calls (0 %), normally 33 %");
     assert_eq!(compared(&writes("b", &["a", "c"]), Some(&normal)).root_causes, []);
+}
+
+/// Each request stores a block on one of eight nodes. One node is down; only the error message has its address.
+#[test]
+fn a_dead_node_is_named_by_its_address_in_error_messages() {
+    let mut builder = StoreBuilder::new();
+    let (client, name) = (builder.resource_of(&[("service.name", "client")]), builder.string("store"));
+    let status_message = builder.string("dial tcp 10.0.0.7:9000: connection refused");
+    for trace in 1..=80 {
+        let (node, start) = (mixed(trace) % 8, trace * 1_000_000_000);
+        let span = NewSpan { trace_id: trace.into(), name, start, end: start + 1_000_000, ..NewSpan::default() };
+        builder.span(NewSpan { id: 1, kind: 2, resource: client, ..span });
+        let call = NewSpan { id: 2, parent: 1, kind: 3, resource: client, ..span };
+        if node == 7 {
+            builder.span(NewSpan { status_code: 2, status_message, ..call });
+        } else {
+            let resource = builder.resource_of(&[("service.name", "disk"), ("host.name", &format!("disk-{node}"))]);
+            builder.span(call);
+            builder.span(NewSpan { id: 3, parent: 2, kind: 2, resource, ..span });
+        }
+    }
+    let found = compared(&builder.finish(), None).root_causes;
+    assert_eq!((found.len(), &*found[0].service, found[0].instance.as_deref()), (1, "disk", Some("10.0.0.7")));
+    assert!(found[0].reason.ends_with("with `dial tcp 10.0.0.7:9000: connection refused`"), "{found:?}");
 }

@@ -82,7 +82,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             options.compare_with(&reference(&Inputs { paths, ..inputs }, context, &mut data)?, |_| true);
         }
         known.keep(data.report("analyze"));
-        let mut report = pipeline::analyze(&data, &options, context)?;
+        let mut report = pipeline::full_analysis(&data, &options, context)?;
         report.next = next(args, &report);
         rows::limit(&mut report, args.reporting.limit, &data.spans);
         Ok(report)

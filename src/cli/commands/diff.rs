@@ -47,6 +47,6 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             known.keep(data.report("diff"));
             data
         });
-        Ok(pipeline::diff(&base, &head, args.fail_on, context))
+        Ok(pipeline::full_diff(&base, &head, args.fail_on, context))
     })
 }

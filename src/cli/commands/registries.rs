@@ -39,14 +39,17 @@ pub(in crate::cli) const ALL: [Registry; 10] = [
     Registry { id: "mutants", pages: || mutants().map(|(system, mutant)| mutant_page(system, mutant)).collect() },
     Registry { id: "faults", pages: || faults::ALL.iter().map(|fault| fault_page(fault)).collect() },
     Registry { id: "detectors", pages: || detect::ALL.iter().map(detector_page).collect() },
-    Registry { id: "rankers", pages: || root_cause::RANKERS.iter().map(|entry| page(entry, "")).collect() },
+    Registry {
+        id: "rankers",
+        pages: || root_cause::RANKERS.iter().chain([&root_cause::FINDING]).map(|entry| page(entry, "")).collect(),
+    },
     Registry { id: "rule-sets", pages: || extract::RULE_SETS.iter().map(|set| page(&set.entry, "")).collect() },
     Registry { id: "reports", pages: || report::ALL.iter().map(|renderer| page(&renderer.entry, "")).collect() },
 ];
 
 /// Descriptions of the rules that results and findings refer to.
 pub(in crate::cli) fn rules() -> Vec<Entry> {
-    properties().chain(detect::ALL.iter().map(|detector| detector.entry)).collect()
+    properties().chain(detect::ALL.iter().map(|detector| detector.entry)).chain([root_cause::FINDING]).collect()
 }
 
 fn properties() -> impl Iterator<Item = Entry> {

@@ -16,7 +16,7 @@ use crate::collect::receive::route::{mix, text_hash};
 use crate::detect::{Settings, Tallies};
 use crate::outcome::{Confidence, Report, RootCause, Severity};
 use crate::pipeline::{AnalyzeOptions, Context, Data, analyze};
-use crate::root_cause::Traffic;
+use crate::root_cause::{FINDING, Traffic};
 use crate::store::{SpanKind, SpanStore, StoreBuilder, Sym};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -268,11 +268,12 @@ impl LiveTraces {
     /// Findings and suspects that were not reported yet.
     fn news(&mut self, report: &Report) -> Option<Report> {
         let mut news = Report::new("collect");
-        let findings = &report.analysis.findings;
+        // Causes are announced as such.
+        let findings = || report.analysis.findings.iter().filter(|finding| finding.rule != FINDING.id);
         let is_new = |severity: Severity, known: Option<&Severity>| known.is_none_or(|known| *known < severity);
-        let new = findings.iter().filter(|finding| is_new(finding.severity, self.active.get(&finding.fingerprint)));
+        let new = findings().filter(|finding| is_new(finding.severity, self.active.get(&finding.fingerprint)));
         news.analysis.findings = new.cloned().collect();
-        self.active = findings.iter().map(|finding| (finding.fingerprint.clone(), finding.severity)).collect();
+        self.active = findings().map(|finding| (finding.fingerprint.clone(), finding.severity)).collect();
         let causes: Vec<&RootCause> =
             report.analysis.root_causes.iter().filter(|cause| cause.confidence > Confidence::Low).collect();
         let new = causes.iter().copied().filter(|cause| !self.suspects.contains(&cause.service));

@@ -1,7 +1,9 @@
 //! `error-status`: operations whose calls fail, and where those errors began.
 
+use crate::calls::{Failures, Sampling};
 use crate::causal::span_ref;
 use crate::detect::prelude::*;
+use crate::store::StoredSpan;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -19,7 +21,11 @@ pub(crate) const DETECTOR: Detector = Detector {
 
 /// Index in [`Counts::sums`] of errors that were not caused by a failed child.
 const ORIGINS: usize = 0;
-/// Name of this number in the evidence.
+/// Indices of the calls and errors that sampling left out, in thousandths.
+const UNRECORDED_CALLS: usize = 1;
+const UNRECORDED_ERRORS: usize = 2;
+const THOUSAND: f64 = 1000.0;
+/// Name of the number of errors that began here in the evidence.
 pub(crate) const ORIGINS_NAME: &str = "errors-that-began-here";
 
 /// Maximum depth to which an error is followed. Real traces are less deep; the limit avoids quadratic time on
@@ -29,31 +35,60 @@ const DEEPEST: usize = 1000;
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
     let (store, family) = (view.store, view.graph.family());
     let failed = |span: &u32| store.span(*span as usize).has_failed();
-    let failed_child = |span: &usize| family.children(*span).iter().find(|child| failed(child)).map(|&at| at as usize);
+    let failures = Failures::new(store);
     let note = |span| {
-        let path: Vec<usize> = std::iter::successors(Some(span), failed_child).take(DEEPEST).collect();
+        let path: Vec<usize> =
+            std::iter::successors(Some(span), |span| decisive_child(view, *span)).take(DEEPEST).collect();
         // Use the message of the error that caused the others, because it is the most specific.
-        let messages = path.iter().rev().map(|&span| store.text(store.span(span).status_message()));
-        let text = messages.into_iter().find(|text| !text.is_empty()).unwrap_or_default().to_owned();
+        let mut messages = path.iter().rev().map(|&span| failures.reason(store.span(span)));
+        let text = messages.find(|text| !text.is_empty()).unwrap_or_default().into_owned();
         Note { text, cause: path[1..].last().map(|&origin| span_ref(store, origin)) }
     };
     let caused = |span: u32| family.children(span as usize).iter().any(failed);
     let errors = store.failed_spans().ones().map(|span| (span as u32, caused(span as u32)));
-    Tally::by_operation(view, errors, |errors| {
+    let mut tally = Tally::by_operation(view, errors, |errors| {
         let origins = errors.iter().filter(|(_, caused)| !caused).count() as u64;
         // Prefer an example in which the error began.
         let found = Examples::noted(store, errors.iter().map(|(span, caused)| (i64::from(*caused), *span)), note);
         Counts { found, sums: [origins, 0, 0], ..Counts::default() }
-    })
+    });
+    let sampling = Sampling::new(store);
+    if sampling.max_weight() > 1.0 {
+        let add = |sums: &mut [u64; 3], span: StoredSpan<'_>| {
+            let unrecorded = ((sampling.weight(span) - 1.0) * THOUSAND) as u64;
+            sums[UNRECORDED_CALLS] = sums[UNRECORDED_CALLS].saturating_add(unrecorded);
+            sums[UNRECORDED_ERRORS] = sums[UNRECORDED_ERRORS].saturating_add(unrecorded * u64::from(span.has_failed()));
+        };
+        for (operation, sums) in
+            family.operations(store).collected_by_name(store.iter().map(|span| (span.index(), span)), add)
+        {
+            tally.add(named(store, &[operation.service, operation.name]), Counts { sums, ..Counts::default() });
+        }
+    }
+    tally
+}
+
+/// The failed child that explains the failure of a span: the first that no successful call follows. The span got over earlier
+/// errors, and later ones may be its fallout.
+fn decisive_child(view: &View<'_>, span: usize) -> Option<usize> {
+    let children = || view.graph.family().children(span).iter().map(|&child| view.store.span(child as usize));
+    let last_success = children().filter(|child| !child.has_failed()).map(StoredSpan::start).max().unwrap_or(0);
+    let failed = || children().filter(|child| child.has_failed());
+    let first = failed().filter(|child| child.end() >= last_success).min_by_key(|child| child.end());
+    first.or_else(|| failed().max_by_key(|child| child.end())).map(StoredSpan::index)
 }
 
 fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
     of_operations(&DETECTOR, tally, |_, counts| {
         let Counts { calls, found, sums, .. } = counts;
         let (message, errors, origins) = (&found.spans.first()?.note.text, found.count, sums[ORIGINS]);
-        let share = errors as f64 / *calls as f64;
+        let weighted = |recorded: u64, unrecorded: usize| recorded as f64 + sums[unrecorded] as f64 / THOUSAND;
+        let share = weighted(errors, UNRECORDED_ERRORS) / weighted(*calls, UNRECORDED_CALLS);
         let whole = severity(share, *calls, thresholds);
         let mut title = some_of(errors, *calls, "call") + " failed";
+        if (share / (errors as f64 / *calls as f64)).ln().abs() > 0.01 {
+            title += &format!(" ({:.2} % before sampling)", share * 100.0);
+        }
         if origins == 0 {
             title += ", all caused by failed downstream calls";
         } else if origins < errors {

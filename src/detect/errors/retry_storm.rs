@@ -1,6 +1,8 @@
 //! `retry-storm`: calls that are retried many times.
 
+use crate::calls::Peers;
 use crate::detect::prelude::*;
+use crate::statistics::grouped;
 use crate::store::{SpanStore, StoredSpan, Sym};
 use foldhash::{HashSet, HashSetExt};
 
@@ -98,14 +100,18 @@ impl Said {
     }
 }
 
-/// Spans that retry a failed sibling: one span calls the same operation several times in sequence, and all calls but
+/// Spans that retry a failed sibling: one span calls the same operation of one peer several times in sequence, and all calls but
 /// the last fail.
 fn repeated_siblings(view: &View<'_>, least: usize) -> HashSet<u32> {
     let store = view.store;
     let mut found = HashSet::new();
     let failed = |call: &u32| store.span(*call as usize).has_failed();
     let may_be_retries = |calls: &[u32]| calls.iter().filter(|call| failed(call)).count() + 1 >= least;
-    for (_, _, mut calls) in repeated_calls(view, least, may_be_retries) {
+    let peers = Peers::new(store);
+    let to_peer = |call: u32| (peers.named(store, store.span(call as usize)), call);
+    let repeated = repeated_calls(view, least, may_be_retries).into_iter();
+    let by_peer = repeated.flat_map(|(.., calls)| grouped(calls.into_iter().map(to_peer)));
+    for (_, mut calls) in by_peer.filter(|(_, calls)| calls.len() >= least) {
         calls.sort_by_key(|&call| (store.span(call as usize).start(), call));
         let (_, all_but_last) = calls.split_last().expect("at least one");
         if all_but_last.iter().all(failed) && is_sequential(store, &calls) {

@@ -1,6 +1,6 @@
 //! `timeout`: calls whose caller gave up while the callee was still working.
 
-use crate::calls::Call;
+use crate::calls::{Call, Failures};
 use crate::detect::prelude::*;
 use crate::statistics::Histogram;
 use crate::store::{SpanKind, StoredSpan};
@@ -22,9 +22,10 @@ pub(crate) const DETECTOR: Detector = Detector {
 
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let excess = (thresholds.get("least-excess") * 1e6) as u64;
-    let found = given_up(view).filter(|(.., over)| *over >= excess);
+    let found = given_up(view).filter(|(.., over)| *over >= excess).map(|(caller, callee, _)| (caller, callee));
+    let found = found.chain(at_deadline(view));
     // Of several callees, the last one is named.
-    let found: BTreeMap<u32, _> = found.map(|(caller, callee, _)| (caller.index() as u32, (caller, callee))).collect();
+    let found: BTreeMap<u32, _> = found.map(|(caller, callee)| (caller.index() as u32, (caller, callee))).collect();
     Tally::by_operation(view, found, |found| {
         let durations = Histogram::of(found.iter().map(|(_, (caller, _))| (caller.duration(), 0)));
         let callee = |span| Note { text: known(found, span).1.service_text().to_owned(), cause: None };
@@ -60,4 +61,25 @@ pub(crate) fn given_up<'a>(view: &View<'a>) -> impl Iterator<Item = (StoredSpan<
         let over = callee.duration().checked_sub(caller.duration()).filter(|over| waited && *over > 0)?;
         Some((caller, callee, over))
     })
+}
+
+/// Calls that were cut off at a deadline: the caller, or the span that made the call, has the code for it, and the callee worked
+/// until the end. A callee that notices the cancellation does not work longer than its caller waits.
+fn at_deadline<'a>(view: &View<'a>) -> impl Iterator<Item = (StoredSpan<'a>, StoredSpan<'a>)> {
+    let (store, family, failures) = (view.store, view.graph.family(), Failures::new(view.store));
+    let is_cut_off = move |Call { caller, callee }: &Call<'a>| {
+        let parent = family.parent(caller.index()).map(|parent| store.span(parent));
+        let own_parent = parent.filter(|parent| parent.resource_id() == caller.resource_id());
+        let mut expired = [Some(*caller), own_parent]
+            .into_iter()
+            .flatten()
+            .filter(|span| span.has_failed() && failures.is_deadline(*span));
+        let is_nearly =
+            |part: StoredSpan<'_>, whole: StoredSpan<'_>| part.duration() > whole.duration() - whole.duration() / 20;
+        // A callee with the code had a deadline of its own, and the caller only passes that on.
+        expired.any(|span| is_nearly(*callee, span))
+            && callee.kind() != SpanKind::Consumer
+            && !failures.is_deadline(*callee)
+    };
+    view.calls().filter(is_cut_off).map(|call| (call.caller, call.callee))
 }

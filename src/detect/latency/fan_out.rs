@@ -1,7 +1,6 @@
 //! `fan-out`: spans that make very many calls at the same time.
 
 use crate::detect::prelude::*;
-use crate::store::SpanStore;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -41,15 +40,4 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
             vec![evidence("most-calls-at-once", most, "calls"), evidence("spans", counts.found.count as f64, "spans")];
         Some((graded(most, thresholds, &steps), title, evidence))
     })
-}
-
-/// The greatest number of spans that run at the same time.
-fn at_once(store: &SpanStore, spans: &[u32]) -> usize {
-    let spans = || spans.iter().map(|&span| store.span(span as usize));
-    let [mut starts, mut ends]: [Vec<u64>; 2] =
-        [spans().map(|span| span.start()).collect(), spans().map(|span| span.start() + span.duration()).collect()];
-    starts.sort_unstable();
-    ends.sort_unstable();
-    let ended = |start: u64| ends.partition_point(|end| *end <= start);
-    starts.iter().enumerate().map(|(at, start)| (at + 1).saturating_sub(ended(*start))).max().unwrap_or(0)
 }

@@ -87,7 +87,15 @@ impl<'a> Keys<'a> {
         };
         text(&self.keys).or_else(|| {
             text(&self.systems).filter(|system| BY_COMMAND.contains(system))?;
-            text(&self.commands)?.split_whitespace().nth(1)
+            let mut words = text(&self.commands)?.split_whitespace();
+            match &*words.next()?.to_ascii_uppercase() {
+                // The name of a script and the number of its keys come first.
+                "EVALSHA" | "EVALSHA_RO" | "FCALL" | "FCALL_RO" => {
+                    words.nth(1).filter(|keys| *keys != "0").and(words.next())
+                }
+                "EVAL" | "EVAL_RO" => None,
+                _ => words.next(),
+            }
         })
     }
 }

@@ -1,6 +1,7 @@
 //! Detectors of slow calls, and of patterns of calls that cost time.
 
 pub(super) mod cold_start;
+pub(super) mod concurrency_limit;
 pub(super) mod cyclic_calls;
 pub(super) mod fan_out;
 pub(super) mod high_latency;

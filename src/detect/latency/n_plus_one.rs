@@ -1,8 +1,10 @@
 //! `n-plus-one`: a span that makes many sequential calls of one operation, where a single call would do.
 
+use crate::calls::Statements;
 use crate::detect::prelude::*;
 use crate::statistics::grouped;
-use crate::store::{SpanKind, SpanStore, Sym};
+use crate::store::{Any, SpanKind, SpanStore, Sym};
+use foldhash::HashMap;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -31,15 +33,28 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let queries: Vec<Sym> = QUERIES.iter().filter_map(|name| store.key(name)).collect();
     let mut tally = Tally::default();
     let operations = view.graph.family().operations(store);
-    let callee = |call: u32| (operations.of(call as usize).peer, call);
+    let (statements, mut shapes, mut numbers) = (Statements::new(store), HashMap::default(), HashMap::default());
+    // Calls are the same if they have the same peer, and the same statement but for its values.
+    let mut kind = |call: u32| {
+        let span = store.span(call as usize);
+        let shape = *shapes.entry(statements.recorded(span)).or_insert_with(|| {
+            let next = numbers.len();
+            *numbers.entry(statements.of(span).map(query_or_command)).or_insert(next)
+        });
+        ((operations.of(call as usize).peer, shape), call)
+    };
     let repeated = repeated_calls(view, least, |_| true).into_iter().flat_map(|(parent, operation, calls)| {
-        grouped(calls.into_iter().map(callee)).into_iter().map(move |(_, calls)| (parent, operation, calls))
+        grouped(calls.into_iter().map(&mut kind)).into_iter().map(move |(_, calls)| (parent, operation, calls))
     });
+    let generation = store.key("gen_ai.operation.name");
     for (parent, (service, name), calls) in repeated {
         let leaves = |call: &&u32| leaves_process(store, **call, parent, &queries);
         let fine = |call: &&u32| !store.span(**call as usize).has_failed();
         let enough = calls.iter().filter(leaves).count() >= least && calls.iter().filter(fine).count() >= least;
-        if !enough || !is_sequential(store, &calls) {
+        // Each turn of a conversation with a model needs the one before it.
+        let operation = generation.and_then(|key| store.span(calls[0] as usize).attribute(key));
+        let is_conversation = matches!(operation, Some(Any::Str(name)) if store.text(name) != "embeddings");
+        if !enough || is_conversation || !is_sequential(store, &calls) {
             continue;
         }
         let taken = calls.iter().map(|&call| store.span(call as usize).duration()).fold(0, u64::saturating_add);
@@ -81,6 +96,12 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         ];
         Some((severity, title, evidence))
     })
+}
+
+/// An SQL statement as it is; of other commands, whose keys are not quoted, only the first word.
+fn query_or_command(statement: String) -> String {
+    let verb = statement.split(' ').next().unwrap_or_default().to_ascii_uppercase();
+    if ["SELECT", "INSERT", "UPDATE", "DELETE", "WITH", "CALL"].contains(&&*verb) { statement } else { verb }
 }
 
 /// Whether a call leaves the process: it goes to another service or a database.

@@ -72,7 +72,7 @@ fn page(report: &FullReport, most: Most) -> String {
     lattice::page(&mut out, report);
     story(&mut out, report, most.rows);
     if let Some(trace) = &report.analysis.trace {
-        waterfall::waterfall(&mut out, trace, most.rows);
+        waterfall::waterfall(&mut out, report, trace, most.rows);
     }
     if report.answer().is_some() {
         judged(&mut out, &all, most.rows);
@@ -285,8 +285,11 @@ fn warnings(out: &mut String, report: &FullReport, most: usize) {
     let of_gate = report.gate.iter().flat_map(|gate| &gate.warnings);
     let warnings =
         of_gate.map(|warning| format!("{}: {}", warning.place, warning.message)).chain(remarks(RemarkKind::Warning));
-    let lists: [(_, Vec<String>); 2] =
-        [("Warnings", warnings.collect()), ("Assumptions", remarks(RemarkKind::Assumption).collect())];
+    let lists: [(_, Vec<String>); 3] = [
+        ("Warnings", warnings.collect()),
+        ("Assumptions", remarks(RemarkKind::Assumption).collect()),
+        ("Repairs", super::headline::repairs(report).collect()),
+    ];
     for (title, texts) in lists.iter().filter(|(_, texts)| !texts.is_empty()) {
         put!(out, "<h2>{title}</h2>\n<ul>");
         for text in texts.iter().take(most) {

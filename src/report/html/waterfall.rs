@@ -1,10 +1,10 @@
 //! One trace as a waterfall on the `html` page: a row for each span with its time as a bar, and the critical path.
 
 use super::{name as text, omitted, table};
-use crate::outcome::{PathStep, Waterfall, WaterfallRow};
+use crate::outcome::{FullReport, PathStep, Waterfall, WaterfallRow};
 use crate::report::markup::escape;
 use crate::report::numbers::duration;
-use crate::report::text::waterfall::{details, facts, name, timed, times};
+use crate::report::text::waterfall::{details, facts, fitting, name, timed, times};
 
 /// Maximum indentation of a span.
 const DEEPEST: u64 = 30;
@@ -20,7 +20,7 @@ const KEY: [(&str, &str); 4] =
     [("wb", "running"), ("wc", "on the critical path"), ("wx", "failed"), ("wf", "failed, on the critical path")];
 
 /// At most `most` spans of a trace, and as many steps of its critical path.
-pub(super) fn waterfall(out: &mut String, trace: &Waterfall, most: usize) {
+pub(super) fn waterfall(out: &mut String, report: &FullReport, trace: &Waterfall, most: usize) {
     let [size, begin] = facts(trace);
     put!(out, "<h2>Trace <code>{}</code></h2>\n<p>{size}<br>{begin}</p>", escape(&trace.trace_id));
     let swatch = |(class, meaning): (&str, &str)| {
@@ -33,11 +33,11 @@ pub(super) fn waterfall(out: &mut String, trace: &Waterfall, most: usize) {
     let scale = if timed { format!("0 to {}", duration(trace.duration_ns)) } else { String::new() };
     out.push_str("<table class=\"fall\">\n");
     put!(out, "<tr><th>span</th><th class=\"num\">duration</th><th class=\"num\">self</th><th>{scale}</th></tr>");
-    let rows = &trace.rows[..trace.rows.len().min(most)];
-    for row in rows {
+    let rows = fitting(report, trace, most, usize::MAX);
+    for &(_, row) in &rows {
         let [took, own] = if timed { times(row) } else { Default::default() };
         let mark = if row.error { " <span class=\"error\">✗</span>" } else { "" };
-        let notes = details(row, trace);
+        let notes = details(report, row, trace);
         let more = notes.len().saturating_sub(NOTES);
         let notes = notes.iter().take(NOTES).map(|(_, text)| text.clone());
         let notes = notes.chain((more > 0).then(|| format!("and {more} more")));

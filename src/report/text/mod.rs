@@ -17,7 +17,7 @@ use super::printable::printable;
 use super::{Look, Renderer, Syntax, changes, headline, lattice};
 use crate::outcome::{
     Answer, CheckResult, ExcuseKind, FullReport, InputAccount, InputState, LabReport, OperationValue, RemarkKind,
-    Report, Severity, Skip, Unknown, Violation,
+    Report, Severity, Skip, Summary, Unknown, Violation,
 };
 use anstyle::{AnsiColor, Style};
 use std::collections::BTreeSet;
@@ -43,35 +43,20 @@ fn render(report: &FullReport, look: &Look) -> String {
         if !report.results.is_empty() {
             results(&mut out, report, look);
         }
+        repairs(&mut out, report, look);
         gate::gate(&mut out, report, gate, look);
         cause(&mut out, report);
         return out;
     }
     if let Some(summary) = report.analysis.summary.filter(|summary| summary.traces > 0) {
-        root_causes::text(&mut out, report, look);
-        if let Some(worst) = report.analysis.findings.iter().map(|finding| finding.severity).max() {
-            let style = if worst >= Severity::High { BAD } else { ODD };
-            put!(out, "{style}{}{style:#}", headline::findings(report).unwrap_or_default());
-        }
-        match &report.analysis.trace {
-            Some(trace) => {
-                let mut below = String::new();
-                overview::beside(&mut below, report, look);
-                let taken = out.lines().count() + below.lines().count() + overview::next_lines(report, look) + 1;
-                let room = look.height.map(|height| usize::from(height).saturating_sub(taken));
-                waterfall::text(&mut out, report, trace, look, room);
-                out.push_str(&below);
-            }
-            None => overview::overview(&mut out, report, &summary, look),
-        }
-        // The command that shows the first suspect stands beside it.
-        let closer = root_causes::closer(report);
-        let next: Vec<String> = report.next.iter().filter(|command| Some(*command) != closer).cloned().collect();
-        laboratory::afterwards(&mut out, &[], &next, look);
+        analysis(&mut out, report, &summary, look);
     }
     query::text(&mut out, report, look);
     if let Some(diff) = &report.diff {
         changes::text(&mut out, report, diff, look);
+    }
+    if report.analysis.summary.is_none() {
+        repairs(&mut out, report, look);
     }
     if let Some(order) = &report.order {
         order::text(&mut out, order, look);
@@ -103,6 +88,37 @@ fn render(report: &FullReport, look: &Look) -> String {
     }
     cause(&mut out, report);
     out
+}
+
+/// The cause and the findings in brief, then one trace or the overview.
+fn analysis(out: &mut String, report: &FullReport, summary: &Summary, look: &Look) {
+    root_causes::text(out, report, look);
+    if let Some(worst) = report.analysis.findings.iter().map(|finding| finding.severity).max() {
+        let style = if worst >= Severity::High { BAD } else { ODD };
+        put!(out, "{style}{}{style:#}", headline::findings(report).unwrap_or_default());
+    }
+    repairs(out, report, look);
+    match &report.analysis.trace {
+        Some(trace) => {
+            let mut below = String::new();
+            overview::beside(&mut below, report, look);
+            let taken = out.lines().count() + below.lines().count() + overview::next_lines(report, look) + 1;
+            let room = look.height.map(|height| usize::from(height).saturating_sub(taken));
+            waterfall::text(out, report, trace, look, room);
+            out.push_str(&below);
+        }
+        None => overview::overview(out, report, summary, look),
+    }
+    // The command that shows the first suspect stands beside it.
+    let closer = root_causes::closer(report);
+    let next: Vec<String> = report.next.iter().filter(|command| Some(*command) != closer).cloned().collect();
+    laboratory::afterwards(out, &[], &next, look);
+}
+
+fn repairs(out: &mut String, report: &FullReport, look: &Look) {
+    for repair in headline::repairs(report).filter(|_| look.verbosity >= 0) {
+        put!(out, "{DIM}{}{DIM:#}", shortened(&format!("repaired {repair}"), look.width));
+    }
 }
 
 fn cause(out: &mut String, report: &Report) {

@@ -420,12 +420,15 @@ fn findings(out: &mut String, report: &Report, look: &Look, rows: usize) {
         let Finding { severity, rule, title, span, .. } = finding;
         let style = if *severity >= Severity::High { BAD } else { ODD };
         let start = format!(" F-{} {severity} ", at + 1);
-        let text = format!("{rule}: {} {}: {title}", span.service, span.operation);
+        let text = format!("{rule}: {}: {title}", format!("{} {}", span.service, span.operation).trim_end());
         let room = look.width.saturating_sub(start.chars().count());
         let text = if look.height.is_some() { shorten(&text, room) } else { text };
         put!(out, " F-{} {style}{severity}{style:#} {text}", at + 1);
         let since = finding.since_ns.map_or_else(String::new, |since| format!("since {} UTC; ", moment(since)));
-        put!(out, "     {DIM}{since}for example span {} of trace {}{DIM:#}", span.span_id, span.trace_id);
+        // A node that is down has no span.
+        if !span.span_id.is_empty() {
+            put!(out, "     {DIM}{since}for example span {} of trace {}{DIM:#}", span.span_id, span.trace_id);
+        }
     }
     more(out, report.analysis.findings.len().saturating_sub(rows) as u64);
 }

@@ -2,7 +2,7 @@
 
 use super::overview::wrapped;
 use super::{BAD, DIM, GOOD, ODD};
-use crate::outcome::{Confidence, Impact, Report, RootCause, Severity, TimeWindow};
+use crate::outcome::{Changes, Confidence, Impact, Report, RootCause, Severity, TimeWindow};
 use crate::report::Look;
 use crate::report::changes::what;
 use crate::report::markup::shorten;
@@ -10,8 +10,6 @@ use crate::report::numbers::{clock, count, counted, moment};
 
 /// Minimum score of further suspects that are shown, relative to the first.
 const RIVAL: f64 = 0.25;
-/// Of fewer traces, nothing can be said about what is usual.
-const FEWEST: u64 = 5;
 /// With a greater share of spans of new operations, it means little that none of the others changed.
 const NEW: f64 = 0.5;
 
@@ -33,7 +31,7 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
                 "{ODD}only {known} % of these spans can be compared{ODD:#}: the operations of the others are new"
             );
         }
-        None if compared.suspect.traces.min(compared.reference.traces) < FEWEST => {
+        None if compared.suspect.traces.min(compared.reference.traces) < Changes::MIN_TRACES => {
             put!(out, "{ODD}too few traces to compare{ODD:#}");
         }
         None if let Some(call) = changed.find(|call| call.severity.is_some()) => {
@@ -55,6 +53,13 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
     if normal.traces == 0 {
         let requests = counted(now.traces, "request");
         return put!(out, "{DIM}no reference given: looked at {requests} that failed{DIM:#}\n");
+    }
+    if compared.searched && now == normal {
+        return put!(
+            out,
+            "{DIM}no reference given: compared the instances of each service in {}{DIM:#}\n",
+            counted(now.traces, "trace")
+        );
     }
     let searched = if compared.searched { "no reference given: " } else { "" };
     let (traces, others) = (counted(now.traces, "trace"), count(normal.traces));
@@ -141,7 +146,7 @@ fn waiting(services: &[String], slow: bool, cause: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::outcome::{Aspect, CallChange, Changes, Comparison};
+    use crate::outcome::{Aspect, CallChange, Comparison};
 
     #[test]
     fn the_tick_is_only_for_good_news() {

@@ -2,7 +2,7 @@
 
 use super::overview::{more, root_time};
 use super::{BAD, DIM, GOOD, HEAD, ODD, shortened};
-use crate::outcome::{LinkDirection, Report, Waterfall, WaterfallLink, WaterfallRow};
+use crate::outcome::{FullReport, LinkDirection, TimedEvent, Waterfall, WaterfallLink, WaterfallRow};
 use crate::report::Look;
 use crate::report::numbers::{counted, duration, moment};
 use std::fmt::Write;
@@ -14,7 +14,7 @@ const TIMES: usize = 22;
 const LINES: usize = 4;
 
 /// The waterfall; it fits in `room` lines if that is given.
-pub(crate) fn text(out: &mut String, report: &Report, trace: &Waterfall, look: &Look, room: Option<usize>) {
+pub(crate) fn text(out: &mut String, report: &FullReport, trace: &Waterfall, look: &Look, room: Option<usize>) {
     let mut head = String::new();
     let timed = timed(trace);
     let [size, begin] = facts(trace);
@@ -33,7 +33,7 @@ pub(crate) fn text(out: &mut String, report: &Report, trace: &Waterfall, look: &
     out.push_str(&head);
     if look.verbosity >= 0 {
         let lines = room.map(|room| room.saturating_sub(taken).max(LINES));
-        rows(out, trace, look, lines.unwrap_or(usize::MAX));
+        rows(out, report, trace, look, lines.unwrap_or(usize::MAX));
         out.push_str(&path);
     }
 }
@@ -56,10 +56,9 @@ pub(crate) fn timed(trace: &Waterfall) -> bool {
     trace.end_ns >= 1_000_000_000
 }
 
-fn rows(out: &mut String, trace: &Waterfall, look: &Look, lines: usize) {
-    let limit = look.waterfall.unwrap_or(usize::MAX);
-    let rows = &trace.rows[..trace.rows.len().min(limit).min(lines)];
-    let longest = rows.iter().map(|row| indent(row) + name(row).chars().count() + 2).max().unwrap_or(0);
+fn rows(out: &mut String, report: &FullReport, trace: &Waterfall, look: &Look, lines: usize) {
+    let rows = fitting(report, trace, look.waterfall.unwrap_or(usize::MAX), lines);
+    let longest = rows.iter().map(|(_, row)| indent(row) + name(row).chars().count() + 2).max().unwrap_or(0);
     let names = longest.clamp(16, (look.width.min(240) * 45 / 100).max(16));
     let bars = look.width.min((names + TIMES + 42).max(120)).saturating_sub(names + TIMES + 2).clamp(10, 80);
     let timed = timed(trace);
@@ -69,10 +68,12 @@ fn rows(out: &mut String, trace: &Waterfall, look: &Look, lines: usize) {
     };
     let ends = bars.saturating_sub(from.len());
     put!(out, "\n {DIM}{:names$}{took:>10}{own:>10}  {from}{to:>ends$}{DIM:#}", "");
-    let (mut shown, mut used) = (0, 0);
-    for row in rows {
+    for &(folded, row) in &rows {
         let mut line = String::new();
         let indent = indent(row).min(names / 2);
+        if folded > 0 {
+            put!(line, " {:indent$}{DIM}… {}{DIM:#}", "", counted(folded as u64, "span"));
+        }
         let mark = if row.error { " ✗" } else { "" };
         let name = shortened(&name(row), if look.is_terminal() { names - indent - 2 } else { usize::MAX });
         let pad = names.saturating_sub(indent + name.chars().count() + mark.chars().count());
@@ -81,18 +82,36 @@ fn rows(out: &mut String, trace: &Waterfall, look: &Look, lines: usize) {
         let _ = write!(line, "{took:>10}{own:>10}");
         let bar = bar(row, trace, bars);
         put!(line, "{}{bar}", if bar.is_empty() { "" } else { "  " });
-        for (style, text) in details(row, trace) {
+        for (style, text) in details(report, row, trace) {
             let text = shortened(&text, look.width.saturating_sub(indent + 3).max(32));
             put!(line, "   {:indent$}{style}{text}{style:#}", "");
         }
-        used += line.lines().count();
-        if used > lines {
-            break;
-        }
         out.push_str(&line);
-        shown += 1;
     }
-    more(out, trace.spans_total - shown);
+    more(out, trace.spans_total - rows.iter().map(|(folded, _)| *folded as u64 + 1).sum::<u64>());
+}
+
+/// The rows that tell most, each with the number of omitted rows before it: at most `limit`, which fit into `lines`.
+pub(crate) fn fitting<'a>(
+    report: &FullReport,
+    trace: &'a Waterfall,
+    limit: usize,
+    lines: usize,
+) -> Vec<(usize, &'a WaterfallRow)> {
+    let mut limit = limit.min(lines).min(trace.rows.len());
+    loop {
+        let mut folded = 0;
+        let shown = trace.rows.iter().zip(trace.telling_rows(limit)).filter_map(|(row, is_shown)| {
+            folded += usize::from(!is_shown);
+            is_shown.then(|| (std::mem::take(&mut folded), row))
+        });
+        let shown: Vec<_> = shown.collect();
+        let used = shown.iter().map(|(folded, row)| 1 + usize::from(*folded > 0) + details(report, row, trace).len());
+        if limit <= 1 || used.sum::<usize>() <= lines {
+            return shown;
+        }
+        limit -= 1;
+    }
 }
 
 fn critical_path(out: &mut String, trace: &Waterfall, limit: usize, width: usize) {
@@ -120,8 +139,8 @@ pub(crate) fn name(row: &WaterfallRow) -> String {
     format!("{} {}", row.span.service, row.span.operation)
 }
 
-/// Lines below a span with their style: the error, a missing parent, links.
-pub(crate) fn details(row: &WaterfallRow, trace: &Waterfall) -> Vec<(anstyle::Style, String)> {
+/// Lines below a span with their style: the error, a missing parent, links, and the events of a long span.
+pub(crate) fn details(report: &FullReport, row: &WaterfallRow, trace: &Waterfall) -> Vec<(anstyle::Style, String)> {
     let mut lines = Vec::new();
     if row.error && !row.message.is_empty() {
         lines.push((BAD, row.message.clone()));
@@ -140,7 +159,23 @@ pub(crate) fn details(row: &WaterfallRow, trace: &Waterfall) -> Vec<(anstyle::St
         let missing = if *present { "" } else { ", not in the data" };
         lines.push((DIM, format!("{direction} {named}span {}{place}{missing}", other.span_id)));
     }
+    let events =
+        report.span_events.get(&row.span.span_id).filter(|_| timed(trace) && row.critical_ns > trace.root_ns / 10);
+    lines.extend(events.and_then(|events| around_longest_pause(events)).map(|events| (DIM, events)));
     lines
+}
+
+/// The events of a span with their times; of many, those around the longest pause. An exception alone is shown as the error.
+fn around_longest_pause(events: &[TimedEvent]) -> Option<String> {
+    const SHOWN: usize = 4;
+    let pause = |at: &usize| events[*at].offset_ns.saturating_sub(events[at - 1].offset_ns);
+    let after_pause = (1..events.len()).max_by_key(pause).unwrap_or(0);
+    let first = after_pause.saturating_sub(SHOWN / 2).min(events.len().saturating_sub(SHOWN));
+    let shown =
+        events[first..].iter().take(SHOWN).map(|event| format!("{} at {}", event.name, duration(event.offset_ns)));
+    let others = (events.len() > SHOWN).then(|| format!("{} more", events.len() - SHOWN));
+    let text = format!("events: {}", shown.chain(others).collect::<Vec<_>>().join(", "));
+    events.iter().any(|event| event.name != "exception").then_some(text)
 }
 
 /// The bar of a span; the parts on the critical path are filled.

@@ -7,7 +7,7 @@ use super::early_end::Point;
 use super::repertoire::Repertoires;
 use super::timing::Place;
 use crate::calls::Operation;
-use crate::root_cause::score::{Clue, Weighed};
+use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::traffic::Traffic;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -52,14 +52,15 @@ impl<'a> Callees<'a> {
 }
 
 /// Removes the failures and early ends of direct callers that miss the responses of a service that others can't reach either.
-pub(crate) fn excuse(normal: &Traffic, repertoires: &Repertoires<'_>, clues: &mut Vec<Weighed<'_>>) {
-    let refused = clues.iter().filter(|(party, _, clue)| matches!(clue, Clue::Failures(of, _) if of.service != *party));
-    let unreachable: BTreeSet<&str> = refused.map(|(party, ..)| *party).collect();
+pub(crate) fn excuse(normal: &Traffic, repertoires: &Repertoires<'_>, clues: &mut Vec<Clue<'_>>) {
+    let is_refused = |clue: &&Clue<'_>| matches!(clue.change, Change::Failures(of, _) if of.service != clue.service);
+    let unreachable: BTreeSet<&str> = clues.iter().filter(is_refused).map(|clue| clue.service).collect();
     let is_cut = |point: &Point<String>| {
         unreachable.contains(&*point.after[0]) && normal.points.get(point).is_some_and(|of| of.direct > 0)
     };
-    clues.retain(|(.., clue)| {
-        let (&Clue::Failures(of, [before, now]) | &Clue::EarlyEnd(Point { of, .. }, [before, now])) = clue else {
+    clues.retain(|clue| {
+        let (Change::Failures(of, [before, now]) | Change::EarlyEnd(Point { of, .. }, [before, now])) = clue.change
+        else {
             return true;
         };
         let Some(of) = repertoires.get(of) else { return true };

@@ -3,14 +3,24 @@
 //! For each operation and each of its calls, this counts how often no further call followed. It does not need recorded
 //! errors.
 
+use super::direct;
 use super::error_origin::passes_on;
+use super::repertoire::Repertoires;
+use super::timing::Place;
 use crate::calls::Operation;
 use crate::root_cause::calls::{Calls, Step};
-use crate::root_cause::samples::Samples;
+use crate::root_cause::clue::{Change, Clue, SYMPTOM, weight_of_rise};
+use crate::root_cause::contrast::Contrast;
 use crate::root_cause::share::Share;
+use crate::root_cause::significance::discoveries;
 use crate::store::{StoredSpan, Sym};
 use foldhash::HashMap;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// It matters if at least this share of the runs stops early.
+const MIN_RISE: f64 = 0.04;
+/// A variant that normal traffic lacks is a new kind of request if it has this many spans.
+const MIN_SPANS_OF_VARIANT: u64 = 10;
 
 /// A point in an operation: after a certain call, or before the first one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -20,31 +30,49 @@ pub(crate) struct Point<T> {
     pub after: [T; 2],
 }
 
-/// What happened at each point.
-pub(crate) type Points<T> = BTreeMap<Point<T>, Reached>;
+impl<T> Point<T> {
+    pub(crate) fn map<U>(self, of: impl Fn(T) -> U) -> Point<U> {
+        Point { of: self.of.map(&of), after: self.after.map(of) }
+    }
+}
 
 /// The spans that reached a point.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Reached {
     /// How often the operation made no further call.
     pub stops: Share,
-    /// Durations of the preceding call, or of the whole operation at the first point.
-    pub durations: Samples,
-    /// How many of the preceding calls went to another service without a client span.
+    /// The same by a short hash of the kind of request, the route and the result of a cache: stops, and all spans.
+    variants: BTreeMap<u8, (u64, u64)>,
+    /// The number of preceding calls, and the sum of their durations.
+    pub calls: u64,
+    pub calls_ns: u64,
+    /// How many of them went to another service without a client span.
     pub direct: u64,
 }
 
 impl Reached {
     pub(crate) fn merge(&mut self, other: Self) {
         self.stops.merge(other.stops);
-        self.durations.merge(other.durations);
+        other.variants.into_iter().for_each(|(variant, counts)| self.add_variant(variant, counts));
+        self.calls += other.calls;
+        self.calls_ns = self.calls_ns.saturating_add(other.calls_ns);
         self.direct += other.direct;
     }
-}
 
-impl<T> Point<T> {
-    pub(crate) fn map<U>(self, of: impl Fn(T) -> U) -> Point<U> {
-        Point { of: self.of.map(&of), after: self.after.map(of) }
+    fn add_variant(&mut self, variant: u8, (stops, spans): (u64, u64)) {
+        let known = self.variants.entry(variant).or_default();
+        *known = (known.0 + stops, known.1 + spans);
+    }
+
+    /// The share of stops to expect if each variant stopped as often as it normally does (direct standardization). More health
+    /// checks, or more cache hits, raise it as much as the real share.
+    fn expected(&self, normal: &Self) -> f64 {
+        let stops = self.variants.iter().map(|(variant, &(stops, spans))| match normal.variants.get(variant) {
+            Some(&(usual, of)) => spans as f64 * usual as f64 / of as f64,
+            None if spans >= MIN_SPANS_OF_VARIANT => stops as f64,
+            None => spans as f64 * normal.stops.value(),
+        });
+        stops.sum::<f64>() / self.stops.all.max(1) as f64
     }
 }
 
@@ -52,8 +80,8 @@ impl<T> Point<T> {
 pub(crate) fn reached<'a>(calls: &'a Calls<'_>, step: &'a Step<'_>) -> impl Iterator<Item = (Point<Sym>, bool)> + 'a {
     let after = |child: StoredSpan<'_>| {
         // Without a client span between them, the child itself is the callee.
-        let callee = calls.callee(child).filter(|_| calls.party(child) == step.operation.service);
-        [calls.party(callee.unwrap_or(child)), child.name()]
+        let callee = calls.callee(child).filter(|_| !calls.parties.are_apart(child, step.span));
+        [callee.unwrap_or(child).service(), child.name()]
     };
     (0..=step.children.len()).map(move |calls| {
         let after = calls.checked_sub(1).map_or([Sym::EMPTY; 2], |last| after(step.children[last]));
@@ -62,17 +90,71 @@ pub(crate) fn reached<'a>(calls: &'a Calls<'_>, step: &'a Step<'_>) -> impl Iter
 }
 
 /// If an operation fails because its last call did, its end says nothing: the error has an origin of its own.
-pub(crate) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>, is_timed: bool) {
+pub(crate) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>) {
     let has_reason = step.children.last().is_some_and(|last| passes_on(calls, *last)) && step.span.has_failed();
+    let requests = &calls.requests;
+    let of_span = u64::from(step.request.kind)
+        ^ requests.route(step.span).rotate_left(8)
+        ^ requests.cache_result(step.span).rotate_left(16);
     let spans = std::iter::once(&step.span).chain(&step.children);
     for ((point, is_last), span) in reached(calls, step).zip(spans) {
         let reached = points.entry(point).or_default();
-        reached.direct += u64::from(step.calls_directly() && calls.party(*span) != step.operation.service);
-        if is_timed {
-            reached.durations.add(*span, span.duration());
-        }
+        reached.direct += u64::from(step.calls_directly() && span.service() != step.operation.service);
+        reached.calls += 1;
+        reached.calls_ns = reached.calls_ns.saturating_add(span.duration());
         if !(is_last && has_reason) {
-            reached.stops.add(step.span, is_last);
+            reached.stops.add(step.request, step.span, is_last);
+            reached.add_variant((of_span ^ requests.cache_result(*span)) as u8, (u64::from(is_last), 1));
         }
     }
+}
+
+/// The points at which operations stop more often, each with the rise.
+fn rises<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<(&'a Point<String>, f64, [Share; 2])> {
+    let known =
+        contrast.now.points.iter().filter_map(|(point, now)| Some((point, contrast.normal.points.get(point)?, now)));
+    // If most operations stopped at this point before, the missing call was an exception: a retry, an error page.
+    let tested: Vec<_> = known.filter(|(_, normal, _)| normal.stops.value() <= 0.5).collect();
+    let are_real = discoveries(tested.iter().map(|(_, normal, now)| now.stops.test(normal.stops)));
+    let rise = |((point, normal, now), is_real): ((&'a Point<String>, &Reached, &Reached), bool)| {
+        let (of, rise) = (repertoires.get(&point.of).filter(|_| is_real)?, now.stops.rise(normal.stops));
+        // If no call is missing, only their order changed.
+        let is_missing = 2.0 * of.loss >= rise * now.stops.all as f64 / of.runs[1].all as f64;
+        let is_mix = 2.0 * (now.stops.value() - now.expected(normal)) < rise;
+        (rise >= MIN_RISE && is_missing && !is_mix).then_some((point, rise, [normal.stops, now.stops]))
+    };
+    tested.into_iter().zip(are_real).filter_map(rise).collect()
+}
+
+/// The services that are responsible for operations that stop early.
+pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Clue<'a>> {
+    let (Contrast { normal, now, .. }, rises) = (contrast, rises(contrast, repertoires));
+    let stopping: BTreeSet<&str> = rises.iter().map(|(point, ..)| &*point.of.service).collect();
+    let callers: BTreeSet<&str> = (now.timings.keys())
+        .filter_map(|place| match place {
+            Place::Gap { caller, is_message: false, .. } => Some(&**caller),
+            _ => None,
+        })
+        .chain(direct::calls(now).map(|(caller, ..)| &*caller.service))
+        .collect();
+    // If a call gets no response, the called service is responsible.
+    let silent = |point: &'a Point<String>| now.failures.get(&point.of)?.worker(Some(normal.failures.get(&point.of)?));
+    let blamed = |point: &'a Point<String>| {
+        let [answered, _] = &point.after;
+        let others =
+            || rises.iter().any(|(other, ..)| other.after == point.after && other.of.service != point.of.service);
+        // If the called service still makes all its own calls, and its other callers continue after it, it did its
+        // work.
+        let did_its_work = callers.contains(&**answered) && !stopping.contains(&**answered) && !others();
+        match answered.is_empty() {
+            true => silent(point).unwrap_or(&point.of.service),
+            false if did_its_work => &*point.of.service,
+            false => &**answered,
+        }
+    };
+    // An early end only suggests a failure.
+    let clue = |&(point, rise, shares)| {
+        Clue::proven(blamed(point), SYMPTOM * weight_of_rise(rise), Change::EarlyEnd(point, shares))
+    };
+    rises.iter().map(clue).collect()
 }

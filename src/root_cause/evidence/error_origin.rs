@@ -3,18 +3,14 @@
 //! If a call fails without a response, such as a refused connection, the error belongs to the called service. That
 //! service is known from the attributes of the client span, or from other calls of the same operation.
 
-use crate::calls::Operation;
 use crate::root_cause::calls::{Calls, Step};
-use crate::root_cause::samples::Traces;
-use crate::root_cause::share;
+use crate::root_cause::parties::Party;
 use crate::root_cause::share::Share;
-use crate::root_cause::traffic::Traffic;
+use crate::root_cause::targets::remote_address;
+use crate::root_cause::traffic::add_all;
 use crate::store::{SpanKind, StatusCode, StoredSpan, Sym};
-use foldhash::HashMap;
-use std::collections::{BTreeMap, BTreeSet};
-
-/// Failed spans by operation.
-pub(crate) type Failures<T> = BTreeMap<Operation<T>, Failing<T>>;
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
 
 /// How often an operation fails on its own.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -24,37 +20,47 @@ pub(crate) struct Failing<T> {
     survived: u64,
     /// How many of the failures are timeouts: the callee worked longer than the caller waited.
     timeouts: u64,
-    /// The traces with a failure.
-    failed: Traces,
-    /// The service that did the work: the operation's own service, or the one that it called; empty if unknown. With
-    /// the number of all spans and failed ones.
-    workers: BTreeMap<T, [u64; 2]>,
+    /// By who did the work: the operation's own service, or the one that it called; empty if unknown.
+    pub workers: BTreeMap<Party<T>, Share>,
+    /// By the instance that made the call, if another one was to do the work.
+    pub callers: BTreeMap<T, Share>,
+    /// The failures whose instance is only known from the error message, by service and address.
+    pub addresses: BTreeMap<(T, Ipv4Addr), Share>,
 }
 
 /// Maximum number of callers of a failed span, and of calls of each, that are followed. Real traces rarely have more; the limit
 /// avoids quadratic time on artificial ones.
 const FAR: usize = 32;
 
-impl<T: Ord> Failing<T> {
-    pub(crate) fn merge(&mut self, other: Self) {
+impl Failing<Sym> {
+    pub(crate) fn add_span<'a>(&mut self, calls: &Calls<'a>, step: &Step<'a>, worker: Party<Sym>, began_here: bool) {
+        let (request, span, own) = (step.request, step.span, calls.party(step.span));
+        self.share.add(request, span, began_here);
+        self.workers.entry(worker).or_default().add(request, span, began_here);
+        if own.instance != Sym::EMPTY && own != worker {
+            self.callers.entry(own.instance).or_default().add(request, span, began_here);
+        }
+        if !began_here {
+            return;
+        }
+        self.survived += u64::from(is_survived(calls, span));
+        self.timeouts += u64::from(step.callee.is_some_and(|callee| callee.duration() > span.duration()));
+        if worker.instance == Sym::EMPTY
+            && let Some(address) = remote_address(&calls.failures.reason(span))
+        {
+            self.addresses.entry((worker.service, address)).or_default().add(request, span, true);
+        }
+    }
+}
+
+impl Failing<String> {
+    pub(crate) fn add<T>(&mut self, other: Failing<T>, name: impl Fn(T) -> String + Copy) {
         self.share.merge(other.share);
         self.survived += other.survived;
         self.timeouts += other.timeouts;
-        self.failed.merge(other.failed);
-        for (worker, [all, failed]) in other.workers {
-            let ours = self.workers.entry(worker).or_default();
-            *ours = [ours[0] + all, ours[1] + failed];
-        }
-    }
-
-    pub(crate) fn map<U: Ord>(self, of: impl Fn(T) -> U) -> Failing<U> {
-        let workers = self.workers.into_iter().map(|(worker, n)| (of(worker), n)).collect();
-        Failing { share: self.share, survived: self.survived, timeouts: self.timeouts, failed: self.failed, workers }
-    }
-
-    /// The share of traces with a failure: the retries of one request are not independent.
-    fn by_trace(&self) -> Share {
-        Share::of(self.failed.number, self.share.traces.number)
+        add_all(&mut self.workers, other.workers, |worker| worker.map(name), Share::merge);
+        add_all(&mut self.callers, other.callers, name, Share::merge);
+        add_all(&mut self.addresses, other.addresses, |(service, address)| (name(service), address), Share::merge);
     }
 
     /// Whether the callee is usually just too slow.
@@ -66,43 +72,25 @@ impl<T: Ord> Failing<T> {
     pub(crate) fn is_tolerated(&self) -> bool {
         self.survived * 2 > self.share.some
     }
-}
 
-impl Failing<String> {
     /// The service that does the work, or fails to, if it is known.
     pub(crate) fn worker<'a>(&'a self, normal: Option<&'a Self>) -> Option<&'a str> {
-        let most = |failing: &'a Self, which: usize| {
-            let known = failing.workers.iter().filter(|(worker, n)| !worker.is_empty() && n[which] > 0);
-            known.max_by_key(|(_, n)| n[which]).map(|(worker, _)| &**worker)
+        let most = |failing: &'a Self, count: fn(&Share) -> u64| {
+            let mut services: BTreeMap<&str, u64> = BTreeMap::new();
+            for (worker, share) in failing.workers.iter().filter(|(worker, _)| !worker.service.is_empty()) {
+                *services.entry(&worker.service).or_default() += count(share);
+            }
+            services.into_iter().filter(|(_, n)| *n > 0).max_by_key(|(_, n)| *n).map(|(service, _)| service)
         };
-        let now = most(self, 1).or_else(|| most(self, 0));
-        let mut usual = normal.into_iter().flat_map(|normal| normal.workers.keys());
-        match (usual.next(), usual.next()) {
+        let mut usual = normal.into_iter().flat_map(|normal| normal.workers.keys()).map(|worker| &*worker.service);
+        match usual.next() {
             // A failed call may only have an address; normal traffic has the name of the service.
-            (Some(only), None) if !only.is_empty() => Some(only),
-            _ => now.or_else(|| most(normal?, 0)),
+            Some(only) if !only.is_empty() && usual.all(|other| other == only) => Some(only),
+            _ => (most(self, |share| share.some))
+                .or_else(|| most(self, |share| share.all))
+                .or_else(|| most(normal?, |share| share.all)),
         }
     }
-}
-
-/// The operations that fail at least twice as often as before, by a test that needs only a few failures. If the failures of a
-/// service are spread over its operations, it is the one with the most.
-pub(crate) fn rare_rises<'a>(normal: &Traffic, now: &'a Traffic) -> BTreeSet<&'a Operation<String>> {
-    let (mut groups, mut services) = (Vec::new(), BTreeMap::<&str, Vec<_>>::new());
-    for (operation, failing) in &now.failures {
-        let Some(before) = normal.failures.get(operation) else { continue };
-        let member = (operation, [before.by_trace(), failing.by_trace()]);
-        groups.push(vec![member]);
-        services.entry(failing.worker(Some(before)).unwrap_or(&operation.service)).or_default().push(member);
-    }
-    let fails = |(_, [_, now]): &&(_, [Share; 2])| now.some > 0;
-    groups.extend(services.into_values().filter(|members| members.iter().filter(fails).count() > 1));
-    let pooled = groups.into_iter().filter_map(|members| {
-        let shares = [0, 1].map(|side| members.iter().fold(Share::default(), |sum, (_, of)| sum.plus(of[side])));
-        let (worst, _) = members.into_iter().max_by_key(|(_, [_, now])| now.some)?;
-        Some((worst, shares))
-    });
-    share::doubled(pooled).into_iter().collect()
 }
 
 /// Whether an error begins in a span: it failed, and no child explains it.
@@ -130,24 +118,4 @@ fn is_survived<'a>(calls: &Calls<'a>, mut span: StoredSpan<'a>) -> bool {
         span = caller;
     }
     false
-}
-
-pub(crate) fn add<'a>(failures: &mut HashMap<Operation<Sym>, Failing<Sym>>, calls: &Calls<'a>, step: &Step<'a>) {
-    let (span, began_here) = (step.span, begins(calls, step));
-    let worker = match span.kind() {
-        SpanKind::Client | SpanKind::Producer => {
-            let callee = step.callee.map(|callee| calls.party(callee));
-            callee.unwrap_or(step.operation.peer)
-        }
-        _ => calls.party(span),
-    };
-    let failing = failures.entry(step.operation).or_default();
-    failing.share.add(span, began_here);
-    if began_here {
-        failing.failed.add(span);
-        failing.survived += u64::from(is_survived(calls, span));
-        failing.timeouts += u64::from(step.callee.is_some_and(|callee| callee.duration() > span.duration()));
-    }
-    let worker = failing.workers.entry(worker).or_default();
-    *worker = [worker[0] + 1, worker[1] + u64::from(began_here)];
 }

@@ -4,8 +4,11 @@
 
 use super::direct;
 use super::timing::Place;
-use crate::root_cause::score::{Clue, MANY, NOTABLE, Weighed};
+use crate::root_cause::clue::{Change, Clue};
+use crate::root_cause::contrast::Contrast;
+use crate::root_cause::samples::Samples;
 use crate::root_cause::shift::Shift;
+use crate::root_cause::significance::discoveries;
 use crate::root_cause::traffic::Traffic;
 use crate::statistics::{quantile, sorted};
 
@@ -16,30 +19,33 @@ const STRETCH: usize = 16;
 
 /// A quantile of the traces per second. Unlike a mean, it ignores pauses of the recording.
 fn rate(traffic: &Traffic, q: f64) -> Option<f64> {
-    let starts = sorted(traffic.arrivals.kept().iter().map(|sample| sample.ns));
+    let starts = sorted(traffic.arrivals.kept().iter().map(|sample| sample.drawn_ns));
     let stretches = sorted(starts.windows(STRETCH + 1).map(|starts| starts[STRETCH] - starts[0]));
     let seconds = quantile(&stretches, 1.0 - q).filter(|ns| *ns > 0)? as f64 / 1e9;
-    Some(STRETCH as f64 / seconds * traffic.arrivals.count as f64 / starts.len() as f64)
+    Some(STRETCH as f64 / seconds * traffic.arrivals.spans as f64 / starts.len() as f64)
 }
 
 /// The calls per second that a party gets normally and now, if they rose strongly, and beyond the normal peaks.
 pub(crate) fn surge(party: &str, normal: &Traffic, now: &Traffic) -> Option<[f64; 2]> {
     let calls = |traffic: &Traffic, q: f64| {
         let is_call = |place: &Place<String>| matches!(place, Place::Gap { service, .. } if service == party);
-        let inner = traffic.timings.iter().filter(|(place, _)| is_call(place)).map(|(_, calls)| calls.count);
-        let outer = traffic.roots.iter().filter(|([service, _], _)| service == party).map(|(_, calls)| calls.count);
+        let inner = traffic.timings.iter().filter(|(place, _)| is_call(place)).map(|(_, calls)| calls.all.spans);
+        let outer = traffic.roots.iter().filter(|([service, _], _)| service == party).map(|(_, calls)| calls.spans);
         let direct = direct::calls(traffic).filter(|(_, callee, _)| *callee == party).map(|(.., calls)| calls);
-        let calls = Some(inner.chain(outer).chain(direct).sum::<u64>()).filter(|calls| *calls >= MANY)?;
-        Some(rate(traffic, q)? * calls as f64 / traffic.arrivals.count as f64)
+        let calls = Some(inner.chain(outer).chain(direct).sum::<u64>()).filter(|calls| *calls > STRETCH as u64)?;
+        Some(rate(traffic, q)? * calls as f64 / traffic.arrivals.spans as f64)
     };
     let (usual, peak, present) = (calls(normal, 0.5)?, calls(normal, 0.95)?, calls(now, 0.5)?);
     (present >= peak.max(FACTOR * usual)).then_some([usual, present])
 }
 
 /// If everything is slower under more load, no service stands out; then the suspect is where the load enters.
-pub(crate) fn entry<'a>(normal: &'a Traffic, now: &'a Traffic) -> Option<Weighed<'a>> {
-    let shifts = now.roots.iter().filter_map(|(root, now)| Some((root, Shift::new(normal.roots.get(root)?, now)?)));
-    let slower = shifts.filter(|(_, shift)| shift.weight > NOTABLE && shift.is_slower() && shift.traces[1] >= MANY);
-    let (root, shift) = slower.max_by_key(|(_, shift)| shift.traces[1])?;
-    surge(&root[0], normal, now).map(|_| (&*root[0], shift.weight, Clue::Load(root, shift)))
+pub(crate) fn entry(contrast: Contrast<'_>) -> Option<Clue<'_>> {
+    let Contrast { normal, now, .. } = contrast;
+    let shift = |(root, now): (_, &Samples)| Some((root, Shift::new(normal.roots.get(root)?.kept(), now.kept())));
+    let shifts: Vec<(&[String; 2], Shift)> = now.roots.iter().filter_map(shift).collect();
+    let are_real = discoveries(shifts.iter().map(|(_, shift)| shift.test));
+    let slower = shifts.into_iter().zip(are_real).filter(|((_, shift), is_real)| *is_real && contrast.matters(shift));
+    let ((root, shift), _) = slower.max_by_key(|((_, shift), _)| shift.requests[1])?;
+    surge(&root[0], normal, now).map(|_| Clue::proven(&root[0], shift.weight(), Change::Load(root, Box::new(shift))))
 }

@@ -1,35 +1,105 @@
-//! Operations that became slower because they make more calls: a query in a loop, a new dependency, a cache that misses.
+//! Operations that became slower because of how they make their calls: there are more of them (a query in a loop, a new
+//! dependency, a cache that misses), or they no longer run at the same time.
 //!
 //! No single call is slower than before, so that the times of `timing` show nothing.
 
 use super::early_end::Point;
 use super::repertoire::{Repertoire, Repertoires};
-use crate::root_cause::score::{Clue, MANY, NOTABLE, Weighed};
+use super::timing::running;
+use crate::calls::Operation;
+use crate::root_cause::calls::Step;
+use crate::root_cause::clue::{Change, Clue};
+use crate::root_cause::contrast::Contrast;
+use crate::root_cause::samples::Samples;
+use crate::root_cause::share::Share;
 use crate::root_cause::shift::Shift;
-use crate::root_cause::traffic::Traffic;
+use crate::root_cause::significance::discoveries;
 
 /// Numbers of calls vary with the data, such as the items in a cart, but their mean rarely doubles.
 const FACTOR: f64 = 2.0;
+/// Minimum rise of the share of runs whose calls are sequential.
+const MIN_SEQUENTIAL_RISE: f64 = 0.25;
 
-/// The operations whose additional calls explain at least half of their additional time.
-pub(crate) fn clues<'a>(normal: &'a Traffic, now: &'a Traffic, repertoires: &Repertoires<'a>) -> Vec<Weighed<'a>> {
-    let known = repertoires.values().filter(|of| of.runs.iter().all(|runs| runs.traces.number >= MANY));
-    // The nodes of a cluster make other calls when their roles change.
-    known.filter_map(|of| clue(normal, now, of)).filter(|(party, ..)| !now.nodes.contains_key(*party)).collect()
+/// The spans of an operation.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Runs {
+    pub durations: Samples,
+    /// Of those with several calls: how many make them mostly one after the other.
+    sequential: Share,
+    /// The sum of the times that they would save if all calls ran at the same time.
+    sequential_ns: u64,
 }
 
-fn clue<'a>(normal: &'a Traffic, now: &'a Traffic, of: &Repertoire<'a>) -> Option<Weighed<'a>> {
+impl Runs {
+    pub(crate) fn add(&mut self, step: &Step<'_>) {
+        self.durations.add(step.request, step.span, step.span.duration());
+        let durations = || step.children.iter().map(|child| child.duration());
+        let longest = durations().max().unwrap_or(0);
+        let others = durations().fold(0, u64::saturating_add) - longest;
+        if others > 0 {
+            let beyond_longest = running(step).saturating_sub(longest);
+            self.sequential.add(step.request, step.span, beyond_longest > others / 2);
+            self.sequential_ns = self.sequential_ns.saturating_add(beyond_longest);
+        }
+    }
+
+    pub(crate) fn merge(&mut self, other: Self) {
+        self.durations.merge(other.durations);
+        self.sequential.merge(other.sequential);
+        self.sequential_ns = self.sequential_ns.saturating_add(other.sequential_ns);
+    }
+}
+
+/// The operations that are really slower, and whose additional or sequential calls explain at least half of that.
+pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Clue<'a>> {
+    // The nodes of a cluster make other calls when their roles change.
+    let known =
+        repertoires.iter().filter(|(operation, of)| !of.calls.is_empty() && !contrast.is_cluster(&operation.service));
+    let compare = |(&operation, repertoire)| {
+        let runs = [contrast.normal.runs.get(operation)?, contrast.now.runs.get(operation)?];
+        let shift = Box::new(Shift::new(runs[0].durations.kept(), runs[1].durations.kept()));
+        Some(Compared { operation, repertoire, runs, shift })
+    };
+    let compared: Vec<Compared<'a, '_>> = known.filter_map(compare).collect();
+    let are_real = discoveries(compared.iter().map(|of| of.shift.test));
+    let slower = compared.into_iter().zip(are_real).filter(|(of, is_real)| *is_real && contrast.matters(&of.shift));
+    slower.filter_map(|(of, _)| clue(contrast, of)).collect()
+}
+
+/// An operation, normally and now.
+struct Compared<'a, 'b> {
+    operation: &'a Operation<String>,
+    repertoire: &'b Repertoire<'a>,
+    runs: [&'a Runs; 2],
+    shift: Box<Shift>,
+}
+
+fn clue<'a>(
+    contrast: Contrast<'a>,
+    Compared { operation, repertoire, runs, shift }: Compared<'a, '_>,
+) -> Option<Clue<'a>> {
+    let (weight, [before_ms, now_ms]) = (shift.weight(), shift.calls.means);
+    let explains = |added_ms: f64| now_ms > before_ms && 2.0 * added_ms > now_ms - before_ms;
+    let [usual_ms, present_ms] = runs.map(|runs| runs.sequential_ns as f64 / 1e6 / runs.durations.spans as f64);
+    let sequential = runs.map(|runs| runs.sequential);
+    let change = match most_added(contrast, repertoire).filter(|(.., added_ms)| explains(*added_ms)) {
+        Some((point, calls, _)) => Change::MoreCalls(point, calls, shift),
+        None if sequential[1].rise(sequential[0]) >= MIN_SEQUENTIAL_RISE && explains(present_ms - usual_ms) => {
+            Change::Sequential(operation, sequential, shift)
+        }
+        None => return None,
+    };
+    Some(Clue::proven(&operation.service, weight, change))
+}
+
+/// Of the calls that an operation makes much more often, the one that adds most: the calls per run, and the milliseconds.
+fn most_added<'a>(contrast: Contrast<'a>, of: &Repertoire<'a>) -> Option<(&'a Point<String>, [f64; 2], f64)> {
     let more = of.calls.iter().map(|(point, calls)| (*point, of.per_run(*calls)));
     let costs = more.filter(|(_, [before, after])| *after >= FACTOR * before).filter_map(|(point, calls)| {
         // If the call also became slower, that is evidence against the callee.
-        let usual = normal.points.get(point).or(now.points.get(point))?.durations.quantile(0.5);
+        let usual = contrast.normal.points.get(point).or(contrast.now.points.get(point))?;
         // A call that was renamed, or that got no response, only replaces another one.
-        Some((point, calls, (calls[1] - calls[0] - of.loss) * usual as f64 / 1e6))
+        Some((point, calls, (calls[1] - calls[0] - of.loss) * usual.calls_ns as f64 / usual.calls as f64 / 1e6))
     });
-    let (point, calls, added_ms) = costs.max_by(|a, b| a.2.total_cmp(&b.2))?;
-    let start = Point { of: point.of.clone(), after: Default::default() };
-    let shift = Shift::new(&normal.points.get(&start)?.durations, &now.points.get(&start)?.durations)?;
-    let slower_ms = shift.means[1] - shift.means[0];
-    let explains = shift.weight > NOTABLE && shift.is_slower() && 2.0 * added_ms > slower_ms.abs();
-    explains.then_some((&point.of.service, shift.weight, Clue::MoreCalls(point, calls, shift)))
+    costs.max_by(|a, b| a.2.total_cmp(&b.2))
 }

@@ -36,7 +36,7 @@ pub(crate) fn repertoires<'a>(normal: &'a Traffic, now: &'a Traffic) -> Repertoi
             if point.after.iter().all(String::is_empty) {
                 repertoire.runs[side] = reached.stops;
             } else {
-                repertoire.calls.entry(point).or_default()[side] = reached.durations.count;
+                repertoire.calls.entry(point).or_default()[side] = reached.calls;
             }
         }
     }

@@ -7,12 +7,14 @@
 
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::samples::Samples;
-use crate::root_cause::score::MANY;
-use crate::root_cause::traffic::Traffic;
+use crate::root_cause::traffic::add_all;
 use crate::statistics::covered;
 use crate::store::{SpanKind, StoredSpan, Sym};
 use foldhash::HashMap;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+
+/// Maximum number of instances that are kept apart at one place.
+const MAX_SITES: usize = 2000;
 
 /// Where time was spent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -23,9 +25,6 @@ pub(crate) enum Place<T> {
     /// Between a caller and the operation that it called, or that handled its message.
     Gap { caller: T, service: T, operation: T, is_message: bool },
 }
-
-/// Durations by place.
-pub(crate) type Timings<T> = BTreeMap<Place<T>, Samples>;
 
 impl<T> Place<T> {
     pub(crate) fn map<U>(self, of: impl Fn(T) -> U) -> Place<U> {
@@ -38,96 +37,128 @@ impl<T> Place<T> {
             }
         }
     }
+
+    /// The service at one end.
+    pub(crate) fn service(&self, end: End) -> &T {
+        match (self, end) {
+            (Self::Gap { caller, .. }, End::Caller) => caller,
+            (Self::Own { service, .. } | Self::Gap { service, .. }, _) => service,
+        }
+    }
 }
 
-/// The normal durations that places are compared with.
-pub(crate) struct Baselines<'a> {
-    normal: &'a Timings<String>,
-    /// By caller and operation: the slowest peer without spans that is no longer called. Such peers are often known only by an
-    /// address, which changes with a restart.
-    former: BTreeMap<[&'a str; 2], &'a Samples>,
+/// The ends of a place. Only a gap has a caller.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum End {
+    Worker,
+    Caller,
 }
 
-impl<'a> Baselines<'a> {
-    pub(crate) fn new(normal: &'a Traffic, now: &Traffic) -> Self {
-        let recorded: BTreeSet<&String> = normal.failures.keys().map(|operation| &operation.service).collect();
-        let mut gone: Vec<_> = normal.timings.iter().filter(|(place, _)| !now.timings.contains_key(place)).collect();
-        gone.sort_by_cached_key(|(_, samples)| samples.quantile(0.5));
-        let former = gone.into_iter().filter_map(|(place, samples)| match place {
-            Place::Gap { caller, service, operation, .. } if !recorded.contains(service) && samples.count >= MANY => {
-                Some(([&**caller, &**operation], samples))
-            }
-            _ => None,
-        });
-        Self { normal: &normal.timings, former: former.collect() }
+/// The parts of a service that can be slow: its own work, the calls to it, and the calls from it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Side {
+    Own,
+    Incoming,
+    Outgoing,
+}
+
+/// The durations at a place.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Times<T> {
+    pub all: Samples,
+    /// By end and instance, for services with several instances.
+    pub sites: BTreeMap<(End, T), Samples>,
+}
+
+impl Times<String> {
+    pub(crate) fn add<T>(&mut self, other: Times<T>, name: impl Fn(T) -> String) {
+        self.all.merge(other.all);
+        add_all(&mut self.sites, other.sites, |(end, instance)| (end, name(instance)), Samples::merge);
     }
 
-    pub(crate) fn of(&self, place: &'a Place<String>) -> Option<&'a Samples> {
-        self.normal.get(place).or_else(|| match place {
-            Place::Gap { caller, operation, .. } => self.former.get(&[&**caller, &**operation]).copied(),
-            Place::Own { .. } => None,
-        })
+    pub(crate) fn trim(&mut self) {
+        while self.sites.len() > MAX_SITES {
+            self.sites.pop_last();
+        }
+        self.sites.values_mut().chain([&mut self.all]).for_each(Samples::trim);
     }
+
+    /// The instances at one end.
+    pub(crate) fn at(&self, end: End) -> impl Iterator<Item = (&str, &Samples)> + Clone {
+        self.sites.iter().filter(move |((of, _), _)| *of == end).map(|((_, instance), samples)| (&**instance, samples))
+    }
+}
+
+/// A time that a span shows.
+#[derive(Clone, Copy)]
+pub(crate) struct Measurement {
+    pub place: Place<Sym>,
+    pub ns: u64,
+    /// The instances at the ends, if their services have several.
+    pub worker: Sym,
+    pub caller: Sym,
 }
 
 /// Where a span spent the time that no other span accounts for, and how long; nothing if it did not end.
-pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<(Place<Sym>, u64)> {
+pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement> {
     let span = step.span;
-    if span.end() == 0 {
+    if !span.is_timed() {
         return None;
     }
-    let caller = calls.party(span);
+    let party = calls.party(span);
+    let own = |direct, ns| {
+        let place = Place::Own { service: party.service, operation: span.name(), direct };
+        Measurement { place, ns, worker: party.instance, caller: Sym::EMPTY }
+    };
+    let gap = |service, operation, worker, ns| {
+        let place = Place::Gap { caller: party.service, service, operation, is_message: false };
+        Measurement { place, ns, worker, caller: party.instance }
+    };
     let is_message = |child: &StoredSpan<'_>| child.kind() == SpanKind::Consumer;
-    let peer = Some(step.operation.peer).filter(|peer| *peer != Sym::EMPTY);
+    let rest = || span.duration().saturating_sub(running(step));
     Some(match step.callee.filter(|callee| !is_message(callee)) {
-        Some(callee) if step.calls_directly() => {
-            let direct = Some([calls.party(callee), callee.name()]);
-            (
-                Place::Own { service: caller, operation: span.name(), direct },
-                span.duration().saturating_sub(running(step)),
-            )
+        Some(callee) if step.calls_directly() => own(Some([callee.service(), callee.name()]), rest()),
+        Some(callee) => gap(callee.service(), callee.name(), calls.party(callee).instance, rest()),
+        None if step.operation.peer != Sym::EMPTY && step.children.iter().all(is_message) => {
+            gap(step.operation.peer, span.name(), Sym::EMPTY, span.duration())
         }
-        Some(callee) => {
-            let place =
-                Place::Gap { caller, service: calls.party(callee), operation: callee.name(), is_message: false };
-            (place, span.duration().saturating_sub(running(step)))
-        }
-        None => match peer.filter(|_| step.children.iter().all(is_message)) {
-            Some(service) => {
-                (Place::Gap { caller, service, operation: span.name(), is_message: false }, span.duration())
-            }
-            None => (Place::Own { service: caller, operation: span.name(), direct: None }, calls.own_time(step)),
-        },
+        None => own(None, calls.own_time(step)),
     })
 }
 
 /// The wait of the message that a span handles.
-fn waited(calls: &Calls<'_>, span: StoredSpan<'_>) -> Option<(Place<Sym>, u64)> {
+fn waited(calls: &Calls<'_>, span: StoredSpan<'_>) -> Option<Measurement> {
     let message = calls.messages.handled_by(span)?;
-    let place =
-        Place::Gap { caller: message.sender, service: calls.party(span), operation: span.name(), is_message: true };
-    Some((place, message.wait))
+    let place = Place::Gap {
+        caller: message.sender.service,
+        service: span.service(),
+        operation: span.name(),
+        is_message: true,
+    };
+    Some(Measurement { place, ns: message.wait, worker: calls.party(span).instance, caller: message.sender.instance })
 }
 
 /// All times that a span shows.
-pub(crate) fn all(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = (Place<Sym>, u64)> {
+pub(crate) fn all(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Measurement> {
     measure(calls, step).into_iter().chain(waited(calls, step.span))
 }
 
 /// A call that fails says nothing about how long it usually takes.
-pub(crate) fn add(timings: &mut HashMap<Place<Sym>, Samples>, calls: &Calls<'_>, step: &Step<'_>) {
+pub(crate) fn add(timings: &mut HashMap<Place<Sym>, Times<Sym>>, calls: &Calls<'_>, step: &Step<'_>) {
     if step.span.has_failed() {
         return;
     }
-    for (place, ns) in all(calls, step) {
-        let worker = if matches!(place, Place::Gap { is_message: false, .. }) { step.callee } else { Some(step.span) };
-        let instance = worker.map(|worker| calls.instance(worker)).unwrap_or_default();
-        timings.entry(place).or_default().add_on(instance, step.span, ns);
+    for Measurement { place, ns, worker, caller } in all(calls, step) {
+        let times = timings.entry(place).or_default();
+        times.all.add(step.request, step.span, ns);
+        for site in [(End::Worker, worker), (End::Caller, caller)].into_iter().filter(|site| site.1 != Sym::EMPTY) {
+            times.sites.entry(site).or_default().add(step.request, step.span, ns);
+        }
     }
 }
 
 /// The time in which at least one child ran, by the clock of the children.
-fn running(step: &Step<'_>) -> u64 {
+pub(crate) fn running(step: &Step<'_>) -> u64 {
     let interval = |child: &StoredSpan<'_>| (child.start(), child.start() + child.duration());
     covered(&mut step.children.iter().map(interval).collect::<Vec<_>>())
 }

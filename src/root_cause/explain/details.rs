@@ -1,109 +1,115 @@
-//! What the traces say about a suspect beside its score: since when, on which instances, which slow or failed traces it
-//! explains, and which services wait for it.
+//! What the spans say about a suspect beside its counts: since when, and with which statement, error or events.
 
-use crate::calls::Operation;
-use crate::latency::critical_path;
-use crate::outcome::{Impact, RootCause};
+use crate::calls::{Operation, Statements};
+use crate::outcome::RootCause;
 use crate::root_cause::calls::Calls;
-use crate::root_cause::evidence::instance::InstanceKey;
+use crate::root_cause::clue::{Change, Clue};
+use crate::root_cause::contrast::Contrast;
+use crate::root_cause::evidence::early_end::Point;
 use crate::root_cause::evidence::timing::Place;
 use crate::root_cause::evidence::{early_end, error_origin, timing};
-use crate::root_cause::score::{Clue, WITNESSES};
+use crate::root_cause::request::Request;
 use crate::root_cause::share::Share;
-use crate::root_cause::shift::Shift;
-use crate::root_cause::traffic::Traffic;
+use crate::root_cause::significance::discoveries;
+use crate::statistics::collected;
 use crate::store::{StoredSpan, Sym};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+
+/// Maximum number of spans whose texts are read.
+const MAX_DESCRIBED: usize = 1000;
+/// Maximum length of a quoted statement or error message, in characters.
+const MAX_QUOTED: usize = 120;
 
 /// A span that a clue is about.
 struct Sighting<'a> {
     span: StoredSpan<'a>,
-    /// Of the suspect.
-    instance: Sym,
+    request: Request,
     /// Whether the span shows the change.
     shows: bool,
 }
 
-/// Completes a suspect. `bad` are the traces of the incident that are slow or failed.
+/// Completes a suspect. `is_now` selects the traces to explain.
 pub(crate) fn complete(
     cause: &mut RootCause,
-    (party, clue): (&str, &Clue<'_>),
+    clue: &Clue<'_>,
     calls: &Calls<'_>,
-    bad: &[BadTrace<'_>],
+    (contrast, is_now): (Contrast<'_>, impl Fn(usize) -> bool),
 ) {
-    let seen = sightings(calls, clue, party);
-    cause.onset_ns = onset(&seen, clue.usual());
-    if cause.instance.is_none() {
-        cause.instance = named(calls, &seen, clue).or_else(|| instances(&seen)).map(|instances| {
-            let names = instances.into_iter().map(|instance| calls.store.text(instance));
-            names.collect::<Vec<_>>().join(", ")
+    let mut seen = Vec::new();
+    for trace in 0..calls.store.traces().len() {
+        calls.visit(trace, |request, span| {
+            seen.extend(shows(calls, clue, request, span).map(|shows| Sighting { span, request, shows }));
         });
     }
-    let failed = match clue {
-        Clue::Timing(_, shift) if !shift.is_slower() => return,
-        Clue::Timing(..) => false,
-        Clue::EarlyEnd(..) | Clue::Failures(..) => true,
-        Clue::Idle(..) | Clue::MoreCalls(..) | Clue::Vanished(..) | Clue::Load(..) => return,
-    };
-    (cause.impact, cause.waiting) = impact(calls, party, clue, bad.iter().filter(|bad| bad.failed == failed));
-}
-
-fn sightings<'a>(calls: &Calls<'a>, clue: &Clue<'_>, suspect: &str) -> Vec<Sighting<'a>> {
-    let seen = calls.store.iter().filter_map(|span| {
-        let shows = shows(calls, clue, span)?;
-        let callee = || calls.callee(span).filter(|callee| calls.party_text(*callee) == suspect);
-        let of_suspect = if calls.party_text(span) == suspect { Some(span) } else { callee() };
-        let instance = of_suspect.map_or(Sym::EMPTY, |span| span.process().1);
-        Some(Sighting { span, instance, shows })
-    });
-    let mut seen: Vec<Sighting<'a>> = seen.collect();
-    seen.sort_by_key(|sighting| sighting.span.start());
-    seen
+    if cause.instance.is_none() && matches!(clue.change, Change::EarlyEnd(..)) {
+        cause.instance = instances(calls, clue.service, &seen);
+    }
+    let bad: Vec<StoredSpan<'_>> =
+        seen.iter().filter(|of| of.shows && is_now(of.span.trace())).map(|of| of.span).collect();
+    let described = bad.iter().copied().step_by(bad.len().div_ceil(MAX_DESCRIBED).max(1));
+    match clue.change {
+        Change::Failures(..) => cause.reason.extend(error(calls, described).map(|error| format!(", with `{error}`"))),
+        Change::Timing(..) => {
+            cause
+                .reason
+                .extend(statement(calls, described.clone()).map(|statement| format!(", mostly in `{statement}`")));
+            cause.reason.extend(awaited_event(described).map(|event| format!(", waiting for the event `{event}`")));
+        }
+        _ => {}
+    }
+    if contrast.is_over_time() {
+        seen.sort_by_key(|sighting| sighting.span.start());
+        cause.onset_ns = onset(&seen, clue.change.usual());
+    }
 }
 
 /// Whether a span shows the change that a clue is about; nothing if the clue is about other spans.
-fn shows(calls: &Calls<'_>, clue: &Clue<'_>, span: StoredSpan<'_>) -> Option<bool> {
+fn shows<'a>(calls: &Calls<'a>, clue: &Clue<'_>, request: Request, span: StoredSpan<'a>) -> Option<bool> {
     let text = |sym: Sym| calls.store.text(sym).to_owned();
-    let span = calls.store.span(span.index());
-    let is_slow = |shift: &Shift| shift.is_beyond(span.duration() as f64 / 1e6);
-    match clue {
-        Clue::Timing(place, shift) => {
-            let party = calls.party_text(span);
-            let (is_there, operation) = match place {
-                Place::Own { service, operation, .. } => (service == party, operation),
-                Place::Gap { caller, service, operation, .. } => (caller == party || service == party, operation),
-            };
+    let is_among = |instances: [Sym; 2]| {
+        clue.scope.instance().is_none_or(|name| instances.iter().any(|of| calls.store.text(*of) == name))
+    };
+    let is_slow = |ns: u64| clue.change.shift().is_some_and(|shift| shift.calls.is_slow(ns as f64 / 1e6));
+    match &clue.change {
+        Change::Timing(place @ (Place::Own { operation, .. } | Place::Gap { operation, .. }), _) => {
             // Places have the name of the span or of its callee.
-            let named = |span: StoredSpan<'_>| span.name_text() == operation;
-            let is_there = is_there && (named(span) || calls.callee(span).is_some_and(named));
-            let measured = || timing::all(calls, &calls.step(span)).find(|(found, _)| (*found).map(text) == **place);
-            let (_, ns) = is_there.then(measured)??;
-            Some(shift.is_beyond(ns as f64 / 1e6))
+            let is_named = |span: StoredSpan<'_>| span.name_text() == operation;
+            let measured =
+                || timing::all(calls, &calls.step(request, span)).find(|time| time.place.map(text) == **place);
+            let time = (is_named(span) || calls.callee(span).is_some_and(is_named)).then(measured)??;
+            is_among([time.worker, time.caller]).then(|| is_slow(time.ns))
         }
-        Clue::EarlyEnd(point, _) => {
-            if !is_operation(calls, span, &point.of) {
-                return None;
-            }
-            let step = calls.step(span);
+        Change::EarlyEnd(point, _) => {
+            let step = is_operation(calls, span, &point.of).then(|| calls.step(request, span))?;
             early_end::reached(calls, &step)
                 .find(|(found, _)| (*found).map(text) == **point)
                 .map(|(_, is_last)| is_last)
         }
-        Clue::Failures(operation, _) => {
-            is_operation(calls, span, operation).then(|| error_origin::begins(calls, &calls.step(span)))
+        Change::Failures(operation, _) => {
+            let step = is_operation(calls, span, operation).then(|| calls.step(request, span))?;
+            let worker = calls.worker(&step).instance;
+            let is_addressed = || {
+                worker == Sym::EMPTY
+                    && clue.scope.instance().is_some_and(|address| calls.failures.reason(span).contains(address))
+            };
+            (is_among([worker, calls.party(span).instance]) || is_addressed())
+                .then(|| error_origin::begins(calls, &step))
         }
-        Clue::MoreCalls(point, _, shift) => is_operation(calls, span, &point.of).then(|| is_slow(shift)),
-        Clue::Load([service, name], shift) => {
-            (calls.party_text(span) == service && span.name_text() == name).then(|| is_slow(shift))
+        Change::MoreCalls(Point { of, .. }, ..) | &Change::Sequential(of, ..) => {
+            is_operation(calls, span, of).then(|| is_slow(span.duration()))
         }
-        Clue::Idle(..) | Clue::Vanished(..) => None,
+        Change::Load([service, name], _) => {
+            (span.service_text() == service && span.name_text() == name).then(|| is_slow(span.duration()))
+        }
+        Change::Idle(..) | Change::Vanished(..) => None,
     }
 }
 
 /// Whether a span belongs to an operation.
-fn is_operation(calls: &Calls<'_>, span: StoredSpan<'_>, of: &Operation<String>) -> bool {
-    let Operation { service, name, peer } = calls.operation(span).map(|sym| calls.store.text(sym));
-    [service, name, peer] == [&of.service, &of.name, &of.peer]
+pub(super) fn is_operation(calls: &Calls<'_>, span: StoredSpan<'_>, of: &Operation<String>) -> bool {
+    span.name_text() == of.name
+        && span.service_text() == of.service
+        && calls.store.text(calls.operation(span).peer) == of.peer
 }
 
 /// The start of the period in which more spans than usual show the change: the one with the largest sum of differences
@@ -132,141 +138,62 @@ fn onset(seen: &[Sighting<'_>], usual: f64) -> Option<u64> {
     seen.get(period.start).map(|sighting| sighting.span.start())
 }
 
-/// The instances of the suspect that a clue is about, if it is only about some.
-fn named(calls: &Calls<'_>, seen: &[Sighting<'_>], clue: &Clue<'_>) -> Option<Vec<Sym>> {
-    let Clue::Timing(_, shift) = clue else { return None };
-    let mut all: BTreeSet<Sym> = seen.iter().map(|sighting| sighting.instance).collect();
-    all.retain(|name| *name != Sym::EMPTY && shift.instances.contains(&InstanceKey::of(calls.store.text(*name))));
-    (!all.is_empty()).then(|| all.into_iter().collect())
-}
-
-/// The instances that show the change, if others of the service do not.
-fn instances(seen: &[Sighting<'_>]) -> Option<Vec<Sym>> {
-    let (mut shares, mut total): (BTreeMap<Sym, Share>, Share) = Default::default();
-    for sighting in seen.iter().filter(|sighting| sighting.instance != Sym::EMPTY) {
-        for share in [shares.entry(sighting.instance).or_default(), &mut total] {
-            share.add(sighting.span, sighting.shows);
-        }
+/// The instances of a service that show the change, if the others do not.
+fn instances(calls: &Calls<'_>, service: &str, seen: &[Sighting<'_>]) -> Option<String> {
+    let mut shares: BTreeMap<&str, Share> = BTreeMap::new();
+    for Sighting { span, request, shows } in seen {
+        let of_service =
+            [Some(*span), calls.callee(*span)].into_iter().flatten().find(|of| of.service_text() == service);
+        let Some(instance) = of_service.map(|of| calls.store.text(calls.party(of).instance)) else { continue };
+        shares.entry(instance).or_default().add(*request, *span, *shows);
     }
-    let differs = |share: &Share| share.rise(total.minus(*share)) > 0.0;
-    let affected: Vec<Sym> = shares.iter().filter(|(_, share)| differs(share)).map(|(instance, _)| *instance).collect();
-    (!affected.is_empty() && affected.len() < shares.len()).then_some(affected)
+    let all = shares.values().fold(Share::default(), |all, share| all.plus(*share));
+    let are_real = discoveries(shares.values().map(|share| share.test(all.minus(*share))));
+    let differs = |share: &Share| share.value() > 2.0 * all.minus(*share).value();
+    let affected = shares.iter().zip(are_real).filter(|((_, share), is_real)| *is_real && differs(share));
+    Some(affected.map(|((instance, _), _)| *instance).collect::<Vec<_>>().join(", ")).filter(|names| !names.is_empty())
 }
 
-/// A trace that is slower than 95 % of the normal ones with the same root, or whose root failed.
-pub(crate) struct BadTrace<'a> {
-    root: StoredSpan<'a>,
-    failed: bool,
-    /// The spans on the critical path with the time that it spends in them, or the spans in which the errors began.
-    parts: Vec<(StoredSpan<'a>, u64)>,
-}
-
-/// The slow and the failed ones of the given traces.
-pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl Fn(usize) -> bool) -> Vec<BadTrace<'a>> {
-    let limits: BTreeMap<[&str; 2], u64> = (normal.roots.iter())
-        .map(|([service, operation], samples)| ([&**service, &**operation], samples.quantile(0.95)))
-        .collect();
-    let mut bad = Vec::new();
-    for root in calls.family.requests(calls.store).filter(|root| is_now(root.trace())) {
-        let limit = limits.get(&[calls.party_text(root), root.name_text()]);
-        if limit.is_some_and(|limit| root.duration() > *limit) {
-            let path = critical_path(calls.store, calls.family, root.index());
-            let parts = path.into_iter().map(|part| (calls.store.span(part.span), part.to - part.from)).collect();
-            bad.push(BadTrace { root, failed: false, parts });
-        }
-        if root.has_failed() {
-            bad.push(BadTrace { root, failed: true, parts: first_errors(calls, root) });
-        }
+/// The text that has most of the weight, if it has more than half.
+fn prevailing(texts: impl Iterator<Item = (Option<String>, u64)>) -> Option<String> {
+    let (mut weights, mut all) = (BTreeMap::<String, u128>::new(), 0);
+    for (text, weight) in texts {
+        all += u128::from(weight);
+        text.into_iter().for_each(|text| *weights.entry(text).or_default() += u128::from(weight));
     }
-    bad
+    let (text, _) = weights.into_iter().find(|(_, weight)| 2 * weight > all)?;
+    Some(quoted(&text))
 }
 
-/// The deepest failed spans below a failed one.
-fn first_errors<'a>(calls: &Calls<'a>, root: StoredSpan<'a>) -> Vec<(StoredSpan<'a>, u64)> {
-    let (mut next, mut first) = (vec![root], Vec::new());
-    while let Some(span) = next.pop() {
-        let before = next.len();
-        next.extend(calls.children(span).filter(|child| error_origin::passes_on(calls, *child)));
-        if next.len() == before {
-            first.push((span, 1));
-        }
-    }
-    first
+fn quoted(text: &str) -> String {
+    let line = text.lines().next().unwrap_or_default();
+    line.char_indices().nth(MAX_QUOTED).map_or_else(|| line.to_owned(), |(end, _)| format!("{}…", &line[..end]))
 }
 
-#[derive(Default)]
-struct Explained {
-    traces: u64,
-    explained: u64,
-    /// Time on the critical paths of the explained traces: at the suspect, and in all.
-    there: u64,
-    whole: u64,
+/// The statement that takes most of the time of slow calls.
+fn statement<'a>(calls: &Calls<'_>, slow: impl Iterator<Item = StoredSpan<'a>>) -> Option<String> {
+    let statements = Statements::new(calls.store);
+    prevailing(slow.map(|span| (statements.of(span).filter(|text| text != span.name_text()), span.duration())))
 }
 
-/// The traces that a suspect explains, of the root operation with the most of them; and the services that wait for it.
-fn impact<'a>(
-    calls: &Calls<'_>,
-    suspect: &str,
-    clue: &Clue<'_>,
-    bad: impl Iterator<Item = &'a BadTrace<'a>>,
-) -> (Option<Impact>, Vec<String>) {
-    let mut explained: BTreeMap<[Sym; 2], Explained> = BTreeMap::new();
-    // By service that waits: the number of traces, and the sum of its distances from their roots.
-    let mut waiting: BTreeMap<Sym, [u64; 2]> = BTreeMap::new();
-    let mut all = 0;
-    for trace in bad {
-        let counted = explained.entry([trace.root.service(), trace.root.name()]).or_default();
-        counted.traces += 1;
-        let mut there = trace.parts.clone();
-        there.retain(|(span, _)| is_at(calls, *span, suspect, clue));
-        if there.is_empty() {
-            continue;
-        }
-        all += 1;
-        counted.explained += 1;
-        counted.there += there.iter().map(|(_, ns)| ns).sum::<u64>();
-        counted.whole += trace.parts.iter().map(|(_, ns)| ns).sum::<u64>();
-        let above: BTreeMap<Sym, u64> = there.iter().flat_map(|(span, _)| callers(calls, *span, suspect)).collect();
-        for (service, depth) in above {
-            let [traces, depths] = waiting.entry(service).or_default();
-            (*traces, *depths) = (*traces + 1, *depths + depth);
-        }
-    }
-    // A few traces are slow or fail at any time.
-    if all < WITNESSES {
-        return (None, Vec::new());
-    }
-    let most = explained.into_iter().filter(|(_, of)| of.explained > 0).max_by_key(|(_, of)| of.explained);
-    let text = |sym: Sym| calls.store.text(sym).to_owned();
-    let impact = most.map(|([service, operation], of)| Impact {
-        service: text(service),
-        operation: text(operation),
-        failed: !matches!(clue, Clue::Timing(..)),
-        traces: of.traces,
-        explained: of.explained,
-        share: of.there as f64 / of.whole.max(1) as f64,
-    });
-    let mut waiting: Vec<(Sym, [u64; 2])> = waiting.into_iter().filter(|(_, [traces, _])| traces * 2 >= all).collect();
-    waiting.sort_by_key(|(_, [traces, depths])| depths * 1000 / traces);
-    (impact, waiting.into_iter().map(|(service, _)| text(service)).collect())
+/// The event before which slow spans spend most of their time, after an earlier event.
+fn awaited_event<'a>(slow: impl Iterator<Item = StoredSpan<'a>>) -> Option<String> {
+    let awaited = |span: StoredSpan<'a>| {
+        let pauses = span
+            .events()
+            .zip(span.events().skip(1))
+            .map(|(before, event)| (event.time.saturating_sub(before.time), event.name));
+        let (_, name) = pauses.max().filter(|(pause, _)| *pause > span.duration() / 2)?;
+        Some(span.store().text(name).to_owned())
+    };
+    prevailing(slow.map(|span| (awaited(span), span.duration())))
 }
 
-/// Whether a suspect is responsible for the time that a path spends in a span, or for its error.
-fn is_at(calls: &Calls<'_>, span: StoredSpan<'_>, suspect: &str, clue: &Clue<'_>) -> bool {
-    let is_failing = |operation: &Operation<String>| is_operation(calls, span, operation);
-    if calls.party_text(span) == suspect || matches!(clue, Clue::Failures(operation, _) if is_failing(operation)) {
-        return true;
-    }
-    let span = calls.store.span(span.index());
-    let place = timing::measure(calls, &calls.step(span));
-    matches!(place, Some((Place::Gap { service, .. }, _)) if calls.store.text(service) == suspect)
-}
-
-/// The other services that a span and its ancestors run in, with their distance from the root.
-fn callers(calls: &Calls<'_>, span: StoredSpan<'_>, suspect: &str) -> Vec<(Sym, u64)> {
-    let ancestors = std::iter::successors(Some(span.index()), |span| calls.family.parent(*span));
-    let services: Vec<Sym> = ancestors.map(|span| calls.party(calls.store.span(span))).collect();
-    let others = services.into_iter().rev().zip(0..).filter(|(service, _)| calls.store.text(*service) != suspect);
-    // Of several spans of a service, the last in the map counts: that closest to the root.
-    others.collect::<Vec<_>>().into_iter().rev().collect()
+/// The most frequent error. Messages that differ only in numbers are the same.
+fn error<'a>(calls: &Calls<'_>, failed: impl Iterator<Item = StoredSpan<'a>>) -> Option<String> {
+    let reasons: Vec<_> = failed.map(|span| calls.failures.reason(span)).filter(|reason| !reason.is_empty()).collect();
+    let shapes: Vec<String> =
+        reasons.iter().map(|reason| reason.replace(|letter: char| letter.is_ascii_digit(), "")).collect();
+    let groups = collected(shapes.iter().zip(&reasons), Vec::push);
+    groups.into_iter().rev().max_by_key(|(_, reasons)| reasons.len()).map(|(_, reasons)| quoted(reasons[0]))
 }

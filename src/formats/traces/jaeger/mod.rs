@@ -252,6 +252,10 @@ pub(crate) fn times<'de>(
     let start = nanoseconds(start).map_err(|reason| format!("{name}: {reason}"))?;
     let end = match duration {
         Scalar::Absent => 0,
+        // Jaeger exports a negative duration as 2^64 less its size. As in OTLP, the span then ends before it starts.
+        duration if let Ok(wrapped @ 0x8000_0000_0000_0000..) = duration.unsigned() => {
+            start.saturating_sub(wrapped.wrapping_neg().saturating_mul(1000))
+        }
         duration => {
             let duration = nanoseconds(duration).map_err(|reason| format!("duration: {reason}"))?;
             start.checked_add(duration).ok_or("its end is beyond 64 bits of nanoseconds")?
@@ -481,7 +485,7 @@ mod tests {
         for (bad, spans, reason) in [
             (span("", ""), 2, "no spanId"),
             (span("b", r#","startTime":"now""#), 2, "startTime: \"now\" is not"),
-            (span("b", r#","duration":18446744073709551615"#), 2, "beyond 64 bits"),
+            (span("b", r#","duration":1844674407370955161"#), 2, "beyond 64 bits"),
             (span("b", r#","tags":[{"key":"k","value":[]}]"#), 3, "`k`, kept without its value"),
             (span("b", r#","references":[{"refType":"FOLLOWS_FROM"}]"#), 3, "link skipped: no traceId"),
             (span("b", r#","logs":[{"timestamp":18446744073709551615}]"#), 3, "kept as 0"),

@@ -14,12 +14,11 @@ use super::otlp;
 use super::otlp::json_decode::{EventFields, Level, LinkFields, ResourceFields, Sink, SpanFields, each};
 use crate::formats::syntax::json::{AnyValue, At, Decode, Entries, KeyValue, List, Scalar, Text, message};
 use crate::formats::{Format, Reading, Source, Writes};
-use crate::store::SpanKind;
+use crate::store::repair::shared_ids;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
 use std::cell::Cell;
-use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::io;
 
@@ -55,7 +54,9 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let first = into.spans.len();
     otlp::json::skip_bom(source)?;
     otlp::json::stream::<Spans<0>>(source, 1, &["spans"], into)?;
-    part_shared(into, first);
+    for (span, (id, parent)) in shared_ids(into.spans.store(), first) {
+        into.spans.set_ids(span, id, parent);
+    }
     Ok(())
 }
 
@@ -131,47 +132,6 @@ impl<'de> Visitor<'de> for Fields<'_, '_> {
             self.sink.skip(format!("span skipped: {reason}"));
         }
         Ok(())
-    }
-}
-
-/// Gives new ids to the server spans of shared ids.
-fn part_shared(into: &mut Reading, first: usize) {
-    let mut by_id: BTreeMap<(usize, u64), Vec<usize>> = BTreeMap::new();
-    let store = into.spans.store();
-    for at in first..store.len() {
-        by_id.entry((store.span(at).trace(), store.span(at).id())).or_default().push(at);
-    }
-    let mut changes = BTreeMap::new();
-    // By trace, shared id and service.
-    let mut parted = BTreeMap::new();
-    let mut taken = BTreeSet::new();
-    for (&(trace, id), sides) in by_id.iter().filter(|(_, sides)| sides.len() > 1) {
-        let of = |kind: SpanKind| sides.iter().copied().filter(move |&at| store.span(at).kind() == kind);
-        if of(SpanKind::Client).next().is_none() {
-            continue;
-        }
-        // Try further numbers until the id is unused.
-        let mut next = id;
-        for server in of(SpanKind::Server) {
-            let own = loop {
-                let own = next.wrapping_mul(0x9e37_79b9_7f4a_7c15).rotate_left(29).wrapping_add(1);
-                next = next.wrapping_add(1);
-                if own != 0 && !by_id.contains_key(&(trace, own)) && taken.insert((trace, own)) {
-                    break own;
-                }
-            };
-            parted.entry((trace, id, store.span(server).service())).or_insert(own);
-            changes.insert(server, (own, id));
-        }
-    }
-    for span in (first..store.len()).map(|at| store.span(at)) {
-        // The server's child spans. The server span itself already has its parent.
-        if let Some(&own) = parted.get(&(span.trace(), span.parent(), span.service())) {
-            changes.entry(span.index()).or_insert((span.id(), own));
-        }
-    }
-    for (at, (id, parent)) in changes {
-        into.spans.set_ids(at, id, parent);
     }
 }
 
@@ -376,7 +336,7 @@ mod tests {
             (span(r#","id":"""#), 2, "no spanId"),
             (span(r#","kind":"BROKER""#), 2, "kind is \"BROKER\""),
             (span(r#","timestamp":"now""#), 2, "timestamp: \"now\" is not"),
-            (span(r#","duration":18446744073709551615"#), 2, "beyond 64 bits"),
+            (span(r#","duration":1844674407370955161"#), 2, "beyond 64 bits"),
             (span(r#","annotations":[{"value":"x","timestamp":{}}]"#), 3, "kept as 0"),
             (span(r#","tags":{"k":[]}"#), 3, "`k`, kept without its value"),
             (span(r#","tags":{"otlp.link.0":"0|1||{}|0"}"#), 3, "link skipped"),

@@ -1,0 +1,166 @@
+//! Errors that begin somewhere more often than they should: in an operation, in a service, or on an instance.
+
+use super::error_origin::Failing;
+use crate::calls::Operation;
+use crate::root_cause::clue::{Change, Clue, SYMPTOM, Scope, weight_of_rise};
+use crate::root_cause::contrast::{Baseline, Contrast};
+use crate::root_cause::share::Share;
+use crate::root_cause::shift::MAX_WEIGHT;
+use crate::root_cause::significance::{Test, discoveries};
+use crate::root_cause::traffic::Traffic;
+use std::collections::BTreeMap;
+
+/// It matters if one more request in a hundred has an error.
+const MIN_RISE: f64 = 0.01;
+/// Such errors weigh at least as much as a slowdown by a third.
+const MIN_WEIGHT: f64 = 0.3;
+
+/// A clue if its test is a discovery.
+struct Candidate<'a> {
+    test: Test,
+    clue: Clue<'a>,
+    failing: &'a Failing<String>,
+}
+
+impl<'a> Candidate<'a> {
+    /// `tested` are the failures that the hypothesis is about; `shown` are those of the operation that stands for them.
+    fn new(service: &'a str, (of, failing): Entry<'a>, tested: [Share; 2], shown: [Share; 2]) -> Self {
+        let [before, now] = tested.map(Share::by_request);
+        let weight = weight_of_rise(now.rise(before)).max(MIN_WEIGHT);
+        let matters = now.value() - before.value() >= MIN_RISE && now.value() > 1.5 * before.value();
+        let clue = Clue { is_proven: matters, ..Clue::proven(service, weight, Change::Failures(of, shown)) };
+        Self { test: now.test(before), clue, failing }
+    }
+}
+
+type Entry<'a> = (&'a Operation<String>, &'a Failing<String>);
+
+/// `slowest` is the score of the service that became slower most strongly, if any did.
+pub(crate) fn clues(contrast: Contrast<'_>, slowest: f64) -> Vec<Clue<'_>> {
+    let families = match contrast.baseline {
+        Baseline::Reference | Baseline::Period => [of_services(contrast), of_instances(contrast)],
+        Baseline::Successes => [of_services(contrast), Vec::new()],
+        Baseline::Peers => [of_instances(contrast), Vec::new()],
+        Baseline::FastRequests => return Vec::new(),
+    };
+    let mut found = Vec::new();
+    for family in families {
+        let are_real = discoveries(family.iter().map(|candidate| candidate.test));
+        found.extend(
+            family.into_iter().zip(are_real).filter(|(of, is_real)| *is_real && of.clue.is_proven).map(|(of, _)| of),
+        );
+    }
+    let as_symptom = |cause: f64| if cause > 0.0 { SYMPTOM * cause } else { MAX_WEIGHT };
+    // The cause of a timeout is what made the callee slow.
+    for Candidate { clue, .. } in found.iter_mut().filter(|candidate| candidate.failing.times_out()) {
+        clue.weight = clue.weight.min(as_symptom(slowest));
+    }
+    // What requests survive does not explain why others fail or take long.
+    let fatal = found.iter().filter(|of| !of.failing.is_tolerated()).map(|of| of.clue.weight).fold(slowest, f64::max);
+    for Candidate { clue, .. } in found.iter_mut().filter(|candidate| candidate.failing.is_tolerated()) {
+        clue.weight = clue.weight.min(as_symptom(fatal));
+    }
+    found.into_iter().map(|candidate| candidate.clue).collect()
+}
+
+/// Each known operation, and all operations of each service together. The latter finds errors that are spread thinly, and those
+/// of new operations; a call that fails as often as before under a new name is no change.
+fn of_services<'a>(Contrast { normal, now, baseline }: Contrast<'a>) -> Vec<Candidate<'a>> {
+    let mut candidates = Vec::new();
+    let mut worst: BTreeMap<&str, (f64, Entry<'a>, [Share; 2])> = BTreeMap::new();
+    for (operation, failing) in &now.failures {
+        let known = normal.failures.get(operation);
+        let service = failing.worker(known).unwrap_or(&operation.service);
+        let shares = [known.map_or_else(Share::default, |known| known.share), failing.share];
+        let tested = match baseline {
+            // If too few requests of this kind succeed, nothing should fail.
+            Baseline::Successes if shares[0].requests < shares[1].requests && shares[0].some == 0 => {
+                [Share::of(0, shares[1].requests), shares[1]]
+            }
+            _ => shares,
+        };
+        candidates.push(Candidate::new(service, (operation, failing), tested, shares));
+        let excess = failing.share.some as f64 - shares[0].value() * failing.share.all as f64;
+        if excess > worst.get(service).map_or(0.0, |(most, ..)| *most) {
+            worst.insert(service, (excess, (operation, failing), shares));
+        }
+    }
+    for (service, (_, entry, shown)) in worst {
+        let tested = match [normal, now].map(|traffic| traffic.service_failures.get(service)) {
+            [Some(before), Some(after)] => [*before, *after],
+            // A new service is judged by the errors of the whole system, if it has a good part in them.
+            [_, Some(after)] if 2 * after.affected_requests > now.all_failures.affected_requests => {
+                [normal.all_failures, now.all_failures]
+            }
+            _ => continue,
+        };
+        // With only one failing operation that is known, this would be the same hypothesis again.
+        if shown[0].all == 0 || tested[1].some > shown[1].some {
+            candidates.push(Candidate::new(service, entry, tested, shown));
+        }
+    }
+    candidates
+}
+
+/// The spans of an operation, with all peers together, that the instances of one service are responsible for.
+#[derive(Default)]
+struct Instances<'a> {
+    /// By instance: its spans, and the operation with most of its failures.
+    each: BTreeMap<String, (Share, Option<Entry<'a>>)>,
+    all: Share,
+}
+
+/// Service and name of the operation, the responsible service, and whether that is the caller.
+type Responsibility<'a> = ([&'a str; 3], bool);
+
+fn by_instance(traffic: &Traffic) -> BTreeMap<Responsibility<'_>, Instances<'_>> {
+    let mut all: BTreeMap<Responsibility<'_>, Instances<'_>> = BTreeMap::new();
+    for entry @ (of, failing) in &traffic.failures {
+        let workers = failing.workers.iter().map(|(worker, share)| (&worker.service, &worker.instance, false, share));
+        let callers = failing.callers.iter().map(|(instance, share)| (&of.service, instance, true, share));
+        for (service, instance, is_caller, share) in workers.chain(callers) {
+            let instances = all.entry(([&of.service, &of.name, service], is_caller)).or_default();
+            instances.all.merge(*share);
+            if !instance.is_empty() {
+                let (sum, worst) = instances.each.entry(instance.clone()).or_default();
+                *worst = if 2 * share.some > sum.some { Some(entry) } else { worst.or(Some(entry)) };
+                sum.merge(*share);
+            }
+        }
+    }
+    for entry @ (of, failing) in &traffic.failures {
+        for ((service, address), failed) in &failing.addresses {
+            let Some(instances) = all.get_mut(&([&of.service, &of.name, service], false)) else { continue };
+            // Calls that succeed have no message. The address is taken to get as many calls as an average instance.
+            let usual = instances.all.requests / (instances.each.len() as u64 + 1);
+            let succeeded = usual.saturating_sub(failed.requests);
+            let share = failed.plus(Share::of(0, succeeded));
+            instances.each.entry(address.to_string()).or_insert((share, Some(entry)));
+        }
+    }
+    all
+}
+
+/// Each instance that fails more often than its peers, and than it did before.
+fn of_instances<'a>(Contrast { normal, now, baseline }: Contrast<'a>) -> Vec<Candidate<'a>> {
+    let (past, mut candidates) = (by_instance(normal), Vec::new());
+    for (key @ ([.., service], _), instances) in by_instance(now).into_iter().filter(|(_, of)| of.all.some > 0) {
+        for (instance, (share, entry)) in instances.each {
+            let (Some(entry), peers) = (entry, instances.all.minus(share)) else { continue };
+            let mut candidate = Candidate::new(service, entry, [peers, share], [peers, share]);
+            // If its peers fail half as often, the fault is not its own.
+            candidate.clue.is_proven &= share.by_request().value() > 2.0 * peers.by_request().value();
+            // A single error only matters among few requests.
+            candidate.clue.is_proven &=
+                share.affected_requests > 1 || MIN_RISE * now.all_failures.requests as f64 <= 1.0;
+            if baseline != Baseline::Peers {
+                let Some(past) = past.get(&key) else { continue };
+                let before = past.each.get(&instance).map(|(before, _)| *before).filter(|before| before.some > 0);
+                candidate.test = candidate.test.and(share.by_request().test(before.unwrap_or(past.all).by_request()));
+            }
+            candidate.clue.scope = Scope::Only(instance);
+            candidates.push(candidate);
+        }
+    }
+    candidates
+}

@@ -1,0 +1,97 @@
+//! Repairs of the names of spans and services.
+
+use crate::store::{Any, Resource, SpanStore, Sym};
+use foldhash::HashMap;
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What stands for an id in a name.
+pub(crate) const ID_PLACEHOLDER: &str = "{id}";
+
+/// By the length of the longest id: how many names must differ only in it. Small numbers are often versions, shards or
+/// status codes.
+fn min_names(id_length: usize) -> usize {
+    match id_length {
+        0..=2 => 32,
+        3..=5 => 8,
+        _ => 1,
+    }
+}
+
+/// A name with a placeholder for each segment of a path that is a number, a UUID or a long hexadecimal number; and the length of
+/// the longest. Nothing if it has none.
+pub(crate) fn without_ids(name: &str) -> Option<(String, usize)> {
+    let (start, path) = name.split_once('/')?;
+    let (mut template, mut longest) = (start.to_owned(), 0);
+    for segment in path.split('/') {
+        let (word, rest) = segment.split_at(segment.find([' ', '?']).unwrap_or(segment.len()));
+        let is_number = !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit());
+        let is_id = is_number || word.len() >= 16 && word.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-');
+        template.extend(["/", if is_id { ID_PLACEHOLDER } else { word }, rest]);
+        longest = longest.max(if is_id { word.len() } else { 0 });
+    }
+    (longest > 0).then_some((template, longest))
+}
+
+/// The templates of the span names with ids in some stores, such as `GET /users/{id}`. Stores that are compared need the same.
+pub(crate) fn name_templates(stores: &[&SpanStore]) -> BTreeSet<String> {
+    let names: BTreeSet<&str> =
+        stores.iter().flat_map(|store| names(store).into_iter().map(|name| store.text(name))).collect();
+    let mut templates: BTreeMap<String, (usize, usize)> = BTreeMap::new();
+    for (template, id_length) in names.into_iter().filter_map(without_ids) {
+        let (names, longest) = templates.entry(template).or_default();
+        *names += 1;
+        *longest = id_length.max(*longest);
+    }
+    templates
+        .into_iter()
+        .filter(|(_, (names, longest))| *names >= min_names(*longest))
+        .map(|(template, _)| template)
+        .collect()
+}
+
+fn names(store: &SpanStore) -> BTreeSet<Sym> {
+    store.traits.iter().map(|traits| traits.name).collect()
+}
+
+pub(super) fn apply_templates(store: &mut Cow<'_, SpanStore>, templates: &BTreeSet<String>) -> usize {
+    if templates.is_empty() {
+        return 0;
+    }
+    let template = |name: Sym| Some((name, &**templates.get(&without_ids(store.text(name))?.0)?));
+    let (old, new): (Vec<Sym>, Vec<&str>) = names(store).into_iter().filter_map(template).unzip();
+    if old.is_empty() {
+        return 0;
+    }
+    let store = store.to_mut();
+    let renamed: HashMap<Sym, Sym> = old.into_iter().zip(store.strings.intern_all(&new)).collect();
+    let spans = store.iter().filter(|span| renamed.contains_key(&span.name())).count();
+    store.traits.iter_mut().for_each(|traits| traits.name = *renamed.get(&traits.name).unwrap_or(&traits.name));
+    store.index_urls_again();
+    spans
+}
+
+/// A service's name is only unique within its `service.namespace`. Where one name is in several, it becomes `namespace/name`.
+pub(super) fn qualify_services(store: &mut Cow<'_, SpanStore>) -> usize {
+    let Some(key) = store.key("service.namespace") else { return 0 };
+    let namespace = |resource: &Resource| match store.attributes.find(resource.attributes, key) {
+        Some(Any::Str(namespace)) if namespace != Sym::EMPTY => Some(namespace),
+        _ => None,
+    };
+    let mut namespaces: BTreeMap<Sym, BTreeSet<Sym>> = BTreeMap::new();
+    store.resources.iter().for_each(|of| namespaces.entry(of.service).or_default().extend(namespace(of)));
+    let qualified = |of: &Resource| {
+        let namespace = namespace(of).filter(|_| namespaces[&of.service].len() > 1)?;
+        Some(format!("{}/{}", store.text(namespace), store.text(of.service)))
+    };
+    let names: Vec<Option<String>> = store.resources.iter().map(qualified).collect();
+    if names.iter().all(Option::is_none) {
+        return 0;
+    }
+    let store = store.to_mut();
+    let symbols = store.strings.intern_all(&names.iter().flatten().map(String::as_str).collect::<Vec<_>>());
+    let renamed = store.resources.iter_mut().zip(&names).filter(|(_, name)| name.is_some());
+    renamed.zip(symbols).for_each(|((resource, _), symbol)| resource.service = symbol);
+    store.index_urls_again();
+    store.iter().filter(|span| names[span.resource_id().index()].is_some()).count()
+}
