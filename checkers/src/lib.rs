@@ -24,7 +24,7 @@
 //!
 //! Modules: [`history`] is the input, [`verdict`] the output, [`budget`] the limits; [`models`] and [`properties`] are
 //! registries with one file for each entry; [`explain`] formats the evidence as text; [`online`] checks operations
-//! while they arrive.
+//! while they arrive; [`recorder`] records the clients of a test.
 //!
 //! The crate does not read files or clocks and does not start threads (partitions run on rayon's thread
 //! pool). Results do not depend on the number of threads.
@@ -40,6 +40,7 @@ pub mod online;
 pub mod order;
 pub mod properties;
 mod query;
+pub mod recorder;
 mod search;
 mod specification;
 mod suggest;

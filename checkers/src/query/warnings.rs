@@ -42,7 +42,7 @@ impl Prepared<'_> {
     }
 
     /// Whether changes returned, but no operation that shows the state.
-    fn observes_nothing(&self) -> bool {
+    pub(crate) fn observes_nothing(&self) -> bool {
         let history = self.history;
         let has_result = |name: &str| self.entry.function(name).is_none_or(|function| function.has_result());
         let has_result: Vec<bool> = history.functions().iter().map(has_result).collect();

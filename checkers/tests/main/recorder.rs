@@ -1,0 +1,155 @@
+//! The recorder: what threads, futures, panics and misuse leave in the history, and when its assertion fails.
+
+use causet_checkers::Query;
+use causet_checkers::history::{OPEN, Status, Value};
+use causet_checkers::recorder::{HistoryRecorder, ToValue};
+use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Mutex;
+use std::task::{Context, Waker};
+
+fn panic_message(action: impl FnOnce()) -> String {
+    *catch_unwind(AssertUnwindSafe(action)).expect_err("it passed").downcast::<String>().unwrap()
+}
+
+fn outcomes(recorder: &HistoryRecorder) -> Vec<String> {
+    let history = recorder.history();
+    let describe = |index| format!("{} {}", history.process(index), history.operation(index as u32).status.id());
+    history.by_call().map(describe).collect()
+}
+
+#[test]
+fn threads_on_a_correct_store_raise_no_alarm() {
+    let (recorder, store) = (HistoryRecorder::new(), Mutex::new(BTreeMap::new()));
+    let work = |thread: u64| {
+        let client = recorder.client(thread);
+        for step in 0..2_000 {
+            let (key, value) = (step % 3, thread * 10_000 + step);
+            if step % 2 == 0 {
+                let call = client.invoke("put", key, value);
+                store.lock().unwrap().insert(key, value);
+                if step % 500 == 0 { call.unknown() } else { call.ok(()) }
+            } else {
+                let call = client.invoke("get", key, ());
+                let value = store.lock().unwrap().get(&key).copied();
+                std::thread::yield_now();
+                call.ok(value);
+            }
+        }
+    };
+    std::thread::scope(|scope| (0..4).for_each(|thread| drop(scope.spawn(move || work(thread)))));
+    let history = recorder.history();
+    assert_eq!((history.len(), history.pending()), (8_000, 16));
+    recorder.assert_holds("kv", "linearizable");
+}
+
+#[test]
+fn a_dropped_write_may_take_effect_later_and_a_failed_one_never() {
+    let record = |is_failed: bool| {
+        let recorder = HistoryRecorder::new();
+        let ann = recorder.client("ann");
+        ann.invoke("write", (), 1).ok(());
+        let call = ann.invoke("write", (), 2);
+        if is_failed {
+            call.fail();
+        } else {
+            drop(call);
+        }
+        ann.invoke("read", (), ()).ok(1);
+        ann.invoke("read", (), ()).ok(2);
+        recorder
+    };
+    assert_eq!(outcomes(&record(false)), ["ann ok", "ann info", "ann#2 ok", "ann#2 ok"]);
+    record(false).assert_holds("register", "linearizable");
+    assert_eq!(outcomes(&record(true)), ["ann ok", "ann fail", "ann ok", "ann ok"]);
+    let message = panic_message(|| record(true).assert_holds("register", "linearizable"));
+    assert!(message.starts_with("violated: linearizable register\n"), "{message}");
+}
+
+#[test]
+fn a_panic_and_a_cancelled_future_are_unknown() {
+    let recorder = HistoryRecorder::new();
+    let ann = recorder.client("ann");
+    panic_message(|| {
+        let call = ann.invoke("write", (), 1);
+        call.ok("no number".parse::<u8>().unwrap());
+    });
+    let mut future: std::pin::Pin<Box<dyn Future<Output = ()> + Send>> = Box::pin(async {
+        let call = ann.invoke("write", (), 2);
+        std::future::pending::<()>().await;
+        call.ok(());
+    });
+    assert!(future.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_pending());
+    drop(future);
+    ann.invoke("read", (), ()).ok(2);
+    assert_eq!(outcomes(&recorder), ["ann info", "ann#2 info", "ann#3 ok"]);
+}
+
+#[test]
+fn an_open_call_is_unknown_until_it_returns() {
+    let recorder = HistoryRecorder::new();
+    let call = recorder.client("ann").invoke("write", (), 1);
+    let before = recorder.history();
+    assert_eq!((before.operation(0).status, before.operation(0).ret), (Status::Info, OPEN));
+    call.ok(());
+    assert_eq!(outcomes(&recorder), ["ann ok"]);
+}
+
+#[test]
+fn a_name_is_one_session() {
+    let recorder = HistoryRecorder::new();
+    recorder.client("ann").invoke("write", (), 1).ok(());
+    recorder.client("bob").invoke("read", (), ()).ok(());
+    recorder.assert_holds("register", "read-your-writes");
+    recorder.client("ann").invoke("read", (), ()).ok(());
+    assert!(panic_message(|| recorder.assert_holds("register", "read-your-writes")).starts_with("violated"));
+}
+
+#[test]
+fn misuse_fails_the_test_even_if_its_panic_is_swallowed() {
+    let overlap = |recorder: &HistoryRecorder| {
+        let ann = recorder.client("ann");
+        let _calls = [ann.invoke("read", (), ()), ann.invoke("read", (), ())];
+    };
+    let reserved_name = |recorder: &HistoryRecorder| drop(recorder.client("ann#2"));
+    type Misuse = fn(&HistoryRecorder);
+    let cases: [(Misuse, &str); 2] = [(overlap, "previous call is open"), (reserved_name, "contains `#`")];
+    for (misuse, expected) in cases {
+        let recorder = HistoryRecorder::new();
+        assert!(panic_message(|| misuse(&recorder)).contains(expected));
+        recorder.client("bob").invoke("read", (), ()).ok(());
+        assert!(panic_message(|| recorder.assert_holds("register", "linearizable")).contains(expected));
+    }
+}
+
+#[test]
+fn only_a_verdict_on_something_passes() {
+    let recorder = HistoryRecorder::new();
+    let ann = recorder.client("ann");
+    let refusal = |model: &str, property: &str| panic_message(|| recorder.assert_holds(model, property));
+    assert!(refusal("register", "linearizable").starts_with("no operation succeeded"));
+    ann.invoke("read", (), ()).unknown();
+    assert!(refusal("register", "linearizable").starts_with("no operation succeeded"));
+    ann.invoke("write", "x", 1).ok(());
+    assert!(refusal("register", "linearizable").starts_with("no read returned"));
+    ann.invoke("read", "y", ()).ok(7);
+    assert!(refusal("register", "linearizable").starts_with("unknown: "), "nobody wrote 7");
+    assert!(refusal("regster", "linearizable").starts_with("no model `regster`"));
+    assert!(refusal("register", "linear").starts_with("no property `linear`"));
+    let options = [("initial".to_owned(), Value::Int(7))];
+    recorder.assert_query(&Query { options: &options, ..Query::default() });
+}
+
+#[test]
+fn values_that_differ_stay_different() {
+    for (value, expected) in [
+        (u64::MAX.to_value(), "18446744073709551615"),
+        (i128::MIN.to_value(), "-170141183460469231731687303715884105728"),
+        (b"\xff\x00".to_value(), "[255, 0]"),
+        (vec![("r", 1, None), ("w", 1, Some(0.5))].to_value(), r#"[["r", 1, null], ["w", 1, 0.5]]"#),
+        (BTreeMap::from([(1, String::from("a"))]).to_value(), r#"{1: "a"}"#),
+    ] {
+        assert_eq!(value.to_string(), expected);
+    }
+    assert_eq!([5_u8.to_value(), 5_u128.to_value(), 5.0_f32.to_value()], [const { Value::Int(5) }; 3]);
+}

@@ -1,0 +1,222 @@
+package causet
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"math/big"
+	"os/exec"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+// expect checks the history: want is a part of the error, or empty if the history must hold.
+func expect(t *testing.T, recorder *Recorder, want string, flags ...string) {
+	t.Helper()
+	t.Setenv("TMPDIR", t.TempDir())
+	err := recorder.Check(append(flags, "--model", "kv")...)
+	if (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
+}
+
+func expectOutcomes(t *testing.T, recorder *Recorder, want string) {
+	t.Helper()
+	var written bytes.Buffer
+	if err := recorder.Write(&written); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for decoder := json.NewDecoder(&written); decoder.More(); {
+		var entry line
+		if err := decoder.Decode(&entry); err != nil {
+			t.Fatal(err)
+		}
+		if (entry.Return == nil) != (entry.Status == "info") {
+			t.Errorf("exactly the unknown outcomes have no return: %+v", entry)
+		}
+		got = append(got, entry.Process+" "+entry.Status)
+	}
+	if strings.Join(got, ", ") != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestTheQuickStartCatchesItsStaleRead(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	command := exec.Command("go", "test")
+	command.Dir = "testdata/quickstart"
+	text, err := command.CombinedOutput()
+	if err == nil || !strings.Contains(string(text), "`get` returned 1, but the value was 2") {
+		t.Errorf("%v: %s", err, text)
+	}
+}
+
+func TestGoroutinesOnACorrectStoreRaiseNoAlarm(t *testing.T) {
+	recorder := NewRecorder()
+	var store sync.Map
+	var group sync.WaitGroup
+	for id := 0; id < 8; id++ {
+		group.Add(1)
+		go func(id int) {
+			defer group.Done()
+			client := recorder.Client(fmt.Sprint(id))
+			for step := 0; step < 200; step++ {
+				key, value := step%3, id*1000+step
+				client.Do("put", key, value, func() (any, error) { store.Store(key, value); return nil, nil })
+				client.Do("get", key, nil, func() (any, error) {
+					seen, _ := store.Load(key)
+					runtime.Gosched()
+					return seen, nil
+				})
+			}
+		}(id)
+	}
+	group.Wait()
+	if len(recorder.lines) != 3200 {
+		t.Errorf("%d operations", len(recorder.lines))
+	}
+	recorder.AssertHolds(t, "--model", "kv")
+}
+
+func TestOnlyACertainErrorIsAFailure(t *testing.T) {
+	record := func(cause error) *Recorder {
+		recorder := NewRecorder()
+		ann := recorder.Client("ann")
+		ann.Invoke("put", "x", 1).OK(nil)
+		if _, err := ann.Do("put", "x", 2, func() (any, error) { return nil, cause }); err != cause {
+			t.Errorf("Do returned %v", err)
+		}
+		ann.Invoke("get", "x", nil).OK(1)
+		ann.Invoke("get", "x", nil).OK(2)
+		return recorder
+	}
+	timedOut, refused := record(context.DeadlineExceeded), record(fmt.Errorf("read-only: %w", ErrNotApplied))
+	expectOutcomes(t, timedOut, "ann ok, ann info, ann#2 ok, ann#2 ok")
+	expect(t, timedOut, "")
+	expectOutcomes(t, refused, "ann ok, ann fail, ann ok, ann ok")
+	expect(t, refused, "got violated")
+	expect(t, refused, "got violated", "--exit-zero")
+}
+
+func TestPanicsAndAbandonedCallsAreUnknown(t *testing.T) {
+	recorder := NewRecorder()
+	ann := recorder.Client("ann")
+	for _, abort := range []func(){func() { panic("lost") }, runtime.Goexit} {
+		ended := make(chan any)
+		go func(abort func()) {
+			defer func() { ended <- recover() }()
+			ann.Do("put", "x", 1, func() (any, error) { abort(); return nil, nil })
+		}(abort)
+		<-ended
+	}
+	ann.Invoke("put", "x", 2)
+	late := ann.Invoke("put", "x", 3)
+	late.Unknown()
+	late.OK(nil)
+	ann.Invoke("get", "x", nil).OK(2)
+	ann.Invoke("get", "x", nil)
+	expectOutcomes(t, recorder, "ann info, ann#2 info, ann#3 info, ann#4 info, ann#5 ok, ann#5 info")
+	expect(t, recorder, "")
+}
+
+func TestAClockThatStandsStillHidesNoStaleRead(t *testing.T) {
+	recorder := NewRecorder()
+	recorder.elapsed = func() time.Duration { return 0 }
+	recorder.Client("ann").Invoke("put", "x", 1).OK(nil)
+	recorder.Client("bob").Invoke("get", "x", nil).OK(nil)
+	expect(t, recorder, "got violated")
+}
+
+func TestValuesAreCopiedWhenTheyAreRecorded(t *testing.T) {
+	recorder, buffer := NewRecorder(), []byte("a")
+	call := recorder.Client("ann").Invoke("put", "x", buffer)
+	buffer[0] = 'b'
+	call.OK(nil)
+	seen := []byte("a")
+	recorder.Client("ann").Invoke("get", "x", nil).OK(seen)
+	seen[0] = 'c'
+	expect(t, recorder, "")
+}
+
+func TestValuesAreComparedExactly(t *testing.T) {
+	type transfer struct {
+		From   int `json:"from,omitempty"`
+		Amount any
+		cache  int `json:"-"`
+	}
+	text, huge := "é\n", new(big.Int).Lsh(big.NewInt(1), 64)
+	cycle := []any{nil}
+	cycle[0] = cycle
+	for _, c := range []struct {
+		written, read any
+		want          string
+	}{
+		{uint64(math.MaxUint64), new(big.Int).SetUint64(math.MaxUint64), ""},
+		{*huge, json.Number("18446744073709551616"), ""},
+		{uint64(math.MaxUint64), huge, "got violated"},
+		{1 << 62, float64(1 << 62), ""},
+		{1<<53 + 1, float64(1 << 53), "got violated"},
+		{&text, []byte(text), ""},
+		{0, nil, "got violated"},
+		{false, false, ""},
+		{"", []byte(nil), "got violated"},
+		{transfer{0, [2]int{1, 2}, 3}, map[string]any{"from": 0, "Amount": []any{1, 2}}, ""},
+		{1, []byte{0xff}, "is not UTF-8"},
+		{"\xfe", 1, "is not UTF-8"},
+		{1, math.NaN(), "JSON has no NaN"},
+		{1, func() {}, "JSON has no func()"},
+		{struct{ value int }{1}, struct{ value int }{2}, "unexported field value"},
+		{1, map[any]int{1: 1, "1": 2}, "two keys"},
+		{1, map[float64]int{0.5: 1}, "neither text nor an integer"},
+		{1, cycle, "contains itself"},
+	} {
+		recorder := NewRecorder()
+		recorder.Client("ann").Invoke("put", "x", c.written).OK(nil)
+		recorder.Client("bob").Invoke("get", "x", nil).OK(c.read)
+		expect(t, recorder, c.want)
+	}
+}
+
+func TestMisuseFailsTheTest(t *testing.T) {
+	for want, misuse := range map[string]func(*Recorder){
+		"its own client": func(r *Recorder) {
+			first := r.Client("ann").Invoke("get", "x", nil)
+			r.Client("ann").Invoke("get", "x", nil).OK(nil)
+			first.OK(nil)
+		},
+		"ended twice": func(r *Recorder) {
+			call := r.Client("ann").Invoke("get", "x", nil)
+			call.Fail()
+			call.OK(nil)
+		},
+		`"nemesis" is reserved`: func(r *Recorder) { r.Client("nemesis") },
+		`"ann#2" is reserved`:   func(r *Recorder) { r.Client("ann#2") },
+	} {
+		recorder := NewRecorder()
+		misuse(recorder)
+		recorder.Client("bob").Invoke("get", "x", nil).OK(nil)
+		expect(t, recorder, want)
+	}
+}
+
+func TestOnlyAVerdictOnSomethingPasses(t *testing.T) {
+	recorder := NewRecorder()
+	ann := recorder.Client("ann")
+	expect(t, recorder, "got empty")
+	ann.Invoke("get", "x", nil).Unknown()
+	expect(t, recorder, "got empty")
+	ann.Invoke("put", "y", 1).OK(nil)
+	expect(t, recorder, "no read returned")
+	ann.Invoke("get", "x", nil).OK(7)
+	expect(t, recorder, "got unknown")
+	expect(t, recorder, "", "--model-option", "initial=7")
+	expect(t, recorder, "--no-such-flag", "--no-such-flag")
+	t.Setenv("CAUSET_BIN", t.TempDir()+"/missing")
+	expect(t, recorder, "can't run causet")
+}

@@ -1,0 +1,50 @@
+"""Records histories in tests, checks them against consistency models, and analyzes traces.
+
+`Recorder` collects the operations of a test's clients. `check` and `analyze` run the command `causet` on files and
+return a `Report`.
+"""
+
+from causet._command import CausetError, analyze, check, executable
+from causet._recorder import Call, Client, Recorder
+from causet._report import (
+    Cause,
+    CheckResult,
+    Counterexample,
+    Finding,
+    Level,
+    Operation,
+    OperationStats,
+    Reason,
+    Remark,
+    Report,
+    RootCause,
+    Severity,
+    Summary,
+    Verdict,
+)
+from causet._values import RecordingError
+
+__all__ = [
+    "Call",
+    "Cause",
+    "CausetError",
+    "CheckResult",
+    "Client",
+    "Counterexample",
+    "Finding",
+    "Level",
+    "Operation",
+    "OperationStats",
+    "Reason",
+    "Recorder",
+    "RecordingError",
+    "Remark",
+    "Report",
+    "RootCause",
+    "Severity",
+    "Summary",
+    "Verdict",
+    "analyze",
+    "check",
+    "executable",
+]

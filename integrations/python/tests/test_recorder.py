@@ -1,0 +1,252 @@
+"""What threads, tasks, exceptions and misuse leave in the history, and what Causet makes of it."""
+
+import asyncio
+import contextlib
+import enum
+import json
+import os
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+import causet
+
+
+def lines(recorder: causet.Recorder, folder: Path) -> list[dict[str, Any]]:
+    recorder.write(folder / "history.jsonl")
+    return [json.loads(line) for line in (folder / "history.jsonl").read_bytes().splitlines()]
+
+
+def outcomes(recorder: causet.Recorder, folder: Path) -> list[str]:
+    return [f"{line['process']} {line['status']}" for line in lines(recorder, folder)]
+
+
+def done(client: causet.Client, function: str, input: object = None, output: object = None) -> None:
+    with client.call(function, "x", input) as call:
+        call.ok(output)
+
+
+def test_threads_on_a_correct_store_raise_no_alarm() -> None:
+    recorder, lock = causet.Recorder(), threading.Lock()
+    store: dict[int, int] = {}
+
+    def work(thread: int) -> None:
+        client = recorder.client(thread)
+        for step in range(250):
+            key, value = step % 3, thread * 1000 + step
+            with client.call("put", key, value) as call:
+                with lock:
+                    store[key] = value
+                call.ok()
+            with client.call("get", key) as call:
+                with lock:
+                    seen = store.get(key)
+                time.sleep(0)
+                call.ok(seen)
+
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(work, range(4)))
+    report = recorder.check(model="kv")
+    assert (report.verdict, report.results[0].operations, report.results[0].pending) == ("holds", 2000, 0)
+
+
+def test_a_write_that_raised_may_take_effect_later_and_a_failed_one_never(tmp_path: Path) -> None:
+    def record(is_refused: bool) -> causet.Recorder:
+        recorder = causet.Recorder()
+        ann = recorder.client("ann")
+        done(ann, "put", 1)
+        with pytest.raises(TimeoutError), ann.call("put", "x", 2) as call:  # noqa: PT012
+            if is_refused:
+                call.fail()
+            raise TimeoutError
+        done(ann, "get", output=1)
+        done(ann, "get", output=2)
+        return recorder
+
+    assert outcomes(record(False), tmp_path) == ["ann ok", "ann info", "ann#2 ok", "ann#2 ok"]
+    record(False).assert_holds()
+    assert outcomes(record(True), tmp_path) == ["ann ok", "ann fail", "ann ok", "ann ok"]
+    assert record(True).check().verdict == "violated"
+
+
+def test_cancellation_and_timeouts_of_tasks_are_unknown(tmp_path: Path) -> None:
+    recorder = causet.Recorder()
+
+    async def hang(name: str, is_sent: asyncio.Event) -> None:
+        async with recorder.client(name).call("put", "x", name) as call:
+            is_sent.set()
+            await asyncio.Event().wait()
+            call.ok()
+
+    async def started(name: str) -> asyncio.Task[None]:
+        is_sent = asyncio.Event()
+        task = asyncio.create_task(hang(name, is_sent))
+        await is_sent.wait()
+        return task
+
+    async def main() -> None:
+        ann, bob = await started("ann"), await started("bob")
+        ann.cancel()
+        with pytest.raises(asyncio.CancelledError):
+            await ann
+        with pytest.raises(asyncio.TimeoutError):
+            await asyncio.wait_for(bob, 0.001)
+        async with recorder.client("bob").call("get", "x") as call:
+            call.ok("ann")
+
+    asyncio.run(main())
+    assert outcomes(recorder, tmp_path) == ["ann info", "bob info", "bob#2 ok"]
+    recorder.assert_holds()
+
+
+def test_an_open_call_and_a_late_response_are_unknown(tmp_path: Path) -> None:
+    recorder = causet.Recorder()
+    with recorder.client("ann").call("put", "x", 1) as call:
+        assert outcomes(recorder, tmp_path) == ["ann info"]
+        call.unknown()
+    call.ok()
+    [line] = lines(recorder, tmp_path)
+    assert (line["status"], "return" in line) == ("info", False)
+
+
+def test_a_clock_that_stands_still_hides_no_stale_read(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(time, "monotonic_ns", lambda: 7)
+    recorder = causet.Recorder()
+    done(recorder.client("ann"), "put", 1)
+    done(recorder.client("bob"), "get", output=None)
+    assert recorder.check().verdict == "violated"
+
+
+def test_values_are_copied_when_they_are_recorded() -> None:
+    recorder, value = causet.Recorder(), [1]
+    with recorder.client("ann").call("put", "x", value) as call:
+        value.append(2)
+        call.ok()
+    seen = [1]
+    done(recorder.client("ann"), "get", output=seen)
+    seen.append(3)
+    recorder.assert_holds()
+
+
+class Color(enum.Enum):
+    RED = "red"
+
+
+@dataclass
+class Point:
+    x: int
+
+
+@pytest.mark.parametrize(
+    ("written", "read", "verdict"),
+    [
+        (2**64 + 1, 2**64 + 1, "holds"),
+        (2**64 + 1, 2**64, "violated"),
+        (2**53 + 1, float(2**53), "violated"),
+        (0.1 + 0.2, 0.3, "violated"),
+        ("é\n\u2028", "é\n\u2028".encode(), "holds"),
+        (1, b"1", "violated"),
+        (1, True, "violated"),
+        ({8, 0}, frozenset([0, 8]), "holds"),
+        ({"a": (1, Color.RED), 2: Point(3)}, {2: {"x": 3}, b"a": [1, "red"]}, "holds"),
+    ],
+)
+def test_values_are_compared_exactly(written: object, read: object, verdict: str) -> None:
+    recorder = causet.Recorder()
+    done(recorder.client("ann"), "put", written)
+    done(recorder.client("bob"), "get", output=read)
+    assert recorder.check(model="kv").verdict == verdict
+
+
+def cyclic() -> list[object]:
+    value: list[object] = []
+    value.append(value)
+    return value
+
+
+@pytest.mark.parametrize(
+    "value", [b"\xff", "\ud800", float("nan"), float("inf"), object(), {1: 1, "1": 2}, {(1, 2): 3}, cyclic()], ids=type
+)
+def test_a_value_that_json_cannot_carry_is_refused(value: object) -> None:
+    recorder = causet.Recorder()
+    with pytest.raises(causet.RecordingError, match="can't record"):
+        done(recorder.client("ann"), "get", output=value)
+    with pytest.raises(causet.RecordingError, match="incomplete: can't record"):
+        recorder.check()
+
+
+def overlap(recorder: causet.Recorder) -> None:
+    with recorder.client("ann").call("get"), recorder.client("ann").call("get"):
+        pass
+
+
+def no_outcome(recorder: causet.Recorder) -> None:
+    with recorder.client("ann").call("get"):
+        pass
+
+
+def two_outcomes(recorder: causet.Recorder) -> None:
+    with recorder.client("ann").call("get") as call:
+        call.fail()
+        call.ok()
+
+
+def retry(recorder: causet.Recorder) -> None:
+    call = recorder.client("ann").call("get")
+    for _ in range(2):
+        with call:
+            call.unknown()
+
+
+@pytest.mark.parametrize(
+    ("misuse", "message"),
+    [
+        (overlap, "previous call is open"),
+        (no_outcome, "has no outcome"),
+        (two_outcomes, "is not open"),
+        (retry, "used twice"),
+        (lambda recorder: recorder.client("ann").call("get").ok(1), "is not open"),
+        (lambda recorder: recorder.client("nemesis"), "reserved"),
+        (lambda recorder: recorder.client("ann#2"), "reserved"),
+    ],
+)
+def test_misuse_fails_the_test_even_if_it_is_swallowed(misuse: Callable[[causet.Recorder], None], message: str) -> None:
+    recorder = causet.Recorder()
+    with contextlib.suppress(causet.RecordingError):
+        misuse(recorder)
+    done(recorder.client("bob"), "get")
+    with pytest.raises(causet.RecordingError, match=message):
+        recorder.assert_holds()
+
+
+def test_a_forked_child_cannot_record_into_its_copy(monkeypatch: pytest.MonkeyPatch) -> None:
+    recorder, child = causet.Recorder(), os.getpid() + 1
+    with monkeypatch.context() as patch:
+        patch.setattr(os, "getpid", lambda: child)
+        with pytest.raises(causet.RecordingError, match="another process"):
+            done(recorder.client("ann"), "get")
+
+
+def test_only_a_verdict_on_something_passes() -> None:
+    recorder = causet.Recorder()
+    ann = recorder.client("ann")
+    with pytest.raises(AssertionError, match="got empty"):
+        recorder.assert_holds(model="kv")
+    with ann.call("get", "x") as call:
+        call.unknown()
+    with pytest.raises(AssertionError, match="got empty"):
+        recorder.assert_holds(model="kv")
+    with ann.call("put", "y", 1) as call:
+        call.ok()
+    with pytest.raises(AssertionError, match="no read returned"):
+        recorder.assert_holds(model="kv")
+    done(ann, "get", output="nobody wrote this")
+    with pytest.raises(AssertionError, match="got unknown"):
+        recorder.assert_holds(model="kv")
+    recorder.assert_holds(model="kv", model_options={"initial": "nobody wrote this"})
