@@ -119,8 +119,8 @@ fn the_checkers_have_no_circle_of_imports() {
 fn a_circle_is_found_through_lists_and_re_exports() {
     let mut modules = checkers();
     let mut add = |module: [&str; 2], code| modules.get_mut(&module.map(String::from)[..]).unwrap().push_str(code);
-    add(["order", "rows"], "use super::{Digraph, Edges};");
-    assert_eq!(circles(imports(&modules)), ["order::digraph -> order::rows", "order::rows -> order::digraph"]);
+    add(["order", "lists"], "use super::{Digraph, Edges};");
+    assert_eq!(circles(imports(&modules)), ["order::digraph -> order::lists", "order::lists -> order::digraph"]);
     modules.get_mut(&["specification".to_owned()][..]).unwrap().push_str("fn f(_: crate::Query) {}");
     assert!(circles(imports(&modules)).contains(&"specification -> query".to_owned()));
 }
