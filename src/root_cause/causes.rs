@@ -85,7 +85,9 @@ fn parts<'a, 'b>(contrast: Contrast<'a>, suspect: &'b Suspect<'a>) -> Vec<(Optio
     if weighed.iter().any(|(.., clues)| is_idle(clues)) {
         weighed.retain(|instance| !is_address(instance));
     }
-    weighed.sort_by(|a, b| b.1.total_cmp(&a.1));
+    // A node that is down, or does not respond, makes the others wait.
+    let is_broken = |clues: &[&Clue<'_>]| clues.iter().any(|clue| !clue.is_timing());
+    weighed.sort_by(|a, b| is_broken(&b.2).cmp(&is_broken(&a.2)).then(b.1.total_cmp(&a.1)));
     let Some((_, most, clues)) = weighed.first() else { return vec![(None, telling, 1.0)] };
     // Instances that are a little worse than the others do not explain a larger change of the whole service.
     if clues[0].weight < telling.weight / 2.0 && telling.scope == Scope::All && !is_cluster {
@@ -103,7 +105,7 @@ fn parts<'a, 'b>(contrast: Contrast<'a>, suspect: &'b Suspect<'a>) -> Vec<(Optio
         .enumerate()
         .filter(|(at, (.., clues))| stands_out(clues) || *at == 0 && *most >= NODE_LEAD * others);
     let node = |(_, (name, weight, clues)): (usize, &(&str, f64, Vec<&'b Clue<'a>>))| {
-        Some((Some((*name).to_owned()), suspect.telling(clues.iter().copied())?, weight / most))
+        Some((Some((*name).to_owned()), suspect.telling(clues.iter().copied())?, (weight / most).min(1.0)))
     };
     let nodes: Vec<_> = nodes.filter_map(node).take(MAX_CAUSES).collect();
     if nodes.is_empty() { vec![(None, telling, 1.0)] } else { nodes }

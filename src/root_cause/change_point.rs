@@ -17,7 +17,7 @@ use super::evidence::timing::End;
 use super::moments::Moments;
 use super::share::Share;
 use super::shift::MAX_WEIGHT;
-use super::traffic::Traffic;
+use super::traffic::{Purpose, Traffic};
 use crate::statistics::{grouped, mixed};
 use crate::store::Sym;
 use std::collections::BTreeMap;
@@ -61,11 +61,12 @@ pub(super) fn find(calls: &Calls<'_>, starts: &[Option<u64>]) -> Option<Incident
         block[*trace] = Some(at * BLOCKS / order.len());
     }
     let sample = sample(calls, order.iter().copied());
-    let blocks: [Traffic<Sym>; BLOCKS] = Traffic::<Sym>::count(calls, |trace| block[trace], Some(&sample));
+    let blocks: [Traffic<Sym>; BLOCKS] =
+        Traffic::<Sym>::count(calls, |trace| block[trace], Purpose::PeriodSearch(&sample));
     let (from, to) = incident(&blocks, least as usize)?;
     let period = from * PARTS..to * PARTS;
     let side = |trace: usize| block[trace].map(|block| usize::from(period.contains(&block)));
-    let [outside, inside] = Traffic::<Sym>::count(calls, side, None).map(|side| side.named(calls.store));
+    let [outside, inside] = Traffic::<Sym>::count(calls, side, Purpose::Comparison).map(|side| side.named(calls.store));
     let harms = [harm(&outside, &inside), harm(&inside, &outside)];
     let is_inside = match harms {
         [None, None] => return None,

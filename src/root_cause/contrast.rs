@@ -2,6 +2,7 @@
 
 use super::shift::Shift;
 use super::traffic::Traffic;
+use std::collections::BTreeSet;
 
 /// What is taken for normal, from the most reliable to the least.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,7 +30,7 @@ pub(super) struct Contrast<'a> {
 /// Requests are slow if they take this many times the median of their kind.
 pub(super) const SLOW_REQUEST_FACTOR: f64 = 10.0;
 
-impl Contrast<'_> {
+impl<'a> Contrast<'a> {
     /// Whether the two groups are from different times, so that what they do can be compared too.
     pub(super) fn is_over_time(&self) -> bool {
         matches!(self.baseline, Baseline::Reference | Baseline::Period)
@@ -48,6 +49,11 @@ impl Contrast<'_> {
         // A place that became e times slower has a fault, even if it adds only a hundredth to requests so far.
         let is_drastic = self.is_over_time() && shift.effect >= 1.0 && shift.harm() >= 0.01;
         is_drastic || shift.effect >= f64::ln(factor) && shift.harm() >= f64::ln(request_factor)
+    }
+
+    /// Service and name of the instances that can't be judged: they have no past, and their peers have another role.
+    pub(super) fn peerless(&self) -> BTreeSet<[&'a str; 2]> {
+        if self.baseline == Baseline::Peers { self.now.special_nodes() } else { BTreeSet::new() }
     }
 
     /// Whether the instances of a service send each other messages.

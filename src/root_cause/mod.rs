@@ -44,6 +44,7 @@ use change_point::Incident;
 use contrast::{Baseline, Contrast};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
+use traffic::Purpose;
 
 /// The kinds of evidence, for `causet list` and `causet explain`.
 pub static RANKERS: &[Entry] = &[
@@ -95,7 +96,7 @@ fn comparison(Contrast { normal, now, baseline }: Contrast<'_>) -> Comparison {
 pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, analysis: &mut Analysis) {
     let calls = Calls::new(store, family);
     if let Some(normal) = normal {
-        let [now] = Traffic::<Sym>::count(&calls, |_| Some(0), None);
+        let [now] = Traffic::<Sym>::count(&calls, |_| Some(0), Purpose::Comparison);
         let contrast = Contrast { normal, now: &now.named(store), baseline: Baseline::Reference };
         analysis.root_causes = explained(&calls, contrast, |_| true);
         analysis.compared = Some(comparison(contrast));

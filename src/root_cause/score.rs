@@ -108,7 +108,9 @@ pub(super) fn weigh(contrast: Contrast<'_>) -> Vec<Suspect<'_>> {
     let mut clues = failures::clues(contrast, slowest);
     if contrast.is_over_time() {
         let repertoires = repertoires(contrast.normal, contrast.now);
-        clues.extend(early_end::clues(contrast, &repertoires));
+        let (proven, doubtful): (Vec<_>, Vec<_>) =
+            early_end::clues(contrast, &repertoires).into_iter().partition(|clue| clue.is_proven);
+        clues.extend(proven);
         vanished::blame(&repertoires, &mut clues);
         direct::excuse(contrast.normal, &repertoires, &mut clues);
         clues.extend(idle::clues(contrast));
@@ -118,11 +120,15 @@ pub(super) fn weigh(contrast: Contrast<'_>) -> Vec<Suspect<'_>> {
         if slower > 1 && 2 * slower > suspects.values().filter(|suspect| suspect.is_recorded).count() {
             clues.extend(load::entry(contrast));
         }
+        clues.extend(doubtful.into_iter().map(|clue| Clue { weight: SYMPTOM * clue.weight, ..clue }));
     }
     for clue in clues {
         let suspect =
             suspects.entry(clue.service).or_insert_with(|| Suspect { service: clue.service, ..Suspect::default() });
-        suspect.broken = suspect.broken.max(clue.weight);
+        // Beside proven changes, a doubtful one explains nothing.
+        if clue.is_proven || !suspect.clues.iter().any(|clue| clue.is_proven) {
+            suspect.broken = suspect.broken.max(clue.weight);
+        }
         suspect.clues.push(clue);
     }
     let mut suspects: Vec<Suspect<'_>> = suspects.into_values().collect();

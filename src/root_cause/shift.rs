@@ -6,13 +6,15 @@
 
 use super::samples::Observation;
 use super::significance::Test;
-use crate::statistics::{grouped, nearest_rank};
+use crate::statistics::{grouped, nearest_rank, quantiles};
 use foldhash::HashMap;
 
 /// Differences much smaller than this, in milliseconds, are ignored.
 pub(super) const RESOLUTION_MS: f64 = 0.5;
 /// Maximum size of a change: a factor of e⁴ ≈ 55.
 pub(super) const MAX_WEIGHT: f64 = 4.0;
+/// Smaller effects are never reported, so that they need no description.
+pub(super) const MIN_EFFECT: f64 = 0.2;
 /// Minimum number of normal requests of a kind to know its median.
 const MIN_REQUESTS_OF_KIND: usize = 5;
 
@@ -31,7 +33,7 @@ pub(super) struct Shift {
     pub request_ms: f64,
     /// Number of requests in the samples, before and now.
     pub requests: [u64; 2],
-    /// Only if there is an effect.
+    /// Only if the effect is large enough to be reported.
     pub calls: CallDurations,
 }
 
@@ -58,7 +60,7 @@ impl Shift {
         let [before, after] = [normal, now].map(|requests| ascending(requests.iter().map(Observation::ms)));
         let (mut effect, mut added_ms) = excess(&before, &after);
         let mut calls = CallDurations::default();
-        if effect > 0.0 {
+        if effect > MIN_EFFECT {
             if let Some([before, after]) = standardized(normal, now, median(&before)) {
                 let within_kinds = excess(&before, &after);
                 effect = effect.min(within_kinds.0);
@@ -69,10 +71,10 @@ impl Shift {
         let calls_per_request = now.iter().map(|request| f64::from(request.calls)).sum::<f64>() / now.len() as f64;
         Self {
             test: Test::of_ranks(&before, &after),
-            potential: potential(normal, now),
+            potential: potential(normal, now, [&before, &after]),
             effect,
             added_ms: added_ms * calls_per_request,
-            request_ms: median(&ascending(normal.iter().map(|request| request.request_ns as f64 / 1e6))),
+            request_ms: request_quantile(normal.iter(), 0.5),
             requests: [normal.len() as u64, now.len() as u64],
             calls,
         }
@@ -90,13 +92,20 @@ impl Shift {
     }
 }
 
-fn potential(normal: &[Observation], now: &[Observation]) -> f64 {
+fn potential(normal: &[Observation], now: &[Observation], ascending: [&[f64]; 2]) -> f64 {
     let all = || normal.iter().chain(now);
-    let durations = ascending(all().map(Observation::ms));
+    // A stable sort merges the two runs in linear time.
+    let mut durations = ascending.concat();
+    durations.sort_by(f64::total_cmp);
     let (fastest, slowest) = durations.split_at(normal.len());
     let calls_per_request = all().map(|request| f64::from(request.calls)).sum::<f64>() / durations.len() as f64;
-    let request_ms = quantile(&ascending(all().map(|request| request.request_ns as f64 / 1e6)), 0.25);
+    let request_ms = request_quantile(all(), 0.25);
     ((median(slowest) - median(fastest)) * calls_per_request / (request_ms + RESOLUTION_MS)).ln_1p()
+}
+
+/// A quantile of the durations of whole requests, in milliseconds.
+fn request_quantile<'a>(requests: impl Iterator<Item = &'a Observation>, q: f64) -> f64 {
+    quantiles(&mut requests.map(|request| request.request_ns).collect::<Vec<_>>(), [q])[0] as f64 / 1e6
 }
 
 pub(super) fn ascending(values: impl Iterator<Item = f64>) -> Vec<f64> {
@@ -115,7 +124,7 @@ pub(super) fn median(ascending: &[f64]) -> f64 {
 
 /// The effect, and the milliseconds that are added to a call. Both are lower bounds: each present quantile is lowered by
 /// its standard error, and each normal one raised.
-fn excess(before: &[f64], after: &[f64]) -> (f64, f64) {
+pub(super) fn excess(before: &[f64], after: &[f64]) -> (f64, f64) {
     let (mut cubes, mut added_ms) = (0.0, 0.0);
     for rank in 0..after.len() {
         let q = (rank as f64 + 0.5) / after.len() as f64;

@@ -25,6 +25,9 @@ impl Default for Test {
 }
 
 impl Test {
+    /// For a change that is plainly too small to matter. It counts as a hypothesis nevertheless.
+    pub(super) const SKIPPED: Self = Self { p_value: 1.0, least_p_value: 0.0 };
+
     /// Whether more requests are affected (Fisher's exact test). Each side is the number of affected requests, and of all.
     pub(super) fn of_counts(before: (u64, u64), now: (u64, u64)) -> Self {
         let affected = before.0 + now.0;
@@ -39,7 +42,14 @@ impl Test {
         let (n, m) = (before.len() as u64, now.len() as u64);
         let cuts = std::iter::successors(Some(m), |largest| Some(largest * 3 / 4)).take_while(|largest| *largest >= 2);
         // Fewer slow requests could be chance whatever their durations.
-        let cuts = cuts.take_while(|largest| chance_of_rise((0, n), (*largest, m)) <= WEIGHTED_RATE);
+        let is_possible = |largest: u64| {
+            let chances = (0..largest).scan(1.0, |chance, rank| {
+                *chance *= (m - rank) as f64 / (n + m - rank) as f64;
+                Some(*chance)
+            });
+            chances.into_iter().any(|chance| chance <= WEIGHTED_RATE)
+        };
+        let cuts = cuts.take_while(|largest| is_possible(*largest));
         let p_value = |largest: u64| {
             let below = before.partition_point(|value| *value < now[(m - largest) as usize]) as u64;
             chance_of_rise((n - below, n), (largest, m))

@@ -36,6 +36,16 @@ pub struct Traffic<T: Ord = String> {
     pub(super) hosts: BTreeMap<Party<T>, T>,
 }
 
+/// What to count. The searches without a reference look into a sample of the traces, and need only a part of the counts.
+#[derive(Clone, Copy)]
+pub(super) enum Purpose<'a> {
+    Comparison,
+    /// Without the runs of operations, the instances of callers, and who is responsible for errors.
+    PeriodSearch(&'a [bool]),
+    /// Without the runs of operations, and their early ends.
+    PeerSearch(&'a [bool]),
+}
+
 /// What is counted for each span, in tables that are faster while they change.
 #[derive(Default)]
 struct Counted {
@@ -61,7 +71,8 @@ impl Traffic {
         family: &Family,
         window: impl Fn(usize) -> Option<usize>,
     ) -> [Self; N] {
-        Traffic::<Sym>::count(&Calls::new(store, family), window, None).map(|traffic| traffic.named(store))
+        Traffic::<Sym>::count(&Calls::new(store, family), window, Purpose::Comparison)
+            .map(|traffic| traffic.named(store))
     }
 
     /// The number of traces, and the times at which they started.
@@ -98,6 +109,29 @@ impl Traffic {
         self.timings.values_mut().for_each(Times::trim);
     }
 
+    /// The nodes of clusters that have a role of their own, such as leaders: a quarter of their work, or more, is in other
+    /// operations than that of the average node.
+    pub(super) fn special_nodes(&self) -> BTreeSet<[&str; 2]> {
+        /// Fewer requests do not show a role.
+        const MIN_REQUESTS: f64 = 20.0;
+        let mut totals: BTreeMap<&Party<String>, f64> = BTreeMap::new();
+        self.work.iter().for_each(|((node, _), spans)| *totals.entry(node).or_default() += spans.requests as f64);
+        totals.retain(|_, requests| *requests >= MIN_REQUESTS);
+        let shares = self
+            .work
+            .iter()
+            .filter_map(|((node, name), spans)| Some((node, &**name, spans.requests as f64 / totals.get(node)?)));
+        let (mut nodes, mut sums) = (BTreeMap::<&str, f64>::new(), BTreeMap::<[&str; 2], f64>::new());
+        totals.keys().for_each(|node| *nodes.entry(&node.service).or_default() += 1.0);
+        shares.clone().for_each(|(node, name, share)| *sums.entry([&node.service, name]).or_default() += share);
+        let mut distances: BTreeMap<[&str; 2], f64> = BTreeMap::new();
+        for (node, name, share) in shares {
+            let of_others = (sums[&[&*node.service, name]] - share) / (nodes[&*node.service] - 1.0).max(1.0);
+            *distances.entry([&node.service, &node.instance]).or_default() += (share - of_others).max(0.0);
+        }
+        distances.into_iter().filter(|(_, distance)| *distance >= 0.25).map(|(node, _)| node).collect()
+    }
+
     /// The share of spans whose operation the normal traffic does not have.
     pub(super) fn new_calls(&self, normal: &Self) -> f64 {
         let known: BTreeSet<[&str; 2]> = normal.failures.keys().map(|of| [&*of.service, &*of.name]).collect();
@@ -117,13 +151,16 @@ pub(super) fn add_all<K: Ord, V: Default, OtherKey, OtherValue>(
 }
 
 impl Traffic<Sym> {
-    /// Counts the traces of several windows in one pass. A `sample` is for a quick search: it selects the traces to look
-    /// into, and the runs of operations are omitted.
+    /// Counts the traces of several windows in one pass.
     pub(super) fn count<const N: usize>(
         calls: &Calls<'_>,
         window: impl Fn(usize) -> Option<usize>,
-        sample: Option<&[bool]>,
+        purpose: Purpose<'_>,
     ) -> [Self; N] {
+        let sample = match purpose {
+            Purpose::Comparison => None,
+            Purpose::PeriodSearch(sample) | Purpose::PeerSearch(sample) => Some(sample),
+        };
         let mut windows: [Self; N] = std::array::from_fn(|_| Self::default());
         let mut counted: [Counted; N] = std::array::from_fn(|_| Counted::default());
         for (trace, start) in calls.store.trace_starts().into_iter().enumerate() {
@@ -137,7 +174,7 @@ impl Traffic<Sym> {
             let request = calls.requests.of(root);
             traffic.roots.entry([root.service(), root.name()]).or_default().add(request, root, root.duration());
             traffic.arrivals.add(request, root, root.start());
-            counted[window].add_trace(calls, trace, sample.is_none());
+            counted[window].add_trace(calls, trace, purpose);
         }
         for (traffic, counted) in windows.iter_mut().zip(counted) {
             traffic.clusters.clone_from(&calls.parties.clusters);
@@ -163,16 +200,21 @@ impl Traffic<Sym> {
 }
 
 impl Counted {
-    fn add_trace(&mut self, calls: &Calls<'_>, trace: usize, with_runs: bool) {
+    fn add_trace(&mut self, calls: &Calls<'_>, trace: usize, purpose: Purpose<'_>) {
         calls.visit(trace, |request, span| {
             let step = calls.step(request, span);
-            timing::add(&mut self.timings, calls, &step);
-            early_end::add(&mut self.points, calls, &step);
+            timing::add(&mut self.timings, calls, &step, !matches!(purpose, Purpose::PeriodSearch(_)));
+            if !matches!(purpose, Purpose::PeerSearch(_)) {
+                early_end::add(&mut self.points, calls, &step);
+            }
             let (runs, failing) = self.operations.entry(step.operation).or_default();
-            if with_runs {
+            if matches!(purpose, Purpose::Comparison) {
                 runs.add(&step);
             }
             let (worker, began_here) = (calls.worker(&step), error_origin::begins(calls, &step));
+            if matches!(purpose, Purpose::PeriodSearch(_)) {
+                return failing.share.add(request, span, began_here);
+            }
             failing.add_span(calls, &step, worker, began_here);
             self.service_failures.entry(worker.service).or_default().add(request, span, began_here);
             self.all_failures.add(request, span, began_here);

@@ -6,7 +6,7 @@
 use super::calls::Calls;
 use super::change_point::{self, Incident};
 use super::contrast::{Baseline, Contrast, SLOW_REQUEST_FACTOR};
-use super::traffic::Traffic;
+use super::traffic::{Purpose, Traffic};
 use super::{MAX_CAUSES, comparison, explain, explained};
 use crate::calls::Sampling;
 use crate::outcome::{Analysis, RootCause};
@@ -39,7 +39,7 @@ pub(super) fn add_causes(calls: &Calls<'_>, analysis: &mut Analysis) {
     }
     if calls.parties.has_peers() {
         let sample = change_point::sample(calls, 0..starts.len());
-        let [now] = Traffic::<Sym>::count(calls, |_| Some(0), Some(&sample));
+        let [now] = Traffic::<Sym>::count(calls, |_| Some(0), Purpose::PeerSearch(&sample));
         let contrast =
             Contrast { normal: &Traffic::default(), now: &now.named(calls.store), baseline: Baseline::Peers };
         add(analysis, contrast, explained(calls, contrast, |_| true));
@@ -50,7 +50,7 @@ pub(super) fn add_causes(calls: &Calls<'_>, analysis: &mut Analysis) {
         if share < MIN_BAD_SHARE {
             continue;
         }
-        let sides = Traffic::<Sym>::count(calls, |trace| split[trace].map(usize::from), None);
+        let sides = Traffic::<Sym>::count(calls, |trace| split[trace].map(usize::from), Purpose::Comparison);
         let [normal, now] = sides.map(|traffic| traffic.named(calls.store));
         let contrast = Contrast { normal: &normal, now: &now, baseline };
         let mut causes = explained(calls, contrast, |trace| split[trace] == Some(true));

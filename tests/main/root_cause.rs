@@ -501,3 +501,55 @@ fn a_dead_node_is_named_by_its_address_in_error_messages() {
     assert_eq!((found.len(), &*found[0].service, found[0].instance.as_deref()), (1, "disk", Some("10.0.0.7")));
     assert!(found[0].reason.ends_with("with `dial tcp 10.0.0.7:9000: connection refused`"), "{found:?}");
 }
+
+/// A client sends each request to one of three nodes, which tells the next one. `serve` gives the milliseconds of the node's work
+/// and what it sends; nothing if it does not respond.
+fn cluster(serve: impl Fn(u64) -> Option<(u64, &'static str)>) -> SpanStore {
+    let mut builder = StoreBuilder::new();
+    let [address, name] = ["server.address", "write"].map(|text| builder.string(text));
+    let client = builder.resource_of(&[("service.name", "client")]);
+    let nodes = ["a", "b", "c"]
+        .map(|node| (builder.resource_of(&[("service.name", "db"), ("host.name", node)]), builder.string(node)));
+    for trace in 1..=150 {
+        let (node, start) = (trace % 3, trace * 1_000_000_000);
+        let (ms, sent) = serve(node).unzip();
+        let span = NewSpan {
+            trace_id: trace.into(),
+            name,
+            start,
+            end: start + ms.unwrap_or(1) * 1_000_000,
+            ..NewSpan::default()
+        };
+        let (resource, node_name) = nodes[node as usize];
+        let attributes = builder.rows(&[(address, Any::Str(node_name))]);
+        builder.span(NewSpan { id: 1, kind: 3, resource: client, attributes, ..span });
+        if let Some(sent) = sent.map(|sent| builder.string(sent)) {
+            builder.span(NewSpan { id: 2, parent: 1, kind: 2, resource, ..span });
+            builder.span(NewSpan { id: 3, parent: 2, kind: 4, name: sent, resource, end: start, ..span });
+            let resource = nodes[(node as usize + 1) % 3].0;
+            builder.span(NewSpan { id: 4, parent: 3, kind: 5, name: address, resource, end: start, ..span });
+        }
+    }
+    builder.finish()
+}
+
+#[test]
+fn a_leader_is_not_compared_with_its_followers() {
+    let slow_node = |sent: &'static str| {
+        let store = cluster(|node| Some(if node == 0 { (30, sent) } else { (2, "forward") }));
+        compared(&store, None).root_causes.first().and_then(|cause| cause.instance.clone())
+    };
+    assert_eq!([slow_node("forward").as_deref(), slow_node("append").as_deref()], [Some("a"), None]);
+}
+
+#[test]
+fn calls_without_a_response_lead_to_the_node_that_they_name() {
+    let normal = cluster(|_| Some((2, "forward")));
+    let normal = Traffic::new(&normal, &Family::new(&normal));
+    let found = compared(&cluster(|node| (node != 1).then_some((2, "forward"))), Some(&normal)).root_causes;
+    assert_eq!(
+        (found[0].instance.as_deref(), found[0].fault.as_deref()),
+        (Some("b"), Some("early-return")),
+        "{found:?}"
+    );
+}

@@ -3,13 +3,13 @@
 //! For each operation and each of its calls, this counts how often no further call followed. It does not need recorded
 //! errors.
 
-use super::direct;
 use super::error_origin::passes_on;
 use super::repertoire::Repertoires;
 use super::timing::Place;
+use super::{direct, failures};
 use crate::calls::Operation;
 use crate::root_cause::calls::{Calls, Step};
-use crate::root_cause::clue::{Change, Clue, SYMPTOM, weight_of_rise};
+use crate::root_cause::clue::{Change, Clue, SYMPTOM, Scope, weight_of_rise};
 use crate::root_cause::contrast::Contrast;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::discoveries;
@@ -109,19 +109,28 @@ pub(crate) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, 
     }
 }
 
-/// The points at which operations stop more often, each with the rise.
-fn rises<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<(&'a Point<String>, f64, [Share; 2])> {
+/// A point at which an operation stops more often.
+struct Rise<'a> {
+    point: &'a Point<String>,
+    size: f64,
+    shares: [Share; 2],
+    is_real: bool,
+}
+
+fn rises<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Rise<'a>> {
     let known =
         contrast.now.points.iter().filter_map(|(point, now)| Some((point, contrast.normal.points.get(point)?, now)));
     // If most operations stopped at this point before, the missing call was an exception: a retry, an error page.
     let tested: Vec<_> = known.filter(|(_, normal, _)| normal.stops.value() <= 0.5).collect();
     let are_real = discoveries(tested.iter().map(|(_, normal, now)| now.stops.test(normal.stops)));
     let rise = |((point, normal, now), is_real): ((&'a Point<String>, &Reached, &Reached), bool)| {
-        let (of, rise) = (repertoires.get(&point.of).filter(|_| is_real)?, now.stops.rise(normal.stops));
+        let (of, size) = (repertoires.get(&point.of)?, now.stops.rise(normal.stops));
+        let is_unanswered = point.after[0].is_empty() && !point.of.peer.is_empty();
+        let matters = size >= if is_unanswered { failures::MIN_RISE } else { MIN_RISE };
         // If no call is missing, only their order changed.
-        let is_missing = 2.0 * of.loss >= rise * now.stops.all as f64 / of.runs[1].all as f64;
-        let is_mix = 2.0 * (now.stops.value() - now.expected(normal)) < rise;
-        (rise >= MIN_RISE && is_missing && !is_mix).then_some((point, rise, [normal.stops, now.stops]))
+        let is_missing = 2.0 * of.loss >= size * now.stops.all as f64 / of.runs[1].all as f64;
+        let is_mix = 2.0 * (now.stops.value() - now.expected(normal)) < size;
+        (matters && is_missing && !is_mix).then_some(Rise { point, size, shares: [normal.stops, now.stops], is_real })
     };
     tested.into_iter().zip(are_real).filter_map(rise).collect()
 }
@@ -129,7 +138,8 @@ fn rises<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<(&'a 
 /// The services that are responsible for operations that stop early.
 pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Clue<'a>> {
     let (Contrast { normal, now, .. }, rises) = (contrast, rises(contrast, repertoires));
-    let stopping: BTreeSet<&str> = rises.iter().map(|(point, ..)| &*point.of.service).collect();
+    let real = || rises.iter().filter(|rise| rise.is_real).map(|rise| rise.point);
+    let stopping: BTreeSet<&str> = real().map(|point| &*point.of.service).collect();
     let callers: BTreeSet<&str> = (now.timings.keys())
         .filter_map(|place| match place {
             Place::Gap { caller, is_message: false, .. } => Some(&**caller),
@@ -141,8 +151,7 @@ pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -
     let silent = |point: &'a Point<String>| now.failures.get(&point.of)?.worker(Some(normal.failures.get(&point.of)?));
     let blamed = |point: &'a Point<String>| {
         let [answered, _] = &point.after;
-        let others =
-            || rises.iter().any(|(other, ..)| other.after == point.after && other.of.service != point.of.service);
+        let others = || real().any(|other| other.after == point.after && other.of.service != point.of.service);
         // If the called service still makes all its own calls, and its other callers continue after it, it did its
         // work.
         let did_its_work = callers.contains(&**answered) && !stopping.contains(&**answered) && !others();
@@ -152,9 +161,16 @@ pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -
             false => &**answered,
         }
     };
-    // An early end only suggests a failure.
-    let clue = |&(point, rise, shares)| {
-        Clue::proven(blamed(point), SYMPTOM * weight_of_rise(rise), Change::EarlyEnd(point, shares))
+    let clue = |&Rise { point, size: rise, shares, is_real }: &Rise<'a>| {
+        let service = blamed(point);
+        // A call without a response has failed. Other early ends only suggest a failure.
+        let is_unanswered = point.after[0].is_empty() && service != point.of.service;
+        let weight =
+            if is_unanswered { weight_of_rise(rise).max(failures::MIN_WEIGHT) } else { SYMPTOM * weight_of_rise(rise) };
+        let called =
+            normal.failures.get(&point.of).filter(|_| !point.of.peer.is_empty()).and_then(|of| of.instance(service));
+        let scope = called.map_or(Scope::All, |instance| Scope::Only(instance.to_owned()));
+        Clue { scope, is_proven: is_real, ..Clue::proven(service, weight, Change::EarlyEnd(point, shares)) }
     };
     rises.iter().map(clue).collect()
 }

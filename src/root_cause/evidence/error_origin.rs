@@ -73,6 +73,13 @@ impl Failing<String> {
         self.survived * 2 > self.share.some
     }
 
+    /// The instance of a service that does all its work in this operation, if it is only one.
+    pub(crate) fn instance(&self, service: &str) -> Option<&str> {
+        let mut instances =
+            self.workers.keys().filter(|worker| worker.service == service && !worker.instance.is_empty());
+        instances.next().filter(|_| instances.next().is_none()).map(|worker| &*worker.instance)
+    }
+
     /// The service that does the work, or fails to, if it is known.
     pub(crate) fn worker<'a>(&'a self, normal: Option<&'a Self>) -> Option<&'a str> {
         let most = |failing: &'a Self, count: fn(&Share) -> u64| {

@@ -11,9 +11,9 @@ use crate::root_cause::traffic::Traffic;
 use std::collections::BTreeMap;
 
 /// It matters if one more request in a hundred has an error.
-const MIN_RISE: f64 = 0.01;
+pub(super) const MIN_RISE: f64 = 0.01;
 /// Such errors weigh at least as much as a slowdown by a third.
-const MIN_WEIGHT: f64 = 0.3;
+pub(super) const MIN_WEIGHT: f64 = 0.3;
 
 /// A clue if its test is a discovery.
 struct Candidate<'a> {
@@ -142,10 +142,13 @@ fn by_instance(traffic: &Traffic) -> BTreeMap<Responsibility<'_>, Instances<'_>>
 }
 
 /// Each instance that fails more often than its peers, and than it did before.
-fn of_instances<'a>(Contrast { normal, now, baseline }: Contrast<'a>) -> Vec<Candidate<'a>> {
+fn of_instances(contrast: Contrast<'_>) -> Vec<Candidate<'_>> {
+    let (Contrast { normal, now, baseline }, peerless) = (contrast, contrast.peerless());
     let (past, mut candidates) = (by_instance(normal), Vec::new());
     for (key @ ([.., service], _), instances) in by_instance(now).into_iter().filter(|(_, of)| of.all.some > 0) {
-        for (instance, (share, entry)) in instances.each {
+        for (instance, (share, entry)) in
+            instances.each.into_iter().filter(|(name, _)| !peerless.contains(&[service, name]))
+        {
             let (Some(entry), peers) = (entry, instances.all.minus(share)) else { continue };
             let mut candidate = Candidate::new(service, entry, [peers, share], [peers, share]);
             // If its peers fail half as often, the fault is not its own.

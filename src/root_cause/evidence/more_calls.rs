@@ -14,6 +14,7 @@ use crate::root_cause::samples::Samples;
 use crate::root_cause::share::Share;
 use crate::root_cause::shift::Shift;
 use crate::root_cause::significance::discoveries;
+use std::collections::BTreeSet;
 
 /// Numbers of calls vary with the data, such as the items in a cart, but their mean rarely doubles.
 const FACTOR: f64 = 2.0;
@@ -94,7 +95,12 @@ fn clue<'a>(
 
 /// Of the calls that an operation makes much more often, the one that adds most: the calls per run, and the milliseconds.
 fn most_added<'a>(contrast: Contrast<'a>, of: &Repertoire<'a>) -> Option<(&'a Point<String>, [f64; 2], f64)> {
-    let more = of.calls.iter().map(|(point, calls)| (*point, of.per_run(*calls)));
+    // A call that usually has a callee, but now has none, got no response; that is not the caller's doing.
+    let remote = of.calls.iter().filter(|(point, [before, _])| *before > 0 && point.after[0] != point.of.service);
+    let remote: BTreeSet<&String> = remote.map(|(point, _)| &point.after[1]).collect();
+    let is_unanswered = |point: &Point<String>| point.after[0] == point.of.service && remote.contains(&point.after[1]);
+    let more =
+        of.calls.iter().filter(|(point, _)| !is_unanswered(point)).map(|(point, calls)| (*point, of.per_run(*calls)));
     let costs = more.filter(|(_, [before, after])| *after >= FACTOR * before).filter_map(|(point, calls)| {
         // If the call also became slower, that is evidence against the callee.
         let usual = contrast.normal.points.get(point).or(contrast.now.points.get(point))?;

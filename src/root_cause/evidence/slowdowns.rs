@@ -8,7 +8,7 @@ use super::direct::Callees;
 use super::timing::{End, Place, Side, Times};
 use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::samples::{Observation, Samples};
-use crate::root_cause::shift::{Shift, ascending, median};
+use crate::root_cause::shift::{MIN_EFFECT, Shift, ascending, excess, median};
 use crate::root_cause::significance::{Test, discoveries, weighted_discoveries};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,6 +16,9 @@ use std::collections::{BTreeMap, BTreeSet};
 const MIN_REQUESTS: usize = 5;
 /// An instance is compared with at most this many requests of its peers.
 const MAX_PEER_REQUESTS: usize = 400;
+
+/// To save time, an instance with a smaller share of a place is only compared if it has an effect beside the whole place.
+const MAX_SHARE_OF_MANY: f64 = 0.1;
 
 /// The change of a place.
 pub(crate) struct Slowdown<'a> {
@@ -58,13 +61,15 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
         Slowdown { place: compared[at].0, shift, is_proven, sites: Vec::new() }
     };
     let mut slowdowns: Vec<Slowdown<'a>> = shifts.into_iter().enumerate().map(slowdown).collect();
-    let mut sites = Vec::new();
+    let (mut sites, peerless) = (Vec::new(), contrast.peerless());
     for (at, (place, [normal, _])) in
         compared.iter().enumerate().filter(|_| contrast.baseline != Baseline::FastRequests)
     {
         let now = &contrast.now.timings[*place];
         for end in [End::Worker, End::Caller] {
-            sites.extend(compare_sites(contrast, normal, now, end).into_iter().map(|site| (at, site)));
+            let has_peers = |(site, _): &(Site<'_>, Test)| !peerless.contains(&[&**place.service(end), site.instance]);
+            sites
+                .extend(compare_sites(contrast, normal, now, end).into_iter().filter(has_peers).map(|site| (at, site)));
         }
     }
     let stand_out = discoveries(sites.iter().map(|(_, (_, test))| *test));
@@ -154,7 +159,14 @@ fn compare_sites<'a>(
     // An instance that was always slow is no news, not even under a new name.
     let gone = normal.at(end).filter(|(name, of)| is_enough(of) && !now.sites.contains_key(&(end, (*name).to_owned())));
     let replaced = gone.map(|(_, samples)| samples).max_by_key(|samples| samples.quantile(0.5)).unwrap_or(&normal.all);
+    let usual = ascending(everyone.iter().take(MAX_PEER_REQUESTS).map(|(request, _)| request.ms()));
     let compare = |(instance, samples): (&'a str, &Samples)| {
+        let share = samples.spans as f64 / now.all.spans as f64;
+        if share < MAX_SHARE_OF_MANY
+            && excess(&usual, &ascending(samples.kept().iter().map(Observation::ms))).0 < MIN_EFFECT
+        {
+            return (Site { end, instance, shift: Shift::default(), stands_out: false, share }, Test::SKIPPED);
+        }
         let peers = everyone.iter().filter(|(_, other)| *other != instance).map(|(request, _)| **request);
         let beside_peers = Shift::new(&peers.take(MAX_PEER_REQUESTS).collect::<Vec<_>>(), samples.kept());
         let past = normal
@@ -167,7 +179,7 @@ fn compare_sites<'a>(
         };
         let stands_out = 2.0 * beside_peers.effect >= shift.effect && contrast.matters(&beside_peers);
         let test = shift.test.and(beside_peers.test);
-        (Site { end, instance, shift, stands_out, share: samples.spans as f64 / now.all.spans as f64 }, test)
+        (Site { end, instance, shift, stands_out, share }, test)
     };
     now.at(end).filter(|(_, samples)| is_enough(samples)).map(compare).collect()
 }

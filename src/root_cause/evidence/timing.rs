@@ -144,14 +144,22 @@ pub(crate) fn all(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Me
 }
 
 /// A call that fails says nothing about how long it usually takes.
-pub(crate) fn add(timings: &mut HashMap<Place<Sym>, Times<Sym>>, calls: &Calls<'_>, step: &Step<'_>) {
+pub(crate) fn add(
+    timings: &mut HashMap<Place<Sym>, Times<Sym>>,
+    calls: &Calls<'_>,
+    step: &Step<'_>,
+    with_callers: bool,
+) {
     if step.span.has_failed() {
         return;
     }
     for Measurement { place, ns, worker, caller } in all(calls, step) {
         let times = timings.entry(place).or_default();
         times.all.add(step.request, step.span, ns);
-        for site in [(End::Worker, worker), (End::Caller, caller)].into_iter().filter(|site| site.1 != Sym::EMPTY) {
+        for site in [(End::Worker, worker), (End::Caller, if with_callers { caller } else { Sym::EMPTY })]
+            .into_iter()
+            .filter(|site| site.1 != Sym::EMPTY)
+        {
             times.sites.entry(site).or_default().add(step.request, step.span, ns);
         }
     }
