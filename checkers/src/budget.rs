@@ -125,7 +125,12 @@ pub struct Meter<'a> {
     bytes: u64,
 }
 
-impl Meter<'_> {
+impl<'a> Meter<'a> {
+    /// The flag that ends the check.
+    pub(crate) fn stop(&self) -> &'a Stop {
+        &self.budget.stop
+    }
+
     /// Counts `steps` model steps, and fails if a limit is reached.
     ///
     /// # Errors

@@ -22,6 +22,7 @@ mod kv;
 mod list_append;
 mod multi_register;
 mod mutex;
+pub(crate) mod prefixes;
 mod priority_queue;
 mod register;
 mod results;

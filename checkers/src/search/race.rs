@@ -2,7 +2,7 @@
 //!
 //! None of them is always better. Depth first finds a valid order quickly if one exists, and is not slowed down by
 //! crashed operations that are not needed. Breadth first refutes quickly and uses little memory. The textbook search
-//! ([`super::wgl`]) is better at queues and stacks in which values repeat. They alternate after a number of steps, never
+//! ([`super::wgl`]) is better at collections in which values repeat. They alternate after a number of steps, never
 //! by time, so that every run on a history gives the same result by the same engine. Depth first starts with enough
 //! steps to reach the end of an easy history. If it cannot get past some return, that return is checked separately
 //! ([`super::cut`]): most violations can be proven from the few operations before them, at very little cost.

@@ -12,13 +12,14 @@ use crate::history::{History, Status, Value};
 use crate::intern::{HASHER, Ids, intern};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
+use std::ops::Deref;
 
 /// An unsupported operation: its index in the history, and the reason.
 pub(crate) type Refused = (u32, Unsupported);
 
 /// Parses some operations of a history: the class of each, and the transitions between states.
 pub(crate) fn prepare<'m, M: Model>(
-    model: &'m M,
+    model: impl Deref<Target = M> + Send + 'm,
     history: &History,
     indices: &[u32],
     stop: &Stop,
@@ -29,7 +30,7 @@ pub(crate) fn prepare<'m, M: Model>(
         if let Some(kind) = stop.raised() {
             return Err((index, Unsupported(kind.id().into())));
         }
-        let parsed = model.parse(&call(history, index)).map_err(|refusal| (index, refusal))?;
+        let parsed = interned.model.parse(&call(history, index)).map_err(|refusal| (index, refusal))?;
         classes.push(intern(&mut interned.ops, &mut interned.op_ids, parsed));
     }
     assert_eq!(classes.len(), indices.len(), "every operation has a class");
@@ -60,8 +61,8 @@ trait Space: Send {
     fn state_bytes(&self) -> u64;
 }
 
-struct Interned<'m, M: Model> {
-    model: &'m M,
+struct Interned<M: Model, R> {
+    model: R,
     ops: Vec<M::Op>,
     op_ids: Ids,
     states: Vec<M::State>,
@@ -77,9 +78,9 @@ const SAMPLE: usize = 32;
 /// What else a state takes: its entry in the table of ids.
 const ENTRY: usize = 16;
 
-impl<'m, M: Model> Interned<'m, M> {
+impl<M: Model, R: Deref<Target = M>> Interned<M, R> {
     /// Creates tables for about this many operations, and about as many states.
-    fn new(model: &'m M, room: usize) -> Self {
+    fn new(model: R, room: usize) -> Self {
         let (mut states, mut state_ids) = (Vec::with_capacity(room / 4), Ids::with_capacity(room / 4));
         intern(&mut states, &mut state_ids, model.initial());
         let (ops, op_ids) = (Vec::with_capacity(room), Ids::with_capacity(room));
@@ -87,7 +88,7 @@ impl<'m, M: Model> Interned<'m, M> {
     }
 }
 
-impl<M: Model> Space for Interned<'_, M> {
+impl<M: Model, R: Deref<Target = M> + Send> Space for Interned<M, R> {
     fn classes(&self) -> usize {
         self.ops.len()
     }

@@ -310,6 +310,8 @@ fn exact_methods_agree_with_the_search_on_longer_histories() {
     });
     compare("fifo-queue", &FifoQueue, &|i, n| puts_and_takes("enqueue", "dequeue", i, n, true));
     compare("stack", &Stack, &|i, n| puts_and_takes("push", "pop", i, n, true));
+    compare("repeated fifo-queue", &FifoQueue, &|i, n| puts_and_takes("enqueue", "dequeue", i, n, false));
+    compare("repeated stack", &Stack, &|i, n| puts_and_takes("push", "pop", i, n, false));
     compare("priority-queue", &PriorityQueue, &|i, n| {
         // Several values share a priority.
         let of = |i: usize| pair(((i * 5 + 3) % 7) as i64, i as i64);

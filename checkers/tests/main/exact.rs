@@ -1,8 +1,8 @@
-//! The exact methods for counters, locks, logs and growing sets. They are compared with the oracle on small histories
+//! The exact methods for counters, locks, logs, growing sets, queues and stacks. They are compared with the oracle on small histories
 //! and with the general search on longer ones. The histories are runs of sequential clients whose intervals were
 //! shortened until some no longer fit.
 
-use crate::agree::{NIL, Use, answers, calls, cases, int, judge, pair, values};
+use crate::agree::{NIL, Use, answers, calls, cases, int, judge, or_nil, pair, puts_and_takes, values};
 use crate::generate::{Random, pick};
 use causet_checkers::budget::Budget;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
@@ -208,4 +208,60 @@ fn growing_sets() {
     };
     exact("distinct g-set", "growing-set", &Set { grow_only: true }, &domain);
     exact("distinct set", "growing-set", &Set { grow_only: false }, &domain);
+}
+
+#[test]
+fn queues_and_stacks_in_which_values_repeat() {
+    exact("repeated fifo-queue", "queue-pairs", &FifoQueue, &|i, n| puts_and_takes("enqueue", "dequeue", i, n, false));
+    exact("repeated stack", "stack-frames", &Stack, &|i, n| puts_and_takes("push", "pop", i, n, false));
+}
+
+/// A key of which the engines know only its rule, so that they search every text.
+struct EveryText(Kv);
+
+impl Model for EveryText {
+    type State = Value;
+    type Op = <Kv as Model>::Op;
+
+    fn parse(&self, call: &Call<'_>) -> Result<Self::Op, Unsupported> {
+        self.0.parse(call)
+    }
+
+    fn initial(&self) -> Value {
+        self.0.initial()
+    }
+
+    fn step(&self, state: &Value, op: &Self::Op, next: &mut Vec<Value>) {
+        self.0.step(state, op, next);
+    }
+}
+
+#[test]
+fn texts_that_nobody_read_can_be_one_state() {
+    // One text begins another, two give a third, and two begin with the same byte.
+    let parts = ["", "a", "ab", "b", "ä", "ö"];
+    let longer = |texts: &[String]| texts.iter().flat_map(|text| parts.map(|part| text.clone() + part)).collect();
+    let mut texts: Vec<String> = (0..3).fold(vec![String::new()], |texts: Vec<String>, _| longer(&texts));
+    texts.sort_unstable();
+    texts.dedup();
+    let domain = |i: usize, _: usize| -> Vec<Use> {
+        match i % 5 {
+            0 => calls("put", parts.map(Value::str)).chain(calls("delete", [NIL])).collect(),
+            1 | 3 => calls("append", parts.map(Value::str)).collect(),
+            _ => answers("get", or_nil(texts.iter().map(|text| Value::str(text)).collect())).collect(),
+        }
+    };
+    let (count, mut held) = (cases() as u64 / 400, 0);
+    for seed in 0..count {
+        let model = Kv { initial: [NIL, Value::str(""), Value::str("a")][seed as usize % 3].clone() };
+        let (crash, shortened) = ([0, 5][seed as usize / 3 % 2], [0, 4, 12][seed as usize / 6 % 3]);
+        let shape = Run { clients: 4, operations: 36, crash, wrong: 0, shortened, ties: seed.is_multiple_of(5) };
+        let history = run(&mut Random(seed), &model, shape, &domain);
+        let verdict = causet_checkers::check_model(&history, &model, &Budget::default());
+        let every: Vec<u32> = (0..history.len() as u32).collect();
+        let expected = decide_with(&EveryText(model), &history, &NIL, &every, Engine::Auto, &Budget::default());
+        assert_eq!(verdict.id(), expected.id(), "case {seed}: {verdict:?}\n{history:#?}");
+        held += u64::from(verdict.id() == "holds");
+    }
+    assert!(held > count / 10 && held < count - count / 10, "{held} of {count} hold, which tests too little");
 }

@@ -24,7 +24,7 @@ pub use verify::verify;
 use super::{Decide, Object, PropertyEntry, Subject, TimeUse};
 use crate::budget::{Budget, CheckStage, Meter, Shrink};
 use crate::history::{History, OPEN, Value};
-use crate::models::Transitions;
+use crate::models::{Transitions, prefixes};
 use crate::search::problem::{self, Problem, Ties};
 use crate::search::{Answer, Failure, Stopped, minimise, race, ties};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
@@ -98,7 +98,7 @@ impl Partition<'_> {
     fn decide(&self, engine: Engine, budget: &Budget) -> Verdict {
         let mut meter = budget.meter();
         if let Err(kind) = meter.step(0).and_then(|()| meter.hold(BYTES * self.indices.len() as u64)) {
-            return Verdict::Unknown(self.not_begun(&meter, kind));
+            return Verdict::Unknown(self.interrupted(&meter, kind));
         }
         if engine == Engine::Auto
             && let Some(verdict) = self.decide_fast(budget)
@@ -110,9 +110,9 @@ impl Partition<'_> {
         {
             return self.decide_parts(&parts, budget);
         }
-        let (classes, mut table) = match self.model.prepare(self.history, self.indices, &budget.stop) {
+        let (classes, mut table) = match prefixes::prepare(self.model, self.history, self.indices, &budget.stop) {
             Ok(prepared) => prepared,
-            Err(_) if let Some(kind) = budget.stop.raised() => return Verdict::Unknown(self.not_begun(&meter, kind)),
+            Err(_) if let Some(kind) = budget.stop.raised() => return Verdict::Unknown(self.interrupted(&meter, kind)),
             Err((index, refusal)) => return unsupported(self.history, index, &refusal.0),
         };
         let mut meter = budget.meter();
@@ -153,10 +153,11 @@ impl Partition<'_> {
 
     /// Uses an exact method, if one fits.
     fn decide_fast(&self, budget: &Budget) -> Option<Verdict> {
-        let found = fast::decide(self.model.as_any(), self.history, self.indices, &budget.stop);
+        let mut meter = budget.meter();
+        let found = fast::decide(self.model.as_any(), self.history, self.indices, &mut meter);
         let Some((found, engine)) = found else {
             let kind = budget.stop.raised()?;
-            return Some(Verdict::Unknown(self.not_begun(&budget.meter(), kind)));
+            return Some(Verdict::Unknown(self.interrupted(&meter, kind)));
         };
         match found {
             fast::Found::Holds => Some(Verdict::Holds(Witness { engine, ..Witness::default() })),
@@ -164,9 +165,10 @@ impl Partition<'_> {
         }
     }
 
-    fn not_begun(&self, meter: &Meter<'_>, kind: CauseKind) -> Cause {
+    fn interrupted(&self, meter: &Meter<'_>, kind: CauseKind) -> Cause {
         let key = if self.key.is_nil() { String::new() } else { format!("key {}: ", self.key) };
-        meter.cause(kind, &format!("{key}the search had not started"))
+        let progress = if meter.steps() == 0 { "the search had not started" } else { "undecided" };
+        meter.cause(kind, &format!("{key}{progress}"))
     }
 
     /// Explains a violation that an exact method found. `None` if the general engine disagrees, which would be a bug in
@@ -235,7 +237,7 @@ impl Partition<'_> {
     ) -> Option<Counterexample> {
         let unexplained =
             Counterexample { operations: part.to_vec(), partition: self.key.clone(), engine, ..Default::default() };
-        let Ok((classes, mut table)) = self.model.prepare(self.history, part, &budget.stop) else {
+        let Ok((classes, mut table)) = prefixes::prepare(self.model, self.history, part, &budget.stop) else {
             return Some(unexplained);
         };
         // This affects only the explanation, not the verdict.

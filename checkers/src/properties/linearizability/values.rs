@@ -9,7 +9,7 @@
 use super::fast::{self, Found};
 use super::obstacles::is_about;
 use super::{EXPLAINED, Partition};
-use crate::budget::{Budget, Meter, Shrink, Stop};
+use crate::budget::{Budget, Meter, Shrink};
 use crate::history::{Status, Value};
 use crate::search::{Answer, Engine};
 use crate::verdict::Counterexample;
@@ -55,7 +55,7 @@ impl Partition<'_> {
             let end = (from + chunk).min(values.len());
             let fewer = [&values[..from], &values[end..]].concat();
             let rest = select(&part, &fewer);
-            if !fewer.is_empty() && self.is_violated(&rest, &mut meter, &budget.stop) {
+            if !fewer.is_empty() && self.is_violated(&rest, &mut meter) {
                 (part, values) = (rest, fewer);
             } else {
                 from = end;
@@ -65,11 +65,11 @@ impl Partition<'_> {
         found.filter(|found| !found.because.is_empty())
     }
 
-    fn is_violated(&self, part: &[u32], meter: &mut Meter<'_>, stop: &Stop) -> bool {
-        if let Some((found, _)) = fast::decide(self.model.as_any(), self.history, part, stop) {
+    fn is_violated(&self, part: &[u32], meter: &mut Meter<'_>) -> bool {
+        if let Some((found, _)) = fast::decide(self.model.as_any(), self.history, part, meter) {
             return matches!(found, Found::Violated { .. });
         }
-        let Ok((classes, mut table)) = self.model.prepare(self.history, part, stop) else { return false };
+        let Ok((classes, mut table)) = self.model.prepare(self.history, part, meter.stop()) else { return false };
         let (_, decided) = self.search(part, classes, &mut table, meter, Engine::Auto);
         matches!(decided, Ok((Answer::Violated(_), _)))
     }

@@ -6,23 +6,31 @@
 //! that allow more orders than the history does, where a violation is real, and on intervals that allow fewer, where
 //! "holds" is right. If neither decides, the general engine does.
 //!
+//! Where the methods for queues and stacks do not apply, as when values repeat, each has a search of its own
+//! ([`repeated`]).
+//!
 //! A violation comes with a *core*: a few operations for which no valid order exists, whatever the others did. The
 //! general engine then checks the core, which verifies the method and produces the explanation.
 
 mod copies;
 mod counter;
+mod frames;
+mod fronts;
 mod ids;
 mod lock;
 mod log;
 mod moments;
+mod pairs;
 mod priority;
 mod queue;
 mod register;
+mod repeated;
 mod set;
 mod stack;
 mod trees;
 
-use crate::budget::Stop;
+use crate::budget::{Meter, Stop};
+use crate::explain::words;
 use crate::history::{History, Status};
 use crate::models::{
     AppendLog, CasRegister, Counter, FencedLock, FifoQueue, Kv, Mutex, PriorityQueue, Register, Set, Stack, UniqueIds,
@@ -62,13 +70,18 @@ pub(crate) fn decide(
     model: &dyn Any,
     history: &History,
     indices: &[u32],
-    stop: &Stop,
+    meter: &mut Meter<'_>,
 ) -> Option<(Found, &'static str)> {
-    let first = run(model, history, indices, &Watch { stop, ties: Ties::Exact });
+    let stop = meter.stop();
+    let mut attempt = |ties| {
+        let watch = Watch { stop, ties };
+        run(model, history, indices, &watch).or_else(|| repeated::decide(model, history, indices, &watch, meter))
+    };
+    let first = attempt(Ties::Exact);
     if first.is_some() || history.has_plain_times() || stop.raised().is_some() {
         return first;
     }
-    run(model, history, indices, &Watch { stop, ties: Ties::Strict }).filter(|(found, _)| *found == Found::Holds)
+    attempt(Ties::Strict).filter(|(found, _)| *found == Found::Holds)
 }
 
 fn run(model: &dyn Any, history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<(Found, &'static str)> {
@@ -83,7 +96,7 @@ fn run(model: &dyn Any, history: &History, indices: &[u32], watch: &Watch<'_>) -
         return Some((register::decide(initial, names, history, indices, watch)?, "zones"));
     }
     if model.is::<FifoQueue>() {
-        return Some((queue::decide(history, indices, watch, copies::decide)?, "queue-patterns"));
+        return Some((queue::decide(history, indices, watch, copies::refute)?, "queue-patterns"));
     }
     if model.is::<Stack>() {
         return Some((stack::decide(history, indices, watch)?, "stack-peeling"));
@@ -126,6 +139,13 @@ fn argued(problem: &Problem, items: &[u32], kind: &'static str, text: String) ->
     core.sort_unstable();
     core.dedup();
     Some(Found::Violated { core, because })
+}
+
+/// Operations of the history for which no valid order exists, and the last of them to return among those that show it.
+fn impossible(history: &History, failed: u32, mut core: Vec<u32>) -> Found {
+    let text = format!("no valid order of the operations before it allows `{}`", words(history, failed));
+    core.sort_unstable();
+    Found::Violated { core, because: vec![Because { kind: "refused", from: failed, to: None, text }] }
 }
 
 /// Maps each operation to one of the functions that a method supports; `None` if an operation has another function.

@@ -17,14 +17,14 @@
 //! the values whose enqueues returned by some time can have left by another, and such a dequeue has no deadline. So it is
 //! best to give the dequeue that was called first to the value that was enqueued first, and so on.
 //!
-//! If a value is enqueued several times, its copies are told apart first ([`super::copies`]).
+//! If a value is enqueued several times, [`super::copies`] finds most violations, and [`super::pairs`] decides the rest.
 //!
 //! The third pattern is found by a sweep over the enqueues that keeps the latest dequeue among those already returned;
 //! the fourth by merging the intervals in which values are present. Time O(n log n).
 
 use super::{Found, Watch, holds_if_intervals, kinds, known};
 use crate::history::{History, Numbers, Value};
-use crate::search::problem::{NEVER, Problem};
+use crate::search::problem::{Item, NEVER, Problem};
 
 /// The operations on one value, as items.
 #[derive(Clone, Copy, Default)]
@@ -34,28 +34,39 @@ pub(super) struct Life {
 }
 
 const PUT: usize = 0;
-/// The class of a dequeue that returned null.
+/// The class of a removal without a value: it returned null, or never returned.
 pub(super) const EMPTY: u32 = u32::MAX;
-/// The class of a dequeue that never returned.
-const UNKNOWN: u32 = u32::MAX - 2;
 
-fn is_put(class: u32) -> bool {
+pub(super) fn is_put(class: u32) -> bool {
     class.is_multiple_of(2)
 }
 
-/// Decides a queue in which values repeat, given their number.
-type Repeated = fn(&Problem, usize, &Watch<'_>) -> Option<Found>;
+/// For each value: whether it was inserted more often than removals returned it.
+pub(super) struct Surplus(pub(super) Vec<bool>);
+
+impl Surplus {
+    /// Whether a removal can have removed what an insertion of this class put in.
+    pub(super) fn allows(&self, removal: &Item, class: u32) -> bool {
+        if removal.must { removal.class == class + 1 } else { self.0[class as usize / 2] }
+    }
+}
+
+pub(super) fn is_pending_removal(item: &Item) -> bool {
+    item.class == EMPTY && !item.must
+}
+
+/// Looks for a violation of a queue in which values repeat, given their number.
+type Repeated = fn(&History, &Problem, usize) -> Option<Found>;
 
 pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>, repeated: Repeated) -> Option<Found> {
-    let (mut problem, values) = classified(history, indices, ("enqueue", "dequeue"), watch, |value| value)?;
-    let pending: Vec<u32> =
-        (0..).zip(&problem.items).filter(|(_, item)| item.class == UNKNOWN).map(|(at, _)| at).collect();
+    let (problem, values) = classified(history, indices, ("enqueue", "dequeue"), watch, |value| value)?;
     // Until it gets a value, such a dequeue is like one that found none: without a return, that constrains nothing.
-    pending.iter().for_each(|&item| problem.items[item as usize].class = EMPTY);
+    let pending: Vec<u32> =
+        (0..).zip(&problem.items).filter(|(_, item)| is_pending_removal(item)).map(|(at, _)| at).collect();
     let mut lives = match lives(&problem, values) {
         Some(Ok(lives)) => lives,
         Some(Err(twice)) => return Some(twice),
-        None if pending.is_empty() => return repeated(&problem, values, watch),
+        None if pending.is_empty() => return repeated(history, &problem, values),
         None => return None,
     };
     let value = |put: u32| problem.items[put as usize].class as usize / 2;
@@ -91,11 +102,11 @@ pub(super) fn operations<'h>(
     value: impl Fn(&'h Value) -> &'h Value,
 ) -> Option<(Problem, usize)> {
     let found = classified(history, indices, names, watch, value);
-    found.filter(|(problem, _)| problem.items.iter().all(|item| item.class != UNKNOWN))
+    found.filter(|(problem, _)| !problem.items.iter().any(is_pending_removal))
 }
 
-/// The same, with the class [`UNKNOWN`] for removals whose output is unknown.
-fn classified<'h>(
+/// The same, with the class [`EMPTY`] for removals whose output is unknown.
+pub(super) fn classified<'h>(
     history: &'h History,
     indices: &[u32],
     (put, take): (&str, &str),
@@ -114,9 +125,8 @@ fn classified<'h>(
         }
         classes.push(match (kind, op.output.is_nil()) {
             (PUT, _) => 2 * numbers.of(value(&op.input)),
-            _ if !known(history, index) => UNKNOWN,
-            (_, true) => EMPTY,
-            (_, false) => 2 * numbers.of(value(&op.output)) + 1,
+            (_, false) if known(history, index) => 2 * numbers.of(value(&op.output)) + 1,
+            _ => EMPTY,
         });
     }
     let problem = Problem::order(history, indices, &classes, |_| false, watch.ties);

@@ -1,0 +1,55 @@
+//! Searches the orders of a queue or stack to which no method with a bound applies, as when values repeat.
+//!
+//! Both searches ([`super::pairs`], [`super::frames`]) are exponential only in the number of concurrent operations. They
+//! find the first return that no order can pass; the core consists of all operations that were called before it.
+
+use super::queue::{EMPTY, Surplus, classified, is_pending_removal, is_put};
+use super::{Found, Watch, frames, holds_if_intervals, impossible, pairs};
+use crate::budget::Meter;
+use crate::explain::words;
+use crate::history::History;
+use crate::models::{FifoQueue, Stack};
+use crate::search::problem::Item;
+use crate::verdict::{Because, CauseKind};
+use std::any::Any;
+
+/// The steps after which a search gives way to the general engine: a few seconds, and more for a long history.
+const STEPS: u64 = 1 << 26;
+const STEPS_PER_OPERATION: u64 = 1 << 10;
+
+/// The return that no order of some items can pass, if there is one; or the limit that was reached.
+type Search = fn(&[Item], &Surplus, &mut Meter<'_>) -> Result<Option<u32>, CauseKind>;
+
+pub(super) fn decide(
+    model: &dyn Any,
+    history: &History,
+    indices: &[u32],
+    watch: &Watch<'_>,
+    meter: &mut Meter<'_>,
+) -> Option<(Found, &'static str)> {
+    let (names, search, engine): (_, Search, _) = match model {
+        _ if model.is::<FifoQueue>() => (("enqueue", "dequeue"), pairs::search, "queue-pairs"),
+        _ if model.is::<Stack>() => (("push", "pop"), frames::search, "stack-frames"),
+        _ => return None,
+    };
+    let (problem, values) = classified(history, indices, names, watch, |value| value)?;
+    let mut counts = vec![0u32; 2 * values];
+    problem.items.iter().filter(|item| item.class != EMPTY).for_each(|item| counts[item.class as usize] += 1);
+    // An insertion that never returned is needed only if a removal returned its value.
+    let is_needed = |item: &Item| item.must || !is_put(item.class) || counts[item.class as usize + 1] > 0;
+    let items: Vec<Item> = problem.items.iter().copied().filter(is_needed).collect();
+    let surplus = Surplus(counts.chunks(2).map(|counts| counts[0] > counts[1]).collect());
+    let steps = STEPS + STEPS_PER_OPERATION * indices.len() as u64;
+    let Some(last) = meter.part(steps, |meter| search(&items, &surplus, meter)).ok()? else {
+        return Some((holds_if_intervals(&problem)?, engine));
+    };
+    let failed = items.iter().find(|item| item.ret == last)?.index;
+    if items.iter().any(is_pending_removal) {
+        // Which values such a removal may have taken depends on all later ones.
+        let text = format!("no valid order exists; the search for one ends at `{}`", words(history, failed));
+        let because = vec![Because { kind: "refused", from: failed, to: None, text }];
+        return Some((Found::Violated { core: indices.to_vec(), because }, engine));
+    }
+    let called = problem.items.iter().take_while(|item| item.call < last);
+    Some((impossible(history, failed, called.map(|item| item.index).collect()), engine))
+}
