@@ -1,38 +1,67 @@
 //! Checks that must hold for any bytes that a parser reads. Used by the fuzz target and by the test that reads the
 //! corpus.
 
-use causet::formats::{self, Format, Reading, Source, Writes, by_id};
+use causet::formats::export_request::{Signal, Wire, count_items, decode_traces};
+use causet::formats::{Format, Reading, Source, Writes, by_id};
+use causet::pipeline::{Context, Plan, read_bytes};
+use causet::store::SpanStore;
 use causet::trace_context::{KeyRules, TraceParent, TraceState};
+use causet::{algorithms, config, gate, lab};
+use causet_checkers::history::History;
+use std::path::Path;
 
-/// Reads bytes with a parser: the id of a format, `any` (decompressed and recognized first), or `trace-context`.
+/// Reads bytes with a parser: the id of a format, or a name below.
 ///
 /// # Panics
 /// If the parser panics, or if the data can't be written and read again.
 pub fn examine(parser: &str, bytes: &[u8]) {
-    let format = match parser {
-        "trace-context" => return trace_context(bytes),
-        "any" => {
-            let head = Source::memory(bytes).peek(formats::HEAD).unwrap_or_default();
-            match formats::recognise(&head) {
-                Some(format) => format,
-                None => return,
+    let text = || String::from_utf8_lossy(bytes).into_owned();
+    match parser {
+        "trace-context" => trace_context(bytes),
+        "config" => drop(config::parse(Path::new("no-such-folder/causet.toml"), text()).map(Plan::new)),
+        "expression" => drop(gate::parse(&text())),
+        "baseline" => {
+            if let Ok(baseline) = gate::baseline::parse("baseline", &text()) {
+                assert!(gate::baseline::parse("baseline", &baseline.text()).is_ok());
             }
         }
-        id => by_id(id).expect("a format is called so"),
-    };
-    let Reading { spans, history, .. } = read(format, bytes);
-    let (spans, history) = (spans.finish().distinct().0, history.finish());
+        "script" => drop(lab::Script::read(&text(), algorithms::by_id)),
+        "run-file" => drop(lab::files::read_run_file(&text(), algorithms::by_id)),
+        "request" => {
+            for wire in [Wire::Json, Wire::Protobuf] {
+                drop(count_items(bytes, wire, Signal::Logs));
+                if let Ok(request) = decode_traces(bytes.to_vec(), wire) {
+                    assert_eq!(
+                        read(by_id("otlp-proto").expect("it is there"), &request.message).spans.len(),
+                        request.spans.len()
+                    );
+                }
+            }
+        }
+        "any" => {
+            let data = read_bytes("input", bytes, &Context::default());
+            write_and_read(&data.spans, &History::default());
+            data.histories.iter().for_each(|(_, history)| write_and_read(&SpanStore::default(), history));
+        }
+        id => {
+            let Reading { spans, history, .. } = read(by_id(id).expect("a format is called so"), bytes);
+            write_and_read(&spans.finish().distinct().0, &history.finish());
+        }
+    }
+}
+
+fn write_and_read(spans: &SpanStore, history: &History) {
     let mut written = Vec::new();
     if !spans.is_empty() {
         let json = by_id("otlp-json").expect("it is there");
-        json.write_spans(&spans, &mut written).expect("memory can be written");
+        json.write_spans(spans, &mut written).expect("memory can be written");
         let again = read(json, &written);
         assert!(again.skipped.is_empty(), "{:?}", again.skipped.first());
         assert_eq!(again.spans.len(), spans.len());
     } else if !history.is_empty() {
         let jsonl = by_id("jsonl").expect("it is there");
         assert!(matches!(jsonl.writes, Writes::History(_)));
-        jsonl.write_history(&history, &mut written).expect("memory can be written");
+        jsonl.write_history(history, &mut written).expect("memory can be written");
         let again = read(jsonl, &written);
         assert!(again.skipped.is_empty(), "{:?}", again.skipped.first());
         assert!(again.history.len() >= history.len());

@@ -4,7 +4,7 @@ use super::commands;
 use super::ids::Ids;
 use crate::config::{self, Loaded};
 use crate::formats::input::IgnoreRules;
-use crate::formats::{Format, KeyMode};
+use crate::formats::{Format, InputLimits, KeyMode};
 use crate::outcome::{InputError, Severity};
 use crate::pipeline::{self, Moment, Plan};
 use crate::units::{duration, size};
@@ -110,6 +110,19 @@ pub(super) struct Global {
     /// the machine or the container has]
     #[arg(long, global = true, value_name = "SIZE", value_parser = size)]
     pub max_memory: Option<u64>,
+    /// Raise a limit for inputs; repeatable [default: value=64MiB, nesting=128, expansion=1000, members=100000]
+    #[arg(long, global = true, value_name = "NAME=VALUE", value_parser = input_limit)]
+    input_limit: Vec<String>,
+}
+
+fn input_limit(text: &str) -> Result<String, String> {
+    InputLimits::default().set(text).map(|()| text.to_owned())
+}
+
+impl Global {
+    pub(super) fn set_input_limits(&self, limits: &mut InputLimits) {
+        self.input_limit.iter().for_each(|setting| limits.set(setting).expect("it was parsed before"));
+    }
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -122,7 +135,7 @@ pub(super) enum Color {
 /// Options of verbs that read inputs.
 #[derive(Clone, Debug, Args)]
 pub(super) struct Inputs {
-    /// Files, folders, globs, or - for standard input; .gz and .zst are decompressed
+    /// Files, folders, archives, globs, or - for standard input; they may be compressed
     #[arg(required = true, value_name = "INPUT")]
     pub inputs: Vec<String>,
     /// Format of the inputs [default: recognized by content; see `causet list formats`]

@@ -90,6 +90,7 @@ pub(super) fn within<T>(
     let display = Display::start(global.quiet);
     let limits = Limits { timeout: global.timeout, memory: global.max_memory, machine: pipeline::available_memory() };
     let context = Context::limited(limits).with_progress(display.clone());
+    let context = context.with_reading(|reading| global.set_input_limits(&mut reading.limits));
     WORKING.store(true, Ordering::Release);
     let (watched, shown) = (context.clone(), Arc::clone(&display));
     std::thread::spawn(move || {

@@ -1,7 +1,10 @@
 //! Finds and reads causet.toml, and gives the position of each error.
 
 use super::Config;
+use super::document::{self, Document, LATER_KEYS};
+use crate::formats::{HistoryMapping, Source};
 use crate::outcome::InputError;
+use std::io::Read;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use toml::Spanned;
@@ -17,6 +20,9 @@ pub struct Loaded {
     text: String,
     /// The content of the file.
     pub config: Config,
+    /// `[history]`.
+    pub history: HistoryMapping,
+    merges: Vec<bool>,
 }
 
 /// The file in this folder or the nearest folder above it, with a relative path (`../causet.toml`).
@@ -34,7 +40,10 @@ pub fn find(folder: &Path) -> Option<PathBuf> {
 /// Reads the file.
 pub fn load(path: &Path) -> Result<Loaded, InputError> {
     let fail = |position, message| InputError { path: path.display().to_string(), position, message };
-    let bytes = std::fs::read(path).map_err(|error| fail(None, error.to_string()))?;
+    let mut bytes = Vec::new();
+    // It may be UTF-16, which PowerShell writes.
+    let read = Source::open(path).and_then(|mut source| source.read_to_end(&mut bytes));
+    read.map_err(|error| fail(None, error.to_string()))?;
     let text = String::from_utf8(bytes).map_err(|error| {
         let at = error.utf8_error().valid_up_to();
         fail(Some(format!("byte {at}")), "invalid UTF-8; save the file as UTF-8".to_owned())
@@ -44,19 +53,27 @@ pub fn load(path: &Path) -> Result<Loaded, InputError> {
 
 /// Parses the text of a configuration.
 pub fn parse(path: &Path, text: String) -> Result<Loaded, InputError> {
-    let mut loaded = Loaded { path: path.to_owned(), text, config: Config::default() };
-    match super::at_least::parse(&loaded.text) {
-        Ok(config) => {
-            loaded.config = config;
-            Ok(loaded)
-        }
+    let text = if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text };
+    let loaded = Loaded { path: path.to_owned(), text, ..Loaded::default() };
+    match document::parse(&loaded.text) {
+        Ok(Document { config, history, merges }) => Ok(Loaded { config, history, merges, ..loaded }),
         Err(error) => {
             let span = error.span().unwrap_or(0..0);
             let at = loaded.text.get(span.start..).unwrap_or_default();
-            Err(loaded.error(&span, explain(error.message(), at)))
+            let line = loaded.text.lines().nth(loaded.line(&span) as usize - 1).unwrap_or_default();
+            let pasted =
+                PASTED.iter().find(|(chars, _)| line.contains(*chars)).map(|(_, advice)| format!("; {advice}"));
+            Err(loaded.error(&span, explain(error.message(), at) + &pasted.unwrap_or_default()))
         }
     }
 }
+
+/// Characters that come with text from a web page or a chat, and are hard to see.
+const PASTED: [(&[char], &str); 3] = [
+    (&['\u{a0}', '\u{202f}', '\u{3000}'], "the line has a no-break or wide space, which is no space in TOML"),
+    (&['“', '”', '‘', '’'], "the line has curly quotes; use straight ones"),
+    (&['`'], "if this is a fence of Markdown, remove it"),
+];
 
 /// What the TOML library says it expects, and the terms that users of TOML know.
 const EXPECTED: [(&str, &str); 9] = [
@@ -97,14 +114,19 @@ fn explain(message: &str, at: &str) -> String {
     match quoted.split_first() {
         Some((word, known)) if is_unknown => {
             let what = if message.starts_with("unknown field") { "key" } else { "value" };
-            let of_check = known.contains(&"property").then_some(super::at_least::KEY);
-            format!("unknown {what} `{word}`{}", crate::registry::suggest(word, known.iter().copied().chain(of_check)))
+            let later = LATER_KEYS.iter().filter(|(beside, _)| known.contains(beside)).map(|(_, key)| *key);
+            format!("unknown {what} `{word}`{}", crate::registry::suggest(word, known.iter().copied().chain(later)))
         }
         _ => message.trim().replace('\n', "; "),
     }
 }
 
 impl Loaded {
+    /// Whether the inputs of the `[[check]]` with this index are one history.
+    pub fn merges(&self, check: usize) -> bool {
+        self.merges.get(check) == Some(&true)
+    }
+
     /// The folder that inputs are relative to; empty if it is the working folder.
     pub fn folder(&self) -> &Path {
         self.path.parent().unwrap_or(Path::new(""))

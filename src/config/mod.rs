@@ -3,7 +3,7 @@
 //! The types here are the keys of the file. An unknown key is an error with its line and a suggestion. Ids (models,
 //! detectors, …) and expressions are resolved by [`crate::pipeline`]; [`Loaded`] knows the position of each.
 
-mod at_least;
+mod document;
 mod lists;
 mod load;
 

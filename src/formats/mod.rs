@@ -7,13 +7,17 @@
 mod export;
 mod histories;
 pub mod input;
+mod options;
 mod syntax;
 #[cfg(test)]
 mod testing;
 pub(crate) mod traces;
 
 pub use crate::outcome::{Ignored, Skip, Skipped};
+pub use histories::mapping::HistoryMapping;
+pub(crate) use histories::{UNNAMED_PROCESS, proposed_mapping};
 pub use input::source::Source;
+pub use options::{InputLimits, ReadOptions};
 pub use traces::otlp::export_request;
 pub use traces::shiviz::log_regex;
 
@@ -37,6 +41,12 @@ pub static ALL: &[Format] = &[
     traces::otlp::json::FORMAT,
     traces::jaeger::FORMAT,
     traces::zipkin::FORMAT,
+    traces::records::JSON,
+    traces::records::NODE,
+    traces::records::DOTNET,
+    traces::records::COLLECTOR_DEBUG,
+    histories::csv::FORMAT,
+    traces::records::CSV,
     traces::shiviz::FORMAT,
     traces::otlp::proto::FORMAT,
     export::causal_jsonl::FORMAT,
@@ -54,6 +64,9 @@ pub struct Format {
     recognises: Recognize,
     /// Reads all of a source; see [`Format::read`]. `None`: the format is only written.
     read: Option<Read>,
+    layout: Layout,
+    /// The fields that a JSON document of the format has, outermost first: for the message about one that lacks some.
+    fields: &'static [&'static str],
     /// Whether the format contains operation histories instead of traces.
     has_histories: bool,
     /// Whether each file of a history contains one session.
@@ -62,6 +75,22 @@ pub struct Format {
     pub writes: Writes,
     /// The parts of a trace that are lost when it is written, as a list for people. Empty if the format is lossless.
     pub loses: &'static [&'static str],
+}
+
+/// How the data of a format lies in a file, which decides what `input/layout.rs` may remove around it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Layout {
+    Binary,
+    /// Objects in brackets.
+    Records,
+    /// The same, printed to a console among other output.
+    PrintedRecords,
+    /// Lines of data.
+    Lines,
+    /// Lines that are printed to a console; the reader passes over other output.
+    Printed,
+    /// A log; the reader also passes over prefixes.
+    Log,
 }
 
 /// What a format can write, and the function that does.
@@ -93,6 +122,8 @@ impl Format {
         entry: Entry { id: "", summary: "", documentation: "", example: "" },
         recognises: |_| false,
         read: None,
+        layout: Layout::Binary,
+        fields: &[],
         has_histories: false,
         has_sessions_in_files: false,
         writes: Writes::Nothing,
@@ -101,7 +132,13 @@ impl Format {
 
     /// A format for traces that can be read.
     const fn traces(id: &'static str, about: &'static str, recognises: Recognize, read: Read) -> Self {
-        Self { entry: Entry::documented(id, about), recognises, read: Some(read), ..Self::NOTHING }
+        Self {
+            entry: Entry::documented(id, about),
+            recognises,
+            read: Some(read),
+            layout: Layout::Records,
+            ..Self::NOTHING
+        }
     }
 
     /// A format for histories that can be read.
@@ -177,6 +214,15 @@ pub fn recognise(head: &[u8]) -> Option<&'static Format> {
         return by_id("otlp-proto");
     }
     ALL.iter().find(|format| (format.recognises)(head))
+}
+
+/// The format of a history that has the fields which a mapping names.
+fn mapped(head: &[u8], mapping: &HistoryMapping) -> Option<&'static Format> {
+    if *mapping == HistoryMapping::default() {
+        return None;
+    }
+    let is_json = histories::jsonl::has_records(head, &|record| mapping.describes(record));
+    by_id(if is_json { "jsonl" } else { histories::csv::is_described(head, mapping).then_some("history-csv")? })
 }
 
 /// A value as JSON text.

@@ -1,8 +1,9 @@
 //! Checks histories, or the operations in traces: one verdict for each input and property.
 
 use super::clocks::KnownOrder;
+use super::merge::{SingleClients, runs_backwards};
 use super::read::read_streams;
-use super::suggest::suggestion;
+use super::suggest::{renamed, suggestion};
 use super::workload::Workload;
 use super::{Context, Data, Done, Inputs, Limits, OperationOrder, faults};
 use crate::causal::{place, span_ref};
@@ -106,7 +107,7 @@ impl CheckRequest {
     pub fn check(&self, data: &Data, context: &Context) -> FullReport {
         let mut report = FullReport::from(data.report("check"));
         for (input, history) in &data.histories {
-            self.history(history, &data.inputs[*input], data, context, &mut report);
+            self.history(history, data.merged.as_ref().unwrap_or(&data.inputs[*input]), data, context, &mut report);
         }
         if !data.traces.is_empty() {
             let named = |name: &dyn Fn(&str) -> String| {
@@ -151,10 +152,15 @@ impl CheckRequest {
         context: &Context,
         mut done: impl FnMut(FullReport),
     ) {
+        let mut clients = SingleClients::default();
         for (at, data) in read_streams(places, how, context).enumerate() {
             let progress = if places.len() > 1 { Done::Items(at as u64, places.len() as u64) } else { Done::Begun };
             context.at("checking", progress);
-            done(self.check(&data, context));
+            let mut report = self.check(&data, context);
+            for (input, history) in data.histories.iter().filter(|_| data.merged.is_none()) {
+                report.remark(&data.inputs[*input].path, RemarkKind::Warning, clients.warning(history));
+            }
+            done(report);
         }
     }
 
@@ -167,6 +173,14 @@ impl CheckRequest {
         context: &Context,
         report: &mut FullReport,
     ) {
+        for (_, kind, text) in data.notes.iter().filter(|(path, ..)| *path == input.path) {
+            report.remark(&input.path, *kind, [text.clone()]);
+        }
+        let backwards = "times run backwards, but the lines are the order of the events; if logs were concatenated, use --order time";
+        report.remark(&input.path, RemarkKind::Warning, runs_backwards(history).then(|| backwards.to_owned()));
+        let (renamed, assumption) = renamed(history, self.options.model.as_deref()).unzip();
+        let history = renamed.as_ref().unwrap_or(history);
+        report.remark(&input.path, RemarkKind::Assumption, assumption);
         let workload = Workload::of(history, data.origins.get(&input.path), &self.options, self.follows_workload);
         let mut options = self.options.clone();
         options.model = options.model.or(workload.model);

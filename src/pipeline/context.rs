@@ -6,6 +6,7 @@
 #![expect(clippy::disallowed_methods, reason = "limits need a clock and a thread that watches it")]
 
 use super::memory::resident;
+use crate::formats::ReadOptions;
 use crate::outcome::Unknown;
 use crate::units::show_size;
 use causet_checkers::budget::Stop;
@@ -67,6 +68,7 @@ pub struct Context {
     stop: Stop,
     progress: Arc<dyn Progress>,
     now: fn() -> Duration,
+    reading: Arc<ReadOptions>,
     /// The watching thread exits when the last clone is dropped.
     watched: Arc<()>,
 }
@@ -74,7 +76,8 @@ pub struct Context {
 impl Default for Context {
     fn default() -> Self {
         let now = || SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-        Self { limits: Limits::default(), stop: Stop::new(), progress: Arc::new(Silent), now, watched: Arc::default() }
+        let (limits, reading, watched) = Default::default();
+        Self { limits, stop: Stop::new(), progress: Arc::new(Silent), now, reading, watched }
     }
 }
 
@@ -94,6 +97,17 @@ impl Context {
     #[must_use]
     pub fn with_clock(self, now: fn() -> Duration) -> Self {
         Self { now, ..self }
+    }
+
+    /// The same context with changed options of reading.
+    #[must_use]
+    pub fn with_reading(mut self, change: impl FnOnce(&mut ReadOptions)) -> Self {
+        change(Arc::make_mut(&mut self.reading));
+        self
+    }
+
+    pub(super) fn reading(&self) -> &Arc<ReadOptions> {
+        &self.reading
     }
 
     /// A context for a part of the work, with its own limits, which start now. Cancelling the whole also cancels the
@@ -152,9 +166,7 @@ impl Context {
             (CauseKind::Memory, _, Some(bytes)) => format!("the limit of {} was reached", show_size(bytes)),
             (CauseKind::Memory, _, None) => {
                 let most = self.limits.machine.unwrap_or_default() >> 20;
-                format!(
-                    "{most} MiB, three quarters of the available memory, were used; --max-memory sets another limit"
-                )
+                format!("{most} MiB, most of the available memory, were used; --max-memory sets another limit")
             }
             _ => "interrupted".to_owned(),
         };

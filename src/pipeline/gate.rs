@@ -38,6 +38,7 @@ fn gate(plan: &Plan, inputs: &Inputs, context: &Context) -> FullReport {
     let mut report = FullReport::from(Report { fail_on: plan.fail_on, ..Report::new("gate") });
     report.gate = Some(Gate { config, ..Gate::default() });
     let inputs = &Inputs { ignore: plan.ignore.and(&inputs.ignore), ..inputs.clone() };
+    let context = &context.clone().with_reading(|reading| reading.mapping = plan.loaded.history.clone());
     let mut run = Run { plan, inputs, context, report, checked: BTreeSet::new() };
     run.warn_of_weak_checks();
     let data = if inputs.paths.is_empty() { run.configured() } else { run.given() };
@@ -143,9 +144,10 @@ impl Run<'_> {
     fn configured(&mut self) -> Data {
         let (plan, context) = (self.plan, self.context);
         let config = &plan.loaded.config;
-        for (check, request) in plan.requests().filter(|(check, _)| !check.inputs.is_empty()) {
+        for (at, (check, request)) in plan.requests().enumerate().filter(|(_, (check, _))| !check.inputs.is_empty()) {
+            let context = &context.clone().with_reading(|reading| reading.merges = plan.loaded.merges(at));
             let places = self.places(&check.inputs);
-            let how = Inputs { keys: key_mode(check.key), strict: self.inputs.strict, ..Inputs::default() };
+            let how = Inputs { keys: key_mode(check.key), paths: Vec::new(), format: None, ..self.inputs.clone() };
             self.checked.extend(places.iter().filter_map(|place| match place {
                 InputPlace::File { path, .. } => Some(absolute(path)),
                 _ => None,
@@ -193,7 +195,8 @@ impl Run<'_> {
     }
 
     fn is_checked(&self, path: &str) -> bool {
-        self.checked.contains(&absolute(Path::new(path)))
+        // A member of an archive was checked with it.
+        absolute(Path::new(path)).ancestors().any(|file| self.checked.contains(file))
     }
 
     /// A history that no check has read may be the one with the violation.
@@ -213,9 +216,11 @@ impl Run<'_> {
         for error in errors {
             self.gap(Answer::Empty, error.path, error.message);
         }
-        let data = read_places(&places, self.inputs, self.context);
-        self.read(&data);
         let checks = &self.plan.loaded.config.checks;
+        let merges = (0..checks.len()).any(|at| self.plan.loaded.merges(at));
+        let data =
+            read_places(&places, self.inputs, &self.context.clone().with_reading(|reading| reading.merges = merges));
+        self.read(&data);
         let any_has_inputs = checks.iter().any(|check| !check.inputs.is_empty());
         let none = History::default();
         let mut histories = data.histories.iter().peekable();
@@ -223,7 +228,11 @@ impl Run<'_> {
         let is_history = |input: &InputAccount| input.spans == 0 && input.state == InputState::Read;
         for (at, input) in data.inputs.iter().enumerate().filter(|(_, input)| is_history(input)) {
             found = true;
-            let history = histories.next_if(|(of, _)| *of == at).map_or(&none, |(_, history)| history);
+            let history = histories.next_if(|(of, _)| *of == at).map(|(_, history)| history);
+            if data.merged.is_some() && history.is_none() {
+                continue;
+            }
+            let (history, input) = (history.unwrap_or(&none), data.merged.as_ref().unwrap_or(input));
             for (check, request) in self.plan.requests() {
                 if !check.inputs.is_empty() || !any_has_inputs {
                     request.history(history, input, &data, self.context, &mut self.report);

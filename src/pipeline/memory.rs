@@ -8,9 +8,23 @@ pub(super) fn resident() -> Option<u64> {
     kibibytes(&status, "VmRSS:")
 }
 
-/// Three quarters of the memory that the machine has, or the container that the process runs in.
+/// Three quarters of the memory that the machine has, or the container that the process runs in; less if the address space
+/// of the process is limited (`ulimit -v`).
 pub fn available_memory() -> Option<u64> {
-    limit(&|path| std::fs::read_to_string(path).ok()).map(|bytes| bytes / 4 * 3)
+    let read = |path: &Path| std::fs::read_to_string(path).ok();
+    limit(&read).map(|bytes| bytes / 4 * 3).into_iter().chain(within_address_space(&read)).min()
+}
+
+/// Two fifths of what `RLIMIT_AS` leaves, because an array that grows reserves twice what it holds.
+fn within_address_space(read: &dyn Fn(&Path) -> Option<String>) -> Option<u64> {
+    /// Each thread reserves its stack, and an arena of the allocator.
+    const THREAD_BYTES: u64 = 72 << 20;
+    let limits = read(Path::new("/proc/self/limits"))?;
+    let soft = limits.lines().find_map(|line| line.strip_prefix("Max address space"))?.split_whitespace().next()?;
+    let whole: u64 = soft.parse().ok()?;
+    let mapped = kibibytes(&read(Path::new("/proc/self/status"))?, "VmSize:")?;
+    let left = whole.saturating_sub(mapped + THREAD_BYTES * (rayon::current_num_threads() as u64 + 3));
+    Some((left / 5 * 2).max(whole / 10))
 }
 
 /// The smallest of the machine's memory and the limits of the process's control groups and those above them.

@@ -22,6 +22,7 @@ mod faults;
 mod filter;
 mod gate;
 mod memory;
+mod merge;
 mod order;
 mod output_file;
 mod plan;

@@ -3,9 +3,9 @@
 use super::context::{Context, Done};
 use super::workload::Origin;
 use crate::formats::input::jepsen_run::JepsenRun;
-use crate::formats::input::{self, IgnoreRules, InputPlace, RotatedStream};
+use crate::formats::input::{self, IgnoreRules, InputPlace, Loaded, Loading, RotatedStream};
 use crate::formats::{self, Format, KeyMode, Reading};
-use crate::outcome::{InputAccount, InputError, InputState, Report, Skip, Skipped};
+use crate::outcome::{InputAccount, InputError, InputState, RemarkKind, Report, Skip, Skipped};
 use crate::registry::no_such;
 use crate::store::SpanStore;
 use causet_checkers::history::History;
@@ -52,12 +52,34 @@ pub struct Data {
     pub(super) traces: Vec<InputAccount>,
     /// By the path of a history: the Jepsen run that it belongs to.
     pub(super) origins: BTreeMap<String, Origin>,
+    /// What the readers of histories assumed and warn about, each with the path of its input.
+    pub(crate) notes: Vec<(String, RemarkKind, String)>,
+    /// The account of the only history, if it was merged from several.
+    pub(super) merged: Option<InputAccount>,
 }
 
 impl Data {
     /// A report for a command that contains only the account of the inputs.
     pub fn report(&self, command: &str) -> Report {
         Report { inputs: self.inputs.clone(), errors: self.errors.clone(), ..Report::new(command) }
+    }
+
+    /// Adds an input of a known format.
+    fn add(&mut self, place: &InputPlace, Loaded { account, history, run, notes }: Loaded, context: &Context) {
+        let path = &account.path;
+        if let Some(history) = history {
+            let origin = run.map(|run| Origin { run, is_whole_run: true }).or_else(|| origin(place));
+            self.origins.extend(origin.map(|origin| (path.clone(), origin)));
+            self.notes.extend(notes.into_iter().map(|(kind, text)| (path.clone(), kind, text)));
+            self.histories.push((self.inputs.len(), history));
+        } else {
+            notes.into_iter().for_each(|(_, text)| context.note(&format!("{path}: {text}")));
+            let goes_on = matches!(place, InputPlace::File { goes_on: true, .. });
+            let mut skipped = self.traces.pop_if(|_| goes_on).unwrap_or_default().skipped;
+            skipped.append(account.skipped.clone());
+            self.traces.push(InputAccount { skipped, ..account.clone() });
+        }
+        self.inputs.push(account);
     }
 
     /// Says which inputs are histories, where traces are expected.
@@ -89,7 +111,8 @@ pub(super) fn read_streams<'a>(
     how: &'a Inputs,
     context: &'a Context,
 ) -> impl Iterator<Item = Data> + 'a {
-    let streams = places.chunk_by(|_, next| matches!(next, InputPlace::File { goes_on: true, .. }));
+    let streams =
+        places.chunk_by(|_, next| context.reading().merges || matches!(next, InputPlace::File { goes_on: true, .. }));
     streams.map(|stream| read_places(stream, how, context))
 }
 
@@ -99,44 +122,30 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
     let mut reading = Reading { key_mode: how.keys, log_regex: how.log_regex.clone(), ..Reading::default() };
     let mut stream = RotatedStream::default();
     let files = places.iter().filter(|place| !matches!(place, InputPlace::Ignored { .. })).count();
+    let loading = Loading { format: how.format, ignore: &how.ignore, options: context.reading() };
     for (at, place) in places.iter().enumerate() {
         let cut = Arc::new(AtomicBool::new(false));
-        let watch = watch(place, cut.clone(), context.clone());
-        let loaded =
-            input::load(place, &input::continuation(&places[at + 1..]), &mut stream, how.format, &mut reading, watch);
+        let (watch, rest) = (watch(place, cut.clone(), context.clone()), input::continuation(&places[at + 1..]));
+        let (loaded, errors) = input::load_all(place, &rest, &mut stream, &loading, &mut reading, watch);
+        // If a limit ended the reading, the incomplete end of the input is not damage, and its format may be unknown.
         let cut = cut.load(Ordering::Relaxed);
-        match loaded {
-            Ok(Some(account)) if account.state != InputState::Read => {
-                // A limit may have ended the input before its format could be recognized.
-                let is_unknown = account.state == InputState::Unreadable && !cut;
-                data.errors.extend(is_unknown.then(|| unrecognized(&account)));
-                data.inputs.push(account);
+        data.errors.extend(errors.into_iter().filter(|_| !cut));
+        for mut loaded in loaded {
+            let account = &mut loaded.account;
+            if cut && account.state == InputState::Read {
+                account.skipped = Skipped::default();
             }
-            Ok(Some(mut account)) => {
-                if cut {
-                    // If a limit ended the reading, the incomplete end of the input is not damage.
-                    account.skipped = Skipped::default();
-                }
-                let is_tolerated = !how.strict && files > 1 && input::is_damaged_part_of_store(place, &account);
-                let error = unreadable(&account, how.strict).filter(|_| !is_tolerated);
-                if error.is_some() && account.is_barren() {
-                    account.state = InputState::Unreadable;
-                }
-                data.errors.extend(error);
-                if account.spans == 0 && account.operations > 0 {
-                    data.origins.extend(origin(place).map(|origin| (account.path.clone(), origin)));
-                    data.histories.push((data.inputs.len(), std::mem::take(&mut reading.history).finish()));
-                } else {
-                    let goes_on = matches!(place, InputPlace::File { goes_on: true, .. });
-                    let before = data.traces.pop_if(|_| goes_on).unwrap_or_default();
-                    let mut skipped = before.skipped;
-                    skipped.append(account.skipped.clone());
-                    data.traces.push(InputAccount { skipped, ..account.clone() });
-                }
-                data.inputs.push(account);
+            let is_tolerated = cut || !how.strict && files > 1 && input::is_damaged_part_of_store(place, account);
+            let error = match account.state {
+                InputState::Read => unreadable(account, how.strict),
+                state => (state == InputState::Unreadable).then(|| unrecognized(account)),
+            };
+            let is_read = account.state == InputState::Read;
+            if let Some(error) = error.filter(|_| !is_tolerated) {
+                account.state = if account.is_barren() { InputState::Unreadable } else { account.state };
+                data.errors.push(error);
             }
-            Err(error) if !cut => data.errors.push(error),
-            Ok(None) | Err(_) => {}
+            if is_read { data.add(place, loaded, context) } else { data.inputs.push(loaded.account) }
         }
     }
     if !reading.spans.is_empty() {
@@ -150,6 +159,11 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
         context.note(&format!("{name}: {count} spans are duplicates of earlier ones and count once"));
     }
     data.spans = spans;
+    if context.reading().merges && data.histories.len() > 1 {
+        data.merge_histories();
+    } else if context.reading().mapping.orders_by_time() {
+        data.order_by_time();
+    }
     data
 }
 
@@ -175,7 +189,7 @@ fn watch(place: &InputPlace, cut: Arc<AtomicBool>, context: Context) -> Box<dyn 
 }
 
 /// A file of unknown format may be the history or the trace that shows a violation. The message is the same for all such
-/// files, so that they are reported in one line.
+/// files, so that they are reported in one line; the account has the details.
 fn unrecognized(input: &InputAccount) -> InputError {
     let message = "unknown format; --ignore GLOB omits files that are not inputs".to_owned();
     InputError { path: input.path.clone(), position: None, message }

@@ -1,4 +1,4 @@
-//! Suggestions for operations with names that no model knows, such as `set` for `put`.
+//! Operations with names that no model knows, such as `set` for `put`: renames them where that is certain, and else suggests it.
 
 use causet_checkers::history::History;
 use causet_checkers::models::{self, ModelEntry};
@@ -8,7 +8,7 @@ const SYNONYMS: [&[&str]; 9] = [
     &["get", "read", "load", "fetch", "lookup"],
     &["put", "write", "set", "store", "save", "update"],
     &["delete", "remove", "del", "unset"],
-    &["cas", "compare-and-set", "compare-and-swap", "compare_and_set", "swap"],
+    &["cas", "compare-and-set", "compare-and-swap", "swap"],
     &["enqueue", "push", "offer", "send", "produce"],
     &["dequeue", "pop", "poll", "receive", "consume"],
     &["acquire", "lock"],
@@ -20,15 +20,51 @@ const SYNONYMS: [&[&str]; 9] = [
 /// not similar to known ones.
 pub(super) fn suggestion(history: &History, model: Option<&str>) -> Option<String> {
     let functions: Vec<&str> = history.functions().iter().collect();
-    let candidates = models::all().iter().filter(|entry| model.is_none_or(|model| model == entry.id));
-    // Choose the model that knows most of the operations.
-    let known = |entry: &&&ModelEntry| functions.iter().filter(|name| has(entry, name)).count();
-    let fits = |entry: &&&ModelEntry| functions.iter().all(|name| meant(entry, name).is_some());
-    let entry = candidates.filter(fits).rev().max_by_key(known)?;
+    let entry = best_model(&functions, model)?;
     let (name, meant) =
         functions.iter().find_map(|name| Some((name, meant(entry, name).filter(|meant| meant != name)?)))?;
     let all: Vec<&str> = entry.functions.iter().map(|function| function.name).collect();
     Some(format!("`{name}`: did you mean `{meant}`? The model `{}` has {}", entry.id, all.join(", ")))
+}
+
+fn best_model(functions: &[&str], model: Option<&str>) -> Option<&'static ModelEntry> {
+    let candidates = models::all().iter().filter(|entry| model.is_none_or(|model| model == entry.id));
+    // Choose the model that knows most of the operations.
+    let known = |entry: &&&ModelEntry| functions.iter().filter(|name| has(entry, name)).count();
+    let fits = |entry: &&&ModelEntry| functions.iter().all(|name| meant(entry, name).is_some());
+    candidates.filter(fits).rev().max_by_key(known).copied()
+}
+
+/// Names that mean something else in some libraries: `swap` may be unconditional, and `inc` has no input.
+const DOUBTFUL: [&str; 5] = ["swap", "update", "increment", "inc", "incr"];
+
+/// The history with a model's names for its operations, and a sentence that says so; `None` if it needs none or they are not
+/// certain.
+pub(super) fn renamed(history: &History, model: Option<&str>) -> Option<(History, String)> {
+    let functions: Vec<&str> = history.functions().iter().collect();
+    let entry = best_model(&functions, model.map(|id| models::find(id).map_or(id, |entry| entry.id)))?;
+    let changes: Vec<(&str, &str)> =
+        functions.iter().filter_map(|name| Some((*name, meant(entry, name).filter(|meant| meant != name)?))).collect();
+    // Only the model says whether `offer` and `poll` are those of a queue or of a stack.
+    let is_of_collection = |meant: &str| SYNONYMS[4..6].iter().any(|names| names.contains(&meant));
+    let is_doubtful = |(name, meant): &(&str, &str)| {
+        *meant != spelled(name) && (DOUBTFUL.contains(&&*spelled(name)) || model.is_none() && is_of_collection(meant))
+    };
+    if changes.is_empty() || changes.iter().any(is_doubtful) {
+        return None;
+    }
+    let said: Vec<String> = changes.iter().map(|(name, meant)| format!("`{name}` is `{meant}`")).collect();
+    Some((history.with_function_names(|name| meant(entry, name).unwrap_or(name)), said.join(", ")))
+}
+
+/// A name as models spell it: `CompareAndSet` and `COMPARE_AND_SET` are `compare-and-set`.
+fn spelled(name: &str) -> String {
+    let mut text = String::new();
+    for (before, letter) in " ".chars().chain(name.chars()).zip(name.trim_end().chars()) {
+        text.extend((before.is_lowercase() && letter.is_uppercase()).then_some('-'));
+        text.extend(if letter == '_' { '-' } else { letter }.to_lowercase());
+    }
+    text.trim_start_matches([':', ' ']).to_owned()
 }
 
 fn has(entry: &ModelEntry, name: &str) -> bool {
@@ -43,7 +79,8 @@ where
     if has(entry, name) {
         return Some(name);
     }
-    let lower = name.to_lowercase();
-    let same = SYNONYMS.iter().find(|names| names.contains(&lower.as_str()))?;
-    same.iter().copied().find(|other| has(entry, other))
+    let name = spelled(name);
+    let synonym =
+        || SYNONYMS.iter().find(|names| names.contains(&&*name))?.iter().copied().find(|other| has(entry, other));
+    entry.functions.iter().map(|function| function.name).find(|own| *own == name).or_else(synonym)
 }

@@ -3,8 +3,8 @@
 pub use crate::deprecated::store_frames::*;
 
 use polars::prelude::{
-    DataFrame, IntoColumn, KeyValueMetadata, NamedFrom, ParquetReader, ParquetWriter, PolarsError, PolarsResult,
-    SerReader, Series,
+    ArrowDataType, DataFrame, IntoColumn, KeyValueMetadata, NamedFrom, ParquetReader, ParquetWriter, PolarsError,
+    PolarsResult, SerReader, Series,
 };
 use std::borrow::Cow;
 use std::io::{self, Cursor, Write};
@@ -108,6 +108,20 @@ pub fn read_parquet(
     Ok(())
 }
 
+/// Whether a file has the columns of `like`, with the same types.
+pub(crate) fn has_columns(bytes: &[u8], like: &ColumnTable<'_>) -> bool {
+    let Ok(schema) = guarded(|| ParquetReader::new(Cursor::new(bytes)).schema()) else { return false };
+    like.iter().all(|(name, column)| {
+        let expected = match column {
+            Column::U32(_) => ArrowDataType::UInt32,
+            Column::U64(_) => ArrowDataType::UInt64,
+            Column::I32(_) => ArrowDataType::Int32,
+            Column::Text(_) => ArrowDataType::Utf8View,
+        };
+        schema.get(name).is_some_and(|field| field.dtype == expected)
+    })
+}
+
 /// Reads one piece, as [`read_parquet`] does.
 fn read_rows(
     bytes: &[u8],
@@ -154,11 +168,12 @@ pub unsafe fn limit_threads(threads: u16) {
     unsafe { std::env::set_var("POLARS_MAX_THREADS", threads.to_string()) }
 }
 
-fn guarded<T>(read: impl FnOnce() -> PolarsResult<T>) -> Result<T, String> {
+/// Turns the errors and the panics of the decoder into messages.
+pub(crate) fn guarded<T, E: ToString>(read: impl FnOnce() -> Result<T, E>) -> Result<T, String> {
     DECODING.store(true, Ordering::Relaxed);
     let result = std::panic::catch_unwind(AssertUnwindSafe(read));
     DECODING.store(false, Ordering::Relaxed);
-    result.map_err(|_| "damaged Parquet: the decoder gave up".to_owned())?.map_err(message)
+    result.map_err(|_| "damaged Parquet: the decoder gave up".to_owned())?.map_err(|error| error.to_string())
 }
 
 fn table<'a>(frame: &'a DataFrame, like: &ColumnTable<'_>) -> Result<ColumnTable<'a>, String> {

@@ -5,7 +5,7 @@
 //! `UPDATE=1 cargo test --workspace --test main -- docs::` writes them.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
 
 /// The files of `docs/`.
@@ -50,21 +50,10 @@ fn format_table() -> String {
     table
 }
 
-fn fuzzed_formats() -> String {
-    let ids = |is_fuzzed: bool| {
-        let ids = causet::formats::ALL.iter().filter(|format| format.is_read()).map(|format| format.entry.id);
-        let ids = ids.filter(|id| Path::new("fuzz/corpus").join(id).is_dir() == is_fuzzed);
-        let ids: Vec<String> = ids.map(|id| format!("`{id}`")).collect();
-        if ids.is_empty() { "none".to_owned() } else { ids.join(", ") }
-    };
-    format!("- Fuzzed: {}.\n- Not fuzzed: {}.\n", ids(true), ids(false))
-}
-
 fn generate(source: &str) -> String {
     match source.split_once(' ') {
         Some(("list", "formats")) => format_table(),
         Some(("list", registry)) => registry_table(registry),
-        Some(("fuzzed", "formats")) => fuzzed_formats(),
         Some(("file", path)) => {
             let language = path.rsplit('.').next().unwrap();
             format!("```{language}\n{}```\n", fs::read_to_string(path).unwrap())

@@ -67,7 +67,7 @@ fn history_cases() -> Vec<Case> {
     let with_field = String::from_utf8(both.clone()).unwrap().replace('{', r#"{"resource":"db","#).into_bytes();
     let null = READ.replace('7', "null");
     let misnamed = lines(&[WRITE, READ]).iter().map(|byte| *byte as char).collect::<String>();
-    let misnamed = misnamed.replace("\"return\"", "\"status\":\"ok\",\"end\"").into_bytes();
+    let misnamed = misnamed.replace("\"return\"", "\"status\":\"ok\",\"till\"").into_bytes();
     vec![
         (
             "a history in UTF-16",
@@ -295,7 +295,7 @@ fn hidden_histories() -> Vec<Case> {
     const SECOND: &str = r#"{"process":"a","f":"write","input":2,"call":10,"return":19}"#;
     const STALE: &str = r#"{"process":"b","f":"read","output":1,"call":20,"return":29}"#;
     let late = SECOND.replace("return", "returned");
-    let unread = STALE.replace("output", "result");
+    let unread = STALE.replace("output", "seen");
     let event = |process: u32, kind: &str, value: &str| {
         format!(r#"{{"process":{process},"type":"{kind}","f":"txn","value":{value}}}"#)
     };
@@ -309,7 +309,13 @@ fn hidden_histories() -> Vec<Case> {
     let case = |name, bytes: Vec<u8>, code, text| (name, CHECK, vec![("h/h.jsonl", bytes)], code, text);
     vec![
         case("a return under another name", lines(&[WRITE, &late, STALE]), 3, "expected `return`, found `returned`"),
-        case("an output under another name", lines(&[WRITE, SECOND, &unread]), 3, "expected `output`, found `result`"),
+        case("an output under another name", lines(&[WRITE, SECOND, &unread]), 3, "`seen`"),
+        case(
+            "an output under a usual name",
+            lines(&[WRITE, SECOND, &STALE.replace("output", "result")]),
+            1,
+            "`result`",
+        ),
         case("no response at all", lines(&[r#"{"process":1,"type":"invoke","f":"read"}"#]), 4, "empty"),
         (
             "a transaction without a read that was called",

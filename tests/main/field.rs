@@ -80,3 +80,8 @@ fn shapes_from_bug_reports() {
 fn traces_with_defects_and_faults() {
     run("traces");
 }
+
+#[test]
+fn files_as_tools_write_them() {
+    run("input");
+}

@@ -1,6 +1,6 @@
 //! Reads the fuzzing corpus, and inputs that are made of it by chance. `fuzz/README.md` says how the corpus grows.
 //!
-//! `CAUSET_FUZZ_SECONDS=720 cargo test --test main -- fuzzing` spends so much CPU time on all parsers together.
+//! `CAUSET_FUZZ_SECONDS=900 cargo test --test main -- fuzzing` spends so much CPU time on all parsers together.
 
 use cpu_time::ProcessTime;
 use rayon::prelude::*;
@@ -28,6 +28,9 @@ fn corpus() -> Vec<(String, Vec<Vec<u8>>)> {
 fn the_corpus_is_read() {
     let corpus = corpus();
     assert!(corpus.iter().all(|(_, inputs)| !inputs.is_empty()));
+    for format in causet::formats::ALL.iter().filter(|format| format.is_read()) {
+        assert!(corpus.iter().any(|(parser, _)| parser == format.entry.id), "{} has no corpus", format.entry.id);
+    }
     corpus.par_iter().for_each(|(parser, inputs)| inputs.iter().for_each(|input| examine::examine(parser, input)));
 }
 

@@ -18,6 +18,7 @@ mod fuzzing;
 mod gate;
 mod gate_coverage;
 mod incidents;
+mod inputs;
 mod isolation;
 mod jepsen_runs;
 mod licenses;

@@ -64,6 +64,13 @@ fn inputs() -> Vec<(&'static str, Vec<u8>)> {
     // The binary formats are compact, and are read in large pieces.
     let more = Inputs::new(["testdata/rides/refused-connections.jsonl.zst"]);
     let more = pipeline::read(&more, &Context::default());
+    // An exporter's file, with all after its header lines repeated to a megabyte.
+    let repeated = |name: &str, header: usize| {
+        let text = std::fs::read_to_string(format!("testdata/exporters/{name}")).unwrap();
+        let text = text.replace("collector-1  | ", "");
+        let (header, body) = text.split_at(text.split_inclusive('\n').take(header).map(str::len).sum());
+        (header.to_owned() + &body.repeat((1 << 20) / body.len())).into_bytes()
+    };
     let readable = causet::formats::ALL.iter().filter(|format| format.is_read());
     let input = |format: &'static Format| {
         let id = format.entry.id;
@@ -95,6 +102,15 @@ fn inputs() -> Vec<(&'static str, Vec<u8>)> {
                 let txn = |at| [record(b'S', &[at]), record(b'W', &[at, 0, at]), record(b'C', &[at])].concat();
                 (1..20_000).flat_map(txn).collect()
             }
+            "history-csv" => {
+                let rows = (1..20_000).map(|at| format!("a,write,{at},{at},{at}\n"));
+                format!("process,f,input,call,return\n{}", rows.collect::<String>()).into_bytes()
+            }
+            "span-json" => repeated("python.txt", 0),
+            "span-csv" => repeated("clickhouse.csv", 1),
+            "node-console" => repeated("node.txt", 0),
+            "dotnet-console" => repeated("dotnet.txt", 0),
+            "collector-debug" => repeated("collector-debug.txt", 0),
             "shiviz" => (1..20_000).map(|at| format!("a {{\"a\":{at}}}\nx\n")).collect::<String>().into_bytes(),
             _ => {
                 let mut bytes = Vec::new();
@@ -133,7 +149,9 @@ fn a_limit_does_not_accuse_the_file() {
         assert!(cut < bytes.len(), "{format}: {} bytes were read in one piece", bytes.len());
         let damaged = pipeline::read_bytes(format, &bytes[..cut], &Context::default());
         let is_accused = !damaged.errors.is_empty() || damaged.inputs.iter().any(|input| !input.skipped.is_empty());
-        assert!(is_accused, "{format}: cut at {cut}");
+        // These have no mark for the end of a span.
+        let may_end_anywhere = matches!(format, "dotnet-console" | "collector-debug");
+        assert!(is_accused || may_end_anywhere, "{format}: cut at {cut}");
     }
 }
 
@@ -168,11 +186,11 @@ fn with_a_clock_of_its_own_a_report_is_the_same_in_every_run() {
 
 #[test]
 fn operations_under_other_names_lead_to_a_suggestion() {
-    let history = br#"{"process":"a","f":"set","key":"x","input":1,"call":0,"return":1}
+    let history = br#"{"process":"a","f":"update","key":"x","input":1,"call":0,"return":1}
 {"process":"a","f":"get","key":"x","output":1,"call":2,"return":3}"#;
     let context = Context::default();
     let data = pipeline::read_bytes("history", history, &context);
-    let suggestion = "`set`: did you mean `put`? The model `kv` has get, put, append, delete, cas";
+    let suggestion = "`update`: did you mean `put`? The model `kv` has get, put, append, delete, cas";
     let report = pipeline::check(&data, &CheckOptions::default(), &context);
     assert_eq!(report.errors[0].message, suggestion);
     let options = CheckOptions { model: Some("kv".to_owned()), ..CheckOptions::default() };

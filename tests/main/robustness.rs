@@ -303,7 +303,8 @@ fn empty_and_binary_inputs_are_of_no_format_or_of_no_content() {
 fn real_files() -> Vec<(String, &'static Format, Vec<u8>)> {
     let mut found = Vec::new();
     let ours = ["otlp", "jaeger", "zipkin", "shiviz", "collector", "exact", "histories", "isolation", "cli/input"];
-    let mut todo: Vec<_> = ours.map(|folder| std::path::Path::new("testdata").join(folder)).into();
+    let ours = ours.into_iter().chain(["exporters", "recorders"]);
+    let mut todo: Vec<_> = ours.map(|folder| std::path::Path::new("testdata").join(folder)).collect();
     let public = [
         "public/jaeger",
         "public/zipkin",
@@ -326,6 +327,14 @@ fn real_files() -> Vec<(String, &'static Format, Vec<u8>)> {
         if let Some(format) = formats::recognise(&head).filter(|_| bytes.len() < 60_000) {
             found.push((path.display().to_string(), format, bytes));
         }
+    }
+    // These files are logs, from which a filter takes the format's own lines.
+    for (id, name, other) in [
+        ("node-console", "node.txt", "listening { port: 8080 }\n"),
+        ("collector-debug", "collector-debug.txt", "collector-1  | "),
+    ] {
+        let text = fs::read_to_string(format!("testdata/exporters/{name}")).unwrap().replace(other, "");
+        found.push((name.to_owned(), formats::by_id(id).unwrap(), text.into_bytes()));
     }
     found.extend(
         samples().into_iter().map(|(format, bytes)| (format!("a sample of {}", format.entry.id), format, bytes)),

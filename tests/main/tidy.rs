@@ -24,7 +24,19 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("outcome", &["statistics", "checkers::history", "checkers::verdict"]),
-    ("formats", &["registry", "trace_context", "store", "outcome", "checkers::history", "checkers::order"]),
+    (
+        "formats",
+        &[
+            "registry",
+            "units",
+            "statistics",
+            "trace_context",
+            "store",
+            "outcome",
+            "checkers::history",
+            "checkers::order",
+        ],
+    ),
     ("calls", &["statistics", "store"]),
     ("causal", &["registry", "statistics", "trace_context", "store", "calls", "outcome", "checkers::order"]),
     ("latency", &["statistics", "store", "calls", "causal", "outcome"]),
@@ -58,7 +70,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "checkers::verdict",
         ],
     ),
-    ("config", &["registry", "units", "outcome"]),
+    ("config", &["registry", "units", "formats", "outcome"]),
     (
         "gate",
         &[
@@ -173,11 +185,14 @@ fn modules_import_only_what_the_layering_allows() {
 }
 
 #[test]
-fn only_two_files_know_the_frame_library() {
+fn only_three_files_know_the_frame_library() {
     let is_use =
         |line: &str| !line.trim().starts_with("//") && (line.contains("use polars") || line.contains("polars::"));
     let knows = rust_files("src").into_iter().filter(|file| file.text.lines().any(is_use)).map(|file| file.path);
-    assert_eq!(knows.collect::<Vec<_>>(), ["src/query/frame.rs", "src/store/frames.rs"].map(PathBuf::from));
+    assert_eq!(
+        knows.collect::<Vec<_>>(),
+        ["src/formats/syntax/parquet_rows.rs", "src/query/frame.rs", "src/store/frames.rs"].map(PathBuf::from)
+    );
 }
 
 #[test]

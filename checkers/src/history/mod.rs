@@ -235,6 +235,27 @@ impl History {
         Self { begins_late: true, ..self }
     }
 
+    /// The same operations with other names of their functions. Several may get the same name.
+    #[must_use]
+    pub fn with_function_names(&self, rename: impl Fn(&str) -> &str) -> Self {
+        let mut history = Self { functions: Names::default(), ..self.clone() };
+        let names = &mut history.functions;
+        let ids: Vec<u32> = self
+            .functions
+            .iter()
+            .map(rename)
+            .map(|name| names.find(name).unwrap_or_else(|| names.push(name.into())))
+            .collect();
+        history.all.iter_mut().for_each(|operation| operation.function = ids[operation.function as usize]);
+        if let Some(txn) = history.functions.find("txn") {
+            let mut steps = steps::StepsBuilder::new();
+            let transactions = history.all.iter().enumerate().filter(|(_, operation)| operation.function == txn);
+            transactions.for_each(|(index, operation)| steps.add(index, operation));
+            history.steps = Arc::new(steps.finish(history.all.len(), |_| {}));
+        }
+        history
+    }
+
     /// See [`History::beginning_late`].
     pub(crate) fn begins_late(&self) -> bool {
         self.begins_late

@@ -4,7 +4,7 @@ use crate::cli::args::{self, Global};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::config::{KeyOption, Loaded};
-use crate::formats::json_value;
+use crate::formats::{HistoryMapping, json_value};
 use crate::gate::rules;
 use crate::outcome::Report;
 use crate::pipeline::{self, CheckOptions, CheckRequest, OperationOrder, clocks_within};
@@ -43,9 +43,12 @@ pub(in crate::cli) struct Arguments {
     /// has a worse clock; auto: report the largest such difference; traces: as much as the calls in the traces allow
     #[arg(long, value_name = "DURATION|auto|traces", value_parser = clocks, conflicts_with = "order")]
     clock_uncertainty: Option<OperationOrder>,
-    /// Order the operations by their times, or only by the messages in the traces
+    /// Order the operations by their times, also events whose lines are in another order; or only by the messages in the traces
     #[arg(long, value_enum, value_name = "BY")]
     order: Option<OrderArgument>,
+    /// Check all histories as one, ordered by their times; for example, a file for each client
+    #[arg(long)]
+    merge: bool,
     /// How long to look for a minimal counterexample: auto takes about a second
     #[arg(long, value_enum, default_value_t = ShrinkArgument::Auto, value_name = "HOW")]
     shrink: ShrinkArgument,
@@ -77,17 +80,22 @@ enum ShrinkArgument {
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     limits::report("check", &args.reporting, global, |context, known| {
         let mut inputs = args.inputs.inputs(pipeline::key_mode(args.key))?;
-        // Of the configuration, only the extraction rules and the ignored files are used.
+        // Of the configuration, only the extraction rules, the ignored files and [history] are used.
         let loaded = args.configuration.load().map_err(|error| vec![error]);
         let of = |loaded: Option<Loaded>| match &loaded {
-            Some(loaded) => Ok((rules::rules(loaded)?, pipeline::ignore_rules(loaded)?)),
+            Some(loaded) => Ok((rules::rules(loaded)?, pipeline::ignore_rules(loaded)?, loaded.history.clone())),
             None => Ok(Default::default()),
         };
-        let (rules, ignored) = match loaded.and_then(of) {
+        let (rules, ignored, mapping): (_, _, HistoryMapping) = match loaded.and_then(of) {
             Ok(rules) => rules,
             Err(errors) => return Ok(Report { errors, ..Report::new("check") }.into()),
         };
         inputs.ignore = inputs.ignore.and(&ignored);
+        let context = &context.clone().with_reading(|reading| {
+            reading.merges = args.merge;
+            reading.mapping =
+                if matches!(args.order, Some(OrderArgument::Time)) { mapping.ordered_by_time() } else { mapping };
+        });
         let options = CheckOptions {
             model: args.model.clone(),
             model_options: args.model_option.iter().map(|text| option(text)).collect::<Result<_, String>>()?,

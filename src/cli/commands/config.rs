@@ -3,7 +3,7 @@
 use crate::cli::args::Configuration;
 use crate::cli::exit;
 use crate::cli::output::{complain, print};
-use crate::config::{Analyze, Check, Config};
+use crate::config::{Analyze, Check, Config, Loaded};
 use crate::pipeline::{self, Plan};
 use clap::Subcommand;
 
@@ -18,29 +18,41 @@ pub(in crate::cli) enum What {
 
 pub(in crate::cli) fn run(what: &What) -> Result<u8, String> {
     let What::Show { configuration } = what;
-    let (origin, config) = match configuration.load().map_err(|error| error.to_string())? {
+    let (origin, config, loaded) = match configuration.load().map_err(|error| error.to_string())? {
         None => {
             let config =
                 Config { checks: vec![Check::default()], analyze: Some(Analyze::default()), ..Config::default() };
-            ("no causet.toml here or above; these are the defaults".to_owned(), config)
+            ("no causet.toml here or above; these are the defaults".to_owned(), config, Loaded::default())
         }
         Some(loaded) => {
             let (path, config) = (loaded.path.display().to_string(), loaded.config.clone());
             let asks = !config.checks.is_empty() || !config.expectations.is_empty() || config.analyze.is_some();
-            if let Err(errors) = Plan::new(loaded)
+            if let Err(errors) = Plan::new(loaded.clone())
                 && asks
             {
                 errors.iter().for_each(|error| complain(&error.to_string()));
                 return Ok(exit::USAGE);
             }
-            (path, config)
+            (path, config, loaded)
         }
     };
     Ok(match toml::to_string_pretty(&pipeline::with_defaults(config)) {
-        Ok(text) => print(&format!("# {origin}\n{text}")),
+        Ok(text) => print(&format!("# {origin}\n{}", with_later_keys(&text, &loaded))),
         Err(error) => {
             complain(&format!("the configuration can't be written: {error}"));
             exit::BUG
         }
     })
+}
+
+/// Adds what [`Config`] has no field for.
+fn with_later_keys(text: &str, loaded: &Loaded) -> String {
+    const CHECK: &str = "[[check]]\n";
+    let mut parts = text.split(CHECK);
+    let first = parts.next().unwrap_or_default().to_owned();
+    let check =
+        |(at, rest): (usize, &str)| format!("{CHECK}{}{rest}", if loaded.merges(at) { "merge = true\n" } else { "" });
+    let history =
+        Some(loaded.history.to_toml()).filter(|section| !section.is_empty()).map(|section| format!("\n{section}"));
+    std::iter::once(first).chain(parts.enumerate().map(check)).chain(history).collect()
 }

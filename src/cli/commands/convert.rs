@@ -36,6 +36,8 @@ pub(in crate::cli) struct Arguments {
     /// Exit with 0 although a part of the input could not be read and is missing in what is written
     #[arg(long)]
     lenient: bool,
+    #[command(flatten)]
+    configuration: args::Configuration,
 }
 
 /// An output: its format, and its path (`None`: standard output).
@@ -57,7 +59,16 @@ fn writer(id: &str) -> Result<&'static Format, String> {
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     let targets = outputs(&args.to, ("format", "--to parquet=FILE"), |id, _| writer(id))?;
     let inputs = args.inputs.inputs(pipeline::key_mode(args.key))?;
-    limits::within(global, limits::stopped, |context| convert(args, &inputs, &targets, context))
+    // Of the configuration, only [history] is used. A mistake elsewhere in a file that nobody named must not stop a conversion.
+    let mapping = match args.configuration.load() {
+        Err(error) if args.configuration.config.is_some() => return Err(error.to_string()),
+        loaded => {
+            loaded.inspect_err(|error| note(&format!("warning: {error}"))).ok().flatten().unwrap_or_default().history
+        }
+    };
+    limits::within(global, limits::stopped, |context| {
+        convert(args, &inputs, &targets, &context.clone().with_reading(|reading| reading.mapping = mapping))
+    })
 }
 
 fn overwritten(inputs: &Inputs, targets: &[Target], context: &Context) -> Option<PathBuf> {
@@ -121,6 +132,7 @@ fn convert(args: &Arguments, inputs: &Inputs, targets: &[Target], context: &Cont
 
 fn tell(data: &Data) {
     data.errors.iter().for_each(|error| complain(&error.to_string()));
+    data.notes.iter().for_each(|(path, _, text)| note(&format!("note: {path}: {text}")));
     for input in data.inputs.iter().filter(|input| !input.skipped.is_empty()) {
         note(&format!("warning: {}: {} skipped", input.path, input.skipped.total()));
         for Skip { position, reason } in input.skipped.first().iter().take(5) {

@@ -2,13 +2,19 @@
 
 use crate::cli::output::print;
 use crate::config::{FILE_NAME, TEMPLATE};
+use crate::formats::proposed_mapping;
 use std::io::{ErrorKind, Write};
+use std::path::Path;
+
+const REVIEW: &str =
+    "# Proposed from the first records. Review it: `causet convert FILE --to jsonl` shows the operations.";
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
   causet init
   causet init --traces 'target/traces/*.jsonl' && causet gate
-  causet init --histories store/ && causet gate")]
+  causet init --histories store/ && causet gate
+  causet init --from recorded.jsonl && causet check recorded.jsonl")]
 pub(in crate::cli) struct Arguments {
     /// File, folder or glob of the traces; without --histories, the sections for histories are commented out
     #[arg(long, value_name = "INPUT")]
@@ -16,21 +22,30 @@ pub(in crate::cli) struct Arguments {
     /// File, folder or glob of the histories; without --traces, the sections for traces are commented out
     #[arg(long, value_name = "INPUT")]
     histories: Option<String>,
+    /// Propose [history] for a history with its own field names; if causet.toml exists, only print that section
+    #[arg(long, value_name = "FILE")]
+    from: Option<String>,
 }
 
 pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
+    let propose = |path: &String| proposed_mapping(Path::new(path)).map_err(|message| format!("{path}: {message}"));
+    let mapping = args.from.as_ref().map(propose).transpose()?.map(|section| format!("\n{REVIEW}\n{section}"));
+    if let Some(section) = mapping.as_ref().filter(|_| Path::new(FILE_NAME).exists()) {
+        return Ok(print(&format!("# {FILE_NAME} exists; add this to it.{section}")));
+    }
+    let mapping = mapping.unwrap_or_default();
     let file = std::fs::OpenOptions::new().write(true).create_new(true).open(FILE_NAME);
-    let written = file.and_then(|mut file| file.write_all(text(args).as_bytes()));
+    let written = file.and_then(|mut file| file.write_all((text(args) + &mapping).as_bytes()));
     written.map_err(|error| match error.kind() {
         ErrorKind::AlreadyExists => format!("{FILE_NAME} already exists; edit it, or delete it first"),
         _ => format!("{FILE_NAME}: {error}"),
     })?;
-    Ok(print(&format!("wrote {FILE_NAME}; `causet gate` runs its checks\n")))
+    Ok(print(&format!("wrote {FILE_NAME}; `causet gate` runs its checks\n{mapping}")))
 }
 
 /// The template with the given inputs; sections that are not needed are commented out.
 fn text(args: &Arguments) -> String {
-    let (traces, histories) = (args.traces.as_deref(), args.histories.as_deref());
+    let (traces, histories) = (args.traces.as_deref(), args.histories.as_deref().or(args.from.as_deref()));
     let quoted = |text: &str| toml::Value::String(text.to_owned()).to_string();
     let mut out = String::new();
     let mut wanted = true;

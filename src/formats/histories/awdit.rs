@@ -2,10 +2,11 @@
 
 use super::untimed::{Txn, add, step};
 use crate::formats::input::lines::read_lines;
-use crate::formats::{Format, Reading, Source};
+use crate::formats::{Format, Layout, Reading, Source};
 use std::io;
 
-pub(crate) const FORMAT: Format = Format::history("awdit", include_str!("../docs/awdit.md"), recognises, read);
+pub(crate) const FORMAT: Format =
+    Format { layout: Layout::Lines, ..Format::history("awdit", include_str!("../docs/awdit.md"), recognises, read) };
 
 enum Line {
     Step(causet_checkers::history::Value),
@@ -52,7 +53,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::events::testing::{check, check_skips};
+    use super::super::testing::{check, check_skips};
     use super::*;
 
     #[test]

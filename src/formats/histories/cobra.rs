@@ -2,7 +2,7 @@
 
 use super::events::without_results;
 use crate::formats::input::InputPlace;
-use crate::formats::{Format, Reading, Source};
+use crate::formats::{Format, Layout, Reading, Source};
 use crate::store::{PositionUnit, ReadPosition};
 use causet_checkers::history::{Complete, Completion, Value};
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,6 +10,7 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 pub(crate) const FORMAT: Format = Format {
+    layout: Layout::Binary,
     has_sessions_in_files: true,
     ..Format::history("cobra", include_str!("../docs/cobra.md"), recognises, read)
 };
@@ -184,7 +185,7 @@ pub(crate) fn join_sessions(places: Vec<InputPlace>) -> Vec<InputPlace> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::events::testing::{check_skips, read, shown};
+    use super::super::testing::{check_skips, read, shown};
     use super::*;
 
     fn log(records: &[(u8, &[i64])]) -> Vec<u8> {

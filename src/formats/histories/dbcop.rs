@@ -6,11 +6,12 @@
 use super::untimed::{Txn, add_from_zero};
 use crate::formats::input::lines::At;
 use crate::formats::syntax::values::{Bad, Json};
-use crate::formats::{Format, Reading, Source};
+use crate::formats::{Format, Layout, Reading, Source};
 use causet_checkers::history::Value;
 use std::io::{self, Read};
 
-pub(crate) const FORMAT: Format = Format::history("dbcop", include_str!("../docs/dbcop.md"), recognises, read);
+pub(crate) const FORMAT: Format =
+    Format { layout: Layout::Lines, ..Format::history("dbcop", include_str!("../docs/dbcop.md"), recognises, read) };
 
 fn recognises(head: &[u8]) -> bool {
     if Binary(head).header().is_some() {
@@ -177,7 +178,7 @@ impl Binary<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::events::testing::{check, check_skips, read, survives};
+    use super::super::testing::{check, check_skips, read, survives};
     use super::*;
 
     const TXNS: [&str; 2] = [
@@ -227,10 +228,7 @@ mod tests {
     fn the_binary_form() {
         let bytes = binary();
         let (history, skipped, _) = read(&FORMAT, &bytes);
-        assert_eq!(
-            (super::super::events::testing::shown(&history), skipped.total()),
-            (TXNS.map(String::from).to_vec(), 0)
-        );
+        assert_eq!((super::super::testing::shown(&history), skipped.total()), (TXNS.map(String::from).to_vec(), 0));
         assert!(recognises(&bytes));
         check_skips(&FORMAT, &bytes[..bytes.len() - 1], 1, &[("line 1, byte 216", "the file ends early")]);
     }

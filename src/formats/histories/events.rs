@@ -7,6 +7,8 @@ use crate::formats::input::lines::At;
 use crate::formats::{KeyMode, Reading};
 use causet_checkers::history::{Complete, Completion, HistoryBuilder, Malformed, Value};
 use foldhash::{HashMap, HashMapExt};
+use std::borrow::Cow;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,7 +55,13 @@ pub(super) struct Events {
     calls: Calls,
     /// Events that may be mere messages: `:info` without a value, of a process that has called nothing.
     messages: Vec<Event>,
+    /// The first functions that were called.
+    functions: Vec<Option<Arc<str>>>,
+    /// The clients with a keyword as their name that have a pending call.
+    keyword_calls: BTreeSet<Arc<str>>,
 }
+
+const MAX_FUNCTIONS: usize = 16;
 
 impl Events {
     pub(super) fn new(mode: KeyMode) -> Self {
@@ -62,10 +70,21 @@ impl Events {
             KeyMode::Tuple => Some(true),
             KeyMode::None => Some(false),
         };
-        Self { tuples, invoked: false, held: Vec::new(), calls: Calls::default(), messages: Vec::new() }
+        let (held, calls, messages, functions, keyword_calls) = Default::default();
+        Self { tuples, invoked: false, held, calls, messages, functions, keyword_calls }
     }
 
     pub(super) fn push(&mut self, mut event: Event, into: &mut Reading) {
+        if event.process.starts_with(':') && !self.is_client(&event) {
+            into.ignored.nemesis += 1;
+            return;
+        }
+        if event.kind == Kind::Invoke
+            && self.functions.len() < MAX_FUNCTIONS
+            && !self.functions.contains(&event.function)
+        {
+            self.functions.push(event.function.clone());
+        }
         let transaction = name_micro_operations(&mut event);
         // Jepsen's long-fork workload calls its transactions `read` and `write`.
         if transaction && event.function.as_deref().is_none_or(|name| matches!(name, "read" | "write")) {
@@ -81,6 +100,17 @@ impl Events {
         }
         self.release(into);
         self.feed(event, into);
+    }
+
+    /// Whether a process that is named by a keyword, such as `:checker`, acts as a client: it calls what clients call.
+    fn is_client(&mut self, event: &Event) -> bool {
+        if event.kind != Kind::Invoke {
+            return self.keyword_calls.remove(&event.process);
+        }
+        let is_known = self.functions.contains(&event.function)
+            || event.function.as_deref().is_some_and(|name| is_observation(name) || name == "write");
+        self.keyword_calls.extend(is_known.then(|| event.process.clone()));
+        is_known
     }
 
     /// Adds what was read at a position: an event of a client, or `None` for one of the nemesis.
@@ -139,8 +169,8 @@ impl Events {
         let named = if renamed { called } else { function.or(called) };
         let Some(function) = named else { return Err("expected `:f`, the name of the operation".into()) };
         let (key, value) = match (key, kind) {
-            (None, Kind::Invoke | Kind::Ok) if self.tuples == Some(true) => match value.as_pair() {
-                Some((key, value)) => (Some(key.clone()), value.clone()),
+            (None, Kind::Invoke | Kind::Ok) if self.tuples == Some(true) => match split_tuple(&function, &value) {
+                Some((key, value)) => (Some(key), value),
                 None => return Err(format!("expected a value `[key value]`, found {}", brief(&value))),
             },
             (key, _) => (key, value),
@@ -229,8 +259,10 @@ pub(super) fn take_late_input(history: &mut HistoryBuilder, process: &str, funct
         Value::Str(text) => kind == Kind::Ok && !text.trim_start_matches(':').eq_ignore_ascii_case("ok"),
         _ => true,
     };
-    let is_change =
-        matches!(function, "write" | "add" | "enqueue" | "push" | "insert" | "transfer" | "cas" | "broadcast");
+    let is_change = matches!(
+        &*in_lower_case(function),
+        "write" | "add" | "enqueue" | "push" | "insert" | "transfer" | "cas" | "broadcast"
+    );
     if is_value && is_change && history.open_input(process).is_some_and(Value::is_nil) {
         history.set_open_input(process, value.clone());
     }
@@ -239,6 +271,7 @@ pub(super) fn take_late_input(history: &mut HistoryBuilder, process: &str, funct
 /// The output of a completion. Many clients repeat the input as the output; such a value is dropped, unless the model
 /// could use it as a response: a success flag, an offset, or a token.
 pub(super) fn unless_repeated(function: &str, value: Value, input: Option<&Value>) -> Value {
+    let function = &*in_lower_case(function);
     let may_answer = matches!(
         (function, &value),
         (_, Value::Bool(_)) | ("append", Value::Int(_) | Value::BigInt(_)) | ("acquire" | "release", _)
@@ -264,9 +297,45 @@ fn may_be_tuple(event: &Event) -> bool {
     if matches!(event.kind, Kind::Fail | Kind::Info) {
         return true;
     }
-    match event.value.as_pair() {
-        Some((_, value)) => event.function.as_deref() != Some("cas") || value.as_pair().is_some(),
-        None => false,
+    let function = event.function.as_deref().unwrap_or_default();
+    split_tuple(function, &event.value).is_some_and(|(_, value)| function != "cas" || value.as_pair().is_some())
+}
+
+/// The parts of `[key value]`. A `cas` may be `[key old new]` too.
+pub(super) fn split_tuple(function: &str, value: &Value) -> Option<(Value, Value)> {
+    match value.as_list()? {
+        [key, value] => Some((key.clone(), value.clone())),
+        [key, change @ ..] if function == "cas" && change.len() == 2 => {
+            Some((key.clone(), Value::list(change.to_vec())))
+        }
+        _ => None,
+    }
+}
+
+/// Whether an operation has an output and no input.
+pub(super) fn is_observation(function: &str) -> bool {
+    let names = [
+        "read",
+        "get",
+        "load",
+        "fetch",
+        "lookup",
+        "dequeue",
+        "pop",
+        "poll",
+        "drain",
+        "learn",
+        "generate",
+        "delete-min",
+    ];
+    names.iter().any(|name| name.eq_ignore_ascii_case(function))
+}
+
+fn in_lower_case(function: &str) -> Cow<'_, str> {
+    if function.starts_with(|first: char| first.is_ascii_uppercase()) {
+        function.to_lowercase().into()
+    } else {
+        function.into()
     }
 }
 
@@ -364,93 +433,9 @@ fn completions_alone(events: Vec<Event>, into: &mut Reading) {
     }
 }
 
-/// Helpers for the tests of the history formats.
-#[cfg(test)]
-pub(super) mod testing {
-    use crate::formats::{Format, Ignored, KeyMode, Reading, Skipped, Source};
-    use causet_checkers::history::{History, OPEN};
-
-    /// An input text, its number of operations, and the expected skips: position and part of the reason.
-    pub(in crate::formats) type Case<'a> = (String, usize, &'a [(&'a str, &'a str)]);
-
-    pub(in crate::formats) fn read_as(format: &Format, text: &[u8], mode: KeyMode) -> (History, Skipped, Ignored) {
-        let mut reading = Reading { key_mode: mode, ..Reading::default() };
-        format.read(&mut Source::memory(text), &mut reading).unwrap();
-        (reading.history.finish(), reading.skipped, reading.ignored)
-    }
-
-    pub(in crate::formats) fn read(format: &Format, text: impl AsRef<[u8]>) -> (History, Skipped, Ignored) {
-        read_as(format, text.as_ref(), KeyMode::Auto)
-    }
-
-    /// Each operation as `process f key: input -> output [call..return]`; a missing key is omitted.
-    pub(in crate::formats) fn shown(history: &History) -> Vec<String> {
-        let show = |(index, op): (usize, &causet_checkers::history::Operation)| {
-            let key = if op.key.is_nil() { String::new() } else { format!(" {}:", op.key) };
-            let ret = if op.ret == OPEN { "open".to_owned() } else { op.ret.to_string() };
-            let (process, function) = (history.process(index), history.function(index));
-            format!("{process} {function}{key} {} -> {} [{}..{ret}]", op.input, op.output, op.call)
-        };
-        history.operations().iter().enumerate().map(show).collect()
-    }
-
-    /// Reads a text and expects these operations and nothing skipped.
-    pub(in crate::formats) fn check(format: &Format, text: &str, operations: &[&str]) {
-        let (history, skipped, _) = read(format, text);
-        assert_eq!(skipped.first(), [], "{text}");
-        assert_eq!(shown(&history), operations, "{text}");
-        assert!((format.recognises)(text.as_bytes()), "{text}");
-    }
-
-    /// Reads a text and checks the number of operations, and the positions and reasons of the skipped parts.
-    pub(in crate::formats) fn check_skips(
-        format: &Format,
-        text: impl AsRef<[u8]>,
-        operations: usize,
-        losses: &[(&str, &str)],
-    ) {
-        let text = text.as_ref();
-        let (history, skipped, _) = read(format, text);
-        let told = skipped.first();
-        let shown = String::from_utf8_lossy(&text[..text.len().min(300)]).into_owned();
-        assert_eq!(told.len(), losses.len(), "{shown}: {told:?}");
-        for (skip, (position, reason)) in told.iter().zip(losses) {
-            assert_eq!(skip.position, *position, "{shown}: {told:?}");
-            assert!(skip.reason.contains(reason), "{shown}: {told:?}");
-        }
-        assert_eq!(history.len() + history.failed(), operations, "{shown}: {told:?}");
-    }
-
-    /// Reads every prefix of a sample, and the sample with every byte changed in many ways: each of its events
-    /// (`expected` of the text) is read or reported. The sample's completions are all `ok` or `fail`.
-    pub(in crate::formats) fn survives(format: &Format, sample: &str, exact: bool, expected: impl Fn(&[u8]) -> usize) {
-        let account = |text: &[u8]| {
-            let (history, skipped, ignored) = read(format, text);
-            let returned = history.operations().iter().filter(|op| op.ret != OPEN).count();
-            let events = history.len() + returned + 2 * history.failed();
-            let told = events as u64 + skipped.total() + ignored.nemesis + ignored.logs;
-            let right = if exact { told == expected(text) as u64 } else { told >= expected(text) as u64 };
-            let shown = String::from_utf8_lossy(text);
-            assert!(right, "{told} of {}: {:?}\n{shown}", expected(text), skipped.first());
-        };
-        let sample = sample.as_bytes();
-        (0..=sample.len()).for_each(|end| account(&sample[..end]));
-        let odd = b"\0\n\r \"\\{}[]()#:;,^_-/09aN\x80\xff".iter().copied();
-        for at in 0..sample.len() {
-            let mut text = sample.to_vec();
-            for byte in odd.clone().chain([sample[at] ^ 1, sample[at] ^ 0x20]) {
-                text[at] = byte;
-                account(&text);
-            }
-            text.remove(at);
-            account(&text);
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use super::testing::{check, check_skips, read_as, shown};
+    use super::super::testing::{check, check_skips, read_as, shown};
     use super::*;
     use crate::formats::histories::jepsen_edn;
 

@@ -115,6 +115,9 @@ impl Fields {
     pub(super) fn event(self, at: At) -> Result<Option<Event>, String> {
         let kind = self.kind()?;
         let Some(process) = process_name(self.process.unwrap_or_default())? else { return Ok(None) };
+        if process.starts_with(':') && self.function.as_ref().is_none_or(|name| name.as_str().is_none()) {
+            return Ok(None);
+        }
         let function = match &self.function {
             None | Some(Value::Nil) => None,
             Some(name) => Some(function_name(name)?),
@@ -125,10 +128,10 @@ impl Fields {
     }
 }
 
-/// The name of a process; `None` for the nemesis and other processes named by keywords.
+/// The name of a process; `None` for the nemesis. [`Events`] decides about other processes that are named by keywords.
 pub(crate) fn process_name(process: Value) -> Result<Option<Arc<str>>, String> {
     match process {
-        Value::Str(name) if name.starts_with(':') => Ok(None),
+        Value::Str(name) if name.starts_with(':') && name.contains("nemesis") => Ok(None),
         Value::Str(name) => Ok(Some(name)),
         Value::Int(number) => Ok(Some(number.to_string().into())),
         Value::BigInt(number) => Ok(Some(number)),
@@ -148,7 +151,7 @@ pub(crate) fn function_name(name: &Value) -> Result<Arc<str>, String> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::events::testing::{Case, check, check_skips, read, shown, survives};
+    use super::super::testing::{Case, check, check_skips, read, shown, survives};
     use super::*;
 
     const READ: &str = "{:type :invoke, :f :read, :value nil, :process 0, :time 5}";

@@ -2,48 +2,41 @@
 //!
 //! The fields are those of `jepsen-edn`, and [`Events`] builds the history.
 
-use super::events::Events;
+use super::events::{Events, Kind};
 use super::jepsen_edn::Fields;
 use crate::formats::input::lines::{At, BOM};
+use crate::formats::syntax::records::{Notation, Records};
 use crate::formats::syntax::values::{Bad, Json};
 use crate::formats::{Format, Reading, Source};
 use causet_checkers::history::Value;
-use std::io::{self, Read};
+use std::io;
 
 pub(crate) const FORMAT: Format =
     Format::history("jepsen-json", include_str!("../docs/jepsen-json.md"), recognises, read);
 
 fn recognises(head: &[u8]) -> bool {
     let mut json = Json::new(head.strip_prefix(BOM).unwrap_or(head));
-    let (mut kind, mut operation) = (false, false);
+    let (mut has_type, mut has_operation, mut has_other_names) = (false, false, false);
     if json.take(b'[') {
         // The first bytes may end within the first operation.
         let _ = json.object::<Bad>(|name, json| {
-            kind |= name == "type" && matches!(json.peek(), Some(b'"'));
-            operation |= matches!(&*name, "process" | "f" | "value");
-            json.value().map(drop)
+            has_operation |= matches!(&*name, "process" | "f" | "value");
+            has_other_names |=
+                !matches!(&*name, "process" | "type" | "f" | "key" | "value" | "time" | "index" | "node" | "error");
+            let value = json.value()?;
+            has_type |= name == "type" && value.as_str().and_then(Kind::of).is_some();
+            Ok(())
         });
     }
-    kind && operation
+    // With other names for what matters, it needs the mapping of `jsonl`.
+    let has = |name: &str| memchr::memmem::find(head, format!("\"{name}\"").as_bytes()).is_some();
+    has_type && has_operation && (!has_other_names || has("process") && has("value") && has("index"))
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let mut text = Vec::new();
-    source.read_to_end(&mut text)?;
-    let text = text.strip_prefix(BOM).unwrap_or(&text);
-    let mut events = Events::new(into.key_mode);
-    let mut at = At::START;
-    let mut json = Json::new(text);
-    let read = json.array::<Bad>(|json| {
-        json.peek();
-        at = at.after(&text[at.byte as usize..json.position()]);
-        let value = json.value()?;
-        events.add(at, event(value, at), into);
-        Ok(())
-    });
-    if let Err(Bad { at: place, reason }) = read.and_then(|()| json.end()) {
-        let at = at.after(&text[at.byte as usize..place.max(at.byte as usize)]);
-        into.skipped.push(at, format!("{reason}; the rest of the file was not read"));
+    let (mut events, mut records) = (Events::new(into.key_mode), Records::new(source, Notation::Json));
+    while let Some((at, record)) = records.next()? {
+        events.add(at, record.and_then(|record| event(record, at)), into);
     }
     events.finish(into);
     Ok(())
@@ -61,7 +54,7 @@ fn event(value: Value, at: At) -> Result<Option<super::events::Event>, String> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::events::testing::{check, check_skips, read, survives};
+    use super::super::testing::{check, check_skips, read, survives};
     use super::*;
 
     #[test]
@@ -80,7 +73,7 @@ mod tests {
         let text = FORMAT.entry.example.replace("{\"index\":1", "3,\n{\"index\":1");
         check_skips(&FORMAT, &text, 1, &[("line 2, byte 80", "a JSON object")]);
         let cut = &FORMAT.entry.example[..FORMAT.entry.example.len() - 9];
-        check_skips(&FORMAT, cut, 1, &[("line 2, byte 145", "the rest of the file")]);
+        check_skips(&FORMAT, cut, 1, &[("line 2, byte 145", "the file is cut")]);
         survives(&FORMAT, FORMAT.entry.example, false, |_| 0);
     }
 

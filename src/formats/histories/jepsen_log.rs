@@ -6,16 +6,19 @@
 
 use super::events::{Event, Events, Kind, brief};
 use super::jepsen_edn::{function_name, process_name};
-use crate::formats::input::lines::{At, Lines, MAX_LINE, Piece, each_line};
+use crate::formats::input::lines::{At, Lines, Piece, each_line};
+use crate::formats::syntax::brackets::{Depth, openings};
 use crate::formats::syntax::edn::{Form, Parser, map_value};
 use crate::formats::syntax::strings::Strings;
-use crate::formats::{Format, Reading, Source};
+use crate::formats::{Format, Layout, Reading, Source};
 use causet_checkers::history::Value;
 use std::io;
 use std::sync::Arc;
 
-pub(crate) const FORMAT: Format =
-    Format::history("jepsen-log", include_str!("../docs/jepsen-log.md"), recognises, read);
+pub(crate) const FORMAT: Format = Format {
+    layout: Layout::Log,
+    ..Format::history("jepsen-log", include_str!("../docs/jepsen-log.md"), recognises, read)
+};
 
 fn recognises(head: &[u8]) -> bool {
     each_line(At::START, head).any(|(_, line)| {
@@ -28,19 +31,30 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let mut events = Events::new(into.key_mode);
     let mut keywords = Strings::default();
     let mut lines = Lines::new(source);
-    let mut may_continue = false;
+    let (mut may_continue, mut printed) = (false, Depth::default());
     while let Some(piece) = lines.next()? {
         let (at, bytes) = match piece {
             Piece::Lines { at, bytes } => (at, bytes),
-            Piece::TooLong { at } => {
-                into.skipped.push(at, format!("a line of more than {MAX_LINE} bytes"));
+            Piece::TooLong { at, reason } => {
+                into.skipped.push(at, reason);
                 continue;
             }
         };
         let begin = at.byte;
         for (at, line) in each_line(at, bytes) {
             let (said, continues) = read_line(at, line, may_continue, &mut keywords);
-            may_continue = continues;
+            // A map that a message prints, such as the test or its results, has lines that look like broken operations.
+            let is_in_map = printed.is_open()
+                && line.starts_with(b" ")
+                && !Columns::of(line).is_some_and(|columns| columns.is_operation());
+            let said = if is_in_map { Said::Other } else { said };
+            may_continue = continues || is_in_map;
+            if !is_in_map {
+                printed = Depth::default();
+            }
+            if matches!(said, Said::Other) {
+                printed.end_in(if is_in_map { line } else { &line[openings(line).next().unwrap_or(line.len())..] });
+            }
             // Only the last line of a file can lack its end.
             let is_cut = !bytes[(at.byte - begin) as usize + line.len()..].contains(&b'\n');
             match said {
@@ -122,8 +136,14 @@ fn last_word(text: &[u8]) -> &[u8] {
 fn read_line(at: At, line: &[u8], continues: bool, keywords: &mut Strings) -> (Said, bool) {
     if let Some(columns) = Columns::of(line) {
         return match columns.event(at, keywords) {
-            Ok((Some(event), trailing)) => (Said::Event(event), trailing),
+            Ok((Some(event), trailing)) => {
+                let may_continue = trailing || event.process.starts_with(':');
+                (Said::Event(event), may_continue)
+            }
             Ok((None, _)) => (Said::Nemesis, true),
+            Err(_) if columns.process.starts_with(b":") && columns.kind == Kind::Info && columns.is_operation() => {
+                (Said::Nemesis, true)
+            }
             Err((place, reason)) => (Said::Bad(At { byte: at.byte + place as u64, ..at }, reason), false),
         };
     }
@@ -231,7 +251,7 @@ fn word(text: &[u8], keywords: &mut Strings) -> Result<(Value, usize), String> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::events::testing::{Case, check, check_skips, read, shown, survives};
+    use super::super::testing::{Case, check, check_skips, read, shown, survives};
     use super::*;
 
     #[test]

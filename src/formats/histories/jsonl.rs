@@ -1,35 +1,32 @@
 //! `jsonl`: causet's own history format, with one event or one complete operation per JSON line.
 //!
-//! Blocks of lines are parsed in parallel into records that borrow from the block; then the records are added to the
-//! builder in order. Events and complete operations go to separate builders, because the type of a mixed file is known
-//! only at the end.
+//! Blocks of lines are parsed in parallel into records that borrow from the block; then the records are added in order.
+//! Arrays and indented objects are read one after the other.
 
-use super::events::{Calls, Kind, same_transaction, take_late_input, unless_repeated};
-use super::jsonl_line::{Record, Says, parse_line};
-use crate::formats::input::lines::{At, Lines, MAX_LINE, Piece, each_line};
+use super::assemble::Assembly;
+use super::infer::is_operation;
+use super::jsonl_line::{Says, parse_line};
+use crate::formats::input::is_indented;
+use crate::formats::input::lines::{At, BOM, Lines, Piece, each_line, is_comment};
+use crate::formats::syntax::records::{self, Notation, Records, SAMPLE};
 use crate::formats::syntax::strings::Strings;
 use crate::formats::syntax::values::{Bad, Json, write_json};
-use crate::formats::{Format, KeyMode, Reading, Source, Writes};
-use crate::registry::Entry;
-use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Status, Value};
+use crate::formats::{Format, HEAD, Reading, Source, Writes};
+use causet_checkers::history::{History, OPEN, Status, Value};
 use rayon::prelude::*;
-use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::io::{self, Write};
 
 /// The format.
 pub(crate) const FORMAT: Format = Format {
-    entry: Entry::documented("jsonl", include_str!("../docs/jsonl.md")),
-    recognises,
-    read: Some(read),
-    has_histories: true,
     writes: Writes::History(write_history),
-    ..Format::NOTHING
+    fields: &["process", "f", "call", "return", "input", "output", "key"],
+    ..Format::history("jsonl", include_str!("../docs/jsonl.md"), recognises, read)
 };
 
 fn recognises(head: &[u8]) -> bool {
     let cut = !head.ends_with(b"\n");
-    let mut lines = each_line(At::START, head.strip_prefix("\u{feff}".as_bytes()).unwrap_or(head)).peekable();
+    let mut lines = each_line(At::START, head.strip_prefix(BOM).unwrap_or(head)).peekable();
     while let Some((_, line)) = lines.next() {
         match names_operation(line, cut && lines.peek().is_none()) {
             Some(true) => return true,
@@ -37,25 +34,92 @@ fn recognises(head: &[u8]) -> bool {
             None => return false,
         }
     }
-    false
+    has_records(head, &is_operation)
+}
+
+/// Whether a text begins with such records in JSON.
+pub(crate) fn has_records(head: &[u8], is_record: &dyn Fn(&Value) -> bool) -> bool {
+    let begins = head.trim_ascii_start().first().is_some_and(|byte| b"{[\xef".contains(byte));
+    begins && records::leading(head, Notation::Json, 3, is_record).iter().any(is_record)
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let tuples = into.key_mode == KeyMode::Tuple;
-    let mut tables = Tables::default();
-    let mut lines = Lines::new(source);
-    while let Some(piece) = lines.next()? {
-        match piece {
-            Piece::TooLong { at } => tables.damaged.push(at, format!("a line of more than {MAX_LINE} bytes")),
-            Piece::Lines { at, bytes } => {
-                for (chunk_at, records) in parse_block(at, bytes, tuples) {
-                    records.into_iter().for_each(|record| tables.take(chunk_at, record));
+    let options = source.options().clone();
+    let is_record = |record: &Value| is_operation(record) || options.mapping.describes(record);
+    let head = source.peek(HEAD)?;
+    let text = head.strip_prefix(BOM).unwrap_or(&head).trim_ascii_start();
+    let sample = records::leading(&head, Notation::Json, if is_plain(text) { 2 } else { SAMPLE }, &is_record);
+    let mut assembly = Assembly::new(source, &sample, into.key_mode);
+    let add = |assembly: &mut Assembly, at: At, document: Result<Value, String>| match document {
+        Ok(document) => {
+            records::unwrapped(&document, &is_record).into_iter().for_each(|record| assembly.record(at, Ok(record)));
+        }
+        Err(reason) => assembly.record(at, Err(reason)),
+    };
+    let is_array =
+        text.strip_prefix(b"[").is_some_and(|rest| matches!(rest.trim_ascii_start().first(), Some(b'{' | b']')));
+    if is_array || is_indented(text) && (head.len() == HEAD || Json::new(text).record().is_ok()) {
+        let mut documents = Records::new(source, Notation::Json);
+        while let Some((at, document)) = documents.next()? {
+            add(&mut assembly, at, document);
+        }
+    } else {
+        let (is_own, mut lines) = (assembly.mapper.is_own(), Lines::new(source));
+        while let Some(piece) = lines.next()? {
+            let chunks = match piece {
+                Piece::Lines { at, bytes } => parse_block(at, bytes, is_own, options.limits.nesting),
+                Piece::TooLong { at, reason } => vec![(at, vec![(At { line: 0, byte: 0 }, Line::Other(Err(reason)))])],
+            };
+            for (chunk, lines) in chunks {
+                for (within, line) in lines {
+                    let at = At { line: chunk.line + within.line, byte: chunk.byte + within.byte };
+                    match line {
+                        Line::Own(says) => assembly.own_line(at, says),
+                        Line::Other(document) => add(&mut assembly, at, document),
+                        Line::Comment => into.ignored.logs += 1,
+                    }
                 }
             }
         }
     }
-    tables.finish(into);
+    assembly.finish(source, into);
     Ok(())
+}
+
+/// Whether the first lines leave nothing to infer: they have causet's own names, and no value that may be `[key, value]`.
+fn is_plain(text: &[u8]) -> bool {
+    let (mut strings, whole) = (Strings::default(), memchr::memrchr(b'\n', text).unwrap_or(text.len()));
+    let mut lines = each_line(At::START, &text[..whole]).take(20);
+    lines.all(|(_, line)| match parse_line(Json::new(line), &mut strings) {
+        Some(Says::Event { key: None, value, function, .. }) => {
+            value.as_pair().is_none() || matches!(&*function, "cas" | "txn")
+        }
+        says => says.is_some(),
+    })
+}
+
+enum Line<'a> {
+    Own(Says<'a>),
+    Other(Result<Value, String>),
+    Comment,
+}
+
+/// A line that needs the mapper, with the position of its error if it has one.
+#[cold]
+fn other_line(at: At, line: &[u8], nesting: usize) -> (At, Line<'static>) {
+    // Files that were concatenated have a byte order mark each.
+    let text = line.strip_prefix(BOM).unwrap_or(line);
+    if is_comment(text) {
+        return (at, Line::Comment);
+    }
+    let mut json =
+        Json::new(text.strip_suffix(b",").filter(|text| text.ends_with(b"}")).unwrap_or(text)).nested_up_to(nesting);
+    match json.record().and_then(|record| json.end().map(|()| record)) {
+        Ok(record) => (at, Line::Other(Ok(record))),
+        Err(Bad { at: place, reason }) => {
+            (At { byte: at.byte + place as u64, ..at }, Line::Other(Err(reason.into_owned())))
+        }
+    }
 }
 
 fn write_history(history: &History, to: &mut dyn Write) -> io::Result<()> {
@@ -132,7 +196,7 @@ fn names_operation(line: &[u8], cut: bool) -> Option<bool> {
 }
 
 /// Parses the lines of a block in parallel. Returns the records of each chunk with the chunk's position.
-fn parse_block(at: At, bytes: &[u8], tuples: bool) -> Vec<(At, Vec<Record<'_>>)> {
+fn parse_block(at: At, bytes: &[u8], is_own: bool, nesting: usize) -> Vec<(At, Vec<(At, Line<'_>)>)> {
     const CHUNK: usize = 64 * 1024;
     let mut chunks = Vec::with_capacity(bytes.len() / CHUNK + 1);
     let mut rest = bytes;
@@ -143,7 +207,7 @@ fn parse_block(at: At, bytes: &[u8], tuples: bool) -> Vec<(At, Vec<Record<'_>>)>
         chunks.push(chunk);
         rest = after;
     }
-    let parsed: Vec<Vec<Record<'_>>> = chunks
+    let parsed: Vec<Vec<(At, Line<'_>)>> = chunks
         .par_iter()
         .map(|chunk| {
             let text = std::str::from_utf8(chunk).ok();
@@ -154,7 +218,10 @@ fn parse_block(at: At, bytes: &[u8], tuples: bool) -> Vec<(At, Vec<Record<'_>>)>
                     Some(text) => Json::of_text(text),
                     None => Json::new(line),
                 };
-                parse_line(at, json, tuples, &mut strings)
+                match is_own.then(|| parse_line(json.nested_up_to(nesting), &mut strings)).flatten() {
+                    Some(says) => (at, Line::Own(says)),
+                    None => other_line(at, line, nesting),
+                }
             });
             lines.collect()
         })
@@ -166,131 +233,13 @@ fn parse_block(at: At, bytes: &[u8], tuples: bool) -> Vec<(At, Vec<Record<'_>>)>
     places.zip(parsed).collect()
 }
 
-/// Skipped lines: the total, and the position and reason of the first ones.
-#[derive(Default)]
-struct Losses {
-    told: Vec<(At, Cow<'static, str>)>,
-    total: u64,
-}
-
-impl Losses {
-    fn push(&mut self, at: At, reason: impl Into<Cow<'static, str>>) {
-        self.total += 1;
-        if self.told.len() < crate::formats::Skipped::KEPT {
-            self.told.push((at, reason.into()));
-        }
-    }
-
-    fn into_skipped(all: [Self; 2], into: &mut Reading) {
-        let total: u64 = all.iter().map(|losses| losses.total).sum();
-        let mut told: Vec<_> = all.into_iter().flat_map(|losses| losses.told).collect();
-        told.sort_unstable();
-        let untold = total - told.len() as u64;
-        told.into_iter().for_each(|(at, reason)| into.skipped.push(at, reason));
-        (0..untold).for_each(|_| into.skipped.push("", ""));
-    }
-}
-
-/// The history as built from one type of line, either events or complete operations, with its skipped lines.
-#[derive(Default)]
-struct Table {
-    builder: HistoryBuilder,
-    misfits: Losses,
-    places: Losses,
-}
-
-#[derive(Default)]
-struct Tables {
-    events: Table,
-    operations: Table,
-    events_first: bool,
-    calls: Calls,
-    damaged: Losses,
-    nemesis: u64,
-}
-
-impl Tables {
-    fn take(&mut self, chunk: At, record: Record<'_>) {
-        let at = At { line: chunk.line + record.at.line, byte: chunk.byte + record.at.byte };
-        match record.says {
-            Err(reason) => self.damaged.push(at, reason),
-            Ok(Says::Nemesis) => self.nemesis += 1,
-            Ok(Says::Operation { process, function, complete }) => {
-                self.operations.places.push(at, "");
-                self.operations.builder.set_position(at.position());
-                let complete = Complete { process: &process, function: &function, ..complete };
-                if let Err(bad) = self.operations.builder.operation(complete) {
-                    self.operations.misfits.push(at, bad.to_string());
-                }
-            }
-            Ok(Says::Event { process, function, kind, key, value, time }) => {
-                self.events_first |= self.operations.places.total == 0;
-                self.events.places.push(at, "");
-                self.events.builder.set_position(at.position());
-                if let Err(reason) = self.event(&process, &function, kind, key, value, time) {
-                    self.events.misfits.push(at, reason);
-                }
-            }
-        }
-    }
-
-    fn event(
-        &mut self,
-        process: &str,
-        function: &str,
-        kind: Kind,
-        key: Option<Value>,
-        value: Value,
-        time: Option<i64>,
-    ) -> Result<(), String> {
-        let builder = &mut self.events.builder;
-        if kind == Kind::Invoke {
-            let key = key.unwrap_or_default();
-            builder.invoke(process, function, key.clone(), value, time).map_err(|bad| bad.to_string())?;
-            self.calls.called(process, None, key);
-            return Ok(());
-        }
-        self.calls.check_key(process, key.as_ref().filter(|key| !key.is_nil()))?;
-        take_late_input(builder, process, function, kind, &value);
-        let completion = match kind {
-            Kind::Ok => {
-                let input = builder.open_input(process);
-                input.map_or(Ok(()), |input| same_transaction(function, input, &value))?;
-                Completion::Ok(unless_repeated(function, value, input))
-            }
-            Kind::Fail => Completion::Fail,
-            _ => Completion::Info,
-        };
-        builder.complete(process, function, completion, time).map_err(|bad| bad.to_string())?;
-        self.calls.completed(process);
-        Ok(())
-    }
-
-    /// The more frequent type of line determines the history; in a tie, the type that came first.
-    fn finish(self, into: &mut Reading) {
-        let (events, operations) = (self.events.places.total, self.operations.places.total);
-        let by_events = events > operations || (events == operations && self.events_first);
-        let (kept, mut other, reason) = if by_events {
-            (self.events, self.operations, "a complete operation among events: their orders can't be compared")
-        } else {
-            (self.operations, self.events, "an event among complete operations: their orders can't be compared")
-        };
-        other.places.told.iter_mut().for_each(|(_, why)| *why = reason.into());
-        debug_assert!(into.history.is_empty(), "a reading is of one source");
-        into.history = kept.builder;
-        into.ignored.nemesis += self.nemesis;
-        let mut losses = kept.misfits;
-        losses.total += other.places.total;
-        losses.told.append(&mut other.places.told);
-        Losses::into_skipped([self.damaged, losses], into);
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use super::super::events::testing::{Case, check, check_skips, read, read_as, shown, survives};
+    use super::super::testing::{Case, check, check_skips, read, read_as, shown, survives};
     use super::*;
+    use crate::formats::KeyMode;
     use crate::store::ReadPosition;
+    use causet_checkers::history::{Complete, Completion, HistoryBuilder};
 
     const CALL: &str = r#"{"process":"a","type":"invoke","f":"read"}"#;
     const DONE: &str = r#"{"process":"a","type":"ok","f":"read","value":3}"#;
@@ -369,30 +318,29 @@ mod tests {
 
     #[test]
     fn a_damaged_line_costs_itself() {
-        let cases: [Case<'_>; 20] = [
+        let cases: [Case<'_>; 19] = [
             (format!("{CALL}\n{{\"process\":\"b\",\"ty\n{DONE}\n"), 1, &[("line 2, byte 59", "closing quote")]),
             (format!("{CALL}\n\0\0\n{DONE}"), 1, &[("line 2, byte 43", "JSON object")]),
             (format!("{CALL}\n[{DONE}]"), 1, &[("line 2, byte 43", "JSON object")]),
             (format!("{CALL} {DONE}"), 0, &[("line 1, byte 43", "end of the line")]),
             (format!("{CALL}\n{}", &DONE[..40]), 1, &[("line 2, byte 82", "closing quote")]),
-            (CALL.replace("invoke", "start"), 0, &[("line 1, byte 0", "invoke, ok, fail or info")]),
-            (CALL.replace("invoke", ":invoke"), 0, &[("line 1, byte 0", "invoke, ok, fail or info")]),
+            (CALL.replace("invoke", "maybe"), 0, &[("line 1, byte 0", "invoke, ok, fail or info")]),
             (CALL.replace("\"a\"", "true"), 0, &[("line 1, byte 0", "text as `process`")]),
             (CALL.replace("\"process\"", "\"p\""), 0, &[("line 1, byte 0", "expected `process`")]),
             (CALL.replace("\"f\"", "\"g\""), 0, &[("line 1, byte 0", "expected `f`")]),
-            (CALL.replace("type", "kind"), 0, &[("line 1, byte 0", "`type` (an event) or `call`")]),
+            (CALL.replace("type", "sort"), 0, &[("line 1, byte 0", "`type` (an event) or `call`")]),
             (CALL.replace("{", "{\"call\":1,"), 0, &[("line 1, byte 0", "found both")]),
             (CALL.replace("{", "{\"f\":\"x\","), 0, &[("line 1, byte 0", "duplicate field `f`")]),
-            (CALL.replace("{", "{\"time\":1.5,"), 0, &[("line 1, byte 0", "nanoseconds")]),
+            (CALL.replace("{", "{\"time\":\"soon\","), 0, &[("line 1, byte 0", "expected a time")]),
             (WHOLE.replace("9}", "4}"), 0, &[("line 1, byte 0", "returns before")]),
-            (WHOLE.replace("return", "end"), 0, &[("line 1, byte 0", "expected `return`")]),
+            (WHOLE.replace("return", "until"), 0, &[("line 1, byte 0", "expected `return`")]),
             (WHOLE.replace("9}", "null}"), 0, &[("line 1, byte 0", "expected `return`")]),
             (
-                WHOLE.replace("\"output\":3", "\"status\":\"ok\"").replace("return", "end"),
+                WHOLE.replace("\"output\":3", "\"status\":\"ok\"").replace("return", "until"),
                 0,
                 &[("line 1, byte 0", "`return`")],
             ),
-            (WHOLE.replace("output", "value"), 0, &[("line 1, byte 0", "not `value`")]),
+            (WHOLE.replace("{", "{\"value\":4,"), 0, &[("line 1, byte 0", "not `value`")]),
             (WHOLE.replace("9}", "99999999999999999999}"), 0, &[("line 1, byte 0", "64 bits")]),
         ];
         for (text, operations, losses) in cases {

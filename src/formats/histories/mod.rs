@@ -1,14 +1,28 @@
 //! The formats of histories.
 
+mod assemble;
 pub(super) mod awdit;
 pub(super) mod cobra;
+pub(super) mod csv;
 pub(super) mod dbcop;
 mod events;
+mod infer;
 pub(super) mod jepsen_edn;
 pub(super) mod jepsen_json;
 pub(super) mod jepsen_log;
 pub(super) mod jsonl;
-pub(super) mod jsonl_line;
+mod jsonl_line;
+mod mapper;
+pub(super) mod mapping;
 pub(super) mod plume;
 pub(super) mod porcupine_kv;
+mod propose;
+#[cfg(test)]
+mod testing;
 mod untimed;
+mod unused;
+
+pub(super) use assemble::Assembly;
+pub(super) use infer::is_operation;
+pub(crate) use mapper::UNNAMED as UNNAMED_PROCESS;
+pub(crate) use propose::proposed_mapping;

@@ -2,12 +2,13 @@
 
 use super::untimed::{Txn, add_from_zero, step};
 use crate::formats::input::lines::read_lines;
-use crate::formats::{Format, Reading, Source};
+use crate::formats::{Format, Layout, Reading, Source};
 use causet_checkers::history::Value;
 use foldhash::{HashMap, HashMapExt};
 use std::io;
 
-pub(crate) const FORMAT: Format = Format::history("plume", include_str!("../docs/plume.md"), recognises, read);
+pub(crate) const FORMAT: Format =
+    Format { layout: Layout::Lines, ..Format::history("plume", include_str!("../docs/plume.md"), recognises, read) };
 
 /// The transaction of aborted writes.
 const ABORTED: &str = "-1";
@@ -52,7 +53,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::events::testing::{check, check_skips, read};
+    use super::super::testing::{check, check_skips, read};
     use super::*;
 
     #[test]

@@ -33,7 +33,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::events::testing::{Case, check, check_skips, survives};
+    use super::super::testing::{Case, check, check_skips, survives};
     use super::*;
 
     #[test]

@@ -15,6 +15,8 @@ const HISTORIES: [&str; 4] = ["history.edn", "history.json", "history.txt", LOG]
 const LOG: &str = "jepsen.log";
 /// The files in which Jepsen serializes a test, beginning with its options.
 const TESTS: [&str; 2] = ["test.jepsen", "test.fressian"];
+/// The files that begin with the options of a run.
+const SETTINGS: [&str; 3] = [LOG, TESTS[0], TESTS[1]];
 const RESULTS: &str = "results.edn";
 const COMPRESSED: [&str; 5] = [".gz", ".zst", ".xz", ".bz2", ".lz4"];
 
@@ -34,12 +36,21 @@ fn plain_name(path: &Path) -> &str {
 
 /// The entries of a folder.
 #[derive(Clone, Copy)]
-pub(crate) struct RunFiles<'a>(&'a [PathBuf]);
+pub(crate) struct RunFiles<'a> {
+    entries: &'a [PathBuf],
+    /// Whether a file has traces or a history.
+    is_recorded: &'a dyn Fn(&Path) -> bool,
+}
 
 impl<'a> RunFiles<'a> {
     /// `None` if the entries are not those of a run.
     pub(crate) fn of(entries: &'a [PathBuf]) -> Option<Self> {
-        let files = Self(entries);
+        Self::with(entries, &|path| recorded(path).is_some())
+    }
+
+    /// The same for entries that are not on the disk.
+    pub(crate) fn with(entries: &'a [PathBuf], is_recorded: &'a dyn Fn(&Path) -> bool) -> Option<Self> {
+        let files = Self { entries, is_recorded };
         let has_any = |names: &[&str]| names.iter().any(|name| files.named(name).is_some());
         let has_history = has_any(&HISTORIES[..HISTORIES.len() - 1]);
         let is_marked = has_any(&[RESULTS, LOG]) || has_any(&MAELSTROM_FILES);
@@ -48,12 +59,12 @@ impl<'a> RunFiles<'a> {
     }
 
     fn named(self, name: &str) -> Option<&'a PathBuf> {
-        self.0.iter().filter(|path| plain_name(path) == name).min()
+        self.entries.iter().filter(|path| plain_name(path) == name).min()
     }
 
     /// The file with the history; `None` if the run ended before its first operation.
     pub(crate) fn history(self) -> Option<&'a PathBuf> {
-        let usable = |name: &&str| self.named(name).filter(|path| *name != LOG || recorded(path).is_some());
+        let usable = |name: &&str| self.named(name).filter(|path| *name != LOG || (self.is_recorded)(path));
         HISTORIES.iter().find_map(usable)
     }
 
@@ -64,7 +75,7 @@ impl<'a> RunFiles<'a> {
         let is_own = HISTORIES.contains(&name)
             || name == RESULTS
             || [".html", ".svg", ".log", ".txt"].iter().any(|end| name.ends_with(end));
-        self.history().is_some_and(|history| history == path) || (!is_own && recorded(path).is_some())
+        self.history().is_some_and(|history| history == path) || (!is_own && (self.is_recorded)(path))
     }
 }
 
@@ -101,13 +112,17 @@ impl JepsenRun {
         let files = RunFiles::of(&entries)?;
         // `latest` does not say which test it leads to.
         let real = folder.canonicalize().ok()?;
-        let names: Vec<_> = real.iter().rev().take(2).map(|name| name.to_string_lossy()).collect();
-        let settings = [LOG, TESTS[0], TESTS[1]].into_iter().filter_map(|name| words(files.named(name)?));
-        Some(Self {
+        Some(Self::new(&real, files, |path| words(&mut path.is_file().then(|| Source::open(path).ok())??)))
+    }
+
+    /// The run in a folder. `words` gives those at the beginning of a file.
+    pub(super) fn new(folder: &Path, files: RunFiles<'_>, words: impl Fn(&Path) -> Option<Vec<String>>) -> Self {
+        let names: Vec<_> = folder.iter().rev().take(2).map(|name| name.to_string_lossy()).collect();
+        Self {
             folders: names.join("/"),
             has_maelstrom_files: MAELSTROM_FILES.iter().any(|name| files.named(name).is_some()),
-            words: settings.flatten().collect(),
-        })
+            words: SETTINGS.into_iter().filter_map(|name| words(files.named(name)?)).flatten().collect(),
+        }
     }
 
     /// For each mention of an option, as `--name`, `-n` or `:name`, the words that follow it.
@@ -128,10 +143,15 @@ impl JepsenRun {
     }
 }
 
+/// Whether a run states its options in a file of this name.
+pub(super) fn has_settings(path: &Path) -> bool {
+    SETTINGS.contains(&plain_name(path))
+}
+
 /// The words at the beginning of a file. Fressian, the format of a serialized test, stores
 /// names and keywords as plain text between bytes that are no letters.
-fn words(path: &Path) -> Option<Vec<String>> {
-    let head = path.is_file().then(|| Source::open(path).ok()).flatten()?.peek(HEAD_BYTES).ok()?;
+pub(super) fn words(source: &mut Source) -> Option<Vec<String>> {
+    let head = source.peek(HEAD_BYTES).ok()?;
     let head: Vec<u8> = head
         .iter()
         .flat_map(|byte| if *byte == FRESSIAN_TRUE { b" true " } else { std::slice::from_ref(byte) })

@@ -40,8 +40,9 @@ pub(super) fn join(source: &mut Source, name: String, rest: &[PathBuf]) -> Parts
     let rest = rest.iter().rev().cloned().collect();
     let watch = source.take_watch();
     let current = std::mem::replace(source, Source::plain([]));
+    let options = Arc::clone(current.options());
     let joined = Joined { current, rest, parts: parts.clone(), reached: At::START, last_byte: b'\n' };
-    *source = Source::decoded(Box::new(joined), watch);
+    *source = Source::decoded(Box::new(joined), watch).with_options(options);
     parts
 }
 
@@ -59,12 +60,13 @@ impl Read for Joined {
             }
             let Some(path) = self.rest.pop() else { return Ok(0) };
             let mut next = match Source::open(&path) {
-                Ok(next) => next,
+                Ok(next) => next.with_options(Arc::clone(self.current.options())),
                 Err(error) => {
                     self.parts.damage(format!("the next file, {}, is unreadable: {error}", path.display()));
                     continue;
                 }
             };
+            next.pass_zeros()?;
             // Some writers omit the last line feed. The rest of a split line rarely begins with `{`.
             let ends_line = self.last_byte == b'\n' || next.peek(1)? == b"{";
             let adds_feed = ends_line && self.last_byte != b'\n';

@@ -1,14 +1,13 @@
 //! Reads an input in blocks of complete lines, for line-based formats.
 //!
 //! A block is large enough to be parsed by several threads; memory holds one block plus the longest line. Lines longer
-//! than [`MAX_LINE`] are reported and skipped, so that a damaged file can't exhaust memory.
+//! than the limit for a value are reported and skipped, so that a damaged file can't exhaust memory.
 
 use crate::formats::{Reading, Source};
 use crate::store::{PositionUnit, ReadPosition};
 use std::fmt;
 use std::io::{self, Read};
 
-pub(crate) const MAX_LINE: usize = 64 << 20;
 const BLOCK: usize = 2 << 20;
 pub(crate) const BOM: &[u8] = "\u{feff}".as_bytes();
 
@@ -49,8 +48,8 @@ impl From<At> for String {
 pub(crate) enum Piece<'a> {
     /// Complete lines. Only the last line of the input may lack a line feed.
     Lines { at: At, bytes: &'a [u8] },
-    /// A line longer than [`MAX_LINE`] began here and was skipped.
-    TooLong { at: At },
+    /// A line that is too long began here and was skipped.
+    TooLong { at: At, reason: String },
 }
 
 /// Reads a source block by block.
@@ -71,25 +70,27 @@ impl<'s> Lines<'s> {
     }
 
     fn with_block(source: &'s mut Source, block: usize) -> Self {
-        Self { source, buffer: Vec::new(), used: 0, at: At::START, block, ended: false }
+        Self { at: source.at(), source, buffer: Vec::new(), used: 0, block, ended: false }
     }
 
     /// The next block, or `None` at the end.
     pub(crate) fn next(&mut self) -> io::Result<Option<Piece<'_>>> {
         self.drop_used();
+        let (limits, mut searched) = (self.source.options().limits, 0_usize);
         loop {
             self.fill()?;
             if self.at == At::START && self.buffer.starts_with(BOM) {
                 self.used = BOM.len();
                 self.drop_used();
             }
-            let end = match memchr::memrchr(b'\n', &self.buffer) {
-                Some(feed) => feed + 1,
+            let from = std::mem::replace(&mut searched, self.buffer.len()).saturating_sub(BOM.len());
+            let end = match memchr::memrchr(b'\n', &self.buffer[from..]) {
+                Some(feed) => from + feed + 1,
                 None if self.ended => self.buffer.len(),
-                None if self.buffer.len() > MAX_LINE => {
+                None if self.buffer.len() > limits.value_bytes => {
                     let at = self.at;
                     self.pass_line()?;
-                    return Ok(Some(Piece::TooLong { at }));
+                    return Ok(Some(Piece::TooLong { at, reason: limits.too_large("a line") }));
                 }
                 None => continue,
             };
@@ -139,10 +140,18 @@ pub(crate) fn read_lines(
     while let Some(piece) = lines.next()? {
         match piece {
             Piece::Lines { at, bytes } => each_line(at, bytes).for_each(|(at, line)| read(at, line, into)),
-            Piece::TooLong { at } => into.skipped.push(at, "a line that is too long"),
+            Piece::TooLong { at, reason } => into.skipped.push(at, reason),
         }
     }
     Ok(())
+}
+
+/// Whether a line is a comment, or the fence of a block of code in Markdown.
+pub(crate) fn is_comment(line: &[u8]) -> bool {
+    match line.trim_ascii() {
+        [b'#', next, ..] => next.is_ascii_alphabetic() || b" \t\r\n#!-=".contains(next),
+        text => text == b"#" || text.starts_with(b"//") || text.starts_with(b"```"),
+    }
 }
 
 /// Each line with its position, without the line feed; skips blank lines.
@@ -190,10 +199,10 @@ mod tests {
 
     #[test]
     fn a_line_without_end_does_not_fill_the_memory() {
-        let long = [vec![b'x'; MAX_LINE + 5 * BLOCK], b"\nnext\n".to_vec()].concat();
+        let long = [vec![b'x'; 37 * BLOCK], b"\nnext\n".to_vec()].concat();
         let mut source = Source::memory(long);
         let mut lines = Lines::new(&mut source);
-        assert!(matches!(lines.next().unwrap(), Some(Piece::TooLong { at: At::START })));
+        assert!(matches!(lines.next().unwrap(), Some(Piece::TooLong { at: At::START, .. })));
         assert!(lines.buffer.len() <= BLOCK);
         let Some(Piece::Lines { at, bytes }) = lines.next().unwrap() else { panic!("a line follows") };
         assert_eq!((at.line, bytes), (2, &b"next\n"[..]));

@@ -1,29 +1,42 @@
 //! Loading an input: opens it, recognizes its format, reads it, and reports what was read and skipped.
 
+mod archive;
 pub(super) mod blocks;
 mod compression;
+mod filter;
+mod guard;
 mod ignore;
 pub(super) mod in_order;
 pub(crate) mod jepsen_run;
 mod joined;
+mod layout;
 pub(super) mod lines;
+mod members;
 mod rotation;
 mod search;
 pub(super) mod source;
+pub(super) mod unknown;
 pub(super) mod window;
 
 use super::histories::cobra;
 use super::traces::otlp::segment;
 use super::traces::otlp::segment::{FileKind, StoreName};
-use super::{Format, HEAD, Reading, Source};
+use super::{Format, HEAD, Layout, ReadOptions, Reading, Source};
 pub use crate::deprecated::formats_input::*;
-use crate::outcome::{InputAccount, InputError, InputState};
+use crate::outcome::{InputAccount, InputError, InputState, RemarkKind};
 use crate::store::ReadPosition;
+use causet_checkers::history::History;
+use filter::LineFilter;
+pub(super) use filter::is_indented;
 pub use ignore::{HIDDEN, IgnoreRules};
+use jepsen_run::JepsenRun;
+use layout::Detected;
 use search::is_segment;
 pub use search::{expand, not_a_glob};
+use source::Watch;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 /// One input to read.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,8 +81,12 @@ impl InputPlace {
 
 /// A path as text. Invalid UTF-8 is escaped, so that different files keep different names.
 pub(super) fn shown(path: &Path) -> String {
+    escaped(path.as_os_str().as_encoded_bytes())
+}
+
+fn escaped(name: &[u8]) -> String {
     let mut text = String::new();
-    for chunk in path.as_os_str().as_encoded_bytes().utf8_chunks() {
+    for chunk in name.utf8_chunks() {
         text += chunk.valid();
         text.extend(chunk.invalid().iter().map(|byte| format!("\\x{byte:02x}")));
     }
@@ -107,7 +124,8 @@ pub fn continuation(places: &[InputPlace]) -> Vec<PathBuf> {
 /// says that it is unreadable.
 ///
 /// # Errors
-/// When the input can't be opened, has an unknown format, or is damaged from the start.
+/// When the input can't be opened, has an unknown format, or is damaged from the start. An archive of several files is an
+/// error too; [`pipeline::read`](crate::pipeline::read) reads those.
 pub fn load(
     place: &InputPlace,
     rest: &[PathBuf],
@@ -116,62 +134,203 @@ pub fn load(
     reading: &mut Reading,
     watch: Box<dyn FnMut(u64) -> bool + Send>,
 ) -> Result<Option<InputAccount>, InputError> {
+    let how = Loading { format, ignore: &IgnoreRules::default(), options: &Arc::default() };
+    match open_place(place, rest, stream, &how, reading, watch)? {
+        Opened::Nothing => Ok(None),
+        Opened::File(loaded) => Ok(Some(loaded.account)),
+        Opened::Archive(..) => {
+            Err(InputError { path: place.name(), position: None, message: "an archive of several files".to_owned() })
+        }
+    }
+}
+
+/// How inputs are loaded.
+pub(crate) struct Loading<'a> {
+    /// The format; `None`: recognized by content.
+    pub(crate) format: Option<&'static Format>,
+    /// For the members of archives.
+    pub(crate) ignore: &'a IgnoreRules,
+    pub(crate) options: &'a Arc<ReadOptions>,
+}
+
+/// What was read from a file, apart from its spans.
+#[derive(Default)]
+pub(crate) struct Loaded {
+    pub(crate) account: InputAccount,
+    pub(crate) history: Option<History>,
+    /// The Jepsen run in an archive that the history belongs to.
+    pub(crate) run: Option<JepsenRun>,
+    /// What the reader assumed, and what it warns about.
+    pub(crate) notes: Vec<(RemarkKind, String)>,
+}
+
+impl From<InputAccount> for Loaded {
+    fn from(account: InputAccount) -> Self {
+        Self { account, ..Self::default() }
+    }
+}
+
+impl Loaded {
+    fn with_history(self, reading: &mut Reading) -> Self {
+        let has_history = self.account.spans == 0 && self.account.operations > 0;
+        Self { history: has_history.then(|| std::mem::take(&mut reading.history).finish()), ..self }
+    }
+}
+
+enum Opened {
+    /// The file was read with an earlier one.
+    Nothing,
+    File(Box<Loaded>),
+    Archive(archive::Members, Box<Source>),
+}
+
+/// Like [`load`], for a file or all files of an archive.
+pub(crate) fn load_all(
+    place: &InputPlace,
+    rest: &[PathBuf],
+    stream: &mut RotatedStream,
+    how: &Loading<'_>,
+    reading: &mut Reading,
+    watch: Watch,
+) -> (Vec<Loaded>, Vec<InputError>) {
+    match open_place(place, rest, stream, how, reading, watch) {
+        Ok(Opened::Nothing) => Default::default(),
+        Ok(Opened::File(loaded)) => (vec![loaded.with_history(reading)], Vec::new()),
+        Ok(Opened::Archive(members, source)) => members::load(&place.name(), members, *source, how, reading),
+        Err(error) => (Vec::new(), vec![error]),
+    }
+}
+
+fn open_place(
+    place: &InputPlace,
+    rest: &[PathBuf],
+    stream: &mut RotatedStream,
+    how: &Loading<'_>,
+    reading: &mut Reading,
+    watch: Watch,
+) -> Result<Opened, InputError> {
+    let name = place.name();
+    let ignored = |rule: &str| Ok(Opened::File(Box::new(InputAccount::ignored(place.name(), rule).into())));
+    let io = |error: io::Error| InputError { path: place.name(), position: None, message: error.to_string() };
     if !matches!(place, InputPlace::File { goes_on: true, .. }) {
         *stream = RotatedStream::default();
     }
-    if let InputPlace::Ignored { rule, .. } = place {
-        return Ok(Some(InputAccount::ignored(place.name(), rule)));
-    }
-    if let InputPlace::File { path, .. } = place {
-        if stream.joined.contains(path) {
-            return Ok(None);
-        }
-        if let Some(missing) = stream.before.replace(path.clone()).and_then(|before| rotation::missing(&before, path)) {
-            lose(&missing, reading);
-        }
-    }
-    let known = stream.format;
-    let fail = |position: Option<String>, message: String| InputError { path: place.name(), position, message };
-    let io = |error: io::Error| fail(None, error.to_string());
-    let Some(mut source) = open(place, stream).map_err(io)? else {
-        return Ok(Some(InputAccount::ignored(place.name(), "deleted after the folder was searched")));
+    let (path, is_named) = match place {
+        InputPlace::Ignored { rule, .. } => return ignored(rule),
+        InputPlace::File { path, .. } if stream.joined.contains(path) => return Ok(Opened::Nothing),
+        InputPlace::File { path, named, .. } => (Some(path), *named),
+        InputPlace::Stdin | InputPlace::Memory { .. } => (None, true),
     };
+    if let Some(missing) = path.and_then(|path| rotation::missing(&stream.before.replace(path.clone())?, path)) {
+        lose(&missing, reading);
+    }
+    let Some(source) = open(place, stream).map_err(io)? else {
+        return ignored("deleted after the folder was searched");
+    };
+    let mut source = source.with_options(Arc::clone(how.options));
     source.watch(watch);
+    if let Some(members) = source.open_archive().map_err(io)? {
+        return Ok(Opened::Archive(members, Box::new(source)));
+    }
     if let Some(next) = rest.first() {
         source.set_sequel(next.clone());
     }
-    let head = source.peek(HEAD).map_err(io)?;
-    let mut input = InputAccount { path: place.name(), ..InputAccount::default() };
-    if head.is_empty() && store_name(place).is_some_and(|name| name.kind == FileKind::Parquet) {
+    if store_name(place).is_some_and(|name| name.kind == FileKind::Parquet) && source.peek(1).map_err(io)?.is_empty() {
         reading.skipped.push("byte 0", "the file is cut: it is empty");
     }
+    let naming =
+        Naming { name: &name, path: path.map(|path| &**path), is_named, presumed: presumed(place, stream.format) };
+    let loaded = load_source(&mut source, &naming, how.format, rest, reading)?;
+    if let Some(format) = super::by_id(&loaded.account.format) {
+        stream.joined = if format.has_histories { rest.to_vec() } else { Vec::new() };
+        stream.begun = rest.first().cloned().zip(source.take_sequel());
+        stream.format = Some(format);
+    }
+    Ok(Opened::File(Box::new(loaded)))
+}
+
+/// What is known about a source before it is read.
+struct Naming<'a> {
+    name: &'a str,
+    path: Option<&'a Path>,
+    /// Whether the user named it. Otherwise, an unknown format is not an error yet.
+    is_named: bool,
+    /// Its format if none is recognized.
+    presumed: Option<&'static Format>,
+}
+
+/// Finds the format of a source and reads it, with the `rest` of a rotated history.
+fn load_source(
+    source: &mut Source,
+    naming: &Naming<'_>,
+    given: Option<&'static Format>,
+    rest: &[PathBuf],
+    reading: &mut Reading,
+) -> Result<Loaded, InputError> {
+    let fail =
+        |position: Option<String>, message: String| InputError { path: naming.name.to_owned(), position, message };
+    let io = |error: io::Error| fail(None, error.to_string());
+    let zeros = source.pass_zeros().map_err(io)?;
+    let head = source.peek(HEAD).map_err(io)?;
+    let mut input = InputAccount { path: naming.name.to_owned(), ..InputAccount::default() };
     if head.iter().all(u8::is_ascii_whitespace) && head.len() < HEAD {
         return match source.damage() {
-            None => Ok(Some(InputAccount { skipped: std::mem::take(&mut reading.skipped), ..input })),
+            None => Ok(InputAccount { skipped: std::mem::take(&mut reading.skipped), ..input }.into()),
             Some((offset, reason)) => {
-                let message = format!("nothing could be read: {reason}");
-                Err(fail(Some(format!("byte {offset}")), message))
+                Err(fail(Some(format!("byte {offset}")), format!("nothing could be read: {reason}")))
             }
         };
     }
-    let Some(format) = format.or_else(|| super::recognise(&head)).or_else(|| presumed(place, known)) else {
-        return unrecognised_input(place, &head, input).map(Some);
+    // Documentation and source code may quote data, so they are not searched for it.
+    let rule = naming
+        .path
+        .filter(|_| !naming.is_named && given.is_none())
+        .and_then(|path| ignore::unless_recognized(path, &head));
+    if let Some(rule) = rule.filter(|_| naming.presumed.is_none() && !layout::is_plain(&head)) {
+        return Ok(InputAccount::ignored(input.path, rule).into());
+    }
+    let presumed = naming.presumed.map(|format| Detected { format, filter: LineFilter::default() });
+    let Some(Detected { format, filter }) = layout::detect(source, &head, given).map_err(io)?.or(presumed) else {
+        let message = source.refusal().cloned().unwrap_or_else(|| unknown::message(&head));
+        if naming.is_named {
+            return Err(fail(Some("byte 0".to_owned()), message));
+        }
+        input.skipped.push("byte 0", message);
+        return Ok(InputAccount { bytes: head.len() as u64, state: InputState::Unreadable, ..input }.into());
     };
     let spans = reading.spans.len();
     // Histories of different inputs are never merged.
     (reading.history, reading.sessions) = Default::default();
     reading.spans.begin_input(&input.path);
-    match place {
-        InputPlace::File { path, .. } if format.has_histories && !rest.is_empty() => {
-            input.path = read_rotated(format, &mut source, path, rest, reading).map_err(io)?;
-            stream.joined = rest.to_vec();
-        }
-        _ => format.read(&mut source, reading).map_err(io)?,
+    match naming.path.filter(|_| format.has_histories && !rest.is_empty()) {
+        Some(path) => input.path = read_rotated(format, filter, source, path, rest, reading).map_err(io)?,
+        None => read_filtered(format, filter, source, reading).map_err(io)?,
     }
-    stream.begun = rest.first().cloned().zip(source.take_sequel());
-    stream.format = Some(format);
-    account(&mut input, format, &source, spans, reading);
-    Ok(Some(input))
+    if zeros > 0 && rest.is_empty() {
+        let text =
+            format!("the first {zeros} bytes are zeros, as after a rotation; earlier lines may be in another file");
+        if format.has_histories { source.warn(text) } else { source.assume(text) }
+    }
+    account(&mut input, format, source, spans, reading);
+    match source.refusal() {
+        Some(limit) => Err(fail(Some(format!("byte {}", source.offset())), limit.clone())),
+        None => Ok(Loaded { account: input, notes: source.take_notes(), ..Loaded::default() }),
+    }
+}
+
+fn read_filtered(format: &Format, filter: LineFilter, source: &mut Source, reading: &mut Reading) -> io::Result<()> {
+    if format.layout != Layout::Binary && layout::is_text(&source.peek(4096)?) {
+        source.read_as_text(filter)?;
+    }
+    format.read(source, reading)?;
+    if let (count, Some((line, text))) = source.dropped_lines() {
+        reading.ignored.logs += count;
+        if format.has_histories {
+            let lines = crate::units::counted(count, "line");
+            source.assume(format!("{lines} without an operation passed over, first line {line}: {text}"));
+        }
+    }
+    Ok(())
 }
 
 /// Fills the account of an input that was read; the store had `spans` spans before it.
@@ -214,21 +373,6 @@ fn is_deleted(place: &InputPlace, error: &io::Error) -> bool {
     }
 }
 
-/// The account of an input of unknown format: ignored by a rule, or unreadable; an error if the caller named the file.
-fn unrecognised_input(place: &InputPlace, head: &[u8], mut input: InputAccount) -> Result<InputAccount, InputError> {
-    let InputPlace::File { path, named: false, .. } = place else {
-        let position = Some("byte 0".to_owned());
-        return Err(InputError { path: input.path, position, message: unrecognised(head) });
-    };
-    if let Some(rule) = ignore::unless_recognized(path, head) {
-        return Ok(InputAccount::ignored(input.path, rule));
-    }
-    input.bytes = head.len() as u64;
-    input.state = InputState::Unreadable;
-    input.skipped.push("byte 0", unrecognised(head));
-    Ok(input)
-}
-
 /// The format of a file that has traces or a history.
 pub fn recorded(path: &Path) -> Option<&'static str> {
     // Opening a pipe would wait for its other end.
@@ -269,6 +413,7 @@ fn presumed(place: &InputPlace, known: Option<&'static Format>) -> Option<&'stat
 /// Reads the files of a rotated history as one; returns the name of the last file.
 fn read_rotated(
     format: &Format,
+    filter: LineFilter,
     source: &mut Source,
     first: &Path,
     rest: &[PathBuf],
@@ -281,7 +426,7 @@ fn read_rotated(
     let missing = files.windows(2).filter_map(|pair| rotation::missing(pair[0], pair[1]));
     missing.for_each(|file| lose(&file, reading));
     let parts = joined::join(source, shown(first), rest);
-    format.read(source, reading)?;
+    read_filtered(format, filter, source, reading)?;
     parts.relocate(reading);
     Ok(files.last().map_or_else(String::new, |last| shown(last)))
 }
@@ -333,8 +478,10 @@ fn lose(missing: &Path, reading: &mut Reading) {
     }
 }
 
-fn unrecognised(head: &[u8]) -> String {
-    let start = String::from_utf8_lossy(&head[..head.len().min(24)]).into_owned();
-    let known: Vec<&str> = super::ALL.iter().filter(|format| format.is_read()).map(|format| format.entry.id).collect();
-    format!("unknown format, the input begins with {start:?}; choose one with --input-format: {}", known.join(", "))
+/// The first bytes of a text, filtered as for reading.
+pub(super) fn first_text(source: &mut Source, length: usize) -> io::Result<Vec<u8>> {
+    let head = source.peek(HEAD)?;
+    let filter = layout::detect(source, &head, None)?.map_or_else(|| LineFilter::of(&head, true), |found| found.filter);
+    source.read_as_text(filter)?;
+    source.peek(length)
 }

@@ -1,12 +1,20 @@
 //! A stream of decompressed bytes with a position, from a file, standard input or memory.
 //!
-//! `compression.rs` decodes compressed files and UTF-16. If a compressed stream is truncated or damaged, the input ends
-//! there: everything before the damage is read, and [`Source::damage`] has the reason.
+//! The bytes pass through layers, each of which is recognized by content: compression or a zip archive of one file, UTF-16,
+//! the limits of `guard.rs`, and the filter for lines. If a compressed stream is truncated or damaged, the input ends there:
+//! everything before the damage is read, and [`Source::damage`] has the reason.
 
-use super::compression::{Utf16, decompressed};
+use super::archive::{self, Content, Member, Members, Refusing, ZipBytes};
+use super::compression::{MAGIC_BYTES, Packing, UTF_16_HEAD, Utf16, decompressed, is_packed};
+use super::filter::LineFilter;
+use super::guard::{Meter, Metered, Runs};
+use super::lines::At;
+use crate::formats::ReadOptions;
+use crate::outcome::RemarkKind;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 /// Called with the number of bytes read so far; ends the input by returning `false`.
 pub(crate) type Watch = Box<dyn FnMut(u64) -> bool + Send>;
@@ -18,7 +26,22 @@ pub struct Source {
     pushed: Cursor<Vec<u8>>,
     offset: u64,
     damage: Option<(u64, String)>,
+    /// Whether errors are damage of the data, not of the device.
     compressed: bool,
+    /// Whether the bytes count as an expansion.
+    expands: bool,
+    /// The number of bytes that were read from `inner`.
+    taken: u64,
+    /// A zip archive that has not been opened; it takes the place of `inner`.
+    zip: Option<ZipBytes>,
+    options: Arc<ReadOptions>,
+    meter: Arc<Meter>,
+    /// Set once the input is known to be text.
+    runs: Option<Runs>,
+    filter: Option<Box<LineFilter>>,
+    /// The limit that ended the input.
+    refusal: Option<String>,
+    notes: Vec<(RemarkKind, String)>,
     /// The bytes that a file had when it was opened: log rotation may cut it while it is read.
     size: u64,
     /// Whether the first bytes were already checked for UTF-16.
@@ -34,6 +57,8 @@ pub struct Source {
 }
 
 const BUFFER: usize = 256 * 1024;
+/// A compressed file can contain itself.
+const MAX_LAYERS: usize = 4;
 
 impl Source {
     /// Opens a file.
@@ -43,16 +68,163 @@ impl Source {
         if about.is_dir() {
             return Err(io::Error::new(io::ErrorKind::IsADirectory, "is a folder"));
         }
-        let source = Self::new(Box::new(BufReader::with_capacity(BUFFER, file)))?;
+        let mut source = Self::new(Box::new(BufReader::with_capacity(BUFFER, file)))?;
+        if source.zip.is_some() && about.is_file() {
+            source.zip = Some(ZipBytes::File(File::open(path)?));
+        }
         // Devices and pipes have no size, and a cut compressed stream is damaged anyway.
-        let size = if about.is_file() && !source.compressed { about.len() } else { 0 };
-        Ok(Self { size, ..source })
+        source.size = if about.is_file() && !source.compressed { about.len() } else { 0 };
+        Ok(source)
     }
 
     /// Reads from any stream.
     pub fn new(inner: Box<dyn BufRead + Send>) -> io::Result<Self> {
-        let (inner, compressed) = decompressed(inner)?;
-        Ok(Self { inner, compressed, is_decoded: false, ..Self::plain([]) })
+        let mut source = Self::plain([]);
+        source.unpack(Box::new(Metered(inner, Arc::clone(&source.meter))))?;
+        Ok(source)
+    }
+
+    fn unpack(&mut self, stream: Box<dyn BufRead + Send>) -> io::Result<()> {
+        let (stream, packing) = decompressed(stream)?;
+        let is_packed = !matches!(packing, Packing::Plain);
+        (self.compressed, self.expands, self.is_decoded) =
+            (self.compressed || is_packed, self.expands || is_packed, false);
+        match packing {
+            Packing::Zip => self.zip = Some(ZipBytes::Stream(stream)),
+            _ => self.inner = stream,
+        }
+        Ok(())
+    }
+
+    /// An empty source with the options of this one, whose bytes count for the same limits.
+    fn sibling(&self) -> Self {
+        Self { options: Arc::clone(&self.options), meter: Arc::clone(&self.meter), ..Self::plain([]) }
+    }
+
+    /// The source of a member of this archive.
+    pub(super) fn member(&self, content: Content) -> io::Result<Self> {
+        let mut source = Self { compressed: true, expands: content.is_expanded, ..self.sibling() };
+        source.unpack(Box::new(content)).map(|()| source)
+    }
+
+    /// The members, if the input is an archive. A zip archive of one file is read like that file.
+    pub(super) fn open_archive(&mut self) -> io::Result<Option<Members>> {
+        for _ in 0..MAX_LAYERS {
+            if let Some(members) = self.unzip()? {
+                return Ok(Some(members));
+            }
+            // A download or an artifact may compress a file again.
+            if !self.compressed || !is_packed(&self.peek(MAGIC_BYTES)?) || self.damage.is_some() {
+                break;
+            }
+            let rest = self.take_rest(0);
+            self.unpack(Box::new(BufReader::with_capacity(BUFFER, rest)))?;
+        }
+        if !archive::is_tar(&self.peek(512)?) {
+            return Ok(None);
+        }
+        let empty = Self { watch: self.watch.take(), ..self.sibling() };
+        Ok(Some(archive::tar(std::mem::replace(self, empty))))
+    }
+
+    /// Removes the bytes that were not consumed; the position becomes `offset`.
+    fn take_rest(&mut self, offset: u64) -> impl Read + Send + use<> {
+        (self.offset, self.taken) = (offset, offset);
+        std::mem::take(&mut self.pushed).chain(std::mem::replace(&mut self.inner, Box::new(io::empty())))
+    }
+
+    fn unzip(&mut self) -> io::Result<Option<Members>> {
+        for _ in 0..MAX_LAYERS {
+            let Some(bytes) = self.zip.take() else { return Ok(None) };
+            let bytes = match bytes {
+                ZipBytes::Stream(inner) => ZipBytes::Stream(Box::new(Self { inner, expands: true, ..self.sibling() })),
+                file @ ZipBytes::File(_) => file,
+            };
+            let mut members = archive::zip(bytes, Arc::clone(&self.meter));
+            match members.next_if(|first| first.as_ref().is_ok_and(|first| first.is_alone && first.content.is_some())) {
+                Some(Ok(Member { content: Some(content), .. })) => self.unpack(Box::new(content))?,
+                _ => return Ok(Some(members)),
+            }
+        }
+        Err(io::Error::other("zip archives are nested too deeply"))
+    }
+
+    /// Reads with these options.
+    #[must_use]
+    pub fn with_options(self, options: Arc<ReadOptions>) -> Self {
+        Self { options, ..self }
+    }
+
+    pub(crate) fn options(&self) -> &Arc<ReadOptions> {
+        &self.options
+    }
+
+    /// Passes the rest of a text through a filter, limits its values, and consumes the blank lines that the filter leaves of
+    /// its beginning.
+    pub(super) fn read_as_text(&mut self, mut filter: LineFilter) -> io::Result<()> {
+        self.runs = Some(Runs::default());
+        if filter.is_idle() {
+            return Ok(());
+        }
+        let rest = &self.pushed.get_ref()[self.pushed.position() as usize..];
+        self.pushed = Cursor::new(if rest.is_empty() { Vec::new() } else { filter.feed(rest) });
+        self.filter = Some(Box::new(filter));
+        loop {
+            let head = self.peek(BUFFER)?;
+            let blank = &head[..head.len() - head.trim_ascii_start().len()];
+            let Some(feed) = memchr::memrchr(b'\n', blank) else { return Ok(()) };
+            self.pass(feed + 1)?;
+        }
+    }
+
+    /// The number of lines that the filter took for other lines of a log, and the first of them with its number.
+    pub(super) fn dropped_lines(&mut self) -> (u64, Option<(u64, String)>) {
+        self.filter.as_mut().map(|filter| std::mem::take(&mut filter.dropped)).unwrap_or_default()
+    }
+
+    /// Consumes the zero bytes before a text, which a writer leaves when its file is truncated by log rotation. Returns
+    /// their number.
+    pub(super) fn pass_zeros(&mut self) -> io::Result<u64> {
+        if self.peek(16)? != [0; 16] {
+            return Ok(0);
+        }
+        let (start, mut chunk) = (self.offset, vec![0; BUFFER]);
+        while let length @ 1.. = self.read(&mut chunk)? {
+            if chunk[..length].iter().fold(0, |all, byte| all | byte) != 0 {
+                self.unread(&chunk[chunk.iter().take_while(|byte| **byte == 0).count()..length]);
+                break;
+            }
+        }
+        let (zeros, head) = (self.offset - start, self.peek(64)?);
+        if !head.is_empty() && super::layout::is_text(&head) {
+            return Ok(zeros);
+        }
+        self.inner = Box::new(io::repeat(0).take(zeros).chain(self.take_rest(start)));
+        Ok(0)
+    }
+
+    /// Notes something that a reader assumed.
+    pub(crate) fn assume(&mut self, text: String) {
+        self.notes.push((RemarkKind::Assumption, text));
+    }
+
+    /// Notes something that may make the result wrong.
+    pub(crate) fn warn(&mut self, text: String) {
+        self.notes.push((RemarkKind::Warning, text));
+    }
+
+    pub(super) fn take_notes(&mut self) -> Vec<(RemarkKind, String)> {
+        std::mem::take(&mut self.notes)
+    }
+
+    /// The limit that ended the input, if one did.
+    pub(super) fn refusal(&self) -> Option<&String> {
+        self.refusal.as_ref()
+    }
+
+    /// The position of the next byte, as long as only [`Source::pass`] has consumed any.
+    pub(crate) fn at(&self) -> At {
+        At { line: self.first_line, byte: self.offset }
     }
 
     /// Bytes in memory that are already decompressed, such as the head used for recognition.
@@ -63,6 +235,15 @@ impl Source {
             offset: 0,
             damage: None,
             compressed: false,
+            expands: false,
+            taken: 0,
+            zip: None,
+            options: Arc::default(),
+            meter: Arc::default(),
+            runs: None,
+            filter: None,
+            refusal: None,
+            notes: Vec::new(),
             size: 0,
             is_decoded: true,
             watch: None,
@@ -115,8 +296,14 @@ impl Source {
 
     /// Puts bytes back, so that they are read next.
     pub fn unread(&mut self, bytes: &[u8]) {
-        let rest = &self.pushed.get_ref()[self.pushed.position() as usize..];
-        self.pushed = Cursor::new([bytes, rest].concat());
+        let position = self.pushed.position() as usize;
+        match position.checked_sub(bytes.len()) {
+            Some(start) => {
+                self.pushed.get_mut()[start..position].copy_from_slice(bytes);
+                self.pushed.set_position(start as u64);
+            }
+            None => self.pushed = Cursor::new([bytes, &self.pushed.get_ref()[position..]].concat()),
+        }
         self.offset -= bytes.len() as u64;
     }
 
@@ -135,7 +322,8 @@ impl Source {
     /// error is reported when that file is loaded.
     pub fn sequel(&mut self) -> Option<&mut Source> {
         if self.sequel.is_none() {
-            self.sequel = Some(Box::new(Self::open(self.sequel_path.as_deref()?).ok()?));
+            self.sequel =
+                Some(Box::new(Self::open(self.sequel_path.as_deref()?).ok()?.with_options(Arc::clone(&self.options))));
         }
         self.sequel.as_deref_mut()
     }
@@ -145,7 +333,7 @@ impl Source {
     pub fn plain_sequel(&mut self) -> Option<&mut Source> {
         let file = File::open(self.sequel_path.as_deref()?).ok()?;
         let inner = Box::new(BufReader::with_capacity(BUFFER, file));
-        self.sequel = Some(Box::new(Self { inner, ..Self::plain([]) }));
+        self.sequel = Some(Box::new(Self { inner, ..self.sibling() }));
         self.sequel.as_deref_mut()
     }
 
@@ -178,10 +366,14 @@ impl Source {
     }
 
     fn read_inner(&mut self, buf: &mut [u8]) -> io::Result<usize> {
+        if let Some(mut members) = self.unzip()? {
+            let reason = members.next().and_then(Result::err);
+            self.inner = Box::new(Refusing(reason.unwrap_or_else(|| "the zip archive holds several files".to_owned())));
+        }
         if !self.is_decoded {
             self.is_decoded = true;
             let mut head = Vec::new();
-            let error = self.inner.by_ref().take(4).read_to_end(&mut head).err();
+            let error = self.inner.by_ref().take(UTF_16_HEAD as u64).read_to_end(&mut head).err();
             let rest = Failing(error).chain(std::mem::replace(&mut self.inner, Box::new(io::empty())));
             self.inner = match Utf16::recognize(&head, Cursor::new(head.clone()).chain(rest)) {
                 Ok(text) => {
@@ -204,41 +396,62 @@ impl Read for Failing {
     }
 }
 
-/// Tracks the position, and treats damage as the end of the input.
+impl Source {
+    /// Reads without the filter, and treats damage and limits as the end of the input.
+    fn read_unfiltered(&mut self, buf: &mut [u8]) -> io::Result<usize> {
+        // After damage, the decompressor's output is meaningless.
+        if self.damage.is_some() || self.watch.as_mut().is_some_and(|watch| !watch(self.taken)) {
+            return Ok(0);
+        }
+        // A value must not fit into one read.
+        let most = buf.len().min(self.options.limits.value_bytes / 4);
+        let reason = match self.read_inner(&mut buf[..most]) {
+            Ok(0) if self.taken < self.size => {
+                format!("the file was cut while it was read; {} bytes are missing", self.size - self.taken)
+            }
+            Ok(length) => match self.check_limits(&buf[..length]) {
+                Ok(()) => {
+                    self.taken += length as u64;
+                    return Ok(length);
+                }
+                Err(limit) => self.refusal.insert(limit).clone(),
+            },
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => return self.read_unfiltered(buf),
+            Err(error) if self.compressed => error.to_string(),
+            Err(error) => return Err(error),
+        };
+        self.damage = Some((self.taken, reason));
+        Ok(0)
+    }
+
+    fn check_limits(&mut self, bytes: &[u8]) -> Result<(), String> {
+        let limits = &self.options.limits;
+        if self.expands {
+            self.meter.expand(bytes.len(), limits)?;
+        }
+        if self.filter.as_ref().is_some_and(|filter| filter.waiting() > limits.value_bytes) {
+            return Err(limits.too_large("a line"));
+        }
+        self.runs.as_mut().map_or(Ok(()), |runs| runs.extend(bytes, limits))
+    }
+}
+
+/// Tracks the position.
 impl Read for Source {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        let n = self.pushed.read(buf)?;
-        if n > 0 || buf.is_empty() {
-            self.offset += n as u64;
-            return Ok(n);
+        let (mut length, mut has_ended) = (self.pushed.read(buf)?, buf.is_empty());
+        if length == 0 && !has_ended && self.filter.is_none() {
+            length = self.read_unfiltered(buf)?;
         }
-        // After damage, the decompressor's output is meaningless.
-        if self.damage.is_some() {
-            return Ok(0);
+        while length == 0 && !has_ended && self.filter.is_some() {
+            let mut chunk = vec![0; BUFFER];
+            let filled = self.read_unfiltered(&mut chunk)?;
+            self.pushed =
+                Cursor::new(self.filter.as_mut().map(|filter| filter.feed(&chunk[..filled])).unwrap_or_default());
+            (length, has_ended) = (self.pushed.read(buf)?, filled == 0);
         }
-        if let Some(watch) = &mut self.watch
-            && !watch(self.offset)
-        {
-            return Ok(0);
-        }
-        match self.read_inner(buf) {
-            Ok(0) if self.offset < self.size => {
-                let missing = self.size - self.offset;
-                let reason = format!("the file was cut while it was read; {missing} bytes are missing");
-                self.damage = Some((self.offset, reason));
-                Ok(0)
-            }
-            Ok(n) => {
-                self.offset += n as u64;
-                Ok(n)
-            }
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => self.read(buf),
-            Err(error) if self.compressed => {
-                self.damage.get_or_insert((self.offset, error.to_string()));
-                Ok(0)
-            }
-            Err(error) => Err(error),
-        }
+        self.offset += length as u64;
+        Ok(length)
     }
 }
 

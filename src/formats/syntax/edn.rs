@@ -59,11 +59,12 @@ pub(crate) struct Parser<'a> {
     pub(crate) keywords: &'a mut Strings,
     frames: Vec<Frame>,
     containers: usize,
+    pub(crate) max_depth: usize,
 }
 
 impl<'a> Parser<'a> {
     pub(crate) fn new(bytes: &'a [u8], last: bool, column: usize, keywords: &'a mut Strings) -> Self {
-        Self { bytes, at: 0, last, column, keywords, frames: Vec::new(), containers: 0 }
+        Self { bytes, at: 0, last, column, keywords, frames: Vec::new(), containers: 0, max_depth: MAX_DEPTH }
     }
 
     pub(crate) fn consumed(&self) -> usize {
@@ -142,8 +143,8 @@ impl<'a> Parser<'a> {
     }
 
     fn open(&mut self, frame: Frame, width: usize) -> Result<Option<Value>, Stop> {
-        if self.frames.len() == MAX_DEPTH {
-            return self.bad(self.at, format!("nested deeper than {MAX_DEPTH}"));
+        if self.frames.len() == self.max_depth {
+            return self.bad(self.at, crate::formats::options::too_deep(self.max_depth));
         }
         self.containers += usize::from(matches!(frame, Frame::Items(..) | Frame::Map(..)));
         self.frames.push(frame);

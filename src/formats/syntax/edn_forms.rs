@@ -15,7 +15,6 @@ use std::borrow::Cow;
 use std::io::{self, Read};
 
 const BLOCK: usize = 256 * 1024;
-const MAX_FORM: usize = 64 << 20;
 /// Number of bytes needed to recognize a tag or an operation.
 const LOOK: usize = 256;
 
@@ -53,11 +52,11 @@ impl<'s> Forms<'s> {
 
     fn with_block(source: &'s mut Source, block: usize) -> Self {
         Self {
+            at: source.at(),
+            line_start: source.offset(),
             source,
             buffer: Vec::new(),
             next: 0,
-            at: At::START,
-            line_start: 0,
             ended: false,
             block,
             keywords: Strings::default(),
@@ -184,11 +183,12 @@ impl<'s> Forms<'s> {
     /// Parses the form at the current position, and reads more input if needed.
     fn form(&mut self) -> io::Result<Option<(At, Found)>> {
         let start = self.at;
-        let column = (start.byte - self.line_start) as usize;
+        let (column, limits) = ((start.byte - self.line_start) as usize, self.source.options().limits);
         loop {
             let bytes = &self.buffer[self.next..];
             let available = bytes.len();
             let mut parser = Parser::new(bytes, self.ended, column, &mut self.keywords);
+            parser.max_depth = limits.nesting;
             let (at, bad) = match parser.form() {
                 Ok(form) => {
                     let length = parser.consumed();
@@ -201,13 +201,13 @@ impl<'s> Forms<'s> {
                         }
                     }
                 }
-                Err(Stop::More) if available < MAX_FORM => {
+                Err(Stop::More) if available < limits.value_bytes => {
                     self.want(available * 2)?;
                     continue;
                 }
                 Err(Stop::More) => {
                     self.advance(available);
-                    (start, Bad { at: available, reason: format!("a form of more than {MAX_FORM} bytes").into() })
+                    (start, Bad { at: available, reason: limits.too_large("a form").into() })
                 }
                 Err(Stop::Open(end)) => {
                     let input =
@@ -337,7 +337,7 @@ mod tests {
 
     #[test]
     fn a_form_without_end_does_not_fill_the_memory() {
-        let text = [b"\"".to_vec(), vec![b'x'; MAX_FORM + (8 << 20)], b"\n{:type :ok}".to_vec()].concat();
+        let text = [b"\"".to_vec(), vec![b'x'; 72 << 20], b"\n{:type :ok}".to_vec()].concat();
         let mut source = Source::memory(text);
         let mut forms = Forms::new(&mut source);
         let Some((At::START, Found::Bad(reason))) = forms.next().unwrap() else { panic!("the form is told") };

@@ -218,10 +218,12 @@ impl Scalar<'_> {
         u32::try_from(self.unsigned()?).map_err(|_| format!("{self} does not fit 32 bits"))
     }
 
-    /// As an enum value: a number, or one of `names`, whose index is the number.
+    /// As an enum value: a number, or one of `names` or its last word in any case, whose index is the number.
     pub(crate) fn enumeration(&self, names: &[&str]) -> Result<i32, String> {
         if let Self::Text(text) = self
-            && let Some(at) = names.iter().position(|name| name == text)
+            && let Some(at) = names.iter().position(|name| {
+                [*name, name.rsplit('_').next().unwrap_or(name)].iter().any(|name| name.eq_ignore_ascii_case(text))
+            })
         {
             return Ok(at as i32);
         }

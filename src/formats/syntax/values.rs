@@ -4,12 +4,13 @@
 //! checker. This parser for histories follows RFC 8259, does not recurse, borrows text where possible, and reports
 //! error positions. Writing is the inverse, except for values that JSON can't represent (see [`write_json`]).
 
+use crate::formats::options::too_deep;
 use causet_checkers::history::Value;
 use std::borrow::Cow;
 use std::char::DecodeUtf16Error;
 use std::io::{self, Write};
 
-/// Maximum nesting depth of lists and maps.
+/// Maximum nesting depth of lists and maps, unless the user raises it.
 pub(crate) const MAX_DEPTH: usize = 128;
 
 /// A parse error: the reason and the byte offset.
@@ -73,6 +74,7 @@ pub(crate) struct Json<'a> {
     /// Like `new`, for text that is known to be UTF-8.
     text: Option<&'a str>,
     at: usize,
+    max_depth: usize,
 }
 
 enum Frame {
@@ -82,12 +84,37 @@ enum Frame {
 
 impl<'a> Json<'a> {
     pub(crate) fn new(bytes: &'a [u8]) -> Self {
-        Self { bytes, text: None, at: 0 }
+        Self { bytes, text: None, at: 0, max_depth: MAX_DEPTH }
     }
 
     /// The input as text, if it is known to be UTF-8.
     pub(crate) fn of_text(text: &'a str) -> Self {
-        Self { bytes: text.as_bytes(), text: Some(text), at: 0 }
+        Self { bytes: text.as_bytes(), text: Some(text), at: 0, max_depth: MAX_DEPTH }
+    }
+
+    pub(crate) fn nested_up_to(self, max_depth: usize) -> Self {
+        Self { max_depth, ..self }
+    }
+
+    /// An object with its fields in the order of the text. None may be repeated, and a comma may follow the last.
+    pub(crate) fn record(&mut self) -> Result<Value, Bad> {
+        let start = self.at;
+        if !self.take(b'{') {
+            return self.bad("expected a JSON object, `{`");
+        }
+        let mut pairs: Vec<(Value, Value)> = Vec::new();
+        while !self.take(b'}') {
+            let name = Value::str(&self.key()?);
+            if pairs.iter().take(64).any(|(known, _)| *known == name) {
+                let reason = format!("duplicate field `{}`", name.as_str().unwrap_or_default());
+                return Err(Bad { at: start, reason: reason.into() });
+            }
+            pairs.push((name, self.value()?));
+            if !self.take(b',') && self.peek() != Some(b'}') {
+                return self.bad("expected `,` or `}`");
+            }
+        }
+        Ok(Value::Map(pairs.into()))
     }
 
     #[cold]
@@ -122,34 +149,13 @@ impl<'a> Json<'a> {
         if !self.take(b'{') {
             return Ok(self.bad("expected a JSON object, `{`")?);
         }
-        self.each(b'}', "expected `,` or `}`", |json| {
-            let key = json.key()?;
-            field(key, json)
-        })
-    }
-
-    /// Parses an array: calls `item` before each element, which `item` must consume.
-    pub(crate) fn array<E: From<Bad>>(&mut self, item: impl FnMut(&mut Self) -> Result<(), E>) -> Result<(), E> {
-        if !self.take(b'[') {
-            return Ok(self.bad("expected a JSON array, `[`")?);
-        }
-        self.each(b']', "expected `,` or `]`", item)
-    }
-
-    /// Parses items between commas, up to the closing bracket.
-    #[inline]
-    fn each<E: From<Bad>>(
-        &mut self,
-        close: u8,
-        otherwise: &'static str,
-        mut item: impl FnMut(&mut Self) -> Result<(), E>,
-    ) -> Result<(), E> {
-        let mut ended = self.take(close);
-        while !ended {
-            item(self)?;
-            ended = self.take(close);
-            if !ended && !self.take(b',') {
-                return Ok(self.bad(otherwise)?);
+        let mut has_ended = self.take(b'}');
+        while !has_ended {
+            let key = self.key()?;
+            field(key, self)?;
+            has_ended = self.take(b'}');
+            if !has_ended && !self.take(b',') {
+                return Ok(self.bad("expected `,` or `}`")?);
             }
         }
         Ok(())
@@ -224,8 +230,8 @@ impl<'a> Json<'a> {
     }
 
     fn open(&self, frames: &mut Vec<Frame>, frame: Frame) -> Result<(), Bad> {
-        if frames.len() == MAX_DEPTH {
-            return self.bad(format!("nested deeper than {MAX_DEPTH}"));
+        if frames.len() == self.max_depth {
+            return self.bad(too_deep(self.max_depth));
         }
         frames.push(frame);
         Ok(())
@@ -242,7 +248,11 @@ impl<'a> Json<'a> {
     fn scalar(&mut self) -> Result<Value, Bad> {
         let (word, value) = match self.peek() {
             Some(b'"') => return Ok(Value::str(&self.string()?)),
+            // Python and JavaScript write numbers that JSON does not have.
+            Some(b'-') if self.bytes.get(self.at + 1) == Some(&b'I') => ("-Infinity", Value::float(f64::NEG_INFINITY)),
             Some(b'-' | b'0'..=b'9') => return self.number(),
+            Some(b'I') => ("Infinity", Value::float(f64::INFINITY)),
+            Some(b'N') => ("NaN", Value::float(f64::NAN)),
             Some(b'n') => ("null", Value::Nil),
             Some(b't') => ("true", true.into()),
             Some(b'f') => ("false", false.into()),

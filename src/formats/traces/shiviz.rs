@@ -5,7 +5,7 @@
 //! hosts, the events that explain these entries. Each host becomes a span that contains its events.
 
 use crate::formats::input::lines;
-use crate::formats::{Format, Reading, Source, Writes};
+use crate::formats::{Format, Layout, Reading, Source, Writes};
 use crate::store::{Any, Attribute, NewEvent, NewSpan, OrderedEvent, PositionUnit, ReadPosition, StoreBuilder};
 use foldhash::HashMap;
 use regex::Regex;
@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::io::{self, Read, Write};
 
 pub(crate) const FORMAT: Format = Format {
+    layout: Layout::Log,
     writes: Writes::Order(write_order),
     loses: &[
         "times",

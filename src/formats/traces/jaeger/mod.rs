@@ -21,6 +21,7 @@ use std::fmt;
 use std::io;
 
 pub(crate) const FORMAT: Format = Format {
+    fields: &["data", "traceID", "spans", "spanID", "operationName", "startTime", "processes"],
     writes: Writes::Spans(write::write),
     loses: &[
         "times below a microsecond",
@@ -52,7 +53,13 @@ fn recognises(head: &[u8]) -> bool {
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     otlp::json::skip_bom(source)?;
-    otlp::json::stream::<Document>(source, 1, &["data", "spans"], into)
+    let head = source.peek(crate::formats::HEAD)?;
+    let ids =
+        memchr::memmem::find_iter(&head, "\"spanID\"").filter_map(|at| head[at..].split(|byte| *byte == b'"').nth(3));
+    if ids.take(100).any(is_name) {
+        source.assume("ids that are not hexadecimal are names; each gets an id of its own".to_owned());
+    }
+    otlp::json::stream::<Document>(source, source.first_line, &["data", "spans"], into)
 }
 
 message! {
@@ -270,8 +277,18 @@ pub(crate) fn nanoseconds(value: &Scalar<'_>) -> Result<u64, String> {
     micros.checked_mul(1000).ok_or_else(|| format!("{micros} microseconds are beyond 64 bits of nanoseconds"))
 }
 
-/// Adds the leading zeros that Jaeger may omit from an id.
+/// Whether an id is a short word, as in traces that were written for a test. A damaged id has its usual length.
+fn is_name(id: &[u8]) -> bool {
+    id.len() < 11
+        && id.iter().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(byte))
+        && !id.iter().all(u8::is_ascii_hexdigit)
+}
+
+/// Adds the leading zeros that Jaeger may omit from an id, or derives an id from a name.
 pub(crate) fn padded<'de>(id: &Text<'de>, digits: usize) -> Text<'de> {
+    if is_name(&id.0) {
+        return text(format!("{:0digits$x}", crate::statistics::fnv1a(id.0.iter().copied())));
+    }
     if id.0.len() >= digits || id.is_empty() || !id.0.iter().all(u8::is_ascii_hexdigit) {
         return id.clone();
     }
@@ -335,6 +352,27 @@ pub(crate) struct Tags<'de> {
 }
 
 impl<'de> Tags<'de> {
+    /// Separates the attributes that stand for fields of OTLP from the others.
+    pub(crate) fn of_attributes(attributes: Vec<KeyValue<'de>>) -> Self {
+        let mut said = Self::default();
+        for attribute in attributes {
+            let (name, value) = (
+                attribute.key.as_str(),
+                if let AnyValue::Str(value) = &attribute.value { value.as_str() } else { "".into() },
+            );
+            let number =
+                |names: &[&str]| names.iter().position(|name| !value.is_empty() && name.eq_ignore_ascii_case(&value));
+            match (&*name, &attribute.value) {
+                ("span.kind", _) if let Some(kind) = number(&KINDS) => said.kind = kind,
+                ("otel.status_code", _) if let Some(code) = number(&STATUS_CODES) => said.code = code,
+                _ if is_error(&attribute) && said.code == 0 => said.code = 2,
+                (name, AnyValue::Str(value)) if let Some(slot) = said.text(name) => *slot = value.clone(),
+                _ => said.attributes.push(attribute.clone()),
+            }
+        }
+        said
+    }
+
     /// The field that is text in the tag of this name.
     pub(crate) fn text(&mut self, name: &str) -> Option<&mut Text<'de>> {
         Some(match name {

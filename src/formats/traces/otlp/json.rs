@@ -11,10 +11,10 @@
 use super::frames::{self, Encoding};
 use super::json_decode::{Document, Level, OTLP_LISTS, Sink};
 use super::json_direct::Recent;
-use super::{json_direct, json_parts};
+use super::{json_direct, json_parts, json_wrapped};
 use crate::formats::input::blocks::{BLOCK, Block, Blocks};
 use crate::formats::input::in_order;
-use crate::formats::input::lines::BOM;
+use crate::formats::input::lines::{BOM, is_comment};
 use crate::formats::syntax::json_cursor::JsonCursor;
 use crate::formats::{Format, Reading, Source, Writes};
 use serde::de::IgnoredAny;
@@ -22,6 +22,7 @@ use std::cell::Cell;
 use std::io::{self, BufReader, Read};
 
 pub(crate) const FORMAT: Format = Format {
+    fields: &["resourceSpans", "resource", "scopeSpans", "spans", "traceId", "spanId", "startTimeUnixNano"],
     writes: Writes::Spans(super::json_write::write),
     ..Format::traces("otlp-json", include_str!("../../docs/otlp-json.md"), recognises, read)
 };
@@ -30,7 +31,10 @@ fn recognises(head: &[u8]) -> bool {
     let text = head.strip_prefix(BOM).unwrap_or(head).trim_ascii_start();
     let known = ["\"resourceSpans\"", "\"resource_spans\"", "\"resourceLogs\"", "\"resourceMetrics\""];
     let names_otlp = known.iter().any(|name| memchr::memmem::find(head, name.as_bytes()).is_some());
-    names_otlp || frames::recognise(head) == Some(Encoding::Json) || text.trim_ascii_end() == b"{}"
+    names_otlp
+        || json_wrapped::recognises(head)
+        || frames::recognise(head) == Some(Encoding::Json)
+        || text.trim_ascii_end() == b"{}"
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
@@ -39,9 +43,12 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     if frames::recognise(&head).is_some() {
         return frames::read(source, into);
     }
+    if json_wrapped::recognises(&head) {
+        return json_wrapped::read(source, &head, into);
+    }
     let first_line = head.split(|&byte| byte == b'\n').next().unwrap_or_default().trim_ascii();
     if spans_lines(first_line, &head) {
-        return stream::<Document>(source, 1, OTLP_LISTS, into);
+        return stream::<Document>(source, source.first_line, OTLP_LISTS, into);
     }
     lines(source, into)
 }
@@ -198,6 +205,13 @@ fn decode_documents(record: &[u8], offset: u64, line: u64, recent: &mut Recent, 
         at += record[at..].iter().take_while(|byte| byte.is_ascii_whitespace() || **byte == 0).count();
         if at == record.len() {
             return;
+        }
+        if !starts_document(record[at])
+            && (is_comment(&record[at..record.len().min(at + 3)]) || record[at..].starts_with(BOM))
+        {
+            let is_mark = record[at..].starts_with(BOM);
+            at += if is_mark { BOM.len() } else { memchr::memchr(b'\n', &record[at..]).unwrap_or(record.len() - at) };
+            continue;
         }
         line += memchr::memchr_iter(b'\n', &record[counted..at]).count() as u64;
         counted = at;

@@ -267,6 +267,12 @@ impl<'de, O: Decode<'de>, L: Level> Visitor<'de> for Group<'_, '_, 'de, O, L> {
                     listed = true;
                 }
                 name if owner.contains(&name) => self.seen.0 = map.next_value_seed(Seed::at(At::top(&fault)))?,
+                // Java's logging exporters write all signals to one log.
+                "scopeLogs" | "scopeMetrics" if owner == ["resource"] => {
+                    map.next_value::<IgnoredAny>()?;
+                    let ignored = &mut self.sink.into.ignored;
+                    *(if field == "scopeLogs" { &mut ignored.logs } else { &mut ignored.metrics }) += 1;
+                }
                 "schemaUrl" | "schema_url" => self.seen.1 = map.next_value_seed(Seed::at(At::top(&fault)))?,
                 _ => {
                     map.next_value::<IgnoredAny>()?;
@@ -283,7 +289,7 @@ impl<'de, O: Decode<'de>, L: Level> Visitor<'de> for Group<'_, '_, 'de, O, L> {
     }
 }
 
-struct ResourceSpans;
+pub(super) struct ResourceSpans;
 
 impl Level for ResourceSpans {
     const INDEX: Option<usize> = Some(0);

@@ -7,6 +7,7 @@ pub(super) mod json_decode;
 mod json_direct;
 mod json_parts;
 pub(super) mod json_sink;
+mod json_wrapped;
 pub(crate) mod json_write;
 pub(crate) mod proto;
 mod proto_direct;

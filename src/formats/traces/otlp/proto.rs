@@ -11,7 +11,7 @@ use super::frames::{self, Encoding};
 use super::{proto_direct, segment};
 use crate::formats::input::blocks::{BLOCK, Block, Blocks};
 use crate::formats::input::in_order;
-use crate::formats::{Format, Reading, Source, Writes};
+use crate::formats::{Format, Layout, Reading, Source, Writes};
 use crate::store::{
     Any, Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, PositionUnit, ReadPosition, ResourceId, Rows,
     ScopeId, SpanStore, StoreBuilder, Sym,
@@ -28,6 +28,7 @@ use std::io;
 use std::ops::Range;
 
 pub(crate) const FORMAT: Format = Format {
+    layout: Layout::Binary,
     writes: Writes::Spans(super::proto_write::write),
     ..Format::traces("otlp-proto", include_str!("../../docs/otlp-proto.md"), recognises, read)
 };

@@ -8,36 +8,32 @@
 //! The footer has the format version. `markers.rs` makes each row group readable by itself, and `parity.rs` restores damaged
 //! blocks. Files without them, from version 0 or rewritten by another program, are read by their footer.
 
+mod foreign;
 mod markers;
 mod parity;
+mod rows;
 #[cfg(test)]
 mod tests;
 
-use super::otlp::json_decode::{ResourceFields, ScopeFields, Sink, SpanFields};
 use super::otlp::json_write::{Events, KeyValues, Links, Plain, span_hex, trace_hex};
 use super::otlp::segment::{Stamp, too_new};
-use crate::formats::syntax::json::{AnyValue, At, KeyValue, List, Scalar, Seed, Text};
-use crate::formats::{Format, Reading, Source, Writes};
-use crate::store::frames::{Column, ColumnTable, read_parquet, write_parquet_with};
+use crate::formats::{Format, Layout, Reading, Source, Writes};
+use crate::store::frames::{Column, ColumnTable, has_columns, write_parquet_with};
 use crate::store::{Any, ResourceId, Rows, ScopeId, SpanStore, StoredSpan, Sym};
-use foldhash::{HashMap, HashMapExt};
+use foldhash::HashMap;
 use parity::Verified;
 use serde::Serialize;
-use serde::de::DeserializeSeed;
-use serde_json::{Map, Value};
 use std::borrow::Cow;
-use std::cell;
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::ops::Range;
 
 pub(crate) const FORMAT: Format = Format {
+    layout: Layout::Binary,
     writes: Writes::Spans(write_spans),
     ..Format::traces("parquet", include_str!("../../docs/parquet.md"), recognises, read)
 };
 
 const MAGIC: &[u8] = b"PAR1";
-/// Number of rows per piece when reading.
-const PIECE: usize = 50_000;
 /// A row group is what damage costs. This is the default size of a batch of the OpenTelemetry Collector.
 const MAX_GROUP_ROWS: usize = 8192;
 /// A small file has this many row groups, so that a cut leaves some of it.
@@ -81,17 +77,20 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         faults.push((footer, "the parity before the footer is damaged".to_owned()));
     }
     faults.into_iter().for_each(|(at, reason)| into.skipped.push(format!("byte {at}"), reason));
-    let mut reader = Rowwise { into, resources: HashMap::new(), scopes: HashMap::new(), row: 0 };
     if marker.is_some() {
         for stretch in markers::stretches(&bytes) {
             let Range { start, end } = stretch.rows;
-            if let Err(reason) = stretch.to_file().and_then(|file| reader.file(&file, start)) {
+            if let Err(reason) = stretch.to_file().and_then(|file| rows::file(&file, start, into)) {
                 let position = format!("byte {}", stretch.bytes.start.min(length));
-                reader.into.skipped.push(position, format!("rows {start} to {end} skipped: {reason}"));
+                into.skipped.push(position, format!("rows {start} to {end} skipped: {reason}"));
             }
         }
-    } else if let Some(Err(error)) = (!is_cut && !is_damaged).then(|| reader.file(&bytes, 0)) {
-        reader.into.skipped.push("byte 0", error);
+    } else if !is_cut && !is_damaged {
+        let read = match has_columns(&bytes, &empty_table()) {
+            true => rows::file(&bytes, 0, into),
+            false => foreign::read(&bytes, source, into),
+        };
+        read.unwrap_or_else(|error| into.skipped.push("byte 0", error));
     }
     Ok(())
 }
@@ -242,7 +241,7 @@ enum Cells {
     Owner(for<'a> fn(&'a OwnerTexts, StoredSpan<'_>) -> &'a Option<String>),
 }
 
-/// The columns. Reading relies on this order.
+/// The columns.
 const COLUMNS: &[(&str, Cells)] = &[
     ("trace_id", Cells::Text(|_, span| Some(trace_hex(span.trace_id())))),
     ("span_id", Cells::Text(|_, span| Some(span_hex(span.id())))),
@@ -273,6 +272,17 @@ const COLUMNS: &[(&str, Cells)] = &[
     ("scope_schema_url", Cells::Interned(|span| span.scope().schema_url)),
 ];
 
+/// The columns without rows.
+fn empty_table() -> ColumnTable<'static> {
+    let column = |cells: &Cells| match cells {
+        Cells::U32(_) => Column::U32(Vec::new()),
+        Cells::U64(_) => Column::U64(Vec::new()),
+        Cells::I32(_) => Column::I32(Vec::new()),
+        Cells::Text(_) | Cells::Interned(_) | Cells::Owner(_) => Column::Text(Vec::new()),
+    };
+    COLUMNS.iter().map(|(name, cells)| (*name, column(cells))).collect()
+}
+
 /// The table of these spans.
 fn piece<'a>(store: &'a SpanStore, owners: &'a OwnerTexts, spans: Range<usize>) -> ColumnTable<'a> {
     let spans = || spans.clone().map(|at| store.span(at));
@@ -287,189 +297,4 @@ fn piece<'a>(store: &'a SpanStore, owners: &'a OwnerTexts, spans: Range<usize>) 
         Cells::Owner(cell) => Column::Text(spans().map(|span| cell(owners, span).as_deref().map(Cow::from)).collect()),
     };
     COLUMNS.iter().map(|(name, cells)| (*name, column(cells))).collect()
-}
-
-/// Reads row by row. Caches resources and scopes, because they repeat.
-struct Rowwise<'a> {
-    into: &'a mut Reading,
-    resources: HashMap<[Option<String>; 4], ResourceId>,
-    scopes: HashMap<[Option<String>; 5], ScopeId>,
-    row: u64,
-}
-
-impl Rowwise<'_> {
-    /// Reads a file by its footer. Its rows are numbered from `first_row` on.
-    fn file(&mut self, bytes: &[u8], first_row: usize) -> Result<(), String> {
-        let (store, owners) = (SpanStore::default(), OwnerTexts::default());
-        read_parquet(bytes, &piece(&store, &owners, 0..0), PIECE, |row, table| {
-            self.row = first_row.wrapping_add(row) as u64;
-            match table {
-                Ok(table) => self.take(&table),
-                Err(error) => self.into.skipped.push(format!("row {}", self.row), error),
-            }
-        })
-    }
-
-    fn take(&mut self, table: &ColumnTable<'_>) {
-        let columns = Columns(table);
-        let rows = match &table[0].1 {
-            Column::Text(ids) => ids.len(),
-            _ => 0,
-        };
-        for at in 0..rows {
-            let row = self.row;
-            self.row = row.wrapping_add(1);
-            if let Err(reason) = self.row(&columns, at, row) {
-                self.into.skipped.push(format!("row {row}"), format!("span skipped: {reason}"));
-            }
-        }
-    }
-
-    fn row(&mut self, columns: &Columns<'_>, at: usize, row: u64) -> Result<(), String> {
-        let text = |name| Text(Cow::Borrowed(columns.text(name, at).unwrap_or_default().as_bytes()));
-        let number = |name| columns.number(name, at);
-        let span = SpanFields {
-            trace_id: text("trace_id"),
-            span_id: text("span_id"),
-            trace_state: text("trace_state"),
-            parent: text("parent_span_id"),
-            flags: number("flags"),
-            name: text("name"),
-            kind: number("kind"),
-            start: number("start_time_unix_nano"),
-            end: number("end_time_unix_nano"),
-            attributes: List(parse_attributes(columns.text("attributes", at))?),
-            dropped_attributes: number("dropped_attributes_count"),
-            events: parse(columns.text("events", at))?,
-            dropped_events: number("dropped_events_count"),
-            links: parse(columns.text("links", at))?,
-            dropped_links: number("dropped_links_count"),
-            status: super::otlp::json_decode::StatusFields {
-                code: number("status_code"),
-                message: text("status_message"),
-                ..Default::default()
-            },
-            ..Default::default()
-        };
-        let resource = self.resource(columns, at, row)?;
-        let scope = self.scope(columns, at, row)?;
-        Sink::of_row(self.into, row).span(&span)?;
-        let spans = self.into.spans.len() - 1..self.into.spans.len();
-        self.into.spans.set_resource(spans.clone(), resource);
-        self.into.spans.set_scope(spans, scope);
-        Ok(())
-    }
-
-    fn resource(&mut self, columns: &Columns<'_>, at: usize, row: u64) -> Result<ResourceId, String> {
-        let own = |name| columns.text(name, at).map(str::to_owned);
-        let dropped = columns.number("resource_dropped_attributes_count", at);
-        let key = [
-            own("resource_attributes"),
-            own("resource_schema_url"),
-            own("resource_entities"),
-            Some(dropped.to_string()),
-        ];
-        if let Some(known) = self.resources.get(&key) {
-            return Ok(*known);
-        }
-        let fields = ResourceFields {
-            attributes: List(parse_attributes(key[0].as_deref())?),
-            dropped_attributes: dropped,
-            entities: parse(key[2].as_deref())?,
-            ..Default::default()
-        };
-        let schema_url = Text(Cow::Borrowed(key[1].as_deref().unwrap_or_default().as_bytes()));
-        let id = Sink::of_row(self.into, row).resource(&fields, &schema_url);
-        self.resources.insert(key, id);
-        Ok(id)
-    }
-
-    fn scope(&mut self, columns: &Columns<'_>, at: usize, row: u64) -> Result<ScopeId, String> {
-        let own = |name| columns.text(name, at).map(str::to_owned);
-        let dropped = columns.number("scope_dropped_attributes_count", at);
-        let key = [
-            own("scope_name"),
-            own("scope_version"),
-            own("scope_attributes"),
-            own("scope_schema_url"),
-            Some(dropped.to_string()),
-        ];
-        if let Some(known) = self.scopes.get(&key) {
-            return Ok(*known);
-        }
-        let text = |at: usize| Text(Cow::Borrowed(key[at].as_deref().unwrap_or_default().as_bytes()));
-        let fields = ScopeFields {
-            name: text(0),
-            version: text(1),
-            attributes: List(parse_attributes(key[2].as_deref())?),
-            dropped_attributes: dropped,
-            ..Default::default()
-        };
-        let id = Sink::of_row(self.into, row).scope(&fields, &text(3));
-        self.scopes.insert(key, id);
-        Ok(id)
-    }
-}
-
-/// Access to cells by column name. A table with missing columns was already rejected.
-struct Columns<'a>(&'a ColumnTable<'a>);
-
-impl<'a> Columns<'a> {
-    fn find(&self, name: &str) -> &'a Column<'a> {
-        let found = self.0.iter().find(|(known, _)| *known == name);
-        &found.expect("the name is in COLUMNS").1
-    }
-
-    fn text(&self, name: &str, at: usize) -> Option<&'a str> {
-        match self.find(name) {
-            Column::Text(values) => values[at].as_deref(),
-            _ => None,
-        }
-    }
-
-    fn number(&self, name: &str, at: usize) -> Scalar<'static> {
-        match self.find(name) {
-            Column::U32(values) => Scalar::Unsigned(values[at].into()),
-            Column::U64(values) => Scalar::Unsigned(values[at]),
-            Column::I32(values) => Scalar::Signed(values[at].into()),
-            Column::Text(_) => Scalar::Absent,
-        }
-    }
-}
-
-fn parse<'a, T: crate::formats::syntax::json::Decode<'a>>(text: Option<&'a str>) -> Result<List<T>, String> {
-    let Some(text) = text else { return Ok(List::default()) };
-    let mut json = serde_json::Deserializer::from_str(text);
-    json.disable_recursion_limit();
-    let fault = cell::Cell::new(None);
-    let list = Seed::at(At::top_of_stored(&fault)).deserialize(&mut json).map_err(|error| error.to_string())?;
-    fault.take().map_or(Ok(list), |expected| Err(format!("a value of a wrong type: expected {expected}")))
-}
-
-/// Attributes from either of their two forms.
-fn parse_attributes(text: Option<&str>) -> Result<Vec<KeyValue<'_>>, String> {
-    match text {
-        Some(object) if object.starts_with('{') => {
-            let pairs: Map<String, Value> = serde_json::from_str(object).map_err(|error| error.to_string())?;
-            let pair =
-                |(key, value): (String, Value)| Ok(KeyValue::new(Text(Cow::Owned(key.into_bytes())), plain(value)?));
-            pairs.into_iter().map(pair).collect()
-        }
-        list => Ok(parse(list)?.0),
-    }
-}
-
-/// The value of an attribute in `{"key": value, …}`.
-fn plain(value: Value) -> Result<AnyValue<'static>, String> {
-    Ok(match value {
-        Value::Bool(value) => AnyValue::Bool(Scalar::Bool(value)),
-        Value::Number(number) => match (number.as_u64(), number.as_i64()) {
-            (Some(value), _) => AnyValue::Int(Scalar::Unsigned(value)),
-            (None, Some(value)) => AnyValue::Int(Scalar::Signed(value)),
-            (None, None) => AnyValue::Double(Scalar::Float(number.as_f64().unwrap_or_default())),
-        },
-        Value::String(text) => AnyValue::Str(Text(Cow::Owned(text.into_bytes()))),
-        Value::Array(items) => AnyValue::List(items.into_iter().map(plain).collect::<Result<_, _>>()?),
-        other => return Err(format!("expected a string, a number, a boolean or a list of them, found {other}")),
-    })
 }

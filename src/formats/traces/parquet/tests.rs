@@ -85,8 +85,7 @@ fn row_groups_grow_with_the_file() {
 #[test]
 fn the_footer_leads_past_markers_and_parity() {
     let mut into = Reading::default();
-    let mut reader = Rowwise { into: &mut into, resources: HashMap::new(), scopes: HashMap::new(), row: 0 };
-    reader.file(&three_groups().0, 0).unwrap();
+    rows::file(&three_groups().0, 0, &mut into).unwrap();
     assert!(into.skipped.is_empty() && into.spans.store().iter().map(|span| span.id()).eq(1..=3000));
 }
 

@@ -23,6 +23,7 @@ use std::fmt;
 use std::io;
 
 pub(crate) const FORMAT: Format = Format {
+    fields: &["traceId", "id", "name", "timestamp", "duration", "localEndpoint"],
     writes: Writes::Spans(write::write),
     loses: &[
         "times below a microsecond",
@@ -47,16 +48,18 @@ fn recognises(head: &[u8]) -> bool {
     let starts = head.trim_ascii_start().first().is_some_and(|byte| b"{[\xef".contains(byte));
     let other = ["localEndpoint", "parentId", "timestamp", "duration", "annotations", "kind", "name"];
     let named = other.iter().any(|name| has(&format!("\"{name}\"")));
-    starts && has("\"traceId\"") && has("\"id\"") && named && !has("\"spanId\"") && !has("\"binaryAnnotations\"")
+    // Version 1, and the spans of JavaScript's SDK, are read as `span-json`.
+    let has_object = |name: &str| has(&format!("\"{name}\":{{")) || has(&format!("\"{name}\": {{"));
+    let is_other =
+        has("\"spanId\"") || has("\"binaryAnnotations\"") || has_object("endpoint") || has_object("attributes");
+    starts && has("\"traceId\"") && has("\"id\"") && named && !is_other
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let first = into.spans.len();
     otlp::json::skip_bom(source)?;
-    otlp::json::stream::<Spans<0>>(source, 1, &["spans"], into)?;
-    for (span, (id, parent)) in shared_ids(into.spans.store(), first) {
-        into.spans.set_ids(span, id, parent);
-    }
+    otlp::json::stream::<Spans<0>>(source, source.first_line, &["spans"], into)?;
+    part_shared(into, first);
     Ok(())
 }
 
@@ -132,6 +135,13 @@ impl<'de> Visitor<'de> for Fields<'_, '_> {
             self.sink.skip(format!("span skipped: {reason}"));
         }
         Ok(())
+    }
+}
+
+/// Gives new ids to the server spans of shared ids.
+pub(super) fn part_shared(into: &mut Reading, first: usize) {
+    for (span, (id, parent)) in shared_ids(into.spans.store(), first) {
+        into.spans.set_ids(span, id, parent);
     }
 }
 

@@ -1,0 +1,82 @@
+//! What happens to the document before it is deserialized as a [`Config`].
+//!
+//! `Config` and [`Check`](super::Check) can't get another field without breaking programs that construct them, so later keys
+//! are taken out first: `[history]`, and `at-least` and `merge` of a `[[check]]`. Words are put in lower case.
+
+use super::Config;
+use crate::formats::HistoryMapping;
+use serde::Deserialize;
+use toml::Spanned;
+use toml::de::{DeTable, DeValue, Deserializer, Error, ValueDeserializer};
+
+/// The later keys of the file and of a check, each after a key that only that table has.
+pub(super) const LATER_KEYS: [(&str, &str); 3] =
+    [("extract", "history"), ("property", "at-least"), ("property", "merge")];
+
+/// The keys whose values are words of a fixed list, by their section.
+const WORDS: [(&str, &[&str]); 6] = [
+    ("traces", &["incomplete"]),
+    ("check", &["model", "property", "at-least", "key", "shrink", "fail-on"]),
+    ("analyze", &["fail-on", "severity"]),
+    ("extract", &["rule-sets", "kind"]),
+    ("history", &["time-unit", "order", "decimal-mark"]),
+    ("collect", &["durability", "route", "consistency", "check", "model"]),
+];
+
+pub(super) struct Document {
+    pub(super) config: Config,
+    pub(super) history: HistoryMapping,
+    /// By check: whether its inputs are one history.
+    pub(super) merges: Vec<bool>,
+}
+
+pub(super) fn parse(text: &str) -> Result<Document, Error> {
+    let mut document = DeTable::parse(text)?;
+    for (section, keys) in WORDS {
+        document.get_mut().get_mut(section).into_iter().for_each(|section| lower(section.get_mut(), keys, false));
+    }
+    let history = document.get_mut().remove("history").map(value).transpose()?.unwrap_or_default();
+    let later = |check: &mut DeValue<'_>| -> Result<(Option<Spanned<String>>, Option<bool>), Error> {
+        let DeValue::Table(check) = check else { return Ok((None, None)) };
+        Ok((check.remove("at-least").map(value).transpose()?, check.remove("merge").map(value).transpose()?))
+    };
+    let later: Vec<_> = match document.get_mut().get_mut("check").map(Spanned::get_mut) {
+        Some(DeValue::Array(checks)) => {
+            checks.iter_mut().map(|check| later(check.get_mut())).collect::<Result<_, _>>()?
+        }
+        Some(check) => vec![later(check)?],
+        None => Vec::new(),
+    };
+    let mut config = Config::deserialize(Deserializer::from(document))?;
+    // `at-least` means the same as one more entry of `property`.
+    for (check, level) in
+        config.checks.iter_mut().zip(&later).filter_map(|(check, (level, _))| Some((check, level.clone()?)))
+    {
+        if check.property.is_empty() {
+            check.property.push(Spanned::new(level.span(), "strongest".to_owned()));
+        }
+        check.property.push(level);
+    }
+    Ok(Document { config, history, merges: later.iter().map(|(_, merges)| merges.unwrap_or_default()).collect() })
+}
+
+fn value<'t, T: Deserialize<'t>>(value: Spanned<DeValue<'t>>) -> Result<T, Error> {
+    T::deserialize(ValueDeserializer::from(value))
+}
+
+/// Puts the values of these keys in lower case, at any depth but in the tables whose keys are the user's.
+fn lower(value: &mut DeValue<'_>, keys: &[&str], is_word: bool) {
+    match value {
+        DeValue::String(text) if is_word => *text = text.trim().to_lowercase().into(),
+        DeValue::Array(items) => items.iter_mut().for_each(|item| lower(item.get_mut(), keys, is_word)),
+        DeValue::Table(table) => {
+            for (key, value) in table
+                .iter_mut()
+                .filter(|(key, _)| !["model-option", "attributes", "operations"].contains(&&**key.get_ref()))
+            {
+                lower(value.get_mut(), keys, keys.contains(&&**key.get_ref()));
+            }
+        }
+        _ => {}
+    }
+}

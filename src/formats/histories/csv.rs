@@ -1,0 +1,73 @@
+//! `history-csv`: a table with an event or a complete operation in each row, with the fields of `jsonl` as its columns.
+
+use super::assemble::Assembly;
+use super::infer::{is_name, is_operation};
+use crate::formats::input::lines::At;
+use crate::formats::syntax::names::fields;
+use crate::formats::syntax::records::SAMPLE;
+use crate::formats::syntax::table::{self, Header, TableRows};
+use crate::formats::{Format, HistoryMapping, Layout, Reading, Source};
+use causet_checkers::history::Value;
+use std::io;
+
+pub(crate) const FORMAT: Format = Format {
+    layout: Layout::Lines,
+    ..Format::history("history-csv", include_str!("../docs/history-csv.md"), recognises, read)
+};
+
+fn recognises(head: &[u8]) -> bool {
+    Header::find(head, &is_operation).is_some()
+}
+
+/// Whether a table has the columns that a mapping names.
+pub(crate) fn is_described(head: &[u8], mapping: &HistoryMapping) -> bool {
+    Header::find(head, &|columns| mapping.describes(columns)).is_some()
+}
+
+/// The first rows of a table, with any columns.
+pub(super) fn sample(head: &[u8]) -> Vec<Value> {
+    let Some(header) = Header::find(head, &is_operation).or_else(|| Header::find(head, &|row| fields(row).count() > 2))
+    else {
+        return Vec::new();
+    };
+    first_rows(header.table(head), &header)
+}
+
+fn first_rows(table: &[u8], header: &Header) -> Vec<Value> {
+    let Ok(mut rows) = TableRows::new(table, header, At::START) else { return Vec::new() };
+    // A column that is empty in these rows has a meaning too.
+    let columns = rows.columns();
+    let rows =
+        std::iter::from_fn(|| rows.next().ok()?).take(SAMPLE).filter_map(|(_, row)| typed(&row.ok()?, header).ok());
+    let with_columns = |row: Value| {
+        let pairs = fields(&row).chain(fields(&columns)).map(|(name, value)| (Value::str(name), value.clone()));
+        Value::Map(pairs.collect())
+    };
+    rows.map(with_columns).collect()
+}
+
+fn typed(row: &Value, header: &Header) -> Result<Value, String> {
+    let cell = |(name, cell): (&str, &Value)| {
+        // The keys 1.1 and 1.10 are different.
+        let text = cell.as_str().filter(|text| !is_name(name) || text.parse::<i64>().is_ok() || text.starts_with('['));
+        Ok((Value::str(name), text.map_or_else(|| Ok(cell.clone()), |text| header.typed(text))?))
+    };
+    fields(row).map(cell).collect::<Result<_, String>>().map(Value::Map)
+}
+
+fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
+    let mapping = source.options().mapping.clone();
+    let Some((header, table)) = table::open(source, &|columns| is_operation(columns) || mapping.describes(columns))?
+    else {
+        into.skipped.push(source.at(), "expected a header with the columns process, f, and call or type");
+        return Ok(());
+    };
+    let header = header.with_decimal_mark(mapping.decimal_mark.map(|mark| char::from(mark as u8)));
+    let (mut assembly, start) = (Assembly::new(source, &first_rows(&table, &header), into.key_mode), source.at());
+    let mut rows = TableRows::new(&mut *source, &header, start)?;
+    while let Some((at, row)) = rows.next()? {
+        assembly.record(at, row.and_then(|row| typed(&row, &header)).as_ref().map_err(String::clone));
+    }
+    assembly.finish(source, into);
+    Ok(())
+}

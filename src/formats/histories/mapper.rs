@@ -1,0 +1,370 @@
+//! Turns records with any names into events or complete operations, as a [`HistoryMapping`] says.
+
+use super::events::{Kind, brief, is_observation, without_results};
+use super::infer::{self, Inferred};
+use super::jsonl_line::{Fields, Says, is_endless};
+use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
+use super::unused::Unused;
+use crate::formats::syntax::names::{field, fields, word};
+use crate::formats::syntax::times::{self, TimeUnit};
+use crate::formats::{KeyMode, Reading, Source};
+use causet_checkers::history::{OPEN, Value};
+use foldhash::HashMap;
+
+/// The process of a history without processes that is merged with others, which gives it the name of its file.
+pub(crate) const UNNAMED: &str = "client";
+
+pub(super) struct Mapper {
+    inferred: Inferred,
+    /// Whether values are `[key, value]`.
+    pub(super) has_tuples: bool,
+    merges: bool,
+    /// The calls that have not returned, by their id or else their process.
+    calls: HashMap<Value, Call>,
+    /// By process: which of its lanes have a pending call. Calls with ids may overlap, and each lane is a process.
+    lanes: HashMap<String, Vec<bool>>,
+    /// Whether the first time was a date.
+    has_dates: Option<bool>,
+    /// The first word of an unknown outcome that the recorder may mean as a failure.
+    doubtful: Option<String>,
+    reads_empty_text: bool,
+    pub(super) unused: Unused,
+}
+
+struct Call {
+    process: String,
+    lane: usize,
+    /// The recorder's name of the operation.
+    name: Option<String>,
+}
+
+/// The value of a field, or the list of several.
+fn value_at(record: &Value, paths: Option<&OneOrMore>) -> Option<Value> {
+    match paths? {
+        OneOrMore::One(path) => field(record, path).cloned(),
+        OneOrMore::More(paths) if paths.is_empty() => Some(Value::Nil),
+        OneOrMore::More(paths) => {
+            let values: Vec<Option<&Value>> = paths.iter().map(|path| field(record, path)).collect();
+            values
+                .iter()
+                .any(Option::is_some)
+                .then(|| Value::list(values.iter().map(|value| value.cloned().unwrap_or_default())))
+        }
+    }
+}
+
+/// A field that the mapping names; if it names none, the field with causet's own name, which the first records may lack.
+fn at<'r>(record: &'r Value, path: Option<&String>, own: &str) -> Option<&'r Value> {
+    field(record, path.map_or(own, String::as_str)).filter(|value| !value.is_nil())
+}
+
+fn text(record: &Value, path: Option<&String>, own: &str) -> Result<Option<String>, String> {
+    match at(record, path, own) {
+        Some(value @ (Value::Float(_) | Value::List(_))) => {
+            Err(format!("expected text as `{own}`, found {}", brief(value)))
+        }
+        Some(value @ Value::Bool(_)) if own == "process" => {
+            Err(format!("expected text as `{own}`, found {}", brief(value)))
+        }
+        Some(Value::Str(text)) if own == "process" => Ok(Some(text.to_string())),
+        Some(value @ Value::Map(_)) => {
+            word(value).map(Some).ok_or_else(|| format!("expected text as `{own}`, found {}", brief(value)))
+        }
+        Some(Value::Str(text)) if text.trim().is_empty() => Err(format!("expected text as `{own}`, found none")),
+        value => Ok(value.and_then(word)),
+    }
+}
+
+/// The value that Go gives a field that was not set.
+fn is_zero(value: &Value) -> bool {
+    matches!(value, Value::Nil | Value::Int(0) | Value::Bool(false)) || value.as_str() == Some("")
+}
+
+impl Mapper {
+    pub(super) fn new(source: &Source, sample: &[Value], keys: KeyMode) -> Self {
+        let options = source.options();
+        let inferred = infer::infer(&options.mapping, sample);
+        let has_tuples = keys == KeyMode::Tuple || keys == KeyMode::Auto && shows_tuples(&inferred.mapping, sample);
+        let unused = Unused::new(&inferred.mapping, &options.mapping);
+        let (calls, lanes) = Default::default();
+        let merges = options.merges;
+        Self {
+            inferred,
+            has_tuples,
+            merges,
+            calls,
+            lanes,
+            has_dates: None,
+            doubtful: None,
+            reads_empty_text: false,
+            unused,
+        }
+    }
+
+    /// Whether lines with causet's own names need no mapping.
+    pub(super) fn is_own(&self) -> bool {
+        self.inferred.is_own
+    }
+
+    pub(super) fn says(&mut self, record: &Value) -> Result<Says<'static>, String> {
+        let mapping = &self.inferred.mapping;
+        let process = text(record, mapping.process.as_ref(), "process")?;
+        if matches!(process.as_deref(), Some("nemesis" | ":nemesis")) {
+            return Ok(Says::Nemesis);
+        }
+        let name = text(record, mapping.f.as_ref(), "f")?;
+        let is_complete = at(record, mapping.call.as_ref(), "call").is_some();
+        let kind = self.kind(record, is_complete)?;
+        let outcome = if kind == Some(Meaning::Invoke) { None } else { self.outcome(record, kind)? };
+        let (process, name) = self.pair(record, kind, process, name)?;
+        let kind = kind.map(|kind| if kind == Meaning::Invoke { Kind::Invoke } else { outcome.unwrap_or(Kind::Ok) });
+        let mut fields = Fields {
+            process: Some(process.into()),
+            kind,
+            status: outcome.filter(|_| is_complete),
+            ..Fields::default()
+        };
+        self.values(record, &name, &mut fields)?;
+        self.times(record, &mut fields)?;
+        self.unused.note(record, &fields)?;
+        let says = fields.says()?;
+        if self.has_tuples { says.with_tuples() } else { Ok(says) }
+    }
+
+    /// What kind of event a record is; `None` for a complete operation.
+    fn kind(&self, record: &Value, is_complete: bool) -> Result<Option<Meaning>, String> {
+        let mapping = &self.inferred.mapping;
+        let is_taken = mapping.kind.is_none() && mapping.paths().any(|path| path.eq_ignore_ascii_case("type"));
+        match (text(record, mapping.kind.as_ref(), "type")?.filter(|_| !is_taken), is_complete) {
+            (None, true) => Ok(None),
+            (Some(_), true) => Err("expected `type` (an event) or `call` (a complete operation), found both".into()),
+            (None, false) => Err(format!(
+                "expected `{}` (an event) or `{}` (a complete operation)",
+                mapping.kind.as_deref().unwrap_or("type"),
+                mapping.call.as_deref().unwrap_or("call")
+            )),
+            (Some(word), false) => mapping.meaning(&word).map(Some).ok_or_else(|| {
+                format!("expected invoke, ok, fail or info as `type`, found {word}; [history.words] adds other words")
+            }),
+        }
+    }
+
+    /// How an operation ended, if the record says so.
+    fn outcome(&mut self, record: &Value, kind: Option<Meaning>) -> Result<Option<Kind>, String> {
+        let mapping = &self.inferred.mapping;
+        let status = text(record, mapping.status.as_ref(), "status")?;
+        let error = at(record, mapping.error.as_ref(), "error").filter(|error| !is_zero(error));
+        let is_doubtful = |word: &str| mapping.words.is_empty() && matches!(&*word.to_lowercase(), "error" | "false");
+        let meaning = match (kind.filter(|kind| *kind != Meaning::Return), &status, error) {
+            (Some(meaning), ..) if meaning != Meaning::Ok || status.is_none() => Some(meaning),
+            (_, Some(word), _) => {
+                self.doubtful =
+                    self.doubtful.take().or_else(|| is_doubtful(word).then(|| format!("the status `{word}`")));
+                mapping.meaning(word)
+            }
+            (_, None, Some(_)) => {
+                self.doubtful.get_or_insert_with(|| "an error".to_owned());
+                Some(Meaning::Info)
+            }
+            (_, None, None) => return Ok(None),
+        };
+        match meaning {
+            Some(Meaning::Ok | Meaning::Return) => Ok(Some(Kind::Ok)),
+            Some(Meaning::Fail) => Ok(Some(Kind::Fail)),
+            Some(Meaning::Info) => Ok(Some(Kind::Info)),
+            _ => Err(format!(
+                "expected ok, fail or info as `status`, found {}; [history.words] adds other words",
+                status.unwrap_or_default()
+            )),
+        }
+    }
+
+    /// The process and the recorder's name of the operation, which a return may leave to its call.
+    fn pair(
+        &mut self,
+        record: &Value,
+        kind: Option<Meaning>,
+        process: Option<String>,
+        name: Option<String>,
+    ) -> Result<(String, String), String> {
+        let mapping = &self.inferred.mapping;
+        let expected = |path: &Option<String>, own: &str, what: &str| {
+            let path = path.as_deref().unwrap_or(own);
+            format!("expected `{path}`, {what}; for other names, run `causet init --from FILE`")
+        };
+        let process = process.or_else(|| (self.merges && mapping.process.is_none()).then(|| UNNAMED.to_owned()));
+        let id = mapping.id.as_ref().filter(|_| kind.is_some());
+        let id = id
+            .map(|path| {
+                field(record, path)
+                    .cloned()
+                    .ok_or_else(|| expected(&mapping.id, "id", "which pairs a call with its return"))
+            })
+            .transpose()?;
+        let has_id = id.is_some();
+        let id = id.or_else(|| process.as_deref().map(Value::str)).unwrap_or_default();
+        let is_return = kind.is_some_and(|kind| kind != Meaning::Invoke);
+        let call = if is_return { self.calls.remove(&id) } else { None };
+        if has_id && is_return && call.is_none() {
+            return Err(format!("a return of the call {}, which is not pending", brief(&id)));
+        }
+        let (process, mut lane, name) = match call {
+            Some(call) => (Some(call.process), call.lane, name.or(call.name)),
+            None => (process, 0, name),
+        };
+        let process = process.ok_or_else(|| expected(&mapping.process, "process", "text or a number"))?;
+        let name = name.ok_or_else(|| expected(&mapping.f, "f", "the name of the operation"))?;
+        if has_id {
+            if !is_return && self.calls.contains_key(&id) {
+                return Err(format!("a second call with the id {}", brief(&id)));
+            }
+            let lanes = self.lanes.entry(process.clone()).or_default();
+            if !is_return {
+                lane = lanes.iter().position(|is_busy| !is_busy).unwrap_or(lanes.len());
+                lanes.resize(lanes.len().max(lane + 1), false);
+            }
+            lanes[lane] = !is_return;
+        }
+        if kind == Some(Meaning::Invoke) {
+            self.calls.insert(id, Call { process: process.clone(), lane, name: Some(name.clone()) });
+        }
+        Ok((if lane == 0 { process } else { format!("{process}#{}", lane + 1) }, name))
+    }
+
+    fn values(&mut self, record: &Value, name: &str, fields: &mut Fields<'static>) -> Result<(), String> {
+        let Inferred { mapping, has_structs, .. } = &self.inferred;
+        let (function, own_input, own_output) = match mapping.operations.get(name) {
+            Some(OperationMapping::Fields { f, input, output }) => (&**f, input.as_ref(), output.as_ref()),
+            Some(OperationMapping::Name(function)) => (&**function, None, None),
+            None if name.parse::<i64>().is_ok() && *has_structs => {
+                return Err(format!("the operation {name} is a number; give it a name in [history.operations]"));
+            }
+            None => (name, None, None),
+        };
+        let get = |paths: Option<&OneOrMore>, own: &str| match paths {
+            Some(_) => value_at(record, paths),
+            None => field(record, own)
+                .filter(|_| {
+                    !mapping
+                        .paths()
+                        .any(|path| path.split('.').next().is_some_and(|root| root.eq_ignore_ascii_case(own)))
+                })
+                .cloned(),
+        };
+        let is_read = is_observation(function);
+        fields.key = get(mapping.key.as_ref(), "key");
+        fields.input = get(own_input.or(mapping.input.as_ref()), "input");
+        fields.output = get(own_output.or(mapping.output.as_ref()), "output");
+        let value = get(mapping.value.as_ref(), "value");
+        match fields.kind {
+            Some(Kind::Invoke) if own_input.is_some() => {}
+            Some(Kind::Ok) if own_output.is_some() || *has_structs && fields.output.is_some() => {}
+            Some(Kind::Ok) if fields.output.is_some() && mapping.output.is_some() => {}
+            Some(_) => fields.value = value,
+            None if value.is_none() => {}
+            None if function == "txn" && fields.output.is_none() => {
+                fields.input = fields.input.take().or_else(|| Some(without_results(value.as_ref()?.as_list()?)));
+                fields.output = value;
+            }
+            None if is_read && fields.output.is_none() => fields.output = value,
+            None if !is_read && fields.input.is_none() => fields.input = value,
+            None if value.as_ref().is_some_and(|value| {
+                value.is_nil() || [&fields.input, &fields.output].contains(&&Some(value.clone()))
+            }) => {}
+            None => return Err("expected `input` and `output` in a complete operation, not `value` beside them".into()),
+        }
+        if *has_structs {
+            let (is_call, is_return) = (fields.kind == Some(Kind::Invoke), fields.kind == Some(Kind::Ok));
+            let output = fields.output.as_ref().or(fields.value.as_ref().filter(|_| is_return));
+            self.reads_empty_text |= is_read && output.and_then(Value::as_str) == Some("");
+            let (unset, is_own) =
+                if is_read { (&mut fields.input, own_input) } else { (&mut fields.output, own_output) };
+            let event = Some(&mut fields.value).filter(|_| if is_read { is_call } else { is_return });
+            for slot in [Some(unset), event].into_iter().flatten().filter(|_| is_own.is_none()) {
+                slot.take_if(|value| is_zero(value) && value.as_bool().is_none());
+            }
+        }
+        fields.function = Some(function.to_owned().into());
+        Ok(())
+    }
+
+    fn times(&mut self, record: &Value, fields: &mut Fields<'static>) -> Result<(), String> {
+        let Self { inferred: Inferred { mapping, .. }, has_dates, .. } = self;
+        let mut time = |path: &Option<String>, own: &str| {
+            let (Some(value), name) = (at(record, path.as_ref(), own), path.as_deref().unwrap_or(own)) else {
+                return Ok(None);
+            };
+            let is_text = value.as_str().is_some() && times::magnitude(value).is_none();
+            let unit = infer::stated_unit(name).or(mapping.time_unit);
+            let nanos = match (value, own) {
+                (_, "return") if is_endless(value) => return Ok(Some(OPEN)),
+                (Value::Str(text), "duration") if is_text => times::duration(text),
+                (_, "duration") if unit.is_none() && *has_dates == Some(true) => {
+                    return Err(format!("`{name}` has no unit; set `time-unit` in [history]"));
+                }
+                (Value::Str(text), _) if is_text => times::instant(text),
+                _ if unit.is_none() && times::magnitude(value).is_some_and(|time| time.fract() != 0.0) => {
+                    return Err(format!(
+                        "`{name}` is {}, but the first times are whole nanoseconds; set `time-unit` in [history]",
+                        brief(value)
+                    ));
+                }
+                _ => unit.unwrap_or(TimeUnit::Nanoseconds).nanoseconds(value),
+            };
+            let nanos = nanos.ok_or_else(|| {
+                format!("expected a time as `{name}`, found {}; times are numbers of at most 64 bits, or like 2026-01-31T12:00:00Z", brief(value))
+            })?;
+            if own != "duration" && nanos > 0 && *has_dates.get_or_insert(is_text) != is_text {
+                return Err(format!("`{name}` is {}, but dates and numbers can't be compared as times", brief(value)));
+            }
+            Ok(Some(nanos).filter(|nanos| *nanos != 0 || !is_text || own == "duration"))
+        };
+        if fields.kind.is_some() {
+            fields.time = time(&mapping.time, "time")?;
+            return Ok(());
+        }
+        fields.call = time(&mapping.call, "call")?;
+        // The time at which a client gave up means nothing.
+        fields.ret = match (fields.status, &mapping.duration) {
+            (Some(Kind::Info), _) => None,
+            (_, None) => time(&mapping.ret, "return")?,
+            (_, duration) => {
+                time(duration, "duration")?.zip(fields.call).map(|(duration, call)| call.saturating_add(duration))
+            }
+        };
+        Ok(())
+    }
+
+    /// Says what was assumed, and which fields were not understood.
+    pub(super) fn finish(self, source: &mut Source, into: &mut Reading) {
+        let Inferred { assumptions, warnings, .. } = self.inferred;
+        assumptions.into_iter().for_each(|text| source.assume(text));
+        warnings.into_iter().for_each(|text| source.warn(text));
+        if let Some(what) = self.doubtful {
+            source.assume(format!(
+                "an operation with {what} may have happened; list the words for certain failures in [history.words]"
+            ));
+        }
+        if self.reads_empty_text {
+            into.history.set_initial(Value::str(""));
+        }
+        self.unused.report(source, into);
+    }
+}
+
+/// Whether all values are pairs, and a read is called with `[key, null]`.
+fn shows_tuples(mapping: &HistoryMapping, sample: &[Value]) -> bool {
+    let kind = |record: &Value| mapping.meaning(&word(field(record, mapping.kind.as_ref()?)?)?);
+    let pair =
+        |record: &Value| value_at(record, mapping.value.as_ref()).and_then(|value| Some(value.as_pair()?.1.clone()));
+    let is_read = |record: &Value| {
+        text(record, mapping.f.as_ref(), "f").is_ok_and(|name| name.is_some_and(|name| is_observation(&name)))
+    };
+    let is_client = |record: &&Value| fields(record).all(|(_, value)| value.as_str() != Some("nemesis"));
+    let events =
+        || sample.iter().filter(is_client).filter(|record| matches!(kind(record), Some(Meaning::Invoke | Meaning::Ok)));
+    mapping.key.is_none()
+        && events().all(|record| pair(record).is_some())
+        && events()
+            .any(|record| kind(record) == Some(Meaning::Invoke) && is_read(record) && pair(record) == Some(Value::Nil))
+}

@@ -1,0 +1,228 @@
+//! The fields of a history's records that no mapping explains, and whether they could change the verdict.
+
+use super::events::{Kind, is_observation};
+use super::infer::{INPUT, OUTPUT, RETURN, VALUE, is_among};
+use super::jsonl_line::{Fields, Says};
+use super::mapping::HistoryMapping;
+use crate::formats::syntax::names::{field, fields, plain_name};
+use crate::formats::{Reading, Source};
+use causet_checkers::history::{Completion, Value};
+use std::collections::BTreeSet;
+
+/// Fields that describe the recording, not the operation.
+const HARMLESS: &[&str] = &[
+    "",
+    "index",
+    "unnamed0",
+    "indexlevel0",
+    "id",
+    "opid",
+    "seq",
+    "line",
+    "node",
+    "host",
+    "server",
+    "endpoint",
+    "thread",
+    "worker",
+    "pid",
+    "time",
+    "timestamp",
+    "ts",
+    "duration",
+    "latency",
+    "elapsed",
+    "note",
+    "notes",
+    "comment",
+    "description",
+    "metadata",
+    "level",
+    "logger",
+    "msg",
+    "message",
+    "traceid",
+    "spanid",
+    "error",
+    "err",
+    "exception",
+];
+/// Fields that may name another object, put a condition on a change, or tell an outcome.
+const SUSPICIOUS: &[&str] = &[
+    "db",
+    "database",
+    "table",
+    "namespace",
+    "bucket",
+    "collection",
+    "queue",
+    "topic",
+    "stream",
+    "partition",
+    "lock",
+    "account",
+    "old",
+    "new",
+    "from",
+    "to",
+    "expected",
+    "prev",
+    "previous",
+    "version",
+    "revision",
+    "ttl",
+    "found",
+    "exists",
+    "unknown",
+    "timeout",
+    "timedout",
+    "failed",
+    "success",
+    "ok",
+    "code",
+];
+const MAX_NAMES: usize = 20;
+const MAX_DEPTH: usize = 5;
+
+/// Whether a field that the mapping does not name may be passed over without a word.
+pub(super) fn is_harmless(name: &str) -> bool {
+    matches!(name, "index" | "node" | "host" | "server" | "thread")
+}
+
+pub(super) struct Unused {
+    /// The paths whose whole value is understood.
+    known: Vec<String>,
+    /// The paths of words, whose value may be a variant of an enum with more fields in it.
+    words: Vec<String>,
+    /// The paths of the configuration that no record has had.
+    unseen: Vec<String>,
+    names: BTreeSet<String>,
+    has_key: bool,
+    has_status: bool,
+    /// Whether a read returned; whether one had a value; the same for the calls of writes.
+    reads: (bool, bool),
+    writes: (bool, bool),
+}
+
+impl Unused {
+    pub(super) fn new(mapping: &HistoryMapping, configured: &HistoryMapping) -> Self {
+        let words: Vec<String> = [&mapping.f, &mapping.kind, &mapping.status].into_iter().flatten().cloned().collect();
+        let own = ["process", "f", "type", "status", "key", "input", "output", "value", "call", "return"];
+        let is_root = |own: &&str| {
+            mapping.paths().any(|path| path.split_once('.').is_some_and(|(root, _)| root.eq_ignore_ascii_case(own)))
+        };
+        let own = own.into_iter().filter(|own| !is_root(own)).map(str::to_owned);
+        let known =
+            mapping.paths().filter(|path| !words.contains(path)).chain(&mapping.ignore).cloned().chain(own).collect();
+        let is_rare = |path: &&String| [&configured.error, &configured.status].contains(&&Some((*path).clone()));
+        let unseen = configured
+            .paths()
+            .filter(|path| !is_rare(path) && mapping.paths().any(|used| used == *path))
+            .cloned()
+            .collect();
+        let (has_key, has_status) = (mapping.key.is_some(), mapping.status.is_some() || mapping.kind.is_some());
+        let has_value = mapping.value.is_some();
+        let (reads, writes) =
+            ((false, has_value || mapping.output.is_some()), (false, has_value || mapping.input.is_some()));
+        Self { known, words, unseen, names: BTreeSet::new(), has_key, has_status, reads, writes }
+    }
+
+    /// Notes the fields of a record. One that was probably meant as a missing field is an error: without its return, an
+    /// operation would be concurrent with everything after it, and without its output, a read would have returned null.
+    pub(super) fn note(&mut self, record: &Value, found: &Fields<'_>) -> Result<(), String> {
+        self.unseen.retain(|path| field(record, path).is_none());
+        let at = |paths: &[String]| paths.iter().filter_map(|path| field(record, path)).collect::<Vec<&Value>>();
+        let mut used = at(&self.known);
+        used.extend(at(&self.words).into_iter().filter(|word| !matches!(word, Value::Map(_))));
+        let mut names = Vec::new();
+        collect(record, "", 0, &used, &mut names);
+        let function = found.function.as_deref().unwrap_or_default();
+        let has_input = matches!(found.kind, None | Some(Kind::Invoke));
+        let has_output = matches!(found.kind.or(found.status), None | Some(Kind::Ok));
+        let is_write = ["write", "put", "set", "append", "enqueue", "push", "insert", "add", "cas"]
+            .contains(&&*function.to_lowercase());
+        let lacks_output = has_output && is_observation(function) && found.output.is_none() && found.value.is_none();
+        let lacks_input = has_input && is_write && found.input.is_none() && found.value.is_none();
+        let lacks_return = found.kind.is_none() && found.ret.is_none() && found.status != Some(Kind::Info);
+        for (lacks, known) in
+            [(lacks_return, RETURN), (lacks_output, OUTPUT), (lacks_input, INPUT), (lacks_input || lacks_output, VALUE)]
+        {
+            if let Some(name) = names.iter().find(|name| lacks && is_among(name, known)) {
+                return Err(format!(
+                    "expected `{}`, found `{name}`; [history] in causet.toml says what a field means",
+                    known[0]
+                ));
+            }
+        }
+        self.reads =
+            (self.reads.0 || lacks_output, self.reads.1 || has_output && is_observation(function) && !lacks_output);
+        self.writes = (self.writes.0 || lacks_input, self.writes.1 || has_input && is_write && !lacks_input);
+        self.has_key |= found.key.is_some();
+        let room = MAX_NAMES.saturating_sub(self.names.len());
+        self.names.extend(names.into_iter().filter(|name| !HARMLESS.contains(&&*plain_name(name))).take(room));
+        Ok(())
+    }
+
+    /// Notes a record that has only causet's own fields.
+    #[inline]
+    pub(super) fn note_own(&mut self, says: &Says<'_>) {
+        if self.reads.1 && self.writes.1 {
+            return;
+        }
+        let (function, has_output) = match says {
+            Says::Event { function, kind, value, .. } => (function, *kind == Kind::Ok && !value.is_nil()),
+            Says::Operation { function, complete, .. } => {
+                (function, matches!(&complete.completion, Completion::Ok(output) if !output.is_nil()))
+            }
+            Says::Nemesis => return,
+        };
+        if is_observation(function) {
+            self.reads.1 |= has_output;
+        } else {
+            self.writes.1 = true;
+        }
+    }
+
+    pub(super) fn report(self, source: &mut Source, into: &mut Reading) {
+        let listed = |names: Vec<&String>| names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
+        const ADVICE: &str = "name or `ignore` it in [history]; `causet init --from FILE` proposes that section";
+        if !self.unseen.is_empty() && !into.history.is_empty() {
+            source.warn(format!("no record has {}, which [history] names", listed(self.unseen.iter().collect())));
+        }
+        let matters = |name: &&String| {
+            let is_meant = [INPUT, OUTPUT, VALUE, RETURN].iter().any(|known| is_among(name, known));
+            !self.has_key
+                || !self.has_status
+                || is_meant
+                || name.contains('.')
+                || SUSPICIOUS.contains(&&*plain_name(name))
+        };
+        let missing = [(self.reads, "read has an output"), (self.writes, "change has an input")];
+        match missing.iter().find(|((is_needed, is_there), _)| *is_needed && !is_there) {
+            _ if self.names.is_empty() || into.history.is_empty() => {}
+            Some((_, missing)) => {
+                let reason =
+                    format!("no {missing}, and {} is not understood; {ADVICE}", listed(self.names.iter().collect()));
+                into.skipped.push("the whole history", reason);
+            }
+            None if self.names.iter().any(|name| matters(&name)) => {
+                let names = listed(self.names.iter().filter(matters).collect());
+                source.warn(format!("a field that is not understood may change the verdict: {names}; {ADVICE}"));
+            }
+            None => {}
+        }
+    }
+}
+
+/// Adds the paths of all values in a record that are not empty and not among the used ones.
+fn collect(record: &Value, path: &str, depth: usize, used: &[&Value], names: &mut Vec<String>) {
+    for (name, value) in fields(record).filter(|(_, value)| !used.iter().any(|known| std::ptr::eq(*known, *value))) {
+        match value {
+            Value::Nil => {}
+            Value::Str(text) if text.is_empty() => {}
+            Value::Map(_) if depth == 0 && HARMLESS.contains(&&*plain_name(name)) => {}
+            Value::Map(_) if depth < MAX_DEPTH => collect(value, &format!("{path}{name}."), depth + 1, used, names),
+            _ => names.push(format!("{path}{name}")),
+        }
+    }
+}

@@ -1,0 +1,44 @@
+//! Field names, whatever their letter case and separators: `trace_id`, `traceId`, `TraceID` and `Trace ID` are one name.
+
+use causet_checkers::history::Value;
+
+fn letters(name: &str) -> impl Iterator<Item = u8> {
+    name.bytes().filter(|byte| byte.is_ascii_alphanumeric() || !byte.is_ascii()).map(|byte| byte.to_ascii_lowercase())
+}
+
+pub(crate) fn same_name(one: &str, other: &str) -> bool {
+    letters(one).eq(letters(other))
+}
+
+/// A name in lower case without separators.
+pub(crate) fn plain_name(name: &str) -> String {
+    String::from_utf8(letters(name).collect()).unwrap_or_default()
+}
+
+/// The fields of a record with their names; none if it is no map.
+pub(crate) fn fields(record: &Value) -> impl Iterator<Item = (&str, &Value)> + Clone {
+    let pairs = if let Value::Map(pairs) = record { &**pairs } else { &[] };
+    pairs.iter().filter_map(|(name, value)| Some((name.as_str()?, value)))
+}
+
+/// The value at a path such as `Input.Key`, in which `*` is any name. A column of a table may have the whole path as its name.
+pub(crate) fn field<'v>(record: &'v Value, path: &str) -> Option<&'v Value> {
+    let exact = |path: &str| fields(record).find(|(name, _)| *name == path);
+    let named = |path: &str| exact(path).or_else(|| fields(record).find(|(name, _)| same_name(name, path)));
+    match path.split_once('.') {
+        Some(("*", rest)) => fields(record).find_map(|(_, value)| field(value, rest)),
+        Some((first, rest)) => named(first).and_then(|(_, inner)| field(inner, rest)).or_else(|| Some(named(path)?.1)),
+        None if path == "*" => fields(record).next().map(|(_, value)| value),
+        None => named(path).map(|(_, value)| value),
+    }
+}
+
+/// A value as a word: text, a number, a boolean, or the name of the only field, as Rust's enums are serialized.
+pub(crate) fn word(value: &Value) -> Option<String> {
+    match value {
+        Value::Str(text) => Some(text.trim().to_owned()).filter(|text| !text.is_empty()),
+        Value::Bool(_) | Value::Int(_) | Value::BigInt(_) => Some(value.to_string()),
+        Value::Map(pairs) if pairs.len() == 1 => word(&pairs[0].0),
+        _ => None,
+    }
+}

@@ -1,0 +1,132 @@
+//! Ids, attributes and lists in the forms that exporters give them.
+
+use crate::formats::json_text;
+use crate::formats::syntax::json::{AnyValue, KeyValue, MAX_DEPTH, Scalar, Text};
+use crate::formats::syntax::literal;
+use crate::formats::syntax::names::{field, fields, plain_name};
+use crate::formats::traces::jaeger::{padded, text};
+use crate::formats::traces::otlp::json_sink::base64;
+use causet_checkers::history::Value;
+
+pub(super) fn text_of(value: &Value) -> Text<'static> {
+    match value {
+        Value::Nil => Text::default(),
+        Value::Str(string) => text(string.to_string()),
+        other => text(json_text(other)),
+    }
+}
+
+/// An id with so many hexadecimal digits: from fewer, with `0x` or dashes, in base64, or as a decimal number in JSON.
+pub(super) fn id(value: &Value, digits: usize) -> Text<'static> {
+    let hex = match value {
+        Value::Int(number) => format!("{:x}", *number as u64),
+        Value::BigInt(number) => {
+            number.parse::<u128>().map_or_else(|_| number.to_string(), |number| format!("{number:x}"))
+        }
+        Value::Str(id) if matches!(&**id, "null" | "None" | "NULL" | "\\N" | "NaN" | "nan" | "-") => String::new(),
+        Value::Str(id) if id.ends_with('=') => base64(id.as_bytes()).map_or_else(|_| id.to_string(), hex::encode),
+        Value::Str(id) if id.len() == 36 => id.replace('-', ""),
+        Value::Str(id) => id.trim().trim_start_matches("0x").to_owned(),
+        other => return text_of(other),
+    };
+    padded(&text(hex), digits)
+}
+
+/// The id of the trace in a span, a context or a reference. Thrift has it in two halves.
+pub(super) fn trace_id(holder: &Value) -> Option<Text<'static>> {
+    let half = |name: &str| field(holder, name).map(|half| id(half, 16).as_str().into_owned());
+    let halves = || Some(padded(&text(half("traceidhigh").unwrap_or_default() + &half("traceidlow")?), 32));
+    field(holder, "traceid").map(|trace| id(trace, 32)).or_else(halves)
+}
+
+/// A list or map, also if a table has it as text.
+pub(super) fn parsed(value: &Value) -> Value {
+    value.as_str().and_then(literal::collection).unwrap_or_else(|| value.clone())
+}
+
+/// The items of a list of events or links. ClickHouse has a list for each of their fields: `Events.Name` and so on.
+pub(super) fn items(record: &Value, list: Option<&Value>, name: &str) -> Vec<Value> {
+    if let Some(list) = list {
+        return parsed(list).as_list().unwrap_or_default().to_vec();
+    }
+    let column = |(path, cells): (&str, &Value)| {
+        let (_, inner) = path.split_once('.').filter(|(list, _)| list.eq_ignore_ascii_case(name))?;
+        Some((Value::str(inner), parsed(cells)))
+    };
+    let columns: Vec<(Value, Value)> = fields(record).filter_map(column).collect();
+    let length = columns.iter().filter_map(|(_, cells)| cells.as_list()).map(<[Value]>::len).max().unwrap_or(0);
+    let cell = |(name, cells): &(Value, Value), at: usize| Some((name.clone(), cells.as_list()?.get(at)?.clone()));
+    (0..length).map(|at| Value::Map(columns.iter().filter_map(|column| cell(column, at)).collect())).collect()
+}
+
+/// Attributes from a map, or from a list of keys with their values.
+pub(super) fn attribute_pairs(holder: &Value) -> Vec<(String, Value)> {
+    let holder = parsed(holder);
+    let pair = |item: &Value| match item.as_pair() {
+        Some((key, value)) => Some((key.as_str()?.to_owned(), value.clone())),
+        None => Some((field(item, "key")?.as_str()?.to_owned(), tag_value(item))),
+    };
+    match holder.as_list() {
+        Some(items) => items.iter().filter_map(pair).collect(),
+        // Elasticsearch can't have dots in names.
+        None => fields(&holder).map(|(key, value)| (key.replace('@', "."), value.clone())).collect(),
+    }
+}
+
+/// The value beside a key: as it is, with its type as in Go and Jaeger, or in OTLP's wrapper.
+fn tag_value(tag: &Value) -> Value {
+    let is_value = |name: &str| {
+        matches!(
+            &*plain_name(name),
+            "value" | "vstr" | "vbool" | "vint64" | "vlong" | "vfloat64" | "vdouble" | "vbinary"
+        )
+    };
+    let kind =
+        field(tag, "type").or_else(|| field(tag, "vtype")).and_then(Value::as_str).unwrap_or_default().to_lowercase();
+    let is_scalar = matches!(&*kind, "bool" | "int64" | "long" | "float64" | "double");
+    match fields(tag).find(|(name, _)| is_value(name)).map(|(_, value)| value) {
+        Some(Value::Str(text)) if is_scalar => literal::scalar(text).unwrap_or_else(|| Value::str(text)),
+        Some(typed) if field(typed, "type").is_some() && field(typed, "value").is_some() => tag_value(typed),
+        Some(value) => unwrapped(value),
+        // Protobuf omits zeros.
+        None if kind == "bool" => false.into(),
+        None if is_scalar => Value::Int(0),
+        None => Value::str(""),
+    }
+}
+
+fn unwrapped(value: &Value) -> Value {
+    let Some((name, inner)) = fields(value).find(|(_, inner)| !inner.is_nil()) else { return value.clone() };
+    let listed = || field(inner, "values").cloned().unwrap_or_else(|| Value::list([]));
+    match (&*plain_name(name), inner) {
+        ("intvalue" | "doublevalue", Value::Str(text)) => literal::scalar(text).unwrap_or_else(|| inner.clone()),
+        ("stringvalue" | "boolvalue" | "intvalue" | "doublevalue" | "bytesvalue", _) => inner.clone(),
+        ("arrayvalue", _) => Value::list(listed().as_list().unwrap_or_default().iter().map(unwrapped)),
+        ("kvlistvalue", _) => {
+            Value::map(attribute_pairs(&listed()).into_iter().map(|(key, value)| (Value::str(&key), value)))
+        }
+        _ => value.clone(),
+    }
+}
+
+pub(super) fn attributes(pairs: Vec<(String, Value)>) -> Vec<KeyValue<'static>> {
+    let known = pairs.into_iter().filter(|(_, value)| !value.is_nil());
+    known.map(|(key, value)| KeyValue::new(text(key), any_value(&value, 1))).collect()
+}
+
+fn any_value(value: &Value, depth: usize) -> AnyValue<'static> {
+    match value {
+        _ if depth > MAX_DEPTH => AnyValue::TooDeep,
+        Value::Nil => AnyValue::Empty,
+        Value::Bool(value) => AnyValue::Bool(Scalar::Bool(*value)),
+        Value::Int(value) => AnyValue::Int(Scalar::Signed(*value)),
+        Value::Float(value) => AnyValue::Double(Scalar::Float(value.get())),
+        Value::BigInt(_) | Value::Str(_) => AnyValue::Str(text_of(value)),
+        Value::List(items) => AnyValue::List(items.iter().map(|item| any_value(item, depth + 1)).collect()),
+        Value::Map(_) => AnyValue::Map(
+            fields(value)
+                .map(|(key, value)| KeyValue::new(text(key.to_owned()), any_value(value, depth + 1)))
+                .collect(),
+        ),
+    }
+}

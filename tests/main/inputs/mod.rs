@@ -1,0 +1,58 @@
+//! Files as tools, terminals and people write them give the result of a clean file, or a message that names the cause.
+
+mod archives;
+mod exporters;
+mod limits;
+mod logs;
+mod recorders;
+
+use causet::formats::by_id;
+use causet::pipeline::{Context, Data, read_bytes};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// A stale read, as complete operations.
+const STALE: &str = r#"{"process":"ann","f":"write","key":"x","input":1,"call":100,"return":150}
+{"process":"ann","f":"write","key":"x","input":2,"call":200,"return":250}
+{"process":"bob","f":"read","key":"x","output":1,"call":300,"return":350}
+"#;
+
+fn read(bytes: impl AsRef<[u8]>) -> Data {
+    read_bytes("input", bytes.as_ref(), &Context::default())
+}
+
+/// The spans and operations that were read, in causet's own formats; or what is wrong.
+fn content(data: &Data) -> Result<String, String> {
+    if let Some(problem) =
+        data.errors.first().map(ToString::to_string).or_else(|| data.inputs.iter().find_map(|input| input.lost()))
+    {
+        return Err(problem);
+    }
+    let mut text = Vec::new();
+    by_id("otlp-json").unwrap().write_spans(&data.spans, &mut text).unwrap();
+    data.histories.iter().for_each(|(_, history)| by_id("jsonl").unwrap().write_history(history, &mut text).unwrap());
+    Ok(String::from_utf8(text).unwrap())
+}
+
+/// A new folder with these files.
+fn folder(name: &str, files: &[(&str, &[u8])]) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("inputs").join(name);
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).unwrap();
+    files.iter().for_each(|(name, bytes)| fs::write(folder.join(name), bytes).unwrap());
+    folder
+}
+
+/// Runs a command in a folder, and expects its exit code and these texts in its output.
+fn expect(folder: impl AsRef<Path>, command: &str, code: i32, texts: &[&str]) -> String {
+    let output =
+        Command::new(env!("CARGO_BIN_EXE_causet")).args(command.split(' ')).current_dir(folder).output().unwrap();
+    let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert!(
+        output.status.code() == Some(code) && texts.iter().all(|text| said.contains(text)),
+        "{command}: {}\n{said}",
+        output.status
+    );
+    said
+}

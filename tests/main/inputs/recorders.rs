@@ -1,0 +1,115 @@
+//! Histories with the names, words and packaging of any recorder.
+
+use super::{STALE, content, expect, folder, read};
+use std::fs;
+
+const RECORDERS: &str = "testdata/recorders";
+
+#[test]
+fn other_names_words_and_packagings_are_the_same_history() {
+    let renamed =
+        |pairs: &[(&str, &str)]| pairs.iter().fold(STALE.to_owned(), |text, (from, to)| text.replace(from, to));
+    let list = STALE.trim_end().replace('\n', ",\n");
+    let variants = [
+        renamed(&[("process", "ClientID"), ("\"f\"", "\"op\""), ("input", "arg"), ("output", "result"), ("call", "start_ns"), ("return", "end")]),
+        renamed(&[("input", "value"), ("output", "value"), ("}", ",\"outcome\":\"Success\",\"error\":null}")]),
+        renamed(&[("\"f\"", "\"type\""), ("\"return\":150", "\"latency\":50"), ("\"return\":250", "\"latency\":50"), ("\"return\":350", "\"latency\":50")]),
+        renamed(&[("call\":", "call\":0.000000"), ("return\":", "return\":0.000000")]),
+        renamed(&[("call\":", "call\":\"1970-01-01T00:00:00.000000"), (",\"return\":", "Z\",\"return\":\"1970-01-01 01:00:00.000000"), ("}", "+01:00\"}")]),
+        format!("[{list},]"),
+        format!("{{\"seed\": 4,\n \"operations\": [{list}]}}"),
+        "sep=;\nProcess ;F;Key;Input;Output;Call (µs);Return (µs);\nann;write;x;1,0;;0,1;0,15;\n;;;;;;;\nann;write;x;2;;0,2;0,25;\nbob; \"read\" ;x;;1;0,3;0,35;\n".to_owned(),
+    ];
+    let saved =
+        ["pandas.csv", "pandas.parquet", "duckdb.parquet"].map(|name| fs::read(format!("{RECORDERS}/{name}")).unwrap());
+    for bytes in variants.map(String::into_bytes).into_iter().chain(saved) {
+        assert_eq!(content(&read(&bytes)), content(&read(STALE)), "{}", String::from_utf8_lossy(&bytes));
+    }
+}
+
+#[test]
+fn known_recorders_show_their_stale_read() {
+    expect(RECORDERS, "check scylladb.jsonl", 1, &["4 operations"]);
+    expect(RECORDERS, "check porcupine-operations.json", 1, &["\"xy\""]);
+    expect(RECORDERS, "check porcupine-events.jsonl", 1, &["false for a call"]);
+    expect(RECORDERS, "check porcupine-register.jsonl", 2, &["[history.operations]"]);
+    expect(RECORDERS, "check porcupine-register.jsonl --config porcupine-register.toml", 1, &["cas"]);
+    expect(RECORDERS, "check s2.jsonl", 2, &["causet init --from"]);
+    let said = expect(RECORDERS, "check s2.jsonl --config s2.toml", 1, &["counter"]);
+    assert!(!said.contains("warning"), "{said}");
+    // With the value that the read should have had, each of them holds.
+    for (file, config, from, to) in [
+        ("scylladb.jsonl", "", "\"value\":1,\"status", "\"value\":4,\"status"),
+        ("porcupine-events.jsonl", "", "\"Value\":{\"Value\":\"\"},\"Id\":1", "\"Value\":{\"Value\":\"x\"},\"Id\":1"),
+        ("porcupine-register.jsonl", "porcupine-register.toml", "false,\"Value\":3", "false,\"Value\":9"),
+        ("s2.jsonl", "s2.toml", "\"tail\":5", "\"tail\":3"),
+    ] {
+        let text = |name: &str| fs::read_to_string(format!("{RECORDERS}/{name}")).unwrap_or_default();
+        let (history, config) = (text(file).replace(from, to), text(config));
+        assert!(fs::read_to_string("docs/mapping.md").unwrap().contains(&config));
+        expect(folder("mended", &[("h", history.as_bytes()), ("causet.toml", config.as_bytes())]), "check h", 0, &[]);
+    }
+}
+
+#[test]
+fn init_proposes_a_mapping_that_reads_the_file() {
+    let s2 = fs::read(format!("{RECORDERS}/s2.jsonl")).unwrap();
+    let folder = folder("init", &[("h.jsonl", &s2), ("own.jsonl", STALE.as_bytes())]);
+    expect(
+        &folder,
+        "init --from h.jsonl",
+        0,
+        &["f = \"event.Start\"", "fail = [\"AppendDefiniteFailure\"]", "id = \"op_id\""],
+    );
+    let config = fs::read_to_string(folder.join("causet.toml")).unwrap();
+    fs::write(
+        folder.join("causet.toml"),
+        config.replace("\"append\"", "\"add-and-get\"").replace("\"checktail\"", "\"read\""),
+    )
+    .unwrap();
+    expect(&folder, "gate", 1, &["`event.Start.Append.record_hashes`"]);
+    expect(&folder, "convert h.jsonl --to jsonl", 0, &[r#""f":"add-and-get","input":2,"output":2"#]);
+    expect(&folder, "config show", 0, &["[history.words]"]);
+    expect(&folder, "check own.jsonl", 1, &[]);
+    expect(&folder, "init --from own.jsonl", 0, &["exists", "call = \"call\""]);
+}
+
+#[test]
+fn a_field_that_could_change_the_verdict_is_named() {
+    let check = |pairs: &[(&str, &str)], code: i32, texts: &[&str]| {
+        let text = pairs.iter().fold(STALE.to_owned(), |text, (from, to)| text.replace(from, to));
+        expect(folder("unknown-fields", &[("h", text.as_bytes())]), "check h", code, texts)
+    };
+    check(&[("input", "payload"), ("output", "payload")], 3, &["`payload` is not understood"]);
+    check(&[("\"key\"", "\"slot\"")], 1, &["warning", "`slot`"]);
+    check(&[("\"key\"", "\"table\":1,\"status\":\"ok\",\"key\"")], 1, &["warning", "`table`"]);
+    check(&[(",\"return\":250", ",\"retrun\":250")], 3, &["line 2", "found `retrun`"]);
+    check(&[("\"input\":2", "\"input\":2,\"error\":\"timeout\"")], 0, &["may have happened"]);
+    check(&[("\"return\":350", "\"return\":350,\"status\":\"meh\"")], 3, &["[history.words]"]);
+    assert!(!check(&[("\"key\"", "\"status\":\"ok\",\"region\":\"eu\",\"key\"")], 1, &[]).contains("warning"));
+}
+
+#[test]
+fn a_file_for_each_client_is_one_history_on_request() {
+    let event = |kind: &str, f: &str, value: &str, time: u32| {
+        format!("{{\"type\":\"{kind}\",\"f\":\"{f}\",\"value\":{value},\"time\":{time}}}\n")
+    };
+    let writes = [(1, 10), (2, 30)].map(|(value, time)| {
+        event("invoke", "write", &value.to_string(), time) + &event("ok", "write", "null", time + 5)
+    });
+    for (time, code) in [(20, 0), (40, 1)] {
+        let read = event("invoke", "read", "null", time) + &event("ok", "read", "1", time + 5);
+        let config = "[[check]]\ninputs = \"*.jsonl\"\nmerge = true\nmodel = \"Register\"\n";
+        let utf_16: Vec<u8> =
+            format!("\u{feff}{config}").replace('\n', "\r").encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let folder = folder(
+            "clients",
+            &[("a.jsonl", writes.concat().as_bytes()), ("b.jsonl", read.as_bytes()), ("causet.toml", &utf_16)],
+        );
+        expect(&folder, "check a.jsonl b.jsonl --merge", code, &["3 operations"]);
+        expect(&folder, "gate", code, &[]);
+        expect(&folder, "gate a.jsonl b.jsonl", code, &[]);
+        fs::write(folder.join("c.jsonl"), read.replace(",\"time\"", ",\"index\"")).unwrap();
+        expect(&folder, "gate", 3, &["c.jsonl has events without a time"]);
+    }
+}
