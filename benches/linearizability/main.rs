@@ -15,7 +15,7 @@ mod public_data;
 
 use causet::formats::{Reading, Source, by_id, recognise};
 use causet_checkers::budget::{Budget, Stop};
-use causet_checkers::history::History;
+use causet_checkers::history::{History, Value};
 use causet_checkers::verdict::{CauseKind, Verdict};
 use causet_checkers::{Query, Shrink, check};
 use cpu_time::ThreadTime;
@@ -75,6 +75,8 @@ struct Case {
     model: &'static str,
     recipe: Recipe,
     flaw: Flaw,
+    /// The number of values to which those of a queue or stack are reduced.
+    values: Option<i64>,
 }
 
 const LIMIT: Duration = Duration::from_secs(10);
@@ -85,7 +87,9 @@ fn cases() -> Vec<Case> {
         model,
         recipe: Recipe { object, clients, operations, crashed, seed: 1 },
         flaw,
+        values: None,
     };
+    let few = |name, model, object, clients| Case { values: Some(5), ..case(name, model, object, clients, 1_000, 0, Flaw::None) };
     use Flaw::{Changed, Empty, Invented, None as Fine, Order, Stale, Twice};
     use Object::{Cas, Kv, Queue, Register, Stack};
     vec![
@@ -124,6 +128,12 @@ fn cases() -> Vec<Case> {
         case("stack, 10 clients, 1M, wrong order", "stack", Stack, 10, 1_000_000, 0, Order),
         case("stack, 10 clients, 1M, empty though not", "stack", Stack, 10, 1_000_000, 0, Empty),
         case("stack, 10 clients, 1M, never put", "stack", Stack, 10, 1_000_000, 0, Invented),
+        few("queue of 5, 5 clients, 1k, ok", "fifo-queue", Queue, 5),
+        few("queue of 5, 10 clients, 1k, ok", "fifo-queue", Queue, 10),
+        few("stack of 5, 5 clients, 1k, ok", "stack", Stack, 5),
+        few("stack of 5, 10 clients, 1k, ok", "stack", Stack, 10),
+        case("5 % crashed, queue, 5 clients, 1k, ok", "fifo-queue", Queue, 5, 1_000, 50, Fine),
+        case("5 % crashed, stack, 5 clients, 1k, ok", "stack", Stack, 5, 1_000, 50, Fine),
         case("1 % crashed, 3 clients, 10k, ok", "register", Register(Some(5)), 3, 10_000, 10, Fine),
         case("1 % crashed, 5 clients, 10k, ok", "register", Register(Some(5)), 5, 10_000, 10, Fine),
         case("1 % crashed, 10 clients, 10k, ok", "register", Register(Some(5)), 10, 10_000, 10, Fine),
@@ -261,6 +271,11 @@ fn main() {
     for case in cases().iter().filter(|case| case.name.contains(&only)) {
         let mut rows: Vec<Row> = generate::rows(case.recipe);
         generate::spoil(&mut rows, case.flaw);
+        for value in rows.iter_mut().flat_map(|row| [&mut row.input, &mut row.output]) {
+            if let (Value::Int(value), Some(values)) = (value, case.values) {
+                *value %= values;
+            }
+        }
         let history = generate::history(&rows);
         drop(rows);
         let own = ours(&history, case.model, &pool);
