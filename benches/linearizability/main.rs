@@ -89,7 +89,10 @@ fn cases() -> Vec<Case> {
         flaw,
         values: None,
     };
-    let few = |name, model, object, clients| Case { values: Some(5), ..case(name, model, object, clients, 1_000, 0, Flaw::None) };
+    let few = |name, model, object, clients| Case {
+        values: Some(5),
+        ..case(name, model, object, clients, 1_000, 0, Flaw::None)
+    };
     use Flaw::{Changed, Empty, Invented, None as Fine, Order, Stale, Twice};
     use Object::{Cas, Kv, Queue, Register, Stack};
     vec![

@@ -221,6 +221,9 @@ fn comparison(operator: Operator, left: &Node, right: &Node, names: &Names<'_>) 
         if !unit.is_empty() {
             return Err((right.at, "expected a number without a unit: attributes have none".to_owned()));
         }
+        if number.abs() >= 2_f64.powi(53) && matches!(operator, Operator::Equal | Operator::NotEqual) {
+            return Err((right.at, "expected quotes around a number this large, which compares it exactly".to_owned()));
+        }
         return Ok(sym.map_or(Condition::Never, |sym| Condition::Number(sym, operator, *number)));
     }
     let Syntax::Text(text) = &right.kind else {

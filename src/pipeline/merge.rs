@@ -20,6 +20,25 @@ fn has_times(history: &History) -> bool {
     history.len() + history.failed() == 0 || history.time_ns(0).is_some()
 }
 
+/// The first and the last call of a history.
+fn period(history: &History) -> Option<(i64, i64)> {
+    let calls = || (0..history.len()).filter_map(|index| Some(history.time_ns(index)?.0));
+    calls().min().zip(calls().max())
+}
+
+/// Says so if the times of one part are so much larger than those of another that their units or clocks must differ.
+fn other_units(parts: &[Part<'_>]) -> Option<String> {
+    const SECOND: i64 = 1_000_000_000;
+    let periods = || parts.iter().filter_map(|part| Some((period(part.history)?, part.name)));
+    let ((_, end), early) = periods().min_by_key(|((_, end), _)| *end)?;
+    let ((start, _), late) = periods().max_by_key(|((start, _), _)| *start)?;
+    (start >= SECOND && start / 500 >= end).then(|| {
+        format!(
+            "the times of {late} are over 500 times those of {early}; `time-unit` in [history] sets one unit for all"
+        )
+    })
+}
+
 /// One history of all parts; the second value says why it may be wrong.
 fn by_time(parts: &[Part<'_>]) -> (History, Option<String>) {
     let mut files: BTreeMap<&str, usize> = BTreeMap::new();
@@ -30,6 +49,7 @@ fn by_time(parts: &[Part<'_>]) -> (History, Option<String>) {
     operations.sort_by_key(|((call, _), ..)| *call);
     let untimed = parts.iter().find(|part| !has_times(part.history));
     let mut doubt = untimed.map(|part| format!("{} has events without a time, which can't be merged", part.name));
+    doubt = doubt.or_else(|| other_units(parts));
     let mut builder = HistoryBuilder::new();
     parts
         .iter()
@@ -129,8 +149,7 @@ pub(super) struct SingleClients {
 impl SingleClients {
     pub(super) fn warning(&mut self, history: &History) -> Option<String> {
         let name = history.processes().iter().next().filter(|_| history.processes().len() == 1 && !self.is_found)?;
-        let calls = || (0..history.len()).filter_map(|index| Some(history.time_ns(index)?.0));
-        let period = calls().min().zip(calls().max())?;
+        let period = period(history)?;
         let before = self.period.replace(period);
         let is_other = self.names.insert(name.to_owned());
         self.is_found =

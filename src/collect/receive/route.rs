@@ -240,7 +240,8 @@ impl Cluster {
                 Ok(()) => {}
                 Err(failure) if failure.refusal != Refusal::TooLarge => routed.failure = Some(failure),
                 Err(_) if count(&part.keep) > 1 => match part.halves(spans, held) {
-                    Ok(halves) => parts.extend(halves),
+                    // Depth first, so that few halves exist at once.
+                    Ok(halves) => halves.into_iter().rev().for_each(|half| parts.push_front(half)),
                     Err(failure) => routed.failure = Some(Refusal::Busy.because(failure.message)),
                 },
                 // A retry would not help, and refusing the request for good would disown the parts that are stored.

@@ -43,11 +43,26 @@ const FUNCTION: &[&str] = &[
 const TYPE: &[&str] = &["type", "kind", "event", "eventtype", "phase", "status"];
 const ID: &[&str] = &["opid", "operationid", "callid", "requestid", "id"];
 const STATUS: &[&str] = &["status", "outcome", "result", "state", "type", "success", "ok"];
-const ERROR: &[&str] = &["error", "err", "exception"];
+pub(super) const ERROR: &[&str] = &["error", "err", "exception"];
 const KEY: &[&str] = &["key", "k", "object", "obj", "register"];
 pub(super) const INPUT: &[&str] = &["input", "in", "arg", "argument", "args", "arguments", "params", "request", "req"];
-pub(super) const OUTPUT: &[&str] =
-    &["output", "out", "result", "response", "res", "resp", "reply", "retval", "returnvalue", "ret", "returned"];
+pub(super) const OUTPUT: &[&str] = &[
+    "output",
+    "out",
+    "result",
+    "response",
+    "res",
+    "resp",
+    "reply",
+    "retval",
+    "returnvalue",
+    "ret",
+    "returned",
+    "actual",
+    "observed",
+    "got",
+    "readvalue",
+];
 pub(super) const VALUE: &[&str] = &["value", "val", "v", "item", "element"];
 const TIME: &[&str] = &["time", "timestamp", "ts", "t", "at"];
 const CALL: &[&str] = &[

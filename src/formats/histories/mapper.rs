@@ -1,14 +1,14 @@
 //! Turns records with any names into events or complete operations, as a [`HistoryMapping`] says.
 
+use super::clock::Clock;
 use super::events::{Kind, brief, is_observation, without_results};
 use super::infer::{self, Inferred};
-use super::jsonl_line::{Fields, Says, is_endless};
+use super::jsonl_line::{Fields, Says};
 use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
-use super::unused::Unused;
+use super::unused::{Unused, has_no_result};
 use crate::formats::syntax::names::{field, fields, word};
-use crate::formats::syntax::times::{self, TimeUnit};
 use crate::formats::{KeyMode, Reading, Source};
-use causet_checkers::history::{OPEN, Value};
+use causet_checkers::history::Value;
 use foldhash::HashMap;
 
 /// The process of a history without processes that is merged with others, which gives it the name of its file.
@@ -23,8 +23,7 @@ pub(super) struct Mapper {
     calls: HashMap<Value, Call>,
     /// By process: which of its lanes have a pending call. Calls with ids may overlap, and each lane is a process.
     lanes: HashMap<String, Vec<bool>>,
-    /// Whether the first time was a date.
-    has_dates: Option<bool>,
+    clock: Clock,
     /// The first word of an unknown outcome that the recorder may mean as a failure.
     doubtful: Option<String>,
     reads_empty_text: bool,
@@ -75,9 +74,28 @@ fn text(record: &Value, path: Option<&String>, own: &str) -> Result<Option<Strin
     }
 }
 
+/// Whether a change returns a number, which may be 0: `add-and-get`, `AddAndGet`.
+fn has_number(function: &str) -> bool {
+    function.to_lowercase().ends_with("get")
+}
+
 /// The value that Go gives a field that was not set.
 fn is_zero(value: &Value) -> bool {
     matches!(value, Value::Nil | Value::Int(0) | Value::Bool(false)) || value.as_str() == Some("")
+}
+
+/// Whether the value of an error field is more than a way to write "none".
+fn is_error(mapping: &HistoryMapping, value: &Value) -> bool {
+    let is_none = |text: &str| {
+        matches!(&*text.to_lowercase(), "<nil>" | "nil" | "null" | "none" | "-" | "na" | "n/a" | "ok" | "success")
+            || mapping.own_meaning(text) == Some(Meaning::Ok)
+    };
+    !is_zero(value) && !value.as_str().is_some_and(is_none)
+}
+
+/// Whether an error says that no response came in time, which is no certain failure whatever the status calls it.
+fn is_timeout(message: &str) -> bool {
+    ["timeout", "timed out", "deadline"].iter().any(|word| message.to_lowercase().contains(word))
 }
 
 impl Mapper {
@@ -88,17 +106,8 @@ impl Mapper {
         let unused = Unused::new(&inferred.mapping, &options.mapping);
         let (calls, lanes) = Default::default();
         let merges = options.merges;
-        Self {
-            inferred,
-            has_tuples,
-            merges,
-            calls,
-            lanes,
-            has_dates: None,
-            doubtful: None,
-            reads_empty_text: false,
-            unused,
-        }
+        let clock = Clock::new(&inferred.mapping, &options.mapping, sample);
+        Self { inferred, has_tuples, merges, calls, lanes, clock, doubtful: None, reads_empty_text: false, unused }
     }
 
     /// Whether lines with causet's own names need no mapping.
@@ -125,7 +134,10 @@ impl Mapper {
             ..Fields::default()
         };
         self.values(record, &name, &mut fields)?;
-        self.times(record, &mut fields)?;
+        if outcome.is_none() && kind != Some(Kind::Invoke) {
+            self.outcome_in_output(&mut fields);
+        }
+        self.clock.read(&self.inferred.mapping, record, &mut fields)?;
         self.unused.note(record, &fields)?;
         let says = fields.says()?;
         if self.has_tuples { says.with_tuples() } else { Ok(says) }
@@ -153,19 +165,27 @@ impl Mapper {
     fn outcome(&mut self, record: &Value, kind: Option<Meaning>) -> Result<Option<Kind>, String> {
         let mapping = &self.inferred.mapping;
         let status = text(record, mapping.status.as_ref(), "status")?;
-        let error = at(record, mapping.error.as_ref(), "error").filter(|error| !is_zero(error));
+        let error = infer::ERROR
+            .iter()
+            .find_map(|own| at(record, mapping.error.as_ref(), own).filter(|it| is_error(mapping, it)));
+        let message = error.and_then(word).unwrap_or_default();
         let is_doubtful = |word: &str| mapping.words.is_empty() && matches!(&*word.to_lowercase(), "error" | "false");
         let meaning = match (kind.filter(|kind| *kind != Meaning::Return), &status, error) {
             (Some(meaning), ..) if meaning != Meaning::Ok || status.is_none() => Some(meaning),
+            (_, Some(word), _) if mapping.words.is_empty() && is_timeout(&message) => {
+                mapping.meaning(word).map(|meaning| if meaning == Meaning::Fail { Meaning::Info } else { meaning })
+            }
             (_, Some(word), _) => {
                 self.doubtful =
                     self.doubtful.take().or_else(|| is_doubtful(word).then(|| format!("the status `{word}`")));
                 mapping.meaning(word)
             }
-            (_, None, Some(_)) => {
-                self.doubtful.get_or_insert_with(|| "an error".to_owned());
+            (_, None, Some(_)) => mapping.own_meaning(&message).or_else(|| {
+                self.doubtful.get_or_insert_with(|| {
+                    format!("an error such as `{}`", brief(&Value::str(&message)).trim_matches('"'))
+                });
                 Some(Meaning::Info)
-            }
+            }),
             (_, None, None) => return Ok(None),
         };
         match meaning {
@@ -176,6 +196,19 @@ impl Mapper {
                 "expected ok, fail or info as `status`, found {}; [history.words] adds other words",
                 status.unwrap_or_default()
             )),
+        }
+    }
+
+    /// Takes a word in the output for the outcome: of a change that has no result, or in a field that may hold both.
+    fn outcome_in_output(&mut self, fields: &mut Fields<'static>) {
+        let is_both =
+            matches!(&self.inferred.mapping.output, Some(OneOrMore::One(path)) if path.eq_ignore_ascii_case("result"));
+        let may_be = is_both || fields.function.as_deref().is_some_and(has_no_result);
+        let Some(word) = fields.output.as_ref().and_then(Value::as_str).filter(|_| may_be) else { return };
+        if matches!(self.inferred.mapping.meaning(word), Some(Meaning::Fail | Meaning::Info)) {
+            self.doubtful.get_or_insert_with(|| format!("the result `{word}`"));
+            *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(Kind::Info);
+            fields.output = None;
         }
     }
 
@@ -280,58 +313,12 @@ impl Mapper {
             let (unset, is_own) =
                 if is_read { (&mut fields.input, own_input) } else { (&mut fields.output, own_output) };
             let event = Some(&mut fields.value).filter(|_| if is_read { is_call } else { is_return });
-            for slot in [Some(unset), event].into_iter().flatten().filter(|_| is_own.is_none()) {
+            let is_unset = is_own.is_none() && (is_read || !has_number(function));
+            for slot in [Some(unset), event].into_iter().flatten().filter(|_| is_unset) {
                 slot.take_if(|value| is_zero(value) && value.as_bool().is_none());
             }
         }
         fields.function = Some(function.to_owned().into());
-        Ok(())
-    }
-
-    fn times(&mut self, record: &Value, fields: &mut Fields<'static>) -> Result<(), String> {
-        let Self { inferred: Inferred { mapping, .. }, has_dates, .. } = self;
-        let mut time = |path: &Option<String>, own: &str| {
-            let (Some(value), name) = (at(record, path.as_ref(), own), path.as_deref().unwrap_or(own)) else {
-                return Ok(None);
-            };
-            let is_text = value.as_str().is_some() && times::magnitude(value).is_none();
-            let unit = infer::stated_unit(name).or(mapping.time_unit);
-            let nanos = match (value, own) {
-                (_, "return") if is_endless(value) => return Ok(Some(OPEN)),
-                (Value::Str(text), "duration") if is_text => times::duration(text),
-                (_, "duration") if unit.is_none() && *has_dates == Some(true) => {
-                    return Err(format!("`{name}` has no unit; set `time-unit` in [history]"));
-                }
-                (Value::Str(text), _) if is_text => times::instant(text),
-                _ if unit.is_none() && times::magnitude(value).is_some_and(|time| time.fract() != 0.0) => {
-                    return Err(format!(
-                        "`{name}` is {}, but the first times are whole nanoseconds; set `time-unit` in [history]",
-                        brief(value)
-                    ));
-                }
-                _ => unit.unwrap_or(TimeUnit::Nanoseconds).nanoseconds(value),
-            };
-            let nanos = nanos.ok_or_else(|| {
-                format!("expected a time as `{name}`, found {}; times are numbers of at most 64 bits, or like 2026-01-31T12:00:00Z", brief(value))
-            })?;
-            if own != "duration" && nanos > 0 && *has_dates.get_or_insert(is_text) != is_text {
-                return Err(format!("`{name}` is {}, but dates and numbers can't be compared as times", brief(value)));
-            }
-            Ok(Some(nanos).filter(|nanos| *nanos != 0 || !is_text || own == "duration"))
-        };
-        if fields.kind.is_some() {
-            fields.time = time(&mapping.time, "time")?;
-            return Ok(());
-        }
-        fields.call = time(&mapping.call, "call")?;
-        // The time at which a client gave up means nothing.
-        fields.ret = match (fields.status, &mapping.duration) {
-            (Some(Kind::Info), _) => None,
-            (_, None) => time(&mapping.ret, "return")?,
-            (_, duration) => {
-                time(duration, "duration")?.zip(fields.call).map(|(duration, call)| call.saturating_add(duration))
-            }
-        };
         Ok(())
     }
 
@@ -348,6 +335,7 @@ impl Mapper {
         if self.reads_empty_text {
             into.history.set_initial(Value::str(""));
         }
+        self.clock.report(into);
         self.unused.report(source, into);
     }
 }

@@ -30,6 +30,7 @@ pub struct HistoryMapping {
     pub(super) ret: Option<String>,
     pub(super) duration: Option<String>,
     pub(super) time_unit: Option<TimeUnit>,
+    pub(super) duration_unit: Option<TimeUnit>,
     pub(super) order: Option<EventOrder>,
     pub(super) decimal_mark: Option<DecimalMark>,
     /// Fields that do not matter for the verdict.
@@ -113,7 +114,7 @@ const WORDS: [(Meaning, &[&str]); 5] = [
     (Meaning::Fail, &["fail", "failed", "failure", "aborted", "rejected"]),
     (
         Meaning::Info,
-        &["info", "unknown", "timeout", "timedout", "indeterminate", "pending", "crashed", "error", "false"],
+        &["info", "unknown", "timeout", "timedout", "indeterminate", "pending", "crashed", "error", "err", "false"],
     ),
 ];
 
@@ -156,14 +157,24 @@ impl HistoryMapping {
 
     /// What a word means. A `*` in a word of the mapping stands for any text, and exact words come first.
     pub(super) fn meaning(&self, word: &str) -> Option<Meaning> {
+        let usual = || WORDS.iter().find(|(_, words)| words.iter().any(|known| same_name(known, word)));
+        self.own_meaning(word).or_else(|| Some(usual()?.0))
+    }
+
+    /// What a word means by the words of the mapping alone.
+    pub(super) fn own_meaning(&self, word: &str) -> Option<Meaning> {
         let own =
             || self.words.iter().flat_map(|(meaning, words)| words.all().iter().map(move |word| (*meaning, word)));
-        let fits = |pattern: &str| {
-            let (word, pattern) = (word.to_lowercase(), pattern.to_lowercase());
-            pattern.split_once('*').is_some_and(|(start, end)| word.starts_with(start) && word.ends_with(end))
-        };
         let exact = own().find(|(_, known)| known.eq_ignore_ascii_case(word));
-        let usual = || WORDS.iter().find(|(_, words)| words.iter().any(|known| same_name(known, word)));
-        exact.or_else(|| own().find(|(_, pattern)| fits(pattern))).map(|found| found.0).or_else(|| Some(usual()?.0))
+        let like = || own().find(|(_, pattern)| fits(&word.to_lowercase(), &pattern.to_lowercase()).is_some());
+        exact.or_else(like).map(|(meaning, _)| meaning)
     }
+}
+
+/// Whether a word matches a pattern that has a `*`.
+fn fits(word: &str, pattern: &str) -> Option<()> {
+    let (start, rest) = pattern.split_once('*')?;
+    let (middle, end) = rest.rsplit_once('*').unwrap_or(("", rest));
+    let inner = word.strip_prefix(start)?.strip_suffix(end)?;
+    middle.split('*').try_fold(inner, |inner, part| Some(inner.split_once(part)?.1)).map(|_| ())
 }

@@ -2,6 +2,7 @@
 
 mod assemble;
 pub(super) mod awdit;
+mod clock;
 pub(super) mod cobra;
 pub(super) mod csv;
 pub(super) mod dbcop;

@@ -77,6 +77,7 @@ const SUSPICIOUS: &[&str] = &[
     "timeout",
     "timedout",
     "failed",
+    "rejected",
     "success",
     "ok",
     "code",
@@ -87,6 +88,11 @@ const MAX_DEPTH: usize = 5;
 /// Whether a field that the mapping does not name may be passed over without a word.
 pub(super) fn is_harmless(name: &str) -> bool {
     matches!(name, "index" | "node" | "host" | "server" | "thread")
+}
+
+/// Whether an operation changes something, and returns nothing but its outcome.
+pub(super) fn has_no_result(function: &str) -> bool {
+    ["write", "put", "set", "append", "enqueue", "push", "insert", "add"].contains(&&*function.to_lowercase())
 }
 
 pub(super) struct Unused {
@@ -121,9 +127,7 @@ impl Unused {
             .cloned()
             .collect();
         let (has_key, has_status) = (mapping.key.is_some(), mapping.status.is_some() || mapping.kind.is_some());
-        let has_value = mapping.value.is_some();
-        let (reads, writes) =
-            ((false, has_value || mapping.output.is_some()), (false, has_value || mapping.input.is_some()));
+        let (reads, writes) = ((false, mapping.output.is_some()), (false, mapping.input.is_some()));
         Self { known, words, unseen, names: BTreeSet::new(), has_key, has_status, reads, writes }
     }
 
@@ -139,8 +143,7 @@ impl Unused {
         let function = found.function.as_deref().unwrap_or_default();
         let has_input = matches!(found.kind, None | Some(Kind::Invoke));
         let has_output = matches!(found.kind.or(found.status), None | Some(Kind::Ok));
-        let is_write = ["write", "put", "set", "append", "enqueue", "push", "insert", "add", "cas"]
-            .contains(&&*function.to_lowercase());
+        let is_write = has_no_result(function) || function.eq_ignore_ascii_case("cas");
         let lacks_output = has_output && is_observation(function) && found.output.is_none() && found.value.is_none();
         let lacks_input = has_input && is_write && found.input.is_none() && found.value.is_none();
         let lacks_return = found.kind.is_none() && found.ret.is_none() && found.status != Some(Kind::Info);

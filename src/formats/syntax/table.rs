@@ -8,6 +8,7 @@ use crate::formats::{HEAD, Source};
 use causet_checkers::history::Value;
 use csv::{ByteRecord, ReaderBuilder, Trim};
 use regex::Regex;
+use std::collections::BTreeSet;
 use std::io::{self, Read};
 use std::sync::LazyLock;
 
@@ -110,7 +111,7 @@ fn pattern(text: &str) -> Regex {
     Regex::new(text).expect("the pattern is valid")
 }
 
-/// The decimal mark of the first number that has only one reading: `1,5` and `1.234.567` do, `1,234` does not.
+/// The decimal mark of the numbers that have only one reading, if they agree: `1,5` and `1.234.567` have, `1,234` has not.
 fn decimal_mark(text: &[u8], separator: u8) -> Option<char> {
     static SHOWS: LazyLock<[(char, Regex); 2]> = LazyLock::new(|| {
         [('.', r"\.", ","), (',', ",", r"\.")].map(|(mark, own, other)| {
@@ -121,8 +122,11 @@ fn decimal_mark(text: &[u8], separator: u8) -> Option<char> {
         })
     });
     let shown = |cell: &[u8]| SHOWS.iter().find(|(_, shows)| shows.is_match(&self::text(cell))).map(|(mark, _)| *mark);
-    let mut rows = reader(text, separator).into_byte_records().map_while(Result::ok);
-    rows.find_map(|row| row.iter().filter(|cell| cell.contains(&b',') || cell.contains(&b'.')).find_map(shown))
+    let mut marks = BTreeSet::new();
+    for row in reader(text, separator).into_byte_records().map_while(Result::ok) {
+        marks.extend(row.iter().filter(|cell| cell.contains(&b',') || cell.contains(&b'.')).filter_map(shown));
+    }
+    marks.pop_first().filter(|_| marks.is_empty())
 }
 
 /// The rows of a table, with their cells as text. Empty cells are omitted.
@@ -131,6 +135,7 @@ pub(crate) struct TableRows<R> {
     /// The position of the header.
     start: At,
     names: Vec<Value>,
+    separator: u8,
     row: ByteRecord,
 }
 
@@ -148,12 +153,19 @@ impl<R: Read> TableRows<R> {
     pub(crate) fn new(text: R, header: &Header, start: At) -> io::Result<Self> {
         let (mut reader, mut row) = (reader(text, header.separator), ByteRecord::new());
         reader.read_byte_record(&mut row)?;
-        Ok(Self { names: row.iter().map(|name| Value::str(&self::text(name))).collect(), reader, start, row })
+        let names = row.iter().map(|name| Value::str(&self::text(name))).collect();
+        Ok(Self { names, separator: header.separator, reader, start, row })
     }
 
     /// A record with all columns and no values.
     pub(crate) fn columns(&self) -> Value {
         Value::Map(self.names.iter().map(|name| (name.clone(), Value::Nil)).collect())
+    }
+
+    /// Whether a later line of a cell has as many cells as the header, or more.
+    fn has_rows(&self, cell: &[u8]) -> bool {
+        let cells = |line: &[u8]| memchr::memchr_iter(self.separator, line).count() + 1;
+        cell.split(|byte| matches!(byte, b'\n' | b'\r')).skip(1).any(|line| cells(line) >= self.names.len().max(2))
     }
 
     /// The next row; `None` at the end.
@@ -173,6 +185,9 @@ impl<R: Read> TableRows<R> {
                     at,
                     Err(format!("expected {named} cells as in the header, found {}", self.row.len())),
                 )));
+            }
+            if self.row.iter().any(|cell| self.has_rows(cell)) {
+                return Ok(Some((at, Err("a cell contains further rows; is a closing quote missing?".to_owned()))));
             }
             let pairs = self.names.iter().cloned().zip(cells);
             let pairs = pairs.filter(|(name, cell)| name.as_str() != Some("") && cell.as_str() != Some(""));
@@ -202,6 +217,8 @@ mod tests {
         for (text, expected) in [
             ("a;b\n1,5;\n1.234;\n1.234,5;\n", "1.5 1234 1234.5"),
             ("a,b\n\"1,234,567\",\n\"1,234\",\n1.234,\n", "1234567 1234 1.234"),
+            ("a,b\n1.100,\"1,2\"\n2.5,\n", "1.1 2.5"),
+            ("a,b\n1,\"two\nlines\"\n2,\"open\n3,x\n", "1 error"),
             ("a;b\n1 234;\n1.234;\n1,234;\n", "1234 error error"),
             ("a,b\n−１２,\n1.234,\n007,\n1e3,\nTRUE,\n\"[1, None]\",\n", r#"-12 1.234 "007" 1000 true [1, null]"#),
             ("a,b\n1.77236E+18,\n#REF!,\n1\n1,2,3\n,\n", "error error error error"),

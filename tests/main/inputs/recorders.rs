@@ -113,3 +113,40 @@ fn a_file_for_each_client_is_one_history_on_request() {
         expect(&folder, "gate", 3, &["c.jsonl has events without a time"]);
     }
 }
+
+#[test]
+fn outcomes_and_units_are_found_wherever_a_recorder_has_them() {
+    let write = |at: u32| format!(r#"{{"client":"a","op":"write","value":1,"result":"ok","start":{at},"end":{at}}}"#);
+    let writes = (1..400).map(write).collect::<Vec<_>>().join("\n");
+    let late = writes + "\n" + r#"{"client":"b","op":"read","err":"timeout","start":500,"end":501}"#;
+    let result = write(1)
+        + r#"
+{"client":"a","op":"write","value":2,"result":"timeout","start":500,"end":501}
+{"client":"b","op":"read","result":1,"start":502,"end":503}
+{"client":"b","op":"read","result":"timeout","start":504,"end":505}"#;
+    let zero = r#"{"ClientId":0,"Input":{"Op":"add-and-get","Value":0},"Call":1,"Output":{"Value":0},"Return":2}"#;
+    let table = |times: &str, write: &str, read: &str| {
+        format!("process,f,input,output,{times}\na,write,1,,{write}\nb,read,,null,{read}\n")
+    };
+    for (text, code, said) in [
+        (late, 0, "1 pending"),
+        (result, 0, "the result `timeout`"),
+        (zero.to_owned(), 0, "holds"),
+        (table("start_ms,latency", "100,50", "110,10"), 0, "holds"),
+        (table("start_ms,end", "100,150", "160,170"), 1, "violated"),
+        (table("start,duration_ms", "1772366400000,10", "1772366400500,10"), 2, "`start` has no unit"),
+        (table("start,duration", "100,5000", "200,5000").replace("\nb,", "\na,"), 3, "`duration-unit`"),
+        (table("start,end,err", "1,2,<nil>", "3,4,-"), 1, "violated"),
+        (table("start,end,status,err", "1,2,failed,deadline exceeded", "3,4,ok,").replace("null", "1"), 0, "1 pending"),
+        (table("start,end", "1,2", "3,4").replace("input,output", "value,seen").replace("null", "1"), 3, "`seen`"),
+        (table("start,latency", "1700000000.1,50", "1700000005.1,10"), 2, "`latency` has no unit"),
+    ] {
+        expect(folder("outcomes", &[("x", text.as_bytes())]), "check x", code, &[said]);
+    }
+    let (seconds, whole) = (
+        table("call,return", "1700000001.5,1700000002.5", "1700000001.5,1700000001.7"),
+        table("call,return", "1700000005,1700000006", "1700000005,1700000006"),
+    );
+    let folder = folder("units", &[("a.csv", seconds.as_bytes()), ("b.csv", whole.as_bytes())]);
+    expect(folder, "check . --merge", 3, &["over 500 times those of b.csv"]);
+}

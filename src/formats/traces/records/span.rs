@@ -202,9 +202,12 @@ impl SpanRecords {
             .collect();
         let is_column = |name: &str| !["events", "links"].iter().any(|list| plain_name(name).starts_with(list));
         let others = found.others.iter().filter(|(name, _)| self.keeps_others && is_column(name));
-        pairs.extend(
-            others.map(|(name, value)| (name.strip_prefix("attributes.").unwrap_or(name).to_owned(), (*value).clone())),
-        );
+        // A table that was flattened has a column for each attribute.
+        let key = |name: &str| match name.split_once('.') {
+            Some((list, key)) if matches!(role(list), Some((Role::Attributes, ..))) => key.to_owned(),
+            _ => name.to_owned(),
+        };
+        pairs.extend(others.map(|(name, value)| (key(name), (*value).clone())));
         let mut tags = jaeger::Tags::of_attributes(attributes(pairs));
         if let Some(kind) = found.get(Role::Kind) {
             tags.kind = self::kind(found, kind)?;

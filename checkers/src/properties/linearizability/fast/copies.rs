@@ -22,11 +22,9 @@ pub(super) fn refute(history: &History, problem: &Problem, values: usize) -> Opt
         return None;
     }
     let different = numbered(problem, values);
-    let found = match lives(&different, different.items.len())? {
-        Ok(lives) => pattern(&different, &lives)?,
-        Err(twice) => twice,
+    let Found::Violated { core, .. } = pattern(&different, &lives(&different, different.items.len())?.ok()?)? else {
+        return None;
     };
-    let Found::Violated { core, .. } = found else { return None };
     let shown = different.items.iter().filter(|item| core.binary_search(&item.index).is_ok());
     let last = shown.map(|item| item.ret).max()?;
     let core = copies(problem, &core, last);
@@ -62,9 +60,8 @@ fn numbered(problem: &Problem, values: usize) -> Problem {
     different
 }
 
-/// Orders the operations of a problem by their intervals.
+/// Orders the returns of a problem.
 fn sort(problem: &mut Problem) {
-    problem.items.sort_by_key(|item| (item.call, item.ret));
     let returning = (0..).zip(&problem.items).filter(|(_, item)| item.ret != NEVER);
     let mut returns: Vec<(u32, u32)> = returning.map(|(at, item)| (item.ret, at)).collect();
     returns.sort_unstable();
