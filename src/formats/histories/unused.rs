@@ -43,6 +43,7 @@ const HARMLESS: &[&str] = &[
     "message",
     "traceid",
     "spanid",
+    "attempts",
     "error",
     "err",
     "exception",
@@ -87,7 +88,7 @@ const MAX_DEPTH: usize = 5;
 
 /// Whether a field that the mapping does not name may be passed over without a word.
 pub(super) fn is_harmless(name: &str) -> bool {
-    matches!(name, "index" | "node" | "host" | "server" | "thread")
+    matches!(name, "index" | "node" | "host" | "server" | "thread" | "trace_id" | "span_id" | "attempts")
 }
 
 /// Whether an operation changes something, and returns nothing but its outcome.

@@ -271,6 +271,7 @@ fn load_source(
         |position: Option<String>, message: String| InputError { path: naming.name.to_owned(), position, message };
     let io = |error: io::Error| fail(None, error.to_string());
     let zeros = source.pass_zeros().map_err(io)?;
+    source.pass_blanks().map_err(io)?;
     let head = source.peek(HEAD).map_err(io)?;
     let mut input = InputAccount { path: naming.name.to_owned(), ..InputAccount::default() };
     if head.iter().all(u8::is_ascii_whitespace) && head.len() < HEAD {

@@ -182,6 +182,24 @@ impl Source {
         self.filter.as_mut().map(|filter| std::mem::take(&mut filter.dropped)).unwrap_or_default()
     }
 
+    /// Consumes a long stretch of white space before a text, which would hide its format. A binary format may begin with a
+    /// short one.
+    pub(super) fn pass_blanks(&mut self) -> io::Result<()> {
+        const SHORT: usize = 1024;
+        let start = self.offset;
+        loop {
+            let head = self.peek(BUFFER)?;
+            let blank = head.len() - head.trim_ascii_start().len();
+            if blank < SHORT {
+                return Ok(());
+            }
+            if self.offset - start > self.options.limits.value_bytes as u64 {
+                return Err(io::Error::other(self.options.limits.too_large("white space")));
+            }
+            self.pass(blank)?;
+        }
+    }
+
     /// Consumes the zero bytes before a text, which a writer leaves when its file is truncated by log rotation. Returns
     /// their number.
     pub(super) fn pass_zeros(&mut self) -> io::Result<u64> {

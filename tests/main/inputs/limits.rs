@@ -13,11 +13,18 @@ fn a_value_a_blank_stretch_nesting_and_members_have_limits() {
         )
     };
     let (long, blank) = (span(&"x\\\"".repeat(1 << 20)), span("x") + &"\n".repeat(3 << 20));
+    let late = "\n".repeat(3 << 20) + &span("x");
     let deep = STALE.replace("\"input\":2", &format!("\"input\":{}2{}", "[".repeat(200), "]".repeat(200)));
     let many = zip(&["a", "b", "c"].map(|name| (name, STALE.as_bytes())));
-    let files = [("long", long.as_bytes()), ("blank", blank.as_bytes()), ("deep", deep.as_bytes()), ("many", &many)];
+    let files = [
+        ("long", long.as_bytes()),
+        ("blank", blank.as_bytes()),
+        ("deep", deep.as_bytes()),
+        ("many", &many),
+        ("late", late.as_bytes()),
+    ];
     let folder = folder("limits", &files);
-    for file in ["long", "blank"] {
+    for file in ["long", "blank", "late"] {
         expect(&folder, &format!("query {file} --input-limit value=1MiB"), 2, &["--input-limit value=SIZE"]);
         expect(&folder, &format!("query {file} --input-limit value=4MiB"), 0, &[]);
     }
