@@ -1,6 +1,8 @@
 //! The statement that a call to a database runs, without its values.
 
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use regex::Regex;
+use std::sync::LazyLock;
 
 /// The attributes with statements, as symbols of a store.
 pub(crate) struct Statements(Vec<Sym>);
@@ -25,6 +27,9 @@ impl Statements {
 }
 
 fn without_values(statement: &str) -> String {
+    // Elsewhere, double quotes surround a name.
+    static COMPARED: LazyLock<Regex> = LazyLock::new(|| Regex::new(r#"([=:] ?)"[^"]*"($|[^.])"#).expect("it is valid"));
+    let statement = COMPARED.replace_all(statement, "$1?$2");
     let mut shape = String::with_capacity(statement.len());
     for (at, part) in statement.split('\'').enumerate() {
         if at % 2 == 1 {
@@ -47,5 +52,6 @@ mod tests {
     fn values_are_removed_and_names_kept() {
         let shape = super::without_values("SELECT a1\n  FROM t2 WHERE id = 17 AND name = 'Ann 3' AND x = $1");
         assert_eq!(shape, "SELECT a1 FROM t2 WHERE id = ? AND name = ? AND x = $1");
+        assert_eq!(super::without_values(r#"WHERE "n"="u7" AND a = "t"."b""#), r#"WHERE "n"=? AND a = "t"."b""#);
     }
 }

@@ -75,11 +75,6 @@ impl Calls {
         }
         calls
     }
-
-    /// The names of the called operations.
-    pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
-        self.groups.keys().map(|kind| &*kind.callee.name)
-    }
 }
 
 /// A span as a call of its operation, and as a call between services if it is one.

@@ -10,7 +10,7 @@ use crate::extract;
 use crate::outcome::{Analysis, FullReport, ProblemCount, Report, Severity, Summary, Tables, Unknown};
 use crate::overview::{LinksOfTrace, links_of_trace, missing_links, overview_of, span_events, waterfall};
 use crate::root_cause::{self, Traffic};
-use crate::store::repair::{ID_PLACEHOLDER, name_templates};
+use crate::store::repair::Renaming;
 use crate::store::{SpanStore, StoredSpan};
 use foldhash::HashSet;
 use std::borrow::Cow;
@@ -39,7 +39,7 @@ impl AnalyzeOptions {
     pub fn compare_with(&mut self, normal: &SpanStore, counts: impl Fn(usize) -> bool) {
         let selected: HashSet<u128> =
             normal.iter().filter(|span| counts(span.index())).map(|span| span.trace_id()).collect();
-        let normal = &*normal.repaired().with_names(&name_templates(&[normal])).store;
+        let normal = &*normal.repaired().with_names(&Renaming::of(&[normal])).store;
         let traces: Vec<bool> = normal.traces().iter().map(|id| selected.contains(id)).collect();
         self.compare_with_traces(normal, &traces);
     }
@@ -66,11 +66,8 @@ pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Resu
 pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Context) -> Result<FullReport, String> {
     let mut report = FullReport::from(Report { fail_on: options.fail_on, ..data.report("analyze") });
     data.note_histories(context);
-    let mut templates = name_templates(&[&data.spans]);
-    templates.extend(
-        options.calls.iter().flat_map(Calls::names).filter(|name| name.contains(ID_PLACEHOLDER)).map(str::to_owned),
-    );
-    let repaired = data.spans.repaired().with_names(&templates);
+    let renaming = Renaming::of(&[&data.spans]).like(options.normal.iter().flat_map(Traffic::operations));
+    let repaired = data.spans.repaired().with_names(&renaming);
     report.repairs = repaired.account();
     let (mut store, mut part) = (repaired.store, Part::default());
     let mut options = Cow::Borrowed(options);

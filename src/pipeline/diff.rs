@@ -6,7 +6,7 @@ use crate::compare::{Calls, changes, distinctions};
 use crate::outcome::{Changes, FullReport, Report, Severity, Unknown};
 use crate::overview::timeline;
 use crate::root_cause::{self, Traffic};
-use crate::store::repair::name_templates;
+use crate::store::repair::Renaming;
 
 /// Compares the calls of two groups of traces: how many there are, how many fail, and how long they take. Changes for the
 /// worse of severity `fail_on` and above are violations; without it, none are.
@@ -26,8 +26,8 @@ pub(crate) fn full_diff(base: &Data, head: &Data, fail_on: Option<Severity>, con
         return report;
     }
     context.begin("comparing calls");
-    let templates = name_templates(&[&base.spans, &head.spans]);
-    let repaired = [base, head].map(|data| data.spans.repaired().with_names(&templates));
+    let renaming = Renaming::of(&[&base.spans, &head.spans]);
+    let repaired = [base, head].map(|data| data.spans.repaired().with_names(&renaming));
     report.add_repairs(repaired.iter().flat_map(|side| side.account()));
     let [base, head] = [&*repaired[0].store, &*repaired[1].store];
     let families = [base, head].map(Family::new);

@@ -165,7 +165,9 @@ impl Filter {
     fn trace(&self, store: &SpanStore) -> Result<Option<u128>, String> {
         let Some(TracePrefix(name)) = &self.trace else { return Ok(None) };
         let whole = u128::from_str_radix(name, 16).ok();
-        if let Some(trace) = store.traces().iter().find(|trace| Some(**trace) == whole) {
+        // An id that a service cut to 64 bits was joined with the whole one.
+        let cut = || store.traces().iter().find(|trace| name.len() >= 16 && Some(u128::from(**trace as u64)) == whole);
+        if let Some(trace) = store.traces().iter().find(|trace| Some(**trace) == whole).or_else(cut) {
             return Ok(Some(*trace));
         }
         let matching = store.traces().iter().filter(|trace| format!("{trace:032x}").starts_with(name));

@@ -64,6 +64,11 @@ impl Traffic {
         traffic
     }
 
+    /// The service and the name of each operation.
+    pub(crate) fn operations(&self) -> impl Iterator<Item = [&str; 2]> + Clone {
+        self.runs.keys().map(|operation| [&*operation.service, &*operation.name])
+    }
+
     /// Counts the traces of several windows in one pass. `window` maps the number of a trace in the store to its
     /// window, if any.
     pub fn split<const N: usize>(

@@ -3,6 +3,7 @@
 use crate::recordings::{incidents, normal_traffic, public_incidents};
 use causet::causal::Family;
 use causet::outcome::{Analysis, Confidence};
+use causet::pipeline::{self, AnalyzeOptions, Context};
 use causet::root_cause::{Traffic, compare, scores, search, suspects};
 use causet::statistics::mixed;
 use causet::store::{Any, NewEvent, NewLink, NewSpan, SpanStore, StoreBuilder};
@@ -552,4 +553,36 @@ fn calls_without_a_response_lead_to_the_node_that_they_name() {
         (Some("b"), Some("early-return")),
         "{found:?}"
     );
+}
+
+#[test]
+fn traces_get_the_names_of_their_reference() {
+    let data = |first: u64, ms: u64, ids: u64, other_namespace: &str| {
+        let span = |trace: u64| {
+            let (start, namespace) =
+                (1_700_000_000_000 + trace * 1000, if trace == first { other_namespace } else { "shop" });
+            let resource = [("service.name", "api"), ("service.namespace", namespace)]
+                .map(|(key, value)| serde_json::json!({"key": key, "value": {"stringValue": value}}));
+            let span = serde_json::json!({
+                "traceId": format!("{trace:032x}"), "spanId": "0000000000000001", "kind": 2, "name": format!("GET /u/{}", 100 + trace % ids),
+                "startTimeUnixNano": start * 1_000_000, "endTimeUnixNano": (start + ms) * 1_000_000 + trace * 1000,
+            });
+            serde_json::json!({"resource": {"attributes": resource}, "scopeSpans": [{"spans": [span]}]})
+        };
+        let document = serde_json::json!({"resourceSpans": (first..first + 200).map(span).collect::<Vec<_>>()});
+        pipeline::read_bytes("traces", document.to_string().as_bytes(), &Context::default())
+    };
+    // Only one side has enough ids for a template, or a second namespace.
+    for [(before, old), (after, new)] in
+        [[(5, "shop"), (10, "shop")], [(10, "shop"), (5, "shop")], [(1, "shop"), (1, "ops")], [(1, "ops"), (1, "shop")]]
+    {
+        let mut options = AnalyzeOptions::default();
+        options.compare_with(&data(1, 10, before, old).spans, |_| true);
+        let report = pipeline::analyze(&data(1000, 200, after, new), &options, &Context::default()).unwrap();
+        let cause = report.analysis.root_causes.first().map(|cause| &*cause.service);
+        assert!(
+            cause.is_some_and(|cause| cause.ends_with("api")),
+            "{before} and {after} ids, {old} and {new}: {cause:?}"
+        );
+    }
 }

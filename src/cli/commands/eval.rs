@@ -11,7 +11,7 @@ use crate::node::System;
 use crate::outcome::RootCause;
 use crate::pipeline::{self, Context, Inputs};
 use crate::store::SpanStore;
-use crate::store::repair::name_templates;
+use crate::store::repair::Renaming;
 use cpu_time::ProcessTime;
 use rayon::prelude::*;
 use serde::de::DeserializeOwned;
@@ -159,6 +159,6 @@ fn spans(path: &Path, context: &Context) -> Result<SpanStore, String> {
     match (data.errors.first(), context.stopped()) {
         (Some(error), _) => Err(error.to_string()),
         (None, Some(cause)) => Err(format!("{}: {}", cause.kind, cause.detail)),
-        (None, None) => Ok(data.spans.repaired().with_names(&name_templates(&[&data.spans])).store.into_owned()),
+        (None, None) => Ok(data.spans.repaired().with_names(&Renaming::of(&[&data.spans])).store.into_owned()),
     }
 }

@@ -17,6 +17,7 @@ use crate::detect::{Settings, Tallies};
 use crate::outcome::{Confidence, Report, RootCause, Severity};
 use crate::pipeline::{AnalyzeOptions, Context, Data, analyze};
 use crate::root_cause::{FINDING, Traffic};
+use crate::store::repair::Renaming;
 use crate::store::{SpanKind, SpanStore, StoreBuilder, Sym};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -195,6 +196,8 @@ impl LiveTraces {
         let is_calm = self.suspects.is_empty() && self.active.values().all(|severity| *severity < Severity::High);
         if is_calm {
             let spans = self.select(|id| expired.contains(&id));
+            let known = self.normal.iter().flat_map(|normal| normal.traffic.operations());
+            let spans = spans.repaired().with_names(&Renaming::of(&[&spans]).like(known)).store;
             let family = Family::new(&spans);
             let (traffic, tallies) = (Traffic::new(&spans, &family), Tallies::reference(&spans, &family, |_| true));
             let operations: BTreeSet<u64> = operations(&spans).into_iter().collect();

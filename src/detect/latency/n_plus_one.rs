@@ -100,7 +100,8 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
 
 /// An SQL statement as it is; of other commands, whose keys are not quoted, only the first word.
 fn query_or_command(statement: String) -> String {
-    let verb = statement.split(' ').next().unwrap_or_default().to_ascii_uppercase();
+    let verb = statement.split(|letter: char| !letter.is_alphabetic()).find(|word| !word.is_empty());
+    let verb = verb.unwrap_or_default().to_ascii_uppercase();
     if ["SELECT", "INSERT", "UPDATE", "DELETE", "WITH", "CALL"].contains(&&*verb) { statement } else { verb }
 }
 

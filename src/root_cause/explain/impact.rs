@@ -42,7 +42,9 @@ pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl F
         let limit = limits.get(&[root.service_text(), root.name_text()]);
         if limit.is_some_and(|limit| root.duration() > *limit) {
             let path = critical_path(calls.store, calls.family, root.index());
-            let parts = path.into_iter().map(|part| (calls.store.span(part.span), part.to - part.from)).collect();
+            let mut times: BTreeMap<usize, u64> = BTreeMap::new();
+            path.into_iter().for_each(|part| *times.entry(part.span).or_default() += part.to - part.from);
+            let parts = times.into_iter().map(|(span, ns)| (calls.store.span(span), ns)).collect();
             bad.push(BadTrace { root, failed: false, parts });
         }
         if root.has_failed() {

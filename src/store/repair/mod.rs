@@ -7,11 +7,10 @@ mod names;
 mod parts;
 
 pub(crate) use ids::shared_ids;
-pub(crate) use names::{ID_PLACEHOLDER, name_templates, without_ids};
+pub(crate) use names::{ID_PLACEHOLDER, Renaming, without_ids};
 
 use super::SpanStore;
 use std::borrow::Cow;
-use std::collections::BTreeSet;
 
 /// What can be wrong with spans.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,11 +53,11 @@ impl Repaired<'_> {
         self.defects.extend((spans > 0).then_some((defect, spans)));
     }
 
-    /// Also repairs names: spans whose names have one of the [templates](name_templates) get it as their name, and services
+    /// Also repairs names: spans whose names have a template get it as their name, and services
     /// of one name in several namespaces are told apart.
-    pub(crate) fn with_names(mut self, templates: &BTreeSet<String>) -> Self {
-        self.apply(Defect::IdInName, |store| names::apply_templates(store, templates));
-        self.apply(Defect::SameServiceName, names::qualify_services);
+    pub(crate) fn with_names(mut self, renaming: &Renaming) -> Self {
+        self.apply(Defect::IdInName, |store| names::apply_templates(store, &renaming.templates));
+        self.apply(Defect::SameServiceName, |store| names::qualify_services(store, &renaming.services));
         self
     }
 }

@@ -33,8 +33,49 @@ pub(crate) fn without_ids(name: &str) -> Option<(String, usize)> {
     (longest > 0).then_some((template, longest))
 }
 
-/// The templates of the span names with ids in some stores, such as `GET /users/{id}`. Stores that are compared need the same.
-pub(crate) fn name_templates(stores: &[&SpanStore]) -> BTreeSet<String> {
+/// Which names are rewritten. Traces that are compared need the same.
+pub(crate) struct Renaming {
+    pub(super) templates: BTreeSet<String>,
+    /// The services that are told apart by their namespace.
+    pub(super) services: BTreeSet<String>,
+}
+
+impl Renaming {
+    pub(crate) fn of(stores: &[&SpanStore]) -> Self {
+        let mut namespaces: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+        for (store, of) in stores.iter().flat_map(|store| store.resources.iter().map(move |of| (store, of))) {
+            namespaces.entry(store.text(of.service)).or_default().extend(namespace(store, of));
+        }
+        let services = namespaces.into_iter().filter(|(_, namespaces)| namespaces.len() > 1);
+        Self { templates: name_templates(stores), services: services.map(|(name, _)| name.to_owned()).collect() }
+    }
+
+    /// Follows a reference that is already counted, given its services and operations: what is rewritten there is rewritten,
+    /// and what is kept there is kept.
+    pub(crate) fn like<'a>(mut self, reference: impl Iterator<Item = [&'a str; 2]> + Clone) -> Self {
+        for [service, name] in reference.clone() {
+            without_ids(name).inspect(|(template, _)| _ = self.templates.remove(template));
+            self.services.remove(service);
+        }
+        let plain: BTreeSet<&str> = reference.clone().map(|[service, _]| service).collect();
+        for [service, name] in reference {
+            self.templates.extend(name.contains(ID_PLACEHOLDER).then(|| name.to_owned()));
+            let qualified = service.split_once('/').map(|(_, service)| service);
+            self.services.extend(qualified.filter(|service| !plain.contains(service)).map(str::to_owned));
+        }
+        self
+    }
+}
+
+fn namespace<'a>(store: &'a SpanStore, resource: &Resource) -> Option<&'a str> {
+    match store.attributes.find(resource.attributes, store.key("service.namespace")?)? {
+        Any::Str(namespace) if namespace != Sym::EMPTY => Some(store.text(namespace)),
+        _ => None,
+    }
+}
+
+/// The templates of the span names with ids in some stores, such as `GET /users/{id}`.
+fn name_templates(stores: &[&SpanStore]) -> BTreeSet<String> {
     let names: BTreeSet<&str> =
         stores.iter().flat_map(|store| names(store).into_iter().map(|name| store.text(name))).collect();
     let mut templates: BTreeMap<String, (usize, usize)> = BTreeMap::new();
@@ -72,17 +113,10 @@ pub(super) fn apply_templates(store: &mut Cow<'_, SpanStore>, templates: &BTreeS
 }
 
 /// A service's name is only unique within its `service.namespace`. Where one name is in several, it becomes `namespace/name`.
-pub(super) fn qualify_services(store: &mut Cow<'_, SpanStore>) -> usize {
-    let Some(key) = store.key("service.namespace") else { return 0 };
-    let namespace = |resource: &Resource| match store.attributes.find(resource.attributes, key) {
-        Some(Any::Str(namespace)) if namespace != Sym::EMPTY => Some(namespace),
-        _ => None,
-    };
-    let mut namespaces: BTreeMap<Sym, BTreeSet<Sym>> = BTreeMap::new();
-    store.resources.iter().for_each(|of| namespaces.entry(of.service).or_default().extend(namespace(of)));
+pub(super) fn qualify_services(store: &mut Cow<'_, SpanStore>, services: &BTreeSet<String>) -> usize {
     let qualified = |of: &Resource| {
-        let namespace = namespace(of).filter(|_| namespaces[&of.service].len() > 1)?;
-        Some(format!("{}/{}", store.text(namespace), store.text(of.service)))
+        let service = services.get(store.text(of.service))?;
+        Some(format!("{}/{service}", namespace(store, of)?))
     };
     let names: Vec<Option<String>> = store.resources.iter().map(qualified).collect();
     if names.iter().all(Option::is_none) {

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::store::{Any, NewEvent, NewLink, NewSpan, StoreBuilder};
+use std::collections::BTreeSet;
 
 const NOW: u64 = 1_700_000_000_000_000_000;
 
@@ -22,7 +23,7 @@ fn named(names: impl Iterator<Item = String>) -> Vec<String> {
         builder.span(NewSpan { name, ..span(1, id, 0) });
     }
     let store = builder.finish();
-    let repaired = store.repaired().with_names(&name_templates(&[&store]));
+    let repaired = store.repaired().with_names(&Renaming::of(&[&store]));
     let names: BTreeSet<&str> = repaired.store.iter().map(|span| span.name_text()).collect();
     names.into_iter().map(str::to_owned).collect()
 }
@@ -30,7 +31,7 @@ fn named(names: impl Iterator<Item = String>) -> Vec<String> {
 #[test]
 fn sound_traces_are_not_copied() {
     let store = store(&[span(1, 1, 0), span(1, 2, 1), span(2, 1, 0)]);
-    let repaired = store.repaired().with_names(&name_templates(&[&store]));
+    let repaired = store.repaired().with_names(&Renaming::of(&[&store]));
     assert!(matches!(repaired.store, Cow::Borrowed(_)) && repaired.defects.is_empty());
 }
 
