@@ -3,7 +3,7 @@
 //! All fields of [`Report`] and of its parts are public, so another one would break programs that construct or destructure
 //! them. New sections go here instead. In JSON, both are one object.
 
-use super::{QueryRow, Report};
+use super::{QueryRow, Report, Why};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -31,6 +31,9 @@ pub struct FullReport {
     /// The events of the spans of the selected trace, by span id.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub span_events: BTreeMap<String, Vec<TimedEvent>>,
+    /// Why the violations happened.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub why: Vec<Why>,
 }
 
 /// A defect of the traces that was repaired before they were analyzed.
@@ -90,6 +93,7 @@ impl FullReport {
         self.report.results.extend(part.report.results);
         self.report.errors.extend(part.report.errors);
         self.add_remarks(part.remarks);
+        self.why.extend(part.why);
     }
 
     /// Merges the report of another part of the data, like [`Report::merge`]. Percentiles can't be merged: of two
@@ -99,6 +103,7 @@ impl FullReport {
         self.add_remarks(other.remarks);
         self.add_repairs(other.repairs);
         self.span_events.extend(other.span_events);
+        self.why.extend(other.why);
         if self.rows.is_none() {
             (self.by, self.rows) = (other.by, other.rows);
         }

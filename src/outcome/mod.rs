@@ -22,6 +22,7 @@ mod simulation;
 mod span;
 mod value;
 mod waterfall;
+mod why;
 
 pub use crate::deprecated::outcome::*;
 pub use analysis::{
@@ -51,6 +52,7 @@ pub use simulation::{
 pub use span::{Place, Position, SpanRef};
 pub use value::OperationValue;
 pub use waterfall::{LinkDirection, Waterfall, WaterfallLink, WaterfallRow};
+pub use why::{ExcerptEvent, ExcerptMessage, ExcerptNode, Mechanism, RunExcerpt, Why, WhyBasis, WhyStep};
 
 /// The values of operations.
 pub use causet_checkers::history::Value;

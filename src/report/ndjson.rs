@@ -25,6 +25,7 @@ fn render(report: &FullReport, _: &Look) -> String {
     for (kind, list) in [
         ("input", "/inputs"),
         ("result", "/results"),
+        ("why", "/why"),
         ("remark", "/remarks"),
         ("repair", "/repairs"),
         ("expectation", "/gate/expectations"),
