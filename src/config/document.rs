@@ -19,7 +19,7 @@ const WORDS: [(&str, &[&str]); 6] = [
     ("check", &["model", "property", "at-least", "key", "shrink", "fail-on"]),
     ("analyze", &["fail-on", "severity"]),
     ("extract", &["rule-sets", "kind"]),
-    ("history", &["time-unit", "duration-unit", "order", "decimal-mark"]),
+    ("history", &["time-unit", "duration-unit", "order", "decimal-mark", "fractions"]),
     ("collect", &["durability", "route", "consistency", "check", "model"]),
 ];
 

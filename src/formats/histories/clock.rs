@@ -16,10 +16,15 @@ use foldhash::HashMap;
 /// From here on, a time is one of nanoseconds since 1970.
 const EPOCH_NANOSECONDS: f64 = 1e18;
 
+/// A clock without dates jumps back by more than this when it passes midnight, or one o'clock with 12 hours.
+const LONGEST_WITHOUT_DATES: i64 = 10 * 3600 * 1_000_000_000;
+
 #[derive(Default)]
 pub(super) struct Clock {
     /// Whether the first time was a date.
     has_dates: Option<bool>,
+    /// The earliest and the latest time without a date.
+    times_of_day: Option<[i64; 2]>,
     /// Whether only the calls show their unit, by a fraction: durations beside seconds are often milliseconds.
     has_bare_durations: bool,
     /// By process: its last operation, if durations state no unit.
@@ -81,7 +86,7 @@ impl Clock {
     /// The value of the field `name`, which has the role `own`.
     fn time(&mut self, mapping: &HistoryMapping, name: &str, own: &str, value: &Value) -> Result<Option<i64>, String> {
         let number = times::magnitude(value);
-        let is_text = value.as_str().is_some() && number.is_none();
+        let is_text = value.as_str().is_some() && number.is_none() || matches!(value, Value::Map(_));
         let stated = if own == "duration" { duration_unit(mapping) } else { stated_unit(name) };
         let of_end = || duration_unit(mapping).filter(|_| mapping.duration.is_some());
         let of_others = || [&mapping.call, &mapping.ret].into_iter().flatten().find_map(|path| stated_unit(path));
@@ -89,8 +94,15 @@ impl Clock {
         let nanos = match (value, own) {
             (_, "return") if is_endless(value) => return Ok(Some(OPEN)),
             (Value::Str(text), "duration") if is_text => times::duration(text),
+            (Value::Map(_), _) => times::in_parts(value),
             (_, "duration") if unit.is_none() && self.has_dates == Some(true) || self.has_bare_durations => {
                 return Err(format!("`{name}` has no unit; set `duration-unit` in [history]"));
+            }
+            _ if let Some(time) = times::time_of_day(value) => {
+                let [first, last] = self.times_of_day.get_or_insert([time; 2]);
+                (*first, *last) = (time.min(*first), time.max(*last));
+                self.has_dates = Some(true);
+                return Ok(Some(time));
             }
             (Value::Str(text), _) if is_text => times::instant(text),
             (_, "call")
@@ -115,11 +127,16 @@ impl Clock {
         if own != "duration" && nanos > 0 && *self.has_dates.get_or_insert(is_text) != is_text {
             return Err(format!("`{name}` is {}, but dates and numbers can't be compared as times", brief(value)));
         }
-        Ok(Some(nanos).filter(|nanos| *nanos != 0 || !is_text || own == "duration"))
+        Ok(Some(nanos).filter(|nanos| *nanos != 0 || value.as_str().is_none() || !is_text || own == "duration"))
     }
 
     /// Durations that are too long make everything concurrent, and then almost any history holds.
     pub(super) fn report(&self, into: &mut Reading) {
+        if self.times_of_day.is_some_and(|[first, last]| last - first > LONGEST_WITHOUT_DATES) {
+            let reason =
+                "its times have no date and are over 10 hours apart, so they may pass noon or midnight; record dates";
+            into.skipped.push("the whole history", reason);
+        }
         if 2 * self.overlaps > self.followers {
             let reason = "by their durations, most operations overlap the next one of their process; \
                 set `duration-unit` in [history]";

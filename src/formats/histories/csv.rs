@@ -1,13 +1,15 @@
 //! `history-csv`: a table with an event or a complete operation in each row, with the fields of `jsonl` as its columns.
 
 use super::assemble::Assembly;
-use super::infer::{is_name, is_operation};
+use super::infer::{is_name, is_operation, is_time};
+use super::mapping::Fractions;
 use crate::formats::input::lines::At;
 use crate::formats::syntax::names::fields;
 use crate::formats::syntax::records::SAMPLE;
 use crate::formats::syntax::table::{self, Header, TableRows};
 use crate::formats::{Format, HistoryMapping, Layout, Reading, Source};
 use causet_checkers::history::Value;
+use foldhash::HashMap;
 use std::io;
 
 pub(crate) const FORMAT: Format = Format {
@@ -30,15 +32,15 @@ pub(super) fn sample(head: &[u8]) -> Vec<Value> {
     else {
         return Vec::new();
     };
-    first_rows(header.table(head), &header)
+    first_rows(header.table(head), &header, &HistoryMapping::default())
 }
 
-fn first_rows(table: &[u8], header: &Header) -> Vec<Value> {
+fn first_rows(table: &[u8], header: &Header, mapping: &HistoryMapping) -> Vec<Value> {
     let Ok(mut rows) = TableRows::new(table, header, At::START) else { return Vec::new() };
     // A column that is empty in these rows has a meaning too.
     let columns = rows.columns();
-    let rows =
-        std::iter::from_fn(|| rows.next().ok()?).take(SAMPLE).filter_map(|(_, row)| typed(&row.ok()?, header).ok());
+    let mut cells = Cells::new(header, mapping);
+    let rows = std::iter::from_fn(|| rows.next().ok()?).take(SAMPLE).filter_map(|(_, row)| cells.row(&row.ok()?).ok());
     let with_columns = |row: Value| {
         let pairs = fields(&row).chain(fields(&columns)).map(|(name, value)| (Value::str(name), value.clone()));
         Value::Map(pairs.collect())
@@ -46,13 +48,54 @@ fn first_rows(table: &[u8], header: &Header) -> Vec<Value> {
     rows.map(with_columns).collect()
 }
 
-fn typed(row: &Value, header: &Header) -> Result<Value, String> {
-    let cell = |(name, cell): (&str, &Value)| {
-        // The keys 1.1 and 1.10 are different.
-        let text = cell.as_str().filter(|text| !is_name(name) || text.parse::<i64>().is_ok() || text.starts_with('['));
-        Ok((Value::str(name), text.map_or_else(|| Ok(cell.clone()), |text| header.typed(text))?))
-    };
-    fields(row).map(cell).collect::<Result<_, String>>().map(Value::Map)
+/// Gives the cells of a table their types.
+struct Cells<'a> {
+    header: &'a Header,
+    mapping: &'a HistoryMapping,
+    /// By column: whether it has times.
+    are_times: HashMap<String, bool>,
+    /// How each value with a fraction was first written.
+    spellings: HashMap<Value, String>,
+}
+
+impl<'a> Cells<'a> {
+    fn new(header: &'a Header, mapping: &'a HistoryMapping) -> Self {
+        Self { header, mapping, are_times: HashMap::default(), spellings: HashMap::default() }
+    }
+
+    fn row(&mut self, row: &Value) -> Result<Value, String> {
+        let cell = |(name, cell): (&str, &Value)| {
+            // The keys 1.1 and 1.10 are different.
+            let text =
+                cell.as_str().filter(|text| !is_name(name) || text.parse::<i64>().is_ok() || text.starts_with('['));
+            Ok((Value::str(name), text.map_or_else(|| Ok(cell.clone()), |text| self.cell(name, text))?))
+        };
+        fields(row).map(cell).collect::<Result<_, String>>().map(Value::Map)
+    }
+
+    /// `1.10` and `1.1` are one number, or two versions.
+    fn cell(&mut self, column: &str, text: &str) -> Result<Value, String> {
+        let value = self.header.typed(text)?;
+        let fractions = self.mapping.fractions;
+        let has_fraction = match &value {
+            Value::Float(number) => number.get().is_finite(),
+            Value::Int(_) => fractions == Some(Fractions::Text) && text.contains(['.', ',']),
+            _ => false,
+        };
+        if !has_fraction || *self.are_times.entry(column.to_owned()).or_insert_with(|| is_time(column, self.mapping)) {
+            return Ok(value);
+        }
+        match fractions {
+            Some(Fractions::Text) => Ok(Value::str(text)),
+            Some(Fractions::Numbers) => Ok(value),
+            None => match self.spellings.entry(value.clone()).or_insert_with(|| text.to_owned()) {
+                first if first == text => Ok(value),
+                first => Err(format!(
+                    "{first} and {text} are one number or two texts; set `fractions` in [history] to numbers or text"
+                )),
+            },
+        }
+    }
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
@@ -63,10 +106,12 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         return Ok(());
     };
     let header = header.with_decimal_mark(mapping.decimal_mark.map(|mark| char::from(mark as u8)));
-    let (mut assembly, start) = (Assembly::new(source, &first_rows(&table, &header), into.key_mode), source.at());
+    let (mut assembly, start) =
+        (Assembly::new(source, &first_rows(&table, &header, &mapping), into.key_mode), source.at());
     let mut rows = TableRows::new(&mut *source, &header, start)?;
+    let mut cells = Cells::new(&header, &mapping);
     while let Some((at, row)) = rows.next()? {
-        assembly.record(at, row.and_then(|row| typed(&row, &header)).as_ref().map_err(String::clone));
+        assembly.record(at, row.and_then(|row| cells.row(&row)).as_ref().map_err(String::clone));
     }
     assembly.finish(source, into);
     Ok(())

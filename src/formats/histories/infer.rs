@@ -3,7 +3,7 @@
 use super::events::is_observation;
 use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
 use crate::formats::syntax::names::{field, fields, plain_name, same_name, word};
-use crate::formats::syntax::times::{TimeUnit, instant, magnitude};
+use crate::formats::syntax::times::{TimeUnit, magnitude, moment};
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 
@@ -42,7 +42,7 @@ const FUNCTION: &[&str] = &[
 ];
 const TYPE: &[&str] = &["type", "kind", "event", "eventtype", "phase", "status"];
 const ID: &[&str] = &["opid", "operationid", "callid", "requestid", "id"];
-const STATUS: &[&str] = &["status", "outcome", "result", "state", "type", "success", "ok"];
+const STATUS: &[&str] = &["status", "outcome", "result", "state", "type", "success", "succeeded", "ok"];
 pub(super) const ERROR: &[&str] = &["error", "err", "exception"];
 const KEY: &[&str] = &["key", "k", "object", "obj", "register"];
 pub(super) const INPUT: &[&str] = &["input", "in", "arg", "argument", "args", "arguments", "params", "request", "req"];
@@ -119,6 +119,19 @@ pub(super) fn is_among(name: &str, known: &[&str]) -> bool {
     known.contains(&&*name)
         || is_time && TimeUnit::after(&name, known).is_some()
         || known[0].len() > 4 && known[0] != "error" && strsim::osa_distance(&name, known[0]) <= 1
+}
+
+/// Whether a field has times or durations, by its name or by a mapping.
+pub(super) fn is_time(field: &str, mapping: &HistoryMapping) -> bool {
+    let named = [&mapping.time, &mapping.call, &mapping.ret, &mapping.duration];
+    [TIME, CALL, RETURN, DURATION].iter().any(|known| is_among(field, known))
+        || named.into_iter().flatten().any(|path| same_name(path, field))
+}
+
+/// The word for 1 or 0 in a field that says whether an operation succeeded. In `status`, 0 may be an exit code.
+pub(super) fn flag(field: &str, value: &Value) -> Option<&'static str> {
+    let word = ["false", "true"].get(usize::try_from(value.as_int()?).ok()?)?;
+    is_among(field, &["ok", "success", "succeeded"]).then_some(word)
 }
 
 /// Whether a field usually has a key or a process.
@@ -208,7 +221,7 @@ fn any(_: &Sample<'_>, _: &str) -> bool {
 }
 
 fn time_of(value: &Value) -> Option<f64> {
-    magnitude(value).or_else(|| Some(instant(value.as_str()?)? as f64))
+    magnitude(value).or_else(|| Some(moment(value)? as f64))
 }
 
 /// Completes a mapping. One that names fields which the records do not have is meant for other files.
@@ -260,7 +273,11 @@ fn structure_and_times(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) {
     let has_calls = |sample: &Sample<'_>, path: &str| sample.meanings(path, &known).contains(&Some(Meaning::Invoke));
     let are_words = |sample: &Sample<'_>, path: &str| {
         let meanings = sample.meanings(path, &known);
-        path.eq_ignore_ascii_case("status") || !meanings.is_empty() && meanings.iter().all(Option::is_some)
+        let are_flags =
+            || sample.values(path).next().is_some() && sample.values(path).all(|it| flag(path, it).is_some());
+        path.eq_ignore_ascii_case("status")
+            || are_flags()
+            || !meanings.is_empty() && meanings.iter().all(Option::is_some)
     };
     let are_times = |sample: &Sample<'_>, path: &str| sample.values(path).any(|value| time_of(value).is_some());
     fill(&mut mapping.process, PROCESS, &any);
@@ -280,6 +297,10 @@ fn structure_and_times(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) {
                 sample.values(path).all(|value| value.as_bool().is_some()) || plain_name(path) == "type"
             }),
         }
+    }
+    if mapping.kind.is_none() {
+        // Its times can't be read, and the error will say so.
+        fill(&mut mapping.call, CALL, &any);
     }
     if let Some(call) = &mapping.call {
         // `ret` and `returned` may be results.
@@ -336,6 +357,13 @@ fn values(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) -> bool {
     let response = request.as_ref().and_then(|_| sample.structure(&[OUTPUT, VALUE].concat(), VALUE));
     if let Some(request) = &request {
         mapping.f = mapping.f.take().or_else(|| sample.take(Some(request), FUNCTION, any));
+        let are_words = |sample: &Sample<'_>, path: &str| {
+            let is_word = |value: &Value| value.as_str().is_some_and(|word| mapping.meaning(word).is_some());
+            sample.values(path).any(is_word)
+        };
+        if mapping.status.is_none() && response.is_some() {
+            mapping.status = sample.take(response.as_deref(), &STATUS[..2], are_words);
+        }
         sample.taken.extend([request].into_iter().chain(&response).cloned());
     }
     let mut fill = |slot: &mut Option<OneOrMore>,
@@ -392,7 +420,7 @@ fn time_unit(sample: &Sample<'_>, mapping: &mut HistoryMapping, assumptions: &mu
     let are_integers = times().all(|time| {
         matches!(time, Value::Int(_) | Value::BigInt(_)) || magnitude(time).is_some_and(|time| time.fract() == 0.0)
     });
-    let has_dates = times().any(|time| time.as_str().and_then(instant).is_some());
+    let has_dates = times().any(|time| moment(time).is_some());
     if mapping.time_unit.is_none() && !has_dates && numbers().any(|time| time.fract() != 0.0) {
         let unit = TimeUnit::of_magnitude(numbers().fold(0.0, |most, time| time.abs().max(most)));
         assumptions.push(format!("times with a fraction are {}; `time-unit` in [history] sets the unit", unit.name()));

@@ -4,7 +4,7 @@
 use super::events::{Kind, brief, same_transaction, split_tuple};
 use super::unused::is_harmless;
 use crate::formats::syntax::strings::Strings;
-use crate::formats::syntax::values::{Bad, Json};
+use crate::formats::syntax::values::{Bad, Json, is_rounded};
 use causet_checkers::history::{Complete, Completion, OPEN, Value};
 use std::borrow::Cow;
 
@@ -117,6 +117,13 @@ impl<'a> Fields<'a> {
         let (Some(process), Some(function)) = (self.process, self.function) else {
             return Err("expected `process` and `f`".into());
         };
+        let values = [&self.key, &self.value, &self.input, &self.output];
+        if let Some(number) = values.into_iter().flatten().find_map(rounded) {
+            return Err(format!(
+                "{number:e} has lost the last digits of an integer, as with pandas in a column with empty cells; \
+                 use the original file, or write such values as text"
+            ));
+        }
         match (self.kind, self.call) {
             (Some(kind), None) => {
                 let value = match (kind, self.value, self.input, self.output) {
@@ -164,6 +171,16 @@ impl<'a> Fields<'a> {
             }
             _ => Err("expected the `type` of an event, or the time of a `call`".into()),
         }
+    }
+}
+
+/// A number in a value that several integers may have become. As equal values, they would hide a stale read.
+#[inline]
+fn rounded(value: &Value) -> Option<f64> {
+    match value {
+        Value::Float(number) => Some(number.get()).filter(|number| is_rounded(*number)),
+        Value::List(items) => items.iter().find_map(rounded),
+        _ => None,
     }
 }
 

@@ -66,6 +66,9 @@ fn text(record: &Value, path: Option<&String>, own: &str) -> Result<Option<Strin
             Err(format!("expected text as `{own}`, found {}", brief(value)))
         }
         Some(Value::Str(text)) if own == "process" => Ok(Some(text.to_string())),
+        Some(column @ Value::Map(_)) if field(column, "0").is_some() => {
+            Err("expected a record, found whole columns; in pandas, write with `orient=\"records\"`".to_owned())
+        }
         Some(value @ Value::Map(_)) => {
             word(value).map(Some).ok_or_else(|| format!("expected text as `{own}`, found {}", brief(value)))
         }
@@ -90,7 +93,9 @@ fn is_error(mapping: &HistoryMapping, value: &Value) -> bool {
         matches!(&*text.to_lowercase(), "<nil>" | "nil" | "null" | "none" | "-" | "na" | "n/a" | "ok" | "success")
             || mapping.own_meaning(text) == Some(Meaning::Ok)
     };
-    !is_zero(value) && !value.as_str().is_some_and(is_none)
+    // Go writes an error without exported fields as `{}`, but one with a code of 0 is none.
+    let is_empty = fields(value).next().is_some() && fields(value).all(|(_, inner)| is_zero(inner));
+    !is_zero(value) && !is_empty && !value.as_str().is_some_and(is_none)
 }
 
 /// Whether an error says that no response came in time, which is no certain failure whatever the status calls it.
@@ -164,7 +169,9 @@ impl Mapper {
     /// How an operation ended, if the record says so.
     fn outcome(&mut self, record: &Value, kind: Option<Meaning>) -> Result<Option<Kind>, String> {
         let mapping = &self.inferred.mapping;
-        let status = text(record, mapping.status.as_ref(), "status")?;
+        let flag = mapping.status.as_ref().filter(|_| mapping.words.is_empty());
+        let flag = flag.and_then(|path| infer::flag(path, field(record, path)?)).map(str::to_owned);
+        let status = flag.or(text(record, mapping.status.as_ref(), "status")?);
         let error = infer::ERROR
             .iter()
             .find_map(|own| at(record, mapping.error.as_ref(), own).filter(|it| is_error(mapping, it)));

@@ -33,6 +33,7 @@ pub struct HistoryMapping {
     pub(super) duration_unit: Option<TimeUnit>,
     pub(super) order: Option<EventOrder>,
     pub(super) decimal_mark: Option<DecimalMark>,
+    pub(super) fractions: Option<Fractions>,
     /// Fields that do not matter for the verdict.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) ignore: Vec<String>,
@@ -56,6 +57,14 @@ pub(super) enum EventOrder {
 pub(super) enum DecimalMark {
     Point = b'.',
     Comma = b',',
+}
+
+/// What `1.10` in a cell of CSV is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Fractions {
+    Numbers,
+    Text,
 }
 
 /// What a word in `type` or `status` says.
@@ -114,7 +123,20 @@ const WORDS: [(Meaning, &[&str]); 5] = [
     (Meaning::Fail, &["fail", "failed", "failure", "aborted", "rejected"]),
     (
         Meaning::Info,
-        &["info", "unknown", "timeout", "timedout", "indeterminate", "pending", "crashed", "error", "err", "false"],
+        &[
+            "info",
+            "unknown",
+            "timeout",
+            "timedout",
+            "indeterminate",
+            "pending",
+            "crashed",
+            "cancelled",
+            "canceled",
+            "error",
+            "err",
+            "false",
+        ],
     ),
 ];
 

@@ -62,6 +62,9 @@ const SUSPICIOUS: &[&str] = &[
     "partition",
     "lock",
     "account",
+    "name",
+    "path",
+    "resource",
     "old",
     "new",
     "from",
@@ -84,6 +87,7 @@ const SUSPICIOUS: &[&str] = &[
     "code",
 ];
 const MAX_NAMES: usize = 20;
+const MAX_IDS: usize = 10_000;
 const MAX_DEPTH: usize = 5;
 
 /// Whether a field that the mapping does not name may be passed over without a word.
@@ -104,6 +108,8 @@ pub(super) struct Unused {
     /// The paths of the configuration that no record has had.
     unseen: Vec<String>,
     names: BTreeSet<String>,
+    /// The first values of a field `id` in calls.
+    ids: BTreeSet<Value>,
     has_key: bool,
     has_status: bool,
     /// Whether a read returned; whether one had a value; the same for the calls of writes.
@@ -129,7 +135,7 @@ impl Unused {
             .collect();
         let (has_key, has_status) = (mapping.key.is_some(), mapping.status.is_some() || mapping.kind.is_some());
         let (reads, writes) = ((false, mapping.output.is_some()), (false, mapping.input.is_some()));
-        Self { known, words, unseen, names: BTreeSet::new(), has_key, has_status, reads, writes }
+        Self { known, words, unseen, names: BTreeSet::new(), ids: BTreeSet::new(), has_key, has_status, reads, writes }
     }
 
     /// Notes the fields of a record. One that was probably meant as a missing field is an error: without its return, an
@@ -162,6 +168,13 @@ impl Unused {
             (self.reads.0 || lacks_output, self.reads.1 || has_output && is_observation(function) && !lacks_output);
         self.writes = (self.writes.0 || lacks_input, self.writes.1 || has_input && is_write && !lacks_input);
         self.has_key |= found.key.is_some();
+        // An id that several operations have is that of their object.
+        if let Some(name) = names.iter().find(|name| has_input && !self.has_key && plain_name(name) == "id")
+            && self.ids.len() < MAX_IDS
+            && field(record, name).is_some_and(|id| !self.ids.insert(id.clone()))
+        {
+            self.names.insert(name.clone());
+        }
         let room = MAX_NAMES.saturating_sub(self.names.len());
         self.names.extend(names.into_iter().filter(|name| !HARMLESS.contains(&&*plain_name(name))).take(room));
         Ok(())

@@ -132,7 +132,7 @@ fn value(array: &dyn Array, at: usize, budget: &mut usize) -> Result<Value, Stri
         ArrowDataType::UInt32 => whole(cell!(PrimitiveArray<u32>).into()),
         ArrowDataType::UInt64 => whole(cell!(PrimitiveArray<u64>).into()),
         ArrowDataType::Float32 => Value::float(cell!(PrimitiveArray<f32>).into()),
-        ArrowDataType::Float64 => Value::float(cell!(PrimitiveArray<f64>)),
+        ArrowDataType::Float64 => super::values::double(cell!(PrimitiveArray<f64>)),
         ArrowDataType::Decimal(_, 0) => whole(cell!(PrimitiveArray<i128>)),
         ArrowDataType::Decimal(_, scale) => {
             Value::float(cell!(PrimitiveArray<i128>) as f64 / 10_f64.powi(*scale as i32))

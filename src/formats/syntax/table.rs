@@ -176,8 +176,13 @@ impl<R: Read> TableRows<R> {
             let at = At { line: self.start.line + line - 1, byte: self.start.byte + byte };
             let filled = self.row.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1);
             let cells: Vec<Value> = self.row.iter().map(|cell| Value::str(&text(cell))).collect();
-            // Files that were concatenated repeat the header.
-            if filled == 0 || cells == self.names || is_comment(&self.row[0]) && self.row.len() < named {
+            // Markdown has a rule below the header, and files that were concatenated repeat the header.
+            let is_rule = self.row.iter().all(|cell| cell.iter().all(|byte| b"-:+".contains(byte)));
+            if is_rule && self.row.as_slice().len() > named
+                || filled == 0
+                || cells == self.names
+                || is_comment(&self.row[0]) && self.row.len() < named
+            {
                 continue;
             }
             if self.row.len() < named || filled > self.names.len() {

@@ -1,8 +1,9 @@
 //! Times and durations as people and tools write them, in nanoseconds.
 
+use super::names::{fields, plain_name};
 use causet_checkers::history::Value;
 use jiff::Timestamp;
-use jiff::civil::DateTime;
+use jiff::civil::{DateTime, Time};
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
@@ -95,9 +96,35 @@ pub(crate) fn instant(text: &str) -> Option<i64> {
     text.parse::<Timestamp>().ok().or_else(local)?.as_nanosecond().try_into().ok()
 }
 
-/// A duration with its unit, such as `1.5s`, or as .NET writes it: `[days.]hours:minutes:seconds`.
+/// A time that needs no unit: an [`instant`], a [time of day](time_of_day), or [seconds and nanoseconds](in_parts).
+pub(crate) fn moment(value: &Value) -> Option<i64> {
+    value.as_str().and_then(instant).or_else(|| time_of_day(value)).or_else(|| in_parts(value))
+}
+
+/// The time since midnight in `12:00:00.5`.
+pub(crate) fn time_of_day(value: &Value) -> Option<i64> {
+    let time: Time = value.as_str().filter(|text| text.as_bytes().get(2) == Some(&b':'))?.parse().ok()?;
+    Time::midnight().duration_until(time).as_nanos().try_into().ok()
+}
+
+/// A time or duration as Protocol Buffers, Rust and C have it: `{"seconds": 5, "nanos": 7}`. A part that is 0 may be missing.
+pub(crate) fn in_parts(value: &Value) -> Option<i64> {
+    let mut parts = fields(value).peekable();
+    parts.peek()?;
+    parts.try_fold(0_i64, |sum, (name, number)| {
+        let unit = match &*plain_name(name) {
+            "seconds" | "secs" | "sec" | "tvsec" | "secssinceepoch" | "epochsecond" => TimeUnit::Seconds,
+            "nanos" | "nano" | "nanoseconds" | "nsec" | "tvnsec" | "nanossinceepoch" => TimeUnit::Nanoseconds,
+            _ => return None,
+        };
+        sum.checked_add(unit.nanoseconds(number)?)
+    })
+}
+
+/// A duration with its unit, such as `1.5s`, or as .NET and pandas write it: `[days.]hours:minutes:seconds`,
+/// `1 days 00:00:00`.
 pub(crate) fn duration(text: &str) -> Option<i64> {
-    let text = text.trim();
+    let text = text.trim().replace(" days ", ".");
     let [hours, minutes, seconds] = text.split(':').collect::<Vec<_>>()[..] else {
         return crate::units::nanoseconds(&text.replace(' ', ""))
             .filter(|_| text.ends_with(char::is_alphabetic))

@@ -5,7 +5,7 @@
 //! error positions. Writing is the inverse, except for values that JSON can't represent (see [`write_json`]).
 
 use crate::formats::options::too_deep;
-use causet_checkers::history::Value;
+use causet_checkers::history::{Float, Value};
 use std::borrow::Cow;
 use std::char::DecodeUtf16Error;
 use std::io::{self, Write};
@@ -18,6 +18,16 @@ pub(crate) const MAX_DEPTH: usize = 128;
 pub(crate) struct Bad {
     pub(crate) at: usize,
     pub(crate) reason: Cow<'static, str>,
+}
+
+/// Whether a double is an integer of 64 bits that it can't tell from its neighbors.
+pub(crate) fn is_rounded(number: f64) -> bool {
+    ((1_u64 << 53) as f64..=u64::MAX as f64).contains(&number.abs())
+}
+
+/// A double as a value: an integer if it is one, unless it may be [rounded](is_rounded).
+pub(crate) fn double(number: f64) -> Value {
+    if is_rounded(number) { Value::Float(Float::new(number)) } else { Value::float(number) }
 }
 
 /// Parses a number in JSON or EDN syntax; `None` if it is beyond the range of a double.
@@ -38,7 +48,7 @@ pub(crate) fn number(text: &str) -> Option<Value> {
         let float: f64 = text.parse().ok().filter(|float: &f64| float.is_finite())?;
         let digits = text.split(['e', 'E']).next().unwrap_or_default();
         let vanished = float == 0.0 && digits.bytes().any(|byte| matches!(byte, b'1'..=b'9'));
-        return (!vanished).then(|| Value::float(float));
+        return (!vanished).then(|| double(float));
     }
     let (sign, digits) = match text.as_bytes() {
         [b'-', ..] => ("-", &text[1..]),

@@ -139,6 +139,18 @@ fn outcomes_and_units_are_found_wherever_a_recorder_has_them() {
         (table("start,end,err", "1,2,<nil>", "3,4,-"), 1, "violated"),
         (table("start,end,status,err", "1,2,failed,deadline exceeded", "3,4,ok,").replace("null", "1"), 0, "1 pending"),
         (table("start,end", "1,2", "3,4").replace("input,output", "value,seen").replace("null", "1"), 3, "`seen`"),
+        (table("start,end,success", "1,2,0", "3,4,1"), 0, "1 pending"),
+        (table("start,end,success", "1,2,1", "3,4,1"), 1, "violated"),
+        (table("start,end", "00:00:00,00:00:00.5", "00:00:01.000,00:00:02"), 1, "violated"),
+        (table("start,end", "23:59:58,23:59:59", "00:00:01,00:00:02"), 3, "midnight"),
+        (table("start,end", "1 Jan,2 Jan", "3 Jan,4 Jan"), 2, "expected a time as `start`"),
+        (table("start,end", "{nanos: 1},{seconds: 1}", "\"{seconds: 1, nanos: 1}\",{seconds: 2}"), 1, "violated"),
+        (
+            table("start,duration", "2026-03-01 12:00:00,0 days 00:00:02", "2026-03-01 12:00:01,0 days 00:00:02"),
+            0,
+            "holds",
+        ),
+        (table("start,end,id", "1,2,x", "3,4,x"), 1, "verdict: `id`"),
         (table("start,latency", "1700000000.1,50", "1700000005.1,10"), 2, "`latency` has no unit"),
     ] {
         expect(folder("outcomes", &[("x", text.as_bytes())]), "check x", code, &[said]);
@@ -149,4 +161,31 @@ fn outcomes_and_units_are_found_wherever_a_recorder_has_them() {
     );
     let folder = folder("units", &[("a.csv", seconds.as_bytes()), ("b.csv", whole.as_bytes())]);
     expect(folder, "check . --merge", 3, &["over 500 times those of b.csv"]);
+}
+
+#[test]
+fn different_values_never_become_one_without_a_word() {
+    let stale = |old: &str, new: &str| {
+        format!("process,f,value,call,return\na,write,{old},1,2\na,write,{new},3,4\nb,read,{old},5,6\n")
+    };
+    let rounded = "1.152921504606847e+18";
+    let json =
+        format!(r#"{{"process":0,"f":"write","input":[0,{rounded}],"call":1.7723664e+18,"return":1.7723665e+18}}"#);
+    for (text, config, code, said) in [
+        (stale(rounded, rounded), "", 2, "lost the last digits"),
+        (json.clone(), "", 2, "lost the last digits"),
+        (json.replace(rounded, "1"), "", 0, "holds"),
+        (stale("1152921504606846977", "1152921504606846978"), "", 1, "violated"),
+        (stale("1.1", "1.10"), "", 3, "`fractions`"),
+        (stale("1.1", "1.10"), "fractions = 'text'", 1, "violated"),
+        (stale("1.1", "1.10"), "fractions = 'numbers'", 0, "holds"),
+    ] {
+        let config = format!("[history]\n{config}");
+        expect(
+            folder("rounded", &[("x", text.as_bytes()), ("causet.toml", config.as_bytes())]),
+            "check x",
+            code,
+            &[said],
+        );
+    }
 }
