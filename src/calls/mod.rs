@@ -25,9 +25,10 @@ pub use failure::Failures;
 pub(crate) use family::SpanIndex;
 pub use family::{Family, linked_spans};
 pub(crate) use operation::{Operation, Operations};
+pub(crate) use request::RequestKinds;
 pub(crate) use sampling::Sampling;
 pub use service_graph::{ServiceCalls, ServiceGraph};
-pub(crate) use statement::Statements;
+pub(crate) use statement::{Shapes, Statements};
 
 #[cfg(test)]
 mod tests;

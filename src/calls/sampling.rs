@@ -3,7 +3,8 @@
 //! OpenTelemetry's probability samplers write their rejection threshold into the trace state, as `ot=th:…`. A span that was kept
 //! with the probability p has the *weight* 1/p.
 
-use crate::statistics::{quantiles, weighted_quantile};
+use super::{Family, RequestKinds};
+use crate::statistics::{grouped, quantiles, weighted_quantile};
 use crate::store::{SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 
@@ -38,6 +39,36 @@ impl Sampling {
     /// The largest weight; 1 if all spans were kept.
     pub(crate) fn max_weight(&self) -> f64 {
         self.by_trace.iter().copied().fold(1.0, f64::max)
+    }
+
+    /// By trace: its weight in an *even* sample, or 0 if it is not in it. There, all requests of one kind and group had the
+    /// chance of the least likely one, so that counts and exact tests need no weights. A sampler that keeps all failures and a
+    /// tenth of the rest thus gives a tenth of both. `group` maps the number of a trace to its group, if any.
+    pub(crate) fn evened(
+        &self,
+        store: &SpanStore,
+        family: &Family,
+        group: impl Fn(usize) -> Option<usize>,
+    ) -> Vec<f64> {
+        let mut weights = vec![1.0; store.traces().len()];
+        if self.by_trace.is_empty() {
+            return weights;
+        }
+        let kinds = RequestKinds::new(store);
+        let requests = family.requests(store);
+        let alike = requests.filter_map(|root| Some(((group(root.trace())?, root.service(), kinds.of(root)), root)));
+        for (_, mut roots) in grouped(alike) {
+            roots.sort_by_cached_key(|root| (self.weight(*root).to_bits(), root.start(), root.trace_id()));
+            let most = roots.last().map_or(1.0, |root| self.weight(*root));
+            // Every nth is taken: drawing them by chance would add noise.
+            let mut due = most / 2.0;
+            for root in roots {
+                due += self.weight(root);
+                weights[root.trace()] = if due >= most { most } else { 0.0 };
+                due -= weights[root.trace()];
+            }
+        }
+        weights
     }
 
     /// Ascending quantiles of durations, each of which comes with the position of its span; zeros if there are none.

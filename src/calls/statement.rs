@@ -1,8 +1,9 @@
 //! The statement that a call to a database runs, without its values.
 
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use foldhash::{HashMap, HashSet};
 use regex::Regex;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 /// The attributes with statements, as symbols of a store.
 pub(crate) struct Statements(Vec<Sym>);
@@ -23,6 +24,35 @@ impl Statements {
             Some(Any::Str(text)) => text,
             _ => Sym::EMPTY,
         }
+    }
+}
+
+/// The statements of all spans of a store, without their values.
+pub(crate) struct Shapes {
+    statements: Statements,
+    by_recorded: HashMap<Sym, Arc<str>>,
+}
+
+impl Shapes {
+    /// O(spans), if any has a statement.
+    pub(crate) fn new(store: &SpanStore) -> Self {
+        let (statements, mut by_recorded) = (Statements::new(store), HashMap::default());
+        let mut shapes: HashSet<Arc<str>> = HashSet::default();
+        let mut shape = |recorded: Sym| {
+            let shape: Arc<str> = without_values(store.text(recorded)).into();
+            shapes.insert(shape.clone());
+            shapes.get(&shape).cloned().unwrap_or(shape)
+        };
+        let recorded = store.iter().take_while(|_| !statements.0.is_empty()).map(|span| statements.recorded(span));
+        for recorded in recorded.filter(|recorded| *recorded != Sym::EMPTY) {
+            by_recorded.entry(recorded).or_insert_with(|| shape(recorded));
+        }
+        Self { statements, by_recorded }
+    }
+
+    #[inline]
+    pub(crate) fn of(&self, span: StoredSpan<'_>) -> Option<&Arc<str>> {
+        self.by_recorded.get(&Some(self.statements.recorded(span)).filter(|recorded| *recorded != Sym::EMPTY)?)
     }
 }
 

@@ -1,9 +1,9 @@
 //! The calls of a group of traces, by caller, callee and operation.
 
-use crate::calls::{Call, Family, Operation};
+use crate::calls::{Call, Family, Operation, RequestKinds, Sampling, Shapes};
 use crate::causal::span_ref;
 use crate::outcome::{CallStats, SpanRef, TimeWindow};
-use crate::statistics::{grouped, nearest_rank, quantile};
+use crate::statistics::{grouped, hashed, nearest_rank, quantile, sorted};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
@@ -19,6 +19,8 @@ pub(super) struct CallKind<T = String> {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Calls {
     pub(super) traces: TimeWindow,
+    /// How many of them are counted: those of an [even sample](Sampling::evened).
+    pub(super) counted: u64,
     /// How many traces begin with each operation.
     pub(super) roots: BTreeMap<Operation<String>, u64>,
     pub(super) groups: BTreeMap<CallKind, Group>,
@@ -32,9 +34,43 @@ pub(super) struct Group {
     pub durations: Vec<u64>,
     /// By the operation with which their traces begin.
     pub by_root: BTreeMap<Operation<String>, PerTrace>,
+    /// By a hash of the kind of request and of the statement.
+    parts: BTreeMap<u64, Part>,
     /// A slow one, and one that failed.
     pub slow: SpanRef,
     pub failed: Option<SpanRef>,
+}
+
+/// The calls of a group that do the same work.
+#[derive(Clone, Debug, Default, PartialEq)]
+struct Part {
+    calls: u64,
+    errors: u64,
+    /// Ascending.
+    durations: Vec<u64>,
+}
+
+impl Group {
+    /// What these calls would be with the mix of requests and statements of other ones. Work that only the others do is taken
+    /// to be like all of these.
+    pub(super) fn with_mix_of(&self, other: &Self) -> Self {
+        let (mut durations, mut errors) = (Vec::new(), 0.0);
+        for (key, wanted) in &other.parts {
+            let own = self.parts.get(key);
+            let error_rate = own.map_or(self.stats.error_rate(), |own| own.errors as f64 / own.calls as f64);
+            errors += error_rate * wanted.calls as f64;
+            let (usual, count) = (own.map_or(&self.durations, |own| &own.durations), wanted.durations.len());
+            durations.extend((0..count).filter_map(|rank| quantile(usual, (rank as f64 + 0.5) / count as f64)));
+        }
+        let stats = CallStats { calls: other.stats.calls, errors: errors.round() as u64, ..self.stats };
+        Self { stats, ..Self::default() }.with_durations(sorted(durations.into_iter()))
+    }
+
+    fn with_durations(mut self, ascending: Vec<u64>) -> Self {
+        let rank = |q| quantile(&ascending, q).unwrap_or(0);
+        (self.stats.p50_ns, self.stats.p95_ns, self.stats.p99_ns) = (rank(0.5), rank(0.95), rank(0.99));
+        Self { durations: ascending, ..self }
+    }
 }
 
 /// The numbers of calls in traces, summed.
@@ -60,18 +96,26 @@ impl Calls {
         let mut calls = Self::default();
         let roots = family.roots();
         let root_of = |trace: u32| roots[trace as usize].map(|root| Operation::of(store.span(root as usize)));
+        let weights = Sampling::new(store).evened(store, family, |trace| counts(trace).then_some(0));
+        let (kinds, shapes) = (RequestKinds::new(store), Shapes::new(store));
+        let kind = |root: StoredSpan<'_>| hashed(root.service_text()) ^ u64::from(kinds.of(root));
+        let kinds: Vec<u64> = roots.iter().map(|root| root.map_or(0, |root| kind(store.span(root as usize)))).collect();
+        let part = |call: &Made| {
+            kinds[call.trace as usize] ^ shapes.of(store.span(call.span as usize)).map_or(0, |shape| hashed(shape))
+        };
         for (trace, start) in store.trace_starts().into_iter().enumerate().filter(|(trace, _)| counts(*trace)) {
             let start = start.unwrap_or(calls.traces.end_ns);
             calls.traces = calls.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
-            if let Some(root) = root_of(trace as u32) {
+            calls.counted += u64::from(weights[trace] > 0.0);
+            if let Some(root) = root_of(trace as u32).filter(|_| weights[trace] > 0.0) {
                 *calls.roots.entry(root.text(store)).or_default() += 1;
             }
         }
-        let counted = store.iter().filter(|span| counts(span.trace()));
+        let counted = store.iter().filter(|span| counts(span.trace()) && weights[span.trace()] > 0.0);
         let made = counted.flat_map(|span| made(family, span));
         for (CallKind { caller, callee }, made) in grouped(made) {
             let caller = caller.map(|caller| store.text(caller).to_owned());
-            calls.groups.insert(CallKind { caller, callee: callee.text(store) }, group(store, made, root_of));
+            calls.groups.insert(CallKind { caller, callee: callee.text(store) }, group(store, made, root_of, part));
         }
         calls
     }
@@ -92,7 +136,12 @@ fn made<'a>(family: &Family, span: StoredSpan<'a>) -> impl Iterator<Item = (Call
         .chain(between(span).map(|call| made(Some(call.caller.service()), call.latency(), call.has_failed())))
 }
 
-fn group(store: &SpanStore, mut made: Vec<Made>, root_of: impl Fn(u32) -> Option<Operation>) -> Group {
+fn group(
+    store: &SpanStore,
+    mut made: Vec<Made>,
+    root_of: impl Fn(u32) -> Option<Operation>,
+    part: impl Fn(&Made) -> u64,
+) -> Group {
     let (mut group, mut by_root) = (Group::default(), BTreeMap::<_, PerTrace>::new());
     made.sort_unstable_by_key(|call| (call.trace, call.span));
     for calls in made.chunk_by(|a, b| a.trace == b.trace) {
@@ -112,8 +161,11 @@ fn group(store: &SpanStore, mut made: Vec<Made>, root_of: impl Fn(u32) -> Option
     made.sort_by_key(|call| call.latency);
     let slow = &made[nearest_rank(0.9, made.len() as u64) as usize];
     group.slow = span_ref(store, slow.span as usize);
-    group.durations = made.iter().filter_map(|call| call.latency).collect();
-    let rank = |q| quantile(&group.durations, q).unwrap_or(0);
-    (group.stats.p50_ns, group.stats.p95_ns, group.stats.p99_ns) = (rank(0.5), rank(0.95), rank(0.99));
-    group
+    for call in &made {
+        let part = group.parts.entry(part(call)).or_default();
+        part.calls += 1;
+        part.errors += u64::from(call.failed);
+        part.durations.extend(call.latency);
+    }
+    group.with_durations(made.iter().filter_map(|call| call.latency).collect())
 }

@@ -3,6 +3,7 @@
 use super::calls::{CallKind, Calls, Group};
 use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Severity};
 use crate::statistics::{chance_of_rise, dominance, two_sided};
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -48,15 +49,28 @@ struct Difference {
     severity: Option<Severity>,
 }
 
+impl Difference {
+    /// The part of it that another mix of requests does not explain.
+    fn within(self, with_same_mix: Self) -> Option<Self> {
+        let agree = self.severity.is_some() == with_same_mix.severity.is_some();
+        // Between groups with the same mix, the two differ by chance.
+        agree.then(|| if 2.0 * with_same_mix.strength < self.strength { with_same_mix } else { self })
+    }
+}
+
 fn change(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> CallChange {
     let (before, after) = (base.groups.get(call), head.groups.get(call));
     let (calls_ratio, more) = number(call, base, head, chance);
     let mut found: Vec<Difference> = more.into_iter().collect();
     let (mut effect, mut p_value) = (0.0, 1.0);
     if let Some((before, after)) = before.zip(after) {
-        found.extend(errors(before, after, chance));
         (effect, p_value) = shift(before, after);
-        found.extend(latency(before, after, effect, p_value, chance));
+        let expected = LazyCell::new(|| before.with_mix_of(after));
+        for compare in [errors, latency] {
+            found.extend(
+                compare(before, after, chance).and_then(|plain| plain.within(compare(&expected, after, chance)?)),
+            );
+        }
     }
     let kind = match (before, after) {
         (None, _) => ChangeKind::New,
@@ -64,7 +78,7 @@ fn change(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> CallChang
         _ => ChangeKind::Both,
     };
     let share = |calls: &Calls, group: Option<&Group>| {
-        group.map_or(0.0, |group| group.stats.traces as f64) / calls.traces.traces.max(1) as f64
+        group.map_or(0.0, |group| group.stats.traces as f64) / calls.counted.max(1) as f64
     };
     let strength = found.iter().map(|found| found.strength).fold(0.0, f64::max);
     let example = after.or(before).map(|group| match &group.failed {
@@ -111,7 +125,7 @@ fn number(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> (f64, Opt
     if call.caller.is_none() && !(base.roots.contains_key(&call.callee) && head.roots.contains_key(&call.callee)) {
         // Requests that only one group has: compared by their share of all traces.
         let [old, new] = [base, head].map(|calls| calls.roots.get(&call.callee).map_or(0.0, |traces| *traces as f64));
-        let (before, after) = (base.traces.traces.max(1) as f64, head.traces.traces as f64);
+        let (before, after) = (base.counted.max(1) as f64, head.counted as f64);
         expected += old / before * after;
         observed += new;
         variance += (old + new) * (after / before).max(1.0);
@@ -159,7 +173,8 @@ fn shift(before: &Group, after: &Group) -> (f64, f64) {
 }
 
 /// Whether most calls take longer or shorter, or at least the slow ones, or more of them very long.
-fn latency(before: &Group, after: &Group, effect: f64, p_value: f64, chance: f64) -> Option<Difference> {
+fn latency(before: &Group, after: &Group, chance: f64) -> Option<Difference> {
+    let (effect, p_value) = shift(before, after);
     let factor = |old: u64, new: u64| ratio(new as f64, old as f64, UNIT);
     let body = factor(before.stats.p50_ns, after.stats.p50_ns);
     let of_most = p_value < chance && effect.abs() >= NEGLIGIBLE && body.abs() >= FACTOR.ln() && body * effect > 0.0;

@@ -155,11 +155,6 @@ pub(super) fn outgoing_calls(view: &View<'_>, least: usize, mut found: impl FnMu
 
 /// The greatest number of spans that run at the same time.
 pub(super) fn at_once(store: &SpanStore, spans: &[u32]) -> usize {
-    let spans = || spans.iter().map(|&span| store.span(span as usize));
-    let [mut starts, mut ends]: [Vec<u64>; 2] =
-        [spans().map(|span| span.start()).collect(), spans().map(|span| span.start() + span.duration()).collect()];
-    starts.sort_unstable();
-    ends.sort_unstable();
-    let ended = |start: u64| ends.partition_point(|end| *end <= start);
-    starts.iter().enumerate().map(|(at, start)| (at + 1).saturating_sub(ended(*start))).max().unwrap_or(0)
+    let spans = spans.iter().map(|&span| store.span(span as usize));
+    crate::statistics::at_once(spans.map(|span| (span.start(), span.start() + span.duration())))
 }

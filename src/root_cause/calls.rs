@@ -8,7 +8,7 @@ use super::parties::{Parties, Party};
 use super::request::{Request, Requests};
 use super::targets::Targets;
 use crate::calls::waiting::is_leaked;
-use crate::calls::{Call, Failures, Family, Operation, Peers, linked_spans};
+use crate::calls::{Call, Failures, Family, Operation, Peers, Sampling, Shapes, linked_spans};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use std::cmp::Reverse;
 use std::num::NonZeroU32;
@@ -21,6 +21,8 @@ pub(super) struct Calls<'a> {
     pub messages: Messages,
     pub parties: Parties,
     pub requests: Requests,
+    pub sampling: Sampling,
+    pub shapes: Shapes,
     targets: Targets,
     pub failures: Failures,
     /// By span: its first child that belongs to another service, if any.
@@ -94,6 +96,8 @@ impl<'a> Calls<'a> {
         let mut calls = Self {
             failures: Failures::new(store),
             requests: Requests::new(store),
+            sampling: Sampling::new(store),
+            shapes: Shapes::new(store),
             targets: Targets::default(),
             peers: Peers::new(store),
             store,

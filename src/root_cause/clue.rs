@@ -1,6 +1,7 @@
 //! Changes that are evidence against a service.
 
 use super::evidence::early_end::Point;
+use super::evidence::more_calls::Overlap;
 use super::evidence::timing::Place;
 use super::share::Share;
 use super::shift::Shift;
@@ -48,8 +49,8 @@ pub(super) enum Change<'a> {
     Idle([Share; 2]),
     /// The point after a call, the number of such calls in each run, and the durations of the calling operation.
     MoreCalls(&'a Point<String>, [f64; 2], Box<Shift>),
-    /// The runs of an operation that make their calls one after the other, and its durations.
-    Sequential(&'a Operation<String>, [Share; 2], Box<Shift>),
+    /// How the calls of an operation overlap, and its durations.
+    Sequential(&'a Operation<String>, Overlap, Box<Shift>),
     /// The callers of a service, and how often they do not call it.
     Vanished(Vec<&'a str>, [Share; 2]),
     /// Service and operation of root spans that are more frequent, and their durations.

@@ -3,12 +3,10 @@
 //! A request is a trace. But a span with a link handles a message from elsewhere, and begins a request of its own: some
 //! systems record all that a process does in a single trace.
 
-use crate::calls::Family;
-use crate::statistics::mixed;
-use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+use crate::calls::{Family, RequestKinds};
+use crate::statistics::{hashed, mixed};
+use crate::store::{Any, SpanStore, StoredSpan, Sym};
 
-/// Attributes that tell apart the requests of one span name, the most specific first.
-const ROUTES: [&str; 5] = ["graphql.operation.name", "http.route", "rpc.method", "url.path", "http.target"];
 /// Attributes that say whether a cache had the result.
 const CACHE_RESULTS: [&str; 5] = ["cache.hit", "cache_hit", "cache.miss", "cache.result", "cache.status"];
 
@@ -24,14 +22,14 @@ pub(super) struct Request {
 
 /// The requests of a store.
 pub(super) struct Requests {
-    routes: Vec<Sym>,
+    pub kinds: RequestKinds,
     cache_results: Vec<Sym>,
 }
 
 impl Requests {
     pub(super) fn new(store: &SpanStore) -> Self {
-        let keys = |names: &[&str]| names.iter().filter_map(|name| store.key(name)).collect();
-        Self { routes: keys(&ROUTES), cache_results: keys(&CACHE_RESULTS) }
+        let cache_results = CACHE_RESULTS.iter().filter_map(|name| store.key(name)).collect();
+        Self { kinds: RequestKinds::new(store), cache_results }
     }
 
     /// The request that begins with a span.
@@ -39,7 +37,7 @@ impl Requests {
         let trace = head.trace_id();
         Request {
             key: mixed(trace as u64 ^ mixed((trace >> 64) as u64 ^ mixed(head.id()))),
-            kind: (hashed(head.name_text()) ^ self.route(head)) as u32,
+            kind: self.kinds.of(head),
             duration_ns: head.duration(),
         }
     }
@@ -69,15 +67,6 @@ impl Requests {
         spans.iter().filter(|at| is_head(at)).for_each(|head| walk(self.of(span(head)), vec![*head]));
     }
 
-    /// A hash of what a server span was asked for, without the parts of a path that look like ids.
-    pub(super) fn route(&self, span: StoredSpan<'_>) -> u64 {
-        let mut keys = self.routes.iter().filter(|_| span.kind() != SpanKind::Client);
-        let Some(Any::Str(route)) = keys.find_map(|key| span.attribute(*key)) else { return 0 };
-        let path = span.store().text(route).split('?').next().unwrap_or_default();
-        let words = path.split('/').filter(|word| !word.bytes().any(|byte| byte.is_ascii_digit()));
-        words.fold(0, |hash, word| mixed(hash ^ hashed(word)))
-    }
-
     /// A hash of what a span says about a cache; 0 if nothing.
     pub(super) fn cache_result(&self, span: StoredSpan<'_>) -> u64 {
         match self.cache_results.iter().find_map(|key| span.attribute(*key)) {
@@ -86,8 +75,4 @@ impl Requests {
             _ => 0,
         }
     }
-}
-
-fn hashed(text: &str) -> u64 {
-    mixed(text.bytes().fold(1, |hash: u64, byte| hash.wrapping_mul(257).wrapping_add(u64::from(byte))))
 }

@@ -8,6 +8,7 @@ use super::samples::Observation;
 use super::significance::Test;
 use crate::statistics::{grouped, nearest_rank, quantiles};
 use foldhash::HashMap;
+use std::sync::Arc;
 
 /// Differences much smaller than this, in milliseconds, are ignored.
 pub(super) const RESOLUTION_MS: f64 = 0.5;
@@ -35,6 +36,8 @@ pub(super) struct Shift {
     pub requests: [u64; 2],
     /// Only if the effect is large enough to be reported.
     pub calls: CallDurations,
+    /// The statement that it is about, if the place has several.
+    pub statement: Option<Arc<str>>,
 }
 
 /// The durations of single calls in milliseconds, before and now.
@@ -77,6 +80,7 @@ impl Shift {
             request_ms: request_quantile(normal.iter(), 0.5),
             requests: [normal.len() as u64, now.len() as u64],
             calls,
+            statement: None,
         }
     }
 

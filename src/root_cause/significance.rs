@@ -62,6 +62,12 @@ impl Test {
         }
     }
 
+    /// The same test as the most striking of so many (Bonferroni).
+    pub(super) fn among(self, tests: usize) -> Self {
+        let corrected = |p_value: f64| (p_value * tests as f64).min(1.0);
+        Self { p_value: corrected(self.p_value), least_p_value: corrected(self.least_p_value) }
+    }
+
     /// Whether both changes are real (an intersection-union test).
     pub(super) fn and(self, other: Self) -> Self {
         Self { p_value: self.p_value.max(other.p_value), least_p_value: self.least_p_value.max(other.least_p_value) }

@@ -23,6 +23,8 @@ pub struct Traffic<T: Ord = String> {
     pub(super) roots: BTreeMap<[T; 2], Samples>,
     /// The start times of traces, in the place of durations.
     pub(super) arrivals: Samples,
+    /// The number of requests that these stand for, before sampling, in thousandths.
+    pub(super) represented: u64,
     pub(super) timings: BTreeMap<Place<T>, Times<T>>,
     pub(super) points: BTreeMap<Point<T>, Reached>,
     pub(super) runs: BTreeMap<Operation<T>, Runs>,
@@ -38,8 +40,10 @@ pub struct Traffic<T: Ord = String> {
 
 /// What to count. The searches without a reference look into a sample of the traces, and need only a part of the counts.
 #[derive(Clone, Copy)]
-pub(super) enum Purpose<'a> {
+pub(crate) enum Purpose<'a> {
     Comparison,
+    /// The same for windows that are the outcomes of requests in one period.
+    Outcomes,
     /// Without the runs of operations, the instances of callers, and who is responsible for errors.
     PeriodSearch(&'a [bool]),
     /// Without the runs of operations, and their early ends.
@@ -95,6 +99,7 @@ impl Traffic {
     fn add<T: Ord>(&mut self, other: Traffic<T>, name: impl Fn(T) -> String + Copy) {
         self.traces = self.traces.and(other.traces);
         self.arrivals.merge(other.arrivals);
+        self.represented = self.represented.saturating_add(other.represented);
         self.all_failures.merge(other.all_failures);
         add_all(&mut self.roots, other.roots, |root| root.map(name), Samples::merge);
         add_all(&mut self.timings, other.timings, |place| place.map(name), |ours, theirs| ours.add(theirs, name));
@@ -163,22 +168,27 @@ impl Traffic<Sym> {
         purpose: Purpose<'_>,
     ) -> [Self; N] {
         let sample = match purpose {
-            Purpose::Comparison => None,
+            Purpose::Comparison | Purpose::Outcomes => None,
             Purpose::PeriodSearch(sample) | Purpose::PeerSearch(sample) => Some(sample),
         };
+        // A sampler may have other rates in another period.
+        let group = |trace: usize| window(trace).map(|at| if matches!(purpose, Purpose::Comparison) { at } else { 0 });
+        let weights = calls.sampling.evened(calls.store, calls.family, group);
+        let is_seen = |trace: usize| weights[trace] > 0.0 && sample.is_none_or(|sample| sample[trace]);
         let mut windows: [Self; N] = std::array::from_fn(|_| Self::default());
         let mut counted: [Counted; N] = std::array::from_fn(|_| Counted::default());
         for (trace, start) in calls.store.trace_starts().into_iter().enumerate() {
             let Some(window) = window(trace).filter(|window| *window < N) else { continue };
             let (traffic, start) = (&mut windows[window], start.unwrap_or(0));
             traffic.traces = traffic.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
-            let Some(root) = calls.family.roots()[trace].filter(|_| sample.is_none_or(|sample| sample[trace])) else {
+            let Some(root) = calls.family.roots()[trace].filter(|_| is_seen(trace)) else {
                 continue;
             };
             let root = calls.store.span(root as usize);
             let request = calls.requests.of(root);
             traffic.roots.entry([root.service(), root.name()]).or_default().add(request, root, root.duration());
             traffic.arrivals.add(request, root, root.start());
+            traffic.represented = traffic.represented.saturating_add((weights[trace] * 1000.0).round() as u64);
             counted[window].add_trace(calls, trace, purpose);
         }
         for (traffic, counted) in windows.iter_mut().zip(counted) {
@@ -208,12 +218,12 @@ impl Counted {
     fn add_trace(&mut self, calls: &Calls<'_>, trace: usize, purpose: Purpose<'_>) {
         calls.visit(trace, |request, span| {
             let step = calls.step(request, span);
-            timing::add(&mut self.timings, calls, &step, !matches!(purpose, Purpose::PeriodSearch(_)));
+            timing::add(&mut self.timings, calls, &step, purpose);
             if !matches!(purpose, Purpose::PeerSearch(_)) {
                 early_end::add(&mut self.points, calls, &step);
             }
             let (runs, failing) = self.operations.entry(step.operation).or_default();
-            if matches!(purpose, Purpose::Comparison) {
+            if matches!(purpose, Purpose::Comparison | Purpose::Outcomes) {
                 runs.add(&step);
             }
             let (worker, began_here) = (calls.worker(&step), error_origin::begins(calls, &step));

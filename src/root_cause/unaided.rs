@@ -8,9 +8,8 @@ use super::change_point::{self, Incident};
 use super::contrast::{Baseline, Contrast, SLOW_REQUEST_FACTOR};
 use super::traffic::{Purpose, Traffic};
 use super::{MAX_CAUSES, comparison, explain, explained};
-use crate::calls::Sampling;
 use crate::outcome::{Analysis, RootCause};
-use crate::statistics::{grouped, quantiles};
+use crate::statistics::grouped;
 use crate::store::{StoredSpan, Sym};
 
 /// If a smaller share of the requests fails, or is very slow, it is nothing unusual.
@@ -50,7 +49,7 @@ pub(super) fn add_causes(calls: &Calls<'_>, analysis: &mut Analysis) {
         if share < MIN_BAD_SHARE {
             continue;
         }
-        let sides = Traffic::<Sym>::count(calls, |trace| split[trace].map(usize::from), Purpose::Comparison);
+        let sides = Traffic::<Sym>::count(calls, |trace| split[trace].map(usize::from), Purpose::Outcomes);
         let [normal, now] = sides.map(|traffic| traffic.named(calls.store));
         let contrast = Contrast { normal: &normal, now: &now, baseline };
         let mut causes = explained(calls, contrast, |trace| split[trace] == Some(true));
@@ -80,7 +79,7 @@ fn add(analysis: &mut Analysis, contrast: Contrast<'_>, mut new: Vec<RootCause>)
 
 /// The share of bad requests, before sampling: samplers often keep those that fail or are slow.
 fn bad_share(calls: &Calls<'_>, split: &Split) -> f64 {
-    let sampling = Sampling::new(calls.store);
+    let sampling = &calls.sampling;
     let (mut bad, mut all) = (0.0, f64::MIN_POSITIVE);
     for root in calls.family.requests(calls.store) {
         let Some(is_bad) = split[root.trace()] else { continue };
@@ -102,7 +101,8 @@ fn slow_requests(calls: &Calls<'_>, is_usual: impl Fn(usize) -> bool) -> Split {
     let mut split = vec![None; calls.store.traces().len()];
     let requests = calls.family.requests(calls.store).filter(|root| is_usual(root.trace()) && !root.has_failed());
     for (_, roots) in grouped(requests.map(|root| ((root.service(), calls.requests.of(root).kind), root))) {
-        let [median] = quantiles(&mut roots.iter().map(|root| root.duration()).collect::<Vec<_>>(), [0.5]);
+        let [median] =
+            calls.sampling.quantiles(calls.store, roots.iter().map(|root| (root.duration(), root.index())), [0.5]);
         let is_slow = |root: &StoredSpan<'_>| root.duration() as f64 > SLOW_REQUEST_FACTOR * median as f64;
         let slow = roots.iter().filter(|root| is_slow(root)).count();
         if roots.len() >= MIN_REQUESTS_OF_KIND && slow as f64 >= MIN_BAD_SHARE * roots.len() as f64 {

@@ -67,6 +67,20 @@ pub fn covered(intervals: &mut [(u64, u64)]) -> u64 {
     covered
 }
 
+/// A hash of a text that is the same in all runs.
+pub(crate) fn hashed(text: &str) -> u64 {
+    mixed(text.bytes().fold(1, |hash: u64, byte| hash.wrapping_mul(257).wrapping_add(u64::from(byte))))
+}
+
+/// The greatest number of intervals that overlap. O(n log n).
+pub(crate) fn at_once(intervals: impl Iterator<Item = (u64, u64)>) -> usize {
+    let (mut starts, mut ends): (Vec<u64>, Vec<u64>) = intervals.unzip();
+    starts.sort_unstable();
+    ends.sort_unstable();
+    let ended = |start: u64| ends.partition_point(|end| *end <= start);
+    starts.iter().enumerate().map(|(at, start)| (at + 1).saturating_sub(ended(*start))).max().unwrap_or(0)
+}
+
 /// Groups items by key. Keys and items keep the order in which they first appear. O(items).
 pub fn grouped<K: Copy + Eq + Hash, T>(items: impl Iterator<Item = (K, T)>) -> Vec<(K, Vec<T>)> {
     collected(items, Vec::push)

@@ -24,6 +24,7 @@ mod jepsen_runs;
 mod licenses;
 mod looking;
 mod losing;
+mod mixes;
 mod pipeline;
 mod public_data;
 mod query;

@@ -504,7 +504,7 @@ fn a_dead_node_is_named_by_its_address_in_error_messages() {
 }
 
 /// A client sends each request to one of three nodes, which tells the next one. `serve` gives the milliseconds of the node's work
-/// and what it sends; nothing if it does not respond.
+/// and what it sends, or no name if it fails; nothing if it does not respond.
 fn cluster(serve: impl Fn(u64) -> Option<(u64, &'static str)>) -> SpanStore {
     let mut builder = StoreBuilder::new();
     let [address, name] = ["server.address", "write"].map(|text| builder.string(text));
@@ -524,7 +524,9 @@ fn cluster(serve: impl Fn(u64) -> Option<(u64, &'static str)>) -> SpanStore {
         let (resource, node_name) = nodes[node as usize];
         let attributes = builder.rows(&[(address, Any::Str(node_name))]);
         builder.span(NewSpan { id: 1, kind: 3, resource: client, attributes, ..span });
-        if let Some(sent) = sent.map(|sent| builder.string(sent)) {
+        if sent == Some("") {
+            builder.span(NewSpan { id: 2, parent: 1, kind: 2, resource, status_code: 2, ..span });
+        } else if let Some(sent) = sent.map(|sent| builder.string(sent)) {
             builder.span(NewSpan { id: 2, parent: 1, kind: 2, resource, ..span });
             builder.span(NewSpan { id: 3, parent: 2, kind: 4, name: sent, resource, end: start, ..span });
             let resource = nodes[(node as usize + 1) % 3].0;
@@ -541,6 +543,12 @@ fn a_leader_is_not_compared_with_its_followers() {
         compared(&store, None).root_causes.first().and_then(|cause| cause.instance.clone())
     };
     assert_eq!([slow_node("forward").as_deref(), slow_node("append").as_deref()], [Some("a"), None]);
+}
+
+#[test]
+fn a_node_that_fails_before_it_forwards_is_no_leader() {
+    let found = compared(&cluster(|node| Some((2, if node == 0 { "" } else { "forward" }))), None).root_causes;
+    assert_eq!(found[0].instance.as_deref(), Some("a"), "{found:?}");
 }
 
 #[test]

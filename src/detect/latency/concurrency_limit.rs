@@ -1,7 +1,7 @@
 //! `concurrency-limit`: spans whose calls wait for a free worker or connection of a pool.
 
 use crate::detect::prelude::*;
-use crate::statistics::{Histogram, covered, sorted};
+use crate::statistics::{Histogram, covered, grouped, sorted};
 use crate::store::SpanStore;
 
 /// The detector.
@@ -25,13 +25,11 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let (store, rounds) = (view.store, thresholds.get("least-rounds"));
     let mut limited: Vec<(u32, (usize, u64))> = Vec::new();
     outgoing_calls(view, MIN_CALLS, |span, calls| {
-        let limit = at_once(store, calls);
-        if limit > 1 && calls.len() as f64 >= rounds * limit as f64 && waits_for_slots(store, calls, limit) {
-            let calls = || calls.iter().map(|&call| store.span(call as usize));
-            let mut intervals: Vec<_> = calls().map(|call| (call.start(), call.start() + call.duration())).collect();
-            let saving = covered(&mut intervals) - calls().map(|call| call.duration()).max().unwrap_or(0);
-            limited.push((span, (limit, saving.min(store.span(span as usize).duration()))));
-        }
+        // Other calls may come before and after those that share a pool.
+        let by_name = grouped(calls.iter().map(|&call| (store.span(call as usize).name(), call)));
+        let mut groups = [calls].into_iter().chain(by_name.iter().map(|(_, calls)| &**calls));
+        let found = groups.find_map(|calls| limit_and_saving(store, calls, rounds));
+        limited.extend(found.map(|(limit, saving)| (span, (limit, saving.min(store.span(span as usize).duration())))));
     });
     Tally::by_operation(view, limited, |limited| {
         let savings = limited.iter().map(|&(span, (_, saving))| (saving, store.span(span as usize).duration()));
@@ -41,6 +39,16 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
             peaks: [limited.iter().map(|(_, (limit, _))| *limit as i64).max(), None, None, None],
             ..Counts::default()
         }
+    })
+}
+
+/// The size of the pool that some calls wait for, if any, and the time that they would save without it.
+fn limit_and_saving(store: &SpanStore, calls: &[u32], rounds: f64) -> Option<(usize, u64)> {
+    let limit = if calls.len() >= MIN_CALLS { at_once(store, calls) } else { 0 };
+    (limit > 1 && calls.len() as f64 >= rounds * limit as f64 && waits_for_slots(store, calls, limit)).then(|| {
+        let calls = || calls.iter().map(|&call| store.span(call as usize));
+        let mut intervals: Vec<_> = calls().map(|call| (call.start(), call.start() + call.duration())).collect();
+        (limit, covered(&mut intervals) - calls().map(|call| call.duration()).max().unwrap_or(0))
     })
 }
 

@@ -94,7 +94,7 @@ pub(crate) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, 
     let has_reason = step.children.last().is_some_and(|last| passes_on(calls, *last)) && step.span.has_failed();
     let requests = &calls.requests;
     let of_span = u64::from(step.request.kind)
-        ^ requests.route(step.span).rotate_left(8)
+        ^ requests.kinds.route(step.span).rotate_left(8)
         ^ requests.cache_result(step.span).rotate_left(16);
     let spans = std::iter::once(&step.span).chain(&step.children);
     for ((point, is_last), span) in reached(calls, step).zip(spans) {

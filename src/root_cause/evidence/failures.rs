@@ -146,10 +146,12 @@ fn of_instances(contrast: Contrast<'_>) -> Vec<Candidate<'_>> {
     let (Contrast { normal, now, baseline }, peerless) = (contrast, contrast.peerless());
     let (past, mut candidates) = (by_instance(normal), Vec::new());
     for (key @ ([.., service], _), instances) in by_instance(now).into_iter().filter(|(_, of)| of.all.some > 0) {
-        for (instance, (share, entry)) in
-            instances.each.into_iter().filter(|(name, _)| !peerless.contains(&[service, name]))
-        {
+        for (instance, (share, entry)) in instances.each {
             let (Some(entry), peers) = (entry, instances.all.minus(share)) else { continue };
+            // A node that fails early does other work than the rest. But no role explains failing in what all others can do.
+            if peerless.contains(&[service, &instance]) && (share.value() < 0.5 || peers.value() >= MIN_RISE) {
+                continue;
+            }
             let mut candidate = Candidate::new(service, entry, [peers, share], [peers, share]);
             // If its peers fail half as often, the fault is not its own.
             candidate.clue.is_proven &= share.by_request().value() > 2.0 * peers.by_request().value();

@@ -1,6 +1,6 @@
 //! Services that became slower while they get many more calls per second.
 //!
-//! More traffic alone is no evidence: it may do no harm, and the sampling rate may have changed.
+//! More traffic alone is no evidence: it may do no harm, and a sampling rate that the spans do not state may have changed.
 
 use super::direct;
 use super::timing::Place;
@@ -22,7 +22,7 @@ fn rate(traffic: &Traffic, q: f64) -> Option<f64> {
     let starts = sorted(traffic.arrivals.kept().iter().map(|sample| sample.drawn_ns));
     let stretches = sorted(starts.windows(STRETCH + 1).map(|starts| starts[STRETCH] - starts[0]));
     let seconds = quantile(&stretches, 1.0 - q).filter(|ns| *ns > 0)? as f64 / 1e9;
-    Some(STRETCH as f64 / seconds * traffic.arrivals.spans as f64 / starts.len() as f64)
+    Some(STRETCH as f64 / seconds * traffic.represented as f64 / 1000.0 / starts.len() as f64)
 }
 
 /// The calls per second that a party gets normally and now, if they rose strongly, and beyond the normal peaks.

@@ -1,11 +1,12 @@
 //! Operations that became slower because of how they make their calls: there are more of them (a query in a loop, a new
-//! dependency, a cache that misses), or they no longer run at the same time.
+//! dependency, a cache that misses), or fewer of them run at the same time.
 //!
 //! No single call is slower than before, so that the times of `timing` show nothing.
 
 use super::early_end::Point;
 use super::repertoire::{Repertoire, Repertoires};
-use super::timing::running;
+use super::statements;
+use super::timing::{End, Place, running};
 use crate::calls::Operation;
 use crate::root_cause::calls::Step;
 use crate::root_cause::clue::{Change, Clue};
@@ -14,7 +15,9 @@ use crate::root_cause::samples::Samples;
 use crate::root_cause::share::Share;
 use crate::root_cause::shift::Shift;
 use crate::root_cause::significance::discoveries;
+use crate::statistics::at_once;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// Numbers of calls vary with the data, such as the items in a cart, but their mean rarely doubles.
 const FACTOR: f64 = 2.0;
@@ -29,6 +32,28 @@ pub(crate) struct Runs {
     sequential: Share,
     /// The sum of the times that they would save if all calls ran at the same time.
     sequential_ns: u64,
+    /// The sum of their greatest numbers of calls at a time.
+    at_once: u64,
+}
+
+/// How the calls of an operation overlap, normally and now.
+#[derive(Clone, Debug)]
+pub(crate) struct Overlap {
+    pub sequential: [Share; 2],
+    /// The greatest number of calls at a time, on average.
+    pub at_once: [u64; 2],
+}
+
+impl Overlap {
+    fn new(runs: [&Runs; 2]) -> Self {
+        let at_once = |runs: &Runs| (runs.at_once as f64 / runs.sequential.all.max(1) as f64).round() as u64;
+        Self { sequential: runs.map(|runs| runs.sequential), at_once: runs.map(at_once) }
+    }
+
+    fn is_less(&self) -> bool {
+        let [before, now] = self.at_once;
+        self.sequential[1].rise(self.sequential[0]) >= MIN_SEQUENTIAL_RISE || now > 0 && 2 * now <= before
+    }
 }
 
 impl Runs {
@@ -39,6 +64,8 @@ impl Runs {
         let others = durations().fold(0, u64::saturating_add) - longest;
         if others > 0 {
             let beyond_longest = running(step).saturating_sub(longest);
+            let intervals = step.children.iter().map(|child| (child.start(), child.start() + child.duration()));
+            self.at_once += if beyond_longest == others { 1 } else { at_once(intervals) as u64 };
             self.sequential.add(step.request, step.span, beyond_longest > others / 2);
             self.sequential_ns = self.sequential_ns.saturating_add(beyond_longest);
         }
@@ -47,6 +74,7 @@ impl Runs {
     pub(crate) fn merge(&mut self, other: Self) {
         self.durations.merge(other.durations);
         self.sequential.merge(other.sequential);
+        self.at_once += other.at_once;
         self.sequential_ns = self.sequential_ns.saturating_add(other.sequential_ns);
     }
 }
@@ -77,35 +105,64 @@ struct Compared<'a, 'b> {
 
 fn clue<'a>(
     contrast: Contrast<'a>,
-    Compared { operation, repertoire, runs, shift }: Compared<'a, '_>,
+    Compared { operation, repertoire, runs, mut shift }: Compared<'a, '_>,
 ) -> Option<Clue<'a>> {
     let (weight, [before_ms, now_ms]) = (shift.weight(), shift.calls.means);
     let explains = |added_ms: f64| now_ms > before_ms && 2.0 * added_ms > now_ms - before_ms;
     let [usual_ms, present_ms] = runs.map(|runs| runs.sequential_ns as f64 / 1e6 / runs.durations.spans as f64);
-    let sequential = runs.map(|runs| runs.sequential);
-    let change = match most_added(contrast, repertoire).filter(|(.., added_ms)| explains(*added_ms)) {
-        Some((point, calls, _)) => Change::MoreCalls(point, calls, shift),
-        None if sequential[1].rise(sequential[0]) >= MIN_SEQUENTIAL_RISE && explains(present_ms - usual_ms) => {
-            Change::Sequential(operation, sequential, shift)
+    let overlap = Overlap::new(runs);
+    let change = match most_added(contrast, repertoire).filter(|added| explains(added.ms)) {
+        Some(Added { point, statement, calls, .. }) => {
+            shift.statement = statement.cloned();
+            Change::MoreCalls(point, calls, shift)
         }
+        None if overlap.is_less() && explains(present_ms - usual_ms) => Change::Sequential(operation, overlap, shift),
         None => return None,
     };
     Some(Clue::proven(&operation.service, weight, change))
 }
 
-/// Of the calls that an operation makes much more often, the one that adds most: the calls per run, and the milliseconds.
-fn most_added<'a>(contrast: Contrast<'a>, of: &Repertoire<'a>) -> Option<(&'a Point<String>, [f64; 2], f64)> {
+/// Calls of one kind that an operation makes.
+struct Added<'a> {
+    point: &'a Point<String>,
+    statement: Option<&'a Arc<str>>,
+    /// For each run, normally and now.
+    calls: [f64; 2],
+    /// The time of the additional ones in each run.
+    ms: f64,
+}
+
+/// Of the calls that an operation makes much more often, the one that adds most.
+fn most_added<'a>(contrast: Contrast<'a>, of: &Repertoire<'a>) -> Option<Added<'a>> {
     // A call that usually has a callee, but now has none, got no response; that is not the caller's doing.
     let remote = of.calls.iter().filter(|(point, [before, _])| *before > 0 && point.after[0] != point.of.service);
     let remote: BTreeSet<&String> = remote.map(|(point, _)| &point.after[1]).collect();
     let is_unanswered = |point: &Point<String>| point.after[0] == point.of.service && remote.contains(&point.after[1]);
     let more =
         of.calls.iter().filter(|(point, _)| !is_unanswered(point)).map(|(point, calls)| (*point, of.per_run(*calls)));
-    let costs = more.filter(|(_, [before, after])| *after >= FACTOR * before).filter_map(|(point, calls)| {
+    let whole = more.clone().filter_map(|(point, calls)| {
         // If the call also became slower, that is evidence against the callee.
         let usual = contrast.normal.points.get(point).or(contrast.now.points.get(point))?;
         // A call that was renamed, or that got no response, only replaces another one.
-        Some((point, calls, (calls[1] - calls[0] - of.loss) * usual.calls_ns as f64 / usual.calls as f64 / 1e6))
+        let ms = (calls[1] - calls[0] - of.loss) * usual.calls_ns as f64 / usual.calls as f64 / 1e6;
+        Some(Added { point, statement: None, calls, ms })
     });
-    costs.max_by(|a, b| a.2.total_cmp(&b.2))
+    let all = whole.chain(more.flat_map(|(point, calls)| by_statement(contrast, point, calls)));
+    all.filter(|added| added.calls[1] >= FACTOR * added.calls[0]).max_by(|a, b| a.ms.total_cmp(&b.ms))
+}
+
+/// The calls before a point, divided as the statements are among all such calls of the service.
+fn by_statement<'a>(contrast: Contrast<'a>, point: &'a Point<String>, calls: [f64; 2]) -> Vec<Added<'a>> {
+    let places = contrast.now.timings.iter().filter(|(place, _)| {
+        let (Place::Own { operation, .. } | Place::Gap { operation, .. }) = place;
+        *operation == point.after[1] && *place.service(End::Caller) == point.of.service
+    });
+    let places: Vec<_> = places.filter_map(|(place, now)| Some([contrast.normal.timings.get(place)?, now])).collect();
+    let all = [0, 1].map(|side| places.iter().map(|times| times[side].all.spans as f64).sum::<f64>());
+    let added = |(statement, samples): (&'a Arc<str>, [&Samples; 2])| {
+        let calls = [0, 1].map(|side| calls[side] * samples[side].spans as f64 / all[side]);
+        let ms = (calls[1] - calls[0]) * samples[0].quantile(0.5) as f64 / 1e6;
+        Added { point, statement: Some(statement), calls, ms }
+    };
+    places.iter().flat_map(|[normal, now]| statements::known(normal, now)).map(added).collect()
 }

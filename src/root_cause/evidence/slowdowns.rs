@@ -5,11 +5,13 @@
 //! durations of its service.
 
 use super::direct::Callees;
+use super::statements;
 use super::timing::{End, Place, Side, Times};
 use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::samples::{Observation, Samples};
 use crate::root_cause::shift::{MIN_EFFECT, Shift, ascending, excess, median};
 use crate::root_cause::significance::{Test, discoveries, weighted_discoveries};
+use crate::statistics::grouped;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Minimum number of requests to compare an instance with, or to compare at all.
@@ -51,8 +53,7 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
     };
     let compared = contrast.now.timings.iter().filter_map(|(place, now)| Some((place, [normal(place)?, now])));
     let compared: Vec<(&Place<String>, [&Times<String>; 2])> = compared.collect();
-    let shifts: Vec<Shift> =
-        compared.iter().map(|(_, [normal, now])| Shift::new(normal.all.kept(), now.all.kept())).collect();
+    let shifts: Vec<Shift> = compared.iter().map(|(_, [normal, now])| statements::shift(normal, now)).collect();
     let are_real = weighted_discoveries(shifts.iter().map(|shift| (shift.test, shift.potential)));
     let are_confirmed = confirmed(&compared, &shifts, callees);
     let slowdown = |(at, shift): (usize, Shift)| {
@@ -146,6 +147,16 @@ fn pooled_test(places: &[[&Samples; 2]]) -> Test {
     Test::of_ranks(&before, &now)
 }
 
+/// The requests of an instance, without the kinds that are routed to it alone: nobody knows how long its peers would take.
+fn comparable(own: &[Observation], peers: &[Observation]) -> Vec<Observation> {
+    let shared: BTreeSet<u32> = peers.iter().map(|request| request.kind).collect();
+    // With the same mix, the peers would have had several of them.
+    let is_routed = |count: usize| count >= MIN_REQUESTS && count * peers.len() >= MIN_REQUESTS * own.len();
+    let kinds = grouped(own.iter().map(|request| (request.kind, *request)));
+    let kinds = kinds.into_iter().filter(|(kind, requests)| shared.contains(kind) || !is_routed(requests.len()));
+    kinds.flat_map(|(_, requests)| requests).collect()
+}
+
 /// The instances at one end of a place, each with the test that it is slower than both its peers and its past.
 fn compare_sites<'a>(
     contrast: Contrast<'_>,
@@ -168,7 +179,8 @@ fn compare_sites<'a>(
             return (Site { end, instance, shift: Shift::default(), stands_out: false, share }, Test::SKIPPED);
         }
         let peers = everyone.iter().filter(|(_, other)| *other != instance).map(|(request, _)| **request);
-        let beside_peers = Shift::new(&peers.take(MAX_PEER_REQUESTS).collect::<Vec<_>>(), samples.kept());
+        let peers: Vec<Observation> = peers.take(MAX_PEER_REQUESTS).collect();
+        let beside_peers = Shift::new(&peers, &comparable(samples.kept(), &peers));
         let past = normal
             .sites
             .get(&(end, instance.to_owned()))

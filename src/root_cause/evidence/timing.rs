@@ -5,9 +5,10 @@
 //! spans, as many databases do, the gap is the whole call. Nobody waits for the handling of a message: its gap is the
 //! time until then.
 
+use super::statements::ByStatement;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::samples::Samples;
-use crate::root_cause::traffic::add_all;
+use crate::root_cause::traffic::{Purpose, add_all};
 use crate::statistics::covered;
 use crate::store::{SpanKind, StoredSpan, Sym};
 use foldhash::HashMap;
@@ -68,11 +69,13 @@ pub(crate) struct Times<T> {
     pub all: Samples,
     /// By end and instance, for services with several instances.
     pub sites: BTreeMap<(End, T), Samples>,
+    pub statements: ByStatement,
 }
 
 impl Times<String> {
     pub(crate) fn add<T>(&mut self, other: Times<T>, name: impl Fn(T) -> String) {
         self.all.merge(other.all);
+        self.statements.merge(other.statements);
         add_all(&mut self.sites, other.sites, |(end, instance)| (end, name(instance)), Samples::merge);
     }
 
@@ -80,6 +83,7 @@ impl Times<String> {
         while self.sites.len() > MAX_SITES {
             self.sites.pop_last();
         }
+        self.statements.trim();
         self.sites.values_mut().chain([&mut self.all]).for_each(Samples::trim);
     }
 
@@ -148,14 +152,19 @@ pub(crate) fn add(
     timings: &mut HashMap<Place<Sym>, Times<Sym>>,
     calls: &Calls<'_>,
     step: &Step<'_>,
-    with_callers: bool,
+    purpose: Purpose<'_>,
 ) {
+    let with_callers = !matches!(purpose, Purpose::PeriodSearch(_));
+    let is_compared = matches!(purpose, Purpose::Comparison | Purpose::Outcomes);
     if step.span.has_failed() {
         return;
     }
     for Measurement { place, ns, worker, caller } in all(calls, step) {
         let times = timings.entry(place).or_default();
         times.all.add(step.request, step.span, ns);
+        if is_compared && let Some(statement) = calls.shapes.of(step.span) {
+            times.statements.add(statement, step, ns);
+        }
         for site in [(End::Worker, worker), (End::Caller, if with_callers { caller } else { Sym::EMPTY })]
             .into_iter()
             .filter(|site| site.1 != Sym::EMPTY)

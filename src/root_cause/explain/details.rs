@@ -1,6 +1,6 @@
 //! What the spans say about a suspect beside its counts: since when, and with which statement, error or events.
 
-use crate::calls::{Operation, Statements};
+use crate::calls::Operation;
 use crate::outcome::RootCause;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::clue::{Change, Clue};
@@ -49,10 +49,9 @@ pub(crate) fn complete(
     let described = bad.iter().copied().step_by(bad.len().div_ceil(MAX_DESCRIBED).max(1));
     match clue.change {
         Change::Failures(..) => cause.reason.extend(error(calls, described).map(|error| format!(", with `{error}`"))),
-        Change::Timing(..) => {
-            cause
-                .reason
-                .extend(statement(calls, described.clone()).map(|statement| format!(", mostly in `{statement}`")));
+        Change::Timing(_, ref shift) => {
+            let statement = shift.statement.is_none().then(|| statement(calls, described.clone())).flatten();
+            cause.reason.extend(statement.map(|statement| format!(", mostly in `{statement}`")));
             cause.reason.extend(awaited_event(described).map(|event| format!(", waiting for the event `{event}`")));
         }
         _ => {}
@@ -73,6 +72,10 @@ fn shows<'a>(calls: &Calls<'a>, clue: &Clue<'_>, request: Request, span: StoredS
     match &clue.change {
         Change::Timing(place @ (Place::Own { operation, .. } | Place::Gap { operation, .. }), _) => {
             // Places have the name of the span or of its callee.
+            let statement = clue.change.shift().and_then(|shift| shift.statement.as_ref());
+            if statement.is_some_and(|statement| calls.shapes.of(span) != Some(statement)) {
+                return None;
+            }
             let is_named = |span: StoredSpan<'_>| span.name_text() == operation;
             let measured =
                 || timing::all(calls, &calls.step(request, span)).find(|time| time.place.map(text) == **place);
@@ -165,15 +168,15 @@ fn prevailing(texts: impl Iterator<Item = (Option<String>, u64)>) -> Option<Stri
     Some(quoted(&text))
 }
 
-fn quoted(text: &str) -> String {
+pub(super) fn quoted(text: &str) -> String {
     let line = text.lines().next().unwrap_or_default();
     line.char_indices().nth(MAX_QUOTED).map_or_else(|| line.to_owned(), |(end, _)| format!("{}…", &line[..end]))
 }
 
 /// The statement that takes most of the time of slow calls.
 fn statement<'a>(calls: &Calls<'_>, slow: impl Iterator<Item = StoredSpan<'a>>) -> Option<String> {
-    let statements = Statements::new(calls.store);
-    prevailing(slow.map(|span| (statements.of(span).filter(|text| text != span.name_text()), span.duration())))
+    let text = |span| calls.shapes.of(span).map(ToString::to_string).filter(|text| !text.is_empty());
+    prevailing(slow.map(|span| (text(span).filter(|text| text != span.name_text()), span.duration())))
 }
 
 /// The event before which slow spans spend most of their time, after an earlier event.

@@ -7,6 +7,7 @@ use super::clue::{Change, Clue, Scope};
 use super::contrast::{Baseline, Contrast};
 use super::evidence::early_end::Point;
 use super::evidence::host::BadHost;
+use super::evidence::more_calls::Overlap;
 use super::evidence::timing::Place;
 use super::score::Suspect;
 use super::share::Share;
@@ -103,27 +104,26 @@ fn unnamed((trace, span): (u128, u64)) -> SpanRef {
 fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (String, Option<String>, Vec<Evidence>) {
     let (suspect, change) = (known.service, |shift: &Shift| change(shift, contrast.baseline));
     let whose = |service: &str| if service == suspect { String::new() } else { format!(" of {service}") };
+    let statement = clue.change.shift().and_then(|shift| shift.statement.as_deref()).map(details::quoted);
+    let called = |operation: &str| statement.clone().unwrap_or_else(|| operation.to_owned());
     match &clue.change {
         Change::Timing(Place::Own { service, operation, .. }, shift) if service != suspect => {
             let text = format!("{service} calls it without client spans, and the caller's own time in `{operation}`");
             (format!("{text} {}", change(shift)), None, timing("call-gap", shift))
         }
         Change::Timing(Place::Own { operation, .. }, shift) => {
-            let text = format!("its own time in `{operation}` {}", change(shift));
+            let text = format!("its own time in `{}` {}", called(operation), change(shift));
             (text, Some(operation.clone()), timing("own-time", shift))
         }
         Change::Timing(Place::Gap { caller, service, operation, is_message }, shift) => {
+            let (name, operation) = (operation, called(operation));
             let text = match service == suspect {
                 true if *is_message => format!("the wait of `{operation}` messages from {caller}"),
                 true if !known.is_recorded => format!("`{operation}` calls from {caller}"),
                 true => format!("the time between `{caller}` and its `{operation}`"),
                 false => format!("the time between it and `{operation}` of {service}"),
             };
-            (
-                format!("{text} {}", change(shift)),
-                (service == suspect).then(|| operation.clone()),
-                timing("call-gap", shift),
-            )
+            (format!("{text} {}", change(shift)), (service == suspect).then(|| name.clone()), timing("call-gap", shift))
         }
         Change::EarlyEnd(Point { of: Operation { service, name: operation, .. }, after: [answered, call] }, shares) => {
             let place = if answered.is_empty() { "makes no calls".into() } else { format!("stops after `{call}`") };
@@ -141,7 +141,7 @@ fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (Stri
         }
         Change::Idle(shares) => (format!("it handles {}", rise(shares, "normally")), None, counts("handled", shares)),
         Change::MoreCalls(Point { of, after: [_, call] }, calls @ [before, now], shift) => {
-            let number = format!("calls `{call}` {now:.1} times on average, normally {before:.1}");
+            let number = format!("calls `{}` {now:.1} times on average, normally {before:.1}", called(call));
             let text = format!("`{}` {number}; its duration {}", of.name, change(shift));
             (
                 text,
@@ -149,8 +149,11 @@ fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (Stri
                 [vec![evidence("calls-per-span", *calls, "calls")], timing("duration", shift)].concat(),
             )
         }
-        Change::Sequential(of, shares, shift) => {
-            let how = format!("makes its calls one after the other in {}", rise(shares, "normally"));
+        Change::Sequential(of, Overlap { sequential: shares, at_once: [before, now] }, shift) => {
+            let how = match now {
+                ..=1 => format!("makes its calls one after the other in {}", rise(shares, "normally")),
+                _ => format!("runs at most {now} calls at a time, as through a pool, and normally {before}"),
+            };
             let share = evidence("sequential-share", shares.map(Share::value), "ratio");
             let text = format!("`{}` {how}; its duration {}", of.name, change(shift));
             (text, Some(of.name.clone()), [vec![share], timing("duration", shift)].concat())
