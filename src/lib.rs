@@ -44,6 +44,7 @@
 //! | `collect` | receives OTLP traces and stores them (feature `collect`) |
 //! | [`config`], [`gate`] | `causet.toml`, and its expectations, baseline and suppressions |
 //! | [`algorithms`], [`sim`], [`lab`], [`node`] | Raft, Paxos and others, the simulator, and what a node may do |
+//! | [`harness`], [`maelstrom`] | tests of real processes under faults, and nodes that speak Maelstrom's protocol |
 //! | [`registry`], [`statistics`], [`trace_context`], [`units`] | what several modules share |
 //! | [`cli`] | the program `causet` |
 //! | [`causet_checkers`] | consistency models and properties: a crate of its own, without traces or files |
@@ -87,8 +88,10 @@ pub mod detect;
 pub mod extract;
 pub mod formats;
 pub mod gate;
+pub mod harness;
 pub mod lab;
 pub mod latency;
+pub mod maelstrom;
 pub mod node;
 pub mod outcome;
 pub mod overview;

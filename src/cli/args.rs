@@ -59,6 +59,8 @@ pub(super) enum Command {
     Collect(commands::collect::Arguments),
     /// Run an included algorithm, such as Raft, under faults and check it
     Simulate(commands::simulate::Arguments),
+    /// Start a cluster of real processes, test it under faults, and check it
+    Run(commands::run::Arguments),
     /// Show a known bug, or play a script of an included algorithm, message by message
     Play(commands::play::Arguments),
     /// Test the checkers: which check finds which known bug, and how fast

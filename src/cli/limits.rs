@@ -21,6 +21,8 @@ const PERIOD: Duration = Duration::from_millis(20);
 /// Whether a verb is running that will write a report, and whether Ctrl-C was pressed.
 static WORKING: AtomicBool = AtomicBool::new(false);
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+/// Whether work is going on that must clean up after itself.
+static MUST_FINISH: AtomicBool = AtomicBool::new(false);
 /// Held by the thread that writes the report (after the work, or in an emergency) until the process exits.
 static REPORTER: Mutex<()> = Mutex::new(());
 
@@ -50,6 +52,15 @@ pub(super) fn serve<T>(global: &Global, work: impl FnOnce(&Context) -> T) -> T {
     let result = work(&context);
     WORKING.store(false, Ordering::Release);
     display.finish();
+    result
+}
+
+/// Runs work that reacts to a limit or Ctrl-C, but may need more than [`GRACE`] to clean up. Only a second Ctrl-C cuts it
+/// short.
+pub(super) fn to_its_end<T>(work: impl FnOnce() -> T) -> T {
+    MUST_FINISH.store(true, Ordering::Release);
+    let result = work();
+    MUST_FINISH.store(false, Ordering::Release);
     result
 }
 
@@ -103,6 +114,9 @@ pub(super) fn within<T>(
                 None => std::thread::sleep(PERIOD),
             }
         };
+        while MUST_FINISH.load(Ordering::Acquire) {
+            std::thread::sleep(PERIOD);
+        }
         std::thread::sleep(GRACE);
         if let Ok(_reporter) = REPORTER.try_lock() {
             shown.finish();

@@ -69,6 +69,7 @@ fn run(cli: &Cli) -> u8 {
         #[cfg(feature = "collect")]
         Command::Collect(args) => commands::collect::run(args, global),
         Command::Simulate(args) => commands::simulate::run(args, global),
+        Command::Run(args) => commands::run::run(args, global),
         Command::Play(args) => commands::play::run(args, global),
         Command::Mutants(args) => commands::mutants::run(args, global),
         Command::Eval(what) => commands::eval::run(what, global),

@@ -16,6 +16,9 @@ pub struct FullReport {
     /// Verdicts, findings and the account of the inputs.
     #[serde(flatten)]
     pub report: Report,
+    /// The test of real processes that was checked.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub run: Option<super::LiveRun>,
     /// What the checks assumed, and what their verdicts do not say.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Remark>,

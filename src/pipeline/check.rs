@@ -119,7 +119,12 @@ impl CheckRequest {
                 lost: data.traces.iter().find_map(InputAccount::lost),
                 ..Source::default()
             };
-            self.options.spans(&data.spans, traces, context, &mut report);
+            let recorded = match &data.traces[..] {
+                [only] => self.of_recorded_run(&only.path, &mut report),
+                _ => None,
+            };
+            let traces = Source { start_is_known: recorded.is_some(), ..traces };
+            recorded.as_ref().unwrap_or(self).options.spans(&data.spans, traces, context, &mut report);
         }
         if context.stopped().is_none() {
             faults::note(&mut report, context);
@@ -181,8 +186,10 @@ impl CheckRequest {
         let (renamed, assumption) = renamed(history, self.options.model.as_deref()).unzip();
         let history = renamed.as_ref().unwrap_or(history);
         report.remark(&input.path, RemarkKind::Assumption, assumption);
-        let workload = Workload::of(history, data.origins.get(&input.path), &self.options, self.follows_workload);
-        let mut options = self.options.clone();
+        let recorded = self.of_recorded_run(&input.path, report);
+        let request = recorded.as_ref().unwrap_or(self);
+        let workload = Workload::of(history, data.origins.get(&input.path), &request.options, request.follows_workload);
+        let mut options = request.options.clone();
         options.model = options.model.or(workload.model);
         if !workload.properties.is_empty() {
             options.properties = workload.properties;
@@ -196,7 +203,7 @@ impl CheckRequest {
             spans: None,
             lost: input.lost(),
             model_options: &workload.options,
-            start_is_known: workload.start_is_known,
+            start_is_known: workload.start_is_known || recorded.is_some(),
         };
         options.each_property(history, &source, context, report);
     }

@@ -1,6 +1,8 @@
-//! Adds to each counterexample the faults that were active, as recorded in the `truth.json` of a simulated run.
+//! Adds to each counterexample the faults that were active, as recorded in the `truth.json` of a simulated run or the
+//! `faults.json` of a real one.
 
 use super::Context;
+use crate::harness::RunManifest;
 use crate::lab::truth::{self, Truth};
 use crate::outcome::{CheckResult, Report};
 use std::collections::BTreeMap;
@@ -9,7 +11,7 @@ use std::path::{Path, PathBuf};
 /// The files of a run that contain its operations; they may be compressed.
 const OPERATIONS: [&str; 2] = ["history.jsonl", "traces.otlp.jsonl"];
 
-/// Adds the active faults to the counterexamples of simulated runs.
+/// Adds the active faults to the counterexamples of runs.
 pub(super) fn note(report: &mut Report, context: &Context) {
     let mut read: BTreeMap<PathBuf, Option<Truth>> = BTreeMap::new();
     let traces: Vec<String> =
@@ -18,6 +20,13 @@ pub(super) fn note(report: &mut Report, context: &Context) {
         // Operations from traces have a span id, which identifies them in any of the files.
         let of_traces = result.counterexamples[0].operations.iter().any(|operation| operation.span_id.is_some());
         let files = if of_traces { traces.clone() } else { vec![result.input.clone()] };
+        if let Some(Ok(run)) = files.iter().find_map(|file| RunManifest::beside(Path::new(file))) {
+            let start = if of_traces { run.epoch_ns } else { 0 };
+            let since_start = |time: i64| time.saturating_sub(start);
+            for example in &mut result.counterexamples {
+                example.note_faults(&run.faults, |of| Some((since_start(of.call_ns?), of.return_ns.map(since_start))));
+            }
+        }
         for path in files.iter().filter_map(|file| truth_beside(Path::new(file))) {
             let load = || {
                 truth::read(&path).inspect_err(|message| {

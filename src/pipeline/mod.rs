@@ -33,6 +33,7 @@ mod repair;
 mod simulate;
 mod small;
 mod suggest;
+mod trial;
 mod workload;
 
 pub use analyze::{AnalyzeOptions, analyze};
@@ -53,4 +54,5 @@ pub use read::{Data, Inputs, read, read_bytes, readable_format};
 pub use released::{check, check_each, gate};
 pub use simulate::{SimulateOptions, describe, kill_mutants, play_script, simulate, simulate_seeds, traces};
 pub use small::{simulate_exhaustively, sweep};
+pub use trial::{ClusterTest, Guarantee};
 pub(crate) use {analyze::full_analysis, diff::full_diff};

@@ -26,6 +26,8 @@ mod looking;
 mod losing;
 mod mixes;
 mod pipeline;
+#[cfg(unix)]
+mod processes;
 mod public_data;
 mod query;
 mod recordings;

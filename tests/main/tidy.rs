@@ -70,6 +70,22 @@ const LAYERS: &[(&str, &[&str])] = &[
             "checkers::verdict",
         ],
     ),
+    (
+        "harness",
+        &[
+            "registry",
+            "statistics",
+            "trace_context",
+            "node",
+            "store",
+            "formats",
+            "outcome",
+            "checkers::budget",
+            "checkers::history",
+            "checkers::verdict",
+        ],
+    ),
+    ("maelstrom", &["registry", "trace_context", "node", "formats", "harness", "checkers::history"]),
     ("config", &["registry", "units", "formats", "outcome"]),
     (
         "gate",

@@ -20,6 +20,8 @@ pub(super) mod order;
 pub(super) mod play;
 pub(super) mod query;
 pub(super) mod registries;
+pub(super) mod run;
 pub(super) mod simulate;
+mod trial;
 
 pub(super) use registries::rules;

@@ -11,6 +11,17 @@ pub const HIDDEN: &str = "hidden";
 /// The rule for the files that `causet simulate` writes beside a history.
 const SIMULATION: &str = "simulated run";
 
+/// The rule for what `causet run` and `causet probe` write beside a history.
+pub(super) const RECORDED_RUN: &str = "recorded run";
+
+/// Whether a path is the list of faults of such a run, or the folder with the logs and data of its nodes.
+pub(super) fn is_of_recorded_run(path: &Path) -> bool {
+    let beside = |name: &str| path.with_file_name(name).exists();
+    let has = |name: &str| ["", ".gz", ".zst"].iter().any(|end| beside(&format!("{name}{end}")));
+    let is_named = path.file_name().is_some_and(|name| name == "faults.json" || name == "nodes");
+    is_named && beside("faults.json") && has("history.jsonl") && has("traces.otlp.jsonl")
+}
+
 /// The rule for reports in JSON and NDJSON.
 const REPORT: &str = "causet report";
 

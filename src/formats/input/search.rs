@@ -1,6 +1,6 @@
 //! Expands input arguments to files: handles folders, globs and standard input, and groups rotated log files.
 
-use super::ignore::{HIDDEN, IgnoreRules};
+use super::ignore::{HIDDEN, IgnoreRules, RECORDED_RUN, is_of_recorded_run};
 use super::jepsen_run::{self, RunFiles};
 use super::{InputPlace, rotation};
 use crate::formats::histories::cobra;
@@ -128,6 +128,7 @@ impl Search<'_> {
                 match path.metadata() {
                     _ if is_hidden => self.ignored.push((path, HIDDEN.to_owned())),
                     _ if is_of_run => self.ignored.push((path, jepsen_run::RULE.to_owned())),
+                    _ if is_of_recorded_run(&path) => self.ignored.push((path, RECORDED_RUN.to_owned())),
                     Ok(about) if about.is_dir() => match self.ignore.rule(&path, false) {
                         Some(rule) => self.ignored.push((path, rule.to_owned())),
                         // Last of all, so that a run is known by its own name.

@@ -4,6 +4,7 @@ mod gate;
 mod laboratory;
 #[cfg(feature = "collect")]
 pub(super) mod live;
+mod live_run;
 mod order;
 pub(super) mod overview;
 mod query;
@@ -61,6 +62,9 @@ fn render(report: &FullReport, look: &Look) -> String {
     if let Some(order) = &report.order {
         order::text(&mut out, order, look);
     }
+    if let Some(run) = &report.run {
+        live_run::text(&mut out, run, look);
+    }
     match &report.lab {
         Some(LabReport::Simulation(simulation)) => laboratory::simulation(&mut out, simulation, look),
         Some(LabReport::Search(search)) => laboratory::search(&mut out, search, look),
@@ -77,7 +81,8 @@ fn render(report: &FullReport, look: &Look) -> String {
         Some(LabReport::Simulation(simulation)) => &simulation.files[..],
         Some(LabReport::Search(search)) => &search.files,
         Some(LabReport::Exhaustive(run)) => &run.files,
-        Some(LabReport::Mutants(_) | LabReport::Script(_) | LabReport::Sweep(_)) | None => &[],
+        Some(LabReport::Mutants(_) | LabReport::Script(_) | LabReport::Sweep(_)) => &[],
+        None => report.run.as_ref().map_or(&[][..], |run| &run.files),
     };
     if report.analysis.summary.is_none() {
         laboratory::afterwards(&mut out, files, &report.next, look);
@@ -131,7 +136,7 @@ fn cause(out: &mut String, report: &Report) {
 /// shown only on request.
 fn ignored(out: &mut String, report: &Report, look: &Look) {
     let is_own = |path: &str| [".lock", ".archiving"].iter().any(|name| std::path::Path::new(path).ends_with(name));
-    let is_expected = |path: &str, rule: &str| rule == "simulated run" || is_own(path);
+    let is_expected = |path: &str, rule: &str| matches!(rule, "simulated run" | "recorded run") || is_own(path);
     let files = report.inputs.iter().filter_map(|input| Some((&*input.path, input.ignored_by.as_deref()?)));
     let files = files.filter(|(path, rule)| look.verbosity > 0 || !is_expected(path, rule));
     let groups: (Vec<_>, Vec<_>) = files.partition(|(_, rule)| look.verbosity > 0 || *rule != "hidden");

@@ -1,0 +1,97 @@
+//! The options and the course that `causet run` and `causet probe` share.
+
+use crate::cli::args::Reporting;
+use crate::cli::ids::Ids;
+use crate::cli::limits;
+use crate::harness::workloads::StandardWorkload;
+use crate::harness::{ClusterUnderTest, OperationSource, TrialPlan};
+use crate::outcome::FullReport;
+use crate::pipeline::{ClusterTest, Context, Guarantee};
+use crate::units::duration;
+use std::path::PathBuf;
+use std::time::Duration;
+
+const LONGEST_TIME: Duration = Duration::from_secs(24 * 60 * 60);
+
+#[derive(Clone, Debug, clap::Args)]
+pub(in crate::cli) struct TrialArguments {
+    /// Property to check instead of the promised ones (see `causet list properties`); `strongest` lists all that hold;
+    /// repeatable
+    #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = Ids::Of(&["properties"]), hide_possible_values = true)]
+    pub property: Vec<String>,
+    /// Number of clients
+    #[arg(long, default_value_t = 5, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1000))]
+    clients: u16,
+    /// How long the clients work
+    #[arg(long, default_value = "10s", value_name = "DURATION", value_parser = positive_time)]
+    duration: Duration,
+    /// Most operations per second, of all clients together [default: 1000; with --bin, 200]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    rate: Option<u32>,
+    /// Number of keys that are in use at a time [default: depends on the workload]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
+    pub keys: Option<u64>,
+    /// How long a client waits for a response; after that, the outcome is unknown
+    #[arg(long, default_value = "1s", value_name = "DURATION", value_parser = positive_time)]
+    op_timeout: Duration,
+    /// How long the servers may take to recover and converge before the final reads
+    #[arg(long, default_value = "5s", value_name = "DURATION", value_parser = positive_time)]
+    settle: Duration,
+    /// Shell command that injects a fault and ends it; it is run at intervals
+    #[arg(long, value_name = "COMMAND")]
+    fault_command: Option<String>,
+    /// Time between two faults, and the mean length of one
+    #[arg(long, default_value = "1s", value_name = "DURATION", value_parser = positive_time)]
+    fault_interval: Duration,
+    /// Seed of operations and faults; the timing still differs from run to run [default: a new one]
+    #[arg(long, value_name = "N")]
+    seed: Option<u64>,
+    /// Folder for history.jsonl, traces.otlp.jsonl, faults.json and the logs of nodes [default: causet-run/NAME]
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+    #[command(flatten)]
+    pub reporting: Reporting,
+}
+
+pub(super) fn positive_time(text: &str) -> Result<Duration, String> {
+    match duration(text)? {
+        time if time < Duration::from_millis(1) || time > LONGEST_TIME => Err("expected 1ms to 24h".to_owned()),
+        time => Ok(time),
+    }
+}
+
+impl TrialArguments {
+    /// The trial, without faults. `name` is that of the default folder; `rate` is the default rate.
+    pub(super) fn trial(&self, name: &str, rate: u32) -> TrialPlan {
+        let defaults = TrialPlan::new(self.out.clone().unwrap_or_else(|| PathBuf::from("causet-run").join(name)));
+        TrialPlan {
+            clients: self.clients.into(),
+            duration: self.duration,
+            rate: Some(self.rate.unwrap_or(rate)),
+            timeout: self.op_timeout,
+            settle: self.settle,
+            fault_command: self.fault_command.clone(),
+            fault_interval: self.fault_interval,
+            seed: self.seed.unwrap_or(defaults.seed),
+            ..defaults
+        }
+    }
+
+    /// The properties of `--property`, or else the promised ones.
+    pub(super) fn guarantee(&self, workload: &StandardWorkload, promised: &[&str]) -> Guarantee {
+        let promised = || promised.iter().map(|&property| property.to_owned()).collect();
+        let properties = if self.property.is_empty() { promised() } else { self.property.clone() };
+        Guarantee::Properties { model: workload.model.to_owned(), properties }
+    }
+}
+
+/// Runs a test and checks it. After Ctrl-C, the cluster is still stopped and the files are written.
+pub(super) fn perform(
+    test: &ClusterTest,
+    cluster: &mut dyn ClusterUnderTest,
+    source: Box<dyn OperationSource>,
+    context: &Context,
+) -> Result<FullReport, String> {
+    let run = limits::to_its_end(|| test.record(cluster, source, context))?;
+    Ok(test.check(run, context))
+}

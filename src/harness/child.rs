@@ -1,0 +1,116 @@
+//! Child processes that can't outlive this one.
+//!
+//! Each child runs in a process group of its own, with whatever it starts. The leader of the group is a shell that
+//! waits for the end of a pipe from this process, and then kills the group. The kernel closes that pipe however this
+//! process ends, also by SIGKILL, so no signal handler is involved.
+
+use std::io;
+use std::process::{Child, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
+
+const GUARDIAN: &str = "trap '' HUP INT TERM; read -r line; kill -s KILL 0";
+
+/// The pipes to a child, if its command asked for them.
+pub type ProcessPipes = (Option<ChildStdin>, Option<ChildStdout>);
+
+/// A process and its descendants. Dropping it kills them with SIGKILL, and waits until the process is gone.
+#[derive(Debug)]
+pub struct ChildProcess {
+    child: Child,
+    guardian: Child,
+}
+
+#[derive(Clone, Copy)]
+enum GroupSignal {
+    Kill,
+    Stop,
+    Continue,
+}
+
+impl ChildProcess {
+    /// Starts a command.
+    ///
+    /// # Errors
+    /// The program can't be started, or the platform has no process groups.
+    pub fn spawn(command: &mut Command) -> io::Result<Self> {
+        let mut shell = Command::new("/bin/sh");
+        shell.args(["-c", GUARDIAN]).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
+        let mut guardian = join_group(&mut shell, 0)?.spawn()?;
+        match join_group(command, guardian.id())?.spawn() {
+            Ok(child) => Ok(Self { child, guardian }),
+            Err(error) => {
+                // Waiting closes the pipe first.
+                let _ = guardian.wait();
+                Err(error)
+            }
+        }
+    }
+
+    /// The process id.
+    pub fn id(&self) -> u32 {
+        self.child.id()
+    }
+
+    /// Takes the pipes to standard input and output.
+    pub fn take_pipes(&mut self) -> ProcessPipes {
+        (self.child.stdin.take(), self.child.stdout.take())
+    }
+
+    /// How the process has ended; `None` while it runs.
+    pub fn exit_status(&mut self) -> Option<ExitStatus> {
+        self.child.try_wait().ok().flatten()
+    }
+
+    /// Stops the process and its descendants with SIGSTOP.
+    ///
+    /// # Errors
+    /// The signal can't be sent.
+    pub fn pause(&self) -> io::Result<()> {
+        signal(self.guardian.id(), GroupSignal::Stop)
+    }
+
+    /// Lets them continue.
+    ///
+    /// # Errors
+    /// The signal can't be sent.
+    pub fn resume(&self) -> io::Result<()> {
+        signal(self.guardian.id(), GroupSignal::Continue)
+    }
+}
+
+impl Drop for ChildProcess {
+    fn drop(&mut self) {
+        // The guardian has not been waited for, so no other group can have its id.
+        let _ = signal(self.guardian.id(), GroupSignal::Kill);
+        // The child may have left the group.
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+        let _ = self.guardian.wait();
+    }
+}
+
+#[cfg(unix)]
+fn join_group(command: &mut Command, leader: u32) -> io::Result<&mut Command> {
+    Ok(std::os::unix::process::CommandExt::process_group(command, leader as i32))
+}
+
+#[cfg(unix)]
+fn signal(leader: u32, signal: GroupSignal) -> io::Result<()> {
+    use nix::sys::signal::{Signal, kill, killpg};
+    let leader = nix::unistd::Pid::from_raw(leader as i32);
+    Ok(match signal {
+        GroupSignal::Kill => killpg(leader, Signal::SIGKILL),
+        GroupSignal::Continue => killpg(leader, Signal::SIGCONT),
+        // The guardian must stay awake.
+        GroupSignal::Stop => killpg(leader, Signal::SIGSTOP).and_then(|()| kill(leader, Signal::SIGCONT)),
+    }?)
+}
+
+#[cfg(not(unix))]
+fn join_group(_: &mut Command, _: u32) -> io::Result<&mut Command> {
+    Err(io::Error::new(io::ErrorKind::Unsupported, "starting processes needs a Unix system"))
+}
+
+#[cfg(not(unix))]
+fn signal(_: u32, _: GroupSignal) -> io::Result<()> {
+    Err(io::ErrorKind::Unsupported.into())
+}

@@ -1,0 +1,185 @@
+//! The loop of a client: it connects, calls one operation at a time, and records each with its outcome.
+
+use super::trial::Stage;
+use super::{CallError, ClientConnection, LiveSpan, OperationCall, SpanValue, files, lock};
+use crate::formats::json_text;
+use crate::node::record::SpanRole;
+use crate::node::{ClientOperation, NodeId, Performed, Random, Response};
+use crate::trace_context::TraceParent;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// The pause after a connection was refused or lost, so that a server that is down does not fill the history.
+const RECONNECT_PAUSE: Duration = Duration::from_millis(50);
+/// The longest error message that is kept, in characters.
+const MAX_ERROR_LENGTH: usize = 300;
+
+/// An operation, and why it has no output.
+pub(super) struct Recorded {
+    pub performed: Performed,
+    pub error: Option<String>,
+}
+
+pub(super) struct Client<'a> {
+    stage: &'a Stage<'a>,
+    index: usize,
+    name: Arc<str>,
+    connection: Option<Box<dyn ClientConnection + 'a>>,
+    /// The number of its operations with an unknown outcome.
+    unknown: u64,
+    random: Random,
+}
+
+impl<'a> Client<'a> {
+    pub(super) fn new(stage: &'a Stage<'a>, index: usize) -> Self {
+        let name: Arc<str> = format!("c{}", index + 1).into();
+        Self { stage, index, random: Random::stream(stage.trial.seed, &name), name, connection: None, unknown: 0 }
+    }
+
+    /// Calls operations of the workload until this time on the clock of the run.
+    pub(super) fn work_until(&mut self, end: Duration) {
+        let Stage { trial, clock, stop, .. } = self.stage;
+        let mean_gap = trial.rate.map_or(Duration::ZERO, |rate| Duration::from_secs(trial.clients as u64) / rate);
+        let mut due = clock.elapsed();
+        loop {
+            // Random gaps let the clients overlap in changing ways. A client that was held up does not catch up.
+            due = (due + mean_gap.mul_f64(2.0 * self.random.unit())).max(clock.elapsed());
+            if !clock.sleep_until(due.min(end), stop) || due >= end {
+                return;
+            }
+            if self.connect() {
+                let operation = lock(&self.stage.source).next(self.index, &mut self.random);
+                self.perform(operation);
+            }
+        }
+    }
+
+    /// Calls a final read until it returns; each try is an operation of its own. Returns whether it did.
+    pub(super) fn read_finally(&mut self, read: &ClientOperation) -> bool {
+        let Stage { trial, clock, stop, .. } = self.stage;
+        let end = clock.elapsed() + trial.settle;
+        while stop.raised().is_none() {
+            if self.connect() && self.perform(read.clone()) {
+                return true;
+            }
+            if clock.elapsed() >= end || !clock.sleep(RECONNECT_PAUSE, stop) {
+                break;
+            }
+        }
+        false
+    }
+
+    fn connect(&mut self) -> bool {
+        if self.connection.is_none() {
+            match self.stage.cluster.connect(self.index) {
+                Ok(connection) => self.connection = Some(connection),
+                Err(error) => {
+                    *lock(&self.stage.refusals).entry(shortened(&error)).or_default() += 1;
+                    self.stage.clock.sleep(RECONNECT_PAUSE, &self.stage.stop);
+                }
+            }
+        }
+        self.connection.is_some() && self.stage.stop.raised().is_none()
+    }
+
+    /// Returns whether the operation has an output.
+    fn perform(&mut self, operation: ClientOperation) -> bool {
+        let Stage { trial, clock, traces, cluster, .. } = self.stage;
+        let Some(connection) = &mut self.connection else { return false };
+        // An unknown outcome ends a process. But `eventual` compares the last read of each process, so there the client
+        // stays one process, and such an operation gets a process of its own.
+        let stays = self.stage.converges || self.unknown == 0;
+        let mut process = if stays { self.name.to_string() } else { format!("{}/{}", self.name, self.unknown) };
+        let mut call = OperationCall {
+            operation: &operation,
+            process: &process,
+            timeout: trial.timeout,
+            span: traces.new_span(None),
+            events: Vec::new(),
+            attempts: Vec::new(),
+            clock: *clock,
+        };
+        let call_ns = clock.now_ns();
+        let result = connection.call(&mut call);
+        let end_ns = clock.now_ns();
+        call.end_attempt(end_ns);
+        let attempt_spans: Vec<u64> = (0..call.attempts.len()).map(|at| call.attempt_span(at)).collect();
+        let OperationCall { span, events, attempts, .. } = call;
+        let is_lost = !matches!(result, Ok(_) | Err(CallError::Failed(_)));
+        let (outcome, error) = match result {
+            Ok(output) => (Response::Ok(output), None),
+            Err(CallError::Failed(error) | CallError::Disconnected(error)) => (Response::Fail, Some(shortened(&error))),
+            Err(CallError::Unknown(error)) => (Response::Unknown, Some(shortened(&error))),
+            Err(CallError::Fatal(error)) => {
+                self.stage.fail(shortened(&error));
+                (Response::Unknown, Some(shortened(&error)))
+            }
+        };
+        let is_unknown = outcome == Response::Unknown;
+        self.unknown += u64::from(is_unknown);
+        if is_unknown && self.stage.converges {
+            process = format!("{}/{}", self.name, self.unknown);
+        }
+        let performed = Performed {
+            client: NodeId((self.stage.nodes.len() + self.index) as u16),
+            process,
+            operation,
+            call_ns,
+            return_ns: (!is_unknown).then_some(end_ns),
+            outcome,
+            attempts,
+            span_id: span.parent_id,
+        };
+        let recorded = Recorded { performed, error };
+        if !cluster.traces_operations() {
+            let span = self.operation_span(&recorded, span, end_ns);
+            self.trace_attempts(&recorded.performed, &span, &attempt_spans);
+            traces.add(LiveSpan { events, ..span });
+        }
+        let has_output = recorded.error.is_none();
+        lock(&self.stage.operations).push(recorded);
+        if is_lost {
+            self.connection = None;
+            clock.sleep(RECONNECT_PAUSE, &self.stage.stop);
+        }
+        has_output
+    }
+
+    fn operation_span(&self, recorded: &Recorded, context: TraceParent, end_ns: u64) -> LiveSpan {
+        let Performed { operation, outcome, process, call_ns, .. } = &recorded.performed;
+        let output = if let Response::Ok(output) = outcome { Some(output) } else { None };
+        let attributes = [
+            ("causet.op.f", Some(operation.function.to_string())),
+            ("causet.op.key", operation.key.as_ref().map(json_text)),
+            ("causet.op.input", Some(json_text(&operation.input))),
+            ("causet.op.output", output.map(json_text)),
+            ("causet.op.status", Some(files::status(outcome).to_owned())),
+            ("causet.op.process", Some(process.clone())),
+        ];
+        let attributes = attributes.into_iter().filter_map(|(name, text)| Some((name, SpanValue::Text(text?))));
+        let resource = (self.stage.client_service.clone(), self.name.clone(), 0);
+        LiveSpan {
+            end_ns,
+            attributes: attributes.collect(),
+            error: recorded.error.clone(),
+            ..LiveSpan::new(context, &operation.function, SpanRole::Client, resource, *call_ns)
+        }
+    }
+
+    fn trace_attempts(&self, performed: &Performed, parent: &LiveSpan, ids: &[u64]) {
+        for (attempt, &id) in performed.attempts.iter().zip(ids) {
+            let context = TraceParent { parent_id: id, ..parent.context };
+            let server = self.stage.nodes[attempt.server.index()].clone();
+            self.stage.traces.add(LiveSpan {
+                parent: parent.context.parent_id,
+                end_ns: attempt.end_ns.unwrap_or(parent.end_ns),
+                attributes: vec![("server.address", SpanValue::Text(server))],
+                ..LiveSpan::new(context, "attempt", SpanRole::Client, parent.resource.clone(), attempt.start_ns)
+            });
+        }
+    }
+}
+
+fn shortened(error: &str) -> String {
+    error.chars().take(MAX_ERROR_LENGTH).collect()
+}

@@ -1,0 +1,149 @@
+//! What the harness needs of the servers that it tests.
+
+use super::{LiveEvent, RunClock, TraceFile};
+use crate::node::{Attempt, ClientOperation, NodeId};
+use crate::trace_context::{Flags, TraceParent};
+use causet_checkers::budget::Stop;
+use causet_checkers::history::Value;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// What a run provides to its cluster.
+#[derive(Clone)]
+pub struct Surroundings {
+    /// An empty folder for the logs and data of the nodes. It is kept, and `causet check` ignores it.
+    pub folder: PathBuf,
+    /// The clock of the history.
+    pub clock: RunClock,
+    /// The run's `traces.otlp.jsonl`.
+    pub traces: Arc<TraceFile>,
+    /// The seed of random choices.
+    pub seed: u64,
+    /// Raised if the run is cancelled; long waits should end then.
+    pub stop: Stop,
+}
+
+/// Servers that clients can call and faults can disturb. Nodes and clients are numbered from 0.
+///
+/// A fault of processes (crash, pause) and a fault of the network (partition, delay) may overlap, and come from
+/// different threads. An error of any method but `connect` ends the run.
+pub trait ClusterUnderTest: Sync {
+    /// The name in reports, and the `service.name` of the servers; that of the clients is `NAME-client`.
+    fn name(&self) -> String;
+
+    /// The names of the servers.
+    fn nodes(&self) -> Vec<String>;
+
+    /// Starts the servers, and returns when clients may connect.
+    fn start(&mut self, surroundings: &Surroundings) -> Result<(), String>;
+
+    /// Connects a client: at first, and after a call that ended with [`CallError::Unknown`] or
+    /// [`CallError::Disconnected`]. After an error the client tries again.
+    fn connect(&self, client: usize) -> Result<Box<dyn ClientConnection + '_>, String>;
+
+    /// Ends the servers, or removes what the run has stored in them. Called once, also if `start` has failed. Returns
+    /// files of OTLP JSON lines to append to the traces.
+    fn stop(&mut self) -> Result<Vec<PathBuf>, String>;
+
+    /// Polled during the run: an error if a server has ended by itself, or has broken the protocol.
+    fn health(&self) -> Result<(), String> {
+        Ok(())
+    }
+
+    /// Whether the cluster's own spans carry the operations, so that the harness must write none.
+    fn traces_operations(&self) -> bool {
+        false
+    }
+
+    /// The node that faults should prefer, such as the leader.
+    fn leader(&self) -> Option<usize> {
+        None
+    }
+
+    /// Whether the cluster keeps its promise if all nodes crash at once; otherwise only a minority does.
+    fn survives_total_crash(&self) -> bool {
+        false
+    }
+
+    /// Kills a node.
+    fn crash(&self, _node: usize) -> Result<(), String> {
+        Err(format!("{} can't be crashed", self.name()))
+    }
+
+    /// Starts a crashed node again.
+    fn restart(&self, _node: usize) -> Result<(), String> {
+        Err(format!("{} can't be restarted", self.name()))
+    }
+
+    /// Stops a node, or lets it continue.
+    fn pause(&self, _node: usize, _is_paused: bool) -> Result<(), String> {
+        Err(format!("{} can't be paused", self.name()))
+    }
+
+    /// Drops all messages between these servers and the others. An empty list ends that.
+    fn partition(&self, _side: &[usize]) -> Result<(), String> {
+        Err(format!("{} can't be partitioned", self.name()))
+    }
+
+    /// Delays each message between one of these servers and another server by up to `longest`. An empty list ends that.
+    fn delay(&self, _nodes: &[usize], _longest: Duration) -> Result<(), String> {
+        Err(format!("{} can't be delayed", self.name()))
+    }
+}
+
+/// A session of one client. It stays on the thread that has opened it.
+pub trait ClientConnection {
+    /// Performs an operation and returns its output, within about [`OperationCall::timeout`]. Each request that it
+    /// sends for it must be announced with [`OperationCall::attempt`].
+    fn call(&mut self, call: &mut OperationCall<'_>) -> Result<Value, CallError>;
+}
+
+/// Why an operation has no output. If in doubt, it is `Unknown`: a wrong `Failed` is a false alarm.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum CallError {
+    /// It did not take effect, and never will.
+    Failed(String),
+    /// The same, and the connection must not be used again.
+    Disconnected(String),
+    /// It may take effect at any time, or never. The client connects again.
+    Unknown(String),
+    /// The response makes no sense. The outcome is unknown, and the run ends with an error.
+    Fatal(String),
+}
+
+/// An operation in progress.
+pub struct OperationCall<'a> {
+    /// The operation.
+    pub operation: &'a ClientOperation,
+    /// Its process in the history: `c1`, and `c1/1` after an unknown outcome.
+    pub process: &'a str,
+    /// How long to wait for the response.
+    pub timeout: Duration,
+    /// The span of the operation. A cluster that traces operations itself puts its own span here.
+    pub span: TraceParent,
+    /// Events for that span.
+    pub events: Vec<LiveEvent>,
+    pub(super) attempts: Vec<Attempt>,
+    pub(super) clock: RunClock,
+}
+
+impl OperationCall<'_> {
+    /// Notes that a request goes to this node now. Returns the span of the attempt: the parent of the server's span.
+    pub fn attempt(&mut self, node: usize) -> TraceParent {
+        let now = self.clock.now_ns();
+        self.end_attempt(now);
+        self.attempts.push(Attempt { server: NodeId(node as u16), start_ns: now, end_ns: None });
+        TraceParent { parent_id: self.attempt_span(self.attempts.len() - 1), flags: Flags::SAMPLED, ..self.span }
+    }
+
+    pub(super) fn end_attempt(&mut self, now: u64) {
+        if let Some(last) = self.attempts.last_mut() {
+            last.end_ns = Some(now);
+        }
+    }
+
+    pub(super) fn attempt_span(&self, attempt: usize) -> u64 {
+        crate::statistics::mixed(self.span.parent_id.wrapping_add(attempt as u64 + 1)) | 1
+    }
+}

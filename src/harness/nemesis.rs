@@ -1,0 +1,168 @@
+//! Injects faults at random times, and records when each was active.
+//!
+//! Faults of processes take turns, and so do faults of the network. The two series are independent, so a crash may
+//! fall into a partition. The user's command is a third series.
+
+use super::trial::Stage;
+use super::{ChildProcess, lock};
+use crate::node::Random;
+use crate::outcome::FaultWindow;
+use crate::registry::no_such;
+use std::fs::File;
+use std::process::{Command, Stdio};
+use std::time::Duration;
+
+/// The longest delay of a message.
+const LONGEST_DELAY: Duration = Duration::from_millis(200);
+/// How long the user's command may go on after the clients have stopped.
+const COMMAND_GRACE: Duration = Duration::from_secs(60);
+pub(super) const COMMAND: &str = "command";
+
+/// A fault that real processes can be given without privileges.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Disruption {
+    /// SIGKILL, then a restart.
+    Crash,
+    /// SIGSTOP, then SIGCONT.
+    Pause,
+    /// No messages between a minority and the other servers.
+    Partition,
+    /// Late messages between servers.
+    Delay,
+}
+
+words!(Disruption: Crash = "crash", Pause = "pause", Partition = "partition", Delay = "delay");
+
+impl Disruption {
+    /// Parses ids with commas between them, `all` or `none`.
+    ///
+    /// # Errors
+    /// The unknown id, and those that exist.
+    pub fn parse_list(text: &str) -> Result<Vec<Self>, String> {
+        let find = |id: &str| {
+            let found = Self::ALL.into_iter().find(|fault| fault.id() == id.trim());
+            found.ok_or_else(|| no_such("fault of real processes", id, Self::ALL.map(Self::id)))
+        };
+        let mut faults = match text {
+            "all" => Self::ALL.to_vec(),
+            "none" => Vec::new(),
+            list => list.split(',').map(find).collect::<Result<_, _>>()?,
+        };
+        faults.sort_unstable();
+        faults.dedup();
+        Ok(faults)
+    }
+
+    pub(super) fn is_of_network(self) -> bool {
+        matches!(self, Self::Partition | Self::Delay)
+    }
+}
+
+/// Injects these faults in turn until `end`, and ends the last one.
+pub(super) fn disrupt(stage: &Stage<'_>, mut faults: Vec<Disruption>, end: Duration) -> Result<(), String> {
+    let Stage { trial, clock, stop, .. } = stage;
+    let Some(first) = faults.first() else { return Ok(()) };
+    let mut random = Random::stream(trial.seed, first.id());
+    random.shuffle(&mut faults);
+    // In a short run, each fault still gets its turn.
+    let mean = trial.fault_interval.min(trial.duration / (3 * faults.len() as u32));
+    for &fault in faults.iter().cycle() {
+        let start = clock.elapsed() + mean.mul_f64(0.5 + random.unit());
+        if start >= end || !clock.sleep_until(start, stop) {
+            break;
+        }
+        let victims = victims(stage, fault, &mut random);
+        let window = open_window(stage, fault.id(), &victims);
+        switch(stage, fault, &victims, true)?;
+        if !clock.sleep_until((clock.elapsed() + mean.mul_f64(0.5 + random.unit())).min(end), stop) {
+            break;
+        }
+        switch(stage, fault, &victims, false)?;
+        close_window(stage, window);
+    }
+    Ok(())
+}
+
+/// A minority, which has the leader more often than not; for some crashes, all nodes.
+fn victims(stage: &Stage<'_>, fault: Disruption, random: &mut Random) -> Vec<usize> {
+    let mut nodes: Vec<usize> = (0..stage.nodes.len()).collect();
+    if fault == Disruption::Crash && random.chance(0.25) && stage.cluster.survives_total_crash() {
+        return nodes;
+    }
+    random.shuffle(&mut nodes);
+    let prefers_leader = random.chance(0.6);
+    if let Some(leader) = stage.cluster.leader().filter(|_| prefers_leader) {
+        nodes.sort_by_key(|node| *node != leader);
+    }
+    nodes.truncate(random.between(1, (nodes.len() as u64 - 1) / 2) as usize);
+    nodes.sort_unstable();
+    nodes
+}
+
+fn switch(stage: &Stage<'_>, fault: Disruption, victims: &[usize], is_on: bool) -> Result<(), String> {
+    let cluster = stage.cluster;
+    let affected = if is_on { victims } else { &[] };
+    match fault {
+        Disruption::Crash if is_on => victims.iter().try_for_each(|&node| cluster.crash(node)),
+        Disruption::Crash => victims.iter().try_for_each(|&node| cluster.restart(node)),
+        Disruption::Pause => victims.iter().try_for_each(|&node| cluster.pause(node, is_on)),
+        Disruption::Partition => cluster.partition(affected),
+        Disruption::Delay => cluster.delay(affected, LONGEST_DELAY),
+    }
+}
+
+fn open_window(stage: &Stage<'_>, kind: &str, victims: &[usize]) -> usize {
+    let nodes = victims.iter().map(|&node| stage.nodes[node].clone()).collect();
+    let mut windows = lock(&stage.windows);
+    windows.push(FaultWindow { kind: kind.to_owned(), nodes, start_ns: stage.clock.now_ns() as i64, end_ns: None });
+    windows.len() - 1
+}
+
+fn close_window(stage: &Stage<'_>, window: usize) {
+    lock(&stage.windows)[window].end_ns = Some(stage.clock.now_ns() as i64);
+}
+
+/// Runs the user's command again and again until `end`. The fault lasts as long as the command does.
+///
+/// It is not killed at `end`, since it may still have to undo its fault. What it leaves running, such as a restarted
+/// server, is added to `started`, and so lives until the run ends.
+pub(super) fn run_command(
+    stage: &Stage<'_>,
+    script: &str,
+    end: Duration,
+    started: &mut Vec<ChildProcess>,
+) -> Result<(), String> {
+    let Stage { trial, clock, stop, .. } = stage;
+    let log_path = stage.folder.join("fault-command.log");
+    let failed = |problem: &dyn std::fmt::Display| format!("--fault-command: {problem}; see {}", log_path.display());
+    let log = File::create(&log_path).map_err(|error| failed(&error))?;
+    let output = || log.try_clone().map_err(|error| failed(&error));
+    for round in 1_u64.. {
+        let start = clock.elapsed() + trial.fault_interval.min(trial.duration / 2);
+        if start >= end || !clock.sleep_until(start, stop) {
+            break;
+        }
+        let mut command = Command::new("/bin/sh");
+        command.args(["-c", script]).env("CAUSET_FAULT_ROUND", round.to_string());
+        command.stdin(Stdio::null()).stdout(output()?).stderr(output()?);
+        let window = open_window(stage, COMMAND, &[]);
+        let mut process = ChildProcess::spawn(&mut command).map_err(|error| failed(&error))?;
+        let status = loop {
+            match process.exit_status() {
+                Some(status) => break status,
+                None if clock.elapsed() > end + COMMAND_GRACE => {
+                    return Err(failed(&format!("it still ran {COMMAND_GRACE:?} after the clients had stopped")));
+                }
+                // After Ctrl-C too: only a second one kills the command.
+                None => std::thread::sleep(Duration::from_millis(2)),
+            }
+        };
+        close_window(stage, window);
+        started.push(process);
+        if !status.success() {
+            return Err(failed(&status));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,320 @@
+//! One run from start to end: operations and faults, recovery, final reads, files.
+
+use super::clients::{Client, Recorded};
+use super::files::{self, HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
+use super::nemesis::{self, Disruption};
+use super::{ChildProcess, ClusterUnderTest, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, lock};
+use crate::node::{ClientOperation, Performed, Response};
+use crate::outcome::{ErrorCount, FaultWindow, LiveRun};
+use crate::statistics::{quantile, sorted};
+use causet_checkers::budget::Stop;
+use causet_checkers::verdict::CauseKind;
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, RwLock};
+use std::thread::ScopedJoinHandle;
+use std::time::Duration;
+
+/// The interval at which health and cancellation are checked.
+const POLL: Duration = Duration::from_millis(20);
+/// The number of different errors in a report; the history has all of them.
+const MAX_LISTED_ERRORS: usize = 10;
+
+/// How a cluster is tested.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct TrialPlan {
+    /// The number of clients.
+    pub clients: usize,
+    /// How long they call operations.
+    pub duration: Duration,
+    /// The most operations per second of all clients together, on average; `None`: as many as they can.
+    pub rate: Option<u32>,
+    /// How long a client waits for a response.
+    pub timeout: Duration,
+    /// How long the cluster may take to recover before the final reads.
+    pub settle: Duration,
+    /// The faults to inject.
+    pub faults: Vec<Disruption>,
+    /// A shell command that injects a fault, and ends it before it exits.
+    pub fault_command: Option<String>,
+    /// The mean length of a fault, and of the time between two.
+    pub fault_interval: Duration,
+    /// The seed of operations and faults. The timing of real processes still differs from run to run.
+    pub seed: u64,
+    /// The folder for the files.
+    pub out: PathBuf,
+}
+
+impl TrialPlan {
+    /// Five clients for ten seconds, without faults.
+    pub fn new(out: impl Into<PathBuf>) -> Self {
+        Self {
+            clients: 5,
+            duration: Duration::from_secs(10),
+            rate: Some(1000),
+            timeout: Duration::from_secs(1),
+            settle: Duration::from_secs(5),
+            faults: Vec::new(),
+            fault_command: None,
+            fault_interval: Duration::from_secs(1),
+            seed: RunClock::start().epoch_ns() / 1000 % 1_000_000,
+            out: out.into(),
+        }
+    }
+}
+
+/// What happened in a run.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Conducted {
+    /// The operations, in the order of their calls.
+    pub performed: Vec<Performed>,
+    /// The counts, the faults and the files.
+    pub summary: LiveRun,
+    /// What ended the run early, or went wrong while it was cleaned up.
+    pub failures: Vec<String>,
+    /// Why the run proves less than was asked for, even if its history is correct.
+    pub gap: Option<String>,
+}
+
+/// What the threads of a run share.
+pub(super) struct Stage<'a> {
+    pub cluster: &'a dyn ClusterUnderTest,
+    pub trial: &'a TrialPlan,
+    pub nodes: Vec<String>,
+    pub client_service: Arc<str>,
+    pub folder: PathBuf,
+    pub clock: RunClock,
+    pub traces: Arc<TraceFile>,
+    /// Raised by a failure, or if the caller cancels.
+    pub stop: Stop,
+    pub source: Mutex<Box<dyn OperationSource>>,
+    pub converges: bool,
+    pub operations: Mutex<Vec<Recorded>>,
+    /// Why clients could not connect, and how often.
+    pub refusals: Mutex<BTreeMap<String, u64>>,
+    pub windows: Mutex<Vec<FaultWindow>>,
+    failure: Mutex<Option<String>>,
+    unanswered_read: Mutex<Option<String>>,
+}
+
+/// Starts a cluster, tests it, stops it, and writes the files. `manifest` has the workload, its model and the
+/// properties. `progress` receives the stage, and how long the clients have worked.
+///
+/// # Errors
+/// The cluster did not start, or the folder can't be used. Later errors are in the result.
+pub fn conduct(
+    cluster: &mut dyn ClusterUnderTest,
+    (source, mut manifest): (Box<dyn OperationSource>, RunManifest),
+    trial: &TrialPlan,
+    cancel: &Stop,
+    progress: &dyn Fn(&str, Duration),
+) -> Result<Conducted, String> {
+    let in_folder = |error: std::io::Error| format!("{}: {error}", trial.out.display());
+    let (clock, nodes) = (RunClock::start(), cluster.nodes());
+    if let Some(fault) = trial.faults.iter().find(|fault| fault.is_of_network() && nodes.len() < 2) {
+        return Err(format!("the fault {} needs at least two nodes", fault.id()));
+    }
+    manifest.system = cluster.name();
+    manifest.nodes.clone_from(&nodes);
+    manifest.seed = trial.seed;
+    manifest.epoch_ns = clock.epoch_ns() as i64;
+    let folder = files::prepare(&trial.out, &manifest).map_err(in_folder)?;
+    let traces = Arc::new(TraceFile::create(&trial.out.join(TRACES_FILE), clock).map_err(in_folder)?);
+    progress("starting", Duration::ZERO);
+    let surroundings = Surroundings { folder, clock, traces, seed: trial.seed, stop: cancel.clone() };
+    if let Err(error) = cluster.start(&surroundings) {
+        let errors = [Some(error), cluster.stop().err(), surroundings.traces.finish(&[]).err().map(in_folder)];
+        return Err(errors.into_iter().flatten().collect::<Vec<_>>().join("; "));
+    }
+    let stage = Stage::new(cluster, source, trial, &surroundings);
+    let left_by_command = stage.play(cancel, progress);
+    let mut operations = std::mem::take(&mut *lock(&stage.operations));
+    operations.sort_by_key(|recorded| recorded.performed.call_ns);
+    let mut summary = stage.summary(&manifest, &operations);
+    let gap = stage.gap(&operations);
+    let mut failures: Vec<String> = lock(&stage.failure).take().into_iter().collect();
+    drop(stage);
+    progress("stopping", trial.duration);
+    let span_files = cluster.stop().map_err(|error| failures.push(error)).unwrap_or_default();
+    drop(left_by_command);
+    manifest.faults.clone_from(&summary.faults);
+    let written = [
+        files::write_history(&trial.out, &operations, &nodes),
+        manifest.write(&trial.out),
+        surroundings.traces.finish(&span_files),
+    ];
+    written.into_iter().collect::<Result<(), _>>().map_err(in_folder)?;
+    summary.files =
+        [HISTORY_FILE, TRACES_FILE, MANIFEST_FILE].map(|name| trial.out.join(name).display().to_string()).into();
+    let performed = operations.into_iter().map(|recorded| recorded.performed).collect();
+    Ok(Conducted { performed, summary, failures, gap })
+}
+
+impl<'a> Stage<'a> {
+    fn new(
+        cluster: &'a dyn ClusterUnderTest,
+        source: Box<dyn OperationSource>,
+        trial: &'a TrialPlan,
+        surroundings: &Surroundings,
+    ) -> Self {
+        Self {
+            cluster,
+            trial,
+            nodes: cluster.nodes(),
+            client_service: format!("{}-client", cluster.name()).into(),
+            folder: surroundings.folder.clone(),
+            clock: surroundings.clock,
+            traces: surroundings.traces.clone(),
+            stop: Stop::new(),
+            converges: source.converges(),
+            source: Mutex::new(source),
+            operations: Mutex::default(),
+            refusals: Mutex::default(),
+            windows: Mutex::default(),
+            failure: Mutex::default(),
+            unanswered_read: Mutex::default(),
+        }
+    }
+
+    /// Ends the run with an error; only the first one is kept.
+    pub(super) fn fail(&self, error: String) {
+        lock(&self.failure).get_or_insert(error);
+        self.stop.raise(CauseKind::Cancelled);
+    }
+
+    /// Runs the threads of the faults and the clients. Returns what the user's command has left running.
+    fn play(&self, cancel: &Stop, progress: &dyn Fn(&str, Duration)) -> Vec<ChildProcess> {
+        let begin = self.clock.elapsed();
+        let end = begin + self.trial.duration;
+        // Every node of a cluster that converges needs a client that reads it in the end.
+        let readers = if self.converges { self.trial.clients.max(self.nodes.len()) } else { self.trial.clients };
+        let (gate, mut started) = (RwLock::new(()), Vec::new());
+        std::thread::scope(|scope| {
+            let closed = gate.write();
+            let mut faults = Vec::new();
+            for is_of_network in [false, true] {
+                let series = self.trial.faults.iter().copied().filter(|fault| fault.is_of_network() == is_of_network);
+                let series = series.collect();
+                faults.push(scope.spawn(move || nemesis::disrupt(self, series, end).unwrap_or_else(|e| self.fail(e))));
+            }
+            if let Some(script) = &self.trial.fault_command {
+                let command = || nemesis::run_command(self, script, end, &mut started).unwrap_or_else(|e| self.fail(e));
+                faults.push(scope.spawn(command));
+            }
+            let (working, worked) = std::sync::mpsc::channel::<()>();
+            let start_client = |index| {
+                let (working, gate) = (working.clone(), &gate);
+                scope.spawn(move || {
+                    let mut client = Client::new(self, index);
+                    if index < self.trial.clients {
+                        client.work_until(end);
+                    }
+                    drop(working);
+                    drop(gate.read());
+                    self.final_reads(&mut client, index, readers);
+                })
+            };
+            let clients: Vec<_> = (0..readers).map(start_client).collect();
+            drop(working);
+            let wait = |name: &str, is_over: &dyn Fn() -> bool| {
+                while !is_over() {
+                    progress(name, self.clock.elapsed().min(end) - begin);
+                    self.watch(cancel);
+                    std::thread::sleep(POLL);
+                }
+            };
+            let have_ended = |threads: &[ScopedJoinHandle<'_, ()>]| threads.iter().all(ScopedJoinHandle::is_finished);
+            let have_worked = || worked.try_recv() == Err(std::sync::mpsc::TryRecvError::Disconnected);
+            wait("running", &|| have_ended(&faults) && have_worked());
+            let settled = self.clock.elapsed() + if self.converges { self.trial.settle } else { Duration::ZERO };
+            wait("waiting for replicas", &|| self.clock.elapsed() >= settled || self.stop.raised().is_some());
+            drop(closed);
+            wait("final reads", &|| have_ended(&clients));
+        });
+        self.watch(cancel);
+        started
+    }
+
+    fn watch(&self, cancel: &Stop) {
+        if let Some(kind) = cancel.raised() {
+            self.stop.raise(kind);
+        }
+        if let Err(error) = self.cluster.health() {
+            self.fail(error);
+        }
+    }
+
+    /// Where replicas converge, each client makes all final reads; otherwise the clients share them.
+    fn final_reads(&self, client: &mut Client<'_>, index: usize, readers: usize) {
+        let reads = lock(&self.source).final_reads();
+        let (first, step) = if self.converges { (0, 1) } else { (index, readers) };
+        if !reads.iter().skip(first).step_by(step).all(|read| client.read_finally(read)) {
+            let settle = self.trial.settle;
+            let text = format!("a final read of c{} did not return within {settle:?} (--settle)", index + 1);
+            lock(&self.unanswered_read).get_or_insert(text);
+        }
+    }
+
+    fn gap(&self, operations: &[Recorded]) -> Option<String> {
+        let windows = lock(&self.windows);
+        let command = self.trial.fault_command.as_ref().map(|_| nemesis::COMMAND);
+        let mut requested = self.trial.faults.iter().map(|fault| fault.id()).chain(command);
+        let idle = requested.find(|id| windows.iter().all(|window| window.kind != *id));
+        let mut successes: BTreeMap<String, (u64, bool)> = BTreeMap::new();
+        for Recorded { performed, error } in operations {
+            let (calls, has_succeeded) = successes.entry(kind_of(&performed.operation)).or_default();
+            *calls += 1;
+            *has_succeeded |= error.is_none();
+        }
+        let futile = successes.iter().find(|(_, (_, has_succeeded))| !has_succeeded);
+        (futile.map(|(kind, (calls, _))| format!("none of {calls} {kind} succeeded")))
+            .or_else(|| lock(&self.unanswered_read).take())
+            .or_else(|| idle.map(|id| format!("the run ended before the fault {id} had its turn")))
+    }
+
+    fn summary(&self, manifest: &RunManifest, operations: &[Recorded]) -> LiveRun {
+        let count = |outcome: Response| operations.iter().filter(|of| of.performed.outcome == outcome).count() as u64;
+        let successful = operations.iter().filter(|of| of.error.is_none()).map(|of| &of.performed);
+        let latencies = sorted(successful.filter_map(|of| Some(of.return_ns? - of.call_ns)));
+        let refusals = lock(&self.refusals);
+        let mut errors: BTreeMap<(&str, String), ErrorCount> = BTreeMap::new();
+        let of_operations = operations.iter().filter_map(|of| {
+            Some((if of.performed.outcome == Response::Fail { "failed" } else { "unknown" }, of.error.as_ref()?, 1))
+        });
+        for (outcome, text, times) in of_operations.chain(refusals.iter().map(|(text, n)| ("no connection", text, *n)))
+        {
+            // Messages that differ only in keys or values are the same error.
+            let shape = text.replace(|c: char| c.is_ascii_digit(), "");
+            let first = || ErrorCount { outcome: outcome.to_owned(), example: text.clone(), count: 0 };
+            errors.entry((outcome, shape)).or_insert_with(first).count += times;
+        }
+        let mut errors: Vec<ErrorCount> = errors.into_values().collect();
+        errors.sort_by_key(|error| std::cmp::Reverse(error.count));
+        errors.truncate(MAX_LISTED_ERRORS);
+        LiveRun {
+            system: manifest.system.clone(),
+            workload: manifest.workload.clone(),
+            nodes: self.nodes.clone(),
+            clients: self.trial.clients as u64,
+            seed: self.trial.seed,
+            elapsed_ns: self.clock.now_ns(),
+            ok: latencies.len() as u64,
+            failed: count(Response::Fail),
+            unknown: count(Response::Unknown),
+            p50_ns: quantile(&latencies, 0.5),
+            p99_ns: quantile(&latencies, 0.99),
+            errors,
+            faults: lock(&self.windows).clone(),
+            files: Vec::new(),
+        }
+    }
+}
+
+/// Operations of which at least one must succeed. A database that only lets transactions read proves nothing.
+fn kind_of(operation: &ClientOperation) -> String {
+    let mut steps = operation.input.as_list().unwrap_or_default().iter().filter_map(|step| step.as_list()?.first());
+    let writes = operation.function == "txn" && steps.any(|function| function.as_str() != Some("r"));
+    format!("`{}`{}", operation.function, if writes { " that write" } else { "" })
+}

@@ -1,0 +1,93 @@
+//! Operations as requests, and responses as outcomes.
+
+use super::message::excerpt;
+use crate::formats::{json_text, json_value};
+use crate::harness::CallError;
+use crate::node::ClientOperation;
+use causet_checkers::history::Value;
+use serde_json::{Value as Json, json};
+
+const KEY_DOES_NOT_EXIST: u64 = 20;
+const PRECONDITION_FAILED: u64 = 22;
+/// The codes that the protocol calls definite. All others, also those of the user, leave the outcome open.
+const DEFINITE_ERRORS: [u64; 9] = [1, 10, 11, 12, 14, KEY_DOES_NOT_EXIST, 21, PRECONDITION_FAILED, 30];
+
+fn to_json(value: &Value) -> Json {
+    serde_json::from_str(&json_text(value)).unwrap_or_default()
+}
+
+/// The body of the request for an operation of a workload.
+pub(super) fn request(workload: &str, operation: &ClientOperation) -> Json {
+    let mut body = json!({"type": operation.function});
+    let input = to_json(&operation.input);
+    if let Some(key) = &operation.key {
+        body["key"] = to_json(key);
+    }
+    match &*operation.function {
+        "write" => body["value"] = input,
+        "cas" => {
+            body["from"] = input[0].clone();
+            body["to"] = input[1].clone();
+        }
+        "broadcast" => body["message"] = input,
+        "add" if workload == "g-set" => body["element"] = input,
+        "add" => body["delta"] = input,
+        field @ ("txn" | "echo") => body[field] = input,
+        _ => {}
+    }
+    body
+}
+
+/// The output of an operation that got this response.
+pub(super) fn outcome(workload: &str, operation: &ClientOperation, response: &Json) -> Result<Value, CallError> {
+    let function = &*operation.function;
+    let wrong = |expected: &str| {
+        CallError::Fatal(format!(
+            "expected {expected} in the response to `{function}`: {}",
+            excerpt(&response.to_string())
+        ))
+    };
+    if response["type"] == "error" {
+        let code = response["code"].as_u64().ok_or_else(|| wrong("a number as `code`"))?;
+        let text = format!("error {code}: {}", response["text"].as_str().unwrap_or("no text"));
+        return match (function, code) {
+            // These two tell what the register held, and so must be linearizable like any read.
+            ("read", KEY_DOES_NOT_EXIST) if workload == "lin-kv" => Ok(Value::Nil),
+            ("cas", KEY_DOES_NOT_EXIST | PRECONDITION_FAILED) => Ok(Value::Bool(false)),
+            _ if DEFINITE_ERRORS.contains(&code) => Err(CallError::Failed(text)),
+            _ => Err(CallError::Unknown(text)),
+        };
+    }
+    if response["type"] != format!("{function}_ok") {
+        return Err(wrong(&format!("the type `{function}_ok` or `error`")));
+    }
+    let field = |name: &str, what: &str, fits: &dyn Fn(&Value) -> bool| {
+        let value = response.get(name).and_then(|value| json_value(&value.to_string()));
+        value.filter(fits).ok_or_else(|| wrong(&format!("{what} as `{name}`")))
+    };
+    // Go writes an empty list as null.
+    let is_list = |value: &Value| value.is_nil() || value.as_list().is_some();
+    match (function, workload) {
+        ("read", "broadcast") => field("messages", "a list", &is_list),
+        ("read", "g-set") => field("value", "a list", &is_list),
+        ("read", "lin-kv") => field("value", "a value", &|_| true),
+        ("read", _) => field("value", "an integer", &|value| value.as_int().is_some()),
+        ("txn", _) => field("txn", "the steps of the request", &|steps| has_same_steps(&operation.input, steps)),
+        ("generate", _) => field("id", "a value", &|id| !id.is_nil()),
+        ("echo", _) => field("echo", "a value", &|_| true),
+        ("cas", _) => Ok(Value::Bool(true)),
+        _ => Ok(Value::Nil),
+    }
+}
+
+/// Whether a transaction came back with nothing changed but the values of its reads.
+fn has_same_steps(request: &Value, response: &Value) -> bool {
+    let is_same = |(asked, answered): (&Value, &Value)| match (asked.as_list(), answered.as_list()) {
+        (Some([function, key, _]), Some([same_function, same_key, _])) if function.as_str() == Some("r") => {
+            (function, key) == (same_function, same_key)
+        }
+        _ => asked == answered,
+    };
+    let (asked, answered) = (request.as_list().unwrap_or_default(), response.as_list().unwrap_or_default());
+    asked.len() == answered.len() && asked.iter().zip(answered).all(is_same)
+}

@@ -1,0 +1,138 @@
+//! Tests a cluster of real processes, and checks what was recorded.
+
+use super::{CheckOptions, CheckRequest, Context, Done, Inputs};
+use crate::harness::{self, ClusterUnderTest, Conducted, HISTORY_FILE, OperationSource, RunManifest, TrialPlan};
+use crate::lab;
+use crate::node::System;
+use crate::node::host::Observed;
+use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report, Unknown};
+use causet_checkers::Shrink;
+use std::path::Path;
+use std::time::Duration;
+
+/// What a cluster should guarantee.
+#[derive(Clone)]
+#[non_exhaustive]
+pub enum Guarantee {
+    /// The whole history has these properties.
+    Properties {
+        /// The id of the model.
+        model: String,
+        /// The ids of the properties.
+        properties: Vec<String>,
+    },
+    /// What an included system promises with these options, for each of its levels.
+    System(&'static dyn System, Vec<(String, String)>),
+}
+
+/// A test of real processes.
+#[non_exhaustive]
+pub struct ClusterTest {
+    /// The verb in the report.
+    pub command: &'static str,
+    /// Clients, faults and the folder.
+    pub trial: TrialPlan,
+    /// The id of the workload.
+    pub workload: String,
+    /// The guarantee to check.
+    pub guarantee: Guarantee,
+}
+
+impl ClusterTest {
+    /// A test as `causet run` makes it.
+    pub fn new(trial: TrialPlan, workload: &str, guarantee: Guarantee) -> Self {
+        Self { command: "run", trial, workload: workload.to_owned(), guarantee }
+    }
+
+    /// Starts the cluster, runs clients and faults, stops it, and writes the files.
+    ///
+    /// # Errors
+    /// A property does not exist, the cluster did not start, or the files can't be written.
+    pub fn record(
+        &self,
+        cluster: &mut dyn ClusterUnderTest,
+        source: Box<dyn OperationSource>,
+        context: &Context,
+    ) -> Result<Conducted, String> {
+        let mut manifest = RunManifest::default();
+        manifest.workload.clone_from(&self.workload);
+        match &self.guarantee {
+            Guarantee::Properties { model, properties } => {
+                options(model, properties).validate()?;
+                manifest.model = Some(model.clone());
+                manifest.properties.clone_from(properties);
+            }
+            Guarantee::System(system, options) => {
+                let promises = system.about().promises(options);
+                let model = promises.first().map(|first| first.model);
+                if promises.iter().all(|promise| promise.level.is_none() && Some(promise.model) == model) {
+                    manifest.model = model.map(str::to_owned);
+                    manifest.properties = promises.iter().map(|promise| promise.property.to_owned()).collect();
+                }
+            }
+        }
+        let progress = |stage: &str, worked: Duration| match stage {
+            "running" => context.at("running, seconds", Done::Items(worked.as_secs(), self.trial.duration.as_secs())),
+            _ => context.begin(stage),
+        };
+        harness::conduct(cluster, (source, manifest), &self.trial, context.stop(), &progress)
+    }
+
+    /// Checks a run against the guarantee.
+    pub fn check(&self, run: Conducted, context: &Context) -> FullReport {
+        let Conducted { performed, summary, failures, gap } = run;
+        let history = self.trial.out.join(HISTORY_FILE).display().to_string();
+        let mut report = match &self.guarantee {
+            _ if performed.is_empty() || context.stopped().is_some() => Report::new(self.command).into(),
+            Guarantee::Properties { model, properties } => {
+                CheckRequest::from(options(model, properties)).check_each(&Inputs::new([&history]), context, |_| {})
+            }
+            Guarantee::System(system, options) => {
+                context.begin("checking");
+                let (broken, options) = (Vec::new(), options.clone());
+                let observed = Observed { options, performed, broken, liveness: None, record: None };
+                let mut results = lab::judge(*system, &observed, Shrink::Auto).results;
+                // Invariants are about the state inside the servers, which nobody has seen.
+                results.retain(|result| result.property != "invariants");
+                for result in &mut results {
+                    result.input.clone_from(&history);
+                    for example in &mut result.counterexamples {
+                        example.note_faults(&summary.faults, |of| Some((of.call_ns?, of.return_ns)));
+                    }
+                }
+                Report { results, ..Report::new(self.command) }.into()
+            }
+        };
+        self.command.clone_into(&mut report.command);
+        let is_clean = failures.is_empty() && report.answer() != Some(Answer::Violated);
+        let gap = gap.filter(|_| is_clean).map(|gap| Unknown::new("missing-data", gap));
+        report.cause = report.cause.take().or(context.stopped().filter(|_| report.results.is_empty())).or(gap);
+        let error = |message| InputError { path: summary.system.clone(), position: None, message };
+        report.errors.extend(failures.into_iter().map(error));
+        report.run = Some(summary);
+        report
+    }
+}
+
+impl CheckRequest {
+    /// The request for a file that `causet run` or `causet probe` has written: what the user left open is as in that run.
+    pub(super) fn of_recorded_run(&self, input: &str, report: &mut FullReport) -> Option<Self> {
+        let run = RunManifest::beside(Path::new(input))?;
+        let run =
+            run.map_err(|error| report.remark(input, RemarkKind::Warning, [format!("not used: {error}")])).ok()?;
+        let mut request = self.clone();
+        request.options.model = request.options.model.or(run.model);
+        if self.follows_workload && !run.properties.is_empty() {
+            let text =
+                format!("a run of the workload {}, to be checked for {}", run.workload, run.properties.join(" and "));
+            report.remark(input, RemarkKind::Assumption, [text]);
+            request.options.properties = run.properties;
+            request.follows_workload = false;
+        }
+        Some(request)
+    }
+}
+
+fn options(model: &str, properties: &[String]) -> CheckOptions {
+    CheckOptions { model: Some(model.to_owned()), properties: properties.to_vec(), ..CheckOptions::default() }
+}

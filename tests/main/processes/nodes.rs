@@ -1,0 +1,199 @@
+//! Nodes that speak Maelstrom's protocol: correct ones, wrong ones, and programs that are no nodes at all.
+
+use super::{causet, finish, folder, report, signal, until, verdicts};
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+/// A shell command that answers `init`.
+const INIT: &str = r#"read -r line; echo '{"src":"n1","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'"#;
+
+fn node(out: &Path, workload: &str, store: &str, options: &str) -> Command {
+    let mut command = causet("run", out, &format!("--bin python3 --workload {workload} --seed 1 {options}"));
+    command.args(["--", "testdata/nodes/node.py", workload, store]);
+    command
+}
+
+fn shell(out: &Path, script: &str, options: &str) -> Command {
+    let mut command = causet("run", out, &format!("--bin sh --workload lin-kv --nodes 1 {options}"));
+    command.args(["--", "-c", script]);
+    command
+}
+
+fn read_again(verb: &str, input: &Path, code: i32) -> Value {
+    finish(Command::new(env!("CARGO_BIN_EXE_causet")).args([verb, "--report", "json"]).arg(input), code)
+}
+
+fn json_lines(path: &Path) -> Vec<Value> {
+    fs::read_to_string(path).unwrap().lines().map(|line| serde_json::from_str(line).unwrap()).collect()
+}
+
+/// The exact events of a run by their ids: the attributes, with `process` and `time`.
+fn events(out: &Path) -> BTreeMap<String, BTreeMap<String, String>> {
+    let items = |value: &Value| value.as_array().cloned().unwrap_or_default();
+    let attributes = |of: &Value| -> BTreeMap<String, String> {
+        let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+        let pair =
+            |pair: &Value| (text(&pair["key"]), text(pair["value"].as_object().unwrap().values().next().unwrap()));
+        items(&of["attributes"]).iter().map(pair).collect()
+    };
+    let mut found = BTreeMap::new();
+    for resource in json_lines(&out.join("traces.otlp.jsonl")).iter().flat_map(|line| items(&line["resourceSpans"])) {
+        let spans = items(&resource["scopeSpans"]).into_iter().flat_map(|scope| items(&scope["spans"]));
+        for event in spans.flat_map(|span| items(&span["events"])) {
+            let mut fields = attributes(&event);
+            fields.insert("process".into(), attributes(&resource["resource"])["service.instance.id"].clone());
+            fields.insert("time".into(), event["timeUnixNano"].as_str().unwrap().to_owned());
+            assert!(found.insert(fields["causet.event.id"].clone(), fields).is_none());
+        }
+    }
+    found
+}
+
+#[test]
+fn each_workload_tells_a_correct_node_from_a_wrong_one() {
+    for (workload, correct, wrong, property) in [
+        ("lin-kv", "lin-kv", "seq-kv", "linearizable"),
+        ("txn-list-append", "lin-kv", "memory", "strict-serializable"),
+        ("broadcast", "gossip", "memory", "durable"),
+        ("g-counter", "seq-kv", "memory", "durable"),
+        ("unique-ids", "lin-tso", "memory", "linearizable"),
+    ] {
+        let out = folder(workload);
+        let options = "--nodes 2 --duration 700ms --settle 1s --op-timeout 20s";
+        let holds = finish(&mut node(&out, workload, correct, options), 0);
+        assert_eq!(verdicts(&holds)[0], format!("{property} holds"));
+        let violated = finish(&mut node(&out, workload, wrong, options), 1);
+        assert_eq!(verdicts(&violated)[0], format!("{property} violated"));
+        // The history and the traces each give the verdicts of the run again.
+        assert_eq!(verdicts(&read_again("check", &out, 1)), [verdicts(&violated), verdicts(&violated)].concat());
+    }
+}
+
+#[test]
+fn a_crash_loses_memory_but_not_the_data_folder() {
+    let out = folder("crash");
+    let options = "--nodes 1 --faults crash --duration 2s --op-timeout 300ms --settle 30s";
+    let kept = finish(&mut node(&out, "lin-kv", "disk", options), 0);
+    let history = json_lines(&out.join("history.jsonl"));
+    let timeouts: Vec<&Value> = history.iter().filter(|operation| operation["error"] == "timeout").collect();
+    assert!(!timeouts.is_empty() && timeouts.iter().all(|operation| operation["status"] == "info"));
+    assert_eq!(kept["run"]["unknown"], timeouts.len());
+    // Each request to the node is an operation of the history, but for those that set it up.
+    let is_request = |event: &&BTreeMap<String, String>| {
+        event["causet.event.kind"] == "send" && event["process"].starts_with('c') && event["process"] != "c0"
+    };
+    assert_eq!(events(&out).values().filter(is_request).count(), history.len());
+
+    finish(&mut node(&out, "lin-kv", "memory", options), 1);
+    for result in read_again("check", &out, 1)["results"].as_array().unwrap() {
+        let mut examples = result["counterexamples"].as_array().unwrap().iter();
+        assert!(examples.any(|example| example["faults"][0]["kind"] == "crash"), "{result}");
+    }
+}
+
+#[test]
+fn messages_are_causal_edges_and_none_crosses_a_partition() {
+    let out = folder("partition");
+    let options = "--faults partition,pause --duration 2s --settle 2s --rate 50 --topology total";
+    finish(&mut node(&out, "broadcast", "gossip", options), 0);
+    let manifest: Value = serde_json::from_slice(&fs::read(out.join("faults.json")).unwrap()).unwrap();
+    let partitions: Vec<&Value> =
+        manifest["faults"].as_array().unwrap().iter().filter(|fault| fault["kind"] == "partition").collect();
+    let events = events(&out);
+    let mut delivered: Vec<&str> = Vec::new();
+    for receive in events.values().filter(|event| event["causet.event.kind"] == "receive") {
+        let send = &events[&receive["causet.peer"]];
+        assert_eq!((&*send["causet.event.kind"], &send["to"]), ("send", &receive["process"]));
+        assert_eq!(send["message"], receive["message"]);
+        delivered.push(&receive["causet.peer"]);
+    }
+    let is_cut = |send: &BTreeMap<String, String>| {
+        let time = send["time"].parse::<i64>().unwrap() - manifest["epoch_ns"].as_i64().unwrap();
+        partitions.iter().any(|fault| {
+            let is_inside = |node: &str| fault["nodes"].as_array().unwrap().contains(&node.into());
+            (fault["start_ns"].as_i64().unwrap()..fault["end_ns"].as_i64().unwrap()).contains(&time)
+                && is_inside(&send["process"]) != is_inside(&send["to"])
+        })
+    };
+    let gossip =
+        events.iter().filter(|(_, event)| event["causet.event.kind"] == "send" && event["message"] == "gossip");
+    let (cut, whole): (Vec<_>, Vec<_>) = gossip.partition(|(_, send)| is_cut(send));
+    let arrived = |sends: &[(&String, _)]| sends.iter().filter(|(id, _)| delivered.contains(&&***id)).count();
+    // A window includes the moments in which the fault is switched on and off, and the last messages find no receiver.
+    assert!(2 * arrived(&cut) < cut.len(), "{} of {}", arrived(&cut), cut.len());
+    assert!(arrived(&whole) + 12 >= whole.len(), "{} of {}", arrived(&whole), whole.len());
+}
+
+#[test]
+fn a_program_that_breaks_the_protocol_is_an_error() {
+    let out = folder("broken");
+    let respond =
+        |body: &str| format!(r#"{INIT}; read -r line; echo '{{"src":"n1","dest":"c1","body":{body}}}'; sleep 60"#);
+    for (script, expected) in [
+        ("echo 'no such module' >&2".to_owned(), "n1 has ended after it logged \"no such module\""),
+        ("echo starting; sleep 60".to_owned(), "line 1 of n1 is no message, it is not JSON: starting"),
+        (format!("{INIT}; echo '[1]'; sleep 60"), "line 2 of n1 is no message, `src` is not a string"),
+        (format!("{INIT}; read -r line"), "n1 has ended"),
+        (respond(r#"{"type":"nonsense","in_reply_to":2}"#), "_ok` or `error`"),
+    ] {
+        let report = finish(&mut shell(&out, &script, "--clients 1 --op-timeout 2s"), 2);
+        assert!(report["errors"].to_string().replace("\\\"", "\"").contains(expected), "{report}");
+    }
+    let silent = format!("{INIT}; sleep 60");
+    let report = finish(&mut shell(&out, &silent, "--duration 300ms --op-timeout 50ms --settle 50ms"), 3);
+    assert!(report["cause"]["detail"].as_str().unwrap().starts_with("none of "), "{report}");
+}
+
+#[test]
+fn files_that_no_run_has_written_are_kept() {
+    let out = folder("foreign");
+    fs::create_dir(out.join("nodes")).unwrap();
+    fs::write(out.join("nodes/mine"), "").unwrap();
+    finish(&mut shell(&out, INIT, ""), 2);
+    assert!(out.join("nodes/mine").exists());
+}
+
+#[test]
+fn a_fault_command_that_fails_ends_the_run() {
+    let out = folder("command");
+    let mut command =
+        causet("run", &out, "--bin python3 --workload lin-kv --nodes 1 --duration 100s --fault-interval 100ms");
+    command.args([
+        "--fault-command",
+        "test $CAUSET_FAULT_ROUND -lt 3",
+        "--",
+        "testdata/nodes/node.py",
+        "lin-kv",
+        "memory",
+    ]);
+    let report = finish(&mut command, 2);
+    assert_eq!(report["run"]["faults"].as_array().unwrap().len(), 3);
+    assert!(report["errors"][0]["message"].as_str().unwrap().starts_with("--fault-command: exit status: 1"));
+}
+
+#[test]
+fn no_process_outlives_a_run() {
+    // The state of a process; `Z` if it has ended, whether or not its parent has taken note.
+    let state = |id: &str| {
+        let listed = Command::new("ps").args(["-o", "stat=", "-p", id]).output().unwrap();
+        String::from_utf8_lossy(&listed.stdout).trim().chars().next().unwrap_or('Z')
+    };
+    for name in ["INT", "TERM", "KILL"] {
+        let out = folder(&format!("signal-{name}"));
+        let script = format!("sleep 600 & echo $$ $! >\"$CAUSET_DATA/ids\"; {INIT}; wait");
+        let options = "--duration 10m --faults pause --fault-interval 300ms --op-timeout 50ms";
+        let run = shell(&out, &script, options).spawn().unwrap();
+        let ids = || fs::read_to_string(out.join("nodes/n1/ids")).unwrap_or_default();
+        until("the node is paused", || ids().split_whitespace().filter(|id| state(id) == 'T').count() == 2);
+        signal(name, run.id());
+        let output = run.wait_with_output().unwrap();
+        until("the node and its child have ended", || ids().split_whitespace().all(|id| state(id) == 'Z'));
+        if name == "INT" {
+            assert_eq!(report(&output, 130)["cause"]["kind"], "cancelled");
+            assert!(!json_lines(&out.join("history.jsonl")).is_empty());
+        }
+    }
+}
