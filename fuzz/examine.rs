@@ -27,6 +27,13 @@ pub fn examine(parser: &str, bytes: &[u8]) {
         }
         "script" => drop(lab::Script::read(&text(), algorithms::by_id)),
         "run-file" => drop(lab::files::read_run_file(&text(), algorithms::by_id)),
+        "journal" => drop(causet::formats::journal::parse(bytes)),
+        "sidenotes" => {
+            for is_edn in [true, false] {
+                let notes = causet::formats::sidenotes::Sidenotes::read(&mut Source::memory(bytes), is_edn);
+                notes.expect("memory can be read").presume_servers(Vec::new());
+            }
+        }
         "request" => {
             for wire in [Wire::Json, Wire::Protobuf] {
                 drop(count_items(bytes, wire, Signal::Logs));

@@ -40,6 +40,7 @@
 //! | [`causal`], [`extract`] | the causal order of spans, and the operations that they carry |
 //! | [`detect`] | detectors: what is wrong in traces |
 //! | [`compare`], [`root_cause`] | what changed between two groups of traces, and the likely cause |
+//! | [`why`] | the mechanism, the node and the fault behind a violated history |
 //! | [`query`] | the spans as a polars `DataFrame` |
 //! | `collect` | receives OTLP traces and stores them (feature `collect`) |
 //! | [`config`], [`gate`] | `causet.toml`, and its expectations, baseline and suppressions |
@@ -105,6 +106,7 @@ pub mod statistics;
 pub mod store;
 pub mod trace_context;
 pub mod units;
+pub mod why;
 
 /// The version of petgraph whose graphs this crate returns.
 pub use petgraph;

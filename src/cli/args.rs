@@ -52,6 +52,12 @@ pub(super) enum Command {
     Diff(commands::diff::Arguments),
     /// Check histories of operations against consistency properties
     Check(commands::check::Arguments),
+    /// Check histories, and explain each violation: its mechanism, node and fault
+    #[command(after_help = "Examples:
+  causet why history.jsonl traces.otlp.jsonl
+  causet why store/latest
+  causet why history.edn --report json | jq .why")]
+    Why(commands::check::Arguments),
     /// Show how two spans are causally related, and why
     Order(commands::order::Arguments),
     /// Receive OpenTelemetry traces over the network and store them

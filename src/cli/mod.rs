@@ -66,6 +66,7 @@ fn run(cli: &Cli) -> u8 {
         Command::Analyze(args) => commands::analyze::run(args, global),
         Command::Query(args) => commands::query::run(args, global),
         Command::Check(args) => commands::check::run(args, global),
+        Command::Why(args) => commands::check::why(args, global),
         #[cfg(feature = "collect")]
         Command::Collect(args) => commands::collect::run(args, global),
         Command::Simulate(args) => commands::simulate::run(args, global),

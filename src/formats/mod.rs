@@ -7,7 +7,9 @@
 mod export;
 mod histories;
 pub mod input;
+pub mod journal;
 mod options;
+pub mod sidenotes;
 mod syntax;
 #[cfg(test)]
 mod testing;
@@ -154,6 +156,11 @@ impl Format {
     /// Whether the format can be read.
     pub fn is_read(&self) -> bool {
         self.read.is_some()
+    }
+
+    /// Whether traces can be read from the format.
+    pub fn has_traces(&self) -> bool {
+        self.is_read() && !self.has_histories
     }
 
     /// Whether the format can be written.

@@ -95,6 +95,7 @@ pub fn write_truth(experiment: &Experiment, run: &Run, judgement: &Judgement, to
     writeln!(to, "\"nodes\":{},", serde_json::Value::from(names))?;
     writeln!(to, "\"verdict\":{verdict},")?;
     writeln!(to, "\"faults\":{},", serde_json::Value::from(faults))?;
+    super::causes::write(experiment, run, to)?;
     writeln!(to, "\"events\":[")?;
     if let Some(record) = &run.observed.record {
         let lanes: Vec<String> = (0..record.lanes().len()).map(|lane| record.lane_name(lane as u32)).collect();

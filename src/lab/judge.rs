@@ -2,7 +2,7 @@
 
 use crate::node::host::Observed;
 use crate::node::{Broken, Performed, Promise, Response, System};
-use crate::outcome::{Answer, CheckResult, Circumstances};
+use crate::outcome::{Answer, CheckResult, Circumstances, ViolatingOperation};
 use causet_checkers::budget::Budget;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
 use causet_checkers::models::{self, Call};
@@ -186,6 +186,26 @@ pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgem
     judgement
 }
 
+/// The history that a violated result of [`judge`] is about: the indexes in its counterexamples refer to it.
+pub fn judged_history(system: &dyn System, observed: &Observed, result: &CheckResult) -> Option<History> {
+    let operations = &result.counterexamples.first()?.operations;
+    let promises = system.about().promises(&observed.options);
+    let is_same = |history: &History| {
+        let is_there = |of: &ViolatingOperation| {
+            let index = of.index as usize;
+            index < history.len() + history.failed() && history.operation(index as u32).call == of.call
+        };
+        (history.len() as u64, history.pending() as u64) == (result.operations, result.pending)
+            && operations.iter().all(is_there)
+    };
+    let alike = promises.iter().filter(|promise| promise.property == result.property && promise.model == result.model);
+    alike.filter_map(|promise| history_of(promise, promises, &observed.performed).ok()).find(is_same)
+}
+
+fn history_of(promise: &Promise, promises: &[Promise], performed: &[Performed]) -> Result<History, String> {
+    build(performed.iter().map(|of| (of, part(of, promise, promises))), promise.property == "eventual")
+}
+
 fn judge_history(
     promise: &Promise,
     promises: &[Promise],
@@ -194,8 +214,7 @@ fn judge_history(
     judgement: &mut Judgement,
 ) {
     let about = Circumstances { property: promise.property, model: promise.model, ..Circumstances::default() };
-    let operations = performed.iter().map(|of| (of, part(of, promise, promises)));
-    let result = build(operations, promise.property == "eventual").and_then(|history| {
+    let result = history_of(promise, promises, performed).and_then(|history| {
         if history.is_empty() {
             return Ok(CheckResult::unchecked(&history, Answer::Empty, None, &about));
         }

@@ -3,6 +3,8 @@
 //! An [`Experiment`] defines a run. [`perform`] runs one experiment, [`search`] runs a range of seeds on all cores, and
 //! [`kill`] searches for seeds that reveal a known bug. [`files`] reads and writes the files of a run.
 
+mod causes;
+pub mod diagnosis;
 mod experiment;
 mod explore;
 pub mod files;
@@ -20,7 +22,7 @@ mod witness;
 pub use crate::deprecated::lab::*;
 pub use experiment::{AimedFaults, Chosen, Experiment, FaultChoice, FaultStyle, active_time, fault_choice};
 pub use explore::{Exploration, Explored, explore};
-pub use judge::{JudgedBy, Judgement, history, judge};
+pub use judge::{JudgedBy, Judgement, history, judge, judged_history};
 pub use mutants::{Row, kill};
 pub use script::{Played, Script, play};
 pub use search::{FailedSeed, SearchResult, search};

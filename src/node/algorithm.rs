@@ -236,7 +236,7 @@ pub struct Setup {
 impl Setup {
     /// Whether a known bug is enabled.
     pub fn has(&self, mutant: &'static Mutant) -> bool {
-        self.mutant.is_some_and(|chosen| std::ptr::eq(chosen, mutant))
+        self.mutant.is_some_and(|chosen| std::ptr::eq(chosen, mutant)) && super::bug_switch::acts()
     }
 
     /// What has to be durable before a message is sent. With this known bug, the message does not wait.

@@ -203,6 +203,8 @@ pub struct Host<'a> {
     /// The true time of the current step.
     now: u64,
     scratch: Vec<Effect<Bytes, Bytes>>,
+    /// The known bug is off in the steps whose first event is in this range.
+    pub bug_off: std::ops::Range<u64>,
 }
 
 impl<'a> Host<'a> {
@@ -232,6 +234,7 @@ impl<'a> Host<'a> {
             events: 0,
             now: 0,
             scratch: Vec::new(),
+            bug_off: 0..0,
             setup,
         }
     }
@@ -239,6 +242,11 @@ impl<'a> Host<'a> {
     /// Whether a node is running.
     pub fn is_up(&self, node: NodeId) -> bool {
         self.nodes[node.index()].process.is_some()
+    }
+
+    /// The random numbers of a node.
+    pub fn random(&mut self, node: NodeId) -> &mut Random {
+        &mut self.nodes[node.index()].random
     }
 
     /// The number of crashes of a node.
@@ -370,6 +378,7 @@ impl<'a> Host<'a> {
         if let Some(recorder) = &mut self.recorder {
             recorder.at(clocks.true_ns, clocks.local_ns);
         }
+        let first_event = self.events + 1;
         let Some(span) = self.take(env, node, &*process, input) else {
             self.nodes[node.index()].process = Some(process);
             return Stepped::Ignored;
@@ -385,7 +394,8 @@ impl<'a> Host<'a> {
         };
         let mut effects = std::mem::take(&mut self.scratch);
         let server = self.setup.cluster.role(node) == Role::Server;
-        let done = guarded(|| {
+        let is_bug_off = self.bug_off.contains(&first_event);
+        let work = || {
             let is_seen = process.step(input, hand, &mut effects) && server;
             let Some(watch) = self.watch.as_mut().filter(|_| is_seen) else { return Ok(()) };
             let notes = effects.iter().filter_map(|effect| match effect {
@@ -393,13 +403,18 @@ impl<'a> Host<'a> {
                 _ => None,
             });
             watch.after(node, &*process, &notes.collect::<Vec<_>>())
-        });
+        };
+        let (done, bug_acted) = super::bug_switch::during(is_bug_off, || guarded(work));
         let panicked = done.is_err();
         let done = done.unwrap_or_else(|said| {
             effects.clear();
             let detail = format!("{}: {said}", self.setup.cluster.name(node));
             Err(Broken { invariant: PANIC, detail })
         });
+        if let Some(causes) = self.recorder.as_mut().map(Recorder::causes_mut) {
+            causes.bug_steps.extend(bug_acted.then_some(first_event as RecordedId));
+            causes.breaches.extend(done.as_ref().err().map(|broken| (first_event as RecordedId, broken.invariant)));
+        }
         if let Err(broken) = done
             && self.broken.iter().all(|(known, ..)| known.invariant != broken.invariant)
         {

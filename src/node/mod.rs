@@ -22,6 +22,7 @@
 //! - **Time with uncertainty:** [`Effects::interval`] contains the true time, as in Spanner's TrueTime API.
 
 mod algorithm;
+mod bug_switch;
 mod clocks;
 pub mod codec;
 mod effects;

@@ -96,7 +96,7 @@ impl FullReport {
         self.report.results.extend(part.report.results);
         self.report.errors.extend(part.report.errors);
         self.add_remarks(part.remarks);
-        self.why.extend(part.why);
+        self.add_why(part.why);
     }
 
     /// Merges the report of another part of the data, like [`Report::merge`]. Percentiles can't be merged: of two
@@ -106,7 +106,7 @@ impl FullReport {
         self.add_remarks(other.remarks);
         self.add_repairs(other.repairs);
         self.span_events.extend(other.span_events);
-        self.why.extend(other.why);
+        self.add_why(other.why);
         if self.rows.is_none() {
             (self.by, self.rows) = (other.by, other.rows);
         }
@@ -118,6 +118,20 @@ impl FullReport {
             match self.repairs.iter_mut().find(|known| known.id == repair.id) {
                 Some(known) => known.spans += repair.spans,
                 None => self.repairs.push(repair),
+            }
+        }
+    }
+
+    /// Adds explanations, except those that it has already: for another property, or for the same operations in traces.
+    pub(crate) fn add_why(&mut self, explanations: Vec<Why>) {
+        let spans = |why: &Why| why.steps.iter().filter_map(|step| step.span_id.clone()).collect::<Vec<_>>();
+        for why in explanations {
+            let is_same = |known: &Why| match spans(&why) {
+                own if own.is_empty() => (&known.input, &known.steps) == (&why.input, &why.steps),
+                own => own == spans(known),
+            };
+            if !self.why.iter().any(is_same) {
+                self.why.push(why);
             }
         }
     }

@@ -4,6 +4,7 @@ use super::clocks::KnownOrder;
 use super::merge::{SingleClients, runs_backwards};
 use super::read::read_streams;
 use super::suggest::{renamed, suggestion};
+use super::why::{Checked, Surroundings};
 use super::workload::Workload;
 use super::{Context, Data, Done, Inputs, Limits, OperationOrder, faults};
 use crate::causal::{place, span_ref};
@@ -15,6 +16,7 @@ use crate::outcome::{
     Report, Unknown, path_from,
 };
 use crate::store::{ReadPosition, SpanStore};
+use crate::why::CheckedAs;
 use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
 use causet_checkers::properties::{self, Standing, overall};
@@ -94,11 +96,15 @@ pub struct CheckRequest {
     /// Whether what a workload promises replaces `options.properties`: for the folder of a Jepsen or Maelstrom run, and for
     /// operations that only one workload has.
     pub follows_workload: bool,
+    /// Whether violations are explained also if there are neither traces nor a journal of messages.
+    pub always_explains: bool,
+    /// Further files, folders and globs whose traces may explain a violation. They are read only if there is one.
+    pub traces: Vec<String>,
 }
 
 impl From<CheckOptions> for CheckRequest {
     fn from(options: CheckOptions) -> Self {
-        Self { options, follows_workload: false }
+        Self { options, ..Self::default() }
     }
 }
 
@@ -117,6 +123,7 @@ impl CheckRequest {
                 input: &named(&str::to_owned),
                 known_as: &named(&|path| known_as(&self.options.folder, path)),
                 lost: data.traces.iter().find_map(InputAccount::lost),
+                surroundings: Surroundings { is_always: self.always_explains, ..Surroundings::default() },
                 ..Source::default()
             };
             let recorded = match &data.traces[..] {
@@ -158,10 +165,12 @@ impl CheckRequest {
         mut done: impl FnMut(FullReport),
     ) {
         let mut clients = SingleClients::default();
+        let mut request = self.clone();
+        request.traces.extend(super::why::files_with_traces(places));
         for (at, data) in read_streams(places, how, context).enumerate() {
             let progress = if places.len() > 1 { Done::Items(at as u64, places.len() as u64) } else { Done::Begun };
             context.at("checking", progress);
-            let mut report = self.check(&data, context);
+            let mut report = request.check(&data, context);
             for (input, history) in data.histories.iter().filter(|_| data.merged.is_none()) {
                 report.remark(&data.inputs[*input].path, RemarkKind::Warning, clients.warning(history));
             }
@@ -202,6 +211,12 @@ impl CheckRequest {
             files: data.spans.inputs(),
             spans: None,
             lost: input.lost(),
+            surroundings: Surroundings {
+                file: Some((Path::new(&input.path), &input.format)),
+                spans: Some(&data.spans),
+                paths: &self.traces,
+                is_always: self.always_explains,
+            },
             model_options: &workload.options,
             start_is_known: workload.start_is_known || recorded.is_some(),
         };
@@ -220,6 +235,8 @@ pub(super) struct Source<'a> {
     pub spans: Option<&'a SpanStore>,
     /// Why operations may be missing, if so.
     pub lost: Option<String>,
+    /// Where to look for an explanation of a violation.
+    pub surroundings: Surroundings<'a>,
     /// Options of the model that the input implies. Unlike those of the user, they are not part of fingerprints.
     pub model_options: &'a [(String, Value)],
     /// Whether the model's initial state is the one that the input began with.
@@ -272,16 +289,11 @@ impl CheckOptions {
             start_is_known: source.start_is_known,
             shrink: self.shrink,
             fail_fast: self.fail_fast,
-            budget: Budget {
-                stop: context.stop().clone(),
-                bytes: self.bytes.or(context.limits().memory),
-                steps: self.steps,
-                stages: stages(&context),
-            },
+            budget: self.budget(&context),
             ..Query::default()
         };
         let order = order.unwrap_or(KnownOrder::Times(Clocks::Exact));
-        let mut prepared = None;
+        let (mut prepared, first_result) = (None, report.results.len());
         for property in self.property_ids() {
             let about = Circumstances {
                 check: &self.name,
@@ -312,6 +324,15 @@ impl CheckOptions {
                 report.remark(source.input, RemarkKind::Warning, prepared.warnings(property));
             }
         }
+        let has_other_order = !matches!(order, KnownOrder::Times(Clocks::Exact));
+        let how = CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order };
+        let checked = Checked { history, carrier: source.spans, how, first_result };
+        source.surroundings.explain(&checked, &self.rules, &context, report);
+    }
+
+    fn budget(&self, context: &Context) -> Budget {
+        let bytes = self.bytes.or(context.limits().memory);
+        Budget { stop: context.stop().clone(), bytes, steps: self.steps, stages: stages(context) }
     }
 
     /// The ids of the properties, which the user may have given by their names in other tools.

@@ -152,6 +152,9 @@ impl Run<'_> {
                 InputPlace::File { path, .. } => Some(absolute(path)),
                 _ => None,
             }));
+            let traces =
+                config.traces.inputs.iter().map(|input| beside(plan.loaded.folder(), input.as_ref())).collect();
+            let request = super::CheckRequest { traces, ..request.clone() };
             let report = &mut self.report;
             let before = report.results.len() + report.errors.len();
             request.check_places(&places, &how, context, |part| report.append(part));

@@ -30,10 +30,12 @@ mod query;
 mod read;
 mod released;
 mod repair;
+mod sealed;
 mod simulate;
 mod small;
 mod suggest;
 mod trial;
+mod why;
 mod workload;
 
 pub use analyze::{AnalyzeOptions, analyze};
@@ -42,6 +44,7 @@ pub use check::{CheckOptions, CheckRequest};
 pub use clocks::{OperationOrder, clocks_within};
 pub use context::{Context, Done, Limits, Progress};
 pub use convert::convert;
+pub(crate) use demo::demonstrate_in_full;
 pub use demo::{Demonstration, demonstrate};
 pub use diff::diff;
 pub use filter::{Filter, Moment, TracePrefix};
@@ -52,7 +55,10 @@ pub use plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode
 pub use query::{QueryOptions, query};
 pub use read::{Data, Inputs, read, read_bytes, readable_format};
 pub use released::{check, check_each, gate};
-pub use simulate::{SimulateOptions, describe, kill_mutants, play_script, simulate, simulate_seeds, traces};
+pub use sealed::explain_sealed;
+pub use simulate::{
+    SimulateOptions, describe, kill_mutants, play_script, simulate, simulate_and_explain, simulate_seeds, traces,
+};
 pub use small::{simulate_exhaustively, sweep};
 pub use trial::{ClusterTest, Guarantee};
 pub(crate) use {analyze::full_analysis, diff::full_diff};

@@ -88,7 +88,7 @@ impl Plan {
             // A program may have changed the options after they were read.
             let follows_workload =
                 check.property.is_empty() && options.properties == CheckOptions::default().properties;
-            (check, CheckRequest { options: options.clone(), follows_workload })
+            (check, CheckRequest { follows_workload, ..options.clone().into() })
         })
     }
 

@@ -1,13 +1,15 @@
 //! Runs an included algorithm under faults: one run, a range of seeds, or a search for known bugs.
 
+use super::why::explain_promises;
 use super::{Context, Done, OutputFile};
+use crate::formats::sidenotes::Sidenotes;
 use crate::formats::{self, json_text};
 use crate::lab::{self, Experiment, FaultChoice, Judgement, Script, files};
 use crate::node::record::note_text;
 use crate::node::{Mutant, Response, System};
 use crate::outcome::{
-    Answer, CheckResult, Circumstances, FaultSummary, InputError, LabReport, MutantRow, Report, RunFailure, ScriptRun,
-    SeedFailure, SeedSearch, Simulation, StoryLine, Unjudged, Unknown,
+    Answer, CheckResult, Circumstances, FaultSummary, FullReport, InputError, LabReport, MutantRow, Report, RunFailure,
+    ScriptRun, SeedFailure, SeedSearch, Simulation, StoryLine, Unjudged, Unknown,
 };
 use crate::sim::{Recording, Run};
 use crate::store::{SpanStore, StoreBuilder};
@@ -33,7 +35,12 @@ pub struct SimulateOptions {
 
 /// Runs and checks an experiment.
 pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Context) -> Report {
-    let mut report = Report::new("simulate");
+    simulate_and_explain(experiment, options, context).report
+}
+
+/// The same, with the explanations of the violations. They come from the history and the traces, not from the truth.
+pub fn simulate_and_explain(experiment: &Experiment, options: &SimulateOptions, context: &Context) -> FullReport {
+    let mut report = FullReport::from(Report::new("simulate"));
     let (smaller, run, judgement) = perform(experiment, options.shrink, context);
     let mut simulation = describe(&smaller, &run, &judgement);
     if let Some(folder) = &options.out {
@@ -45,7 +52,17 @@ pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Co
     }
     report.cause = inactive(experiment, &simulation.faults);
     report.lab = Some(LabReport::Simulation(simulation));
+    context.begin("explaining");
+    explain(&smaller, &run, &mut report);
     report
+}
+
+/// Explains the counterexamples of a run.
+pub(super) fn explain(experiment: &Experiment, run: &Run, report: &mut FullReport) {
+    if report.results.iter().any(|result| !result.counterexamples.is_empty()) {
+        let records = (&traces(experiment, run), &Sidenotes::default());
+        explain_promises(experiment.system, &run.observed, records, report);
+    }
 }
 
 /// Runs a range of seeds on all cores. The first seed that fails is run again, and its files are written to `seed-N` in

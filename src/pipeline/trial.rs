@@ -100,7 +100,9 @@ impl ClusterTest {
                         example.note_faults(&summary.faults, |of| Some((of.call_ns?, of.return_ns)));
                     }
                 }
-                Report { results, ..Report::new(self.command) }.into()
+                let mut report = Report { results, ..Report::new(self.command) }.into();
+                super::why::explain_recorded_run(*system, &observed, Path::new(&history), context, &mut report);
+                report
             }
         };
         self.command.clone_into(&mut report.command);

@@ -109,6 +109,13 @@ impl Look {
     }
 }
 
+/// An explanation as in the text report, without colors.
+pub fn explanation(why: &crate::outcome::Why, look: &Look) -> String {
+    let mut out = String::new();
+    text::why::text(&mut out, &printable::printable(why), look);
+    anstream::adapter::strip_str(&out).to_string()
+}
+
 /// The renderer with this id.
 pub fn by_id(id: &str) -> Option<&'static Renderer> {
     ALL.iter().find(|renderer| renderer.entry.id == id)

@@ -44,6 +44,8 @@ pub struct Disk {
     /// The persists whose frames are in `safe`, oldest first, with the node's logical clocks.
     stamps: VecDeque<(PersistId, Arc<Stamp>)>,
     writes: VecDeque<Write>,
+    /// The persists that the last crash lost, wholly or in part, each with the window that lied about it.
+    pub(super) lost: Vec<(PersistId, Option<WindowId>)>,
     /// When the most recent write will complete.
     pub busy_until: u64,
 }
@@ -159,6 +161,7 @@ impl Disk {
         let mut places: BTreeMap<String, (usize, usize)> = BTreeMap::new();
         let mut draws = Random::new(survive);
         let mut lost = false;
+        self.lost.clear();
         for (at, write) in std::mem::take(&mut self.writes).into_iter().enumerate() {
             let keep = match condition.scattering {
                 None => at < kept,
@@ -183,6 +186,7 @@ impl Disk {
                 continue;
             }
             acted.extend(write.lied);
+            self.lost.push((write.of, write.lied));
             if at == kept
                 && condition.scattering.is_none()
                 && let Some(window) = condition.tearing

@@ -17,6 +17,7 @@ mod export;
 pub mod faults;
 mod network;
 mod queue;
+mod replay;
 mod schedule;
 #[cfg(test)]
 mod tests;
@@ -29,8 +30,9 @@ pub use ambush::{ambushes, dense};
 pub use clients::{Load, PlannedOperation};
 pub use conditions::{Act, Conditions, DiskCondition, LinkState, NodeCondition};
 pub use disk::Disk;
+pub use replay::{Tape, Variation};
 pub use schedule::{Cue, FaultPlan, Schedule, When, Window, WindowId};
-pub use world::{End, Run, SimConfig, simulate};
+pub use world::{End, FaultRecord, Run, SimConfig, simulate, vary};
 
 /// A second in the unit of all times, the nanosecond.
 pub const SECOND: u64 = 1_000 * MILLISECOND;

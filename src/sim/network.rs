@@ -26,7 +26,7 @@ pub enum Fate {
 /// The paths between nodes. Each path delivers messages in order unless a fault reorders them.
 #[derive(Debug)]
 pub struct Network {
-    random: Random,
+    pub(super) random: Random,
     nodes: usize,
     /// When the last message arrives, by path.
     last: Vec<u64>,

@@ -7,10 +7,11 @@ use super::conditions::Conditions;
 use super::disk::Disk;
 use super::network::{Fate, Network};
 use super::queue::Queue;
+use super::replay::{Deck, Tape, User, Variation};
 use super::schedule::{Schedule, When, Window, WindowId};
 use super::{MILLISECOND, SECOND, faults};
 use crate::node::host::{ClockReading, Environment, HALT, Host, HostInput, NewWrite, Observed, Parcel, Stepped};
-use crate::node::record::{Incarnation, Recording};
+use crate::node::record::{Harm, Incarnation, Recording};
 use crate::node::{
     Barrier, ClientOperation, Cluster, Mutant, NodeId, Note, Random, Response, Role, Setup, System, SystemInfo, Timer,
     never_successful,
@@ -18,6 +19,7 @@ use crate::node::{
 use causet_checkers::history::Value;
 use std::collections::{BTreeSet, VecDeque};
 
+mod effects;
 mod faulty;
 mod steps;
 mod surroundings;
@@ -91,10 +93,13 @@ pub struct Run {
 /// What happened in a fault window.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FaultRecord {
+    /// The id of the fault.
     pub fault: &'static str,
+    /// The affected nodes.
     pub nodes: Vec<NodeId>,
     /// `None` if the window never opened.
     pub start_ns: Option<u64>,
+    /// When it closed.
     pub end_ns: u64,
     /// How often the fault was active, for example the number of dropped messages.
     pub activations: u64,
@@ -131,6 +136,8 @@ struct Machine {
     lost_until: Option<(u64, WindowId)>,
     /// The node halted in its first step; a restart would have the same result.
     hopeless: bool,
+    /// The window behind the last crash.
+    crashed_by: Option<WindowId>,
 }
 
 /// The simulated environment of the nodes.
@@ -157,6 +164,8 @@ struct Surroundings<'a> {
     healed: bool,
     /// The number of notes, such as elections, that should not occur after all faults have healed.
     unrest: u64,
+    deck: Deck<'a>,
+    effects: effects::Effects,
 }
 
 struct World<'a> {
@@ -178,8 +187,19 @@ struct World<'a> {
 pub fn simulate(system: &dyn System, config: &SimConfig) -> Run {
     let mut world = World::new(system, config);
     world.begin();
-    let end = world.run();
+    let end = world.run(u64::MAX);
     world.finish(end)
+}
+
+/// Runs a system with a change. Also returns the random numbers of the run, unless it replayed those of another.
+pub fn vary(system: &dyn System, config: &SimConfig, variation: &Variation<'_>) -> (Run, Tape) {
+    let mut world = World::new(system, config);
+    world.host.bug_off = variation.bug_off.clone();
+    world.env.deck = Deck::new(config.cluster.len(), variation.tape);
+    world.begin();
+    let end = world.run(variation.until_ns.unwrap_or(u64::MAX));
+    let tape = std::mem::replace(&mut world.env.deck, Deck::Off).into_tape();
+    (world.finish(end), tape)
 }
 
 impl<'a> Surroundings<'a> {
@@ -196,6 +216,7 @@ impl<'a> Surroundings<'a> {
             busy_until: 0,
             lost_until: None,
             hopeless: false,
+            crashed_by: None,
         };
         let machines = cluster.nodes().map(machine).collect();
         let windows = config.schedule.windows.clone();
@@ -227,6 +248,8 @@ impl<'a> Surroundings<'a> {
             messages: 0,
             healed: false,
             unrest: 0,
+            deck: Deck::Off,
+            effects: effects::Effects::new(config.recording),
         }
     }
 }
@@ -273,8 +296,8 @@ impl<'a> World<'a> {
         }
     }
 
-    fn run(&mut self) -> End {
-        let until = self.config.active_ns + self.config.settle_ns;
+    fn run(&mut self, until: u64) -> End {
+        let until = until.min(self.config.active_ns + self.config.settle_ns);
         while let Some((time, happening)) = self.env.queue.pop() {
             if time > until {
                 return End::Time;
@@ -338,7 +361,7 @@ impl<'a> World<'a> {
                     && self.faulty.chance(0.5)
                 {
                     self.env.records[window].activations += 1;
-                    return;
+                    return self.env.effects.of_message(Harm::Lost, Some(window), &parcel);
                 }
                 self.give(to, HostInput::Message(parcel));
             }
@@ -410,7 +433,10 @@ impl<'a> World<'a> {
         }
         let stuck = self.stuck(end);
         let events = self.host.events();
-        let observed = self.host.finish(&self.env, Some(stuck.map_or(Ok(()), Err)));
+        let mut observed = self.host.finish(&self.env, Some(stuck.map_or(Ok(()), Err)));
+        if let Some(record) = &mut observed.record {
+            self.env.effects.add_to(record);
+        }
         Run {
             end,
             observed,

@@ -42,6 +42,7 @@ mod tidy;
 mod trace_context;
 mod tracers;
 mod units;
+mod why;
 
 /// The slowest tests take every fifth case; `.ci/full exhaustive` takes all.
 fn stride() -> usize {

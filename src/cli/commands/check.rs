@@ -78,7 +78,16 @@ enum ShrinkArgument {
 }
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    limits::report("check", &args.reporting, global, |context, known| {
+    check("check", args, global)
+}
+
+/// `causet why` is a check that explains each violation, whatever records there are.
+pub(in crate::cli) fn why(args: &Arguments, global: &Global) -> Result<u8, String> {
+    check("why", args, global)
+}
+
+fn check(command: &str, args: &Arguments, global: &Global) -> Result<u8, String> {
+    limits::report(command, &args.reporting, global, |context, known| {
         let mut inputs = args.inputs.inputs(pipeline::key_mode(args.key))?;
         // Of the configuration, only the extraction rules, the ignored files and [history] are used.
         let loaded = args.configuration.load().map_err(|error| vec![error]);
@@ -88,7 +97,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         };
         let (rules, ignored, mapping): (_, _, HistoryMapping) = match loaded.and_then(of) {
             Ok(rules) => rules,
-            Err(errors) => return Ok(Report { errors, ..Report::new("check") }.into()),
+            Err(errors) => return Ok(Report { errors, ..Report::new(command) }.into()),
         };
         inputs.ignore = inputs.ignore.and(&ignored);
         let context = &context.clone().with_reading(|reading| {
@@ -115,8 +124,15 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             ..CheckOptions::default()
         };
         options.validate()?;
-        let request = CheckRequest { options, follows_workload: args.property.is_empty() && args.at_least.is_none() };
-        Ok(request.check_each(&inputs, context, |part| known.keep(part.clone())))
+        let follows_workload = args.property.is_empty() && args.at_least.is_none();
+        let request = CheckRequest { follows_workload, always_explains: command == "why", ..options.into() };
+        // Standard input can't be read again when a violation is to be explained.
+        let mut report = match request.always_explains && inputs.paths.iter().any(|path| path == "-") {
+            true => request.check(&pipeline::read(&inputs, context), context),
+            false => request.check_each(&inputs, context, |part| known.keep(part.clone())),
+        };
+        command.clone_into(&mut report.command);
+        Ok(report)
     })
 }
 

@@ -1,12 +1,12 @@
 //! `causet demo`: the main features on built-in data. It simulates a Raft cluster with a known bug under a network
-//! partition, rebuilds the causal order from the recorded spans alone, checks the history, and finds the cause of the
-//! violation. Then it analyzes recorded traces of a ride service in which a table of the database was locked.
+//! partition, checks the history, and explains the violation from the recorded spans alone.
+//! Then it analyzes recorded traces of a ride service in which a table of the database was locked.
 //! Nothing is precomputed.
 
 use crate::cli::args::Global;
 use crate::cli::output::{complain, print};
 use crate::cli::{exit, limits};
-use crate::outcome::Report;
+use crate::outcome::FullReport;
 use crate::pipeline::{self, AnalyzeOptions, Context};
 use crate::report::{self, Look};
 use std::cell::Cell;
@@ -27,9 +27,9 @@ pub(in crate::cli) fn run(global: &Global) -> u8 {
 fn try_run(context: &Context) -> Result<u8, String> {
     let code = Cell::new(0);
     let say = |text: &str| code.set(code.get().max(print(text)));
-    let show = |report: &Report, look: &Look| {
+    let show = |report: &FullReport, look: &Look| {
         if let Some(text) = report::by_id("text") {
-            say(&text.render(report, look));
+            say(&text.render_full(report, look));
         }
     };
     say("Did the distributed system do the right thing, and if not, why?\n\n");
@@ -37,13 +37,11 @@ fn try_run(context: &Context) -> Result<u8, String> {
         "A simulated Raft cluster has a known bug: its leader answers reads without checking that it still leads. Then the \
          network is partitioned.\n\n",
     );
-    let demonstration = pipeline::demonstrate()?;
-    show(&demonstration.report, &Look::default());
-    say(&demonstration.why);
+    let (seed, report) = pipeline::demonstrate_in_full()?;
+    show(&report, &Look::default());
     say(&format!(
         "\nTo repeat it and keep its files:\n  causet simulate raft --mutant local-read --faults partition --nodes 3 --clients 3 --ops 40 --keys 1 \
-         --duration 2s --seed {}\n",
-        demonstration.seed
+         --duration 2s --seed {seed}\n"
     ));
 
     say("\n$ causet analyze rides.jsonl.zst     (recorded traces of a ride service whose requests became slow)\n\n");
@@ -52,7 +50,7 @@ fn try_run(context: &Context) -> Result<u8, String> {
         return Err("the recording has no spans".to_owned());
     }
     let options = AnalyzeOptions { search: true, ..AnalyzeOptions::default() };
-    show(&pipeline::analyze(&rides, &options, context)?, &Look { limit: Some(5), ..Look::default() });
+    show(&pipeline::analyze(&rides, &options, context)?.into(), &Look { limit: Some(5), ..Look::default() });
     say("\nNow with your own data: causet analyze traces.jsonl, causet check history.edn, causet --help\n");
     Ok(code.get())
 }

@@ -43,6 +43,9 @@ pub(in crate::cli) enum What {
         #[arg(long)]
         misses: bool,
     },
+    /// Explain violated runs of known bugs, and compare with the truth
+    #[command(after_help = "Example:\n  causet eval why raft --seeds 50")]
+    Why(super::eval_why::Arguments),
 }
 
 pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
@@ -50,6 +53,7 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
     limits::within(global, limits::stopped, |context| {
         let result = match what {
             What::Rca { folder, misses } => incidents(folder, *misses, context),
+            What::Why(args) => super::eval_why::run(args, context),
             What::Sim { systems, seeds, misses } => {
                 let chosen =
                     |system: &&dyn System| systems.is_empty() || systems.iter().any(|id| id == system.about().entry.id);

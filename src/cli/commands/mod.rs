@@ -10,6 +10,7 @@ pub(super) mod convert;
 pub(super) mod demo;
 pub(super) mod diff;
 pub(super) mod eval;
+mod eval_why;
 pub(super) mod explain;
 pub(super) mod gate;
 pub(super) mod generate;

@@ -6,7 +6,7 @@ use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::lab::{self, Experiment, Exploration, files};
 use crate::node::{Cluster, System};
-use crate::outcome::{LabReport, Report};
+use crate::outcome::{FullReport, LabReport, Report};
 use crate::pipeline::{self, Context, SimulateOptions};
 use crate::registry::no_such;
 use crate::sim::faults;
@@ -104,20 +104,24 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let id = experiment.system.about().entry.id;
         let out = |name: &str| args.out.clone().unwrap_or_else(|| PathBuf::from("causet-simulate").join(name));
         if let Some(steps) = args.exhaustive {
-            return Ok(pipeline::simulate_exhaustively(&small(&experiment, steps, args)?, &out(id), context));
+            return Ok(pipeline::simulate_exhaustively(&small(&experiment, steps, args)?, &out(id), context).into());
         }
         if let Some(text) = &args.sweep {
-            return sweep(&experiment, text, args, context);
+            return sweep(&experiment, text, args, context).map(FullReport::from);
         }
         let options = |out| SimulateOptions { shrink: args.shrink, out: Some(out) };
         let mut report = match &args.seeds {
-            None => pipeline::simulate(&experiment, &options(out(&format!("{id}-{}", experiment.seed))), context),
+            None => pipeline::simulate_and_explain(
+                &experiment,
+                &options(out(&format!("{id}-{}", experiment.seed))),
+                context,
+            ),
             Some(seeds) => {
                 let of = |seed: u64| match args.hard {
                     true => Experiment::hard(experiment.system, seed, experiment.mutant),
                     false => Experiment { seed, ..experiment.clone() },
                 };
-                pipeline::simulate_seeds(of, seeds.clone(), &options(out(id)), context)
+                pipeline::simulate_seeds(of, seeds.clone(), &options(out(id)), context).into()
             }
         };
         report.next = next(&experiment, &report);

@@ -4,8 +4,10 @@
 //! ([`NodeClocks`]) are recorded too, for comparison. A vector clock has one component for each lane; a lane is one
 //! incarnation of a node, and lanes are numbered in the order in which they start.
 
+mod causes;
 mod spans;
 
+pub use causes::{FaultEffect, Harm, TrueCauses};
 pub use spans::{SpanRole, SpanRow};
 
 use super::{Bytes, ClockRules, Cluster, Field, NodeClocks, NodeId, Note, Part, SpanToken, Stamp, envelope};
@@ -127,6 +129,7 @@ pub struct Recorder {
     events: Vec<EventRow>,
     vectors: Vec<u32>,
     spans: Spans,
+    causes: TrueCauses,
     now: u64,
     local: i64,
 }
@@ -144,6 +147,7 @@ impl Recorder {
             events: Vec::new(),
             vectors: Vec::new(),
             spans: Spans::new(cluster.len(), seed),
+            causes: TrueCauses::default(),
             now: 0,
             local: 0,
         }
@@ -162,6 +166,15 @@ impl Recorder {
     /// All spans, in the order in which they began.
     pub fn spans(&self) -> &[SpanRow] {
         self.spans.rows()
+    }
+
+    /// Where the known bug and the faults acted.
+    pub fn causes(&self) -> &TrueCauses {
+        &self.causes
+    }
+
+    pub(crate) fn causes_mut(&mut self) -> &mut TrueCauses {
+        &mut self.causes
     }
 
     /// The nodes of the run.

@@ -11,6 +11,7 @@ mod query;
 pub(super) mod root_causes;
 pub(super) mod timeline;
 pub(super) mod waterfall;
+pub(super) mod why;
 
 use super::cases::{KEYS, meanwhile, some_keys};
 use super::numbers::{count, counted};
@@ -89,7 +90,7 @@ fn render(report: &FullReport, look: &Look) -> String {
     }
     if report.results.is_empty() && report.answer() == Some(Answer::Empty) {
         overview::account(&mut out, report, look);
-        put!(out, "{DIM}∅{DIM:#} nothing to {}", report.command);
+        put!(out, "{DIM}∅{DIM:#} nothing to {}", if report.command == "why" { "explain" } else { &report.command });
     }
     cause(&mut out, report);
     out
@@ -319,15 +320,19 @@ fn totals(out: &mut String, report: &Report, look: &Look, told: usize) {
     }
 }
 
-fn explain(out: &mut String, report: &Report, result: &CheckResult, look: &Look) {
+fn explain(out: &mut String, report: &FullReport, result: &CheckResult, look: &Look) {
     let limit = if look.verbosity > 0 { usize::MAX } else { TOLD };
     // New violations come before known ones; suppressed ones are hidden.
     let excuse = |example: &Violation| report.excuse(&example.fingerprint).map(|excuse| excuse.kind);
     let hidden = |kind: Option<ExcuseKind>| look.verbosity <= 0 && kind == Some(ExcuseKind::Suppressed);
     let mut shown: Vec<&Violation> = result.counterexamples.iter().filter(|example| !hidden(excuse(example))).collect();
-    shown.sort_by_key(|example| excuse(example).is_some());
+    let why = |example: &Violation| {
+        report.why.iter().find(|why| why.input == result.input && why.fingerprint == example.fingerprint)
+    };
+    shown.sort_by_key(|example| (excuse(example).is_some(), why(example).is_none()));
     for example in shown.iter().take(limit) {
         explain_one(out, report, example, report.excuse_of(result).is_some(), look);
+        why(example).into_iter().for_each(|why| why::text(out, why, look));
     }
     if shown.len() > limit {
         let keys: Vec<String> = (shown[limit..].iter())

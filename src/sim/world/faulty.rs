@@ -126,7 +126,7 @@ impl World<'_> {
                 Act::Rot(node) => self.env.machines[node.index()].disk.rot(&mut self.faulty),
                 Act::Restart(node) => {
                     if self.host.is_up(node) {
-                        self.crash(node);
+                        self.crash(node, Some(id));
                         self.start(node);
                     }
                     false
@@ -164,7 +164,7 @@ impl World<'_> {
             match condition.down {
                 Some(window) if up => {
                     self.env.records[window].activations += 1;
-                    self.crash(node);
+                    self.crash(node, Some(window));
                 }
                 None if !up && !hopeless => self.start(node),
                 _ => {}
@@ -179,6 +179,7 @@ impl World<'_> {
             .partition(|parcel| self.env.conditions.link(parcel.from, parcel.to).clogged.is_none());
         self.env.clogged = clogged;
         for parcel in free {
+            self.env.deck.cue(User::Link(parcel.from, parcel.to), self.env.now, &mut self.env.network.random);
             let time = self.env.network.release(self.env.now, parcel.from, parcel.to);
             self.env.queue.push(time, Happening::Deliver(parcel));
         }

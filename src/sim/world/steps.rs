@@ -10,6 +10,9 @@ impl World<'_> {
     pub(super) fn give(&mut self, node: NodeId, input: HostInput) {
         if !self.host.is_up(node) {
             debug_assert!(!matches!(input, HostInput::Invoke { .. }), "clients don't go down");
+            if let HostInput::Message(parcel) = &input {
+                self.env.effects.of_message(Harm::Lost, self.env.machines[node.index()].crashed_by, parcel);
+            }
             return;
         }
         let condition = self.env.conditions.node(node);
@@ -20,10 +23,13 @@ impl World<'_> {
             if of.backlog.is_empty() && busy {
                 self.env.queue.push(of.busy_until, Happening::Wake(node));
             }
-            of.backlog.push_back(input);
             for window in paused.into_iter().chain(slow.map(|(window, _)| window)) {
                 self.env.records[window].activations += 1;
+                if let HostInput::Message(parcel) = &input {
+                    self.env.effects.of_message(Harm::Delayed, Some(window), parcel);
+                }
             }
+            of.backlog.push_back(input);
             return;
         }
         self.step(node, &input);
@@ -52,23 +58,31 @@ impl World<'_> {
     pub(super) fn start(&mut self, node: NodeId) {
         self.env.starts_step(node);
         let found = self.env.machines[node.index()].disk.found();
+        self.env.deck.cue(User::Node(node), self.env.now, self.host.random(node));
         let halted = self.host.start(&mut self.env, node, found) == Stepped::Halted;
         if halted {
-            self.crash(node);
+            self.crash(node, None);
         }
         self.env.machines[node.index()].hopeless = halted;
     }
 
     /// Crashes a node: it loses all state that is not on its disk.
-    pub(super) fn crash(&mut self, node: NodeId) {
+    pub(super) fn crash(&mut self, node: NodeId, by: Option<WindowId>) {
         self.host.crash(&self.env, node);
         let of = &mut self.env.machines[node.index()];
         of.broken_log = false;
-        of.backlog.clear();
+        of.crashed_by = by;
+        for input in of.backlog.drain(..) {
+            if let HostInput::Message(parcel) = &input {
+                self.env.effects.of_message(Harm::Lost, by, parcel);
+            }
+        }
         of.busy_until = 0;
+        self.env.deck.cue(User::Disk(node), self.env.now, &mut self.env.disks);
         for window in of.disk.crash(&self.env.conditions.node(node).disk, &mut self.env.disks) {
             self.env.records[window].activations += 1;
         }
+        self.env.effects.of_crash(node, by, self.env.now, &of.disk);
     }
 
     fn step(&mut self, node: NodeId, input: &HostInput) {
@@ -76,8 +90,10 @@ impl World<'_> {
             return;
         }
         self.env.starts_step(node);
+        self.env.deck.cue(User::Node(node), self.env.now, self.host.random(node));
         if self.host.step(&mut self.env, node, input) == Stepped::Halted {
-            self.crash(node);
+            let disk = self.env.conditions.node(node).disk;
+            self.crash(node, disk.failing.map(|(window, _)| window).or(disk.full));
             let by = Incarnation { node, incarnation: self.host.incarnation(node) };
             // A node that was paused learns late that its disk had failed. That must not look like a fault after healing.
             let delay = if self.env.healed { MILLISECOND } else { REVIVED_AFTER };

@@ -46,8 +46,11 @@ impl Environment for Surroundings<'_> {
 
     fn send(&mut self, parcel: Parcel) {
         self.messages += 1;
-        let records = &mut self.records;
-        let acted = |window: WindowId| records[window].activations += 1;
+        self.deck.cue(User::Link(parcel.from, parcel.to), self.now, &mut self.network.random);
+        let acted = |window: WindowId| {
+            self.records[window].activations += 1;
+            self.effects.of_link(self.conditions.link(parcel.from, parcel.to), window, &parcel);
+        };
         let path = (parcel.from, parcel.to, parcel.frame.len());
         let (fate, double) = self.network.send(self.now, path, &self.conditions, acted);
         if let Some(time) = double {
@@ -66,6 +69,7 @@ impl Environment for Surroundings<'_> {
     }
 
     fn write(&mut self, by: Incarnation, write: NewWrite) {
+        self.deck.cue(User::Disk(by.node), self.now, &mut self.disks);
         let takes = self.disks.between(FASTEST_WRITE, SLOWEST_WRITE);
         let (fails, strays) = (self.disks.unit(), self.disks.unit());
         let condition = self.conditions.node(by.node).disk;

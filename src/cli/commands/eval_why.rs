@@ -1,0 +1,192 @@
+//! `causet eval why`: explains violated runs of known bugs, and compares the explanations with the truth.
+
+use crate::algorithms;
+use crate::cli::exit;
+use crate::cli::output::print;
+use crate::lab::diagnosis::{self, DiagnosedRun, Marks, TrueAnswers};
+use crate::lab::{Experiment, files};
+use crate::node::{Mutant, System};
+use crate::outcome::{Confidence, Mechanism, Why};
+use crate::pipeline::{self, Context, Done};
+use crate::report::{self, Look};
+use rayon::prelude::*;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+
+/// The largest chance of a random guess at which a run counts for "fault, among many".
+const MANY: f64 = 0.35;
+
+#[derive(Clone, Debug, clap::Args)]
+pub(in crate::cli) struct Arguments {
+    /// Only these systems, bugs or runs: raft, raft/local-read or raft/local-read@48 [default: all]
+    #[arg(value_name = "SYSTEM[/BUG[@SEED]]")]
+    cases: Vec<String>,
+    /// How many seeds of `simulate --hard` are tried for each bug
+    #[arg(long, value_name = "N", default_value_t = 200, value_parser = clap::value_parser!(u64).range(1..))]
+    seeds: u64,
+    /// How many violated runs of each bug are explained, at most
+    #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..))]
+    runs: u16,
+    /// Folder that keeps the truth of each run; what it already has is not computed again
+    #[arg(long, value_name = "DIR")]
+    truth: Option<PathBuf>,
+    /// Folder for the history and the traces without leaks of each run
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+    /// Also show each wrong explanation of a bug that the rules were tuned on
+    #[arg(long)]
+    misses: bool,
+}
+
+/// A known bug, and the seed of one run if it is given.
+type Case = (&'static dyn System, &'static Mutant, Option<u64>);
+
+/// An explained run. Explanations and marks are those from exact events, and from spans.
+struct Scored {
+    name: String,
+    bug: &'static Mutant,
+    mechanism: Mechanism,
+    truth: TrueAnswers,
+    whys: [Why; 2],
+    marks: [Marks; 2],
+}
+
+pub(super) fn run(args: &Arguments, context: &Context) -> Result<u8, String> {
+    let all = || algorithms::ALL.iter().map(|system| system.about().entry.id.to_owned()).collect();
+    let names: Vec<String> = if args.cases.is_empty() { all() } else { args.cases.clone() };
+    let cases = names.iter().map(|name| cases(name)).collect::<Result<Vec<_>, _>>()?.concat();
+    let done = AtomicU64::new(0);
+    let of_case = |&(system, bug, seed): &Case| {
+        let experiment = |seed: u64| Experiment::hard(system, seed, Some(bug));
+        let seeds = seed.map_or(1..=args.seeds, |seed| seed..=seed).take_while(|_| context.stopped().is_none());
+        let violated =
+            seeds.map(experiment).filter(|experiment| seed.is_some() || diagnosis::violates_history(experiment));
+        let scored: Result<Vec<Scored>, String> = violated
+            .filter_map(|experiment| score(&experiment, bug, args).transpose())
+            .take(args.runs.into())
+            .collect();
+        context.at("explaining", Done::Items(done.fetch_add(1, Ordering::Relaxed) + 1, cases.len() as u64));
+        scored
+    };
+    let scored: Vec<Vec<Scored>> = cases.par_iter().with_max_len(1).map(of_case).collect::<Result<_, String>>()?;
+    let scored: Vec<Scored> = scored.into_iter().flatten().collect();
+    if context.stopped().is_some() {
+        return Ok(exit::INCONCLUSIVE);
+    }
+    if scored.is_empty() {
+        return Err("no run violates a promise of its history; try other bugs or more --seeds".to_owned());
+    }
+    let mut text = String::new();
+    let (tuned, held_out): (Vec<&Scored>, Vec<&Scored>) =
+        scored.iter().partition(|run| diagnosis::is_for_tuning(run.bug.id));
+    tuned.iter().filter(|_| args.misses).for_each(|run| miss(&mut text, run));
+    for (title, runs) in [("Bugs that the rules were tuned on", tuned), ("Held-out bugs", held_out)] {
+        if !runs.is_empty() {
+            table(&mut text, title, &runs);
+        }
+    }
+    put!(text, "Mechanisms are model-labelled. Nodes and faults come from replays; see docs/why.md.");
+    Ok(print(&text))
+}
+
+fn cases(name: &str) -> Result<Vec<Case>, String> {
+    let (name, seed) = name.split_once('@').map_or((name, None), |(name, seed)| (name, Some(seed)));
+    let seed =
+        seed.map(|seed| seed.parse().map_err(|_| format!("{name}@{seed}: expected a number as seed"))).transpose()?;
+    let (system, bug) = name.split_once('/').map_or((name, None), |(system, bug)| (system, Some(bug)));
+    let system = super::simulate::system(system)?;
+    let bugs = match bug {
+        Some(bug) => vec![files::mutant_of(system, bug)?],
+        None => system.about().mutants.to_vec(),
+    };
+    Ok(bugs
+        .into_iter()
+        .filter(|bug| diagnosis::mechanism_of(bug.id).is_some())
+        .map(|bug| (system, bug, seed))
+        .collect())
+}
+
+fn score(experiment: &Experiment, bug: &'static Mutant, args: &Arguments) -> Result<Option<Scored>, String> {
+    let (Some(run), Some(mechanism)) = (DiagnosedRun::new(experiment), diagnosis::mechanism_of(bug.id)) else {
+        return Ok(None);
+    };
+    let name = format!("{}/{}@{}", experiment.system.about().entry.id, bug.id, experiment.seed);
+    let file = name.replace(['/', '@'], "-");
+    let truth = match &args.truth {
+        Some(folder) => kept_truth(&folder.join(format!("{file}.json")), &run)?,
+        None => run.true_answers(),
+    };
+    let whys = pipeline::explain_sealed(&run, args.out.as_ref().map(|folder| folder.join(&file)).as_deref())?;
+    let marks = [0, 1].map(|at| diagnosis::marks(&whys[at], mechanism, &truth));
+    Ok(Some(Scored { name, bug, mechanism, truth, whys, marks }))
+}
+
+/// The truth in a file, if it is about this violation; else it is computed and written there.
+fn kept_truth(path: &Path, run: &DiagnosedRun) -> Result<TrueAnswers, String> {
+    let kept = fs::read(path).ok().and_then(|bytes| serde_json::from_slice::<TrueAnswers>(&bytes).ok());
+    if let Some(truth) = kept.filter(|truth| truth.onset_ns == run.onset_ns) {
+        return Ok(truth);
+    }
+    let truth = run.true_answers();
+    let text = serde_json::to_string(&truth).map_err(|error| error.to_string())?;
+    let written = path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(path, text));
+    written.map(|()| truth).map_err(|error| format!("{}: {error}", path.display()))
+}
+
+fn miss(text: &mut String, Scored { name, mechanism, truth, whys, marks, .. }: &Scored) {
+    if marks[0].mechanism && marks[0].fault && (marks[0].node || truth.node.is_none()) {
+        return;
+    }
+    let needed = truth.windows.iter().filter(|window| window.is_needed).map(|needed| &needed.window);
+    let needed = needed
+        .map(|fault| format!("{} of {} at {:.3} s", fault.kind, fault.nodes.join(" "), fault.start_ns as f64 / 1e9));
+    let (node, needed) = (truth.node.as_deref().unwrap_or("unknown"), needed.collect::<Vec<_>>().join(", "));
+    put!(text, "{name} is {}; node: {node}; needed faults: {needed}", mechanism.id());
+    put!(text, "{}", report::explanation(&whys[0], &Look::default()));
+}
+
+fn table(text: &mut String, title: &str, runs: &[&Scored]) {
+    let mut bugs: Vec<&str> = runs.iter().filter_map(|run| run.name.split('@').next()).collect();
+    bugs.sort_unstable();
+    bugs.dedup();
+    put!(text, "{title}: {} runs of {} bugs\n", runs.len(), bugs.len());
+    put!(text, "| right | runs | exact events | spans and links | trivial guesses |\n|---|---|---|---|---|");
+    type Guess<'a> = (&'a str, &'a dyn Fn(&Scored) -> f64);
+    let mut row = |name: &str, counts: &dyn Fn(&Scored) -> bool, mark: fn(&Marks) -> bool, guesses: &[Guess<'_>]| {
+        let runs: Vec<&Scored> = runs.iter().copied().filter(|run| counts(run)).collect();
+        let share = |right: &dyn Fn(&Scored) -> f64| match runs.len() {
+            0 => "–".to_owned(),
+            count => format!("{:.0} %", 100.0 * runs.iter().map(|run| right(run)).sum::<f64>() / count as f64),
+        };
+        let [exact, spans] = [0, 1].map(|at| share(&|run| f64::from(mark(&run.marks[at]))));
+        let guesses: Vec<String> = guesses.iter().map(|(name, right)| format!("{name} {}", share(right))).collect();
+        put!(text, "| {name} | {} | {exact} | {spans} | {} |", runs.len(), guesses.join(", "));
+    };
+    let count = |mechanism: &Mechanism| runs.iter().filter(|run| run.mechanism == *mechanism).count();
+    let commonest = Mechanism::ALL.into_iter().max_by_key(count);
+    let by_frequency: Guess<'_> = ("the commonest", &|run| f64::from(Some(run.mechanism) == commonest));
+    row("mechanism", &|_| true, |marks| marks.mechanism, &[by_frequency]);
+    let is_sure = |run: &Scored| run.whys[0].confidence == Confidence::High;
+    row("mechanism, if exact events give high confidence", &is_sure, |marks| marks.mechanism, &[by_frequency]);
+    let any_node: Guess<'_> = ("random", &|run| 1.0 / run.truth.servers.max(1) as f64);
+    let answering: Guess<'_> = ("the node that answered", &|run| f64::from(run.truth.answered_by == run.truth.node));
+    row("node", &|run| run.truth.node.is_some(), |marks| marks.node, &[answering, any_node]);
+    let is_elsewhere = |run: &Scored| run.truth.node.is_some() && run.truth.node != run.truth.answered_by;
+    row("node, if another one answered", &is_elsewhere, |marks| marks.node, &[any_node]);
+    let any_fault: Guess<'_> = ("random", &|run| run.truth.chance_of_fault().unwrap_or(0.0));
+    let latest: Guess<'_> = ("the latest crash or loss", &|run| f64::from(run.truth.is_latest_fault_needed()));
+    row("fault", &|run| run.truth.chance_of_fault().is_some(), |marks| marks.fault, &[latest, any_fault]);
+    let is_among_many = |run: &Scored| run.truth.chance_of_fault().is_some_and(|chance| chance <= MANY);
+    row("fault, if at most 35 % of them are needed", &is_among_many, |marks| marks.fault, &[latest, any_fault]);
+    row("no fault named, if none is needed", &|run| run.truth.chance_of_fault().is_none(), |marks| marks.fault, &[]);
+    for mechanism in Mechanism::ALL.into_iter().filter(|mechanism| count(mechanism) > 0) {
+        row(
+            &format!("mechanism `{}`", mechanism.id()),
+            &|run| run.mechanism == mechanism,
+            |marks| marks.mechanism,
+            &[],
+        );
+    }
+    put!(text);
+}

@@ -1,0 +1,217 @@
+//! Finds the records that can explain the violations of a history, and adds the explanations to the report.
+
+use super::read::read_places;
+use super::{Context, Inputs};
+use crate::extract::{self, Rule};
+use crate::formats::input::jepsen_run::JepsenRun;
+use crate::formats::input::{self, InputPlace};
+use crate::formats::sidenotes::Sidenotes;
+use crate::formats::{self, Source, journal, json_value};
+use crate::harness::RunManifest;
+use crate::lab;
+use crate::node::System;
+use crate::node::host::Observed;
+use crate::outcome::{CheckResult, FullReport, RemarkKind, Violation, Why};
+use crate::store::SpanStore;
+use crate::why::{CheckedAs, Inquiry, RunRecords};
+use causet_checkers::history::History;
+use std::path::Path;
+
+/// The maximum number of counterexamples of a history that are explained; the earliest ones.
+const MAX_EXPLAINED: usize = 3;
+
+/// Where to look for the run behind a history.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Surroundings<'a> {
+    /// The file of the history, and the id of its format.
+    pub file: Option<(&'a Path, &'a str)>,
+    /// Spans that were read with it.
+    pub spans: Option<&'a SpanStore>,
+    /// Further inputs, among which may be traces.
+    pub paths: &'a [String],
+    /// Whether to explain also if there is nothing but the history.
+    pub is_always: bool,
+}
+
+/// A history and the results of its checks.
+pub(super) struct Checked<'a> {
+    pub history: &'a History,
+    /// The spans that carry it, if it is not from a file of its own.
+    pub carrier: Option<&'a SpanStore>,
+    /// How it was checked; each result has its model and property.
+    pub how: CheckedAs<'a>,
+    /// Where its results begin in the report.
+    pub first_result: usize,
+}
+
+impl Surroundings<'_> {
+    pub(super) fn explain(&self, checked: &Checked<'_>, rules: &[Rule], context: &Context, report: &mut FullReport) {
+        let results = &report.results[checked.first_result..];
+        let Some(input) =
+            results.iter().find(|result| !result.counterexamples.is_empty()).map(|result| result.input.clone())
+        else {
+            return;
+        };
+        if context.stopped().is_some() {
+            return;
+        }
+        let mut problems = Vec::new();
+        let given = checked.carrier.or(self.spans).filter(|spans| !spans.is_empty());
+        let found = given.is_none().then(|| self.read_traces(context, &mut problems)).flatten();
+        let spans = given.or(found.as_ref());
+        let journal = self.file.filter(|_| spans.is_none()).and_then(|(path, _)| journal::read(path.parent()?));
+        let journal = journal.and_then(|read| read.map_err(|problem| problems.push(problem)).ok());
+        let extracted = spans.filter(|_| checked.carrier.is_none()).map(|spans| operations_of(spans, rules));
+        let records = match (spans, &journal) {
+            (Some(spans), _) => RunRecords::Spans(spans, extracted.as_ref().unwrap_or(checked.history)),
+            (None, Some(events)) => RunRecords::Journal(events),
+            (None, None) => RunRecords::Nothing,
+        };
+        if self.is_always || !matches!(records, RunRecords::Nothing) {
+            context.begin("explaining");
+            let notes = self.sidenotes(context, &mut problems);
+            let mut found = explanations(&Inquiry::new(checked.history, &notes, records), results, &checked.how);
+            if !self.is_always {
+                found.retain(|why| why.basis > crate::outcome::WhyBasis::History && !is_about_clients_only(why));
+            } else if !matches!(records, RunRecords::Nothing)
+                && found.iter().any(|why| why.basis == crate::outcome::WhyBasis::History)
+            {
+                problems.push("the traces or the journal do not have the operation with the wrong result".to_owned());
+            }
+            report.add_why(found);
+        }
+        warn(&input, problems, report);
+    }
+
+    /// The traces in the folder of the history; if it has none, all that were named.
+    fn read_traces(&self, context: &Context, problems: &mut Vec<String>) -> Option<SpanStore> {
+        let file = self.file.map(|(path, _)| path);
+        let is_run =
+            file.and_then(Path::file_name).is_some_and(|name| name.to_string_lossy().starts_with("history.jsonl"));
+        let beside = ["", ".gz", ".zst"]
+            .into_iter()
+            .filter_map(|end| Some(file?.with_file_name(format!("traces.otlp.jsonl{end}"))));
+        let beside = beside.filter(|path| is_run && path.is_file()).take(1).map(|path| path.display().to_string());
+        let mut paths: Vec<String> = beside.chain(self.paths.iter().filter(|path| *path != "-").cloned()).collect();
+        paths.dedup();
+        let (mut places, _) = input::expand(&paths, &Default::default(), &|| context.stopped().is_none());
+        let folder = |place: &InputPlace| match place {
+            InputPlace::File { path, .. } => has_traces(path).then(|| path.parent().map(Path::to_owned)),
+            _ => None,
+        };
+        places.retain(|place| folder(place).is_some());
+        let is_beside = |place: &InputPlace| folder(place).flatten().as_deref() == file.and_then(Path::parent);
+        if places.iter().any(is_beside) {
+            places.retain(is_beside);
+        }
+        let mut seen = std::collections::BTreeSet::new();
+        places.retain(|place| seen.insert(place.name()));
+        let data = (!places.is_empty()).then(|| read_places(&places, &Inputs::default(), context))?;
+        problems.extend(data.errors.iter().map(ToString::to_string));
+        Some(data.spans).filter(|spans| !spans.is_empty())
+    }
+
+    fn sidenotes(&self, context: &Context, problems: &mut Vec<String>) -> Sidenotes {
+        let has_notes = |(path, format): &(&Path, &str)| {
+            path.is_file() && matches!(*format, "jepsen-edn" | "jepsen-json" | "jsonl")
+        };
+        let Some((path, format)) = self.file.filter(has_notes) else { return Sidenotes::default() };
+        let source = Source::open(path).map(|source| source.with_options(context.reading().clone()));
+        let notes = source.and_then(|mut source| Sidenotes::read(&mut source, format == "jepsen-edn"));
+        let mut notes =
+            notes.map_err(|error| problems.push(format!("{}: {error}", path.display()))).unwrap_or_default();
+        if let Some(Ok(run)) = RunManifest::beside(path) {
+            notes.faults = run.faults;
+        } else if format != "jsonl" {
+            let run = JepsenRun::of(path).unwrap_or_default();
+            let is_node = |word: &&String| word.contains(|letter: char| letter.is_ascii_digit());
+            let nodes = |words: &[String]| words.iter().take_while(is_node).cloned().collect::<Vec<_>>();
+            notes.presume_servers(
+                run.after("nodes").map(nodes).filter(|nodes| !nodes.is_empty()).last().unwrap_or_default(),
+            );
+        }
+        notes
+    }
+}
+
+/// Whether the spans add nothing to the counterexample: no server is in them.
+fn is_about_clients_only(why: &Why) -> bool {
+    why.mechanism == crate::outcome::Mechanism::Unknown
+        && why.fault.is_none()
+        && why.basis == crate::outcome::WhyBasis::Spans
+}
+
+/// The files with traces among several inputs.
+pub(super) fn files_with_traces(places: &[InputPlace]) -> impl Iterator<Item = String> {
+    let is_wanted =
+        |place: &&InputPlace| places.len() > 1 && matches!(place, InputPlace::File { path, .. } if has_traces(path));
+    places.iter().filter(is_wanted).map(InputPlace::name)
+}
+
+fn has_traces(path: &Path) -> bool {
+    let head =
+        path.is_file().then(|| Source::open(path).and_then(|mut source| source.peek(formats::HEAD)).ok()).flatten();
+    head.and_then(|head| formats::recognise(&head)).is_some_and(formats::Format::has_traces)
+}
+
+pub(super) fn operations_of(spans: &SpanStore, rules: &[Rule]) -> History {
+    extract::extraction(spans, rules, &json_value, None).history()
+}
+
+/// Explains the earliest counterexamples of some results.
+fn explanations(inquiry: &Inquiry<'_>, results: &[CheckResult], how: &CheckedAs<'_>) -> Vec<Why> {
+    let mut examples: Vec<(&CheckResult, &Violation)> =
+        results.iter().flat_map(|result| result.counterexamples.iter().map(move |example| (result, example))).collect();
+    examples.sort_by_key(|(_, example)| {
+        example.operations.iter().map(|operation| operation.ret.unwrap_or(operation.call)).max()
+    });
+    let explain = |(result, example): (&CheckResult, &Violation)| {
+        let mut why = inquiry.explain(example, &how.of(result))?;
+        why.input.clone_from(&result.input);
+        Some(why)
+    };
+    examples.into_iter().take(MAX_EXPLAINED).filter_map(explain).collect()
+}
+
+/// Explains the violations of the promises of an included system by the spans of the run.
+pub(super) fn explain_promises(
+    system: &dyn System,
+    observed: &Observed,
+    (spans, notes): (&SpanStore, &Sidenotes),
+    report: &mut FullReport,
+) {
+    let carried = operations_of(spans, &[]);
+    for at in 0..report.results.len() {
+        let Some(history) = lab::judged_history(system, observed, &report.results[at]) else { continue };
+        let inquiry = Inquiry::new(&history, notes, RunRecords::Spans(spans, &carried));
+        let found = explanations(&inquiry, &report.results[at..=at], &CheckedAs::from_known_start());
+        report.add_why(found);
+    }
+}
+
+/// The same for a run of real processes, whose traces and faults are beside its history.
+pub(super) fn explain_recorded_run(
+    system: &dyn System,
+    observed: &Observed,
+    history: &Path,
+    context: &Context,
+    report: &mut FullReport,
+) {
+    let surroundings = Surroundings { file: Some((history, "jsonl")), ..Surroundings::default() };
+    let mut problems = Vec::new();
+    if report.results.iter().any(|result| !result.counterexamples.is_empty())
+        && let Some(spans) = surroundings.read_traces(context, &mut problems)
+    {
+        context.begin("explaining");
+        explain_promises(system, observed, (&spans, &surroundings.sidenotes(context, &mut problems)), report);
+    }
+    warn(&history.display().to_string(), problems, report);
+}
+
+fn warn(input: &str, problems: Vec<String>, report: &mut FullReport) {
+    report.remark(
+        input,
+        RemarkKind::Warning,
+        problems.into_iter().map(|problem| format!("not used to explain: {problem}")),
+    );
+}

@@ -1,0 +1,49 @@
+//! The part of the text report that says why a violation happened.
+
+use super::{BAD, DIM, HEAD, ODD};
+use crate::outcome::{FaultWindow, Mechanism, Why, WhyBasis};
+use crate::report::Look;
+use crate::report::numbers::clock;
+
+/// Later times are dates, not times since the start of a run.
+const A_YEAR: i64 = 365 * 24 * 3600 * 1_000_000_000;
+
+/// An explanation, with each line indented.
+pub(in crate::report) fn text(out: &mut String, why: &Why, look: &Look) {
+    let style = if why.mechanism == Mechanism::Unknown { ODD } else { BAD };
+    put!(out, "    {HEAD}why:{HEAD:#} {style}{}{style:#}: {}", why.mechanism.id(), why.summary);
+    let fault = match &why.fault {
+        Some(fault) => window(fault),
+        None if why.undisturbed => "none was needed".to_owned(),
+        None => "unknown".to_owned(),
+    };
+    let basis = match why.basis {
+        WhyBasis::History => "the history alone",
+        WhyBasis::Spans => "spans and links",
+        WhyBasis::Messages => "the journal of messages",
+        WhyBasis::ExactEvents => "exact events",
+    };
+    let (node, confidence) = (why.node.as_deref().unwrap_or("unknown"), why.confidence.id());
+    put!(out, "    node: {node}; fault: {fault} {DIM}(confidence {confidence}, from {basis}){DIM:#}");
+    for (number, step) in (1..).zip(&why.steps).filter(|_| look.verbosity >= 0) {
+        let time = step.time_ns.map_or_else(String::new, |time| format!("{:>9}  ", moment(time)));
+        let span = step.span_id.as_ref().map_or_else(String::new, |id| format!("  {DIM}span {id}{DIM:#}"));
+        put!(out, "    {number}. {DIM}{time}{DIM:#}{}{span}", step.text);
+    }
+}
+
+fn window(fault: &FaultWindow) -> String {
+    let nodes = if fault.nodes.is_empty() { String::new() } else { format!(" of {}", fault.nodes.join(", ")) };
+    match fault.end_ns.map(moment) {
+        Some(end) if end == moment(fault.start_ns) => format!("{}{nodes} at {end}", fault.kind),
+        Some(end) => format!("{}{nodes}, {} to {end}", fault.kind, moment(fault.start_ns)),
+        None => format!("{}{nodes}, from {}", fault.kind, moment(fault.start_ns)),
+    }
+}
+
+fn moment(nanos: i64) -> String {
+    match nanos {
+        A_YEAR.. => format!("{}.{:03}", clock(nanos as u64), nanos / 1_000_000 % 1000),
+        _ => format!("{:.3} s", nanos as f64 / 1e9),
+    }
+}

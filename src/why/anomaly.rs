@@ -1,0 +1,324 @@
+//! What is wrong with a history, in terms of data: which write a result missed, saw too early, or saw twice.
+//!
+//! The checker is asked whether a changed history would be valid: with the wrong operation called earlier, without a
+//! write, or with a write twice. So this works for every model, and each answer can be checked.
+
+use super::CheckedAs;
+use crate::outcome::Violation;
+use causet_checkers::budget::Budget;
+use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
+use causet_checkers::models::{self, Call};
+use causet_checkers::verdict::Verdict;
+use causet_checkers::{Query, Shrink};
+use std::cell::Cell;
+
+/// An index into the history.
+pub(super) type OperationId = usize;
+
+/// The number of recent writes that are tried as an explanation.
+const MAX_CANDIDATES: usize = 12;
+/// Steps of the search for each changed history.
+const MAX_STEPS: u64 = 300_000;
+/// Operations of all changed histories together, so that explaining takes about a second at most.
+const MAX_WORK: usize = 2_000_000;
+/// If an object has more operations, only those of the counterexample are used.
+const MAX_OPERATIONS: usize = 20_000;
+/// Properties that are about the end of a history, so that its beginning alone says nothing.
+const ABOUT_THE_END: [&str; 5] = ["eventual", "strong-eventual", "durable", "available", "totally-available"];
+
+/// The operations behind a violation.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Anomaly {
+    /// The first operation whose result no valid order explains.
+    pub wrong: OperationId,
+    /// The result would be right if it had been called before this operation returned.
+    pub obstacle: Option<OperationId>,
+    /// The write that the result does not show, although it must.
+    pub missed: Option<OperationId>,
+    /// The result would be right if one of these had happened twice; the latest first.
+    pub repeatable: Vec<OperationId>,
+    /// A write whose amount is by how much the total of the result is off.
+    pub halved: Option<OperationId>,
+    /// Whether later results miss the write too; `None` if they do not tell.
+    pub is_lasting: Option<bool>,
+    /// Whether the violation is one of a result, and changed histories could be checked.
+    pub is_examined: bool,
+    /// Whether operations change several objects at once.
+    pub is_transactional: bool,
+    /// The other operations of the counterexample, the latest first.
+    pub others: Vec<OperationId>,
+}
+
+impl Anomaly {
+    pub(super) fn of(history: &History, violation: &Violation, how: &CheckedAs<'_>) -> Option<Self> {
+        let probe = Probe::new(history, violation, how);
+        let (wrong, cut) = probe.first_wrong(violation)?;
+        let mut others: Vec<OperationId> = of_example(violation).filter(|other| *other != wrong).collect();
+        others.sort_by_key(|other| std::cmp::Reverse(probe.operation(*other).call));
+        let is_transactional = probe.scope.iter().any(|id| touches_several(probe.operation(*id)));
+        let mut anomaly = Self { wrong, others, is_transactional, ..Self::default() };
+        if let Some(cut) = cut.filter(|_| probe.operation(wrong).status == Status::Ok) {
+            anomaly.is_examined = true;
+            anomaly.examine(&probe, cut);
+        }
+        Some(anomaly)
+    }
+
+    fn examine(&mut self, probe: &Probe<'_>, cut: i64) {
+        let (wrong, base) = (self.wrong, Change { cut, ..Change::default() });
+        let called = probe.operation(wrong).call;
+        let mut writes = probe.writes_before(probe.operation(wrong).ret);
+        for other in self.others.iter().filter(|other| !probe.only_reads(**other)).take(MAX_CANDIDATES) {
+            writes.extend((!writes.contains(other)).then_some(*other));
+        }
+        let is_repeatable = |write: &OperationId| probe.is_valid(&Change { repeated: Some(*write), ..base.clone() });
+        self.repeatable = writes.iter().copied().filter(is_repeatable).collect();
+        writes.retain(|write| *write != wrong);
+        self.obstacle = probe.obstacle(wrong, &base, &self.others);
+        let is_due =
+            |write: &OperationId| probe.operation(*write).status == Status::Ok && probe.operation(*write).ret < called;
+        self.missed = match self.obstacle {
+            Some(obstacle) => probe.write_behind(obstacle, wrong, cut),
+            None => writes.iter().copied().filter(is_due).find(|write| {
+                probe.is_valid(&Change { unanswered: Some(*write), only_read: Some(wrong), ..base.clone() })
+            }),
+        };
+        self.halved = probe.halved(wrong, &writes);
+        self.is_lasting = self.missed.and_then(|missed| probe.is_lasting(missed, wrong));
+    }
+}
+
+/// The first operation whose result no valid order explains.
+pub(super) fn first_wrong(history: &History, violation: &Violation, how: &CheckedAs<'_>) -> Option<OperationId> {
+    Probe::new(history, violation, how).first_wrong(violation).map(|(wrong, _)| wrong)
+}
+
+fn of_example(violation: &Violation) -> impl Iterator<Item = OperationId> {
+    violation.operations.iter().map(|operation| operation.index as usize)
+}
+
+/// Whether an operation has no key of its own, and names several in its input.
+fn touches_several(operation: &Operation) -> bool {
+    operation.key.is_nil()
+        && match &operation.input {
+            Value::Map(fields) => fields.len() > 1,
+            Value::List(steps) => steps.len() > 1 && steps.iter().all(|step| step.as_list().is_some()),
+            _ => false,
+        }
+}
+
+/// The sum of a map of numbers.
+fn total(value: &Value) -> Option<i64> {
+    let Value::Map(fields) = value else { return None };
+    fields.iter().try_fold(0_i64, |sum, (_, value)| sum.checked_add(value.as_int()?))
+}
+
+/// A change of the history.
+#[derive(Clone, Debug, Default)]
+struct Change {
+    /// The history ends at this position: later calls are left out, and later returns are pending.
+    cut: i64,
+    /// This operation is called just before this position, by a process of its own.
+    moved: Option<(OperationId, i64)>,
+    /// These are left out.
+    removed: Vec<OperationId>,
+    /// This may or may not have happened.
+    unanswered: Option<OperationId>,
+    /// This may have happened a second time.
+    repeated: Option<OperationId>,
+    /// All reads but this one are left out.
+    only_read: Option<OperationId>,
+}
+
+/// Checks changed histories of one object.
+struct Probe<'a> {
+    history: &'a History,
+    query: Query<'a>,
+    begins_late: bool,
+    /// The operations of the object, by call.
+    scope: Vec<OperationId>,
+    /// By position in `scope`.
+    reads: Vec<bool>,
+    work: Cell<usize>,
+}
+
+impl<'a> Probe<'a> {
+    fn new(history: &'a History, violation: &Violation, how: &CheckedAs<'a>) -> Self {
+        let query = &how.query;
+        let key = violation.partition.as_deref();
+        let is_in_scope = |id: &OperationId| key.is_none_or(|key| history.operation(*id as u32).key == *key);
+        let mut scope: Vec<OperationId> = (0..history.len() + history.failed()).filter(is_in_scope).collect();
+        if scope.len() > MAX_OPERATIONS || how.has_other_order {
+            scope = of_example(violation).collect();
+        }
+        scope.sort_by_key(|id| history.operation(*id as u32).call);
+        let budget = Budget { steps: Some(MAX_STEPS), stop: query.budget.stop.clone(), ..Budget::default() };
+        let query = Query { shrink: Shrink::Off, fail_fast: true, budget, ..query.clone() };
+        let mut probe =
+            Self { history, query, begins_late: how.begins_late, scope, reads: Vec::new(), work: Cell::new(0) };
+        probe.reads = probe.scope.iter().map(|id| probe.only_reads(*id)).collect();
+        probe
+    }
+
+    fn operation(&self, id: OperationId) -> &'a Operation {
+        self.history.operation(id as u32)
+    }
+
+    fn only_reads(&self, id: OperationId) -> bool {
+        let operation = self.operation(id);
+        // Without the output: a compare-and-set that says it failed may have written.
+        let call = Call { function: self.history.function(id), input: &operation.input, output: None, process: 0 };
+        self.query.model.and_then(models::find).is_some_and(|model| model.only_reads(&call))
+    }
+
+    /// The wrong operation, and where the history can be cut; no cut if the violation does not show again.
+    fn first_wrong(&self, violation: &Violation) -> Option<(OperationId, Option<i64>)> {
+        let latest = violation.operations.iter().max_by_key(|operation| (operation.ret, operation.call));
+        let named = violation.failed_at.or(latest.map(|operation| operation.index))? as usize;
+        let is_violated = |cut: i64| self.verdict(&Change { cut, ..Change::default() }) == Some(false);
+        if ABOUT_THE_END.contains(&self.query.property) {
+            return Some((named, is_violated(OPEN - 1).then_some(OPEN - 1)));
+        }
+        let mut returns: Vec<(i64, OperationId)> = self.scope.iter().map(|id| (self.operation(*id).ret, *id)).collect();
+        returns.retain(|(ret, _)| *ret != OPEN);
+        returns.sort_unstable();
+        let last = latest.and_then(|operation| operation.ret).unwrap_or(OPEN);
+        if is_violated(last.min(OPEN - 1)) {
+            returns.retain(|(ret, _)| *ret <= last);
+        }
+        let first = returns.get(returns.partition_point(|(ret, _)| !is_violated(*ret)));
+        Some(first.map_or((named, None), |(ret, wrong)| (*wrong, Some(*ret))))
+    }
+
+    /// The latest operations that may have changed something and were called up to a position; the latest first.
+    fn writes_before(&self, position: i64) -> Vec<OperationId> {
+        let writes = self.scope.iter().zip(&self.reads).filter(|(_, only_reads)| !**only_reads).map(|(id, _)| *id);
+        let called = |id: &OperationId| self.operation(*id).call <= position;
+        writes.rev().filter(called).take(MAX_CANDIDATES).collect()
+    }
+
+    /// The latest return before which the wrong operation would have been right.
+    fn obstacle(&self, wrong: OperationId, base: &Change, others: &[OperationId]) -> Option<OperationId> {
+        let called = self.operation(wrong).call;
+        let is_earlier =
+            |id: &OperationId| self.operation(*id).status == Status::Ok && self.operation(*id).ret <= called;
+        let is_valid = |call: i64| self.is_valid(&Change { moved: Some((wrong, call)), ..base.clone() });
+        // The order of its own process is in the way, or the property has no real time.
+        if is_valid(called) {
+            let process = self.operation(wrong).process;
+            let earlier = others.iter().copied().filter(is_earlier);
+            return earlier.max_by_key(|id| (self.operation(*id).process == process, self.operation(*id).ret));
+        }
+        let mut earlier: Vec<OperationId> = self.scope.iter().copied().filter(is_earlier).collect();
+        earlier.sort_by_key(|id| std::cmp::Reverse(self.operation(*id).ret));
+        earlier.get(earlier.partition_point(|id| !is_valid(self.operation(*id).ret))).copied()
+    }
+
+    /// The write that makes an obstacle one: itself, or the write that its result shows.
+    fn write_behind(&self, obstacle: OperationId, wrong: OperationId, cut: i64) -> Option<OperationId> {
+        let base = Change { cut, ..Change::default() };
+        // An operation that returned `false` has only looked.
+        let is_own = !self.only_reads(obstacle) && self.operation(obstacle).output != Value::Bool(false);
+        if is_own {
+            return Some(obstacle);
+        }
+        let mut writes = self.writes_before(self.operation(obstacle).ret);
+        writes.retain(|write| ![wrong, obstacle].contains(write));
+        let returned = self.operation(obstacle).ret;
+        let is_needed = |write: &OperationId| {
+            self.verdict(&Change { cut: returned, removed: vec![wrong, *write], ..base.clone() }) == Some(false)
+        };
+        writes.iter().copied().find(is_needed).or(writes.first().copied())
+    }
+
+    /// A write with a number in its input by which the total of a result differs from that of the first one.
+    fn halved(&self, wrong: OperationId, writes: &[OperationId]) -> Option<OperationId> {
+        let now = total(&self.operation(wrong).output)?;
+        let earlier = self.scope.iter().filter(|id| self.operation(**id).ret < self.operation(wrong).ret);
+        let usual = earlier.filter_map(|id| total(&self.operation(*id).output)).next().unwrap_or(0);
+        let difference = now.abs_diff(usual);
+        let has_amount = |write: &OperationId| match &self.operation(*write).input {
+            Value::Map(fields) => {
+                fields.iter().any(|(_, value)| value.as_int().map(i64::unsigned_abs) == Some(difference))
+            }
+            _ => false,
+        };
+        let older = self.scope.iter().rev().filter(|id| self.operation(**id).call <= self.operation(wrong).ret);
+        writes.iter().chain(older).copied().find(has_amount).filter(|_| difference > 0)
+    }
+
+    /// Whether the results that follow the wrong one need the missed write to be gone, or to be there.
+    fn is_lasting(&self, missed: OperationId, wrong: OperationId) -> Option<bool> {
+        let later = self.scope.iter().map(|id| self.operation(*id));
+        let later = later.filter(|later| later.call > self.operation(wrong).ret && later.ret != OPEN);
+        let cut = later.take(MAX_CANDIDATES).map(|later| later.ret).max()?;
+        let between = |id: &OperationId| {
+            let call = self.operation(*id).call;
+            self.only_reads(*id)
+                && call <= self.operation(wrong).ret
+                && self.operation(*id).ret >= self.operation(missed).call
+        };
+        let removed: Vec<OperationId> = self.scope.iter().copied().filter(between).chain([wrong]).collect();
+        let with = self.verdict(&Change { cut, removed: removed.clone(), ..Change::default() })?;
+        let without = self.verdict(&Change { cut, removed: [removed, vec![missed]].concat(), ..Change::default() })?;
+        (with != without).then_some(without)
+    }
+
+    fn is_valid(&self, change: &Change) -> bool {
+        self.verdict(change) == Some(true)
+    }
+
+    /// Whether the property holds after a change; `None` if that is unknown.
+    fn verdict(&self, change: &Change) -> Option<bool> {
+        self.work.set(self.work.get() + self.scope.len());
+        if self.work.get() > MAX_WORK {
+            return None;
+        }
+        match causet_checkers::check(&self.changed(change)?, &self.query).ok()?.verdict {
+            Verdict::Holds(_) => Some(true),
+            Verdict::Violated(_) => Some(false),
+            Verdict::Unknown(_) => None,
+        }
+    }
+
+    fn changed(&self, change: &Change) -> Option<History> {
+        let mut builder = HistoryBuilder::new();
+        if let Some(initial) = self.history.initial() {
+            builder.set_initial(initial.clone());
+        }
+        for (&id, &only_reads) in self.scope.iter().zip(&self.reads) {
+            let operation = self.operation(id);
+            let is_dropped = only_reads && change.only_read.is_some_and(|kept| kept != id);
+            if operation.call > change.cut || is_dropped || change.removed.contains(&id) {
+                continue;
+            }
+            let is_answered = operation.ret <= change.cut && change.unanswered != Some(id);
+            let complete = Complete {
+                process: self.history.process(id),
+                function: self.history.function(id),
+                key: operation.key.clone(),
+                input: operation.input.clone(),
+                call: operation.call,
+                ret: is_answered.then_some(operation.ret),
+                completion: match operation.status {
+                    Status::Ok if is_answered => Completion::Ok(operation.output.clone()),
+                    Status::Fail if is_answered => Completion::Fail,
+                    _ => Completion::Info,
+                },
+            };
+            if change.repeated == Some(id) {
+                let again =
+                    Complete { process: "\0again", ret: None, completion: Completion::Info, ..complete.clone() };
+                builder.operation(again).ok()?;
+            }
+            // Intervals are closed: a call at the position of a return is concurrent with it.
+            let complete = match change.moved {
+                Some((moved, call)) if moved == id => Complete { process: "\0moved", call, ..complete },
+                _ if change.unanswered == Some(id) => Complete { process: "\0unanswered", ..complete },
+                _ => complete,
+            };
+            builder.operation(complete).ok()?;
+        }
+        Some(if self.begins_late { builder.finish().beginning_late() } else { builder.finish() })
+    }
+}

@@ -1,0 +1,299 @@
+//! Finds what disturbed a run: crashes, pauses, slow disks, changed clocks, and lost, late and duplicated messages.
+//!
+//! Messages with the same fate form one disturbance if they are close in time, and if no message on any of their links
+//! had another fate meanwhile.
+
+use super::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
+use crate::outcome::{FaultWindow, WhyBasis};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The maximum time between two messages of one disturbance on different links.
+const CLOSE: i64 = 250 * MILLISECOND;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Trouble {
+    Crash,
+    Pause,
+    Loss,
+    Delay,
+    Duplicate,
+    SlowDisk,
+    Clock,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Disturbance {
+    pub trouble: Trouble,
+    /// As few nodes as take part in all its messages.
+    pub nodes: Vec<Party>,
+    pub start: i64,
+    /// `None` if it lasts until the records end.
+    pub end: Option<i64>,
+    /// The sends that it affected, in order.
+    pub messages: Vec<EventId>,
+    /// The event that shows it best.
+    pub event: EventId,
+    /// How late the latest message was, or how far the clock went forwards.
+    pub amount: i64,
+}
+
+impl Disturbance {
+    pub(super) fn overlaps(&self, from: i64, until: i64) -> bool {
+        self.start <= until && self.end.is_none_or(|end| end >= from)
+    }
+
+    /// Whether it is of a node, or affected one of its messages.
+    pub(super) fn involves(&self, execution: &Execution<'_>, node: Party) -> bool {
+        let has = |send: &EventId| execution.events[*send].node == node || execution.events[*send].to == Some(node);
+        let is_of_messages = matches!(self.trouble, Trouble::Loss | Trouble::Delay | Trouble::Duplicate);
+        self.nodes.contains(&node) || is_of_messages && self.messages.iter().any(has)
+    }
+
+    pub(super) fn window(&self, execution: &Execution<'_>) -> FaultWindow {
+        let kind = match self.trouble {
+            Trouble::Crash => "crash",
+            Trouble::Pause => "pause",
+            Trouble::Loss if self.messages.len() > 3 => "partition",
+            Trouble::Loss => "drop",
+            Trouble::Delay => "delay",
+            Trouble::Duplicate => "duplicate",
+            Trouble::SlowDisk => "slow-disk",
+            Trouble::Clock => "clock-jump",
+        };
+        let nodes = self.nodes.iter().map(|node| execution.name(*node).to_owned()).collect();
+        FaultWindow { kind: kind.to_owned(), nodes, start_ns: self.start, end_ns: self.end }
+    }
+}
+
+/// All disturbances of a run, by their start.
+#[derive(Default)]
+pub(super) struct Disturbances(pub Vec<Disturbance>);
+
+/// Consecutive messages of a link with the same trouble.
+struct Streak {
+    trouble: Trouble,
+    messages: Vec<EventId>,
+    /// When its first and its last message were sent.
+    inner: (i64, i64),
+    /// When the messages before and after it were sent.
+    outer: (i64, i64),
+}
+
+impl Disturbances {
+    pub(super) fn of(execution: &Execution<'_>) -> Self {
+        if execution.basis == WhyBasis::History {
+            return Self::default();
+        }
+        let finder = Finder { execution, patience: 5 * execution.latency + 3 * MILLISECOND };
+        let mut all = finder.crashes();
+        let streaks = finder.streaks(&mut all);
+        all.extend(merged(streaks).into_iter().map(|streak| finder.of_messages(streak)));
+        all.extend(finder.slow_disks());
+        all.extend(execution.clock_changes.iter().map(|change| {
+            let time = execution.time(change.event);
+            Disturbance { amount: change.by, ..finder.of_node(Trouble::Clock, change.event, time, Some(time)) }
+        }));
+        all.sort_by_key(|disturbance| disturbance.start);
+        Self(all)
+    }
+}
+
+struct Finder<'e, 'a> {
+    execution: &'e Execution<'a>,
+    /// A message that takes longer is late.
+    patience: i64,
+}
+
+impl Finder<'_, '_> {
+    fn of_node(&self, trouble: Trouble, event: EventId, start: i64, end: Option<i64>) -> Disturbance {
+        let nodes = vec![self.execution.events[event].node];
+        Disturbance { trouble, nodes, start, end, messages: Vec::new(), event, amount: 0 }
+    }
+
+    /// From the last event of an incarnation to the first one of the next.
+    fn crashes(&self) -> Vec<Disturbance> {
+        let events = &self.execution.events;
+        let pairs = self.execution.lanes.iter().flat_map(|lane| lane.windows(2));
+        let restarts = pairs.filter(|pair| events[pair[0]].incarnation != events[pair[1]].incarnation);
+        restarts
+            .map(|pair| self.of_node(Trouble::Crash, pair[1], events[pair[0]].time, Some(events[pair[1]].time)))
+            .collect()
+    }
+
+    /// The events of a node before and after a time.
+    fn around(&self, node: Party, time: i64) -> (Option<EventId>, Option<EventId>) {
+        let lane = &self.execution.lanes[node];
+        let at = lane.partition_point(|event| self.execution.time(*event) <= time);
+        (at.checked_sub(1).map(|at| lane[at]), lane.get(at).copied())
+    }
+
+    /// The streaks of all links. A message to a node that is down goes to its crash instead.
+    fn streaks(&self, crashes: &mut Vec<Disturbance>) -> Vec<Streak> {
+        let execution = self.execution;
+        let mut crash_before: BTreeMap<Result<EventId, Party>, usize> =
+            crashes.iter().enumerate().map(|(at, crash)| (Ok(crash.event), at)).collect();
+        let (mut streaks, mut links): (Vec<Streak>, BTreeMap<(Party, Party), (i64, Option<usize>)>) =
+            Default::default();
+        let end = execution.events.last().map_or(0, |event| event.time);
+        for (id, event) in execution.events.iter().enumerate() {
+            let Event { act: Act::Send, to: Some(to), node, time, .. } = *event else { continue };
+            let trouble = self.trouble(id);
+            if trouble == Some(Trouble::Loss) {
+                let (before, after) = self.around(to, time + self.patience);
+                // The records of the receiver may be incomplete, or end before the message arrived.
+                let next = self.around(to, time).1;
+                let is_unclear = [next, after].into_iter().flatten().any(|event| execution.events[event].follows_gap);
+                let restart =
+                    [next, after].into_iter().flatten().find_map(|event| crash_before.get(&Ok(event)).copied());
+                if let Some(at) = restart {
+                    crashes[at].messages.push(id);
+                    continue;
+                }
+                if execution.nodes[to].is_opaque || is_unclear || time + self.patience > end {
+                    continue;
+                }
+                if let Some(last) = before.filter(|last| after.is_none() && self.has_stopped(*last, end)) {
+                    let at = *crash_before.entry(Err(to)).or_insert(crashes.len());
+                    crashes.extend(
+                        (at == crashes.len()).then(|| self.of_node(Trouble::Crash, last, execution.time(last), None)),
+                    );
+                    crashes[at].messages.push(id);
+                    continue;
+                }
+            }
+            let (last, open) = links.entry((node, to)).or_insert((i64::MIN, None));
+            match open.map(|at| &mut streaks[at]) {
+                Some(streak) if Some(streak.trouble) == trouble && time - streak.inner.1 <= 4 * CLOSE => {
+                    streak.messages.push(id);
+                    streak.inner.1 = time;
+                }
+                ended => {
+                    ended.into_iter().for_each(|streak| streak.outer.1 = time);
+                    *open = trouble.map(|_| streaks.len());
+                    let streak =
+                        |trouble| Streak { trouble, messages: vec![id], inner: (time, time), outer: (*last, i64::MAX) };
+                    streaks.extend(trouble.map(streak));
+                }
+            }
+            *last = time;
+        }
+        streaks
+    }
+
+    /// Whether a server's last event is long before the end of the records. In a journal, it may only be cut off.
+    fn has_stopped(&self, last: EventId, end: i64) -> bool {
+        let Event { node, time, .. } = self.execution.events[last];
+        self.execution.is_server(node) && end - time > 2 * CLOSE && self.execution.basis != WhyBasis::Messages
+    }
+
+    fn trouble(&self, send: EventId) -> Option<Trouble> {
+        let mut receipts = self.execution.receipts(send);
+        match (receipts.next(), receipts.next()) {
+            (None, _) => Some(Trouble::Loss),
+            (Some(_), Some(_)) => Some(Trouble::Duplicate),
+            _ => (self.lateness(send) > self.patience).then_some(Trouble::Delay),
+        }
+    }
+
+    fn lateness(&self, send: EventId) -> i64 {
+        self.execution
+            .receipts(send)
+            .next()
+            .map_or(0, |receive| self.execution.time(receive) - self.execution.time(send))
+    }
+
+    fn of_messages(&self, Streak { trouble, mut messages, inner: (start, last), .. }: Streak) -> Disturbance {
+        let execution = self.execution;
+        messages.sort_unstable();
+        let arrived =
+            messages.iter().flat_map(|send| execution.receipts(*send)).map(|receive| execution.time(receive)).max();
+        let amount = messages.iter().map(|send| self.lateness(*send)).max().unwrap_or(0);
+        let (event, end) = (messages[0], arrived.unwrap_or(last));
+        // All were for one node, which did nothing until the first of them arrived.
+        let to =
+            execution.events[event].to.filter(|to| messages.iter().all(|send| execution.events[*send].to == Some(*to)));
+        let woke = to
+            .filter(|to| execution.is_server(*to))
+            .and_then(|to| self.around(to, start).1)
+            .map(|event| execution.time(event));
+        let is_pause = trouble == Trouble::Delay && messages.len() > 2 && woke.is_some_and(|woke| woke >= last);
+        let (trouble, nodes) =
+            if is_pause { (Trouble::Pause, Vec::from_iter(to)) } else { (trouble, self.cover(&messages)) };
+        Disturbance { trouble, nodes, start, end: Some(end), messages, event, amount }
+    }
+
+    /// Few nodes that take part in all messages; both ends if there is only one link.
+    fn cover(&self, messages: &[EventId]) -> Vec<Party> {
+        let ends = |send: &EventId| {
+            let Event { node, to, .. } = self.execution.events[*send];
+            let to = to.unwrap_or(node);
+            [node.min(to), node.max(to)]
+        };
+        let mut links: BTreeSet<[Party; 2]> = messages.iter().map(ends).collect();
+        let mut nodes: Vec<Party> = links.first().filter(|_| links.len() == 1).into_iter().flatten().copied().collect();
+        links.retain(|_| nodes.is_empty());
+        while !links.is_empty() {
+            let mut counts: BTreeMap<Party, usize> = BTreeMap::new();
+            links.iter().flatten().for_each(|node| *counts.entry(*node).or_default() += 1);
+            let busiest = counts.into_iter().max_by_key(|(node, count)| (*count, self.execution.is_server(*node)));
+            let Some((node, _)) = busiest else { break };
+            links.retain(|link| !link.contains(&node));
+            nodes.push(node);
+        }
+        nodes.sort_by_key(|node| (!self.execution.is_server(*node), self.execution.name(*node)));
+        nodes.dedup();
+        nodes
+    }
+
+    /// Periods in which the writes of a node took many times as long as usual.
+    fn slow_disks(&self) -> Vec<Disturbance> {
+        let events = &self.execution.events;
+        let written =
+            events.iter().filter(|event| event.act == Act::Durable).filter_map(|event| Some((event.peer?, event.time)));
+        let written: Vec<(EventId, i64)> = written.collect();
+        let mut durations: Vec<i64> = written.iter().map(|(persist, done)| done - events[*persist].time).collect();
+        durations.sort_unstable();
+        let patience = 10 * durations.get(durations.len() / 2).copied().unwrap_or(0) + MILLISECOND;
+        let mut slow: Vec<Disturbance> = Vec::new();
+        for (persist, done) in written.into_iter().filter(|(persist, done)| done - events[*persist].time > patience) {
+            let Event { node, time, .. } = events[persist];
+            match slow
+                .iter_mut()
+                .rev()
+                .take(16)
+                .find(|known| known.nodes == [node] && known.overlaps(time - CLOSE, done))
+            {
+                Some(known) => (known.end, known.amount) = (Some(done), known.amount.max(done - time)),
+                None => slow.push(Disturbance {
+                    amount: done - time,
+                    ..self.of_node(Trouble::SlowDisk, persist, time, Some(done))
+                }),
+            }
+        }
+        slow
+    }
+}
+
+/// Joins the streaks that one fault can explain. They are in the order of their first messages.
+fn merged(streaks: Vec<Streak>) -> Vec<Streak> {
+    let mut groups: Vec<Streak> = Vec::new();
+    for streak in streaks {
+        let fits = |group: &&mut Streak| {
+            let inner = (group.inner.0, group.inner.1.max(streak.inner.1));
+            let outer = (group.outer.0.max(streak.outer.0), group.outer.1.min(streak.outer.1));
+            // Clocks are aligned only so well.
+            let is_inside =
+                outer.0.saturating_sub(MILLISECOND) <= inner.0 && inner.1 <= outer.1.saturating_add(MILLISECOND);
+            group.trouble == streak.trouble && streak.inner.0 - group.inner.1 <= CLOSE && is_inside
+        };
+        match groups.iter_mut().rev().take(32).find(fits) {
+            Some(group) => {
+                group.inner.1 = group.inner.1.max(streak.inner.1);
+                group.outer = (group.outer.0.max(streak.outer.0), group.outer.1.min(streak.outer.1));
+                group.messages.extend(streak.messages);
+            }
+            None => groups.push(streak),
+        }
+    }
+    groups
+}

@@ -1,0 +1,93 @@
+//! Cuts the events and messages of an explanation out of a run.
+
+use super::blame::Blame;
+use super::clues::Clues;
+use super::execution::{Act, EventId, Execution, Party};
+use super::rules::Ruling;
+use crate::outcome::{ExcerptEvent, ExcerptMessage, ExcerptNode, FaultWindow, RunExcerpt};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The maximum number of messages of a disturbance, and of those that an operation caused.
+const MAX_DISTURBED: usize = 6;
+const MAX_CAUSED: usize = 12;
+
+/// The excerpt, and the index in it of each event. It has the `marked` events in any case.
+pub(super) fn cut(
+    labels: &[(EventId, String)],
+    clues: &Clues<'_>,
+    ruling: &Ruling<'_>,
+    blame: &Blame<'_>,
+    marked: &[EventId],
+    recorded: &[FaultWindow],
+) -> (RunExcerpt, BTreeMap<EventId, u32>) {
+    let execution = clues.execution;
+    let routes = || [Some(&clues.wrong), ruling.write, clues.shown.as_ref()].into_iter().flatten();
+    let ends = labels.iter().map(|(event, _)| *event).chain(routes().filter_map(|route| route.reply));
+    let requests = routes().flat_map(|route| route.requests.iter().rev().take(3).copied());
+    let disturbed = blame.disturbance.iter().flat_map(|found| found.messages.iter().take(MAX_DISTURBED).copied());
+    let caused = routes().flat_map(|route| {
+        let last = route.attempts_at_work(execution).last().copied();
+        route.flow.iter().copied().filter(move |send| Some(*send) > last).take(MAX_CAUSED)
+    });
+    let mut chosen = BTreeSet::new();
+    for event in marked.iter().copied().chain(ends).chain(requests).chain(disturbed).chain(caused) {
+        let send =
+            execution.events[event].peer.filter(|_| execution.events[event].act == Act::Receive).unwrap_or(event);
+        let whole: Vec<EventId> = [event, send].into_iter().chain(execution.receipts(send).take(2)).collect();
+        if chosen.len() + whole.len() <= RunExcerpt::MAX_EVENTS {
+            chosen.extend(whole);
+        }
+    }
+    let places: BTreeMap<EventId, u32> = chosen.iter().copied().zip(0..).collect();
+    let mut excerpt = diagram(execution, &places, labels);
+    let (first, last) = (chosen.first().copied().unwrap_or(0), chosen.last().copied().unwrap_or(0));
+    excerpt.omitted_events = ((last + 1 - first).saturating_sub(chosen.len())) as u64;
+    let (from, until) = (execution.time(first), execution.time(last));
+    let is_active = |window: &FaultWindow| window.start_ns <= until && window.end_ns.is_none_or(|end| end >= from);
+    let inferred = blame.disturbance.filter(|_| blame.recorded.is_none()).map(|found| found.window(execution));
+    let others = recorded.iter().filter(|window| is_active(window) && Some(*window) != blame.recorded).cloned();
+    excerpt.faults =
+        blame.recorded.cloned().into_iter().chain(inferred).chain(others).take(RunExcerpt::MAX_FAULTS).collect();
+    (excerpt, places)
+}
+
+fn diagram(execution: &Execution<'_>, places: &BTreeMap<EventId, u32>, labels: &[(EventId, String)]) -> RunExcerpt {
+    let events = || places.keys().map(|id| (*id, &execution.events[*id]));
+    let nodes =
+        events().flat_map(|(_, event)| [Some(event.node), event.to.filter(|_| event.act == Act::Send)]).flatten();
+    let mut nodes: Vec<Party> = nodes.collect::<BTreeSet<_>>().into_iter().collect();
+    nodes.sort_by_key(|node| (execution.nodes[*node].is_client, execution.name(*node).len(), execution.name(*node)));
+    let lane = |node: Party| nodes.iter().position(|known| *known == node).unwrap_or(0) as u32;
+    let mut excerpt = RunExcerpt::default();
+    for (id, event) in events() {
+        let label: String = event.label.chars().take(60).collect();
+        let is_restart = execution.lanes[event.node].binary_search(&id).is_ok_and(|at| {
+            at > 0 && execution.events[execution.lanes[event.node][at - 1]].incarnation != event.incarnation
+        });
+        let text = match (labels.iter().find(|(known, _)| *known == id), event.act) {
+            (Some((_, text)), _) => text.clone(),
+            _ if is_restart => "restart".to_owned(),
+            (None, Act::Send) => format!("send {label}").trim_end().to_owned(),
+            (None, Act::Receive) => format!("receive {label}").trim_end().to_owned(),
+            (None, Act::Persist) => "write to disk".to_owned(),
+            (None, _) => label.clone(),
+        };
+        let span_id = execution.span_id(id);
+        excerpt.events.push(ExcerptEvent { node: lane(event.node), time_ns: event.time, label: text, span_id });
+        let Some(to) = event.to.filter(|_| event.act == Act::Send) else { continue };
+        let message =
+            |receive| ExcerptMessage { from: places[&id], to: receive, to_node: lane(to), label: label.clone() };
+        excerpt
+            .messages
+            .extend(execution.receipts(id).filter_map(|receive| places.get(&receive)).map(|at| message(Some(*at))));
+        // Nobody knows whether a server that records nothing got the message.
+        let is_lost = execution.receipts(id).next().is_none() && !execution.nodes[to].is_opaque;
+        excerpt.messages.extend(is_lost.then(|| message(None)));
+    }
+    let node = |node: &Party| ExcerptNode {
+        name: execution.name(*node).to_owned(),
+        is_client: execution.nodes[*node].is_client,
+    };
+    excerpt.nodes = nodes.iter().map(node).collect();
+    excerpt
+}

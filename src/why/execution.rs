@@ -1,0 +1,311 @@
+//! A run as events and messages, on one clock and in an order in which no message arrives before it is sent.
+
+use super::anomaly::OperationId;
+use super::clocks::{self, ClockChange};
+use crate::outcome::WhyBasis;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BinaryHeap};
+
+pub(super) type EventId = usize;
+pub(super) type Party = usize;
+pub(super) type ActivityId = usize;
+
+pub(super) const MILLISECOND: i64 = 1_000_000;
+/// The maximum time from a receive to a send that it caused, where the records do not tell the cause.
+const PROMPT: i64 = 10 * MILLISECOND;
+/// Times are clamped to this, so that no sum or difference of a few of them overflows.
+const MAX_TIME: i64 = i64::MAX / 4;
+
+/// What an event is. Events of a node at the same time and without a recorded order are in this order.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Act {
+    Call,
+    Receive,
+    #[default]
+    Step,
+    Persist,
+    Durable,
+    Send,
+    Return,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Event<'a> {
+    pub node: Party,
+    pub incarnation: u64,
+    /// Its position in the incarnation; 0 if only the times tell.
+    pub seq: u64,
+    pub time: i64,
+    /// How much later it may have happened: spans do not say when they sent a message.
+    pub slack: i64,
+    pub act: Act,
+    pub activity: ActivityId,
+    /// The name of the message or of the step.
+    pub label: &'a str,
+    /// The send of a receive, or the persist of a durable.
+    pub peer: Option<EventId>,
+    /// The receiver of a send; or the sender of a receive whose send is missing from the records.
+    pub to: Option<Party>,
+    /// Whether events before this one are missing from the records.
+    pub follows_gap: bool,
+    /// Whether the records only imply it.
+    pub is_presumed: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Participant {
+    pub name: String,
+    pub is_client: bool,
+    /// Whether only its clients recorded anything.
+    pub is_opaque: bool,
+}
+
+/// A piece of work of one node: a span, or the handling of a message.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Activity {
+    /// The activity of the same node that it is a part of.
+    pub parent: Option<ActivityId>,
+    pub span_id: Option<u64>,
+}
+
+/// A run, while its events are collected.
+#[derive(Default)]
+pub(super) struct Draft<'a> {
+    pub nodes: Vec<Participant>,
+    pub events: Vec<Event<'a>>,
+    pub activities: Vec<Activity>,
+    /// By operation: the activity of its client.
+    pub operations: BTreeMap<OperationId, ActivityId>,
+    names: BTreeMap<String, Party>,
+}
+
+pub(super) struct Execution<'a> {
+    pub basis: WhyBasis,
+    pub nodes: Vec<Participant>,
+    pub events: Vec<Event<'a>>,
+    pub activities: Vec<Activity>,
+    pub operations: BTreeMap<OperationId, ActivityId>,
+    pub clock_changes: Vec<ClockChange>,
+    /// By node: its events.
+    pub lanes: Vec<Vec<EventId>>,
+    /// The median time that a message takes.
+    pub latency: i64,
+    /// Pairs of a send and a receive of it, sorted.
+    receipts: Vec<(EventId, EventId)>,
+    /// Pairs of an activity and an event in it or in a part of it, sorted.
+    members: Vec<(ActivityId, EventId)>,
+}
+
+impl<'a> Draft<'a> {
+    /// The node with this name; a new one is a server.
+    pub(super) fn node(&mut self, name: &str) -> Party {
+        if let Some(node) = self.find(name) {
+            return node;
+        }
+        self.names.insert(name.to_owned(), self.nodes.len());
+        self.nodes.push(Participant { name: name.to_owned(), ..Participant::default() });
+        self.nodes.len() - 1
+    }
+
+    pub(super) fn find(&self, name: &str) -> Option<Party> {
+        self.names.get(name).copied()
+    }
+
+    pub(super) fn activity(&mut self, activity: Activity) -> ActivityId {
+        self.activities.push(activity);
+        self.activities.len() - 1
+    }
+
+    pub(super) fn push(&mut self, event: Event<'a>) -> EventId {
+        let (time, slack) = (event.time.clamp(-MAX_TIME, MAX_TIME), event.slack.clamp(0, MAX_TIME / 4));
+        self.events.push(Event { time, slack, ..event });
+        self.events.len() - 1
+    }
+
+    /// Adds a request to a server that recorded nothing, and its reply if there was one. `client` is the send.
+    pub(super) fn opaque_exchange(&mut self, client: &Event<'a>, server: &str, answered: Option<i64>) {
+        let is_new = self.find(server).is_none();
+        let node = self.node(server);
+        self.nodes[node].is_opaque |= is_new;
+        let request = self.push(Event { act: Act::Send, to: Some(node), ..client.clone() });
+        let Some(answered) = answered else { return };
+        let activity = self.activity(Activity::default());
+        let (label, third) = (client.label, answered.saturating_sub(client.time) / 3);
+        let there = Event { node, activity, label, is_presumed: true, ..Event::default() };
+        self.push(Event { act: Act::Receive, time: client.time + third, peer: Some(request), ..there.clone() });
+        let reply =
+            self.push(Event { act: Act::Send, time: answered - third, to: Some(client.node), label: "", ..there });
+        self.push(Event { act: Act::Receive, time: answered, peer: Some(reply), label: "", ..client.clone() });
+    }
+
+    /// Aligns the clocks with those of the clients, adds `shift` to all times, and orders the events.
+    pub(super) fn finish(mut self, basis: WhyBasis, shift: i64) -> Execution<'a> {
+        let has_own_clocks = matches!(basis, WhyBasis::Spans | WhyBasis::ExactEvents);
+        let mut clock_changes = Vec::new();
+        if has_own_clocks {
+            let lanes = self.lanes();
+            clock_changes = clocks::align(&mut self.events, &lanes, &self.nodes);
+            self.place_sends();
+        }
+        let order = self.order();
+        let mut place = vec![0; order.len()];
+        order.iter().enumerate().for_each(|(new, old)| place[*old] = new);
+        let shift = shift.clamp(-MAX_TIME, MAX_TIME);
+        let moved = |old: &EventId| {
+            let event = &self.events[*old];
+            let time = event.time.saturating_add(shift).clamp(-MAX_TIME, MAX_TIME);
+            Event { peer: event.peer.map(|peer| place[peer]), time, ..event.clone() }
+        };
+        let events: Vec<Event<'a>> = order.iter().map(moved).collect();
+        clock_changes.iter_mut().for_each(|change| change.event = place[change.event]);
+        let mut execution = Execution {
+            basis,
+            lanes: vec![Vec::new(); self.nodes.len()],
+            nodes: self.nodes,
+            events,
+            activities: self.activities,
+            operations: self.operations,
+            clock_changes,
+            latency: 0,
+            receipts: Vec::new(),
+            members: Vec::new(),
+        };
+        execution.index();
+        execution
+    }
+
+    /// By node: its events in its own order.
+    fn lanes(&self) -> Vec<Vec<EventId>> {
+        let mut lanes = vec![Vec::new(); self.nodes.len()];
+        self.events.iter().enumerate().for_each(|(id, event)| lanes[event.node].push(id));
+        for lane in &mut lanes {
+            lane.sort_by_key(|id| {
+                let event = &self.events[*id];
+                (event.incarnation, event.seq, event.time, event.act)
+            });
+        }
+        lanes
+    }
+
+    /// Moves each send of unknown time to the latest one that fits, so that all that may have come before it does.
+    fn place_sends(&mut self) {
+        for id in 0..self.events.len() {
+            let Event { act: Act::Receive, peer: Some(send), time, .. } = self.events[id] else { continue };
+            let send = &mut self.events[send];
+            send.time = time.clamp(send.time, send.time + std::mem::take(&mut send.slack));
+        }
+    }
+
+    /// Merges the lanes by time. An event waits for its peer, and takes its time if that is later.
+    fn order(&mut self) -> Vec<EventId> {
+        let lanes = self.lanes();
+        let mut next = vec![0; lanes.len()];
+        let mut is_done = vec![false; self.events.len()];
+        let mut order: Vec<EventId> = Vec::with_capacity(self.events.len());
+        let head = |lane: &Vec<EventId>| lane.first().map(|id| Reverse((self.events[*id].time, *id)));
+        let mut ready: BinaryHeap<Reverse<(i64, EventId)>> = lanes.iter().filter_map(head).collect();
+        let mut waiting: Vec<EventId> = Vec::new();
+        loop {
+            let Some(Reverse((time, id))) = ready.pop() else {
+                // The records contradict themselves: the earliest of the waiting events loses its peer.
+                let Some(at) = (0..waiting.len()).min_by_key(|at| self.events[waiting[*at]].time) else { return order };
+                let id = waiting.swap_remove(at);
+                self.events[id].peer = None;
+                ready.push(Reverse((self.events[id].time, id)));
+                continue;
+            };
+            if self.events[id].peer.is_some_and(|peer| !is_done[peer]) {
+                waiting.push(id);
+                continue;
+            }
+            self.events[id].time = order.last().map_or(time, |last| time.max(self.events[*last].time));
+            is_done[id] = true;
+            order.push(id);
+            let node = self.events[id].node;
+            next[node] += 1;
+            let woken = waiting.extract_if(.., |waits| self.events[*waits].peer == Some(id));
+            let successors = woken.chain(lanes[node].get(next[node]).copied());
+            ready.extend(successors.map(|later| Reverse((self.events[later].time, later))));
+        }
+    }
+}
+
+impl<'a> Execution<'a> {
+    fn index(&mut self) {
+        let mut latencies = Vec::new();
+        for (id, event) in self.events.iter().enumerate() {
+            self.lanes[event.node].push(id);
+            let enclosing = std::iter::successors(Some(event.activity), |part| self.activities[*part].parent);
+            self.members.extend(enclosing.take(16).map(|activity| (activity, id)));
+            if let (Act::Receive, Some(send)) = (event.act, event.peer) {
+                self.receipts.push((send, id));
+                latencies.push(event.time - self.events[send].time);
+            }
+        }
+        self.receipts.sort_unstable();
+        self.members.sort_unstable();
+        latencies.retain(|latency| *latency > 0);
+        latencies.sort_unstable();
+        self.latency = latencies.get(latencies.len() / 2).copied().unwrap_or(0);
+    }
+
+    /// The receives of a send.
+    pub(super) fn receipts(&self, send: EventId) -> impl Iterator<Item = EventId> + '_ {
+        paired_with(&self.receipts, send)
+    }
+
+    /// The events of an activity and its parts.
+    pub(super) fn within(&self, activity: ActivityId) -> impl Iterator<Item = EventId> + '_ {
+        paired_with(&self.members, activity)
+    }
+
+    /// What a node did because of an event: the later events of its activity, and the sends that follow it at once and
+    /// have no cause of their own.
+    pub(super) fn consequences(&self, cause: EventId) -> impl Iterator<Item = EventId> + '_ {
+        let Event { node, activity, time, .. } = self.events[cause];
+        let lane = &self.lanes[node];
+        let is_prompt = move |id: &EventId| self.events[*id].act == Act::Send && self.time(*id) - time <= PROMPT;
+        let prompt = lane[lane.partition_point(|id| *id <= cause)..].iter().copied().take_while(is_prompt);
+        let is_orphan = move |id: &EventId| self.within(self.events[*id].activity).next() == Some(*id);
+        self.within(activity).filter(move |id| *id > cause).chain(prompt.filter(is_orphan))
+    }
+
+    /// The node that sent what an event received.
+    pub(super) fn sender(&self, receive: EventId) -> Option<Party> {
+        let event = &self.events[receive];
+        event.peer.filter(|_| event.act == Act::Receive).map(|send| self.events[send].node)
+    }
+
+    pub(super) fn is_server(&self, node: Party) -> bool {
+        !self.nodes[node].is_client
+    }
+
+    /// Whether an event sends a message from one server to another.
+    pub(super) fn is_between_servers(&self, send: EventId) -> bool {
+        let Event { act, node, to, .. } = self.events[send];
+        act == Act::Send && self.is_server(node) && to.is_some_and(|to| to != node && self.is_server(to))
+    }
+
+    /// The events from one time to another, both included.
+    pub(super) fn during(&self, from: i64, until: i64) -> std::ops::Range<EventId> {
+        let start = self.events.partition_point(|event| event.time < from);
+        start..self.events.partition_point(|event| event.time <= until).max(start)
+    }
+
+    pub(super) fn time(&self, event: EventId) -> i64 {
+        self.events[event].time
+    }
+
+    pub(super) fn name(&self, node: Party) -> &str {
+        &self.nodes[node].name
+    }
+
+    pub(super) fn span_id(&self, event: EventId) -> Option<String> {
+        self.activities[self.events[event].activity].span_id.map(|id| format!("{id:016x}"))
+    }
+}
+
+fn paired_with(pairs: &[(usize, EventId)], first: usize) -> impl Iterator<Item = EventId> + '_ {
+    let start = pairs.partition_point(|pair| pair.0 < first);
+    pairs[start..].iter().take_while(move |pair| pair.0 == first).map(|pair| pair.1)
+}

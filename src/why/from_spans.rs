@@ -1,0 +1,321 @@
+//! The run from its traces: from exact causal events if the operations have them, else from spans, parents and links.
+//!
+//! Each span is an activity with the span's index. Without events, a span begins with the receipt of a message from its
+//! remote parent or from each span that it is linked to, and a server's span ends with its reply.
+
+use super::execution::{Act, Activity, Draft, Event, EventId, Execution, MILLISECOND, Party};
+use super::{matching, silence};
+use crate::calls::{Family, linked_spans};
+use crate::formats::sidenotes::Sidenotes;
+use crate::outcome::WhyBasis;
+use crate::store::{Any, Rows, SpanKind, SpanStore, StoredSpan};
+use causet_checkers::history::History;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A client that waits this much longer than its server works, and then asks again, did not get the reply.
+const GIVEN_UP: i64 = 50 * MILLISECOND;
+
+pub(super) fn execution<'a>(
+    history: &History,
+    notes: &Sidenotes,
+    spans: &'a SpanStore,
+    carried: &History,
+) -> Option<Execution<'a>> {
+    let (operations, shift) = matching::spans_of(history, notes, spans, carried)?;
+    let mut reader = Reader { spans, family: Family::new(spans), places: Vec::new(), draft: Draft::default() };
+    reader.places();
+    reader.mark_clients(operations.values().copied());
+    reader.activities(&operations.values().copied().collect());
+    let is_exact =
+        |span: &usize| spans.span(*span).events().any(|event| reader.find(event.attributes, "causet.seq").is_some());
+    let basis = if operations.values().any(is_exact) {
+        reader.exact_events();
+        WhyBasis::ExactEvents
+    } else {
+        reader.ordinary_events(&operations.values().copied().collect());
+        silence::presume_losses(&mut reader.draft);
+        WhyBasis::Spans
+    };
+    reader.draft.operations = operations;
+    Some(reader.draft.finish(basis, shift))
+}
+
+/// The process that recorded a span.
+#[derive(Clone, Copy)]
+struct Place {
+    node: Party,
+    incarnation: u64,
+}
+
+/// The name of an exact event.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum EventName<'a> {
+    Number(i64),
+    Text(&'a str),
+}
+
+struct Reader<'a> {
+    spans: &'a SpanStore,
+    family: Family,
+    /// By resource.
+    places: Vec<Place>,
+    draft: Draft<'a>,
+}
+
+fn signed(time: u64) -> i64 {
+    i64::try_from(time).unwrap_or(i64::MAX).min(i64::MAX / 4)
+}
+
+impl<'a> Reader<'a> {
+    fn find(&self, rows: Rows, name: &str) -> Option<Any> {
+        self.spans.attributes().find(rows, self.spans.key(name)?)
+    }
+
+    fn text(&self, rows: Rows, name: &str) -> Option<&'a str> {
+        let spans = self.spans;
+        self.find(rows, name).and_then(|value| if let Any::Str(text) = value { Some(spans.text(text)) } else { None })
+    }
+
+    fn integer(&self, rows: Rows, name: &str) -> Option<i64> {
+        self.spans.integer(self.find(rows, name)?)
+    }
+
+    fn place(&self, span: StoredSpan<'_>) -> Place {
+        self.places[span.resource_id().index()]
+    }
+
+    /// A node is an instance, or a service without instances. Its incarnations are stated, or are its process ids.
+    fn places(&mut self) {
+        let spans = self.spans;
+        let mut services: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+        let mut starts = vec![u64::MAX; spans.resources().len()];
+        for span in spans.iter() {
+            let start = &mut starts[span.resource_id().index()];
+            *start = span.start().min(*start);
+        }
+        let named = |at: usize| {
+            let (service, instance) = spans.resources()[at].process();
+            (spans.text(service), spans.text(instance))
+        };
+        for (service, instance) in (0..starts.len()).map(named) {
+            services.entry(instance).or_default().insert(service);
+        }
+        let mut order: Vec<usize> = (0..starts.len()).collect();
+        order.sort_by_key(|at| starts[*at]);
+        let mut processes: BTreeMap<Party, Vec<i64>> = BTreeMap::new();
+        self.places = vec![Place { node: 0, incarnation: 0 }; starts.len()];
+        for at in order {
+            let node = match named(at) {
+                (service, "") => self.draft.node(service),
+                (_, instance) if services[instance].len() == 1 => self.draft.node(instance),
+                (service, instance) => self.draft.node(&format!("{service} {instance}")),
+            };
+            let rows = spans.resources()[at].attributes;
+            let (known, process) = (processes.entry(node).or_default(), self.integer(rows, "process.pid"));
+            known.extend(process.filter(|process| !known.contains(process)));
+            let counted = known.iter().position(|known| Some(*known) == process).unwrap_or(0) as u64;
+            let incarnation = self.integer(rows, "causet.incarnation").map_or(counted, i64::unsigned_abs);
+            self.places[at] = Place { node, incarnation };
+        }
+    }
+
+    /// Clients are the nodes that call operations, and the others of their services that serve nobody.
+    fn mark_clients(&mut self, operations: impl Iterator<Item = usize>) {
+        let spans = self.spans;
+        let calls: Vec<_> =
+            operations.map(|span| spans.span(span)).filter(|span| span.kind() != SpanKind::Server).collect();
+        let services: BTreeSet<&str> = calls.iter().map(|span| span.service_text()).collect();
+        let serves = |span: &StoredSpan<'_>| matches!(span.kind(), SpanKind::Server | SpanKind::Consumer);
+        let servers: BTreeSet<Party> = spans.iter().filter(serves).map(|span| self.place(span).node).collect();
+        let idle = spans
+            .iter()
+            .filter(|span| services.contains(span.service_text()) && !servers.contains(&self.place(*span).node));
+        let clients: BTreeSet<Party> = idle.chain(calls).map(|span| self.place(span).node).collect();
+        clients.into_iter().for_each(|node| self.draft.nodes[node].is_client = true);
+    }
+
+    /// A span is a part of its parent on the same node, if that is an operation or was itself caused by another span.
+    /// The children of a span for a whole process have nothing to do with each other.
+    fn activities(&mut self, operations: &BTreeSet<usize>) {
+        for span in self.spans.iter() {
+            let is_enclosing = |parent: &usize| {
+                let above = self.spans.span(*parent);
+                let has_cause = above.parent() != 0 || above.links().len() > 0 || operations.contains(parent);
+                self.place(above).node == self.place(span).node && has_cause
+            };
+            let parent = self.family.parent(span.index()).filter(is_enclosing);
+            self.draft.activity(Activity { parent, span_id: Some(span.id()) });
+        }
+    }
+
+    /// An event at the start of a span.
+    fn event(&self, span: StoredSpan<'a>, act: Act) -> Event<'a> {
+        let Place { node, incarnation } = self.place(span);
+        let (time, activity, label) = (signed(span.start()), span.index(), span.name_text());
+        Event { node, incarnation, time, act, activity, label, ..Event::default() }
+    }
+
+    fn exact_events(&mut self) {
+        let spans = self.spans;
+        let name = |value: Option<Any>| match value? {
+            Any::Str(text) => Some(spans.integer(value?).map_or(EventName::Text(spans.text(text)), EventName::Number)),
+            value => spans.integer(value).map(EventName::Number),
+        };
+        let mut ids: BTreeMap<EventName<'_>, EventId> = BTreeMap::new();
+        let mut references = Vec::new();
+        for (span, recorded) in spans.iter().flat_map(|span| span.events().map(move |event| (span, event))) {
+            let rows = recorded.attributes;
+            let Some(seq) = self.integer(rows, "causet.seq") else { continue };
+            let act = match self.text(rows, "causet.event.kind").unwrap_or_default() {
+                "send" => Act::Send,
+                "receive" => Act::Receive,
+                "persist" => Act::Persist,
+                "durable" => Act::Durable,
+                "invoke" => Act::Call,
+                "complete" => Act::Return,
+                _ => Act::Step,
+            };
+            let to = self.text(rows, "to").filter(|_| act == Act::Send).and_then(|to| self.draft.find(to));
+            let label = self.text(rows, "message").unwrap_or(span.name_text());
+            let (seq, time) = (seq.unsigned_abs(), signed(recorded.time));
+            let id = self.draft.push(Event { seq, time, to, label, ..self.event(span, act) });
+            ids.extend(name(self.find(rows, "causet.event.id")).map(|name| (name, id)));
+            if matches!(act, Act::Receive | Act::Durable) {
+                references.push((id, name(self.find(rows, "causet.peer")), self.text(rows, "from")));
+            }
+        }
+        self.mark_gaps();
+        for (id, peer, from) in references {
+            let Event { act, node, .. } = self.draft.events[id];
+            let wanted = if act == Act::Receive { Act::Send } else { Act::Persist };
+            let peer =
+                peer.and_then(|peer| ids.get(&peer)).copied().filter(|peer| self.draft.events[*peer].act == wanted);
+            self.draft.events[id].peer = peer;
+            match peer {
+                Some(send) if act == Act::Receive => self.draft.events[send].to = Some(node),
+                None if act == Act::Receive => self.draft.events[id].to = from.and_then(|from| self.draft.find(from)),
+                _ => {}
+            }
+        }
+    }
+
+    fn mark_gaps(&mut self) {
+        let events = &mut self.draft.events;
+        let known: BTreeSet<(Party, u64, u64)> =
+            events.iter().map(|event| (event.node, event.incarnation, event.seq)).collect();
+        for event in events.iter_mut() {
+            event.follows_gap = event.seq > 1 && !known.contains(&(event.node, event.incarnation, event.seq - 1));
+        }
+    }
+
+    fn ordinary_events(&mut self, operations: &BTreeSet<usize>) {
+        let (spans, linked) = (self.spans, linked_spans(self.spans));
+        // The node that has all spans of a trace: it sent what a missing span of that trace sent.
+        let mut owners: BTreeMap<u128, Option<Party>> = BTreeMap::new();
+        for span in spans.iter() {
+            let node = Some(self.place(span).node);
+            owners.entry(span.trace_id()).and_modify(|owner| *owner = owner.filter(|_| *owner == node)).or_insert(node);
+        }
+        for span in spans.iter() {
+            let node = self.place(span).node;
+            let caller = self.family.parent(span.index()).filter(|parent| self.place(spans.span(*parent)).node != node);
+            let sources: Vec<usize> =
+                caller.into_iter().chain(linked.of(span.index() as u32).iter().map(|at| *at as usize)).collect();
+            for source in sources.iter().map(|source| spans.span(*source)) {
+                let sent = Event {
+                    to: Some(node),
+                    slack: signed(source.duration()),
+                    label: span.name_text(),
+                    ..self.event(source, Act::Send)
+                };
+                // A request is sent once, however often it arrives.
+                let first =
+                    caller.filter(|caller| *caller == source.index()).and_then(|_| self.first_child_on(source, node));
+                let is_again = first.is_some_and(|first| first != span.index());
+                let peer = (!is_again)
+                    .then(|| self.draft.push(if first.is_some() { Event { slack: 0, ..sent } } else { sent }));
+                self.draft.push(Event { peer, ..self.event(span, Act::Receive) });
+            }
+            if sources.is_empty() {
+                let from = span.links().find_map(|link| *owners.get(&link.trace_id)?);
+                let act = if from.is_some() { Act::Receive } else { Act::Step };
+                self.draft.push(Event { to: from, ..self.event(span, act) });
+            }
+            if operations.contains(&span.index()) {
+                self.draft.push(self.event(span, Act::Call));
+                self.draft.push(Event { time: signed(span.end()), ..self.event(span, Act::Return) });
+            }
+            if span.kind() == SpanKind::Client {
+                self.reply(span);
+            }
+        }
+        self.join_repeated_requests();
+    }
+
+    /// The earliest child of a span on a node.
+    fn first_child_on(&self, span: StoredSpan<'_>, node: Party) -> Option<usize> {
+        let children = self.family.children(span.index()).iter().map(|child| self.spans.span(*child as usize));
+        let there = children.take(64).filter(|child| self.place(*child).node == node);
+        there.min_by_key(|child| child.start()).map(StoredSpan::index)
+    }
+
+    /// Gives the later children of a span on one node the request of the first.
+    fn join_repeated_requests(&mut self) {
+        let requests = self.draft.events.iter().enumerate().filter(|(_, event)| event.act == Act::Send);
+        let requests: BTreeMap<_, EventId> =
+            requests.map(|(id, event)| ((event.activity, event.to, event.label), id)).collect();
+        for id in 0..self.draft.events.len() {
+            let Event { act: Act::Receive, peer: None, to: None, activity, node, label, .. } = self.draft.events[id]
+            else {
+                continue;
+            };
+            let request = self.family.parent(activity).and_then(|parent| requests.get(&(parent, Some(node), label)));
+            self.draft.events[id].peer = request.copied();
+        }
+    }
+
+    /// Adds the replies that a client's span got, or its request if no server recorded that.
+    fn reply(&mut self, call: StoredSpan<'a>) {
+        let (spans, client) = (self.spans, self.place(call).node);
+        let children = self.family.children(call.index()).iter().map(|child| spans.span(*child as usize));
+        let mut served: Vec<StoredSpan<'a>> = children.filter(|child| self.place(*child).node != client).collect();
+        served.sort_by_key(|child| (self.place(*child).node, child.start()));
+        served.dedup_by_key(|child| self.place(*child).node);
+        let siblings = self.family.parent(call.index()).map_or(&[][..], |parent| self.family.children(parent));
+        let is_retried = siblings.iter().take(256).any(|other| spans.span(*other as usize).start() >= call.end());
+        let has_failed = |span: StoredSpan<'_>| span.status() == crate::store::StatusCode::Error;
+        let has_failed =
+            has_failed(call) || self.family.parent(call.index()).is_some_and(|parent| has_failed(spans.span(parent)));
+        if let Some(address) = self.text(call.attributes(), "server.address").filter(|_| served.is_empty()) {
+            let is_traced = self.draft.find(address).is_some_and(|node| !self.draft.nodes[node].is_opaque);
+            let answered = (!is_traced && !has_failed).then(|| signed(call.end()));
+            self.draft.opaque_exchange(&Event { label: "", ..self.event(call, Act::Send) }, address, answered);
+        }
+        for server in served {
+            let waited = signed(call.duration()) - signed(server.duration());
+            let gave_up = (is_retried || has_failed) && signed(call.duration()) > GIVEN_UP;
+            if gave_up && waited < 0 {
+                continue;
+            }
+            // A span that outlasts its caller replied at some time before its end.
+            let (time, slack) = if waited < 0 { (server.start(), server.duration()) } else { (server.end(), 0) };
+            let (time, slack, to) = (signed(time), signed(slack), Some(client));
+            let reply = self.draft.push(Event {
+                time,
+                slack,
+                to,
+                label: "",
+                is_presumed: gave_up,
+                ..self.event(server, Act::Send)
+            });
+            if !gave_up || waited <= GIVEN_UP {
+                self.draft.push(Event {
+                    time: signed(call.end()),
+                    peer: Some(reply),
+                    label: "",
+                    ..self.event(call, Act::Receive)
+                });
+            }
+        }
+    }
+}

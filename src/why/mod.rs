@@ -1,0 +1,119 @@
+//! Explains a violation: the mechanism, the node, the fault, and the steps that show them.
+//!
+//! Nothing here knows a protocol or what a message means. Happens-before alone explains little, because any message
+//! carries it, so the method follows data:
+//!
+//! 1. `anomaly` asks the checker which small change would make the history valid. That names the operations: the result
+//!    that is wrong, and the write that it missed, saw too early or saw twice.
+//! 2. `execution` is the run as events and messages on one clock, from spans, from a journal or from the history alone.
+//! 3. `route` follows these operations through it: who answered, and which servers can have taken part.
+//! 4. `disturbances` finds crashes, pauses, and lost, late and duplicated messages.
+//! 5. `rules` names the mechanism and the node, and `blame` the fault. These are judgments, with a confidence.
+//! 6. `story` tells what the records show, and `excerpt` cuts it out for a diagram. These are observations.
+
+mod anomaly;
+mod blame;
+mod clocks;
+mod clues;
+mod disturbances;
+mod excerpt;
+mod execution;
+mod from_history;
+mod from_journal;
+mod from_spans;
+mod matching;
+mod route;
+mod rules;
+mod silence;
+mod story;
+
+use crate::formats::journal::JournalEvent;
+use crate::formats::sidenotes::Sidenotes;
+use crate::outcome::{CheckResult, Violation, Why};
+use crate::store::SpanStore;
+use anomaly::Anomaly;
+use causet_checkers::Query;
+use causet_checkers::history::History;
+use clues::Clues;
+use disturbances::Disturbances;
+use execution::Execution;
+
+/// What is known about a run, beside its operations.
+#[derive(Clone, Copy, Default)]
+#[non_exhaustive]
+pub enum RunRecords<'a> {
+    /// Nothing.
+    #[default]
+    Nothing,
+    /// Its spans, and the operations in them, whose positions are the indexes of their spans.
+    Spans(&'a SpanStore, &'a History),
+    /// Its messages.
+    Journal(&'a [JournalEvent]),
+}
+
+/// A history with the run that produced it.
+pub struct Inquiry<'a> {
+    history: &'a History,
+    notes: &'a Sidenotes,
+    execution: Execution<'a>,
+    disturbances: Disturbances,
+}
+
+impl<'a> Inquiry<'a> {
+    /// Relates a history to the records. If they have none of its operations, the history stands alone.
+    /// O(events × log events).
+    pub fn new(history: &'a History, notes: &'a Sidenotes, records: RunRecords<'a>) -> Self {
+        let execution = match records {
+            RunRecords::Nothing => None,
+            RunRecords::Spans(spans, operations) => from_spans::execution(history, notes, spans, operations),
+            RunRecords::Journal(events) => from_journal::execution(history, events),
+        };
+        let execution = execution.unwrap_or_else(|| from_history::execution(history, notes));
+        Self { history, notes, disturbances: Disturbances::of(&execution), execution }
+    }
+
+    /// Explains a counterexample that a check found in the history. The caller fills in the input.
+    pub fn explain(&self, violation: &Violation, how: &CheckedAs<'_>) -> Option<Why> {
+        let anomaly = Anomaly::of(self.history, violation, how)?;
+        let explain = |execution: &Execution<'_>, disturbances: &Disturbances| {
+            let clues = Clues::new(self.history, execution, disturbances, &anomaly)?;
+            let ruling = rules::ruling(&clues);
+            let blame = blame::blame(&clues, &ruling, &self.notes.faults);
+            let why = story::tell(&clues, &ruling, &blame, self.notes);
+            Some(Why { fingerprint: violation.fingerprint.clone(), ..why })
+        };
+        explain(&self.execution, &self.disturbances)
+            .or_else(|| explain(&from_history::execution(self.history, self.notes), &Disturbances::default()))
+    }
+}
+
+/// How a history was checked, so that changed ones can be checked alike.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct CheckedAs<'a> {
+    /// The model, its options, and the property.
+    pub query: Query<'a>,
+    /// Whether operations before the history may be missing.
+    pub begins_late: bool,
+    /// Whether the check used another order than that of the history. Only the counterexample is examined then.
+    pub has_other_order: bool,
+}
+
+impl<'a> CheckedAs<'a> {
+    /// With the default options of the model, whose initial state is certain.
+    pub fn from_known_start() -> Self {
+        Self { query: Query { start_is_known: true, ..Query::default() }, ..Self::default() }
+    }
+
+    /// The same with the model and the property of a result.
+    pub fn of(&self, result: &'a CheckResult) -> Self {
+        let query = Query { model: Some(&result.model), property: &result.property, ..self.query.clone() };
+        Self { query, ..*self }
+    }
+}
+
+/// When the first wrong result of a counterexample's object returned, or when it was called if it never did.
+pub fn onset(history: &History, violation: &Violation, how: &CheckedAs<'_>) -> Option<i64> {
+    let (call, ret) = from_history::interval(history, anomaly::first_wrong(history, violation, how)?);
+    Some(ret.unwrap_or(call))
+}

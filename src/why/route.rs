@@ -1,0 +1,185 @@
+//! Follows one operation through a run: its requests, the messages that they caused, and the servers behind its result.
+
+use super::anomaly::OperationId;
+use super::execution::{Act, EventId, Execution, Party};
+use crate::outcome::WhyBasis;
+use causet_checkers::history::{History, OPEN};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// How many messages, and how long a chain of them, count as caused by a request.
+const MAX_MESSAGES: usize = 200;
+const MAX_HOPS: usize = 6;
+
+#[derive(Clone, Debug)]
+pub(super) struct Route {
+    pub operation: OperationId,
+    /// The first event of its client.
+    pub begin: EventId,
+    /// The last one, if the operation returned.
+    pub end: Option<EventId>,
+    /// What the client sent.
+    pub requests: Vec<EventId>,
+    /// The receives of that.
+    pub deliveries: Vec<EventId>,
+    /// The sends of servers that these caused, directly or not.
+    pub flow: Vec<EventId>,
+    /// The send of the reply that decided the result.
+    pub reply: Option<EventId>,
+    /// The server that sent it; else the last one that worked on the operation, or was asked to.
+    pub server: Option<Party>,
+    /// The servers on any chain of messages from a request to the reply. No other one can have taken part. Empty if that
+    /// is unknown.
+    pub witnesses: Vec<Party>,
+}
+
+impl Route {
+    pub(super) fn of(history: &History, execution: &Execution<'_>, operation: OperationId) -> Option<Self> {
+        let own: Vec<EventId> = execution.within(*execution.operations.get(&operation)?).collect();
+        let (begin, is_answered) = (*own.first()?, history.operation(operation as u32).ret != OPEN);
+        let returned = own.iter().copied().find(|event| execution.events[*event].act == Act::Return);
+        let end = returned.or(own.last().copied().filter(|last| *last != begin)).filter(|_| is_answered);
+        let node = execution.events[begin].node;
+        let mut route = Self {
+            operation,
+            begin,
+            end,
+            requests: Vec::new(),
+            deliveries: Vec::new(),
+            flow: Vec::new(),
+            reply: None,
+            server: None,
+            witnesses: Vec::new(),
+        };
+        if execution.is_server(node) {
+            // The server itself recorded the operation.
+            route.deliveries.push(begin);
+            (route.reply, route.server) = (end, Some(node));
+            route.witnesses = end.map(|end| witnesses(execution, &[begin], &[end])).unwrap_or_default();
+        } else {
+            route.requests = own.iter().copied().filter(|event| execution.events[*event].act == Act::Send).collect();
+            route.deliveries = route.requests.iter().flat_map(|request| execution.receipts(*request)).collect();
+            route.deliveries.sort_unstable();
+        }
+        route.flow = flow(execution, &route.deliveries);
+        if route.server.is_none() {
+            route.find_reply(execution, &own);
+        }
+        Some(route)
+    }
+
+    /// A client may ask in several phases, each with a name of its own, and may repeat a phase. The last round of each
+    /// phase counts, and the phase with the most witnesses decided the result.
+    fn find_reply(&mut self, execution: &Execution<'_>, own: &[EventId]) {
+        let mut phases: Vec<(&str, Vec<EventId>)> = Vec::new();
+        for &id in own.iter().filter(|id| self.end.is_some_and(|end| **id <= end)) {
+            let event = &execution.events[id];
+            match (event.act, event.peer, phases.last_mut()) {
+                (Act::Send, ..) => {
+                    phases.retain(|(name, _)| *name != event.label);
+                    phases.push((event.label, Vec::new()));
+                }
+                (Act::Receive, Some(reply), Some((_, replies))) => replies.push(reply),
+                _ => {}
+            }
+        }
+        for (_, replies) in &phases {
+            let found = witnesses(execution, &self.deliveries, replies);
+            if found.len() > self.witnesses.len() || self.reply.is_none() {
+                (self.reply, self.witnesses) = (replies.last().copied(), found);
+            }
+        }
+        let worked = self.attempts_at_work(execution).last().or(self.deliveries.last()).copied();
+        let asked = self.requests.last().and_then(|request| execution.events[*request].to);
+        self.server = self.reply.or(worked).map(|event| execution.events[event].node).or(asked);
+        if self.server.is_some_and(|server| execution.nodes[server].is_opaque) {
+            self.witnesses.clear();
+        } else if execution.basis == WhyBasis::Spans && self.witnesses.len() == 1 {
+            self.allow_for_relays(execution);
+        }
+    }
+
+    /// Spans do not show a reply from another server than the one that was asked. If the client waited much longer than
+    /// that one worked, all that the request reached meanwhile may have taken part.
+    fn allow_for_relays(&mut self, execution: &Execution<'_>) {
+        let (Some(reply), Some(end)) = (self.reply, self.end) else { return };
+        if execution.time(end) - execution.time(reply) > 2 * execution.latency {
+            let reached = self.flow.iter().flat_map(|send| execution.receipts(*send)).filter(|receive| *receive < end);
+            let servers =
+                reached.map(|receive| execution.events[receive].node).filter(|node| execution.is_server(*node));
+            self.witnesses = servers.chain(self.server).collect::<BTreeSet<_>>().into_iter().collect();
+        }
+    }
+
+    /// The deliveries after which the server wrote to its disk or turned to another server. The others were turned away,
+    /// or answered from memory.
+    pub(super) fn attempts_at_work(&self, execution: &Execution<'_>) -> Vec<EventId> {
+        let is_work =
+            |event: EventId| execution.events[event].act == Act::Persist || execution.is_between_servers(event);
+        let works = |delivery: &EventId| execution.consequences(*delivery).any(is_work);
+        self.deliveries.iter().copied().filter(works).collect()
+    }
+
+    /// The first receive of a node among the messages of the operation.
+    pub(super) fn arrival_at(&self, execution: &Execution<'_>, node: Party) -> Option<EventId> {
+        let receives =
+            self.flow.iter().flat_map(|send| execution.receipts(*send)).chain(self.attempts_at_work(execution));
+        receives.filter(|receive| execution.events[*receive].node == node).min()
+    }
+
+    /// The event at which the result was decided, as far as that is known.
+    pub(super) fn decision(&self) -> EventId {
+        self.reply.or(self.deliveries.last().copied()).or(self.end).unwrap_or(self.begin)
+    }
+
+    /// Whether one server decided the result alone.
+    pub(super) fn is_local(&self) -> bool {
+        self.witnesses.len() == 1
+    }
+}
+
+fn flow(execution: &Execution<'_>, deliveries: &[EventId]) -> Vec<EventId> {
+    let (mut sends, mut front) = (BTreeSet::new(), deliveries.to_vec());
+    for _ in 0..MAX_HOPS {
+        let mut next = Vec::new();
+        for receive in front.into_iter().filter(|receive| execution.is_server(execution.events[*receive].node)) {
+            for send in execution.consequences(receive).filter(|event| execution.events[*event].act == Act::Send) {
+                if sends.len() < MAX_MESSAGES && sends.insert(send) {
+                    next.extend(execution.receipts(send));
+                }
+            }
+        }
+        front = next;
+    }
+    sends.into_iter().collect()
+}
+
+/// The servers that are causally after a delivery and before a reply, by messages between servers.
+fn witnesses(execution: &Execution<'_>, deliveries: &[EventId], replies: &[EventId]) -> Vec<Party> {
+    let node = |event: EventId| execution.events[event].node;
+    let (mut first, mut last): (BTreeMap<Party, EventId>, BTreeMap<Party, EventId>) = Default::default();
+    let (Some(&start), Some(&end)) = (deliveries.iter().min(), replies.iter().max()) else { return Vec::new() };
+    let message = |receive: EventId| {
+        let send = execution.events[receive].peer.filter(|send| execution.is_between_servers(*send))?;
+        Some((send, receive))
+    };
+    for delivery in deliveries {
+        first.entry(node(*delivery)).or_insert(*delivery);
+    }
+    for (send, receive) in (start..=end).filter_map(message) {
+        if first.get(&node(send)).is_some_and(|first| *first <= send) {
+            first.entry(node(receive)).and_modify(|first| *first = receive.min(*first)).or_insert(receive);
+        }
+    }
+    for reply in replies {
+        last.entry(node(*reply)).and_modify(|last| *last = (*reply).max(*last)).or_insert(*reply);
+    }
+    for (send, receive) in (start..=end).rev().filter_map(message) {
+        if last.get(&node(receive)).is_some_and(|last| receive <= *last) {
+            last.entry(node(send)).and_modify(|last| *last = send.max(*last)).or_insert(send);
+        }
+    }
+    last.into_iter()
+        .filter(|(node, last)| first.get(node).is_some_and(|first| first <= last))
+        .map(|(node, _)| node)
+        .collect()
+}

@@ -1,0 +1,131 @@
+//! `causet why`: explanations from traces, journals and histories, and the truth that they are measured against.
+
+mod journals;
+mod simulated;
+mod truth;
+
+use causet::outcome::{FullReport, Mechanism, RunExcerpt, Why, WhyBasis};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// An empty folder for a test.
+fn folder(name: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("why").join(name);
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).unwrap();
+    folder
+}
+
+fn output(folder: &Path, arguments: &str) -> (Option<i32>, String) {
+    let output = Command::new(env!("CARGO_BIN_EXE_causet"))
+        .args(arguments.split_whitespace())
+        .current_dir(folder)
+        .output()
+        .unwrap();
+    (output.status.code(), String::from_utf8(output.stdout).unwrap())
+}
+
+/// The report of a command that finds a violation.
+fn violated(folder: &Path, arguments: &str) -> FullReport {
+    let (code, text) = output(folder, &format!("{arguments} --report json"));
+    assert_eq!(code, Some(1), "{arguments}: {text}");
+    let report: FullReport = serde_json::from_str(&text).unwrap();
+    report.why.iter().for_each(assert_well_formed);
+    report
+}
+
+fn texts(why: &Why) -> String {
+    why.steps.iter().map(|step| format!("{}\n", step.text)).collect()
+}
+
+fn assert_well_formed(why: &Why) {
+    let RunExcerpt { nodes, events, messages, faults, .. } = &why.excerpt;
+    assert!((1..=Why::MAX_STEPS).contains(&why.steps.len()), "{why:?}");
+    assert!(events.len() <= RunExcerpt::MAX_EVENTS && faults.len() <= RunExcerpt::MAX_FAULTS);
+    assert!(events.is_sorted_by_key(|event| event.time_ns));
+    assert!(why.fault.as_ref().is_none_or(|fault| faults.contains(fault) && !why.undisturbed));
+    for step in &why.steps {
+        let event = step.event.map(|event| &events[event as usize]);
+        assert_eq!(event.map(|event| &nodes[event.node as usize].name), step.node.as_ref(), "{step:?}");
+    }
+    for message in messages {
+        assert!((message.from as usize) < events.len() && (message.to_node as usize) < nodes.len());
+        assert!(message.to.is_none_or(|to| to > message.from && events[to as usize].node == message.to_node));
+    }
+}
+
+/// A stale read during a partition. Process 4 follows process 1, so there are three threads.
+const JEPSEN: &str = r#"{:time 100, :type :invoke, :process 0, :f :write, :value 1}
+{:time 110, :type :invoke, :process 1, :f :read, :value nil}
+{:time 120, :type :invoke, :process 2, :f :read, :value nil}
+{:time 200, :type :ok, :process 0, :f :write, :value 1}
+{:time 210, :type :info, :process 1, :f :read, :value nil}
+{:time 220, :type :ok, :process 2, :f :read, :value 1}
+{:time 230, :type :info, :process :nemesis, :f :kill, :value :one}
+{:time 240, :type :info, :process :nemesis, :f :kill, :value {"n3" :killed}}
+{:time 250, :type :info, :process :nemesis, :f :start, :value :all}
+{:time 260, :type :info, :process :nemesis, :f :start, :value {"n3" :started}}
+{:time 1000000000, :type :info, :process :nemesis, :f :start-partition, :value :one}
+{:time 1100000000, :type :info, :process :nemesis, :f :start-partition, :value [:isolated {"n2" #{"n1" "n3"}, "n1" #{"n2"}, "n3" #{"n2"}}]}
+{:time 2000000000, :type :invoke, :process 0, :f :write, :value 2}
+{:time 2100000000, :type :ok, :process 0, :f :write, :value 2}
+{:time 3000000000, :type :invoke, :process 4, :f :read, :value nil}
+{:time 3100000000, :type :ok, :process 4, :f :read, :value 1}
+{:time 4000000000, :type :info, :process :nemesis, :f :stop-partition, :value nil}
+{:time 4100000000, :type :info, :process :nemesis, :f :stop-partition, :value :network-healed}
+"#;
+
+#[test]
+fn a_jepsen_history_shows_its_nemesis_and_its_nodes() {
+    let folder = folder("jepsen");
+    fs::write(folder.join("history.edn"), JEPSEN).unwrap();
+    assert_eq!(violated(&folder, "check history.edn").why, []);
+    let why = &violated(&folder, "why history.edn").why[0];
+    assert_eq!((why.mechanism, &why.node, why.basis), (Mechanism::Unknown, &None, WhyBasis::History));
+    let fault = why.fault.as_ref().unwrap();
+    assert_eq!((&*fault.kind, &fault.nodes[..]), ("partition", &["n2".to_owned()][..]));
+    assert_eq!((fault.start_ns, fault.end_ns), (1_000_000_000, Some(4_100_000_000)));
+    let nodes: Vec<_> = why.steps.iter().map(|step| step.node.as_deref()).collect();
+    assert_eq!(nodes, [None, Some("n1"), Some("n2"), Some("4")], "{}", texts(why));
+    assert!(texts(why).contains("`read → 1` is out of date: `write 2` had returned 900 ms before"), "{}", texts(why));
+    assert!(texts(why).contains("by Jepsen's rule"));
+
+    fs::write(folder.join("history.edn"), JEPSEN.replace(":process 4,", ":process 4, :node \"db7\",")).unwrap();
+    let told = texts(&violated(&folder, "why history.edn").why[0]);
+    assert!(told.contains("db7 answered `read → 1`") && !told.contains("Jepsen's rule"), "{told}");
+}
+
+#[test]
+fn a_history_alone_shows_a_write_that_happened_twice_or_although_it_failed() {
+    let folder = folder("values");
+    let explained = |status: &str, read: &str| {
+        let write =
+            format!(r#"{{"process":"a","f":"append","key":"k","input":"x","call":1,"return":2,"status":"{status}"}}"#);
+        let read =
+            format!(r#"{{"process":"b","f":"get","key":"k","output":"{read}","call":3,"return":4,"status":"ok"}}"#);
+        let first = r#"{"process":"b","f":"put","key":"k","input":"","call":0,"return":0,"status":"ok"}"#;
+        fs::write(folder.join("h.jsonl"), format!("{first}\n{write}\n{read}\n")).unwrap();
+        let why = violated(&folder, "why h.jsonl --model kv").why.remove(0);
+        (why.mechanism, why.node, why.fault, why.undisturbed)
+    };
+    assert_eq!(explained("ok", "xx"), (Mechanism::AppliedTwice, None, None, false));
+    assert_eq!(explained("fail", "x"), (Mechanism::UncommittedRead, None, None, false));
+    assert_eq!(explained("ok", "y"), (Mechanism::Unknown, None, None, false));
+}
+
+#[test]
+fn the_method_knows_no_system_and_no_bug() {
+    let mut names: Vec<String> = Vec::new();
+    for system in causet::algorithms::ALL {
+        names.extend(system.about().mutants.iter().map(|mutant| mutant.id.to_owned()));
+    }
+    names.extend(
+        ["raft", "paxos", "zab", "spanner", "heartbeat", "append-entries", "ballot", "vote"].map(str::to_owned),
+    );
+    for file in fs::read_dir("src/why").unwrap().map(|entry| entry.unwrap().path()) {
+        let text = fs::read_to_string(&file).unwrap().to_lowercase();
+        let words: Vec<&str> = text.split(|letter: char| !letter.is_alphanumeric() && letter != '-').collect();
+        assert_eq!(names.iter().find(|name| words.contains(&name.as_str())), None, "{}", file.display());
+    }
+}

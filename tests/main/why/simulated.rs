@@ -1,0 +1,118 @@
+//! Explanations of simulated runs, through each verb and from each kind of trace.
+
+use super::{assert_well_formed, folder, output, texts, violated};
+use causet::lab::diagnosis::DiagnosedRun;
+use causet::lab::{Experiment, files};
+use causet::outcome::{Mechanism, WhyBasis};
+use causet::pipeline::explain_sealed;
+use std::fs;
+
+const STALE_READ: &str =
+    "simulate raft --mutant local-read --faults partition --nodes 3 --clients 3 --ops 40 --keys 1 --duration 2s";
+
+#[test]
+fn all_verbs_give_the_same_explanation_without_the_truth() {
+    let folder = folder("verbs");
+    let simulated = violated(&folder, &format!("{STALE_READ} --seed 13 --out run")).why.remove(0);
+    assert_eq!((simulated.mechanism, simulated.node.as_deref()), (Mechanism::UnconfirmedRead, Some("n3")));
+    // The partition of n3 begins at 0.596 s.
+    let fault = simulated.fault.as_ref().unwrap();
+    assert!(fault.kind == "partition" && fault.nodes.contains(&"n3".to_owned()), "{fault:?}");
+    assert!((596_000_000..660_000_000).contains(&fault.start_ns), "{fault:?}");
+
+    fs::remove_file(folder.join("run/truth.json")).unwrap();
+    fs::remove_file(folder.join("run/run.toml")).unwrap();
+    fs::copy(folder.join("run/history.jsonl"), folder.join("operations.jsonl")).unwrap();
+    let config = "[traces]\ninputs = [\"run/traces.otlp.jsonl\"]\n[[check]]\nname = \"kv\"\ninputs = [\"operations.jsonl\"]\nmodel = \"kv\"\n";
+    fs::write(folder.join("causet.toml"), config).unwrap();
+    let commands = [
+        "why run",
+        "check run/history.jsonl",
+        "why operations.jsonl run/traces.otlp.jsonl",
+        "gate",
+        "gate operations.jsonl run/traces.otlp.jsonl",
+    ];
+    for command in commands {
+        let report = violated(&folder, command);
+        assert_eq!(report.why.len(), 1, "{command}");
+        assert_eq!((&report.why[0].steps, &report.why[0].fault), (&simulated.steps, &simulated.fault), "{command}");
+    }
+    assert_eq!(texts(&violated(&folder, "why run/traces.otlp.jsonl").why[0]), texts(&simulated));
+    assert!(output(&folder, "why run").1.contains("why: unconfirmed-read: n3 answered"));
+
+    // The traces of another run explain nothing.
+    output(&folder, &format!("{STALE_READ} --seed 14 --out other"));
+    assert_eq!(
+        violated(&folder, "check operations.jsonl other/traces.otlp.jsonl")
+            .why
+            .iter()
+            .filter(|why| why.input == "operations.jsonl")
+            .count(),
+        0
+    );
+    let report = violated(&folder, "why operations.jsonl other/traces.otlp.jsonl");
+    assert_eq!((report.why[0].basis, report.why[0].mechanism), (WhyBasis::History, Mechanism::Unknown));
+    assert!(report.remarks.iter().any(|remark| remark.text.starts_with("not used to explain")));
+}
+
+pub(super) fn diagnosed(system: &str, bug: &str, seed: u64) -> DiagnosedRun {
+    let system = causet::algorithms::by_id(system).unwrap();
+    DiagnosedRun::new(&Experiment::hard(system, seed, Some(files::mutant_of(system, bug).unwrap()))).unwrap()
+}
+
+/// Each step names a span of its node, at the true time of an event in it, although the clocks differ by up to 40 ms.
+#[test]
+fn steps_are_where_and_when_they_say() {
+    for (system, bug, seed, mechanism) in [
+        ("raft", "follower-read", 1, Mechanism::UnconfirmedRead),
+        ("multi-paxos", "ack-before-chosen", 1, Mechanism::EarlyAck),
+        ("zab", "no-dedup", 3, Mechanism::AppliedTwice),
+        ("chain", "dirty-read", 11, Mechanism::UncommittedRead),
+    ] {
+        let run = diagnosed(system, bug, seed);
+        let record = run.run.observed.record.as_ref().unwrap();
+        let whys = explain_sealed(&run, None).unwrap();
+        assert_eq!(whys.each_ref().map(|why| why.basis), [WhyBasis::ExactEvents, WhyBasis::Spans]);
+        for why in &whys {
+            assert_well_formed(why);
+            assert_eq!(why.mechanism, mechanism, "{bug}: {}", texts(why));
+        }
+        for step in &whys[0].steps {
+            let is_it = |event: &causet::node::record::EventRow| {
+                step.span_id == Some(format!("{:016x}", record.spans()[event.span as usize].id))
+                    && step.node == Some(record.cluster().name(event.node).to_string())
+                    && step.time_ns.is_some_and(|time| time.abs_diff(event.time_ns as i64) < 2_000_000)
+            };
+            assert!(record.events().iter().any(is_it), "{bug}: {step:?}");
+        }
+    }
+}
+
+#[test]
+fn no_fault_is_named_in_a_run_without_any() {
+    let folder = folder("quiet");
+    let why = violated(
+        &folder,
+        "simulate raft --mutant follower-read --faults none --ops 100 --keys 1 --duration 1s --out run",
+    )
+    .why
+    .remove(0);
+    assert_eq!((why.mechanism, why.fault, why.undisturbed), (Mechanism::UnconfirmedRead, None, true));
+}
+
+#[test]
+fn the_evaluation_keeps_its_truth_and_exports_no_leak() {
+    let folder = folder("eval");
+    let command = "eval why raft/follower-read@2 --truth truth --out out";
+    let (code, table) = output(&folder, command);
+    assert!(code == Some(0) && table.contains("| mechanism | 1 | 100 % | 100 % | the commonest 100 % |"), "{table}");
+    assert!(table.contains("| node | 1 | 100 % | 100 % |") && table.contains("model-labelled"), "{table}");
+    let traces = fs::read_to_string(folder.join("out/raft-follower-read-2/traces.otlp.jsonl")).unwrap();
+    for leak in ["seed:", "causet.recovered", "causet.clock", "\"incarnation\"", "\"elected\"", "\"term\""] {
+        assert!(!traces.contains(leak), "{leak}");
+    }
+    assert_eq!(violated(&folder, "why out/raft-follower-read-2").why[0].mechanism, Mechanism::UnconfirmedRead);
+    let path = folder.join("truth/raft-follower-read-2.json");
+    fs::write(&path, fs::read_to_string(&path).unwrap().replace("\"node\":\"n", "\"node\":\"m")).unwrap();
+    assert!(output(&folder, command).1.contains("| node | 1 | 0 % | 0 % |"));
+}
