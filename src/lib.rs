@@ -46,6 +46,7 @@
 //! | [`config`], [`gate`] | `causet.toml`, and its expectations, baseline and suppressions |
 //! | [`algorithms`], [`sim`], [`lab`], [`node`] | Raft, Paxos and others, the simulator, and what a node may do |
 //! | [`harness`], [`maelstrom`] | tests of real processes under faults, and nodes that speak Maelstrom's protocol |
+//! | `probe` | such tests of PostgreSQL, MySQL, Redis and etcd (feature `probe`) |
 //! | [`registry`], [`statistics`], [`trace_context`], [`units`] | what several modules share |
 //! | [`cli`] | the program `causet` |
 //! | [`causet_checkers`] | consistency models and properties: a crate of its own, without traces or files |
@@ -97,6 +98,8 @@ pub mod node;
 pub mod outcome;
 pub mod overview;
 pub mod pipeline;
+#[cfg(feature = "probe")]
+pub mod probe;
 pub mod query;
 pub mod registry;
 pub mod report;

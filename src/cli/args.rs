@@ -67,6 +67,8 @@ pub(super) enum Command {
     Simulate(commands::simulate::Arguments),
     /// Start a cluster of real processes, test it under faults, and check it
     Run(commands::run::Arguments),
+    /// Test what a running PostgreSQL, MySQL, Redis or etcd guarantees
+    Probe(commands::probe::Arguments),
     /// Show a known bug, or play a script of an included algorithm, message by message
     Play(commands::play::Arguments),
     /// Test the checkers: which check finds which known bug, and how fast

@@ -71,6 +71,7 @@ fn run(cli: &Cli) -> u8 {
         Command::Collect(args) => commands::collect::run(args, global),
         Command::Simulate(args) => commands::simulate::run(args, global),
         Command::Run(args) => commands::run::run(args, global),
+        Command::Probe(args) => commands::probe::run(args, global),
         Command::Play(args) => commands::play::run(args, global),
         Command::Mutants(args) => commands::mutants::run(args, global),
         Command::Eval(what) => commands::eval::run(what, global),

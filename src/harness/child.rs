@@ -45,6 +45,12 @@ impl ChildProcess {
         }
     }
 
+    /// Starts another command in the group of a process that has ended. What that one has left running goes on.
+    pub(super) fn succeed_with(&mut self, command: &mut Command) -> io::Result<()> {
+        self.child = join_group(command, self.guardian.id())?.spawn()?;
+        Ok(())
+    }
+
     /// The process id.
     pub fn id(&self) -> u32 {
         self.child.id()

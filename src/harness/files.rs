@@ -5,6 +5,7 @@ use crate::formats::json_text;
 use crate::node::Response;
 use crate::outcome::FaultWindow;
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
@@ -82,7 +83,7 @@ pub(super) fn status(outcome: &Response) -> &'static str {
     }
 }
 
-/// Writes one operation per line, each with the servers that it was sent to, and with its error.
+/// Writes one operation per line, each with its attempts. The last attempt has the error, if there is one.
 pub(super) fn write_history(folder: &Path, operations: &[Recorded], nodes: &[String]) -> io::Result<()> {
     let mut to = BufWriter::with_capacity(1 << 18, File::create(folder.join(HISTORY_FILE))?);
     let quoted = |text: &str| serde_json::Value::from(text);
@@ -103,16 +104,16 @@ pub(super) fn write_history(folder: &Path, operations: &[Recorded], nodes: &[Str
             write!(to, ",\"return\":{time}")?;
         }
         write!(to, ",\"status\":\"{}\"", status(&of.outcome))?;
+        let attempts = of.attempts.iter().map(|attempt| {
+            json!({"server": nodes[attempt.server.index()], "start": attempt.start_ns, "end": attempt.end_ns})
+        });
+        let mut attempts: Vec<serde_json::Value> = attempts.collect();
         if let Some(error) = error {
-            write!(to, ",\"error\":{}", quoted(error))?;
+            let mut last = attempts.pop().unwrap_or_default();
+            last["error"] = quoted(error);
+            attempts.push(last);
         }
-        write!(to, ",\"span_id\":\"{:016x}\",\"attempts\":[", of.span_id)?;
-        for (at, attempt) in of.attempts.iter().enumerate() {
-            let (comma, server) = (if at > 0 { "," } else { "" }, quoted(&nodes[attempt.server.index()]));
-            let (start, end) = (attempt.start_ns, attempt.end_ns.unwrap_or(attempt.start_ns));
-            write!(to, "{comma}{{\"server\":{server},\"start\":{start},\"end\":{end}}}")?;
-        }
-        to.write_all(b"]}\n")?;
+        writeln!(to, ",\"span_id\":\"{:016x}\",\"attempts\":{}}}", of.span_id, json!(attempts))?;
     }
     to.flush()
 }

@@ -126,12 +126,12 @@ fn close_window(stage: &Stage<'_>, window: usize) {
 /// Runs the user's command again and again until `end`. The fault lasts as long as the command does.
 ///
 /// It is not killed at `end`, since it may still have to undo its fault. What it leaves running, such as a restarted
-/// server, is added to `started`, and so lives until the run ends.
+/// server, is in the group of `started`, and so lives until the run ends.
 pub(super) fn run_command(
     stage: &Stage<'_>,
     script: &str,
     end: Duration,
-    started: &mut Vec<ChildProcess>,
+    started: &mut Option<ChildProcess>,
 ) -> Result<(), String> {
     let Stage { trial, clock, stop, .. } = stage;
     let log_path = stage.folder.join("fault-command.log");
@@ -147,7 +147,11 @@ pub(super) fn run_command(
         command.args(["-c", script]).env("CAUSET_FAULT_ROUND", round.to_string());
         command.stdin(Stdio::null()).stdout(output()?).stderr(output()?);
         let window = open_window(stage, COMMAND, &[]);
-        let mut process = ChildProcess::spawn(&mut command).map_err(|error| failed(&error))?;
+        let process = match started.take() {
+            Some(mut earlier) => earlier.succeed_with(&mut command).map(|()| earlier),
+            None => ChildProcess::spawn(&mut command),
+        };
+        let process = started.insert(process.map_err(|error| failed(&error))?);
         let status = loop {
             match process.exit_status() {
                 Some(status) => break status,
@@ -159,7 +163,6 @@ pub(super) fn run_command(
             }
         };
         close_window(stage, window);
-        started.push(process);
         if !status.success() {
             return Err(failed(&status));
         }

@@ -54,7 +54,7 @@ impl TrialPlan {
             duration: Duration::from_secs(10),
             rate: Some(1000),
             timeout: Duration::from_secs(1),
-            settle: Duration::from_secs(5),
+            settle: Duration::from_secs(10),
             faults: Vec::new(),
             fault_command: None,
             fault_interval: Duration::from_secs(1),
@@ -185,12 +185,12 @@ impl<'a> Stage<'a> {
     }
 
     /// Runs the threads of the faults and the clients. Returns what the user's command has left running.
-    fn play(&self, cancel: &Stop, progress: &dyn Fn(&str, Duration)) -> Vec<ChildProcess> {
+    fn play(&self, cancel: &Stop, progress: &dyn Fn(&str, Duration)) -> Option<ChildProcess> {
         let begin = self.clock.elapsed();
         let end = begin + self.trial.duration;
         // Every node of a cluster that converges needs a client that reads it in the end.
         let readers = if self.converges { self.trial.clients.max(self.nodes.len()) } else { self.trial.clients };
-        let (gate, mut started) = (RwLock::new(()), Vec::new());
+        let (gate, mut started) = (RwLock::new(()), None);
         std::thread::scope(|scope| {
             let closed = gate.write();
             let mut faults = Vec::new();

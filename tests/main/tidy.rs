@@ -102,6 +102,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("maelstrom", &["registry", "trace_context", "node", "formats", "harness", "checkers::history"]),
+    ("probe", &["registry", "node", "harness", "checkers::history"]),
     ("config", &["registry", "units", "formats", "outcome"]),
     (
         "gate",

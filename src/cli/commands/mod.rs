@@ -19,6 +19,7 @@ pub(super) mod list;
 pub(super) mod mutants;
 pub(super) mod order;
 pub(super) mod play;
+pub(super) mod probe;
 pub(super) mod query;
 pub(super) mod registries;
 pub(super) mod run;

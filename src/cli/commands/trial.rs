@@ -33,9 +33,9 @@ pub(in crate::cli) struct TrialArguments {
     pub keys: Option<u64>,
     /// How long a client waits for a response; after that, the outcome is unknown
     #[arg(long, default_value = "1s", value_name = "DURATION", value_parser = positive_time)]
-    op_timeout: Duration,
+    pub op_timeout: Duration,
     /// How long the servers may take to recover and converge before the final reads
-    #[arg(long, default_value = "5s", value_name = "DURATION", value_parser = positive_time)]
+    #[arg(long, default_value = "10s", value_name = "DURATION", value_parser = positive_time)]
     settle: Duration,
     /// Shell command that injects a fault and ends it; it is run at intervals
     #[arg(long, value_name = "COMMAND")]

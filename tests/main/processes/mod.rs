@@ -2,7 +2,11 @@
 
 #![expect(clippy::disallowed_methods, reason = "waiting for a process needs a clock")]
 
+#[cfg(feature = "probe")]
+mod databases;
 mod nodes;
+#[cfg(feature = "probe")]
+mod servers;
 
 use serde_json::Value;
 use std::path::{Path, PathBuf};

@@ -78,7 +78,8 @@ fn a_crash_loses_memory_but_not_the_data_folder() {
     let options = "--nodes 1 --faults crash --duration 2s --op-timeout 300ms --settle 30s";
     let kept = finish(&mut node(&out, "lin-kv", "disk", options), 0);
     let history = json_lines(&out.join("history.jsonl"));
-    let timeouts: Vec<&Value> = history.iter().filter(|operation| operation["error"] == "timeout").collect();
+    let timeouts: Vec<&Value> =
+        history.iter().filter(|operation| operation["attempts"][0]["error"] == "timeout").collect();
     assert!(!timeouts.is_empty() && timeouts.iter().all(|operation| operation["status"] == "info"));
     assert_eq!(kept["run"]["unknown"], timeouts.len());
     // Each request to the node is an operation of the history, but for those that set it up.

@@ -1,0 +1,101 @@
+//! `causet probe`: tests a database that is already running.
+
+use super::trial::TrialArguments;
+use crate::cli::args::Global;
+use crate::cli::limits;
+use crate::outcome::FullReport;
+use crate::pipeline::Context;
+
+#[derive(Clone, clap::Args)]
+#[command(after_help = "Examples:
+  causet probe postgres://app@localhost/test --isolation repeatable-read --property strongest
+  causet probe redis://primary --read-from redis://replica --property linearizable
+  causet probe etcd://e1 etcd://e2 etcd://e3 --fault-command ./stop-leader.sh
+
+If a URL has no password, that of the environment variable CAUSET_PASSWORD is used.")]
+pub(in crate::cli) struct Arguments {
+    /// The servers of one database: postgres://, mysql://, redis:// or etcd://; with TLS: rediss://, etcds:// or
+    /// ?sslmode=verify-full
+    #[arg(value_name = "URL", required = true)]
+    urls: Vec<String>,
+    /// What the clients do: txn-list-append, lin-kv or g-counter [default: for SQL the first, else the second]
+    #[arg(long, value_name = "ID")]
+    workload: Option<String>,
+    /// For SQL: read-uncommitted, read-committed, repeatable-read or serializable; for the reads of etcd: serializable or
+    /// linearizable [default: the server's]
+    #[arg(long, value_name = "LEVEL")]
+    isolation: Option<String>,
+    /// Send the operations that only read to this replica
+    #[arg(long, value_name = "URL")]
+    read_from: Option<String>,
+    #[command(flatten)]
+    trial: TrialArguments,
+}
+
+/// Without the URLs, which may contain passwords.
+impl std::fmt::Debug for Arguments {
+    fn fmt(&self, to: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        to.debug_struct("Arguments").field("trial", &self.trial).finish_non_exhaustive()
+    }
+}
+
+pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
+    limits::report("probe", &args.trial.reporting, global, |context, _| probe(args, context))
+}
+
+#[cfg(feature = "probe")]
+fn probe(args: &Arguments, context: &Context) -> Result<FullReport, String> {
+    use crate::harness::{ClusterUnderTest, HISTORY_FILE};
+    use crate::outcome::RemarkKind;
+    use crate::pipeline::ClusterTest;
+    use crate::probe::{DatabaseUrl, IsolationSetting, ProbedDatabase};
+
+    const RATE: u32 = 1000;
+    let password = std::env::var("CAUSET_PASSWORD").ok();
+    let parse = |name: &str, url: &str| {
+        DatabaseUrl::parse(url, password.as_deref()).map_err(|error| format!("{name}: {error}"))
+    };
+    let servers = args.urls.iter().enumerate().map(|(at, url)| parse(&format!("URL {}", at + 1), url));
+    let servers = servers.collect::<Result<_, _>>()?;
+    let replica = args.read_from.as_ref().map(|url| parse("--read-from", url)).transpose()?;
+    let level = args.isolation.as_deref().map(str::parse::<IsolationSetting>).transpose()?;
+    context.begin("connecting");
+    let mut database = ProbedDatabase::open(servers, replica, level, args.trial.op_timeout)?;
+    let workload = database.workload(args.workload.as_deref())?;
+    let promise = database.promise(workload);
+    let trial = args.trial.trial(&database.name(), RATE);
+    let history = trial.out.join(HISTORY_FILE).display().to_string();
+    let guarantee = args.trial.guarantee(workload, &[promise]);
+    let test = ClusterTest { command: "probe", ..ClusterTest::new(trial, workload.id, guarantee) };
+    let source = workload.source(args.trial.keys, database.reads_lag())?;
+    #[cfg(unix)]
+    stop_at_termination(context)?;
+    context.note(&format!("the data is in {}, which is removed in the end", database.namespace()));
+    let mut report = super::trial::perform(&test, &mut database, source, context)?;
+    let replica = if args.read_from.is_some() { " with reads from a replica" } else { "" };
+    let promised = format!("at the level {}{replica}, {} promises {promise}", database.level().id(), database.name());
+    report.remark(&history, RemarkKind::Assumption, [promised]);
+    Ok(report)
+}
+
+#[cfg(not(feature = "probe"))]
+fn probe(args: &Arguments, _: &Context) -> Result<FullReport, String> {
+    let _ = (&args.urls, &args.workload, &args.isolation, &args.read_from);
+    Err("this program was built without the cargo feature `probe`".to_owned())
+}
+
+/// Lets SIGTERM, with which CI systems cancel a job, end the run like Ctrl-C, so that its data is removed.
+#[cfg(all(feature = "probe", unix))]
+fn stop_at_termination(context: &Context) -> Result<(), String> {
+    use tokio::signal::unix::{SignalKind, signal};
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_io().build().map_err(|error| error.to_string())?;
+    let mut termination =
+        runtime.block_on(async { signal(SignalKind::terminate()) }).map_err(|error| error.to_string())?;
+    let stop = context.stop().clone();
+    std::thread::spawn(move || {
+        runtime.block_on(termination.recv());
+        stop.raise(causet_checkers::verdict::CauseKind::Cancelled);
+    });
+    Ok(())
+}

@@ -1,0 +1,227 @@
+//! The servers of one database as a cluster under test: which server a client uses, and the data's life.
+
+use super::address::Product;
+use super::session::{Deadline, Request, Session, SessionSettings, message};
+use super::{DatabaseUrl, IsolationSetting, etcd, mysql, postgres, promises, redis, transport};
+use crate::harness::workloads::{self, StandardWorkload};
+use crate::harness::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings, lock};
+use crate::registry::no_such;
+use causet_checkers::history::Value;
+use std::collections::BTreeSet;
+use std::hash::{BuildHasher, RandomState};
+use std::path::PathBuf;
+use std::sync::Mutex;
+use std::time::Duration;
+
+const WORKLOADS: [&str; 3] = ["lin-kv", "txn-list-append", "g-counter"];
+/// For the first connection, for creating the data, and for each try to remove it.
+const SETUP_TIMEOUT: Duration = Duration::from_secs(10);
+/// The least time for a client to connect. Handshakes take longer than operations.
+const MIN_CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+const RETRY_PAUSE: Duration = Duration::from_millis(200);
+
+/// The servers of one database. Clients spread over those that take writes, and turn to the next if theirs fails.
+pub struct ProbedDatabase {
+    /// The last one is the replica, if there is one.
+    servers: Vec<DatabaseUrl>,
+    has_replica: bool,
+    product: Product,
+    settings: SessionSettings,
+    connect_timeout: Duration,
+    written_keys: Mutex<BTreeSet<i64>>,
+    may_have_data: bool,
+}
+
+impl ProbedDatabase {
+    /// Connects once, to see that it can, and to learn the default isolation level unless `level` is given. With a
+    /// `replica`, operations that only read go there. `timeout` is that of operations.
+    ///
+    /// # Errors
+    /// The URLs or the level don't fit together, or no server can be used.
+    pub fn open(
+        mut servers: Vec<DatabaseUrl>,
+        replica: Option<DatabaseUrl>,
+        level: Option<IsolationSetting>,
+        timeout: Duration,
+    ) -> Result<Self, String> {
+        let product = servers.first().ok_or("there is no URL")?.product;
+        let has_replica = replica.is_some();
+        servers.extend(replica);
+        if servers.iter().any(|server| server.product != product) {
+            return Err("all URLs must be servers of one database".to_owned());
+        }
+        servers.iter().flat_map(|server| &server.tls).try_for_each(|tls| transport::configuration(tls).map(drop))?;
+        let levels = promises::levels(product);
+        if let Some(level) = level.filter(|level| !levels.contains(level)) {
+            let ids: Vec<&str> = levels.iter().map(|level| level.id()).collect();
+            return Err(format!("{} has no level {}, only {}", product.id(), level.id(), ids.join(", ")));
+        }
+        // The standard library seeds this from the operating system.
+        let namespace = format!("causet_{:016x}", RandomState::new().hash_one(std::process::id()));
+        let settings = SessionSettings { namespace, level: levels[0], is_replica: false };
+        let (connect_timeout, written_keys) = (timeout.max(MIN_CONNECT_TIMEOUT), Mutex::default());
+        let mut database =
+            Self { servers, has_replica, product, settings, connect_timeout, written_keys, may_have_data: false };
+        let (node, mut session) = database.writer(0, SETUP_TIMEOUT)?;
+        database.settings.level = match level {
+            Some(level) => level,
+            None => session
+                .default_level(Deadline::after(SETUP_TIMEOUT))
+                .map_err(|error| database.at(node, message(&error)))?,
+        };
+        database.reader(SETUP_TIMEOUT)?;
+        Ok(database)
+    }
+
+    /// A workload by its id; without one, the workload that says most about this kind of server.
+    ///
+    /// # Errors
+    /// The workloads that databases have.
+    pub fn workload(&self, id: Option<&str>) -> Result<&'static StandardWorkload, String> {
+        match id.unwrap_or(if self.product.is_sql() { "txn-list-append" } else { "lin-kv" }) {
+            id if WORKLOADS.contains(&id) => workloads::by_id(id),
+            id => Err(no_such("workload for databases", id, WORKLOADS)),
+        }
+    }
+
+    /// The isolation level of the clients.
+    pub fn level(&self) -> IsolationSetting {
+        self.settings.level
+    }
+
+    /// The name of the table, or the prefix of the keys.
+    pub fn namespace(&self) -> &str {
+        &self.settings.namespace
+    }
+
+    /// The property that the server's documentation promises for a workload.
+    pub fn promise(&self, workload: &StandardWorkload) -> &'static str {
+        promises::property(self.product, self.level(), self.has_replica, workload.id)
+    }
+
+    /// Whether a read may miss a write that was acknowledged before it.
+    pub fn reads_lag(&self) -> bool {
+        promises::reads_lag(self.product, self.level(), self.has_replica)
+    }
+
+    /// The message of an error at a server.
+    fn at(&self, node: usize, error: &str) -> String {
+        format!("{}: {}", self.servers[node], self.servers[node].scrubbed(error))
+    }
+
+    fn session(&self, node: usize, deadline: Deadline) -> Result<Box<dyn Session>, String> {
+        let url = &self.servers[node];
+        let settings = SessionSettings { is_replica: node == self.writers(), ..self.settings.clone() };
+        Ok(match self.product {
+            Product::Postgres => Box::new(postgres::connect(url, settings, deadline)?),
+            Product::Mysql => Box::new(mysql::connect(url, settings, deadline)?),
+            Product::Redis => Box::new(redis::connect(url, settings, deadline)?),
+            Product::Etcd => Box::new(etcd::connect(url, settings, deadline)?),
+        })
+    }
+
+    fn writers(&self) -> usize {
+        self.servers.len() - usize::from(self.has_replica)
+    }
+
+    fn writable(&self, node: usize, timeout: Duration) -> Result<Box<dyn Session>, String> {
+        let deadline = Deadline::after(timeout);
+        let mut session = self.session(node, deadline).map_err(|error| self.at(node, &error))?;
+        session.require_writable(deadline).map_err(|error| self.at(node, message(&error)))?;
+        Ok(session)
+    }
+
+    /// The first server from this one on that takes writes.
+    fn writer(&self, first: usize, timeout: Duration) -> Result<NodeSession, String> {
+        let mut errors = Vec::new();
+        for node in (0..self.writers()).map(|offset| (first + offset) % self.writers()) {
+            match self.writable(node, timeout) {
+                Ok(session) => return Ok((node, session)),
+                Err(error) => errors.push(error),
+            }
+        }
+        errors.sort();
+        Err(errors.join("; "))
+    }
+
+    fn reader(&self, timeout: Duration) -> Result<Option<NodeSession>, String> {
+        let node = self.writers();
+        let connect = || self.session(node, Deadline::after(timeout)).map_err(|error| self.at(node, &error));
+        self.has_replica.then(|| Ok((node, connect()?))).transpose()
+    }
+
+    /// Removes the data at each server that takes writes: after a failover, two may have it.
+    fn remove(&self) -> Result<(), String> {
+        let remove = |node: usize| {
+            let mut session = self.writable(node, self.connect_timeout)?;
+            let removed = session.remove(&lock(&self.written_keys), Deadline::after(SETUP_TIMEOUT));
+            removed.map_err(|error| self.at(node, message(&error)))
+        };
+        (0..self.servers.len())
+            .map(remove)
+            .reduce(|first, next| if next.is_ok() { next } else { first })
+            .unwrap_or(Ok(()))
+    }
+}
+
+type NodeSession = (usize, Box<dyn Session>);
+
+impl ClusterUnderTest for ProbedDatabase {
+    fn name(&self) -> String {
+        self.product.id().to_owned()
+    }
+
+    fn nodes(&self) -> Vec<String> {
+        self.servers.iter().map(ToString::to_string).collect()
+    }
+
+    fn start(&mut self, _surroundings: &Surroundings) -> Result<(), String> {
+        let (node, mut session) = self.writer(0, SETUP_TIMEOUT)?;
+        self.may_have_data = true;
+        session.create(Deadline::after(SETUP_TIMEOUT)).map_err(|error| self.at(node, message(&error)))
+    }
+
+    fn connect(&self, client: usize) -> Result<Box<dyn ClientConnection + '_>, String> {
+        let writer = self.writer(client, self.connect_timeout)?;
+        Ok(Box::new(Client { database: self, writer, reader: self.reader(self.connect_timeout)? }))
+    }
+
+    fn stop(&mut self) -> Result<Vec<PathBuf>, String> {
+        let deadline = Deadline::after(SETUP_TIMEOUT);
+        while self.may_have_data {
+            match self.remove() {
+                Ok(()) => self.may_have_data = false,
+                Err(error) if deadline.has_passed() => {
+                    let what = if self.product.is_sql() { "the table" } else { "the keys with" };
+                    return Err(format!("{what} {} could not be removed: {error}", self.namespace()));
+                }
+                Err(_) => std::thread::sleep(RETRY_PAUSE),
+            }
+        }
+        Ok(Vec::new())
+    }
+}
+
+struct Client<'a> {
+    database: &'a ProbedDatabase,
+    writer: NodeSession,
+    reader: Option<NodeSession>,
+}
+
+impl ClientConnection for Client<'_> {
+    fn call(&mut self, call: &mut OperationCall<'_>) -> Result<Value, CallError> {
+        let unsupported = || CallError::Fatal(format!("databases have no operation `{}`", call.operation.function));
+        let request = Request::of(call.operation).ok_or_else(unsupported)?;
+        let keys = request.written_keys();
+        let (node, session) = self.reader.as_mut().filter(|_| keys.is_empty()).unwrap_or(&mut self.writer);
+        lock(&self.database.written_keys).extend(keys);
+        call.attempt(*node);
+        let scrubbed = |text: String| self.database.servers[*node].scrubbed(&text);
+        session.perform(&request, Deadline::after(call.timeout)).map_err(|error| match error {
+            CallError::Failed(text) => CallError::Failed(scrubbed(text)),
+            CallError::Disconnected(text) => CallError::Disconnected(scrubbed(text)),
+            CallError::Unknown(text) => CallError::Unknown(scrubbed(text)),
+            CallError::Fatal(text) => CallError::Fatal(scrubbed(text)),
+        })
+    }
+}

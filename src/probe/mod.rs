@@ -1,0 +1,23 @@
+//! Tests a database that is already running: PostgreSQL, MySQL, Redis or etcd.
+//!
+//! A [`ProbedDatabase`] keeps its data in a table or under a key prefix with a random name, and removes it in the end.
+//! Each kind of server has a `Session`, which performs operations and tells certain failures from unknown outcomes. An
+//! error is a certain failure only if the request that would take effect was never sent, or the server's documentation
+//! says so.
+
+#![expect(clippy::disallowed_methods, reason = "real servers need a real clock")]
+
+mod address;
+mod database;
+mod etcd;
+mod mysql;
+mod postgres;
+mod promises;
+mod redis;
+mod session;
+mod sql;
+mod transport;
+
+pub use address::DatabaseUrl;
+pub use database::ProbedDatabase;
+pub use promises::IsolationSetting;

@@ -1,0 +1,143 @@
+//! What all kinds of servers are asked to do.
+
+use super::IsolationSetting;
+use crate::harness::CallError;
+use crate::node::ClientOperation;
+use causet_checkers::history::Value;
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+/// The key of the counter.
+pub(super) const COUNTER_KEY: i64 = 0;
+
+/// What is the same in all sessions of a run.
+#[derive(Clone, Debug)]
+pub(super) struct SessionSettings {
+    /// The name of the table, or the prefix of the keys: lower-case letters, digits and `_`.
+    pub namespace: String,
+    pub level: IsolationSetting,
+    /// Whether the server is the one of `--read-from`.
+    pub is_replica: bool,
+}
+
+/// A connection to a server. After an error other than [`CallError::Failed`], it is not used again.
+pub(super) trait Session {
+    /// The server's default isolation level.
+    fn default_level(&mut self, _deadline: Deadline) -> Result<IsolationSetting, CallError> {
+        Ok(IsolationSetting::Linearizable)
+    }
+
+    /// Fails if the server is a replica.
+    fn require_writable(&mut self, deadline: Deadline) -> Result<(), CallError>;
+
+    /// Creates the table, if the server has tables.
+    fn create(&mut self, _deadline: Deadline) -> Result<(), CallError> {
+        Ok(())
+    }
+
+    /// Removes the table, or these keys.
+    fn remove(&mut self, keys: &BTreeSet<i64>, deadline: Deadline) -> Result<(), CallError>;
+
+    fn perform(&mut self, request: &Request, deadline: Deadline) -> Result<Value, CallError>;
+}
+
+/// The time until which a response is awaited.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Deadline(Instant);
+
+impl Deadline {
+    pub(super) fn after(time: Duration) -> Self {
+        Self(Instant::now() + time)
+    }
+
+    pub(super) fn has_passed(self) -> bool {
+        Instant::now() >= self.0
+    }
+
+    /// Never zero, which sockets take for no limit.
+    pub(super) fn left(self) -> Duration {
+        self.0.saturating_duration_since(Instant::now()).max(Duration::from_millis(1))
+    }
+}
+
+pub(super) fn timed_out() -> CallError {
+    CallError::Unknown("timeout".to_owned())
+}
+
+/// An operation of one of the workloads. Keys and values are integers, so no text of anyone gets into a query.
+#[derive(Clone, Debug)]
+pub(super) enum Request {
+    Read { key: i64 },
+    Write { key: i64, value: i64 },
+    CompareAndSet { key: i64, old: i64, new: i64 },
+    ReadCounter,
+    Add { amount: i64 },
+    Transaction(Vec<ListStep>),
+}
+
+/// A read of a list, or an append to it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ListStep {
+    pub key: i64,
+    pub appended: Option<i64>,
+}
+
+impl ListStep {
+    /// The step in the output of its transaction, given the list that it has read.
+    pub(super) fn completed(self, list: impl IntoIterator<Item = Value>) -> Value {
+        match self.appended {
+            Some(value) => Value::list([Value::str("append"), Value::Int(self.key), Value::Int(value)]),
+            None => Value::list([Value::str("r"), Value::Int(self.key), Value::list(list)]),
+        }
+    }
+}
+
+impl Request {
+    pub(super) fn of(operation: &ClientOperation) -> Option<Self> {
+        let (key, input) = (operation.key.as_ref().and_then(Value::as_int), &operation.input);
+        let step = |step: &Value| match step.as_list()? {
+            [_, key, value] => Some(ListStep { key: key.as_int()?, appended: value.as_int() }),
+            _ => None,
+        };
+        Some(match (&*operation.function, key) {
+            ("read", Some(key)) => Self::Read { key },
+            ("write", Some(key)) => Self::Write { key, value: input.as_int()? },
+            ("cas", Some(key)) => {
+                let (old, new) = input.as_pair()?;
+                Self::CompareAndSet { key, old: old.as_int()?, new: new.as_int()? }
+            }
+            ("read", None) => Self::ReadCounter,
+            ("add", None) => Self::Add { amount: input.as_int()? },
+            ("txn", None) => Self::Transaction(input.as_list()?.iter().map(step).collect::<Option<_>>()?),
+            _ => return None,
+        })
+    }
+
+    /// The keys that it may change.
+    pub(super) fn written_keys(&self) -> Vec<i64> {
+        match self {
+            Self::Read { .. } | Self::ReadCounter => Vec::new(),
+            Self::Write { key, .. } | Self::CompareAndSet { key, .. } => vec![*key],
+            Self::Add { .. } => vec![COUNTER_KEY],
+            Self::Transaction(steps) => {
+                steps.iter().filter(|step| step.appended.is_some()).map(|step| step.key).collect()
+            }
+        }
+    }
+}
+
+/// A stored number. Anything else stays text, so that the check sees a value that nobody wrote.
+pub(super) fn number(text: &str) -> Value {
+    text.parse().map_or_else(|_| Value::str(text), Value::Int)
+}
+
+/// A list that is stored as text, with a space before each element.
+pub(super) fn elements(text: &str) -> impl Iterator<Item = Value> {
+    text.split_whitespace().map(number)
+}
+
+pub(super) fn message(error: &CallError) -> &str {
+    let (CallError::Failed(text) | CallError::Disconnected(text) | CallError::Unknown(text) | CallError::Fatal(text)) =
+        error;
+    text
+}
