@@ -95,6 +95,12 @@ pub(super) enum Command {
     /// Generate the man page, shell completions and JSON Schemas
     #[command(subcommand)]
     Generate(commands::generate::What),
+    /// Drive a cluster, for `python -m causet.spark`
+    #[command(hide = true)]
+    Cluster(commands::cluster::Arguments),
+    /// Run a task of a cluster from standard input
+    #[command(hide = true)]
+    Worker,
 }
 
 /// Options that every verb has.

@@ -8,6 +8,7 @@
 
 mod args;
 mod commands;
+mod engine;
 mod exit;
 mod harmless;
 mod ids;
@@ -84,6 +85,8 @@ fn run(cli: &Cli) -> u8 {
         Command::Baseline(what) => commands::baseline::run(what, global),
         Command::List(args) => commands::list::run(args),
         Command::Explain(args) => commands::explain::run(args),
+        Command::Cluster(args) => commands::cluster::run(args, global),
+        Command::Worker => commands::cluster::work(),
         Command::Generate(what) => Ok(commands::generate::run(what)),
     };
     code.unwrap_or_else(|message| {

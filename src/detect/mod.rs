@@ -10,6 +10,7 @@ mod errors;
 mod group;
 mod instrumentation;
 mod latency;
+mod pairs;
 mod settings;
 mod tally;
 
@@ -25,6 +26,7 @@ use crate::registry::Entry;
 use crate::store::SpanStore;
 use consensus::Cluster;
 use rayon::prelude::*;
+use serde::{Deserialize, Serialize};
 use settings::threshold;
 use std::collections::BTreeMap;
 use tally::Period;
@@ -106,6 +108,11 @@ impl<'a> View<'a> {
     }
 }
 
+/// The services whose instances are the nodes of a consensus system.
+pub(crate) fn consensus_services(store: &SpanStore, settings: &Settings) -> Vec<String> {
+    consensus::clusters(store, settings).iter().map(|cluster| store.text(cluster.service).to_owned()).collect()
+}
+
 /// Finds one kind of problem.
 pub struct Detector {
     /// Its registry entry.
@@ -128,8 +135,8 @@ pub fn by_id(id: &str) -> Option<&'static Detector> {
     ALL.iter().find(|detector| detector.entry.id == id)
 }
 
-/// The tallies of all detectors for a group of complete traces.
-#[derive(Clone, Debug, Default, PartialEq)]
+/// The tallies of all detectors for a group of complete traces. Only the same version reads their serialized form.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Tallies(Vec<Tally>);
 
 impl Tallies {

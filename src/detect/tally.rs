@@ -8,6 +8,7 @@ use crate::outcome::SpanRef;
 use crate::statistics::{Histogram, mixed};
 use crate::store::{SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
@@ -31,7 +32,7 @@ pub(super) fn known<T>(affected: &[(u32, T)], span: usize) -> &T {
 }
 
 /// Start of the first and the last of some spans.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Period(pub Option<(u64, u64)>);
 
 impl Period {
@@ -50,11 +51,11 @@ impl Period {
 }
 
 /// The counts of one detector for a group of complete traces.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Tally(pub(super) BTreeMap<Key, Counts>);
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Tally(#[serde(with = "super::pairs")] pub(super) BTreeMap<Key, Counts>);
 
 /// The counts for one key.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Counts {
     /// Number of calls or spans that were checked.
     pub calls: u64,
@@ -73,7 +74,7 @@ pub(super) struct Counts {
 }
 
 /// A number of spans, with a few examples.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Examples {
     pub count: u64,
     /// Start of the earliest one.
@@ -89,7 +90,7 @@ const EXAMPLES: usize = 3;
 type Order = (i64, u64, u128, u64);
 
 /// An example span.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) struct FoundSpan {
     pub order: Order,
     pub span: SpanRef,
@@ -97,7 +98,7 @@ pub(super) struct FoundSpan {
 }
 
 /// Additional information about an example.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) struct Note {
     /// Text for the title of the finding.
     pub text: String,
@@ -227,8 +228,8 @@ impl Candidates {
 
 /// The keys of a bounded number of calls, chosen by hashes of their ids, so that the sample does not depend on the order in
 /// which it was collected.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct KeySample(BTreeMap<(u64, u128, u64), String>);
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct KeySample(#[serde(with = "super::pairs")] BTreeMap<(u64, u128, u64), String>);
 
 /// Number of calls in a sample: enough to estimate a share within 5 %.
 const SAMPLED: usize = 400;

@@ -40,7 +40,8 @@ fn join<T: Serialize, K: Ord>(ours: &mut Vec<T>, theirs: Vec<T>, key: impl Fn(&T
 
 impl InputAccount {
     /// Adds the account of another part of the same input.
-    fn add(&mut self, other: &mut Self) -> bool {
+    pub(crate) fn add(&mut self, other: &mut Self) -> bool {
+        self.format = std::mem::take(&mut self.format).max(std::mem::take(&mut other.format));
         self.state = self.state.max(other.state);
         self.ignored_by = self.ignored_by.take().max(other.ignored_by.take());
         self.bytes += other.bytes;
@@ -79,7 +80,7 @@ impl Analysis {
 }
 
 impl Summary {
-    fn and(self, other: Self) -> Self {
+    pub(crate) fn and(self, other: Self) -> Self {
         // The times of a part without spans are meaningless.
         match (self.spans, other.spans) {
             (_, 0) => return self,

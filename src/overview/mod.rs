@@ -19,9 +19,9 @@ use crate::store::{SpanStore, StoredSpan, Sym};
 use std::collections::BTreeSet;
 
 /// Maximum number of slowest traces shown.
-const SLOWEST: usize = 5;
+pub(crate) const SLOWEST: usize = 5;
 /// Rates are only computed for at least this much time. Smaller timestamps are not wall-clock times.
-const SECOND: u64 = 1_000_000_000;
+pub(crate) const SECOND: u64 = 1_000_000_000;
 /// Minimum number of digits shown of a trace id.
 const PREFIX: usize = 12;
 

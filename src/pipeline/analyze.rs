@@ -7,7 +7,9 @@ use crate::causal::CausalOutline;
 use crate::compare::{Calls, changes, distinctions};
 use crate::detect::{self, Settings, Tallies, View};
 use crate::extract;
-use crate::outcome::{Analysis, FullReport, ProblemCount, Report, Severity, Summary, Tables, Unknown};
+use crate::outcome::{
+    Analysis, Finding, FullReport, ProblemCount, Report, RootCause, Severity, Summary, Tables, Unknown,
+};
 use crate::overview::{LinksOfTrace, links_of_trace, missing_links, overview_of, span_events, waterfall};
 use crate::root_cause::{self, Traffic};
 use crate::store::repair::Renaming;
@@ -177,10 +179,14 @@ fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) 
             }
         },
     );
-    // A cause comes before its symptoms of the same severity.
-    for cause in analysis.root_causes.iter().rev().filter_map(root_cause::finding) {
+    insert_causes(&mut findings, &analysis.root_causes);
+    Analysis { findings, ..analysis }
+}
+
+/// A cause comes before its symptoms of the same severity.
+pub(super) fn insert_causes(findings: &mut Vec<Finding>, causes: &[RootCause]) {
+    for cause in causes.iter().rev().filter_map(root_cause::finding) {
         let place = findings.iter().position(|finding| finding.severity <= cause.severity).unwrap_or(findings.len());
         findings.insert(place, cause);
     }
-    Analysis { findings, ..analysis }
 }

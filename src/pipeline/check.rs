@@ -32,6 +32,9 @@ const STRONGEST: &str = "strongest";
 /// Steps of the search for each level, unless there is another limit: a few seconds.
 const LEVEL_STEPS: u64 = 30_000_000;
 
+pub(super) const RUNS_BACKWARDS: &str =
+    "times run backwards, but the lines are the order of the events; if logs were concatenated, use --order time";
+
 /// Options of a check. The default infers the model and checks for linearizability.
 #[derive(Clone, Debug)]
 pub struct CheckOptions {
@@ -190,8 +193,7 @@ impl CheckRequest {
         for (_, kind, text) in data.notes.iter().filter(|(path, ..)| *path == input.path) {
             report.remark(&input.path, *kind, [text.clone()]);
         }
-        let backwards = "times run backwards, but the lines are the order of the events; if logs were concatenated, use --order time";
-        report.remark(&input.path, RemarkKind::Warning, runs_backwards(history).then(|| backwards.to_owned()));
+        report.remark(&input.path, RemarkKind::Warning, runs_backwards(history).then(|| RUNS_BACKWARDS.to_owned()));
         let (renamed, assumption) = renamed(history, self.options.model.as_deref()).unzip();
         let history = renamed.as_ref().unwrap_or(history);
         report.remark(&input.path, RemarkKind::Assumption, assumption);

@@ -14,6 +14,7 @@ mod baseline;
 mod check;
 mod check_spans;
 mod clocks;
+pub(crate) mod cluster;
 mod context;
 mod convert;
 mod demo;

@@ -196,7 +196,7 @@ fn unrecognized(input: &InputAccount) -> InputError {
 }
 
 /// Returns an error if nothing could be read; if `strict`, also if any part was unreadable.
-fn unreadable(input: &InputAccount, strict: bool) -> Option<InputError> {
+pub(super) fn unreadable(input: &InputAccount, strict: bool) -> Option<InputError> {
     let Skip { position, reason } = input.skipped.first().first()?;
     let message = match (input.is_barren(), strict) {
         (true, _) => format!("nothing could be read: {reason}"),

@@ -1,6 +1,7 @@
 //! A histogram of durations that can be merged.
 
 use super::nearest_rank;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// Number of bits after the leading one that determine the bucket of a value.
@@ -10,12 +11,12 @@ const PRECISION: u32 = 7;
 /// does not depend on the number of values.
 ///
 /// Each value can have a *part*, such as the self time of a duration. The parts are summed separately.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Histogram {
     buckets: BTreeMap<u16, Bucket>,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Bucket {
     count: u64,
     sum: u64,
@@ -60,6 +61,11 @@ impl Histogram {
     /// The number of values.
     pub fn count(&self) -> u64 {
         self.buckets.values().map(|bucket| bucket.count).sum()
+    }
+
+    /// The mean and the number of the values in each bucket, ascending.
+    pub(crate) fn buckets(&self) -> impl Iterator<Item = (u64, u64)> {
+        self.buckets.iter().map(|(place, bucket)| (bucket.mean(*place), bucket.count))
     }
 
     /// The sum of the parts as a share of the sum of the values.

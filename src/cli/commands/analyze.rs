@@ -18,10 +18,10 @@ use crate::store::SpanStore;
   causet analyze traces/ --report json=report.json --fail-on high")]
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
-    inputs: args::Inputs,
+    pub(super) inputs: args::Inputs,
     /// Traces of the same system in normal operation, to compare with; repeatable
     #[arg(long, value_name = "INPUT")]
-    reference: Vec<String>,
+    pub(super) reference: Vec<String>,
     /// Threshold of a detector, such as error-status.high-share=0.2 (see `causet explain DETECTOR`); repeatable
     #[arg(long, value_name = "DETECTOR.NAME=NUMBER", value_parser = Ids::Of(&["detectors"]), hide_possible_values = true)]
     threshold: Vec<String>,
@@ -31,9 +31,9 @@ pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     filters: Filters,
     #[command(flatten)]
-    configuration: args::Configuration,
+    pub(super) configuration: args::Configuration,
     #[command(flatten)]
-    reporting: args::Reporting,
+    pub(super) reporting: args::Reporting,
 }
 
 /// Times are 2026-01-31, 2026-01-31T12:00:00Z (UTC), nanoseconds since 1970, or -90s, -1h, -2d before the latest span.
@@ -61,19 +61,32 @@ fn window(text: &str) -> Result<(Moment, Moment), String> {
     Ok((start.parse()?, end.parse()?))
 }
 
+impl Arguments {
+    pub(super) fn options(&self) -> Result<AnalyzeOptions, String> {
+        let mut options = AnalyzeOptions { fail_on: self.fail_on, search: true, ..AnalyzeOptions::default() };
+        // Of the configuration, only the names of a consensus system are used.
+        if let Some(loaded) = self.configuration.load().map_err(|error| error.to_string())? {
+            pipeline::consensus_names(&loaded, &mut options.thresholds);
+        }
+        for text in &self.threshold {
+            options.thresholds.set_text(text).map_err(|message| format!("--threshold: {message}"))?;
+        }
+        let Filters { trace_id, service, operation, period: args::Period { since, until }, reference_window } =
+            self.filters.clone();
+        options.filter = Filter {
+            trace: trace_id,
+            services: service,
+            operations: operation,
+            since,
+            until,
+            reference: reference_window,
+        };
+        Ok(options)
+    }
+}
+
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    let mut options = AnalyzeOptions { fail_on: args.fail_on, search: true, ..AnalyzeOptions::default() };
-    // Of the configuration, only the names of a consensus system are used.
-    if let Some(loaded) = args.configuration.load().map_err(|error| error.to_string())? {
-        pipeline::consensus_names(&loaded, &mut options.thresholds);
-    }
-    for text in &args.threshold {
-        options.thresholds.set_text(text).map_err(|message| format!("--threshold: {message}"))?;
-    }
-    let Filters { trace_id, service, operation, period: args::Period { since, until }, reference_window } =
-        args.filters.clone();
-    options.filter =
-        Filter { trace: trace_id, services: service, operations: operation, since, until, reference: reference_window };
+    let mut options = args.options()?;
     limits::report("analyze", &args.reporting, global, |context, known| {
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
         let mut data = pipeline::read(&inputs, context);

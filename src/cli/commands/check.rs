@@ -6,8 +6,8 @@ use crate::cli::limits;
 use crate::config::{KeyOption, Loaded};
 use crate::formats::{HistoryMapping, json_value};
 use crate::gate::rules;
-use crate::outcome::Report;
-use crate::pipeline::{self, CheckOptions, CheckRequest, OperationOrder, clocks_within};
+use crate::outcome::{InputError, Report};
+use crate::pipeline::{self, CheckOptions, CheckRequest, Context, Inputs, OperationOrder, clocks_within};
 use crate::units::ClockDifference;
 use causet_checkers::history::Value;
 use causet_checkers::{Clocks, Shrink};
@@ -22,7 +22,7 @@ use std::sync::Arc;
   causet check history.jsonl --model register --model-option initial=0 --report json | jq .verdict")]
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
-    inputs: args::Inputs,
+    pub(super) inputs: args::Inputs,
     /// Data type of the objects (see `causet list models`) [default: inferred from the operations]
     #[arg(long, value_name = "ID", value_parser = Ids::Of(&["models"]), hide_possible_values = true)]
     model: Option<String>,
@@ -59,9 +59,9 @@ pub(in crate::cli) struct Arguments {
     #[arg(long)]
     lenient: bool,
     #[command(flatten)]
-    configuration: args::Configuration,
+    pub(super) configuration: args::Configuration,
     #[command(flatten)]
-    reporting: args::Reporting,
+    pub(super) reporting: args::Reporting,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -88,52 +88,65 @@ pub(in crate::cli) fn why(args: &Arguments, global: &Global) -> Result<u8, Strin
 
 fn check(command: &str, args: &Arguments, global: &Global) -> Result<u8, String> {
     limits::report(command, &args.reporting, global, |context, known| {
-        let mut inputs = args.inputs.inputs(pipeline::key_mode(args.key))?;
+        let (inputs, request, context) = match args.request(context)? {
+            Ok(request) => request,
+            Err(errors) => return Ok(Report { errors, ..Report::new(command) }.into()),
+        };
+        let request = CheckRequest { always_explains: command == "why", ..request };
+        // Standard input can't be read again when a violation is to be explained.
+        let mut report = match request.always_explains && inputs.paths.iter().any(|path| path == "-") {
+            true => request.check(&pipeline::read(&inputs, &context), &context),
+            false => request.check_each(&inputs, &context, |part| known.keep(part.clone())),
+        };
+        command.clone_into(&mut report.command);
+        Ok(report)
+    })
+}
+
+/// What to read, what to check and how to read it; or the errors in the configuration.
+pub(super) type Request = Result<(Inputs, CheckRequest, Context), Vec<InputError>>;
+
+impl Arguments {
+    pub(super) fn request(&self, context: &Context) -> Result<Request, String> {
+        let mut inputs = self.inputs.inputs(pipeline::key_mode(self.key))?;
         // Of the configuration, only the extraction rules, the ignored files and [history] are used.
-        let loaded = args.configuration.load().map_err(|error| vec![error]);
+        let loaded = self.configuration.load().map_err(|error| vec![error]);
         let of = |loaded: Option<Loaded>| match &loaded {
             Some(loaded) => Ok((rules::rules(loaded)?, pipeline::ignore_rules(loaded)?, loaded.history.clone())),
             None => Ok(Default::default()),
         };
         let (rules, ignored, mapping): (_, _, HistoryMapping) = match loaded.and_then(of) {
             Ok(rules) => rules,
-            Err(errors) => return Ok(Report { errors, ..Report::new(command) }.into()),
+            Err(errors) => return Ok(Err(errors)),
         };
         inputs.ignore = inputs.ignore.and(&ignored);
-        let context = &context.clone().with_reading(|reading| {
-            reading.merges = args.merge;
+        let context = context.clone().with_reading(|reading| {
+            reading.merges = self.merge;
             reading.mapping =
-                if matches!(args.order, Some(OrderArgument::Time)) { mapping.ordered_by_time() } else { mapping };
+                if matches!(self.order, Some(OrderArgument::Time)) { mapping.ordered_by_time() } else { mapping };
         });
         let options = CheckOptions {
-            model: args.model.clone(),
-            model_options: args.model_option.iter().map(|text| option(text)).collect::<Result<_, String>>()?,
-            properties: properties(args),
-            shrink: match args.shrink {
+            model: self.model.clone(),
+            model_options: self.model_option.iter().map(|text| option(text)).collect::<Result<_, String>>()?,
+            properties: properties(self),
+            shrink: match self.shrink {
                 ShrinkArgument::Off => Shrink::Off,
                 ShrinkArgument::Auto => Shrink::Auto,
                 ShrinkArgument::Full => Shrink::Full,
             },
-            fail_fast: args.fail_fast,
-            lenient: args.lenient,
-            order: match args.order {
+            fail_fast: self.fail_fast,
+            lenient: self.lenient,
+            order: match self.order {
                 Some(OrderArgument::Causal) => OperationOrder::Causal,
-                _ => args.clock_uncertainty.clone().unwrap_or_default(),
+                _ => self.clock_uncertainty.clone().unwrap_or_default(),
             },
             rules: Arc::new(rules),
             ..CheckOptions::default()
         };
         options.validate()?;
-        let follows_workload = args.property.is_empty() && args.at_least.is_none();
-        let request = CheckRequest { follows_workload, always_explains: command == "why", ..options.into() };
-        // Standard input can't be read again when a violation is to be explained.
-        let mut report = match request.always_explains && inputs.paths.iter().any(|path| path == "-") {
-            true => request.check(&pipeline::read(&inputs, context), context),
-            false => request.check_each(&inputs, context, |part| known.keep(part.clone())),
-        };
-        command.clone_into(&mut report.command);
-        Ok(report)
-    })
+        let follows_workload = self.property.is_empty() && self.at_least.is_none();
+        Ok(Ok((inputs, CheckRequest { follows_workload, ..options.into() }, context)))
+    }
 }
 
 fn properties(args: &Arguments) -> Vec<String> {

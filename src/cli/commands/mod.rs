@@ -3,6 +3,7 @@
 pub(super) mod analyze;
 pub(super) mod baseline;
 pub(super) mod check;
+pub(super) mod cluster;
 #[cfg(feature = "collect")]
 pub(super) mod collect;
 pub(super) mod config;

@@ -7,7 +7,7 @@ mod names;
 mod parts;
 
 pub(crate) use ids::shared_ids;
-pub(crate) use names::{ID_PLACEHOLDER, Renaming, without_ids};
+pub(crate) use names::{ID_PLACEHOLDER, Name, Renaming, store_of_names, telling_names, without_ids};
 
 use super::SpanStore;
 use std::borrow::Cow;

@@ -1,7 +1,8 @@
 //! Repairs of the names of spans and services.
 
-use crate::store::{Any, Resource, SpanStore, Sym};
+use crate::store::{Any, NewSpan, Resource, SpanStore, StoreBuilder, Sym};
 use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,6 +35,7 @@ pub(crate) fn without_ids(name: &str) -> Option<(String, usize)> {
 }
 
 /// Which names are rewritten. Traces that are compared need the same.
+#[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Renaming {
     pub(super) templates: BTreeSet<String>,
     /// The services that are told apart by their namespace.
@@ -72,6 +74,36 @@ fn namespace<'a>(store: &'a SpanStore, resource: &Resource) -> Option<&'a str> {
         Any::Str(namespace) if namespace != Sym::EMPTY => Some(store.text(namespace)),
         _ => None,
     }
+}
+
+/// A service, its namespace, and the name of one of its spans.
+pub(crate) type Name = [String; 3];
+
+/// Enough names of a store to decide a [`Renaming`], also together with those of other stores.
+pub(crate) fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
+    let used: BTreeSet<_> = store.iter().map(|span| (span.resource_id(), span.name())).collect();
+    let mut by_template: BTreeMap<_, BTreeSet<(usize, &str)>> = BTreeMap::new();
+    for (resource, name) in used {
+        let (of, name) = (&store.resources[resource.index()], store.text(name));
+        let (template, id_length) = without_ids(name).unwrap_or((name.to_owned(), 0));
+        let key = (store.text(of.service), namespace(store, of).unwrap_or_default(), template);
+        by_template.entry(key).or_default().insert((id_length, name));
+    }
+    let longest = by_template.iter().flat_map(|((service, namespace, _), names)| {
+        names.iter().rev().take(min_names(0)).map(|(_, name)| [*service, *namespace, *name].map(str::to_owned))
+    });
+    longest.collect()
+}
+
+/// A store with a span for each name.
+pub(crate) fn store_of_names<'a>(names: impl Iterator<Item = &'a Name>) -> SpanStore {
+    let mut builder = StoreBuilder::new();
+    for (id, [service, namespace, name]) in (1..).zip(names.collect::<BTreeSet<_>>()) {
+        let resource = builder.resource_of(&[("service.name", service), ("service.namespace", namespace)]);
+        let name = builder.string(name);
+        builder.span(NewSpan { trace_id: 1, id, name, resource, ..NewSpan::default() });
+    }
+    builder.finish()
 }
 
 /// The templates of the span names with ids in some stores, such as `GET /users/{id}`.

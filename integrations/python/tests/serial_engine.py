@@ -1,0 +1,42 @@
+"""An engine without Spark, which runs one task after the other. Its argument is a fault to commit, if any."""
+
+import os
+import sys
+
+from causet import executable
+from causet.spark import DRIVER, Round, run_task, serve
+
+fault = sys.argv[1] if len(sys.argv) > 1 else None
+shuffle: list[list[bytes]] = []
+
+
+def run(round: Round) -> list[bytes]:
+    global shuffle
+    inputs = shuffle if round.blocks is None else [[block] for block in round.blocks]
+    replies: list[bytes] = []
+    partitions: list[list[bytes]] = [[] for _ in range(round.partitions)]
+    # Backwards, because a shuffle promises no order.
+    for number, blocks in reversed(list(enumerate(inputs))):
+        if fault == "damage-block" and round.blocks is None:
+            blocks = [block[: len(block) // 2] for block in blocks]
+        for address, content in run_task(executable(), 1, round.order, number, blocks):
+            (replies if address == DRIVER else partitions[address]).append(content)
+    if round.partitions:
+        shuffle = partitions
+        fullest = max(partitions, key=len)
+        if fault == "lose-block":
+            fullest.pop()
+        elif fault == "repeat-block":
+            fullest.append(fullest[0])
+        elif fault == "misplace-block":
+            next(other for other in partitions if other is not fullest).append(fullest.pop())
+    elif fault == "lose-reply":
+        replies.pop()
+    elif fault == "repeat-reply":
+        replies[0] = replies[1]
+    elif fault == "die":
+        os._exit(1)
+    return replies
+
+
+serve(run, lambda: None)

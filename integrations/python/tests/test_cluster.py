@@ -1,0 +1,219 @@
+"""Runs that are split into tasks give the reports of one machine. The engine is `serial_engine.py`, not Spark."""
+
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+from cluster_cases import TESTDATA, Json, assert_same_analysis, assert_same_check, embedded, operations, report, write
+
+import causet
+from causet import spark
+
+ENGINE = Path(__file__).with_name("serial_engine.py")
+INCIDENT = TESTDATA / "rides/locked-table.jsonl.zst"
+
+
+def split(*arguments: object, fault: str = "none", **options: Any) -> Json:
+    engine = [f"--engine={word}" for word in [sys.executable, ENGINE, fault]]
+    division = ["--partitions=3", "--split-size=1MiB" if arguments[0] == "analyze" else "--split-size=20KiB"]
+    return report([causet.executable(), "cluster", *engine, *arguments, *division], **options)
+
+
+def same_check(*arguments: object, **options: Any) -> Json:
+    whole = embedded("check", *arguments, **options)
+    assert_same_check(split("check", *arguments, **options), whole)
+    return whole
+
+
+def error(report: Json) -> str:
+    assert (report["code"], report["verdict"], report["results"]) == (2, "error", [])
+    [only] = report["errors"]
+    return str(only["message"])
+
+
+@pytest.mark.parametrize(("stale", "verdict"), [(0, "holds"), (7, "violated")])
+def test_ranges_of_a_history_give_the_same_counterexamples(tmp_path: Path, stale: int, verdict: str) -> None:
+    write(tmp_path / "h.jsonl", operations(600, 20, stale))
+    [result] = same_check("h.jsonl", cwd=tmp_path)["results"]
+    assert (result["verdict"], len(result["counterexamples"])) == (verdict, stale)
+
+
+def test_events_keep_their_order_and_their_times(tmp_path: Path) -> None:
+    events = []
+    for row in operations(300, 10, stale=2):
+        common = {name: row[name] for name in ["process", "f", "key"]}
+        events.append({**common, "type": "invoke", "value": row.get("input"), "time": row["call"]})
+        if "return" in row:
+            events.append({**common, "type": row["status"], "value": row.get("output"), "time": row["return"]})
+    path = write(tmp_path / "events.jsonl", sorted(events, key=lambda event: event["time"]))
+    whole = same_check(path, "--property=linearizable,regular,bounded-staleness")
+    assert [result["verdict"] for result in whole["results"]][:2] == ["violated", "violated"]
+
+
+def test_each_file_of_a_folder_has_its_own_result() -> None:
+    assert {result["verdict"] for result in same_check(TESTDATA / "histories")["results"]} == {"holds", "violated"}
+
+
+def test_files_of_clients_are_merged(tmp_path: Path) -> None:
+    rows = operations(300, 10, stale=2)
+    for odd in [False, True]:
+        write(tmp_path / f"{odd}.jsonl", [row for row in rows if (int(row["process"][-1]) % 2 == 1) == odd])
+    [ours], [theirs] = (run("check", tmp_path, "--merge")["results"] for run in (split, embedded))
+    assert (ours["fingerprint"], ours["operations"], ours["input"]) == tuple(
+        theirs[name] for name in ["fingerprint", "operations", "input"]
+    )
+    places = [[op["place"] for each in of["counterexamples"] for op in each["operations"]] for of in (ours, theirs)]
+    assert places[0] == places[1] != []
+
+
+@pytest.mark.parametrize(("stale", "verdict"), [(0, "unknown"), (2, "violated")])
+def test_one_initial_value_must_explain_all_partitions(tmp_path: Path, stale: int, verdict: str) -> None:
+    assert same_check(write(tmp_path / "h.jsonl", operations(300, 20, stale, initial=0)))["verdict"] == verdict
+
+
+def test_keys_that_begin_with_different_values_are_a_violation(tmp_path: Path) -> None:
+    rows = [{"process": 1, "f": "get", "key": at, "output": at, "call": 2 * at, "return": 2 * at + 1} for at in (1, 2)]
+    assert same_check(write(tmp_path / "h.jsonl", rows), "--model=kv")["verdict"] == "violated"
+
+
+def test_a_damaged_line_is_reported_with_its_place_in_the_file(tmp_path: Path) -> None:
+    path = write(tmp_path / "h.jsonl", operations(600, 20))
+    lines = path.read_text().splitlines(keepends=True)
+    path.write_text("".join([*lines[:499], lines[499][:30] + "\n", *lines[500:]]))
+    assert "line 500" in same_check(path)["results"][0]["cause"]["detail"]
+    assert same_check(path, "--lenient")["code"] in (0, 1)
+    assert same_check(path, "--strict")["code"] == 2
+
+
+def test_nothing_to_check_does_not_pass(tmp_path: Path) -> None:
+    assert same_check(write(tmp_path / "h.jsonl", []))["code"] == 4
+    write(tmp_path / "other.jsonl", operations(100, 5))
+    assert same_check(tmp_path)["code"] == 4
+    assert same_check(tmp_path / "missing.jsonl")["code"] == 2
+
+
+def test_workers_use_the_configuration_of_the_driver(tmp_path: Path) -> None:
+    rows = [{"where" if name == "key" else name: row[name] for name in row} for row in operations(300, 10, stale=1)]
+    write(tmp_path / "h.jsonl", rows)
+    (tmp_path / "causet.toml").write_text('[history]\nkey = "where"\n')
+    assert same_check("h.jsonl", cwd=tmp_path)["results"][0]["partitions"] == 10
+
+
+def test_a_hot_key_is_named(tmp_path: Path) -> None:
+    rows = [{"process": 1, "f": "get", "key": "hot", "call": 2 * at, "return": 2 * at + 1} for at in range(10_000)]
+    path = write(tmp_path / "h.jsonl", [*rows, rows[0] | {"key": "cold", "process": 2}])
+    engine = [f"--engine={word}" for word in [sys.executable, ENGINE]]
+    done = report([causet.executable(), "cluster", *engine, "check", path, "--partitions=3"])
+    [remark] = done["remarks"]
+    assert done["code"] == 0
+    assert '"hot" is hot: it has at least 10,000 of 10,001 operations' in remark["text"]
+    assert remark["text"] in done["stderr"]
+
+
+@pytest.mark.parametrize(
+    ("flag", "reason"),
+    [
+        ("--property=sequential", "`sequential` is not decided by each key alone"),
+        ("--property=linearizable,causal", "`causal` is not decided by each key alone"),
+        ("--property=serializable", "`serializable` is not decided by each key alone"),
+        ("--at-least=regular", "`strongest` is not decided by each key alone"),
+        ("--model=bank", "may touch several keys"),
+        ("--clock-uncertainty=5ms", "uncertain clocks"),
+        ("--fail-fast", "--fail-fast"),
+        ("-", "standard input"),
+    ],
+)
+def test_options_that_need_all_keys_are_refused_before_an_engine_starts(flag: str, reason: str) -> None:
+    command = [causet.executable(), "cluster", "--engine=no-such-engine", "check", TESTDATA / "histories/kv", flag]
+    assert reason in error(report(command))
+
+
+@pytest.mark.parametrize(
+    ("last", "reason"),
+    [
+        ({"f": "txn", "input": [["w", "k1", 1]], "output": [["w", "k1", 1]]}, "transactions tie keys together"),
+        ({"f": "put", "key": "k1", "input": 1, "output": 7}, "results=previous"),
+    ],
+)
+def test_one_operation_at_the_end_can_forbid_the_split(tmp_path: Path, last: Json, reason: str) -> None:
+    rows = [*operations(600, 20), {"process": "c0", "call": 90_000, "return": 90_001, **last}]
+    assert reason in error(split("check", write(tmp_path / "h.jsonl", rows)))
+
+
+def test_traces_are_not_checked_and_filters_are_not_ignored() -> None:
+    assert "extracted from all traces" in error(split("check", INCIDENT))
+    assert "filters" in error(split("analyze", INCIDENT, "--service=rides"))
+
+
+@pytest.mark.parametrize("verb", ["check", "analyze"])
+@pytest.mark.parametrize(
+    ("fault", "reason"),
+    [
+        ("lose-block", "lost or repeated data"),
+        ("misplace-block", "the cluster"),
+        ("repeat-block", "received a block twice"),
+        ("damage-block", "causet worker failed in task 2 with exit code 2: a damaged block"),
+        ("lose-reply", "lost or repeated tasks"),
+        ("repeat-reply", "lost or repeated tasks"),
+        ("die", "the connection to the cluster ended"),
+    ],
+)
+def test_a_fault_of_the_cluster_is_never_a_verdict(tmp_path: Path, verb: str, fault: str, reason: str) -> None:
+    path = write(tmp_path / "h.jsonl", operations(100, 20))
+    if verb == "analyze":
+        ids = [{"traceId": f"{at:032x}", "spanId": f"{at:016x}", "name": "GET"} for at in range(1, 30)]
+        write(path, [{"resourceSpans": [{"scopeSpans": [{"spans": ids}]}]}])
+    assert reason in error(split(verb, path, fault=fault))
+
+
+@pytest.mark.parametrize(("script", "ending"), [("exit 0", "exit code 0"), ("kill -9 $$", "signal 9")])
+def test_a_worker_that_ends_early_fails_its_task(tmp_path: Path, script: str, ending: str) -> None:
+    binary = tmp_path / "causet"
+    binary.write_text(f"#!/bin/sh\n{script}\n")
+    binary.chmod(0o755)
+    with pytest.raises(RuntimeError, match=ending):
+        list(spark.run_task(str(binary), 1, b"", 0, [bytes(1 << 20)]))
+
+
+def test_an_incident_has_the_same_findings_and_causes(tmp_path: Path) -> None:
+    lines = tmp_path / "traces.jsonl"
+    subprocess.run([causet.executable(), "convert", INCIDENT, f"--to=otlp-json={lines}"], check=True)
+    assert lines.stat().st_size > 2 << 20
+    for arguments in [[lines, "--fail-on=high"], [INCIDENT, "--reference", TESTDATA / "normal"]]:
+        whole = embedded("analyze", *arguments, "--limit=0")
+        assert whole["root_causes"][0]["service"] == "postgresql"
+        assert_same_analysis(split("analyze", *arguments, "--limit=0"), whole)
+
+
+def test_a_sample_is_declared_and_leaves_the_totals_alone() -> None:
+    sampled, whole = split("analyze", INCIDENT, "--sample=4000"), embedded("analyze", INCIDENT)
+    assert sampled["summary"] == whole["summary"]
+    assert sampled["root_causes"][0]["service"] == whole["root_causes"][0]["service"]
+    assert sum(interval["traces"] for interval in sampled["timeline"]["intervals"]) < 0.7 * whole["summary"]["traces"]
+    assert "% of the traces" in sampled["remarks"][0]["text"]
+
+
+@pytest.mark.parametrize("detector", ["queueing", "two-leaders", "stale-leader-reads", "clock-disagreement"])
+def test_traces_that_belong_together_are_counted_together(detector: str) -> None:
+    path = TESTDATA.parent / f"src/detect/examples/{detector}.firing.json"
+    whole = embedded("analyze", path, "--limit=0")
+    assert detector in [finding["rule"] for finding in whole["findings"]]
+    assert_same_analysis(split("analyze", path, "--limit=0"), whole)
+
+
+def test_ids_in_names_are_replaced_although_no_partition_has_enough(tmp_path: Path) -> None:
+    spans = [{"traceId": f"{at:032x}", "spanId": f"{at:016x}", "name": f"GET /users/{at}"} for at in range(1, 41)]
+    path = write(tmp_path / "t.jsonl", [{"resourceSpans": [{"scopeSpans": [{"spans": spans}]}]}])
+    assert [row["operation"] for row in split("analyze", path)["operations"]] == ["GET /users/{id}"]
+
+
+def test_the_command_explains_itself() -> None:
+    def run(*arguments: str) -> subprocess.CompletedProcess[str]:
+        command = [sys.executable, "-m", "causet.spark", *arguments]
+        return subprocess.run(command, capture_output=True, text=True, check=False)
+
+    assert (run().returncode, run("gate").returncode, run("check", "h", "--conf=x").returncode) == (2, 2, 2)
+    assert "--master" in run("--help").stdout
+    assert "--partitions" in run("check", "--help").stdout

@@ -1,0 +1,251 @@
+//! Decides on the driver what needs a whole history: its model, its properties, and whether it can be split by key at all.
+
+use super::partition::{Part, Plan};
+use super::rows::{self, Row};
+use super::scatter::{Outline, PartId, Scattered};
+use crate::outcome::{FullReport, InputAccount, InputState, RemarkKind};
+use crate::pipeline::check::{RUNS_BACKWARDS, Source, known_as};
+use crate::pipeline::cluster::splits::{Shift, Survey};
+use crate::pipeline::merge::SingleClients;
+use crate::pipeline::suggest::renamed;
+use crate::pipeline::workload::Workload;
+use crate::pipeline::{CheckOptions, CheckRequest, Context, Data, OperationOrder};
+use crate::units::show_count;
+use causet_checkers::history::{History, Operation, Status, Value};
+use causet_checkers::models::{self, ModelEntry};
+use causet_checkers::{Clocks, Query, prepare, properties};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The properties that hold for a history exactly if they hold for each key.
+const LOCAL_PROPERTIES: [&str; 8] = [
+    "linearizable",
+    "regular",
+    "safe",
+    "bounded-staleness",
+    "eventual",
+    "strong-eventual",
+    "durable",
+    "counter-bounds",
+];
+/// A key with fewer operations does not hold up a run.
+const MIN_HOT_OPERATIONS: u64 = 10_000;
+
+/// A history that the partitions are to check.
+pub(super) struct Planned {
+    pub plan: Plan,
+    /// By partition: the number of rows.
+    pub sent: Vec<u64>,
+}
+
+/// Refuses the options that need all keys together.
+pub(super) fn refuse_options(options: &CheckOptions) -> Result<(), String> {
+    if !matches!(options.order, OperationOrder::Times(Clocks::Exact)) {
+        return Err(refusal("uncertain clocks and the causal order tie the operations of all keys together"));
+    }
+    if options.fail_fast {
+        return Err(refusal("--fail-fast takes the keys in their order"));
+    }
+    let mut ids = options.properties.iter().map(|name| properties::find(name).map_or(&**name, |entry| entry.id));
+    if let Some(id) = ids.find(|id| !LOCAL_PROPERTIES.contains(id)) {
+        let local = LOCAL_PROPERTIES.join(", ");
+        return Err(format!(
+            "{}. Split by key are: {local}",
+            refusal(&format!("`{id}` is not decided by each key alone"))
+        ));
+    }
+    match options.model.as_deref().and_then(models::find).filter(|model| !model.per_key) {
+        Some(model) => Err(refusal(&format!("an operation of the model `{}` may touch several keys", model.id))),
+        None => Ok(()),
+    }
+}
+
+fn refusal(reason: &str) -> String {
+    format!("{reason}, so this can't be checked in parts; `causet check` does it on one machine")
+}
+
+struct Piece {
+    id: PartId,
+    shift: Shift,
+    outline: Outline,
+}
+
+/// The plans for the histories that need a search. The results of the others, and all remarks, go into the report.
+pub(super) fn plan(
+    request: &CheckRequest,
+    survey: Survey<Scattered>,
+    partitions: usize,
+    context: &Context,
+) -> Result<(FullReport, Vec<Planned>), String> {
+    let Survey { mut data, contents, shifts } = survey;
+    if contents.iter().any(|split| split.has_spans) {
+        return Err(refusal("operations are extracted from all traces together"));
+    }
+    let mut pieces = Vec::new();
+    for (split, (scattered, shift)) in contents.into_iter().zip(shifts).enumerate() {
+        let outlines = scattered.outlines.into_iter().enumerate();
+        pieces.extend(outlines.map(|(number, outline)| Piece { id: (split, number), shift, outline }));
+    }
+    let mut files: Vec<&[Piece]> = pieces.chunk_by(|a, b| a.outline.input == b.outline.input).collect();
+    let accounts: BTreeMap<&str, usize> = data.inputs.iter().map(|input| &*input.path).zip(0..).collect();
+    for file in &files {
+        let specimens: Vec<Row> = file.iter().flat_map(|piece| piece.outline.specimens.clone()).collect();
+        let Outline { input, initial, .. } = &file[0].outline;
+        data.histories.push((accounts[&**input], rows::history(&specimens, initial.as_ref())?));
+    }
+    if context.reading().merges && files.len() > 1 {
+        data.merge_histories();
+        files = vec![&pieces[..]];
+    }
+    let mut report = FullReport::from(data.report("check"));
+    // A file without operations has a result too, which does not pass.
+    let with_history: BTreeSet<usize> = data.histories.iter().map(|(input, _)| *input).collect();
+    for (at, account) in data.inputs.iter().enumerate().filter(|_| data.merged.is_none()) {
+        if (account.state == InputState::Read || !account.format.is_empty()) && !with_history.contains(&at) {
+            report.append(request.check(&Data { traces: vec![account.clone()], ..Data::default() }, context));
+        }
+    }
+    let (mut planned, mut clients) = (Vec::new(), SingleClients::default());
+    for ((input, specimens), pieces) in data.histories.iter().zip(files) {
+        let account = data.merged.as_ref().unwrap_or(&data.inputs[*input]);
+        for (_, kind, text) in data.notes.iter().filter(|(path, ..)| *path == account.path) {
+            report.remark(&account.path, *kind, [text.clone()]);
+        }
+        let whole = Whole { account, pieces, is_merged: data.merged.is_some() };
+        if let Some(plan) =
+            whole.plan(request, specimens, context, &mut report).map_err(|why| format!("{}: {why}", account.path))?
+        {
+            let mut sent = vec![0; partitions];
+            pieces.iter().flat_map(|piece| &piece.outline.sent).for_each(|(partition, rows)| sent[*partition] += rows);
+            let hot = whole.hot_keys(partitions);
+            // Before the check, which such a key may end.
+            hot.iter().for_each(|text| context.warn(&format!("{}: {text}", account.path)));
+            report.remark(&account.path, RemarkKind::Warning, hot);
+            planned.push(Planned { plan, sent });
+        }
+        report.remark(&account.path, RemarkKind::Warning, clients.warning(specimens));
+    }
+    Ok((report, planned))
+}
+
+/// A history in its pieces.
+struct Whole<'a> {
+    account: &'a InputAccount,
+    pieces: &'a [Piece],
+    is_merged: bool,
+}
+
+impl Whole<'_> {
+    fn total(&self, count: fn(&Outline) -> u64) -> u64 {
+        self.pieces.iter().map(|piece| count(&piece.outline)).sum()
+    }
+
+    fn plan(
+        &self,
+        request: &CheckRequest,
+        specimens: &History,
+        context: &Context,
+        report: &mut FullReport,
+    ) -> Result<Option<Plan>, String> {
+        let (input, mut options) = (&self.account.path, request.options.clone());
+        if self.pieces.iter().any(|piece| piece.outline.is_of_run) {
+            return Err(refusal("what a Jepsen or Maelstrom run promises is inferred from its whole history"));
+        }
+        if specimens.functions().find("txn").is_some() {
+            return Err(refusal("transactions tie keys together"));
+        }
+        let runs_backwards = !self.is_merged && self.pieces.iter().any(|piece| piece.outline.runs_backwards);
+        report.remark(input, RemarkKind::Warning, runs_backwards.then(|| RUNS_BACKWARDS.to_owned()));
+        let (renamed, assumption) = renamed(specimens, options.model.as_deref()).unzip();
+        let specimens = renamed.as_ref().unwrap_or(specimens);
+        let workload = Workload::of(specimens, None, &options, request.follows_workload);
+        report.remark(input, RemarkKind::Assumption, assumption.into_iter().chain(workload.assumptions));
+        if !workload.properties.is_empty() {
+            options.properties = workload.properties;
+        }
+        let query = Query { model: options.model.as_deref(), options: &options.model_options, ..Query::default() };
+        let model = prepare(specimens, &query).ok().and_then(|prepared| models::find(prepared.model()));
+        let (known_as, lost) = (known_as(&options.folder, input), self.account.lost().filter(|_| !options.lenient));
+        let Some(model) = model.filter(|_| lost.is_none() && !specimens.is_empty()) else {
+            // The answer needs no search, so it is that for the specimens.
+            let first = report.results.len();
+            options.each_property(
+                specimens,
+                &Source { input, known_as: &known_as, lost, ..Source::default() },
+                context,
+                report,
+            );
+            for result in &mut report.results[first..] {
+                result.operations = self.total(|outline| outline.operations);
+                result.pending = self.total(|outline| outline.pending);
+            }
+            return Ok(None);
+        };
+        options.model = Some(model.id.to_owned());
+        refuse_options(&options)?;
+        refuse_unstated_results(specimens, model, &options)?;
+        Ok(Some(Plan {
+            input: input.clone(),
+            known_as,
+            model: model.id.to_owned(),
+            properties: options.properties,
+            initial: specimens.initial().map(Into::into),
+            guess: None,
+            is_merged: self.is_merged,
+            parts: self.parts(),
+        }))
+    }
+
+    fn parts(&self) -> Vec<Part> {
+        let mut next = [0, self.total(|outline| outline.operations)];
+        let part = |Piece { id, shift, outline }: &Piece| {
+            let first_indices = next;
+            next = [next[0] + outline.operations, next[1] + outline.failed];
+            Part { id: *id, input: outline.input.clone(), shift: *shift, first_indices }
+        };
+        self.pieces.iter().map(part).collect()
+    }
+
+    /// Names the keys that have more operations than two partitions should.
+    fn hot_keys(&self, partitions: usize) -> Vec<String> {
+        let mut counts: BTreeMap<Value, u64> = BTreeMap::new();
+        for (key, count) in self.pieces.iter().flat_map(|piece| &piece.outline.hot_keys) {
+            *counts.entry(key.value()).or_default() += count;
+        }
+        let total = self.total(|outline| outline.operations + outline.failed);
+        counts.retain(|_, count| *count >= MIN_HOT_OPERATIONS && *count > 2 * total / partitions as u64);
+        let text = |(key, count): (Value, u64)| {
+            let (count, total) = (show_count(count), show_count(total));
+            format!("the key {key} is hot: it has at least {count} of {total} operations, and one task checks them all")
+        };
+        counts.into_iter().map(text).collect()
+    }
+}
+
+/// What the results of writes mean is inferred from all of them, and partitions could disagree.
+fn refuse_unstated_results(specimens: &History, model: &ModelEntry, options: &CheckOptions) -> Result<(), String> {
+    let is_stated =
+        options.model_options.iter().any(|(name, value)| name == "results" && value.as_str() != Some("auto"));
+    if is_stated || model.options.iter().all(|option| option.name != "results") {
+        return Ok(());
+    }
+    let has_booleans = specimens.operations().iter().any(|operation| matches!(operation.input, Value::Bool(_)));
+    let has_result = |operation: &&Operation| {
+        let is_write = matches!(specimens.functions().get(operation.function), "write" | "put" | "add");
+        let is_plain = match &operation.output {
+            Value::Nil | Value::Bool(true) => true,
+            Value::Bool(false) => !has_booleans,
+            Value::Str(text) if text.trim_start_matches(':').eq_ignore_ascii_case("ok") => true,
+            output => *output == operation.input,
+        };
+        is_write && operation.status == Status::Ok && !is_plain
+    };
+    match specimens.operations().iter().find(has_result) {
+        None => Ok(()),
+        Some(operation) => Err(format!(
+            "`{}` returns values such as {}, and what they mean can't be inferred in parts; state it with --model-option \
+             results=previous, results=new or results=ignored",
+            specimens.functions().get(operation.function),
+            operation.output
+        )),
+    }
+}

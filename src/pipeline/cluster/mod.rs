@@ -1,0 +1,133 @@
+//! Checks and analyses on several machines. An [`Engine`], such as Apache Spark, runs the tasks and moves their bytes.
+//!
+//! The *driver* ([`check`], [`analyze`]) asks for rounds of tasks and merges their replies; each task is a call of [`Worker`]
+//! on some machine. In the first round, tasks read the inputs and address *blocks* of operations or spans to partitions, by key
+//! or by trace. In later rounds, each task has the blocks of one partition.
+//!
+//! A task gives the same bytes each time, so an engine may repeat it. The driver does not trust the engine: each task must reply
+//! once, and each partition must have received what was sent to it.
+
+mod histories;
+mod splits;
+mod traces;
+
+pub(crate) use histories::check;
+pub(crate) use traces::analyze;
+
+use super::{AnalyzeOptions, CheckRequest, Context, Inputs};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+/// Runs tasks, and repeats those of a machine that is lost.
+pub(crate) trait Engine {
+    /// Runs the tasks of a round, and returns their replies in any order.
+    fn run(&mut self, round: &Round) -> Result<Vec<Vec<u8>>, String>;
+}
+
+/// Tasks that run side by side.
+pub(crate) struct Round {
+    /// What every task is to do.
+    pub(crate) order: Vec<u8>,
+    /// One block for each task; `None`: a task for each partition of the last round that had any.
+    pub(crate) blocks: Option<Vec<Vec<u8>>>,
+    /// The number of partitions that the tasks send blocks to.
+    pub(crate) partitions: usize,
+}
+
+/// How the work is divided.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Division {
+    /// `None`: by the size of the inputs.
+    pub(crate) partitions: Option<usize>,
+    /// A file of lines is read in ranges of this size.
+    pub(crate) split_bytes: u64,
+    /// Root causes are searched in whole traces with about this many spans.
+    pub(crate) sample_spans: u64,
+}
+
+/// What a task produces.
+#[derive(Default)]
+pub(crate) struct Output {
+    /// Each with its partition.
+    pub(crate) blocks: Vec<(usize, Vec<u8>)>,
+    /// For the driver.
+    pub(crate) reply: Vec<u8>,
+}
+
+/// The options of a task, which must be those of the driver.
+pub(crate) enum Worker<'a> {
+    Check(&'a CheckRequest),
+    Analyze(&'a AnalyzeOptions),
+}
+
+impl Worker<'_> {
+    /// Runs the task with this number in its round.
+    pub(crate) fn run(&self, task: &Task<'_>) -> Result<Output, String> {
+        match self {
+            Self::Check(request) => histories::work(request, task),
+            Self::Analyze(options) => traces::work(options, task),
+        }
+    }
+}
+
+/// What a task is given.
+pub(crate) struct Task<'a> {
+    /// Its number in the round; after the first round, its partition.
+    pub(crate) number: usize,
+    pub(crate) order: &'a [u8],
+    pub(crate) blocks: &'a [Vec<u8>],
+    pub(crate) inputs: &'a Inputs,
+    pub(crate) context: &'a Context,
+}
+
+impl Task<'_> {
+    fn reply(&self, blocks: Vec<(usize, Vec<u8>)>, reply: &impl Serialize) -> Result<Output, String> {
+        Ok(Output { blocks, reply: to_json(&(self.number, reply))? })
+    }
+
+    /// Work that a limit cut short must not pass for the whole.
+    fn unless_stopped(&self) -> Result<(), String> {
+        self.context.stopped().map_or(Ok(()), |cause| Err(format!("{}: {}", cause.kind, cause.detail)))
+    }
+}
+
+/// Runs a round of so many tasks, and returns their replies in order.
+fn replies<T: DeserializeOwned>(engine: &mut dyn Engine, round: &Round, tasks: usize) -> Result<Vec<T>, String> {
+    let replies = engine.run(round)?.into_iter().map(|reply| from_json(&reply));
+    let mut replies: Vec<(usize, T)> = replies.collect::<Result<_, String>>()?;
+    replies.sort_by_key(|(task, _)| *task);
+    if !replies.iter().map(|(task, _)| *task).eq(0..tasks) {
+        return Err(format!("the cluster lost or repeated tasks: {} replies of {tasks} tasks", replies.len()));
+    }
+    Ok(replies.into_iter().map(|(_, reply)| reply).collect())
+}
+
+/// Fails unless a partition received what was sent to it.
+fn verify(partition: usize, sent: u64, received: u64, noun: &str) -> Result<(), String> {
+    match sent == received {
+        true => Ok(()),
+        false => Err(format!(
+            "the cluster lost or repeated data, or an input changed: partition {partition} received {received} of {sent} {noun}"
+        )),
+    }
+}
+
+/// Orders and replies are JSON, because the parts of a report have no other encoding.
+fn to_json(value: &impl Serialize) -> Result<Vec<u8>, String> {
+    serde_json::to_vec(value).map_err(|error| format!("a message for the cluster can't be written: {error}"))
+}
+
+fn from_json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
+    let mut json = serde_json::Deserializer::from_slice(bytes);
+    // Readers have limited the depth of values.
+    json.disable_recursion_limit();
+    T::deserialize(&mut json).map_err(|error| format!("a damaged message from the cluster: {error}"))
+}
+
+fn to_block(value: &impl Serialize) -> Vec<u8> {
+    postcard::to_stdvec(value).expect("blocks have only sequences of known length")
+}
+
+fn from_block<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, String> {
+    postcard::from_bytes(bytes).map_err(|error| format!("a damaged block from the cluster: {error}"))
+}

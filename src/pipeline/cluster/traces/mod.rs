@@ -1,0 +1,143 @@
+//! Analyzes traces on a cluster.
+//!
+//! The first round divides the spans by trace. In the second, each partition repairs and counts its traces, and sends two kinds
+//! of traces on to the third round, which has one task for each kind:
+//!
+//! - *Related* traces must be counted together: they link to each other, or belong to a consensus system or an exact order.
+//! - A uniform *sample* of whole traces gets what can't be merged: root causes, changes, critical paths and the timeline.
+
+mod spans;
+mod tasks;
+mod totals;
+
+use super::splits::{self, Splits, Survey};
+use super::{Division, Engine, Output, Round, Task, from_json, replies, to_json, verify};
+use crate::detect::Tallies;
+use crate::outcome::{FullReport, RemarkKind, Report};
+use crate::pipeline::analyze::insert_causes;
+use crate::pipeline::{AnalyzeOptions, Context, Inputs};
+use crate::store::repair::{Renaming, store_of_names};
+use crate::units::show_count;
+use serde::{Deserialize, Serialize};
+use tasks::{Agreed, Concluded, Counted, RELATED, SAMPLE, Scattered};
+use totals::Totals;
+
+#[derive(Serialize, Deserialize)]
+enum Order {
+    Scatter { partitions: usize },
+    Count(Agreed),
+    Conclude(Agreed),
+}
+
+pub(super) fn work(options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
+    match from_json(task.order)? {
+        Order::Scatter { partitions } => {
+            splits::read(task, |split, data, blocks| tasks::scatter((split, data), options, partitions, blocks))
+        }
+        Order::Count(agreed) => tasks::count(&agreed, options, task),
+        Order::Conclude(agreed) => tasks::conclude(&agreed, options, task),
+    }
+}
+
+/// Analyzes traces on a cluster, and compares them with those in the paths of `reference`, if any.
+///
+/// # Errors
+/// If there is a filter, a task fails, or data is lost on the way.
+pub(crate) fn analyze(
+    options: &AnalyzeOptions,
+    (inputs, reference): (&Inputs, &[String]),
+    (engine, division): (&mut dyn Engine, Division),
+    context: &Context,
+) -> Result<FullReport, String> {
+    if !options.filter.is_empty() {
+        return Err("filters are not applied on a cluster; name fewer files, or use `causet analyze`".to_owned());
+    }
+    let mut splits = Splits::default();
+    splits.add(inputs, false, division, context)?;
+    if !reference.is_empty() {
+        splits.add(&Inputs { paths: reference.to_vec(), ..inputs.clone() }, true, division, context)?;
+    }
+    let partitions = splits.partitions(division);
+    let survey: Survey<Scattered> =
+        splits.survey(engine, (to_json(&Order::Scatter { partitions })?, division), inputs.strict, context)?;
+    let agreed = agree(&survey, division);
+    if !reference.is_empty() && !agreed.has_reference && survey.data.errors.is_empty() {
+        return Err(format!("--reference: no span in {}", reference.join(", ")));
+    }
+    let mut report = FullReport::from(Report { fail_on: options.fail_on, ..survey.data.report("analyze") });
+    let (mut totals, mut normal) = (Totals::default(), Tallies::default());
+    if survey.contents.iter().any(|split| split.spans > 0) {
+        let mut sent = vec![0; partitions];
+        survey.contents.iter().flat_map(|split| &split.sent).for_each(|(partition, count)| sent[*partition] += count);
+        context.begin("counting on the cluster");
+        let round = Round { order: to_json(&Order::Count(agreed.clone()))?, blocks: None, partitions: 2 };
+        let mut sent_on = [0; 2];
+        for (partition, counted) in replies::<Counted>(engine, &round, partitions)?.into_iter().enumerate() {
+            verify(partition, sent[partition], counted.received, "spans and links")?;
+            sent_on = [RELATED, SAMPLE].map(|to| sent_on[to] + counted.sent[to]);
+            totals.merge(counted.totals);
+            normal.merge(counted.reference);
+        }
+        remark(&mut report, (&agreed, sent_on), division, context);
+        context.begin("root causes on the cluster");
+        let round = Round { order: to_json(&Order::Conclude(agreed.clone()))?, blocks: None, partitions: 0 };
+        for (partition, concluded) in replies::<Concluded>(engine, &round, 2)?.into_iter().enumerate() {
+            verify(partition, sent_on[partition], concluded.received, "spans")?;
+            totals.merge(concluded.totals);
+            if partition == SAMPLE {
+                report.analysis = concluded.analysis;
+            }
+        }
+    }
+    let read: u64 = survey.contents.iter().filter(|split| !split.is_reference).map(|split| split.spans).sum();
+    if totals.spans != read {
+        return Err(format!("the cluster counted {} of {read} spans", totals.spans));
+    }
+    let mut findings = totals.tallies.judge(agreed.has_reference.then_some(&normal), &options.thresholds);
+    insert_causes(&mut findings, &report.analysis.root_causes);
+    report.analysis.findings = findings;
+    totals.replace_in(&mut report);
+    report.note_losses();
+    Ok(report)
+}
+
+fn agree(survey: &Survey<Scattered>, division: Division) -> Agreed {
+    let side = |is_reference: bool| survey.contents.iter().filter(move |split| split.is_reference == is_reference);
+    let [names, normal] =
+        [false, true].map(|is_reference| store_of_names(side(is_reference).flat_map(|split| &split.names)));
+    let reference_renaming = Renaming::of(&[&normal]);
+    let normal = normal.repaired().with_names(&reference_renaming).store;
+    let operations: Vec<[&str; 2]> = normal.iter().map(|span| [span.service_text(), span.name_text()]).collect();
+    // Both sides have the same share, so that their rates can be compared.
+    let spans = survey.contents.iter().map(|split| u128::from(split.spans)).sum::<u128>().max(1);
+    Agreed {
+        shifts: survey.shifts.clone(),
+        renaming: Renaming::of(&[&names]).like(operations.iter().copied()),
+        reference_renaming,
+        has_reference: side(true).any(|split| split.spans > 0),
+        has_exact_order: side(false).any(|split| split.has_exact_order),
+        consensus_services: side(false).flat_map(|split| split.consensus_services.clone()).collect(),
+        sample_hash: u64::try_from((u128::from(division.sample_spans) << 64) / spans).unwrap_or(u64::MAX),
+    }
+}
+
+/// Says what the last round will not do as the others do.
+fn remark(report: &mut FullReport, (agreed, sent): (&Agreed, [u64; 2]), division: Division, context: &Context) {
+    let sampled = (agreed.sample_hash < u64::MAX).then(|| {
+        format!(
+            "root causes, changes, critical paths, distinctions and the timeline are those of {:.2} % of the traces, with {} \
+             spans; --sample takes more",
+            agreed.sample_hash as f64 / u64::MAX as f64 * 100.0,
+            show_count(sent[SAMPLE])
+        )
+    });
+    let related = (sent[RELATED] > division.sample_spans).then(|| {
+        format!(
+            "one task counts {} spans, because their traces link to each other, or belong to a consensus system or an exact order",
+            show_count(sent[RELATED])
+        )
+    });
+    sampled.iter().chain(&related).for_each(|text| context.warn(text));
+    report.remark("--sample", RemarkKind::Assumption, sampled);
+    report.remark("--partitions", RemarkKind::Warning, related);
+}

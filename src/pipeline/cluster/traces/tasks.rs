@@ -1,0 +1,168 @@
+//! The tasks of an analysis, in its three rounds.
+
+use super::spans::{Block, Received, decode, encode, trace_key};
+use super::totals::Totals;
+use crate::calls::Family;
+use crate::causal::has_recorded_clocks;
+use crate::detect::{Tallies, consensus_services};
+use crate::outcome::Analysis;
+use crate::pipeline::cluster::splits::{Shift, Split};
+use crate::pipeline::cluster::{Output, Task};
+use crate::pipeline::{AnalyzeOptions, Data, full_analysis};
+use crate::statistics::mixed;
+use crate::store::repair::{Name, Renaming, telling_names};
+use crate::store::{SpanStore, StoredSpan};
+use foldhash::HashSet;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// The partitions of the last round.
+pub(super) const RELATED: usize = 0;
+pub(super) const SAMPLE: usize = 1;
+
+/// What the driver knows of a split.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Scattered {
+    pub is_reference: bool,
+    /// By partition: the number of spans, and of links into it.
+    pub sent: Vec<(usize, u64)>,
+    pub spans: u64,
+    pub names: BTreeSet<Name>,
+    /// Whether events or clocks are recorded that order spans of different traces.
+    pub has_exact_order: bool,
+    pub consensus_services: Vec<String>,
+}
+
+/// What all partitions must agree on.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Agreed {
+    pub shifts: Vec<Shift>,
+    pub renaming: Renaming,
+    pub reference_renaming: Renaming,
+    pub has_reference: bool,
+    pub has_exact_order: bool,
+    pub consensus_services: BTreeSet<String>,
+    /// The traces whose hash is at most this are the sample.
+    pub sample_hash: u64,
+}
+
+/// What a partition says.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Counted {
+    /// Spans and links.
+    pub received: u64,
+    /// Spans, by partition of the last round.
+    pub sent: [u64; 2],
+    pub totals: Totals,
+    pub reference: Tallies,
+}
+
+/// What a task of the last round says.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Concluded {
+    pub received: u64,
+    pub totals: Totals,
+    pub analysis: Analysis,
+}
+
+fn partition(trace_id: u128, partitions: usize) -> usize {
+    (mixed(trace_key(trace_id)) % partitions as u64) as usize
+}
+
+/// The other traces that a span links to.
+fn linked_traces(span: StoredSpan<'_>) -> impl Iterator<Item = u128> {
+    span.links().map(|link| link.trace_id).filter(move |trace| trace_key(*trace) != trace_key(span.trace_id()))
+}
+
+/// Sends each span to the partition of its trace.
+pub(super) fn scatter(
+    (split, data): (&Split, &Data),
+    options: &AnalyzeOptions,
+    partitions: usize,
+    blocks: &mut Vec<(usize, Vec<u8>)>,
+) -> Scattered {
+    let store = &data.spans;
+    let mut parts: Vec<(Vec<StoredSpan<'_>>, Vec<u64>)> = vec![Default::default(); partitions];
+    for span in store.iter() {
+        parts[partition(span.trace_id(), partitions)].0.push(span);
+        linked_traces(span).for_each(|trace| parts[partition(trace, partitions)].1.push(trace_key(trace)));
+    }
+    let mut sent = Vec::new();
+    for (to, (spans, linked)) in
+        parts.into_iter().enumerate().filter(|(_, (spans, linked))| spans.len() + linked.len() > 0)
+    {
+        sent.push((to, (spans.len() + linked.len()) as u64));
+        let block = Block::new(split.is_reference, Some(split.number), linked);
+        let spans = spans.into_iter().map(|span| ((split.number as u32, span.index() as u32), span));
+        blocks.push((to, encode(block, store, spans)));
+    }
+    Scattered {
+        is_reference: split.is_reference,
+        sent,
+        spans: store.len() as u64,
+        names: telling_names(store),
+        has_exact_order: store.key("causet.seq").or(store.key("causet.event.id")).is_some()
+            || has_recorded_clocks(store),
+        consensus_services: consensus_services(store, &options.thresholds),
+    }
+}
+
+/// Counts the traces of a partition that stand alone. Those that are related to others, and those of the sample, are sent on.
+pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
+    let (mut blocks, mut sent) = (Vec::new(), [0; 2]);
+    let mut send = |to: usize, from: &Received, is_reference: bool, is_sent: &dyn Fn(u64) -> bool| {
+        let spans = || {
+            from.ordinals.iter().copied().zip(from.store.iter()).filter(|(_, span)| is_sent(trace_key(span.trace_id())))
+        };
+        sent[to] += spans().count() as u64;
+        blocks.push((to, encode(Block::new(is_reference, None, Vec::new()), &from.store, spans())));
+    };
+    // Another hash than that of the partition.
+    let is_sampled = |trace: u64| mixed(!trace) <= agreed.sample_hash;
+    let normal = decode(task.blocks, true, &agreed.shifts)?;
+    send(SAMPLE, &normal, true, &is_sampled);
+    let mut received = (normal.store.len() + normal.linked.len()) as u64;
+    let normal = repaired(normal.store, &agreed.reference_renaming);
+    let reference = Tallies::reference(&normal, &Family::new(&normal), |_| true);
+    drop(normal);
+
+    let read = decode(task.blocks, false, &agreed.shifts)?;
+    received += (read.store.len() + read.linked.len()) as u64;
+    let is_related = |span: &StoredSpan<'_>| {
+        agreed.has_exact_order
+            || linked_traces(*span).next().is_some()
+            || agreed.consensus_services.contains(span.service_text())
+    };
+    let related = read.store.iter().filter(is_related).map(|span| trace_key(span.trace_id()));
+    let related: HashSet<u64> = related.chain(read.linked.iter().copied()).collect();
+    send(SAMPLE, &read, false, &is_sampled);
+    send(RELATED, &read, false, &|trace| related.contains(&trace));
+    let is_alone: Vec<bool> = read.store.iter().map(|span| !related.contains(&trace_key(span.trace_id()))).collect();
+    let alone = if is_alone.contains(&false) { read.store.select(&is_alone) } else { read.store };
+    let totals = Totals::new(alone, &agreed.renaming, &options.thresholds);
+    task.unless_stopped()?;
+    task.reply(blocks, &Counted { received, sent, totals, reference })
+}
+
+fn repaired(read: SpanStore, renaming: &Renaming) -> SpanStore {
+    read.distinct().0.repaired().with_names(renaming).store.into_owned()
+}
+
+/// Counts the related traces together, or analyzes the sample as one machine would.
+pub(super) fn conclude(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
+    let [read, normal] = [false, true].map(|is_reference| decode(task.blocks, is_reference, &[]));
+    let (read, normal) = (read?.store, normal?.store);
+    let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
+    if task.number == RELATED {
+        concluded.totals = Totals::new(read, &agreed.renaming, &options.thresholds);
+    } else {
+        let mut options = options.clone();
+        if agreed.has_reference {
+            options.compare_with(&repaired(normal, &agreed.reference_renaming), |_| true);
+        }
+        let data = Data { spans: repaired(read, &agreed.renaming), ..Data::default() };
+        concluded.analysis = full_analysis(&data, &options, task.context)?.report.analysis;
+    }
+    task.unless_stopped()?;
+    task.reply(Vec::new(), &concluded)
+}
