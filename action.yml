@@ -13,6 +13,12 @@ inputs:
   reports:
     description: The folder for causet.xml (JUnit), causet.sarif, causet.html and causet.json.
     default: causet-report
+  releases:
+    description: The URL under which releases are, if not those of the action's repository.
+    default: ""
+  sha256:
+    description: The checksum that the released archive for the runner must have. With it, nothing is built.
+    default: ""
 outputs:
   exit-code:
     description: 0 holds, 1 violated, 2 error, 3 inconclusive, 4 nothing to check.
@@ -20,20 +26,41 @@ outputs:
 runs:
   using: composite
   steps:
-    - name: Install causet
+    - name: Look for causet
+      id: look
       shell: bash
       env:
         CAUSET_ACTION: ${{ github.action_path }}
       run: |
         if command -v causet; then exit 0; fi
-        # The toolchain is causet's: the job's rust-toolchain.toml or default may be too old for it.
-        toolchain=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' "$CAUSET_ACTION/Cargo.toml")
-        cargo=(cargo)
-        if command -v rustup; then
-          rustup toolchain install "$toolchain" --profile minimal --no-self-update
-          cargo=(rustup run "$toolchain" cargo)
-        fi
-        "${cargo[@]}" install --locked --path "$CAUSET_ACTION"
+        source=$(bash "$CAUSET_ACTION/integrations/install.sh" source)
+        # A binary that was built on one image may not run on an older one.
+        echo "key=causet-${ImageOS:-$RUNNER_OS}-$RUNNER_ARCH-$source" >> "$GITHUB_OUTPUT"
+    - id: cached
+      if: steps.look.outputs.key
+      uses: actions/cache/restore@v4
+      with:
+        path: ${{ runner.temp }}/causet/bin
+        key: ${{ steps.look.outputs.key }}-${{ inputs.sha256 }}
+    - name: Install causet
+      if: steps.look.outputs.key
+      shell: bash
+      env:
+        CAUSET_ACTION: ${{ github.action_path }}
+        CAUSET_CACHE: ${{ runner.temp }}/causet
+        CAUSET_REPOSITORY: ${{ github.action_repository }}
+        CAUSET_RELEASES: ${{ inputs.releases }}
+        CAUSET_SHA256: ${{ inputs.sha256 }}
+      run: |
+        export CAUSET_RELEASES=${CAUSET_RELEASES:-${CAUSET_REPOSITORY:+$GITHUB_SERVER_URL/$CAUSET_REPOSITORY/releases/download}}
+        binary=$(bash "$CAUSET_ACTION/integrations/install.sh")
+        dirname "$binary" >> "$GITHUB_PATH"
+    # Before the gate, because a job that fails would save nothing at its end.
+    - if: steps.look.outputs.key && steps.cached.outputs.cache-hit != 'true'
+      uses: actions/cache/save@v4
+      with:
+        path: ${{ runner.temp }}/causet/bin
+        key: ${{ steps.look.outputs.key }}-${{ inputs.sha256 }}
     - name: Gate
       id: gate
       shell: bash

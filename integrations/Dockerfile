@@ -1,12 +1,16 @@
 # docker build -f integrations/Dockerfile -t causet .
+# With --build-arg CAUSET_RELEASES=URL, it takes the released binary of this source if there is one; see install.sh.
 FROM rust:1.95-slim-bookworm AS build
-RUN apt-get update && apt-get install -y --no-install-recommends build-essential && rm -rf /var/lib/apt/lists/*
+RUN apt-get update && apt-get install -y --no-install-recommends build-essential curl && rm -rf /var/lib/apt/lists/*
 WORKDIR /causet
 COPY . .
-RUN cargo build --release --locked --bin causet && mkdir /data
+ARG CAUSET_RELEASES
+# The caches keep the compiled dependencies from one build to the next.
+RUN --mount=type=cache,target=/usr/local/cargo/registry --mount=type=cache,target=/cache,sharing=locked \
+    binary=$(CAUSET_CACHE=/cache bash integrations/install.sh) && mkdir /out /data && cp "$binary" /out/causet
 
 FROM gcr.io/distroless/cc-debian12:nonroot
-COPY --from=build /causet/target/release/causet /usr/local/bin/causet
+COPY --from=build /out/causet /usr/local/bin/causet
 COPY --from=build --chown=nonroot /data /data
 EXPOSE 4317 4318 4319
 ENTRYPOINT ["causet"]

@@ -46,7 +46,7 @@ fn bash(folder: &Path, script: &str, environment: &[(&str, &str)]) -> Output {
 }
 
 /// The scripts of the `run: |` blocks of a workflow file.
-fn run_blocks(text: &str) -> Vec<String> {
+pub(crate) fn run_blocks(text: &str) -> Vec<String> {
     let mut blocks = Vec::new();
     let mut inside: Option<(usize, String)> = None;
     for line in text.lines().chain(["end"]) {
@@ -70,11 +70,11 @@ fn run_blocks(text: &str) -> Vec<String> {
 #[test]
 fn the_action_fails_the_job_for_the_right_reason() {
     let blocks = run_blocks(&fs::read_to_string("action.yml").unwrap());
-    assert_eq!(blocks.len(), 2);
+    assert_eq!(blocks.len(), 3);
     for (scenario, code) in [("fresh", 0), ("stale", 1)] {
         let folder = project("action", scenario);
         let summary = folder.join("summary.md");
-        for (block, code) in [(&blocks[0], 0), (&blocks[1], code)] {
+        for (block, code) in [(&blocks[0], 0), (&blocks[2], code)] {
             let output = bash(
                 &folder,
                 block,
@@ -106,7 +106,7 @@ fn the_action_fails_the_job_for_the_right_reason() {
         ("CAUSET_REPORTS", "out"),
         ("GITHUB_OUTPUT", "github-output"),
     ];
-    assert_eq!(bash(&folder, &blocks[1], &environment).status.code(), Some(1));
+    assert_eq!(bash(&folder, &blocks[2], &environment).status.code(), Some(1));
 }
 
 #[test]
@@ -129,7 +129,8 @@ fn the_pre_commit_hook_runs() {
     let text = fs::read_to_string(".pre-commit-hooks.yaml").unwrap();
     let entry = text.lines().find_map(|line| line.trim().strip_prefix("entry: ")).unwrap();
     for (scenario, code) in [("fresh", 0), ("stale", 1)] {
-        let output = bash(&project("pre-commit", scenario), entry, &[]);
+        let script = format!("'{}/{entry}'", env!("CARGO_MANIFEST_DIR"));
+        let output = bash(&project("pre-commit", scenario), &script, &[("CAUSET_BIN", "causet")]);
         let text = String::from_utf8_lossy(&output.stdout);
         assert_eq!(output.status.code(), Some(code), "{text}");
         assert!(scenario == "fresh" || text.contains("carts: linearizable kv"), "{text}");

@@ -19,6 +19,8 @@ mod gate;
 mod gate_coverage;
 mod incidents;
 mod inputs;
+#[cfg(target_os = "linux")]
+mod install;
 mod isolation;
 mod jepsen_runs;
 mod licenses;

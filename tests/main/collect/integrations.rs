@@ -109,19 +109,6 @@ fn the_compose_file_has_fixed_versions_and_shows_no_spans_without_the_token() {
     assert!(!compose.keys().any(|path| path.contains("ANONYMOUS")));
 }
 
-/// The first script of the action, with a `rustup` that prints its arguments.
-#[cfg(unix)]
-#[test]
-fn the_action_builds_with_the_toolchain_of_causet() {
-    let action = std::fs::read_to_string("action.yml").unwrap();
-    let script = action.split_once("run: |\n").unwrap().1.split_once("    - name:").unwrap().0;
-    let script = format!("rustup() {{ echo \"$@\"; }}\n{script}");
-    let mut bash = Command::new("bash");
-    let output = bash.args(["-ec", &script]).env("PATH", "/usr/bin:/bin").env("CAUSET_ACTION", ".").output().unwrap();
-    let expected = format!("run {} cargo install --locked --path .\n", env!("CARGO_PKG_RUST_VERSION"));
-    assert!(String::from_utf8_lossy(&output.stdout).ends_with(&expected), "{output:?}");
-}
-
 #[cfg(target_os = "linux")]
 #[test]
 fn systemd_accepts_the_unit() {

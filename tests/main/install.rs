@@ -1,0 +1,142 @@
+//! Tests `integrations/install.sh` and the hook, on a small source tree, with releases in a folder and a stand-in for cargo.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+/// It logs its arguments, and installs a script that says `built`.
+const CARGO: &str = r#"#!/bin/sh
+echo "$*" >>cargo.log
+while [ "$1" != --root ]; do shift; done
+mkdir -p "$2/bin" && printf '#!/bin/sh\necho built "$@"\n' >"$2/bin/causet" && chmod +x "$2/bin/causet"
+"#;
+
+struct Machine(PathBuf);
+
+impl Machine {
+    /// A checkout, and a release of it whose binary runs this command.
+    fn new(name: &str, released: &str) -> Self {
+        let machine = Self(Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("install {name}")));
+        let _ = fs::remove_dir_all(&machine.0);
+        for file in ["Cargo.toml", ".ci/release", "integrations/install.sh", "integrations/pre-commit.sh"] {
+            machine.write(&format!("source/{file}"), &fs::read_to_string(file).unwrap());
+        }
+        for file in [
+            "Cargo.lock",
+            "src/a",
+            "checkers/Cargo.toml",
+            "checkers/src/a",
+            "testdata/algorithms/a",
+            "testdata/rides/a",
+        ] {
+            machine.write(&format!("source/{file}"), "");
+        }
+        machine.write("tools/cargo", CARGO);
+        machine.write("causet", &format!("#!/bin/sh\n{released}\n"));
+        machine.write(&format!("{}/causet.whl", release()), "");
+        let archive = format!("{}/causet-$(source/integrations/install.sh target).tar.gz", release());
+        machine.stdout(&format!("tar -czf {archive} causet && source/.ci/release sums {}", release()));
+        machine
+    }
+
+    fn write(&self, name: &str, text: &str) {
+        let path = self.0.join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(&path, text).unwrap();
+        fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
+    }
+
+    fn run(&self, script: &str) -> Output {
+        let releases = format!("file://{}/releases", self.0.display()).replace(' ', "%20");
+        Command::new("bash")
+            .args(["-ec", script])
+            .current_dir(&self.0)
+            .env_clear()
+            .env("PATH", format!("{}/tools:/usr/bin:/bin", self.0.display()))
+            .env("HOME", &self.0)
+            .env("CAUSET_RELEASES", releases)
+            .output()
+            .unwrap()
+    }
+
+    fn stdout(&self, script: &str) -> String {
+        let output = self.run(script);
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    }
+
+    fn builds(&self) -> usize {
+        fs::read_to_string(self.0.join("cargo.log")).unwrap_or_default().lines().count()
+    }
+}
+
+fn release() -> String {
+    format!("releases/v{}", env!("CARGO_PKG_VERSION"))
+}
+
+const HOOK: &str = "source/integrations/pre-commit.sh -q";
+const RELEASED: &str = r#"echo released "$@""#;
+
+#[test]
+fn a_release_of_the_same_source_is_downloaded_once() {
+    let machine = Machine::new("release", RELEASED);
+    assert_eq!(machine.stdout(HOOK), "released gate -q\n");
+    assert_eq!(machine.stdout(&format!("rm -r releases; {HOOK}")), "released gate -q\n");
+    assert_eq!(machine.builds(), 0);
+}
+
+#[test]
+fn without_a_release_that_fits_it_is_built_once() {
+    let cases = [
+        ("none", RELEASED, "rm -r releases"),
+        ("unset", RELEASED, "unset CAUSET_RELEASES"),
+        ("source", RELEASED, "echo changed >source/src/a"),
+        ("platform", RELEASED, "grep -v tar.gz releases/*/SHA256SUMS >sums; cp sums releases/*/SHA256SUMS"),
+        ("libc", "exit 127", "true"),
+    ];
+    for (name, released, change) in cases {
+        let machine = Machine::new(name, released);
+        assert_eq!(machine.stdout(&format!("{change}; {HOOK}; {HOOK}")), "built gate -q\n".repeat(2), "{name}");
+        assert_eq!(machine.builds(), 1, "{name}");
+    }
+}
+
+#[test]
+fn a_wrong_checksum_installs_nothing() {
+    let cases = [
+        ("damaged", "echo >>$(echo releases/*/*.tar.gz)", "has the checksum"),
+        ("pinned", "export CAUSET_SHA256=0123", "expected 0123"),
+        ("gone", "export CAUSET_SHA256=0123; rm -r releases", "no release to compare"),
+    ];
+    for (name, change, message) in cases {
+        let machine = Machine::new(name, RELEASED);
+        let output = machine.run(&format!("{change}; {HOOK}"));
+        assert_eq!((output.status.code(), &*output.stdout, machine.builds()), (Some(2), &b""[..], 0), "{output:?}");
+        assert!(String::from_utf8_lossy(&output.stderr).contains(message), "{output:?}");
+        assert_eq!(machine.stdout("find .cache -type f"), "");
+    }
+}
+
+#[test]
+fn a_build_has_the_toolchain_of_causet() {
+    let machine = Machine::new("toolchain", RELEASED);
+    machine.write("tools/rustc", "#!/bin/sh\necho rustc 1.70.0\n");
+    machine.write("tools/rustup", "#!/bin/sh\n[ \"$1\" != run ] || exec cargo \"$@\"\n");
+    machine.stdout(&format!("unset CAUSET_RELEASES; {HOOK}"));
+    let expected = format!("run {} cargo install --locked --path ", env!("CARGO_PKG_RUST_VERSION"));
+    assert!(machine.stdout("cat cargo.log").starts_with(&expected));
+}
+
+#[test]
+fn the_action_puts_the_release_of_its_repository_on_the_path() {
+    let machine = Machine::new("action", RELEASED);
+    let blocks = crate::ci::run_blocks(&fs::read_to_string("action.yml").unwrap());
+    let runner = "mkdir -p ann/causet/releases; mv releases ann/causet/releases/download
+        export GITHUB_SERVER_URL=${CAUSET_RELEASES%/releases} CAUSET_RELEASES= CAUSET_REPOSITORY=ann/causet CAUSET_ACTION=source
+        export GITHUB_OUTPUT=output GITHUB_PATH=path RUNNER_OS=Linux RUNNER_ARCH=X64";
+    let printed = machine.stdout(&format!("{runner}\n{}{}\nPATH=$(cat path) causet", blocks[0], blocks[1]));
+    assert_eq!(printed, "released\n");
+    let source = machine.stdout("source/integrations/install.sh source");
+    assert_eq!(machine.stdout("cat output"), format!("key=causet-Linux-X64-{source}"));
+}
