@@ -147,8 +147,8 @@ impl Whole<'_> {
         report: &mut FullReport,
     ) -> Result<Option<Plan>, String> {
         let (input, mut options) = (&self.account.path, request.options.clone());
-        if self.pieces.iter().any(|piece| piece.outline.is_of_run) {
-            return Err(refusal("what a Jepsen or Maelstrom run promises is inferred from its whole history"));
+        if self.pieces.iter().any(|piece| piece.outline.is_of_run) || request.of_recorded_run(input, report).is_some() {
+            return Err(refusal("the history of a test run is checked as a whole for what its workload promises"));
         }
         if specimens.functions().find("txn").is_some() {
             return Err(refusal("transactions tie keys together"));
