@@ -180,7 +180,10 @@ impl Totals {
         // A prefix that is unique in one partition may not be in all.
         tables.slowest =
             self.slowest.into_iter().map(|trace| SlowTrace { prefix: trace.trace_id.clone(), ..trace }).collect();
-        tables.causal = self.causal;
+        // The order within a process joins traces of all partitions, so each of the two is a lower bound.
+        let assumed_edges = self.causal.assumed_edges.max(tables.causal.assumed_edges);
+        tables.causal =
+            CausalSummary { assumed_edges, depth: self.causal.depth.max(tables.causal.depth), ..self.causal };
         report.analysis.summary = Some(summary);
         report.repairs.clear();
         report.add_repairs(self.repairs);
