@@ -104,6 +104,8 @@ pub mod query;
 pub mod registry;
 pub mod report;
 pub mod root_cause;
+#[cfg(feature = "serve")]
+pub mod runtime;
 pub mod sim;
 pub mod statistics;
 pub mod store;

@@ -6,7 +6,7 @@ mod clocks;
 pub mod common;
 mod filestore;
 mod kv;
-mod mapreduce;
+pub(crate) mod mapreduce;
 mod multi_paxos;
 mod paxos;
 pub mod raft;

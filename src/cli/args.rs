@@ -69,6 +69,9 @@ pub(super) enum Command {
     Run(commands::run::Arguments),
     /// Test what a running PostgreSQL, MySQL, Redis or etcd guarantees
     Probe(commands::probe::Arguments),
+    /// Run one server of an included system, on real sockets and disks
+    #[cfg(feature = "serve")]
+    Serve(commands::serve::Arguments),
     /// Show a known bug, or play a script of an included algorithm, message by message
     Play(commands::play::Arguments),
     /// Test the checkers: which check finds which known bug, and how fast

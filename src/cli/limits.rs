@@ -36,7 +36,7 @@ pub(super) fn interrupt() {
 }
 
 /// Serves until an interrupt, SIGTERM or `--timeout` ends it. A second interrupt ends the process at once.
-#[cfg(feature = "collect")]
+#[cfg(any(feature = "collect", feature = "serve"))]
 pub(super) fn serve<T>(global: &Global, work: impl FnOnce(&Context) -> T) -> T {
     let display = Display::start(global.quiet);
     let context =
@@ -62,6 +62,24 @@ pub(super) fn to_its_end<T>(work: impl FnOnce() -> T) -> T {
     let result = work();
     MUST_FINISH.store(false, Ordering::Release);
     result
+}
+
+/// Service managers stop a service with SIGTERM. It is handled from here on.
+#[cfg(all(unix, any(feature = "collect", feature = "serve")))]
+pub(super) fn end_with_sigterm(context: &Context) -> Result<(), String> {
+    use tokio::signal::unix::{SignalKind, signal};
+    let fail = |error: std::io::Error| format!("SIGTERM can't be handled: {error}");
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(fail)?;
+    let mut signals = {
+        let _context = runtime.enter();
+        signal(SignalKind::terminate()).map_err(fail)?
+    };
+    let stop = context.stop().clone();
+    std::thread::spawn(move || {
+        runtime.block_on(signals.recv());
+        stop.raise(CauseKind::Cancelled);
+    });
+    Ok(())
 }
 
 /// The exit code of a run, given the code it would have without an interrupt.

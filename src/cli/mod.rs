@@ -70,6 +70,8 @@ fn run(cli: &Cli) -> u8 {
         Command::Why(args) => commands::check::why(args, global),
         #[cfg(feature = "collect")]
         Command::Collect(args) => commands::collect::run(args, global),
+        #[cfg(feature = "serve")]
+        Command::Serve(args) => commands::serve::run(args, global),
         Command::Simulate(args) => commands::simulate::run(args, global),
         Command::Run(args) => commands::run::run(args, global),
         Command::Probe(args) => commands::probe::run(args, global),

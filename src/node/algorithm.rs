@@ -234,6 +234,31 @@ pub struct Setup {
 }
 
 impl Setup {
+    /// The option that a real process sets for all its nodes: the number of its server.
+    pub(crate) const HOME: &'static str = "@home";
+    /// The option that a real process sets for a client; see [`Setup::last_number`].
+    pub(crate) const LAST_NUMBER: &'static str = "@last-number";
+
+    fn reserved(&self, name: &str) -> Option<u64> {
+        self.options.iter().find(|(known, _)| known == name)?.1.parse().ok()
+    }
+
+    /// The server in whose real process this node runs; `None` in a simulation.
+    pub fn home(&self) -> Option<NodeId> {
+        self.reserved(Self::HOME).map(|number| NodeId(number as u16))
+    }
+
+    /// Whether the node runs in a real process: it then does nothing that only serves to provoke bugs.
+    pub fn is_served(&self) -> bool {
+        self.home().is_some()
+    }
+
+    /// A client numbers its requests from above this number. Real clients take turns with an id, and servers would take
+    /// a request with the number of an earlier client's for a repetition. 0 in a simulation.
+    pub fn last_number(&self) -> u64 {
+        self.reserved(Self::LAST_NUMBER).unwrap_or(0)
+    }
+
     /// Whether a known bug is enabled.
     pub fn has(&self, mutant: &'static Mutant) -> bool {
         self.mutant.is_some_and(|chosen| std::ptr::eq(chosen, mutant)) && super::bug_switch::acts()

@@ -34,6 +34,21 @@ pub trait Environment {
     fn noted(&mut self, node: NodeId, note: &Note);
     /// A client's operation has ended.
     fn completed(&mut self, client: NodeId, outcome: &Response);
+    /// The span of the step that begins, if the environment keeps spans itself because the run is not recorded.
+    fn span(&self) -> SpanToken {
+        SpanToken(0)
+    }
+    /// What happens to such a span.
+    fn use_span(&mut self, _span: SpanToken, _what: SpanUse) {}
+}
+
+/// What happens to a span that the environment keeps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SpanUse {
+    /// It stays open after this step, until it is resumed once more.
+    Keep,
+    /// The following effects belong to it, and it is kept once less.
+    Resume,
 }
 
 /// The clocks of a node.
@@ -257,6 +272,17 @@ impl<'a> Host<'a> {
     /// Checks no invariants, only that no step panics: for a host that runs only one of the nodes.
     pub fn ignore_invariants(&mut self) {
         self.watch = None;
+    }
+
+    /// Sets an option for the nodes that start from now on.
+    pub fn set_option(&mut self, name: &str, value: String) {
+        self.setup.options.retain(|(known, _)| known != name);
+        self.setup.options.push((name.to_owned(), value));
+    }
+
+    /// Forgets the persists so far: for a host without a recording, whose nodes do not restart from a disk.
+    pub fn forget_persists(&mut self) {
+        self.persisted.clear();
     }
 
     /// Takes a running node out of the host, as if it had crashed.

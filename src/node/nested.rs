@@ -35,6 +35,11 @@ impl Part {
         Self(self.0 << 8 | u32::from(part))
     }
 
+    /// A number that identifies the part, for files.
+    pub fn number(self) -> u32 {
+        self.0
+    }
+
     /// The number of the nested protocol, and the part as it sees it.
     pub fn split(self) -> Option<(u8, Self)> {
         (self != Self::OWN).then_some((self.0 as u8, Self(self.0 >> 8)))

@@ -1,7 +1,7 @@
 //! Exports a recording as spans, as an OpenTelemetry SDK in each node would.
 
-use crate::node::record::{EventDetail, EventRow, RecordedKind, Recorder, SpanRow};
-use crate::node::{ClientOperation, Field, NodeId, Part, Response, Role, Stamp};
+use crate::node::record::{EventDetail, RecordedKind, Recorder, SpanRow};
+use crate::node::{ClientOperation, Cluster, Field, NodeId, Part, Response, Role, Stamp};
 use crate::store::{
     Any, Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, ResourceId, ScopeId, StoreBuilder,
 };
@@ -62,36 +62,9 @@ impl Recorder {
         let vector = self.vector_text(&event.own);
         pairs.push(text_pair(store, "causet.clock.vector", &vector));
         pairs.push(int_pair(store, "causet.clock.lamport", event.own.lamport));
-        let name = self.about(event, &mut pairs, store);
+        let name = event_pairs(event.kind, &event.about, self.cluster(), &mut pairs, store);
         let (name, attributes) = (store.string(name), store.rows(&pairs));
         store.event(NewEvent { time: instant(event.local_ns), name, attributes, dropped_attributes: 0 });
-    }
-
-    /// Adds the attributes that describe an event; returns the event's name.
-    fn about<'a>(&self, event: &'a EventRow, pairs: &mut Vec<Attribute>, store: &mut StoreBuilder) -> &'a str {
-        match &event.about {
-            EventDetail::Nothing => return event.kind.id(),
-            EventDetail::Message(name, node) => {
-                let direction = if event.kind == RecordedKind::Send { "to" } else { "from" };
-                pairs.push(text_pair(store, "message", name));
-                pairs.push(text_pair(store, direction, &self.name(*node)));
-            }
-            EventDetail::Timer(name) => pairs.push(text_pair(store, "timer", name)),
-            EventDetail::Note(note) => {
-                for (name, field) in &note.fields {
-                    pairs.push(match field {
-                        Field::Int(number) => int_pair(store, name, *number),
-                        Field::Node(node) => text_pair(store, name, &self.name(*node)),
-                        Field::Word(word) => text_pair(store, name, word),
-                    });
-                }
-                if note.part != Part::OWN {
-                    pairs.push(text_pair(store, "part", &note.part.to_string()));
-                }
-                return note.name;
-            }
-        }
-        event.kind.id()
     }
 
     fn export_span(
@@ -155,20 +128,53 @@ impl Recorder {
     }
 }
 
+/// Adds the attributes that describe an event; returns the event's name.
+pub(crate) fn event_pairs(
+    kind: RecordedKind,
+    about: &EventDetail,
+    cluster: Cluster,
+    pairs: &mut Vec<Attribute>,
+    store: &mut StoreBuilder,
+) -> &'static str {
+    match about {
+        EventDetail::Nothing => return kind.id(),
+        EventDetail::Message(name, node) => {
+            let direction = if kind == RecordedKind::Send { "to" } else { "from" };
+            pairs.push(text_pair(store, "message", name));
+            pairs.push(text_pair(store, direction, &cluster.name(*node).to_string()));
+        }
+        EventDetail::Timer(name) => pairs.push(text_pair(store, "timer", name)),
+        EventDetail::Note(note) => {
+            for (name, field) in &note.fields {
+                pairs.push(match field {
+                    Field::Int(number) => int_pair(store, name, *number),
+                    Field::Node(node) => text_pair(store, name, &cluster.name(*node).to_string()),
+                    Field::Word(word) => text_pair(store, name, word),
+                });
+            }
+            if note.part != Part::OWN {
+                pairs.push(text_pair(store, "part", &note.part.to_string()));
+            }
+            return note.name;
+        }
+    }
+    kind.id()
+}
+
 fn instant(local: i64) -> u64 {
     (EPOCH_NS + local).max(1) as u64
 }
 
-fn text_pair(store: &mut StoreBuilder, name: &str, value: &str) -> Attribute {
+pub(crate) fn text_pair(store: &mut StoreBuilder, name: &str, value: &str) -> Attribute {
     (store.string(name), Any::Str(store.string(value)))
 }
 
-fn int_pair(store: &mut StoreBuilder, name: &str, value: u64) -> Attribute {
+pub(crate) fn int_pair(store: &mut StoreBuilder, name: &str, value: u64) -> Attribute {
     (store.string(name), Any::Int(value as i64))
 }
 
 /// Adds the attributes that mark a span as an operation; returns the span's status.
-fn operation_pairs(
+pub(crate) fn operation_pairs(
     operation: &ClientOperation,
     process: &str,
     outcome: &Response,

@@ -13,7 +13,7 @@ mod clients;
 mod clock;
 mod conditions;
 mod disk;
-mod export;
+pub(crate) mod export;
 pub mod faults;
 mod network;
 mod queue;

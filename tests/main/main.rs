@@ -39,6 +39,8 @@ mod robustness;
 mod root_cause;
 mod round_trips;
 mod scripts;
+#[cfg(all(unix, feature = "serve"))]
+mod serving;
 mod simulation;
 mod tidy;
 mod trace_context;

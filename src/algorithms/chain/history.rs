@@ -1,6 +1,6 @@
 //! The updates of a server, in the order of the chain.
 
-use super::super::common::{Applied, Command, Datum, Store};
+use super::super::common::{Applied, Command, Datum, StateMachine, Store, Write};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 
@@ -75,8 +75,12 @@ impl History {
         if number <= self.committed || !self.is_dirty(key) {
             return self.store.read(key);
         }
-        let mut store = self.store.clone();
-        for update in self.pending.iter().take((number - self.committed) as usize) {
+        // Only this key and the sessions of these updates are copied.
+        let updates = self.pending.iter().take((number - self.committed) as usize);
+        let session = |update: &Command| Some((update.client, self.store.sessions.get(&update.client)?.clone()));
+        let mut store: Store = Store { sessions: updates.clone().filter_map(session).collect(), ..Store::default() };
+        store.data.apply(&(key.clone(), Write::Put(self.store.read(key))));
+        for update in updates {
             store.apply(update);
         }
         store.read(key)
@@ -96,7 +100,6 @@ impl History {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::algorithms::common::Write;
 
     #[test]
     fn a_read_sees_the_version_that_the_tail_has() {

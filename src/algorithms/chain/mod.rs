@@ -107,6 +107,7 @@ pub struct Server {
     started: u64,
     /// The number of records since the last checkpoint.
     records: u64,
+    compaction: super::common::Compaction,
     /// The updates that were committed in the last step, for the invariants.
     committed: Vec<CommittedUpdate>,
 }
@@ -126,6 +127,7 @@ impl Server {
             heard: BTreeMap::new(),
             started: 0,
             records: 0,
+            compaction: super::common::Compaction::new(setup, setup.number(&ABOUT, SNAPSHOT_AFTER.name)),
             committed: Vec::new(),
         }
     }
@@ -150,7 +152,8 @@ impl Server {
     /// Appends a record to the log. Every few records, the state replaces the log.
     fn write(&mut self, record: Record, out: &mut Out<'_>) -> Barrier {
         self.records += 1;
-        if self.records < self.setup.number(&ABOUT, SNAPSHOT_AFTER.name) {
+        self.compaction.grown(&record);
+        if !self.compaction.is_due(self.records) {
             return out.persist(vec![record]);
         }
         self.checkpoint(out)
@@ -158,6 +161,7 @@ impl Server {
 
     fn checkpoint(&mut self, out: &mut Out<'_>) -> Barrier {
         self.records = 0;
+        self.compaction.done(&self.history);
         let history = Box::new(self.history.clone());
         out.rewrite(vec![Record::State(self.config.clone(), self.complete, history)])
     }

@@ -13,6 +13,7 @@
 mod invariants;
 mod mutants;
 
+use super::common::Compaction;
 use super::common::TOLERATED;
 use crate::node::{
     Algorithm, ClientOperation, ClockRules, Draw, Effects, Mutant, NodeId, NodeInput, Process, Response, Setup,
@@ -51,6 +52,7 @@ pub enum Message {
 pub enum Record {
     Sent { after: Vector, text: i64 },
     Delivered { from: NodeId },
+    Checkpoint { delivered: Vector, forgotten: u64, sent: Vec<(Vector, i64)> },
 }
 
 type Out<'a> = Effects<'a, Message, Record>;
@@ -59,8 +61,10 @@ type Out<'a> = Effects<'a, Message, Record>;
 pub struct Server {
     setup: Setup,
     delivered: Vector,
-    /// Its own messages, from number 1 on.
+    /// Its own messages, without the first `forgotten`, which all servers have delivered.
     sent: Vec<(Vector, i64)>,
+    forgotten: u64,
+    compaction: Compaction,
     /// By server: how many of these it has delivered.
     acknowledged: Vector,
     /// Messages that arrived before others that they depend on.
@@ -82,6 +86,8 @@ impl Server {
             setup: setup.clone(),
             delivered: Vector::new(),
             sent: Vec::new(),
+            forgotten: 0,
+            compaction: Compaction::new(setup, u64::MAX),
             acknowledged: Vector::new(),
             early: BTreeMap::new(),
             step: Step::default(),
@@ -97,7 +103,7 @@ impl Server {
         let me = self.setup.me;
         let after = self.delivered.clone();
         self.sent.push((after.clone(), text));
-        let number = self.sent.len() as u64;
+        let number = self.forgotten + self.sent.len() as u64;
         self.deliver(me, number, &after, out);
         let barrier = out.persist(vec![Record::Sent { after: after.clone(), text }]);
         for peer in self.setup.cluster.members().filter(|peer| *peer != me) {
@@ -111,6 +117,7 @@ impl Server {
         let known = after.iter().all(|(node, count)| self.count(*node) >= *count);
         self.setup.assert(known, "a message is delivered after everything that its sender had delivered");
         self.delivered.insert(from, number);
+        self.compaction.grown(after);
         self.step.delivered.push((from, number, after.clone()));
         out.note("deliver", [("from", from.into()), ("number", number.into())]);
     }
@@ -147,13 +154,28 @@ impl Server {
     /// Sends each server some of the messages that it has not acknowledged.
     fn again(&mut self, out: &mut Out<'_>) {
         for peer in self.setup.cluster.members().filter(|peer| *peer != self.setup.me) {
-            let has = self.acknowledged.get(&peer).copied().unwrap_or(0) as usize;
-            for (at, (after, text)) in self.sent.iter().enumerate().skip(has).take(8) {
-                let message = Message::Broadcast { number: at as u64 + 1, after: after.clone(), text: *text };
+            let has = self.acknowledged.get(&peer).copied().unwrap_or(0);
+            let missing = (self.forgotten + 1..).zip(&self.sent).skip(has.saturating_sub(self.forgotten) as usize);
+            for (number, (after, text)) in missing.take(if self.setup.is_served() { 1024 } else { 8 }) {
+                let message = Message::Broadcast { number, after: after.clone(), text: *text };
                 out.send_after(out.last_barrier(), peer, message);
             }
         }
         out.set_timer(Timer::new("again"), AGAIN);
+        if self.compaction.is_due(0) {
+            self.checkpoint(out);
+        }
+    }
+
+    /// Forgets the messages that all servers have, and replaces the log by the state.
+    fn checkpoint(&mut self, out: &mut Out<'_>) {
+        let peers = self.setup.cluster.members().filter(|peer| *peer != self.setup.me);
+        let everywhere = peers.map(|peer| self.acknowledged.get(&peer).copied().unwrap_or(0)).min();
+        let forgotten = everywhere.unwrap_or(self.count(self.setup.me)).max(self.forgotten);
+        self.sent.drain(..(forgotten - self.forgotten) as usize);
+        self.forgotten = forgotten;
+        self.compaction.done(&self.sent);
+        out.rewrite(vec![Record::Checkpoint { delivered: self.delivered.clone(), forgotten, sent: self.sent.clone() }]);
     }
 }
 
@@ -172,6 +194,10 @@ impl Process for Server {
                             self.setup.me
                         }
                         Record::Delivered { from } => from,
+                        Record::Checkpoint { delivered, forgotten, sent } => {
+                            (self.delivered, self.forgotten, self.sent) = (delivered, forgotten, sent);
+                            continue;
+                        }
                     };
                     *self.delivered.entry(from).or_default() += 1;
                 }
@@ -182,7 +208,10 @@ impl Process for Server {
                 Message::Say { request, text } => self.say(from, request, text, out),
                 Message::Broadcast { number, after, text } => self.receive(from, number, (after, text), out),
                 Message::Delivered { number } => {
-                    self.setup.assert(number <= self.sent.len() as u64, "only what was sent is acknowledged");
+                    self.setup.assert(
+                        number <= self.forgotten + self.sent.len() as u64,
+                        "only what was sent is acknowledged",
+                    );
                     let known = self.acknowledged.entry(from).or_default();
                     *known = number.max(*known);
                 }
@@ -213,11 +242,11 @@ impl Process for Client {
     fn step(&mut self, input: NodeInput<Message, Record>, out: &mut Out<'_>) {
         match input {
             NodeInput::Invoke(operation) => {
+                let Some(text) = operation.input.as_int() else { return out.complete(Response::Fail) };
                 self.request += 1;
                 self.busy = true;
                 let server = NodeId(out.random().below(self.servers.into()) as u16);
                 out.attempt(server);
-                let text = operation.input.as_int().unwrap_or(0);
                 out.send(server, Message::Say { request: self.request, text });
                 out.set_timer(Timer::new("patience"), PATIENCE);
             }
@@ -243,7 +272,7 @@ impl Process for Client {
 pub static SYSTEM: Algorithm<Server, Client, invariants::Invariants> = Algorithm {
     about: &ABOUT,
     server: Server::new,
-    client: |setup| Client { servers: setup.cluster.members, ..Client::default() },
+    client: |setup| Client { servers: setup.cluster.members, request: setup.last_number(), busy: false },
     watch: |_| invariants::Invariants::default(),
 };
 

@@ -97,6 +97,8 @@ pub struct SessionClient<M: ClientMessage, R> {
     /// The latest log position that the client has seen, for systems that need it.
     seen: u64,
     asked: NodeId,
+    /// The server in whose real process the client runs. It is asked first, and again whenever another one was of no use.
+    home: Option<NodeId>,
     sequence: u64,
     request: Option<Request<M::Machine>>,
     since: u64,
@@ -114,7 +116,8 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
             leader: None,
             seen: 0,
             asked: NodeId(0),
-            sequence: 0,
+            home: setup.home(),
+            sequence: setup.last_number(),
             request: None,
             since: 0,
             pausing: false,
@@ -122,14 +125,15 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
         }
     }
 
-    fn attempt(&mut self, out: &mut Effects<'_, M, R>) {
+    fn attempt(&mut self, first: bool, out: &mut Effects<'_, M, R>) {
         let Some(request) = self.request.clone() else { return };
         let anywhere = self.spread && matches!(request, Request::Read(_));
         let random = NodeId(out.random().below(self.setup.cluster.servers.into()) as u16);
         // Sometimes try a random server, as a new client would. This reveals servers that wrongly consider themselves
         // leaders.
-        let anywhere = anywhere || out.random().chance(ANYBODY);
-        let server = self.leader.filter(|_| !anywhere).unwrap_or(random);
+        let anywhere = anywhere || self.home.is_none() && out.random().chance(ANYBODY);
+        let home = self.home.filter(|home| first || *home != self.asked);
+        let server = self.leader.filter(|_| !anywhere).or(home).unwrap_or(random);
         self.asked = server;
         self.pausing = false;
         out.attempt(server);
@@ -143,7 +147,7 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
             Result::Refused => self.complete(Response::Fail, out),
             Result::Redirect(Some(leader)) if leader != self.asked && !self.pausing => {
                 self.leader = Some(leader);
-                self.attempt(out);
+                self.attempt(false, out);
             }
             Result::Redirect(_) => {
                 self.leader = None;
@@ -169,7 +173,7 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
             self.leader = None;
         }
         if out.elapsed() < self.since + PATIENCE {
-            return self.attempt(out);
+            return self.attempt(false, out);
         }
         // A read has no effect, but a write may still be in the log of a server and take effect later.
         let read = matches!(self.request, Some(Request::Read(_)));
@@ -190,7 +194,7 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
                     self.sequence += 1;
                     self.request = Some(request);
                     self.since = out.elapsed();
-                    self.attempt(out);
+                    self.attempt(true, out);
                 }
                 None => out.complete(Response::Fail),
             },

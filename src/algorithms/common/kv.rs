@@ -43,6 +43,11 @@ impl Datum {
         }
     }
 
+    /// Converts a value from a history; `None` for a type that the store does not have, such as a list.
+    pub fn exactly(value: &Value) -> Option<Self> {
+        Some(Self::of(value)).filter(|datum| *datum != Self::Nil || value.is_nil())
+    }
+
     fn size(&self) -> usize {
         match self {
             Self::Text(text) => text.len(),
@@ -96,7 +101,9 @@ impl StateMachine for Kv {
             }
             Write::Cas(old, new) => {
                 let swaps = self.query(key) == *old;
-                if swaps {
+                if swaps && *new == Datum::Nil {
+                    self.0.remove(key);
+                } else if swaps {
                     self.0.insert(key.clone(), new.clone());
                 }
                 return Datum::Bool(swaps);
@@ -128,12 +135,12 @@ impl StateMachine for Kv {
         let key = key.as_str().map_or_else(|| key.to_string(), str::to_owned);
         let write = match &*operation.function {
             "get" => return Some(Request::Read(key)),
-            "put" => Write::Put(Datum::of(&operation.input)),
-            "append" => Write::Append(operation.input.as_str().unwrap_or_default().to_owned()),
+            "put" => Write::Put(Datum::exactly(&operation.input)?),
+            "append" => Write::Append(operation.input.as_str()?.to_owned()),
             "delete" => Write::Delete,
             "cas" => {
                 let (old, new) = operation.input.as_pair()?;
-                Write::Cas(Datum::of(old), Datum::of(new))
+                Write::Cas(Datum::exactly(old)?, Datum::exactly(new)?)
             }
             _ => return None,
         };
@@ -156,5 +163,17 @@ mod tests {
         assert_eq!(store.apply(&cas(Datum::Int(1), Datum::Int(2))), Datum::Bool(false));
         assert_eq!(store.apply(&cas(Datum::Nil, Datum::Int(2))), Datum::Bool(true));
         assert_eq!(store.query(&"k".to_owned()), Datum::Int(2));
+        store.apply(&cas(Datum::Int(2), Datum::Nil));
+        assert_eq!(store.rows().count(), 0);
+    }
+
+    #[test]
+    fn a_value_that_the_store_does_not_have_is_refused() {
+        let request =
+            |function: &'static str, input| Kv::request(&ClientOperation::new(function, Value::str("k"), input));
+        assert_eq!(request("put", Value::float(1.5)), None);
+        assert_eq!(request("append", Value::Int(1)), None);
+        assert_eq!(request("cas", Value::list([Value::Nil, Value::list([])])), None);
+        assert!(request("cas", Value::list([Value::Nil, Value::Int(1)])).is_some());
     }
 }

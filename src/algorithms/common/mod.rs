@@ -5,8 +5,10 @@ mod about;
 mod agreement;
 mod ballot;
 mod bank;
+mod binary;
 mod channel;
 mod client;
+mod compaction;
 mod counting;
 mod kv;
 mod log;
@@ -28,9 +30,11 @@ pub use bank::{
     AUDITS, Balances, BankAudit, BankClient, BankMessage, BankOrder, BankPart, BankRecord, BankReply, BankRequest,
     BankStep, Books, Ledger, Prepared, TRANSFERS, TransactionId,
 };
+pub(crate) use binary::{bytes_of, text_of};
 pub use channel::{Channel, ChannelPiece};
 pub(crate) use client::asks_and_replies;
 pub use client::{Ask, ClientMessage, Reply, Result, SessionClient};
+pub(crate) use compaction::Compaction;
 pub use counting::{agreed, enough};
 pub use kv::{Datum, Kv, Write};
 pub use log::{Index, Log, LogEntry, Payload, Term};

@@ -6,7 +6,7 @@
 use super::{
     Answer, Change, Checksum, Chunk, ChunkId, File, Message, Names, Out, Record, Server, copies, fewest, mutants, raft,
 };
-use crate::algorithms::common::{Ask, Reply, Request, Result};
+use crate::algorithms::common::{Ask, Reply, Request, Result, bytes_of, text_of};
 use crate::node::{MILLISECOND, NodeId, NodeInput, Process, Response, Setup, Timer};
 use causet_checkers::history::Value;
 use std::collections::BTreeMap;
@@ -17,6 +17,8 @@ const AGAIN: u64 = 150 * MILLISECOND;
 const PAUSE: u64 = 20 * MILLISECOND;
 /// After this time, the client gives up the operation.
 const PATIENCE: u64 = 4000 * MILLISECOND;
+/// Both times are longer by this for each whole mebibyte that has to travel.
+const PER_MEBIBYTE: u64 = 200 * MILLISECOND;
 const TIMER: Timer = Timer::new("attempt");
 
 /// A client.
@@ -39,6 +41,18 @@ struct Task {
     text: Vec<u8>,
     since: u64,
     stage: Stage,
+}
+
+impl Task {
+    /// The additional time for large files.
+    fn allowance(&self) -> u64 {
+        let read = if let Stage::Reading { wanted, .. } = &self.stage { length(wanted) } else { 0 };
+        ((self.text.len() as u64 + read) >> 20) * PER_MEBIBYTE
+    }
+}
+
+fn length(chunks: &[Chunk]) -> u64 {
+    chunks.iter().map(|chunk| u64::from(chunk.length)).sum()
 }
 
 enum Stage {
@@ -66,16 +80,15 @@ impl Client {
             setup: setup.clone(),
             copies: copies(setup),
             size: setup.number(&super::ABOUT, "chunk") as usize,
-            master: None,
-            sequence: 0,
-            last_chunk: 0,
+            master: setup.home(),
+            sequence: setup.last_number(),
+            last_chunk: setup.last_number(),
             task: None,
         }
     }
 
-    fn invoke(&mut self, function: &str, name: &str, text: &str, out: &mut Out<'_>) {
+    fn invoke(&mut self, function: &str, name: &str, text: Vec<u8>, out: &mut Out<'_>) {
         let stage = Stage::Asking(Request::Read(name.to_owned()));
-        let text = text.as_bytes().to_vec();
         let (function, name) = (function.to_owned(), name.to_owned());
         self.task = Some(Task { function: function.clone(), name: name.clone(), text, since: out.elapsed(), stage });
         match &*function {
@@ -140,14 +153,14 @@ impl Client {
                 }
             }
         }
-        out.set_timer(TIMER, AGAIN);
+        out.set_timer(TIMER, AGAIN + task.allowance());
     }
 
     /// The master has responded.
     fn reply(&mut self, result: Result<Names>, out: &mut Out<'_>) {
         match result {
             Result::Done(Answer::Opened(file)) => self.opened(file, out),
-            Result::Done(Answer::Done) => self.complete(Response::Ok(Value::Nil), out),
+            Result::Done(Answer::Done) => self.complete(Response::Ok(self.written()), out),
             // Another client was faster: the append begins again.
             Result::Done(Answer::Conflict) => self.open(out),
             Result::Redirect(Some(master)) if self.master != Some(master) => {
@@ -159,6 +172,18 @@ impl Client {
                 out.set_timer(TIMER, PAUSE);
             }
             Result::Refused => self.complete(Response::Fail, out),
+        }
+    }
+
+    /// What a write returns: in a real process, an append returns the new length of the file.
+    fn written(&self) -> Value {
+        match &self.task {
+            Some(Task {
+                function,
+                stage: Stage::Asking(Request::Write(Change::File { chunks: Some(chunks), .. })),
+                ..
+            }) if function == "append" && self.setup.is_served() => Value::Int(length(chunks) as i64),
+            _ => Value::Nil,
         }
     }
 
@@ -194,9 +219,10 @@ impl Client {
         if found.len() < wanted.len() {
             return;
         }
-        let content: Vec<u8> = wanted.iter().flat_map(|chunk| &found[&chunk.id]).copied().collect();
+        let content = wanted.iter().map(|chunk| &found[&chunk.id][..]).collect::<Vec<_>>().concat();
         if function == "get" {
-            let text = Value::str(&String::from_utf8_lossy(&content));
+            let text = if self.setup.is_served() { text_of(&content) } else { String::from_utf8_lossy(&content) };
+            let text = Value::str(&text);
             return self.complete(Response::Ok(text), out);
         }
         let kept = file.chunks.iter().filter(|chunk| !found.contains_key(&chunk.id)).cloned().collect();
@@ -250,8 +276,9 @@ impl Client {
     }
 
     fn timer(&mut self, out: &mut Out<'_>) {
+        let allowance = self.task.as_ref().map_or(0, Task::allowance);
         let Some(Task { since, stage, .. }) = &mut self.task else { return };
-        if out.elapsed() > *since + PATIENCE {
+        if out.elapsed() > *since + PATIENCE + 3 * allowance {
             // The master may still commit the version.
             let commits = matches!(stage, Stage::Asking(Request::Write(_)));
             return self.complete(if commits { Response::Unknown } else { Response::Fail }, out);
@@ -280,8 +307,12 @@ impl Process for Client {
         match input {
             NodeInput::Invoke(operation) => {
                 let name = operation.key.as_ref().and_then(Value::as_str).unwrap_or_default();
-                let text = operation.input.as_str().unwrap_or_default();
-                self.invoke(&operation.function, name, text, out);
+                let text = operation.input.as_str().or(operation.input.is_nil().then_some(""));
+                let served = self.setup.is_served();
+                match text.and_then(|text| if served { bytes_of(text) } else { Some(text.as_bytes().into()) }) {
+                    Some(bytes) => self.invoke(&operation.function, name, bytes.into_owned(), out),
+                    None => out.complete(Response::Fail),
+                }
             }
             NodeInput::Message { from, message } => match message {
                 Message::Names(raft::Message::Reply(Reply { sequence, result })) => {

@@ -19,7 +19,7 @@ mod names;
 
 use super::common::{Reply, Request, Result};
 use super::raft;
-use crate::node::{Algorithm, Barrier, Effects, NodeId, NodeInput, Part, Process, Setup, Timer, carries};
+use crate::node::{Algorithm, Barrier, Effects, NodeId, NodeInput, Part, Process, Role, Setup, Timer, carries};
 use about::ABOUT;
 use chunks::Chunks;
 use client::Client;
@@ -112,7 +112,7 @@ pub struct Server {
 
 impl Server {
     fn message(&mut self, from: NodeId, message: Message, out: &mut Out<'_>) {
-        let client = self.setup.cluster.clients().any(|client| client == from);
+        let client = self.setup.cluster.role(from) == Role::Client;
         match message {
             Message::Store { id, checksum, bytes } => self.store(from, id, checksum, &bytes, out),
             Message::Read { id } => self.read(from, id, out),

@@ -24,6 +24,8 @@ const TIMER: Timer = Timer::new("attempt");
 #[derive(Default)]
 pub struct Client {
     setup: Setup,
+    /// Identifies it in versions. A later client with its id knows nothing of its carts, and so is another writer.
+    writer: u64,
     request: u64,
     /// The highest clock that it has seen.
     clock: u64,
@@ -64,7 +66,8 @@ enum Call {
 
 impl Client {
     pub(super) fn new(setup: &Setup) -> Self {
-        Self { setup: setup.clone(), ..Self::default() }
+        let writer = setup.last_number() << 16 | u64::from(setup.me.0);
+        Self { setup: setup.clone(), writer, request: setup.last_number(), ..Self::default() }
     }
 
     fn invoke(&mut self, operation: &ClientOperation, out: &mut Out<'_>) {
@@ -76,7 +79,13 @@ impl Client {
         let key = operation.key.as_ref().and_then(Value::as_str).unwrap_or_default().to_owned();
         let cart = Keyspace::of(&key) == Keyspace::Carts;
         let known = if cart { ["add", "read", ""] } else { ["get", "put", "delete"] };
-        let Some(level) = Level::of(operation.level.as_deref()).filter(|_| known.contains(&&*operation.function))
+        let storable = if operation.function == "add" {
+            operation.input.as_int().is_some()
+        } else {
+            Datum::exactly(&operation.input).is_some()
+        };
+        let Some(level) =
+            Level::of(operation.level.as_deref()).filter(|_| storable && known.contains(&&*operation.function))
         else {
             return out.complete(Response::Fail);
         };
@@ -85,7 +94,8 @@ impl Client {
         let (function, input) = (operation.function.clone().into_owned(), operation.input.clone());
         self.task = Some(Task { function, key, level, input });
         self.since = out.elapsed();
-        self.server = NodeId(out.random().below(self.setup.cluster.members.into()) as u16);
+        let random = NodeId(out.random().below(self.setup.cluster.members.into()) as u16);
+        self.server = self.setup.home().unwrap_or(random);
         match self.owed.clone() {
             Some((request, Call::Put { key, version, .. })) if !self.setup.has(&mutants::NEXT_DOES_NOT_WAIT) => {
                 self.call = Some((request, Call::Settle { key, version }));
@@ -139,7 +149,7 @@ impl Client {
         let Some(Task { function, key, level, input }) = self.task.clone() else { return };
         // Above all clocks that the client has seen, and close to the time, so that new writes win over old ones.
         self.clock = (self.clock + 1).max(out.now() / 1000);
-        let stamp = Stamp { clock: self.clock, client: self.setup.me.0, request: self.request + 1 };
+        let stamp = Stamp { clock: self.clock, client: self.writer, request: self.request + 1 };
         let (content, vector) = if function == "add" {
             let mut found = found.clone();
             self.carts.get(&key).map(|own| found.add(own));

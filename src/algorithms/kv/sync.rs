@@ -37,7 +37,7 @@ impl Server {
         for (key, versions) in self.shared(peer).filter(|(_, versions)| !versions.0.is_empty()) {
             let of = |hash, version: &super::version::Version| {
                 let stamp = version.stamp;
-                mix(mix(hash, stamp.clock), stamp.request << 16 | u64::from(stamp.client))
+                mix(mix(hash, stamp.clock), stamp.request << 16 | stamp.client & 0xffff)
             };
             tree[leaf(key)] ^= versions.0.iter().fold(position(key), of);
         }

@@ -10,12 +10,12 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Stamp {
     /// Higher than all clocks that the writer had seen.
     pub clock: u64,
-    pub client: u16,
+    pub client: u64,
     pub request: u64,
 }
 
 /// A vector clock: by client, its last write that is included.
-pub type Vector = BTreeMap<u16, u64>;
+pub type Vector = BTreeMap<u64, u64>;
 
 /// What a write causally depends on: by key, the newest version that happened before it.
 pub type Past = BTreeMap<String, Stamp>;
@@ -63,7 +63,7 @@ pub struct Seen {
 impl Seen {
     /// Whether this includes everything that the other has seen.
     pub fn covers(&self, other: &Self) -> bool {
-        let includes = |(client, last): (&u16, &u64)| self.vector.get(client).is_some_and(|known| known >= last);
+        let includes = |(client, last): (&u64, &u64)| self.vector.get(client).is_some_and(|known| known >= last);
         self.stamp >= other.stamp && other.vector.iter().all(includes)
     }
 
@@ -134,7 +134,7 @@ mod tests {
     use super::*;
     use crate::node::Random;
 
-    fn cart(client: u16, request: u64, seen: &Versions, item: i64) -> Version {
+    fn cart(client: u64, request: u64, seen: &Versions, item: i64) -> Version {
         let mut vector = seen.seen().vector;
         vector.insert(client, request);
         let mut items = seen.items();
@@ -151,7 +151,7 @@ mod tests {
             let mut replicas = vec![Versions::default(); 3];
             let mut all = Vec::new();
             for request in 1..=12 {
-                let client = random.below(3) as u16;
+                let client = random.below(3);
                 let at = random.below(3) as usize;
                 // A client includes its own earlier writes, as its later ones replace them.
                 let mut known = replicas[at].clone();

@@ -1,17 +1,19 @@
 //! The client: submits a job and waits for its result.
 
+use super::external::MARK;
 use super::{COORDINATOR, Message, Out, Record, Server};
-use crate::node::{NodeInput, Process, Response, Timer};
+use crate::node::{NodeInput, Process, Response, Setup, Timer};
 use causet_checkers::history::Value;
 
 /// The interval at which a client repeats its request.
 const AGAIN: u64 = 200_000_000;
 /// After this many attempts, the client gives up.
 const ATTEMPTS: u32 = 25;
+/// For a job on files, it waits an hour.
+const ATTEMPTS_FOR_FILES: u32 = 18_000;
 const TIMER: Timer = Timer::new("attempt");
 
 /// A client.
-#[derive(Default)]
 pub struct Client {
     request: u64,
     text: Option<String>,
@@ -19,6 +21,10 @@ pub struct Client {
 }
 
 impl Client {
+    pub(super) fn new(setup: &Setup) -> Self {
+        Self { request: setup.last_number(), text: None, attempts: 0 }
+    }
+
     fn attempt(&mut self, text: String, out: &mut Out<'_>) {
         self.attempts += 1;
         out.attempt(COORDINATOR);
@@ -34,7 +40,9 @@ impl Process for Client {
     fn step(&mut self, input: NodeInput<Message, Record>, out: &mut Out<'_>) {
         match input {
             NodeInput::Invoke(operation) => {
-                let text = operation.input.as_str().unwrap_or_default().to_owned();
+                let Some(text) = operation.input.as_str().map(str::to_owned) else {
+                    return out.complete(Response::Fail);
+                };
                 self.request += 1;
                 self.text = Some(text.clone());
                 self.attempts = 0;
@@ -48,7 +56,9 @@ impl Process for Client {
                 out.complete(Response::Ok(Value::map(counts)));
             }
             NodeInput::Timer(_) => match self.text.clone() {
-                Some(text) if self.attempts < ATTEMPTS => self.attempt(text, out),
+                Some(text) if self.attempts < if text.starts_with(MARK) { ATTEMPTS_FOR_FILES } else { ATTEMPTS } => {
+                    self.attempt(text, out)
+                }
                 Some(_) => {
                     // A job changes nothing, so it does not matter whether it is still executed.
                     self.text = None;

@@ -2,7 +2,8 @@
 //!
 //! The first attempt that ends counts, and later ones are ignored. So a task can always be executed once more.
 
-use super::{ABOUT, Attempt, Event, Message, Out, Record, Task, Words, mutants, words_of};
+use super::external::MARK;
+use super::{ABOUT, Attempt, Event, Message, Out, Record, Task, Words, mutants, pace, words_of};
 use crate::node::{MILLISECOND, NodeId, Setup, SpanToken, Timer};
 use std::collections::BTreeMap;
 
@@ -62,6 +63,7 @@ struct Member {
 #[derive(Default)]
 pub struct Coordinator {
     setup: Setup,
+    pace: u64,
     reduces: u64,
     split: usize,
     jobs: BTreeMap<u64, Job>,
@@ -79,6 +81,7 @@ impl Coordinator {
     pub(super) fn new(setup: &Setup) -> Self {
         Self {
             setup: setup.clone(),
+            pace: pace(setup),
             reduces: setup.number(&ABOUT, "reduces"),
             split: setup.number(&ABOUT, "split") as usize,
             ..Self::default()
@@ -107,8 +110,10 @@ impl Coordinator {
         self.last_job = self.last_job.max(id);
         self.jobs.retain(|_, job| job.client != client);
         self.pieces.retain(|attempt, _| self.jobs.contains_key(&attempt.job));
-        let words: Vec<String> = words_of(&text).collect();
-        let splits: Vec<String> = words.chunks(self.split).map(|words| words.join(" ")).collect();
+        let splits: Vec<String> = match text.strip_prefix(MARK).filter(|_| self.setup.is_served()) {
+            Some(lines) => lines.lines().map(|line| format!("{MARK}{line}")).collect(),
+            None => words_of(&text).collect::<Vec<_>>().chunks(self.split).map(|words| words.join(" ")).collect(),
+        };
         let maps = vec![Progress::default(); splits.len()];
         let reduces = vec![Progress::default(); self.reduces as usize];
         let committed = BTreeMap::new();
@@ -158,7 +163,13 @@ impl Coordinator {
 
     fn log(&mut self, record: Record, out: &mut Out<'_>) {
         self.logged += 1;
-        if self.logged < MOST_RECORDS {
+        if self.logged
+            < MOST_RECORDS.max(if self.setup.is_served() {
+                2 * self.jobs.len() * (self.reduces as usize + 1)
+            } else {
+                0
+            })
+        {
             out.persist(vec![record]);
             return;
         }
@@ -185,7 +196,7 @@ impl Coordinator {
         worker.heard = now;
         // Its assignment or its result got lost.
         if let Some((attempt, since)) = worker.runs.filter(|(attempt, _)| runs != Some(*attempt))
-            && since + ARRIVES < now
+            && since + ARRIVES * self.pace < now
         {
             self.ended(from, attempt);
         }
@@ -287,12 +298,12 @@ impl Coordinator {
     /// Looks for lost workers, and gives idle ones something to do.
     pub(super) fn check(&mut self, out: &mut Out<'_>) {
         let now = out.elapsed();
-        let silent = self.workers.iter().filter(|(_, worker)| worker.heard + LOST < now);
+        let silent = self.workers.iter().filter(|(_, worker)| worker.heard + LOST * self.pace < now);
         for worker in silent.map(|(worker, _)| *worker).collect::<Vec<_>>() {
             self.lose(worker, out);
         }
         self.assign(out);
-        out.set_timer(Timer::new("check"), CHECK);
+        out.set_timer(Timer::new("check"), CHECK * self.pace);
     }
 
     fn assign(&mut self, out: &mut Out<'_>) {
@@ -302,7 +313,9 @@ impl Coordinator {
             let Some((id, task, backup)) = self.next(worker, now) else { return };
             self.last_attempt += 1;
             let attempt = Attempt { job: id, task, number: self.last_attempt };
-            let oldest = self.jobs.first_key_value().map_or(id, |(oldest, _)| *oldest);
+            // A real client may never replace its job by another.
+            let needed = self.jobs.iter().find(|(_, job)| !job.is_done() || !self.setup.is_served());
+            let oldest = needed.map_or(id, |(oldest, _)| *oldest);
             let Some(job) = self.jobs.get_mut(&id) else { return };
             let message = match task {
                 Task::Map(at) => Message::Map { attempt, text: job.splits[at as usize].clone(), oldest },
@@ -331,7 +344,8 @@ impl Coordinator {
 
     /// The next task for a worker: one that nobody executes, or a backup attempt of one that takes long.
     fn next(&self, worker: NodeId, now: u64) -> Option<(u64, Task, bool)> {
-        let slow = |task: &Progress| task.runs.iter().all(|(of, _, since)| *of != worker && since + SLOW < now);
+        let slow =
+            |task: &Progress| task.runs.iter().all(|(of, _, since)| *of != worker && since + SLOW * self.pace < now);
         let mut backup = None;
         for (id, job) in self.jobs.iter().filter(|(_, job)| !job.is_done()) {
             let skips =

@@ -11,6 +11,7 @@
 mod about;
 mod client;
 mod coordinator;
+pub(crate) mod external;
 mod invariants;
 mod mutants;
 mod worker;
@@ -102,6 +103,11 @@ fn words_of(text: &str) -> impl Iterator<Item = String> {
     text.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty()).map(str::to_lowercase)
 }
 
+/// By this factor, all waiting times are longer in a real process, which shares its processor with the tasks.
+fn pace(setup: &crate::node::Setup) -> u64 {
+    if setup.is_served() { 10 } else { 1 }
+}
+
 /// The partition of a word.
 fn partition(word: &str, partitions: u64) -> u64 {
     crate::node::Random::stream(0, word).below(partitions)
@@ -137,6 +143,9 @@ impl Process for Server {
             }
             NodeInput::Timer(Timer { name: "check", .. }) => coordinator.iter_mut().for_each(|of| of.check(out)),
             NodeInput::Timer(timer) => worker.iter_mut().for_each(|of| of.timer(timer.name, out)),
+            NodeInput::Blob { name, bytes } => {
+                worker.iter_mut().for_each(|of| of.executed(&name, bytes.as_deref(), out))
+            }
             _ => {}
         }
     }
@@ -161,6 +170,6 @@ pub static SYSTEM: Algorithm<Server, Client, Invariants> = Algorithm {
             worker: (!coordinates || setup.cluster.members == 1).then(|| Worker::new(setup)),
         }
     },
-    client: |_| Client::default(),
+    client: Client::new,
     watch: Invariants::new,
 };

@@ -1,7 +1,8 @@
 //! A worker: executes one task at a time, and keeps the output of its map tasks for reduce tasks.
 
-use super::{Attempt, COORDINATOR, Message, Out, Pairs, Task, Words, mutants, partition, words_of};
-use crate::node::{MILLISECOND, NodeId, Setup, Timer};
+use super::external::{MARK, Order};
+use super::{Attempt, COORDINATOR, Message, Out, Pairs, Task, Words, mutants, pace, partition, words_of};
+use crate::node::{MILLISECOND, NodeId, Setup, Timer, codec};
 use std::collections::BTreeMap;
 
 /// The interval of heartbeats.
@@ -56,11 +57,50 @@ impl Worker {
     fn beat(&mut self, out: &mut Out<'_>) {
         let runs = self.runs.as_ref().map(|run| run.attempt);
         out.send(COORDINATOR, Message::Heartbeat { incarnation: self.incarnation, runs });
-        out.set_timer(Timer::new("beat"), BEAT);
+        out.set_timer(Timer::new("beat"), BEAT * pace(&self.setup));
     }
 
-    /// A task takes some time, and now and then very long.
-    fn work(out: &mut Out<'_>) {
+    /// What the environment has to execute for the present task, if that is one on files.
+    fn order(&self) -> Option<Order> {
+        let Run { attempt: Attempt { task, number, .. }, work } =
+            self.runs.as_ref().filter(|_| self.setup.is_served())?;
+        match (work, task) {
+            (Work::Map { text }, _) => {
+                let line = text.strip_prefix(MARK)?.to_owned();
+                Some(Order::Map { attempt: *number, line, partitions: self.partitions })
+            }
+            (Work::Reduce { found, .. }, Task::Reduce(partition) | Task::Map(partition)) => {
+                let file = |(name, size): &(String, u64)| Some((name.strip_prefix(MARK)?.to_owned(), *size));
+                let inputs: Pairs = found.values().flatten().map(file).collect::<Option<_>>()?;
+                (!inputs.is_empty()).then_some(Order::Reduce { attempt: *number, partition: *partition, inputs })
+            }
+        }
+    }
+
+    /// The environment has executed a task. Without a result, the coordinator notices that the worker is idle.
+    pub(super) fn executed(&mut self, name: &str, result: Option<&[u8]>, out: &mut Out<'_>) {
+        if self.order().is_none_or(|order| order.name() != name) {
+            return;
+        }
+        let Some(Run { attempt, work }) = self.runs.take() else { return };
+        let Some(Ok((files, _))) = result.map(codec::decode::<Pairs>) else { return };
+        if let Work::Map { .. } = work {
+            let marked = files.into_iter().map(|(name, size)| vec![(format!("{MARK}{name}"), size)]);
+            self.outputs.insert(attempt, marked.collect());
+            out.send(COORDINATOR, Message::Mapped { attempt });
+        } else {
+            out.send(COORDINATOR, Message::Output { attempt, piece: 0, pieces: 1, words: files.into_iter().collect() });
+        }
+    }
+
+    /// Begins the present task. A simulated one takes some time, and now and then very long.
+    fn work(&mut self, out: &mut Out<'_>) {
+        if let Some(order) = self.order() {
+            return out.load_blob(order.name());
+        }
+        if self.setup.is_served() {
+            return self.done(out);
+        }
         let usual = out.random().between(MILLISECOND, 5 * MILLISECOND);
         let takes = if out.random().below(STRAGGLERS) == 0 { 60 * usual } else { usual };
         out.set_timer(Timer::new("work"), takes);
@@ -71,7 +111,7 @@ impl Worker {
             Message::Map { attempt, text, oldest } => {
                 self.outputs.retain(|of, _| of.job >= oldest);
                 self.runs = Some(Run { attempt, work: Work::Map { text } });
-                Self::work(out);
+                self.work(out);
             }
             Message::Reduce { attempt, sources } => {
                 self.runs = Some(Run { attempt, work: Work::Reduce { sources, found: BTreeMap::new(), tries: 0 } });
@@ -102,19 +142,19 @@ impl Worker {
     }
 
     /// Asks for the map output that has not arrived; if all has, the task can begin.
-    fn gather(&self, out: &mut Out<'_>) {
+    fn gather(&mut self, out: &mut Out<'_>) {
         let Some(Run { attempt, work: Work::Reduce { sources, found, .. } }) = &self.runs else { return };
         if found.len() == sources.len() {
             out.note("shuffled", [("job", attempt.job.into()), ("maps", (found.len() as u64).into())]);
             out.cancel_timer(Timer::new("fetch"));
-            return Self::work(out);
+            return self.work(out);
         }
         for (at, (worker, of)) in (0..).zip(sources) {
             if !found.contains_key(&at) {
                 out.send(*worker, Message::Fetch { of: *of, by: *attempt });
             }
         }
-        out.set_timer(Timer::new("fetch"), AGAIN);
+        out.set_timer(Timer::new("fetch"), AGAIN * pace(&self.setup));
     }
 
     /// Map output is lost: the coordinator has to execute the map task again, and then this one.

@@ -99,6 +99,7 @@ impl<S: StateMachine> Server<S> {
             let Some((&slot, value)) = found else { break };
             self.setup.assert(slot == self.learner.prefix + 1, "slots are applied without a gap");
             let value = value.clone();
+            self.options.compaction.grown(&value);
             match &value {
                 SlotValue::Noop => {}
                 SlotValue::Members(config) => self.members_chosen(slot, config.clone(), out),

@@ -142,7 +142,7 @@ struct Step<S: StateMachine> {
 struct Options {
     lease: Option<u64>,
     alpha: u64,
-    snapshot_after: u64,
+    compaction: super::common::Compaction,
     piece: usize,
     most_waiting: usize,
 }
@@ -154,7 +154,7 @@ impl Options {
         Self {
             lease: (setup.option(&ABOUT, "reads") == "lease").then_some(lease),
             alpha: number("alpha"),
-            snapshot_after: number("snapshot-after"),
+            compaction: super::common::Compaction::new(setup, number("snapshot-after")),
             piece: number("piece") as usize,
             most_waiting: number("most-waiting") as usize,
         }

@@ -26,7 +26,7 @@ impl<S: StateMachine> Server<S> {
     /// Takes a snapshot of the present state, if enough slots were applied since the last one.
     pub(super) fn snapshot_if_due(&mut self, out: &mut Out<'_, S>) {
         let slot = self.learner.prefix;
-        if slot < self.learner.snapshot.slot + self.options.snapshot_after {
+        if !self.options.compaction.is_due(slot.saturating_sub(self.learner.snapshot.slot)) {
             return;
         }
         let store = self.learner.store.snapshot(self.setup.has(&mutants::SNAPSHOT_WITHOUT_SESSIONS));
@@ -47,6 +47,7 @@ impl<S: StateMachine> Server<S> {
 
     /// Replaces everything on disk by the snapshot, the promise and the acceptances after the snapshot.
     fn rewrite(&mut self, out: &mut Out<'_, S>) {
+        self.options.compaction.done(&self.learner.snapshot);
         self.acceptor.trim(self.learner.snapshot.slot);
         let mut records = vec![
             Record::Snapshot(Box::new(self.learner.snapshot.clone())),

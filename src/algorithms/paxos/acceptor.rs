@@ -39,6 +39,19 @@ impl Acceptor {
         }
     }
 
+    /// The number of keys.
+    pub(super) fn keys(&self) -> usize {
+        self.of.len()
+    }
+
+    /// The fewest records from which it recovers its present state.
+    pub(super) fn records(&self) -> impl Iterator<Item = Record> {
+        self.of.iter().flat_map(|(&key, memory)| {
+            let accepted = memory.accepted.map(|(ballot, value)| Record::Accepted { key, ballot, value });
+            accepted.into_iter().chain([Record::Promised { key, ballot: memory.promised }])
+        })
+    }
+
     /// P1b: promises to accept nothing below the ballot, and returns what was accepted.
     pub(super) fn prepare(&mut self, from: NodeId, key: Key, ballot: Ballot, out: &mut Out<'_>) {
         let memory = self.of.entry(key).or_default();

@@ -22,7 +22,7 @@ pub struct Client {
 
 impl Client {
     pub(super) fn new(setup: &Setup) -> Self {
-        Self { setup: setup.clone(), request: 0, current: None, attempts: 0 }
+        Self { setup: setup.clone(), request: setup.last_number(), current: None, attempts: 0 }
     }
 
     fn attempt(&mut self, effects: &mut Effects<'_, Message, Record>) {
@@ -38,6 +38,9 @@ impl Client {
 
 /// The instance of a key is the number in its name.
 fn instance(operation: &ClientOperation) -> u64 {
+    if let Some(number) = operation.key.as_ref().and_then(Value::as_int) {
+        return number as u64;
+    }
     let name = operation.key.as_ref().and_then(Value::as_str).unwrap_or_default();
     name.trim_start_matches(|c: char| !c.is_ascii_digit()).parse().unwrap_or(0)
 }
@@ -49,7 +52,11 @@ impl Process for Client {
     fn step(&mut self, input: NodeInput<Message, Record>, effects: &mut Effects<'_, Message, Record>) {
         match input {
             NodeInput::Invoke(operation) => {
-                let value = (operation.function == "propose").then(|| operation.input.as_int().unwrap_or(0));
+                let value = match (&*operation.function, operation.input.as_int()) {
+                    ("propose", Some(value)) => Some(value),
+                    ("learn", _) => None,
+                    _ => return effects.complete(Response::Fail),
+                };
                 self.current = Some((instance(&operation), value));
                 self.attempts = 0;
                 self.attempt(effects);

@@ -29,6 +29,9 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Write};
 use strum::IntoStaticStr;
 
+/// The state replaces the log when that has this many records more than twice what the state needs.
+const SPARE_RECORDS: u64 = 50_000;
+
 /// A value to agree on.
 pub type Choice = i64;
 
@@ -83,6 +86,8 @@ pub struct Server {
     touched: Option<Key>,
     /// The promise that arrived in the last step, for the invariants.
     promise: Option<(NodeId, Key, Ballot)>,
+    /// The persist with which the state last replaced the log.
+    rewritten: u64,
 }
 
 impl Server {
@@ -97,6 +102,7 @@ impl Server {
             chosen: BTreeMap::new(),
             touched: None,
             promise: None,
+            rewritten: 0,
         }
     }
 
@@ -159,6 +165,10 @@ impl Process for Server {
             NodeInput::Message { from, message } => self.message(from, message, out),
             NodeInput::Timer(Timer { key, .. }) => self.proposer.timer(key, out),
             NodeInput::Invoke(_) | NodeInput::Durable(_) | NodeInput::Blob { .. } => {}
+        }
+        let logged = out.last_barrier().0 - self.rewritten;
+        if logged > SPARE_RECORDS + 4 * self.acceptor.keys() as u64 {
+            self.rewritten = out.rewrite(self.acceptor.records().chain([self.proposer.record()]).collect()).0;
         }
     }
 

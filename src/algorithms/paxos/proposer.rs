@@ -58,6 +58,11 @@ impl Proposer {
         }
     }
 
+    /// The record from which it recovers its present round.
+    pub(super) fn record(&self) -> Record {
+        Record::Round(self.round)
+    }
+
     /// Whether these servers are a majority.
     fn enough(&self, nodes: &BTreeSet<NodeId>) -> bool {
         enough(&self.quorum, self.setup.has(&mutants::HALF_MAJORITY), |node| nodes.contains(&node))

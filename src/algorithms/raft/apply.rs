@@ -30,6 +30,7 @@ impl<S: StateMachine> Server<S> {
                 self.setup.assert(false, "what is committed and not applied is in the log");
                 break;
             };
+            self.options.compaction.grown(entry);
             let done = match &entry.payload {
                 Payload::Command(command) => {
                     let once = !self.setup.has(&mutants::NO_DEDUP);

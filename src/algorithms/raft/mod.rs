@@ -160,7 +160,7 @@ struct Options {
     reads: Reads,
     lease: u64,
     joint: bool,
-    snapshot_after: u64,
+    compaction: super::common::Compaction,
     piece: usize,
     most_uncommitted: usize,
 }
@@ -179,7 +179,7 @@ impl Options {
             },
             lease: common::lease(setup, &ABOUT, election, setup.has(&mutants::LEASE_NO_MARGIN)),
             joint: setup.option(&ABOUT, "membership") != "single",
-            snapshot_after: number("snapshot-after"),
+            compaction: super::common::Compaction::new(setup, number("snapshot-after")),
             piece: number("piece") as usize,
             most_uncommitted: number("most-uncommitted") as usize,
         }

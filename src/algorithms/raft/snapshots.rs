@@ -24,7 +24,7 @@ pub struct Snapshot<S: StateMachine> {
 impl<S: StateMachine> Server<S> {
     /// Takes a snapshot of the last applied index, if enough entries were applied since the last one.
     pub(super) fn snapshot_if_due(&mut self, index: Index, out: &mut Out<'_, S>) {
-        if index < self.snapshot.index + self.options.snapshot_after {
+        if !self.options.compaction.is_due(index.saturating_sub(self.snapshot.index)) {
             return;
         }
         self.setup.assert(index == self.applied, "a snapshot is the state after the index that it names");
@@ -63,6 +63,7 @@ impl<S: StateMachine> Server<S> {
 
     /// Replaces everything on disk by the snapshot, the vote and the entries after the snapshot.
     fn rewrite(&mut self, out: &mut Out<'_, S>) {
+        self.options.compaction.done(&self.snapshot);
         let barrier = out.rewrite(vec![
             Record::Snapshot(Box::new(self.snapshot.clone())),
             Record::Vote { term: self.term, voted_for: self.voted_for },

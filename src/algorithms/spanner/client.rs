@@ -47,7 +47,8 @@ impl Client {
     /// Creates a client.
     pub fn new(setup: &Setup) -> Self {
         let shards = shards(setup);
-        Self { setup: setup.clone(), shards, number: 0, leaders: BTreeMap::new(), asked: NodeId(0), current: None }
+        let number = setup.last_number();
+        Self { setup: setup.clone(), shards, number, leaders: BTreeMap::new(), asked: NodeId(0), current: None }
     }
 
     fn invoke(&mut self, operation: &ClientOperation, out: &mut Out<'_>) {

@@ -207,7 +207,11 @@ impl Process for Server {
             NodeInput::Message { from, message } => self.message(from, message, out),
             NodeInput::Timer(Timer { name: "repeat", part: Part::OWN, .. }) => self.repeat(out),
             NodeInput::Timer(timer @ Timer { name: "commit-wait", part: Part::OWN, .. }) => {
-                self.commit_wait(Tx::of(timer), out);
+                let short = Tx::of(timer);
+                let mut known =
+                    self.tablet(short.home).commits().keys().chain(self.replica(short.home).clients.keys()).copied();
+                let tx = known.find(|tx| tx.timer(timer.name) == timer).unwrap_or(short);
+                self.commit_wait(tx, out);
             }
             _ => {}
         }

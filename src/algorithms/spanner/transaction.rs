@@ -29,10 +29,10 @@ pub struct Tx {
 impl Tx {
     /// A timer for this transaction.
     pub fn timer(self, name: &'static str) -> Timer {
-        Timer::keyed(name, u64::from(self.home) << 56 | u64::from(self.client.0) << 40 | self.number)
+        Timer::keyed(name, u64::from(self.home) << 56 | u64::from(self.client.0) << 40 | self.number & ((1 << 40) - 1))
     }
 
-    /// The transaction of a timer.
+    /// The transaction of a timer, with only the lowest 40 bits of its number.
     pub fn of(Timer { key, .. }: Timer) -> Self {
         Self { client: NodeId((key >> 40) as u16), number: key & ((1 << 40) - 1), home: (key >> 56) as u8 }
     }

@@ -114,6 +114,7 @@ impl<S: StateMachine> Server<S> {
                 self.setup.assert(false, "what is committed and not delivered is in the history");
                 break;
             };
+            self.options.compaction.grown(txn);
             let done = match &txn.payload {
                 Payload::Command(command) => {
                     Some(perform(&mut self.store, counter, command, once, &mut self.step.executed))

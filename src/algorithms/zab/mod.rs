@@ -146,7 +146,7 @@ impl Step {
 #[derive(Clone, Copy, Debug)]
 struct Options {
     local_reads: bool,
-    snapshot_after: u64,
+    compaction: super::common::Compaction,
     piece: usize,
     most_uncommitted: usize,
 }
@@ -156,7 +156,7 @@ impl Options {
         let number = |name| setup.number(&ABOUT, name);
         Self {
             local_reads: setup.option(&ABOUT, "reads") == "local",
-            snapshot_after: number("snapshot-after"),
+            compaction: super::common::Compaction::new(setup, number("snapshot-after")),
             piece: number("piece") as usize,
             most_uncommitted: number("most-uncommitted") as usize,
         }

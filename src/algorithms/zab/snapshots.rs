@@ -25,7 +25,7 @@ pub struct Snapshot<S: StateMachine> {
 impl<S: StateMachine> Server<S> {
     /// Takes a snapshot, if enough transactions were delivered since the last one.
     pub(super) fn snapshot_if_due(&mut self, counter: Index, out: &mut Out<'_, S>) {
-        if counter < self.snapshot.zxid.counter + self.options.snapshot_after {
+        if !self.options.compaction.is_due(counter.saturating_sub(self.snapshot.zxid.counter)) {
             return;
         }
         assert_eq!(counter, self.applied, "a snapshot is the state after the transaction that it names");
@@ -54,6 +54,7 @@ impl<S: StateMachine> Server<S> {
     /// Replaces everything on disk, atomically.
     pub(super) fn rewrite(&mut self, out: &mut Out<'_, S>) -> Barrier {
         let txns = self.log.from(self.snapshot.zxid.counter + 1, usize::MAX);
+        self.options.compaction.done(&self.snapshot);
         let barrier = out.rewrite(vec![
             Record::Snapshot(Box::new(self.snapshot.clone())),
             Record::Accepted(self.accepted),

@@ -15,15 +15,11 @@ use crate::pipeline::{CheckOptions, Plan};
 use crate::registry::no_such;
 use crate::report::{news, news_as_json};
 use crate::units::{duration, size};
-#[cfg(unix)]
-use causet_checkers::verdict::CauseKind;
 use std::ffi::OsString;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
-#[cfg(unix)]
-use tokio::signal::unix::{SignalKind, signal};
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
@@ -302,7 +298,7 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
     });
     limits::serve(global, |context| {
         #[cfg(unix)]
-        end_with_sigterm(context)?;
+        limits::end_with_sigterm(context)?;
         collector.run(context, &publish, |addresses| {
             if !global.quiet {
                 let stored = args.store.as_ref().map_or_else(
@@ -346,21 +342,4 @@ fn token(path: &PathBuf) -> Result<String, String> {
         "" => Err(format!("{}: the token is empty", path.display())),
         token => Ok(token.to_owned()),
     }
-}
-
-/// Service managers stop a service with SIGTERM. It is handled from here on.
-#[cfg(unix)]
-fn end_with_sigterm(context: &crate::pipeline::Context) -> Result<(), String> {
-    let fail = |error: std::io::Error| format!("SIGTERM can't be handled: {error}");
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(fail)?;
-    let mut signals = {
-        let _context = runtime.enter();
-        signal(SignalKind::terminate()).map_err(fail)?
-    };
-    let stop = context.stop().clone();
-    std::thread::spawn(move || {
-        runtime.block_on(signals.recv());
-        stop.raise(CauseKind::Cancelled);
-    });
-    Ok(())
 }

@@ -24,6 +24,8 @@ pub(super) mod probe;
 pub(super) mod query;
 pub(super) mod registries;
 pub(super) mod run;
+#[cfg(feature = "serve")]
+pub(super) mod serve;
 pub(super) mod simulate;
 mod trial;
 

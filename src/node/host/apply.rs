@@ -20,7 +20,7 @@ impl Host<'_> {
             match effect {
                 Effect::Send { to, message, after } => match after {
                     Some(barrier) if barrier > self.nodes[node.index()].durable => {
-                        self.hold(node, current);
+                        self.hold(env, node, current);
                         let held = Held { barrier, to, frame: message, span: current };
                         self.nodes[node.index()].held.push_back(held);
                     }
@@ -38,7 +38,11 @@ impl Host<'_> {
                 Effect::Attempt(server) => current = self.attempt(node, server, current),
                 Effect::Complete(outcome) => self.complete(env, node, &outcome),
                 Effect::Note(note) => self.note(env, node, note, current),
-                Effect::Keep(span) => self.hold(node, span),
+                Effect::Keep(span) => self.hold(env, node, span),
+                Effect::Resume(span) if self.recorder.is_none() => {
+                    env.use_span(span, SpanUse::Resume);
+                    current = span;
+                }
                 Effect::Resume(span) => {
                     if let Some(recorder) = &mut self.recorder
                         && recorder.spans_mut().0.is_open(node, span)
@@ -64,7 +68,8 @@ impl Host<'_> {
     }
 
     /// Keeps a span open until the activity that begins now has finished.
-    fn hold(&mut self, node: NodeId, span: SpanToken) {
+    fn hold(&mut self, env: &mut impl Environment, node: NodeId, span: SpanToken) {
+        env.use_span(span, SpanUse::Keep);
         if let Some(recorder) = &mut self.recorder {
             recorder.spans_mut().0.hold(node, span);
         }

@@ -27,7 +27,7 @@ impl Host<'_> {
             HostInput::Blob { .. } => self.take_disk(node, "read back", "read-back"),
         };
         self.events += 1;
-        Some(span.unwrap_or_default())
+        Some(span.unwrap_or_else(|| env.span()))
     }
 
     fn take_timer(&mut self, node: NodeId, Pending { timer, set, .. }: Pending) -> Option<SpanToken> {
@@ -106,11 +106,16 @@ impl Host<'_> {
             recorder.event(node, RecordedKind::Durable, event, EventDetail::Nothing, span);
         }
         while let Some(held) = self.nodes[node.index()].held.pop_front_if(|held| held.barrier <= barrier) {
+            env.use_span(held.span, SpanUse::Resume);
             self.send(env, node, process, held.to, held.frame, held.span);
             if let Some(recorder) = &mut self.recorder {
                 let (spans, local) = recorder.spans_mut();
                 spans.done(node, held.span, local);
             }
+        }
+        if self.recorder.is_none() {
+            env.use_span(env.span(), SpanUse::Keep);
+            env.use_span(env.span(), SpanUse::Resume);
         }
         self.recorder.is_some().then_some(span)
     }

@@ -60,7 +60,8 @@ pub struct BankClient<M, R> {
 impl<M: BankMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 'static> BankClient<M, R> {
     /// Creates a client.
     pub fn new(setup: &Setup) -> Self {
-        Self { setup: setup.clone(), number: 0, order: None, coordinator: NodeId(0), since: 0, of: PhantomData }
+        let number = setup.last_number();
+        Self { setup: setup.clone(), number, order: None, coordinator: NodeId(0), since: 0, of: PhantomData }
     }
 
     fn choose(&mut self, out: &mut Effects<'_, M, R>) {
@@ -145,10 +146,12 @@ fn order(operation: &ClientOperation) -> Option<BankOrder> {
     if operation.function == "read" {
         return Some(BankOrder::Read);
     }
-    let Value::Map(pairs) = &operation.input else { return None };
+    let Value::Map(pairs) = Some(&operation.input).filter(|_| operation.function == "transfer")? else { return None };
     let field = |name: &str| pairs.iter().find(|(key, _)| key.as_str() == Some(name)).map(|(_, value)| value);
     let account = |name: &str| field(name)?.as_str().map(str::to_owned);
-    Some(BankOrder::Transfer { from: account("from")?, to: account("to")?, amount: field("amount")?.as_int()? })
+    // Balances have 64 bits, and must not overflow.
+    let amount = i32::try_from(field("amount")?.as_int()?).ok()?.into();
+    Some(BankOrder::Transfer { from: account("from")?, to: account("to")?, amount })
 }
 
 /// Mostly transfers.

@@ -1,0 +1,51 @@
+//! When the state of a server replaces its log.
+
+use crate::node::Setup;
+use postcard::ser_flavors::Size;
+use serde::Serialize;
+
+/// A real server lets its log grow to this many bytes at least.
+const LEAST: usize = 4 << 20;
+/// What an entry costs in memory besides its content.
+const ENTRY: usize = 64;
+
+/// Says when a snapshot is due: after a number of entries, and in a real process also when the log has outgrown the last
+/// snapshot. So a log stays in proportion to the state, and snapshots cost each entry a constant share.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Compaction {
+    entries: u64,
+    weighs: bool,
+    /// The bytes of the entries since the last snapshot, and of that snapshot.
+    log: usize,
+    state: usize,
+}
+
+fn size(value: &impl Serialize) -> usize {
+    postcard::serialize_with_flavor(value, Size::default()).unwrap_or(0)
+}
+
+impl Compaction {
+    /// A snapshot is due after this many entries at the latest.
+    pub(crate) fn new(setup: &Setup, entries: u64) -> Self {
+        Self { entries, weighs: setup.is_served(), log: 0, state: 0 }
+    }
+
+    /// Counts an entry that the next snapshot will replace.
+    pub(crate) fn grown(&mut self, entry: &impl Serialize) {
+        if self.weighs {
+            self.log += ENTRY + size(entry);
+        }
+    }
+
+    /// Whether a snapshot is due, this many entries after the last one.
+    pub(crate) fn is_due(&self, entries: u64) -> bool {
+        entries >= self.entries || self.log > self.state.max(LEAST)
+    }
+
+    /// This state has replaced the log.
+    pub(crate) fn done(&mut self, state: &impl Serialize) {
+        if self.weighs {
+            (self.log, self.state) = (0, size(state));
+        }
+    }
+}

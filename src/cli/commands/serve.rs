@@ -1,0 +1,145 @@
+//! `causet serve`: runs one server of an included system until it is stopped.
+
+use crate::algorithms;
+use crate::cli::args::Global;
+use crate::cli::ids::Ids;
+use crate::cli::{limits, output};
+use crate::lab::files::mutant_of;
+use crate::node::System;
+use crate::registry::no_such;
+use crate::runtime::{self, ServeOptions, ServerNews, ShellProgram, SpanTarget};
+use crate::units::duration;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Examples:
+  causet serve raft --data data
+  causet serve raft --id n2 --cluster n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003 \\
+      --data data/n2 --listen 127.0.0.1:6380 --otlp http://127.0.0.1:4318
+  redis-cli -p 6380 SET greeting hello
+
+Clients speak the protocol of Redis to any server. Addresses beyond loopback need --secret-file.")]
+pub(in crate::cli) struct Arguments {
+    /// The system (see `causet list systems`)
+    #[arg(value_name = "SYSTEM", value_parser = Ids::Of(&["systems"]), hide_possible_values = true)]
+    system: String,
+    /// This server, as it is called in --cluster
+    #[arg(long, value_name = "ID", requires = "cluster")]
+    id: Option<String>,
+    /// Where the servers n1, n2, … listen for each other [default: this server alone]
+    #[arg(long, value_name = "ID=HOST:PORT", value_delimiter = ',', requires = "id")]
+    cluster: Vec<String>,
+    /// Folder for the data of this server
+    #[arg(long, value_name = "FOLDER")]
+    data: PathBuf,
+    /// Where this server listens for clients
+    #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:6379")]
+    listen: String,
+    /// File with the secret that servers and clients must know
+    #[arg(long, value_name = "PATH")]
+    secret_file: Option<PathBuf>,
+    /// Option of the system (see `causet explain SYSTEM`), the same on all servers; repeatable
+    #[arg(long, value_name = "NAME=VALUE")]
+    option: Vec<String>,
+    /// Enable a known bug (see `causet list mutants`)
+    #[arg(long, value_name = "ID", value_parser = Ids::Of(&["mutants"]), hide_possible_values = true)]
+    mutant: Option<String>,
+    /// How far the clock may be from the true time; spanner waits twice as long at each commit
+    #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "7ms")]
+    clock_uncertainty: Duration,
+    /// Send spans to this receiver of OTLP over HTTP, with the headers in OTEL_EXPORTER_OTLP_HEADERS
+    #[arg(long, value_name = "URL", group = "spans", help_heading = "Tracing")]
+    otlp: Option<String>,
+    /// Append spans to this file, as OTLP JSON
+    #[arg(long, value_name = "PATH", group = "spans", help_heading = "Tracing")]
+    traces: Option<PathBuf>,
+    /// Keep this share of the traces, such as 0.01; only all of them are a history that can be checked [default: 1]
+    #[arg(long, value_name = "SHARE", requires = "spans", help_heading = "Tracing")]
+    sample: Option<f64>,
+    /// Folder that all servers share, in which jobs read and write files
+    #[arg(long, value_name = "FOLDER", help_heading = "MapReduce")]
+    files: Option<PathBuf>,
+    /// Shell command that turns lines of input into lines KEY<TAB>VALUE [default: words are counted]
+    #[arg(long, value_name = "COMMAND", requires_all = ["files", "reduce"], help_heading = "MapReduce")]
+    map: Option<String>,
+    /// Shell command that turns such lines, sorted by key, into output
+    #[arg(long, value_name = "COMMAND", requires = "map", help_heading = "MapReduce")]
+    reduce: Option<String>,
+}
+
+pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
+    let ids = algorithms::ALL.iter().map(|system| system.about().entry.id);
+    let system = algorithms::by_id(&args.system).ok_or_else(|| no_such("system", &args.system, ids))?;
+    let options = options(args, system)?;
+    let (name, id, quiet) = (format!("n{}", options.index + 1), system.about().entry.id, global.quiet);
+    let tell = move |news| match news {
+        ServerNews::Ready { clients, servers } => {
+            output::print(&format!("{name} serves {id}: clients at {clients}, servers at {servers}\n"));
+        }
+        ServerNews::Milestone(_) if quiet => {}
+        ServerNews::Milestone(text) => output::note(&format!("{:.3} {name} {text}", jiff::Timestamp::now())),
+        ServerNews::Warning(text) => output::note(&format!("{:.3} {name} warning: {text}", jiff::Timestamp::now())),
+    };
+    limits::serve(&Global { quiet: true, ..global.clone() }, |context| {
+        #[cfg(unix)]
+        limits::end_with_sigterm(context)?;
+        runtime::serve(system, &options, &|| context.stopped().is_some(), tell).map(|()| 0)
+    })
+}
+
+/// The addresses of `n1`, `n2`, … in this order.
+fn addresses(cluster: &[String]) -> Result<Vec<String>, String> {
+    let find = |number: usize| {
+        let found = cluster.iter().find_map(|server| server.strip_prefix(&format!("n{number}=")));
+        found
+            .map(str::to_owned)
+            .ok_or_else(|| format!("--cluster: expected n1=HOST:PORT,n2=…, and n{number} is missing"))
+    };
+    (1..=cluster.len()).map(find).collect()
+}
+
+fn options(args: &Arguments, system: &dyn System) -> Result<ServeOptions, String> {
+    let mut options = ServeOptions::new(0, vec!["127.0.0.1:0".to_owned()], args.data.clone());
+    if let Some(id) = &args.id {
+        options.cluster = addresses(&args.cluster)?;
+        let index = (0..options.cluster.len()).find(|index| format!("n{}", index + 1) == *id);
+        options.index = index.ok_or_else(|| format!("--id {id}: it is not in --cluster"))?;
+    }
+    for option in &args.option {
+        let (name, value) = option.split_once('=').ok_or_else(|| format!("--option {option}: expected NAME=VALUE"))?;
+        options.options.push((name.to_owned(), value.to_owned()));
+    }
+    if let Some(path) = &args.secret_file {
+        let secret = std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;
+        options.secret = Some(secret.trim_ascii().to_vec());
+    }
+    if let Some(url) = &args.otlp {
+        let headers = std::env::var("OTEL_EXPORTER_OTLP_HEADERS").unwrap_or_default();
+        let pair = |header: &str| {
+            header.split_once('=').map(|(name, value)| (name.trim().to_owned(), unescaped(value.trim())))
+        };
+        let headers = headers.split(',').filter(|header| !header.trim().is_empty()).map(pair).collect::<Option<_>>();
+        let headers = headers.ok_or("OTEL_EXPORTER_OTLP_HEADERS: expected NAME=VALUE,…")?;
+        options.spans.push(SpanTarget::Otlp { url: url.clone(), headers });
+    }
+    if let Some((map, reduce)) = args.map.as_ref().zip(args.reduce.as_ref()) {
+        options.program = Arc::new(ShellProgram::new(map, reduce));
+    }
+    options.spans.extend(args.traces.clone().map(SpanTarget::File));
+    options.mutant = args.mutant.as_deref().map(|id| mutant_of(system, id)).transpose()?;
+    (options.listen, options.files) = (args.listen.clone(), args.files.clone());
+    (options.sample, options.clock_uncertainty) = (args.sample.unwrap_or(1.0), args.clock_uncertainty);
+    Ok(options)
+}
+
+/// Decodes `%20` and the like.
+fn unescaped(text: &str) -> String {
+    let mut parts = text.split('%');
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |text, part| match part.get(..2).and_then(|digits| u8::from_str_radix(digits, 16).ok()) {
+        Some(byte) => format!("{text}{}{}", char::from(byte), &part[2..]),
+        None => format!("{text}%{part}"),
+    })
+}

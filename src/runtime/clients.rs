@@ -1,0 +1,187 @@
+//! The connections of clients. Each has a client of the system to itself, and its commands take effect in their order.
+
+use super::ServeOptions;
+use super::engine::{Call, Input};
+use super::options::Layout;
+use super::resp::{self, Frame};
+use super::secret::Secret;
+use crate::node::{ClientOperation, Response, SystemInfo};
+use crate::trace_context::TraceParent;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{Semaphore, mpsc, oneshot};
+use tokio::time::{sleep, timeout};
+
+/// The largest value, and the largest part of a file in one request.
+const LARGEST_VALUE: usize = 1 << 20;
+const LARGEST_FILE: usize = 64 << 20;
+/// What a request may have besides two values, and all that it may have before the secret was given.
+const SMALL: usize = 16 << 10;
+/// How many connections may hold more than a small request at a time.
+const MOST_LARGE: usize = 8;
+/// The time for giving the secret, for sending the rest of a large request, and for taking a reply.
+const PATIENCE: Duration = Duration::from_secs(30);
+
+/// What the connections of a process share.
+pub(super) struct Gateway {
+    pub(super) about: &'static SystemInfo,
+    pub(super) layout: Layout,
+    pub(super) largest: usize,
+    pub(super) files: Option<PathBuf>,
+    /// A key of no meaning, and its signature of the secret: so the comparison takes constant time.
+    password: Option<(Secret, Vec<u8>)>,
+    /// The slots without a connection. The last one is used first, so that servers see few different clients.
+    free: Mutex<Vec<u16>>,
+    large: Semaphore,
+    /// By the hash of a key: lets the commands that read and then write it take turns.
+    pub(super) turns: [tokio::sync::Mutex<()>; 256],
+    inbox: mpsc::Sender<Input>,
+}
+
+impl Gateway {
+    pub(super) fn new(
+        about: &'static SystemInfo,
+        options: &ServeOptions,
+        layout: Layout,
+        inbox: mpsc::Sender<Input>,
+    ) -> Self {
+        let key = Secret::new(Some(&super::secret::random_bytes::<32>()));
+        Self {
+            about,
+            layout,
+            largest: if about.entry.id == "filestore" { LARGEST_FILE } else { LARGEST_VALUE },
+            files: options.files.clone(),
+            password: options.secret.as_ref().map(|secret| (key.clone(), key.sign(secret))),
+            free: Mutex::new((0..layout.each).rev().collect()),
+            large: Semaphore::new(MOST_LARGE),
+            turns: std::array::from_fn(|_| tokio::sync::Mutex::new(())),
+            inbox,
+        }
+    }
+
+    fn free(&self) -> MutexGuard<'_, Vec<u16>> {
+        self.free.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Whether this is the secret; `None` if there is none.
+    pub(super) fn is_secret(&self, word: &[u8]) -> Option<bool> {
+        self.password.as_ref().map(|(key, signature)| key.has_signed(word, signature))
+    }
+}
+
+pub(super) async fn accept(listener: TcpListener, gateway: Gateway) {
+    let gateway = Arc::new(gateway);
+    loop {
+        let Ok((mut stream, _)) = listener.accept().await else {
+            sleep(Duration::from_millis(20)).await;
+            continue;
+        };
+        let Some(slot) = gateway.free().pop() else {
+            let _ =
+                timeout(Duration::from_millis(10), stream.write_all(b"-ERR max number of clients reached\r\n")).await;
+            continue;
+        };
+        let (gateway, is_admitted) = (gateway.clone(), gateway.password.is_none());
+        let mut session =
+            Session { gateway, slot, is_new: true, is_admitted, version: 2, level: None, parent: None, ends: false };
+        tokio::spawn(async move { session.talk(stream).await });
+    }
+}
+
+/// A connection.
+pub(super) struct Session {
+    pub(super) gateway: Arc<Gateway>,
+    pub(super) slot: u16,
+    /// Whether its next operation begins a session of the system.
+    pub(super) is_new: bool,
+    /// Whether it has given the secret, or needs none.
+    pub(super) is_admitted: bool,
+    /// The version of RESP.
+    pub(super) version: u8,
+    pub(super) level: Option<&'static str>,
+    /// The caller's span for the next command.
+    pub(super) parent: Option<TraceParent>,
+    pub(super) ends: bool,
+}
+
+impl Drop for Session {
+    fn drop(&mut self) {
+        self.gateway.free().push(self.slot);
+    }
+}
+
+impl Session {
+    async fn talk(&mut self, mut stream: TcpStream) -> Option<()> {
+        stream.set_nodelay(true).ok()?;
+        let (gateway, mut input, mut output) = (self.gateway.clone(), Vec::new(), Vec::new());
+        let (mut large, mut until) = (None, tokio::time::Instant::now() + PATIENCE);
+        while !self.ends {
+            if input.len() <= 4 * SMALL {
+                large = None;
+                input.shrink_to(8 * SMALL);
+            } else if large.is_none() {
+                large = gateway.large.acquire().await.ok();
+                until = tokio::time::Instant::now() + PATIENCE;
+            }
+            input.reserve(if large.is_some() { 64 * SMALL } else { SMALL / 4 });
+            let read = stream.read_buf(&mut input);
+            let read = if self.is_admitted && large.is_none() {
+                read.await
+            } else {
+                tokio::time::timeout_at(until, read).await.ok()?
+            };
+            read.ok().filter(|length| *length > 0)?;
+            let mut used = 0;
+            while !self.ends {
+                let most = if self.is_admitted { 2 * gateway.largest + SMALL } else { SMALL };
+                let reply = match resp::request(&input[used..], most) {
+                    Ok(None) => break,
+                    Ok(Some((words, length))) => {
+                        used += length;
+                        until = tokio::time::Instant::now()
+                            + if self.is_admitted { PATIENCE } else { until - tokio::time::Instant::now() };
+                        let Some((name, arguments)) = words.split_first() else { continue };
+                        self.command(name, arguments).await.unwrap_or_else(Frame::Error)
+                    }
+                    Err(why) => {
+                        self.ends = true;
+                        Frame::Error(format!("ERR Protocol error: {why}"))
+                    }
+                };
+                reply.write(self.version, &mut output);
+                if output.len() > 4 * SMALL {
+                    send(&mut stream, &mut output).await?;
+                }
+            }
+            input.drain(..used);
+            send(&mut stream, &mut output).await?;
+        }
+        // What the client still sends would reset the connection before it has read why.
+        stream.shutdown().await.ok()?;
+        timeout(Duration::from_secs(1), tokio::io::copy(&mut stream, &mut tokio::io::sink())).await.ok().map(drop)
+    }
+
+    /// Has the system's client perform an operation.
+    pub(super) async fn perform(&mut self, mut operation: ClientOperation) -> Response {
+        operation.level = self.level.map(Into::into);
+        let (reply, response) = oneshot::channel();
+        let call =
+            Call { slot: self.slot, is_new: std::mem::take(&mut self.is_new), operation, parent: self.parent, reply };
+        if self.gateway.inbox.send(Input::Call(call)).await.is_err() {
+            return Response::Fail;
+        }
+        response.await.unwrap_or(Response::Unknown)
+    }
+}
+
+async fn send(stream: &mut TcpStream, output: &mut Vec<u8>) -> Option<()> {
+    for part in output.chunks(1 << 20) {
+        timeout(PATIENCE, stream.write_all(part)).await.ok()?.ok()?;
+    }
+    output.clear();
+    output.shrink_to(8 * SMALL);
+    Some(())
+}

@@ -1,0 +1,289 @@
+//! The commands of clients, as operations of the system.
+
+use super::clients::Session;
+use super::resp::Frame;
+use crate::algorithms::common::{bytes_of, text_of};
+use crate::formats::{json_text, json_value};
+use crate::node::{ClientOperation, Response};
+use crate::trace_context::TraceParent;
+use causet_checkers::history::Value;
+
+/// A reply, or the text of an error.
+pub(super) type Replied = Result<Frame, String>;
+
+const OK: Frame = Frame::Status("OK");
+const FAILED: &str = "FAILED the operation did not take effect";
+const UNKNOWN: &str = "UNKNOWN the operation may or may not take effect";
+const LONGEST_KEY: usize = 4096;
+/// How often a command that reads and then writes begins again because another was faster.
+const MOST_CONFLICTS: usize = 1000;
+
+/// How to use each command, for errors.
+const USAGE: &[&str] = &[
+    "PING [text]",
+    "ECHO text",
+    "AUTH [user] secret",
+    "SELECT 0",
+    "GET key",
+    "SET key value [NX | IFEQ old]",
+    "SETNX key value",
+    "DEL key…",
+    "EXISTS key…",
+    "STRLEN key",
+    "APPEND key value",
+    "CAS key old new",
+    "LEVEL level",
+    "CALL function [key [input]]",
+    "TRACEPARENT header",
+    "MAPREDUCE input output",
+];
+
+fn value(bytes: &[u8]) -> Value {
+    Value::str(&text_of(bytes))
+}
+
+/// What a value is for a client of Redis, which knows only strings.
+fn bytes(value: &Value) -> Option<Vec<u8>> {
+    match value {
+        Value::Nil => None,
+        Value::Str(text) => Some(bytes_of(text).unwrap_or(text.as_bytes().into()).into_owned()),
+        other => Some(json_text(other).into_bytes()),
+    }
+}
+
+fn shown(word: &[u8]) -> String {
+    String::from_utf8_lossy(&word[..word.len().min(64)]).into_owned()
+}
+
+fn misused(name: &str) -> String {
+    match USAGE.iter().find(|usage| usage.split(' ').next() == Some(name)) {
+        Some(usage) => format!("ERR wrong arguments: expected {usage}"),
+        None => format!("ERR unknown command '{name}'"),
+    }
+}
+
+pub(super) fn output(response: Response) -> Result<Value, String> {
+    match response {
+        Response::Ok(output) => Ok(output),
+        Response::Fail => Err(FAILED.to_owned()),
+        Response::Unknown => Err(UNKNOWN.to_owned()),
+    }
+}
+
+impl Session {
+    pub(super) async fn command(&mut self, name: &[u8], arguments: &[Vec<u8>]) -> Replied {
+        let name = shown(name).to_ascii_uppercase();
+        let arguments: Vec<&[u8]> = arguments.iter().map(Vec::as_slice).collect();
+        let replied = match (&*name, &arguments[..]) {
+            ("QUIT", _) => {
+                self.ends = true;
+                Ok(OK)
+            }
+            // A web page can make a browser send a request to any port, and its body would be taken for commands.
+            ("POST" | "HOST:", _) => {
+                self.ends = true;
+                Err("ERR this is not a web server".to_owned())
+            }
+            ("AUTH", [secret] | [_, secret]) => self.admit(secret).map(|()| OK),
+            ("HELLO", arguments) => self.hello(arguments),
+            _ if !self.is_admitted => Err("NOAUTH Authentication required.".to_owned()),
+            ("TRACEPARENT", [header]) => {
+                self.parent = TraceParent::parse(&shown(header)).ok();
+                return self.parent.map(|_| OK).ok_or_else(|| "ERR expected a W3C traceparent".to_owned());
+            }
+            ("CALL", [function, rest @ ..]) if rest.len() <= 2 => self.call(function, rest).await,
+            ("MAPREDUCE", [input, output]) => self.map_reduce(input, output).await,
+            ("GET" | "SET" | "SETNX" | "DEL" | "EXISTS" | "STRLEN" | "APPEND" | "CAS", _) => {
+                self.of_keys(&name, &arguments).await
+            }
+            _ => self.of_connection(&name, &arguments),
+        };
+        self.parent = None;
+        replied
+    }
+
+    fn admit(&mut self, secret: &[u8]) -> Result<(), String> {
+        let is_right = self.gateway.is_secret(secret).ok_or("ERR this server has no secret")?;
+        self.is_admitted |= is_right;
+        if is_right { Ok(()) } else { Err("WRONGPASS the secret is wrong".to_owned()) }
+    }
+
+    fn hello(&mut self, arguments: &[&[u8]]) -> Replied {
+        let version = match arguments.first().copied() {
+            None => self.version,
+            Some([digit @ (b'2' | b'3')]) => digit - b'0',
+            Some(_) => return Err("NOPROTO unsupported protocol version".to_owned()),
+        };
+        if let Some([_, _, secret]) = arguments.windows(3).find(|three| three[0].eq_ignore_ascii_case(b"AUTH")) {
+            self.admit(secret)?;
+        }
+        if !self.is_admitted {
+            return Err("NOAUTH Authentication required.".to_owned());
+        }
+        self.version = version;
+        let pairs = [
+            ("server", Frame::text("causet")),
+            ("version", Frame::text(env!("CARGO_PKG_VERSION"))),
+            ("proto", Frame::Int(version.into())),
+            ("id", Frame::Int(self.slot.into())),
+            ("mode", Frame::text("standalone")),
+            ("role", Frame::text("master")),
+            ("modules", Frame::List(Vec::new())),
+        ];
+        Ok(Frame::Map(pairs.map(|(name, value)| (Frame::text(name), value)).into()))
+    }
+
+    /// The commands without an operation.
+    fn of_connection(&mut self, name: &str, arguments: &[&[u8]]) -> Replied {
+        let (about, layout) = (self.gateway.about, self.gateway.layout);
+        let is = |word: &[u8], known: &str| word.eq_ignore_ascii_case(known.as_bytes());
+        Ok(match (name, arguments) {
+            ("PING", []) => Frame::Status("PONG"),
+            ("PING" | "ECHO", [text]) => Frame::Bytes(text.to_vec()),
+            ("SELECT", [b"0"]) => OK,
+            ("CLIENT", [what, ..]) if is(what, "SETINFO") || is(what, "SETNAME") => OK,
+            ("CONFIG", [what, names @ ..]) if is(what, "GET") => {
+                let known = [("save", ""), ("appendonly", "yes"), ("appendfsync", "always")].into_iter();
+                let asked = known.filter(|(known, _)| names.iter().any(|name| is(name, known)));
+                Frame::Map(asked.map(|(name, value)| (Frame::text(name), Frame::text(value))).collect())
+            }
+            ("INFO", _) => {
+                let (version, system) = (env!("CARGO_PKG_VERSION"), about.entry.id);
+                Frame::text(&format!(
+                    "# Server\r\ncauset_version:{version}\r\nsystem:{system}\r\nid:n{}\r\nloading:0\r\n",
+                    layout.me
+                ))
+            }
+            ("LEVEL", [level]) => {
+                let mut levels: Vec<&str> = about.promises.iter().filter_map(|promise| promise.level).collect();
+                levels.dedup();
+                let known = if levels.is_empty() { "only one".to_owned() } else { levels.join(", ") };
+                let found = levels.into_iter().find(|known| is(level, known));
+                self.level = Some(
+                    found.ok_or_else(|| format!("ERR no level '{}': {} has {known}", shown(level), about.entry.id))?,
+                );
+                OK
+            }
+            _ => return Err(misused(name)),
+        })
+    }
+
+    /// Any operation of the system, with its key, input and output as in a history.
+    async fn call(&mut self, function: &[u8], rest: &[&[u8]]) -> Replied {
+        let json = |at: usize| {
+            let Some(text) = rest.get(at) else { return Ok(Value::Nil) };
+            std::str::from_utf8(text)
+                .ok()
+                .and_then(json_value)
+                .ok_or_else(|| format!("ERR '{}' is not JSON", shown(text)))
+        };
+        let operation = ClientOperation::new(shown(function), Some(json(0)?).filter(|key| !key.is_nil()), json(1)?);
+        if operation.function == "members" || operation.function == "transfer" && operation.input.as_int().is_some() {
+            return Err("ERR the servers of a cluster can't be changed".to_owned());
+        }
+        if operation.input.as_str().is_some_and(|text| text.starts_with('\0')) && operation.function == "count" {
+            return Err("ERR the text begins with a zero byte".to_owned());
+        }
+        Ok(Frame::text(&json_text(&output(self.perform(operation).await)?)))
+    }
+
+    async fn on(&mut self, function: &'static str, key: &[u8], input: Value) -> Result<Value, String> {
+        // A client of `kv` remembers every key that it has seen, which linearizable operations do not need.
+        self.is_new |= self.level.is_none() && self.gateway.about.entry.id == "kv";
+        output(self.perform(ClientOperation::new(function, value(key), input)).await)
+    }
+
+    /// Whether the system can compare and set.
+    fn has_cas(&self) -> bool {
+        !["kv", "filestore"].contains(&self.gateway.about.entry.id)
+    }
+
+    async fn cas(&mut self, key: &[u8], old: Value, new: Value) -> Result<bool, String> {
+        if !self.has_cas() {
+            return Err(format!("ERR {} can't compare and set", self.gateway.about.entry.id));
+        }
+        Ok(self.on("cas", key, Value::list([old, new])).await? == Value::Bool(true))
+    }
+
+    /// Replaces a value by a function of it, atomically. Returns both.
+    async fn update(
+        &mut self,
+        key: &[u8],
+        change: impl Fn(&Value) -> Result<Value, String>,
+    ) -> Result<(Value, Value), String> {
+        let gateway = self.gateway.clone();
+        let _turn = gateway.turns[crc32c::crc32c(key) as usize % gateway.turns.len()].lock().await;
+        for _ in 0..MOST_CONFLICTS {
+            let old = self.on("get", key, Value::Nil).await?;
+            let new = change(&old)?;
+            if old == new || self.cas(key, old.clone(), new.clone()).await? {
+                return Ok((old, new));
+            }
+        }
+        Err(FAILED.to_owned())
+    }
+
+    /// Returns whether the key was there.
+    async fn delete(&mut self, key: &[u8]) -> Result<bool, String> {
+        if self.has_cas() {
+            return Ok(!self.update(key, |_| Ok(Value::Nil)).await?.0.is_nil());
+        }
+        let old = self.on("get", key, Value::Nil).await?;
+        self.on("delete", key, Value::Nil).await.map(|_| !old.is_nil())
+    }
+
+    /// Returns the new length.
+    async fn append(&mut self, key: &[u8], more: &[u8]) -> Result<i64, String> {
+        if self.gateway.about.entry.id == "filestore" {
+            return Ok(self.on("append", key, value(more)).await?.as_int().unwrap_or(0));
+        }
+        let largest = self.gateway.largest;
+        let longer = |old: &Value| match [&bytes(old).unwrap_or_default(), more].concat() {
+            new if new.len() > largest => Err(format!("ERR a value has at most {largest} bytes")),
+            new => Ok(value(&new)),
+        };
+        Ok(bytes(&self.update(key, longer).await?.1).map_or(0, |new| new.len() as i64))
+    }
+
+    async fn of_keys(&mut self, name: &str, arguments: &[&[u8]]) -> Replied {
+        let (about, largest) = (self.gateway.about, self.gateway.largest);
+        if about.promises.first().is_none_or(|promise| promise.model != "kv") {
+            return Err(format!("ERR {} is no key-value store: use CALL", about.entry.id));
+        }
+        if arguments.first().is_some_and(|key| key.len() > LONGEST_KEY)
+            || arguments.iter().any(|word| word.len() > largest)
+        {
+            return Err(format!("ERR a key has at most {LONGEST_KEY} bytes, and a value {largest}"));
+        }
+        let done = |is_set: bool| if is_set { OK } else { Frame::Nil };
+        Ok(match (name, arguments) {
+            ("GET", [key]) => bytes(&self.on("get", key, Value::Nil).await?).map_or(Frame::Nil, Frame::Bytes),
+            ("STRLEN", [key]) => {
+                Frame::Int(bytes(&self.on("get", key, Value::Nil).await?).map_or(0, |of| of.len() as i64))
+            }
+            ("SET", [key, new]) => self.on("put", key, value(new)).await.map(|_| OK)?,
+            ("SET", [key, new, how]) if how.eq_ignore_ascii_case(b"NX") => {
+                done(self.cas(key, Value::Nil, value(new)).await?)
+            }
+            ("SET", [key, new, how, old]) if how.eq_ignore_ascii_case(b"IFEQ") => {
+                done(self.cas(key, value(old), value(new)).await?)
+            }
+            ("SETNX", [key, new]) => Frame::Int(self.cas(key, Value::Nil, value(new)).await?.into()),
+            ("CAS", [key, old, new]) => Frame::Int(self.cas(key, value(old), value(new)).await?.into()),
+            ("APPEND", [key, more]) => Frame::Int(self.append(key, more).await?),
+            ("DEL" | "EXISTS", [_, ..]) => {
+                let mut found = 0;
+                for (at, key) in arguments.iter().enumerate() {
+                    let was_there = match name {
+                        // Earlier keys are deleted already.
+                        "DEL" => self.delete(key).await.map_err(|why| if at > 0 { UNKNOWN.to_owned() } else { why })?,
+                        _ => !self.on("get", key, Value::Nil).await?.is_nil(),
+                    };
+                    found += i64::from(was_there);
+                }
+                Frame::Int(found)
+            }
+            _ => return Err(misused(name)),
+        })
+    }
+}

@@ -1,0 +1,271 @@
+//! Exports spans in batches, on a thread of its own: to files, and to receivers of OTLP over HTTP. The server never waits
+//! for it; spans that find no room are counted and lost.
+
+use super::options::Layout;
+use super::tracer::{Event, SERVER_BITS, Span};
+use super::{ServeOptions, ServerNews, SpanTarget, Tell};
+use crate::formats::json_text;
+use crate::formats::traces::otlp::{export_request, json_write};
+use crate::node::record::{RecordedKind, SpanRole};
+use crate::node::{Cluster, Stamp};
+use crate::sim::export::{event_pairs, int_pair, operation_pairs, text_pair};
+use crate::store::{Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, SpanStore, StoreBuilder};
+use http_body_util::Full;
+use hyper::body::Bytes;
+use hyper::header::{CONTENT_TYPE, HOST, HeaderName, HeaderValue};
+use hyper::{HeaderMap, Request, Uri};
+use std::fmt::Write as _;
+use std::fs::{File, OpenOptions};
+use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread::JoinHandle;
+use std::time::{Duration, Instant};
+
+/// How many spans may wait, and how many go into one request.
+const MOST_WAITING: usize = 200_000;
+const BATCH: usize = 2000;
+/// The pause between batches. That of a complete recording in a file is short, since a crash loses what waits.
+const PAUSE: Duration = Duration::from_millis(500);
+const SHORT_PAUSE: Duration = Duration::from_millis(5);
+const PATIENCE: Duration = Duration::from_secs(5);
+const BETWEEN_WARNINGS: Duration = Duration::from_secs(10);
+
+#[derive(Default)]
+struct Queue {
+    /// The spans that wait, and the number of those that found no room.
+    spans: Mutex<(Vec<Span>, usize)>,
+    is_closed: AtomicBool,
+}
+
+impl Queue {
+    fn lock(&self) -> MutexGuard<'_, (Vec<Span>, usize)> {
+        self.spans.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+pub(super) struct Exporter {
+    queue: Arc<Queue>,
+    thread: JoinHandle<()>,
+}
+
+impl Exporter {
+    /// Opens the targets; `None` if there are none.
+    pub(super) fn start(
+        options: &ServeOptions,
+        system: &'static str,
+        layout: Layout,
+        incarnation: u32,
+        tell: &Tell,
+    ) -> Result<Option<Self>, String> {
+        if options.spans.is_empty() {
+            return Ok(None);
+        }
+        let sinks: Vec<Sink> = options.spans.iter().map(Sink::open).collect::<Result<_, _>>()?;
+        let is_eager = options.sample >= 1.0 && sinks.iter().all(|sink| matches!(sink, Sink::File(..)));
+        let (queue, tell) = (Arc::new(Queue::default()), tell.clone());
+        let (of_thread, origin) = (queue.clone(), Origin { system, layout, incarnation });
+        let thread = std::thread::spawn(move || {
+            work(&of_thread, sinks, &origin, if is_eager { SHORT_PAUSE } else { PAUSE }, &tell)
+        });
+        Ok(Some(Self { queue, thread }))
+    }
+
+    /// Takes the spans.
+    pub(super) fn push(&self, spans: &mut Vec<Span>) {
+        let (waiting, lost) = &mut *self.queue.lock();
+        if waiting.len() < MOST_WAITING {
+            waiting.append(spans);
+        } else {
+            *lost += spans.drain(..).count();
+        }
+    }
+
+    /// Waits until all spans are exported.
+    pub(super) fn finish(self) {
+        self.queue.is_closed.store(true, Ordering::Release);
+        self.thread.thread().unpark();
+        let _ = self.thread.join();
+    }
+}
+
+fn work(queue: &Queue, mut sinks: Vec<Sink>, origin: &Origin, pause: Duration, tell: &Tell) {
+    let (mut lost, mut why, mut warned) = (0, String::new(), None::<Instant>);
+    loop {
+        let is_last = queue.is_closed.load(Ordering::Acquire);
+        let (spans, refused) = std::mem::take(&mut *queue.lock());
+        if refused > 0 {
+            (lost, why) = (lost + refused, "they are made faster than they can be exported; see --sample".to_owned());
+        }
+        let mut failed = vec![false; sinks.len()];
+        for batch in spans.chunks(BATCH) {
+            let store = origin.store(batch);
+            for (sink, failed) in sinks.iter_mut().zip(&mut failed) {
+                if !*failed && let Err(error) = sink.write(&store) {
+                    (*failed, why) = (true, error);
+                }
+                lost += if *failed { batch.len() } else { 0 };
+            }
+        }
+        if lost > 0 && (is_last || warned.is_none_or(|warned| warned.elapsed() > BETWEEN_WARNINGS)) {
+            tell(ServerNews::Warning(format!("{lost} spans are lost: {why}")));
+            (lost, warned) = (0, Some(Instant::now()));
+        }
+        if is_last {
+            return;
+        }
+        std::thread::park_timeout(pause);
+    }
+}
+
+enum Sink {
+    File(File, String),
+    Otlp(Uri, HeaderMap),
+}
+
+impl Sink {
+    fn open(target: &SpanTarget) -> Result<Self, String> {
+        let (url, further) = match target {
+            SpanTarget::Otlp { url, headers } => (url, headers),
+            SpanTarget::File(path) => {
+                let file = OpenOptions::new().read(true).append(true).create(true).open(path).and_then(end_line);
+                let file = file.map_err(|error| format!("{}: {error}", path.display()))?;
+                return Ok(Self::File(file, path.display().to_string()));
+            }
+        };
+        let malformed = || format!("`{url}`: expected a URL of OTLP over HTTP, such as http://127.0.0.1:4318");
+        let whole =
+            if url.ends_with("/v1/traces") { url.clone() } else { format!("{}/v1/traces", url.trim_end_matches('/')) };
+        let uri = whole.parse::<Uri>().ok().filter(|uri| uri.scheme_str() == Some("http")).ok_or_else(malformed)?;
+        let host = uri.authority().and_then(|host| HeaderValue::from_str(host.as_str()).ok()).ok_or_else(malformed)?;
+        let mut headers =
+            HeaderMap::from_iter([(HOST, host), (CONTENT_TYPE, HeaderValue::from_static("application/x-protobuf"))]);
+        for (name, value) in further {
+            let pair = HeaderName::try_from(name).ok().zip(HeaderValue::try_from(value).ok());
+            headers.extend([pair.ok_or_else(|| format!("the header `{name}` is malformed"))?]);
+        }
+        Ok(Self::Otlp(uri, headers))
+    }
+
+    fn write(&mut self, store: &SpanStore) -> Result<(), String> {
+        match self {
+            Self::File(file, name) => {
+                let mut lines = Vec::new();
+                let written = json_write::write(store, &mut lines).and_then(|()| file.write_all(&lines));
+                written.map_err(|error| format!("{name}: {error}"))
+            }
+            Self::Otlp(uri, headers) => {
+                let threads = tokio::runtime::Builder::new_current_thread().enable_all().build();
+                let request =
+                    async { tokio::time::timeout(PATIENCE, post(uri, headers, export_request::encode(store))).await? };
+                threads.and_then(|threads| threads.block_on(request)).map_err(|error| format!("{uri}: {error}"))
+            }
+        }
+    }
+}
+
+/// Ends a line that a crash has cut off, so that it spoils no other.
+fn end_line(mut file: File) -> io::Result<File> {
+    let mut last = [b'\n'];
+    if file.seek(SeekFrom::End(-1)).is_ok() && file.read_exact(&mut last).is_ok() && last != [b'\n'] {
+        file.write_all(b"\n")?;
+    }
+    Ok(file)
+}
+
+async fn post(uri: &Uri, headers: &HeaderMap, body: Vec<u8>) -> io::Result<()> {
+    let address = format!("{}:{}", uri.host().unwrap_or_default(), uri.port_u16().unwrap_or(80));
+    let stream = hyper_util::rt::TokioIo::new(tokio::net::TcpStream::connect(address).await?);
+    let (mut sender, connection) = hyper::client::conn::http1::handshake(stream).await.map_err(io::Error::other)?;
+    tokio::spawn(connection);
+    let mut request = Request::post(uri.path()).body(Full::new(Bytes::from(body))).map_err(io::Error::other)?;
+    *request.headers_mut() = headers.clone();
+    let status = sender.send_request(request).await.map_err(io::Error::other)?.status();
+    if status.is_success() { Ok(()) } else { Err(io::Error::other(format!("the answer is {status}"))) }
+}
+
+/// The process that the spans are from.
+struct Origin {
+    system: &'static str,
+    layout: Layout,
+    incarnation: u32,
+}
+
+impl Origin {
+    fn store(&self, spans: &[Span]) -> SpanStore {
+        let mut store = StoreBuilder::new();
+        let name = store.string("causet-serve");
+        let scope = store.scope(NewScope { name, ..NewScope::default() });
+        for (service, of_clients) in [(self.system.to_owned(), false), (format!("{}-client", self.system), true)] {
+            let pairs = [
+                text_pair(&mut store, "service.name", &service),
+                text_pair(&mut store, "service.instance.id", &format!("n{}", self.layout.me)),
+                int_pair(&mut store, "causet.incarnation", self.incarnation.into()),
+            ];
+            let attributes = store.rows(&pairs);
+            let resource = store.resource(NewResource { attributes, ..NewResource::default() });
+            for span in spans.iter().filter(|span| (span.kind == SpanRole::Client) == of_clients) {
+                span.events.iter().for_each(|event| add_event(event, self.layout.cluster(), &mut store));
+                let span = new_span(span, &mut store);
+                store.span(NewSpan { resource, scope, ..span });
+            }
+        }
+        store.finish()
+    }
+}
+
+fn clock_pairs(stamp: &Stamp, pairs: &mut Vec<Attribute>, store: &mut StoreBuilder) {
+    let mut vector = String::from("{");
+    for (at, (lane, count)) in stamp.vector.iter().enumerate() {
+        let (server, incarnation) = (lane % (1 << SERVER_BITS) + 1, lane >> SERVER_BITS);
+        let _ = write!(vector, "{}\"n{server}.{incarnation}\":{count}", if at > 0 { "," } else { "" });
+    }
+    vector.push('}');
+    pairs.push(text_pair(store, "causet.clock.vector", &vector));
+    pairs.push(int_pair(store, "causet.clock.lamport", stamp.lamport));
+}
+
+fn add_event(event: &Event, cluster: Cluster, store: &mut StoreBuilder) {
+    let mut pairs = Vec::new();
+    if let Some((id, seq, peer, stamp)) = &event.exact {
+        pairs.push(int_pair(store, "causet.event.id", *id));
+        pairs.push(int_pair(store, "causet.seq", *seq));
+        pairs.push(text_pair(store, "causet.event.kind", event.kind.id()));
+        if *peer > 0 {
+            pairs.push(int_pair(
+                store,
+                if event.kind == RecordedKind::Start { "causet.recovered" } else { "causet.peer" },
+                *peer,
+            ));
+        }
+        clock_pairs(stamp, &mut pairs, store);
+    }
+    let name = event_pairs(event.kind, &event.about, cluster, &mut pairs, store);
+    let (name, attributes) = (store.string(name), store.rows(&pairs));
+    store.event(NewEvent { time: event.time, name, attributes, dropped_attributes: 0 });
+}
+
+fn new_span(span: &Span, store: &mut StoreBuilder) -> NewSpan {
+    if let Some(sender) = span.link {
+        store.link(NewLink { trace_id: sender.trace_id, span_id: sender.parent_id, ..NewLink::default() });
+    }
+    let (mut pairs, mut status_code) = (Vec::new(), 0);
+    if let Some(stamp) = &span.stamp {
+        clock_pairs(stamp, &mut pairs, store);
+    }
+    if let Some((operation, process, outcome)) = span.operation.as_deref() {
+        status_code = operation_pairs(operation, process, outcome, &json_text, &mut pairs, store);
+    }
+    NewSpan {
+        trace_id: span.context.trace_id,
+        id: span.context.parent_id,
+        parent: span.parent,
+        name: store.string(&span.name),
+        kind: span.kind as i32,
+        start: span.start,
+        end: span.end,
+        attributes: store.rows(&pairs),
+        status_code,
+        ..NewSpan::default()
+    }
+}

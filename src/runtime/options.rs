@@ -1,0 +1,167 @@
+//! The settings of a server, and the ids of the nodes that follow from them.
+
+use super::{MapReduceProgram, WordCount};
+use crate::node::{Cluster, Mutant, NodeId, Setup, SystemInfo};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// The options of systems whose defaults fit the simulator, with those for real servers.
+const DEFAULTS: &[(&str, &str)] = &[
+    ("snapshot-after", "1000000"),
+    ("checkpoint-after", "10000"),
+    ("most-uncommitted", "16777216"),
+    ("most-waiting", "16777216"),
+    ("piece", "262144"),
+    ("heartbeat", "25ms"),
+    ("election-timeout", "120ms"),
+    ("capacity", "100000"),
+    ("chunk", "262144"),
+    ("split", "100000"),
+];
+
+const MOST_SERVERS: usize = 64;
+const MOST_CLIENTS: usize = 4096;
+const SHORTEST_SECRET: usize = 16;
+
+/// Where spans go.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum SpanTarget {
+    /// They are appended to a file, as lines of OTLP JSON.
+    File(PathBuf),
+    /// They are sent to a receiver of OTLP over HTTP.
+    Otlp {
+        /// Such as `http://127.0.0.1:4318`.
+        url: String,
+        /// Further headers of each request.
+        headers: Vec<(String, String)>,
+    },
+}
+
+/// The settings of a server.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct ServeOptions {
+    /// This server's position in `cluster`.
+    pub index: usize,
+    /// Where `n1`, `n2`, … listen for each other, as `HOST:PORT`.
+    pub cluster: Vec<String>,
+    /// The folder with this server's data.
+    pub data: PathBuf,
+    /// Where it listens for clients.
+    pub listen: String,
+    /// Options of the system; the same on all servers.
+    pub options: Vec<(String, String)>,
+    /// A known bug to enable.
+    pub mutant: Option<&'static Mutant>,
+    /// What servers and clients must know to connect. It is required for addresses beyond loopback.
+    pub secret: Option<Vec<u8>>,
+    /// Where spans go; without any target, none are made.
+    pub spans: Vec<SpanTarget>,
+    /// The share of the traces that is kept, above 0 and at most 1.
+    pub sample: f64,
+    /// How far the clock may be from the true time.
+    pub clock_uncertainty: Duration,
+    /// For MapReduce: the folder that all servers share, in which jobs read and write files.
+    pub files: Option<PathBuf>,
+    /// For MapReduce: what jobs on files compute.
+    pub program: Arc<dyn MapReduceProgram>,
+}
+
+impl ServeOptions {
+    /// The settings for the server at a position in a cluster: no secret, no spans, and clients on loopback at port 6379.
+    pub fn new(index: usize, cluster: Vec<String>, data: PathBuf) -> Self {
+        Self {
+            index,
+            cluster,
+            data,
+            listen: "127.0.0.1:6379".to_owned(),
+            options: Vec::new(),
+            mutant: None,
+            secret: None,
+            spans: Vec::new(),
+            sample: 1.0,
+            clock_uncertainty: Duration::from_millis(7),
+            files: None,
+            program: Arc::new(WordCount),
+        }
+    }
+
+    pub(super) fn check(&self, about: &SystemInfo) -> Result<Layout, String> {
+        let servers = self.cluster.len();
+        if servers > MOST_SERVERS {
+            return Err(format!("a cluster has at most {MOST_SERVERS} servers"));
+        }
+        if self.index >= servers {
+            return Err(format!("n{} is not in the cluster of {servers}", self.index + 1));
+        }
+        let has_port =
+            |address: &&String| address.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+        if let Some(address) = self.cluster.iter().chain([&self.listen]).find(|address| !has_port(address)) {
+            return Err(format!("address `{address}`: expected HOST:PORT"));
+        }
+        if self.secret.as_ref().is_some_and(|secret| secret.len() < SHORTEST_SECRET) {
+            return Err(format!("the secret has fewer than {SHORTEST_SECRET} bytes"));
+        }
+        if !(self.sample > 0.0 && self.sample <= 1.0) {
+            return Err("the share of sampled traces must be above 0 and at most 1".to_owned());
+        }
+        if self.files.is_some() && about.entry.id != "mapreduce" {
+            return Err("only mapreduce runs jobs on files".to_owned());
+        }
+        if let Some(files) = self.files.as_ref().filter(|files| !files.is_dir()) {
+            return Err(format!("{} is not a folder", files.display()));
+        }
+        self.options.iter().try_for_each(|(name, value)| about.check_option(name, value))?;
+        let each = MOST_CLIENTS.min(60_000 / servers);
+        Ok(Layout { me: NodeId(self.index as u16), servers: servers as u16, each: each as u16 })
+    }
+
+    /// The configuration of the nodes. Options that a system lacks reach the protocols inside it.
+    pub(super) fn setup(&self, layout: Layout) -> Setup {
+        let defaults = DEFAULTS.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
+        let home = (Setup::HOME.to_owned(), layout.me.0.to_string());
+        let options = [home].into_iter().chain(defaults).chain(self.options.iter().cloned()).collect();
+        Setup { me: layout.me, cluster: layout.cluster(), mutant: self.mutant, options }
+    }
+
+    /// What all servers of a cluster must agree on.
+    pub(super) fn identity(&self, about: &SystemInfo) -> String {
+        let chosen: std::collections::BTreeMap<_, _> = self.options.iter().cloned().collect();
+        let options: String = chosen.iter().map(|(name, value)| format!(", {name}={value}")).collect();
+        let bug = self.mutant.map(|mutant| format!(", known bug {}", mutant.id)).unwrap_or_default();
+        format!("{} with {} servers{options}{bug}", about.entry.id, self.cluster.len())
+    }
+}
+
+/// Which nodes run in which process: each has its server and the same number of ids for clients. So servers remember a
+/// bounded number of sessions, however many connections come and go.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Layout {
+    pub(super) me: NodeId,
+    pub(super) servers: u16,
+    /// The number of clients in each process.
+    pub(super) each: u16,
+}
+
+impl Layout {
+    pub(super) fn cluster(self) -> Cluster {
+        Cluster::new(self.servers, self.servers * self.each)
+    }
+
+    /// The id of a client in this process. Processes take turns, so that few clients have small ids.
+    pub(super) fn client(self, slot: u16) -> NodeId {
+        NodeId(self.servers * (slot + 1) + self.me.0)
+    }
+
+    /// The position of a client in its process.
+    pub(super) fn slot(self, client: NodeId) -> usize {
+        usize::from(client.0 / self.servers).saturating_sub(1)
+    }
+
+    /// The server in whose process a node runs; `None` if there is no such node.
+    pub(super) fn home(self, node: NodeId) -> Option<NodeId> {
+        (node.0 < self.servers * (self.each + 1)).then_some(NodeId(node.0 % self.servers))
+    }
+}

@@ -1,0 +1,330 @@
+//! The spans of a process, while they are open.
+//!
+//! An operation is a CLIENT span, a request at a server a SERVER span, a message between servers a CONSUMER span, and a
+//! timer an INTERNAL span. A message carries the W3C context of its span and the sender's clocks. A trace follows messages
+//! for a few hops; then a new one begins, with a link. All nodes of a process are one lane of the vector clock.
+//!
+//! A complete recording has every event, as that of the simulator. A sampled one has only the spans of some traces with
+//! their notes, and its clocks count these spans.
+
+use super::disk::Life;
+use super::export::Exporter;
+use super::secret::random_number;
+use super::surroundings::wall_clock;
+use crate::node::envelope::{self, MessageContext};
+use crate::node::host::{HostInput, Parcel, SpanUse};
+use crate::node::record::{EventDetail, RecordedKind, SpanRole};
+use crate::node::{
+    AnyNode, Barrier, ClientOperation, MILLISECOND, NodeClocks, NodeId, Note, Random, Response, Setup, SpanToken,
+    Stamp, System,
+};
+use crate::trace_context::{Flags, TraceParent};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, VecDeque};
+
+/// Servers answer each other for ever, so a trace ends after this many messages.
+const HOPS: u8 = 6;
+/// A span of a server that is kept for this long will not be resumed.
+const LONGEST: u64 = 10_000 * MILLISECOND;
+/// The bits of a lane that are the number of its server. The others are its incarnation.
+pub(super) const SERVER_BITS: u32 = 6;
+
+/// An event in a span.
+pub(super) struct Event {
+    pub(super) kind: RecordedKind,
+    pub(super) time: u64,
+    pub(super) about: EventDetail,
+    /// In a complete recording: its id, its position in the lane, the id of its peer or 0, and its clocks.
+    pub(super) exact: Option<(u64, u64, u64, Stamp)>,
+}
+
+/// A span.
+pub(super) struct Span {
+    pub(super) context: TraceParent,
+    pub(super) parent: u64,
+    pub(super) link: Option<TraceParent>,
+    pub(super) name: Cow<'static, str>,
+    pub(super) kind: SpanRole,
+    pub(super) start: u64,
+    pub(super) end: u64,
+    pub(super) events: Vec<Event>,
+    /// In a sampled recording: the clocks at its start.
+    pub(super) stamp: Option<Stamp>,
+    /// The operation that it records, with its process and its response.
+    pub(super) operation: Option<Box<(ClientOperation, String, Response)>>,
+    hops: u8,
+    /// How often it is kept open.
+    kept: u32,
+}
+
+/// What a message carries: the id of its send, the number of messages before it in the trace, and the rest.
+fn context_of(parcel: &Parcel) -> Option<(u64, u8, MessageContext)> {
+    let (event, rest) = parcel.context.split_first_chunk()?;
+    let (hops, rest) = rest.split_first()?;
+    Some((u64::from_le_bytes(*event), *hops, MessageContext::decode(rest, "").ok()?))
+}
+
+pub(super) struct Tracer {
+    /// A server that is never started, to name messages.
+    names: Box<dyn AnyNode>,
+    me: NodeId,
+    servers: u16,
+    sample: f64,
+    random: Random,
+    lane: u32,
+    clocks: NodeClocks,
+    seq: u64,
+    /// The event that wrote the data with which the server starts.
+    recovered: u64,
+    now: u64,
+    open: BTreeMap<u64, Span>,
+    last_token: u64,
+    /// The span of the step, and the one that its effects belong to at the moment; 0 if it is not sampled.
+    step: u64,
+    current: u64,
+    /// The spans that are kept once less when the step ends.
+    released: Vec<u64>,
+    /// By client: the span of its operation.
+    operations: BTreeMap<NodeId, u64>,
+    /// By client: how many of its operations have no known outcome. After each, it is a new process of the history.
+    unknown: BTreeMap<NodeId, u32>,
+    persists: VecDeque<(Barrier, u64)>,
+    ended: Vec<Span>,
+    swept: u64,
+    exporter: Exporter,
+}
+
+impl Tracer {
+    pub(super) fn new(system: &dyn System, setup: &Setup, sample: f64, life: &Life, exporter: Exporter) -> Self {
+        let lane = life.incarnation << SERVER_BITS | u32::from(setup.me.0);
+        let rules = (system.about().clock_rules)(setup.mutant);
+        Self {
+            names: system.server(setup),
+            me: setup.me,
+            servers: setup.cluster.servers,
+            sample,
+            random: Random::new(random_number()),
+            lane,
+            clocks: NodeClocks::new(rules, lane, life.traced.as_ref().map(|(_, stamp)| stamp)),
+            seq: 0,
+            recovered: life.traced.as_ref().map_or(0, |(event, _)| *event),
+            now: 0,
+            open: BTreeMap::new(),
+            last_token: 0,
+            step: 0,
+            current: 0,
+            released: Vec::new(),
+            operations: BTreeMap::new(),
+            unknown: BTreeMap::new(),
+            persists: VecDeque::new(),
+            ended: Vec::new(),
+            swept: 0,
+            exporter,
+        }
+    }
+
+    fn is_complete(&self) -> bool {
+        self.sample >= 1.0
+    }
+
+    fn samples(&mut self) -> bool {
+        self.is_complete() || self.random.chance(self.sample)
+    }
+
+    /// Opens a span, which is kept once, and makes it that of the step.
+    fn enter(&mut self, name: Cow<'static, str>, kind: SpanRole, parent: Option<TraceParent>, hops: u8) -> &mut Span {
+        let new_trace = u128::from(self.random.next()) << 64 | u128::from(self.random.next() | 1);
+        let trace_id = parent.map_or(new_trace, |parent| parent.trace_id);
+        let span = Span {
+            context: TraceParent { trace_id, parent_id: self.random.next() | 1, flags: Flags::SAMPLED },
+            parent: parent.map_or(0, |parent| parent.parent_id),
+            link: None,
+            name,
+            kind,
+            start: self.now,
+            end: self.now,
+            events: Vec::new(),
+            stamp: (!self.is_complete()).then(|| self.clocks.tick().clone()),
+            operation: None,
+            hops,
+            kept: 1,
+        };
+        self.last_token += 1;
+        (self.step, self.current) = (self.last_token, self.last_token);
+        if kind != SpanRole::Client {
+            self.released.push(self.step);
+        }
+        self.open.entry(self.step).or_insert(span)
+    }
+
+    /// Records an event of a complete recording, or a note. Returns its id.
+    fn event(&mut self, kind: RecordedKind, peer: u64, about: EventDetail) -> u64 {
+        let is_complete = self.is_complete();
+        let Some(span) = self.open.get_mut(&self.current).filter(|_| is_complete || kind == RecordedKind::Local) else {
+            return 0;
+        };
+        self.seq += 1;
+        let id = u64::from(self.lane) << 40 | self.seq;
+        let exact = is_complete.then(|| (id, self.seq, peer, self.clocks.tick().clone()));
+        span.events.push(Event { kind, time: self.now, about, exact });
+        id
+    }
+
+    fn name(&self, parcel: &Parcel) -> &'static str {
+        self.names.describe(&parcel.frame, false).0
+    }
+
+    /// A step begins.
+    pub(super) fn begin(&mut self, node: NodeId, input: &HostInput, parent: Option<TraceParent>, now: u64) {
+        self.now = now;
+        self.step = if node == self.me { 0 } else { self.operations.get(&node).copied().unwrap_or(0) };
+        self.current = self.step;
+        let (name, kind, peer, about): (Cow<'static, str>, _, _, _) = match input {
+            HostInput::Message(parcel) => return self.receive(parcel),
+            HostInput::Invoke { operation, .. } => return self.invoke(node, operation, parent),
+            HostInput::Timer { timer, .. } if node != self.me || self.samples() => {
+                (format!("timer {}", timer.name).into(), RecordedKind::TimerFire, 0, EventDetail::Timer(timer.name))
+            }
+            _ if !self.is_complete() => return,
+            HostInput::Start(_) => ("start".into(), RecordedKind::Start, self.recovered, EventDetail::Nothing),
+            HostInput::Durable(barrier) => {
+                let persists = std::iter::from_fn(|| self.persists.pop_front_if(|(of, _)| *of <= *barrier));
+                ("durable".into(), RecordedKind::Durable, persists.last().map_or(0, |(_, id)| id), EventDetail::Nothing)
+            }
+            _ => (
+                "read back".into(),
+                RecordedKind::Local,
+                0,
+                EventDetail::Note(Box::new(Note::new("read-back", Vec::new()))),
+            ),
+        };
+        if self.step == 0 && (node == self.me || self.is_complete()) {
+            self.enter(name, SpanRole::Internal, None, 0);
+        }
+        self.event(kind, peer, about);
+    }
+
+    fn receive(&mut self, parcel: &Parcel) {
+        let context = context_of(parcel);
+        if let Some((_, _, context)) = &context {
+            self.clocks.learn(&context.stamp);
+        }
+        let sender = context.as_ref().map(|(_, hops, context)| (context.parent, *hops));
+        let parent = sender.filter(|(_, hops)| *hops < HOPS);
+        if self.step == 0 && (parent.is_some() && parcel.to == self.me || self.is_complete()) {
+            let kind = if parcel.from.0 < self.servers { SpanRole::Consumer } else { SpanRole::Server };
+            let hops = parent.map_or(0, |(_, hops)| hops + 1);
+            let span = self.enter(self.name(parcel).into(), kind, parent.map(|(parent, _)| parent), hops);
+            span.link = sender.filter(|_| parent.is_none()).map(|(sender, _)| sender);
+        }
+        if self.is_complete() {
+            let about = EventDetail::Message(self.name(parcel), parcel.from);
+            self.event(RecordedKind::Receive, context.map_or(0, |(sent, ..)| sent), about);
+        }
+    }
+
+    /// Only a complete recording is a history. A caller with a span of its own records the operation there.
+    fn invoke(&mut self, client: NodeId, operation: &ClientOperation, parent: Option<TraceParent>) {
+        let is_wanted = parent.map_or_else(|| self.samples(), |parent| parent.flags.contains(Flags::SAMPLED));
+        if !is_wanted && !self.is_complete() {
+            return;
+        }
+        let recorded = (self.is_complete() && parent.is_none()).then(|| {
+            let (incarnation, unknown) = (self.lane >> SERVER_BITS, self.unknown.get(&client).unwrap_or(&0));
+            let process = format!("c{}.{incarnation}/{unknown}", client.0 - self.servers + 1);
+            Box::new((operation.clone(), process, Response::Unknown))
+        });
+        self.enter(operation.function.clone(), SpanRole::Client, parent, 0).operation = recorded;
+        self.operations.insert(client, self.step);
+        self.event(RecordedKind::Invoke, 0, EventDetail::Nothing);
+    }
+
+    /// The step has ended.
+    pub(super) fn end(&mut self) {
+        while let Some(token) = self.released.pop() {
+            let Some(span) = self.open.get_mut(&token) else { continue };
+            span.kept = span.kept.saturating_sub(1);
+            if span.kept == 0 {
+                span.end = wall_clock().max(span.start);
+                self.ended.extend(self.open.remove(&token));
+            }
+        }
+    }
+
+    pub(super) fn span_of_step(&self) -> SpanToken {
+        SpanToken(self.step)
+    }
+
+    pub(super) fn use_span(&mut self, SpanToken(token): SpanToken, what: SpanUse) {
+        let span = if token == 0 { None } else { self.open.get_mut(&token) };
+        match (span, what) {
+            (Some(span), SpanUse::Keep) => span.kept += 1,
+            (Some(_), SpanUse::Resume) => {
+                self.current = token;
+                self.released.push(token);
+            }
+            (None, SpanUse::Resume) if self.sample < 1.0 => self.current = 0,
+            (None, _) => {}
+        }
+    }
+
+    /// Gives a message its context.
+    pub(super) fn send(&mut self, parcel: &mut Parcel) {
+        if self.current == 0 {
+            return;
+        }
+        let name = if self.is_complete() { self.name(parcel) } else { "" };
+        let event = self.event(RecordedKind::Send, 0, EventDetail::Message(name, parcel.to));
+        if let Some(span) = self.open.get(&self.current) {
+            let context = envelope::encode(&span.context, "", self.clocks.stamp());
+            parcel.context = [&event.to_le_bytes()[..], &[span.hops], &context].concat().into();
+        }
+    }
+
+    /// Returns the event and the clocks to be saved with the data.
+    pub(super) fn persist(&mut self, barrier: Barrier) -> Option<(u64, Stamp)> {
+        self.is_complete().then(|| {
+            let event = self.event(RecordedKind::Persist, 0, EventDetail::Nothing);
+            self.persists.push_back((barrier, event));
+            (event, self.clocks.stamp().clone())
+        })
+    }
+
+    pub(super) fn note(&mut self, note: &Note) {
+        if self.current != 0 {
+            self.event(RecordedKind::Local, 0, EventDetail::Note(Box::new(note.clone())));
+        }
+    }
+
+    pub(super) fn complete(&mut self, client: NodeId, outcome: &Response) {
+        let Some(token) = self.operations.remove(&client) else { return };
+        self.event(RecordedKind::Complete, 0, EventDetail::Nothing);
+        if let Some(recorded) = self.open.get_mut(&token).and_then(|span| span.operation.as_mut()) {
+            recorded.2 = outcome.clone();
+        }
+        if *outcome == Response::Unknown {
+            *self.unknown.entry(client).or_default() += 1;
+        }
+        self.released.push(token);
+    }
+
+    /// Hands the spans that have ended to the exporter.
+    pub(super) fn flush(&mut self, now: u64) {
+        if now.abs_diff(self.swept) > LONGEST / 10 {
+            self.swept = now;
+            let is_stale = |_: &u64, span: &mut Span| span.kind != SpanRole::Client && span.start + LONGEST < now;
+            self.ended.extend(self.open.extract_if(.., is_stale).map(|(_, span)| span));
+        }
+        if !self.ended.is_empty() {
+            self.exporter.push(&mut self.ended);
+        }
+    }
+
+    /// Ends all spans, and waits until they are exported.
+    pub(super) fn finish(mut self) {
+        let now = wall_clock();
+        self.ended.extend(self.open.into_values().map(|span| Span { end: now.max(span.start), ..span }));
+        self.exporter.push(&mut self.ended);
+        self.exporter.finish();
+    }
+}

@@ -1,0 +1,120 @@
+//! Commands, bad requests and the secret.
+
+use super::*;
+
+const NIL: &str = "$-1";
+
+#[test]
+fn any_server_of_a_key_value_system_takes_any_command() {
+    for system in ["raft", "multi-paxos", "zab", "chain", "cache"] {
+        let servers = cluster(system, &folder(system), &[]);
+        let mut clients: Vec<Client> = servers.iter().map(|server| server.connect().ready()).collect();
+        let talk = [
+            ("PING", "+PONG"),
+            ("GET a", NIL),
+            ("set a 1", "+OK"),
+            ("APPEND a 23", ":3"),
+            ("CAS a 1 4", ":0"),
+            ("CAS a 123 4", ":1"),
+            ("SET a 5 NX", NIL),
+            ("SET a 5 IFEQ 4", "+OK"),
+            ("GET a", "5"),
+            ("DEL a b", ":1"),
+            ("EXISTS a", ":0"),
+            ("SET a 1 EX 5", "-ERR wrong arguments: expected SET key value [NX | IFEQ old]"),
+            ("CALL put \"a\" [1]", "-FAILED the operation did not take effect"),
+            ("FLUSHALL", "-ERR unknown command 'FLUSHALL'"),
+        ];
+        for (at, (command, reply)) in talk.into_iter().enumerate() {
+            assert_eq!(clients[at % 3].say(command), reply, "{system}: {command}");
+        }
+        let all: Vec<u8> = (0..=255).collect();
+        assert_eq!(clients[0].ask(&[b"SET", &all, &all]), b"+OK");
+        assert_eq!(clients[1].ask(&[b"GET", &all]), all);
+    }
+}
+
+#[test]
+fn pipelined_commands_take_effect_in_their_order() {
+    let server = Server::start(&mut serve("raft", &folder("pipeline"), &[]));
+    let mut client = server.connect().ready();
+    client.0.get_mut().write_all("APPEND k x\r\n".repeat(50).as_bytes()).unwrap();
+    for length in 1..=50 {
+        assert_eq!(client.reply(), format!(":{length}").as_bytes());
+    }
+}
+
+/// The connections get the same id one after the other, also after a restart.
+#[test]
+fn a_new_client_is_not_taken_for_an_old_one() {
+    for (system, write, read, expected) in [
+        ("raft", "SET k N", "GET k", "6"),
+        ("filestore", "APPEND k N", "GET k", "123456"),
+        ("kv", r#"CALL add "cart" N"#, r#"CALL read "cart""#, "[1,2,3,4,5,6]"),
+        ("two-phase", r#"CALL transfer null {"from":"a1","to":"a2","amount":N}"#, "CALL read", r#"{"a1":-21,"a2":21}"#),
+        (
+            "spanner",
+            r#"CALL txn null [["append","k",N]]"#,
+            r#"CALL txn null [["r","k",null]]"#,
+            r#"[["r","k",[1,2,3,4,5,6]]]"#,
+        ),
+    ] {
+        let data = folder(&format!("ids-{system}"));
+        for numbers in [1..=3, 4..=6] {
+            let server = Server::start(&mut serve(system, &data, &[]));
+            for number in numbers {
+                let (command, digits) = (write.rsplit_once('N').unwrap(), number.to_string());
+                let reply = server.connect().say(&[command.0, &digits, command.1].concat());
+                assert!(!reply.starts_with('-'), "{system}: {reply}");
+            }
+        }
+        assert_eq!(Server::start(&mut serve(system, &data, &[])).connect().say(read), expected);
+    }
+}
+
+#[test]
+fn a_bad_request_ends_only_its_connection() {
+    let server = Server::start(&mut serve("raft", &folder("bad"), &[]));
+    let endless = "x".repeat(70_000);
+    for (request, why) in [
+        ("*1\r\n$99999999999\r\n", "more than 2113536 bytes"),
+        ("*99999999\r\n", "more than 1024 words"),
+        ("*1\r\n$-5\r\n", "expected `$` and a length"),
+        ("*1\r\n$1\r\nabc\r\n", "longer than its length"),
+        (&endless, "a line is longer"),
+        ("POST / HTTP/1.1\r\n\r\nSET k v\r\n", "not a web server"),
+    ] {
+        let mut client = server.connect();
+        client.0.get_mut().write_all(request.as_bytes()).unwrap();
+        let reply = String::from_utf8(client.reply()).unwrap();
+        assert!(reply.starts_with("-ERR") && reply.contains(why), "{reply}");
+        assert_eq!(client.reply(), b"");
+    }
+    let mut client = server.connect().ready();
+    assert!(client.ask(&[b"SET", b"k", &vec![0; (1 << 20) + 1]]).starts_with(b"-ERR a key has at most"));
+    assert_eq!(client.say("GET k"), NIL);
+}
+
+#[test]
+fn clients_and_servers_need_the_secret() {
+    let data = folder("secret");
+    // The port is taken, so nothing listens beyond loopback even if the server tries.
+    let taken = TcpListener::bind("127.0.0.1:0").unwrap();
+    let everywhere = format!("0.0.0.0:{}", taken.local_addr().unwrap().port());
+    let said = refusal(causet().args(["serve", "raft", "--listen", &everywhere, "--data"]).arg(data.join("open")));
+    assert!(said.contains("a shared secret is needed"), "{said}");
+    for (id, secret) in
+        [("n1", "the secret of the cluster\n"), ("n2", "the secret of the cluster"), ("n3", "the secret of another")]
+    {
+        std::fs::write(data.join(format!("{id}.secret")), secret).unwrap();
+    }
+    let mut servers = cluster("raft", &data, &["-q", "--secret-file", data.join("{}.secret").to_str().unwrap()]);
+    let mut client = servers[0].connect();
+    assert!(client.say("GET k").starts_with("-NOAUTH") && client.say("AUTH the").starts_with("-WRONGPASS"));
+    assert!(client.say("HELLO 2").starts_with("-NOAUTH"));
+    assert_eq!(client.ask(&[b"AUTH", b"the secret of the cluster"]), b"+OK");
+    assert_eq!(client.ready().say("SET k v"), "+OK");
+    let mut warning = String::new();
+    BufReader::new(servers[2].child.stderr.take().unwrap()).read_line(&mut warning).unwrap();
+    assert!(warning.contains("it has another secret"), "{warning}");
+}

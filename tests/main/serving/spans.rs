@@ -1,0 +1,95 @@
+//! The spans of servers, as the other verbs read them.
+
+use super::*;
+use serde_json::Value;
+
+/// Runs some operations on a traced cluster, and returns its files.
+fn traced(name: &str, arguments: &[&str]) -> Vec<PathBuf> {
+    let data = folder(name);
+    let servers = cluster("raft", &data, &[&["--traces", data.join("{}.jsonl").to_str().unwrap()], arguments].concat());
+    let mut clients: Vec<Client> = servers.iter().map(|server| server.connect().ready()).collect();
+    for round in 0..50 {
+        assert_eq!(clients[round % 3].say(&format!("SET k {round}")), "+OK");
+        assert_eq!(clients[(round + 1) % 3].say("GET k"), round.to_string());
+    }
+    assert_eq!(clients[0].say("TRACEPARENT 00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"), "+OK");
+    assert_eq!(clients[0].say("GET k"), "49");
+    servers.into_iter().for_each(Server::terminate);
+    ["n1", "n2", "n3"].map(|id| data.join(format!("{id}.jsonl"))).into()
+}
+
+fn spans(files: &[PathBuf]) -> Vec<Value> {
+    let text: String = files.iter().map(|file| std::fs::read_to_string(file).unwrap()).collect();
+    let line = |line| {
+        serde_json::from_str::<Value>(line).unwrap()["resourceSpans"][0]["scopeSpans"][0]["spans"]
+            .as_array()
+            .unwrap()
+            .clone()
+    };
+    text.lines().flat_map(line).collect()
+}
+
+#[test]
+fn a_complete_recording_is_a_history_with_an_exact_order() {
+    let files = traced("complete", &[]);
+    let output = causet().args(["check", "--property", "linearizable"]).args(&files).output().unwrap();
+    assert_eq!(output.status.code(), Some(0), "{}", String::from_utf8_lossy(&output.stdout));
+    let spans = spans(&files);
+    let events = || spans.iter().filter_map(|span| span["events"].as_array()).flatten();
+    let attribute = |event: &Value, key: &str| {
+        let found = event["attributes"].as_array().unwrap().iter().find(|pair| pair["key"] == key);
+        found.and_then(|pair| pair["value"].as_object()?.values().next()?.as_str()).unwrap_or_default().to_owned()
+    };
+    let recorded: std::collections::BTreeMap<String, Value> = events()
+        .map(|event| {
+            (
+                attribute(event, "causet.event.id"),
+                serde_json::from_str(&attribute(event, "causet.clock.vector")).unwrap(),
+            )
+        })
+        .collect();
+    // The order that is rebuilt from sends and receives gives the clocks that the servers have kept.
+    let rebuilt = causet().args(["convert", "--to", "causal-jsonl"]).args(&files).output().unwrap();
+    let rebuilt = String::from_utf8(rebuilt.stdout).unwrap();
+    assert!(recorded.len() > 1000 && rebuilt.lines().count() == recorded.len());
+    for event in rebuilt.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()) {
+        assert_eq!(event["vector"], recorded[&event["event"].to_string()]);
+    }
+}
+
+#[test]
+fn a_sample_has_few_but_whole_traces_and_follows_the_caller() {
+    let spans = spans(&traced("sampled", &["--sample", "0.2"]));
+    let roots = spans.iter().filter(|span| span["name"] == "put").count();
+    assert!((1..30).contains(&roots), "{roots}");
+    let ids: std::collections::BTreeSet<&str> = spans.iter().filter_map(|span| span["spanId"].as_str()).collect();
+    let parents = spans.iter().filter_map(|span| span["parentSpanId"].as_str());
+    assert_eq!(
+        parents.filter(|parent| !parent.is_empty() && !ids.contains(parent)).collect::<Vec<_>>(),
+        ["b7ad6b7169203331"]
+    );
+    assert!(spans.iter().all(|span| !span.to_string().contains("causet.op.")));
+}
+
+#[cfg(feature = "collect")]
+#[test]
+fn a_collector_checks_what_a_server_sends() {
+    let data = folder("otlp");
+    std::fs::write(data.join("token"), "sesame").unwrap();
+    let mut command = causet();
+    command.args(["collect", "--check", "linearizable", "--timeout", "5m", "--token-file"]).arg(data.join("token"));
+    command.args(["grpc", "http", "page"].map(|service| format!("--listen={service}=127.0.0.1:0")));
+    let mut child =
+        command.arg("--store").arg(data.join("store")).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut notes = BufReader::new(child.stderr.as_mut().unwrap()).lines().map(Result::unwrap);
+    let address = notes.find_map(|line| Some(line.strip_prefix("OTLP/HTTP on ")?.trim().to_owned())).unwrap();
+    let collector = Server { child, address };
+    let mut command = serve("raft", &data.join("n1"), &["--otlp", &collector.address]);
+    let server = Server::start(command.env("OTEL_EXPORTER_OTLP_HEADERS", "authorization=Bearer%20sesame"));
+    let mut client = server.connect().ready();
+    assert_eq!((client.say("SET k v"), client.say("GET k")), ("+OK".to_owned(), "v".to_owned()));
+    server.terminate();
+    collector.terminate();
+    let history = causet().args(["convert", "--to", "jsonl"]).arg(data.join("store")).output().unwrap();
+    assert!(String::from_utf8(history.stdout).unwrap().contains(r#""output":"v""#));
+}
