@@ -106,6 +106,8 @@ pub mod report;
 pub mod root_cause;
 #[cfg(feature = "serve")]
 pub mod runtime;
+#[cfg(feature = "serve")]
+pub mod served;
 pub mod sim;
 pub mod statistics;
 pub mod store;

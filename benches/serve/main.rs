@@ -162,7 +162,7 @@ impl Bench {
     /// The peaks of memory and disk after some time, and after ten times as many operations.
     fn growth(&self, system: &str, requests: Requests) {
         let cluster = Cluster::causet(&self.binary, system, None);
-        let (start, mut count, mut disk, mut first) = (Instant::now(), 0, 0, None);
+        let (start, mut count, mut disk, mut first) = (Instant::now(), 0, 0, None::<(usize, u64, u64)>);
         while first.is_none_or(|(operations, ..)| count < 10 * operations) {
             count += measure(&cluster, requests, self.clients, Duration::from_millis(200)).count();
             disk = cluster.disk().max(disk);

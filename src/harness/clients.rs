@@ -88,7 +88,8 @@ impl<'a> Client<'a> {
         let Some(connection) = &mut self.connection else { return false };
         // An unknown outcome ends a process. But `eventual` compares the last read of each process, so there the client
         // stays one process, and such an operation gets a process of its own.
-        let stays = self.stage.converges || self.unknown == 0;
+        let is_lasting = self.stage.converges && !cluster.sessions_end_with_connections();
+        let stays = is_lasting || self.unknown == 0;
         let mut process = if stays { self.name.to_string() } else { format!("{}/{}", self.name, self.unknown) };
         let mut call = OperationCall {
             operation: &operation,
@@ -117,7 +118,7 @@ impl<'a> Client<'a> {
         };
         let is_unknown = outcome == Response::Unknown;
         self.unknown += u64::from(is_unknown);
-        if is_unknown && self.stage.converges {
+        if is_unknown && is_lasting {
             process = format!("{}/{}", self.name, self.unknown);
         }
         let performed = Performed {

@@ -66,6 +66,11 @@ pub trait ClusterUnderTest: Sync {
         false
     }
 
+    /// Whether guarantees for a session hold only within a connection, so that each one must be a process of its own.
+    fn sessions_end_with_connections(&self) -> bool {
+        false
+    }
+
     /// Kills a node.
     fn crash(&self, _node: usize) -> Result<(), String> {
         Err(format!("{} can't be crashed", self.name()))

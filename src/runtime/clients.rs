@@ -141,8 +141,9 @@ impl Session {
                     Ok(None) => break,
                     Ok(Some((words, length))) => {
                         used += length;
-                        until = tokio::time::Instant::now()
-                            + if self.is_admitted { PATIENCE } else { until - tokio::time::Instant::now() };
+                        if self.is_admitted {
+                            until = tokio::time::Instant::now() + PATIENCE;
+                        }
                         let Some((name, arguments)) = words.split_first() else { continue };
                         self.command(name, arguments).await.unwrap_or_else(Frame::Error)
                     }

@@ -104,6 +104,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("maelstrom", &["registry", "trace_context", "node", "formats", "harness", "checkers::history"]),
     ("probe", &["registry", "node", "harness", "checkers::history"]),
     ("runtime", &["trace_context", "node", "algorithms", "sim", "formats", "store", "checkers::history"]),
+    ("served", &["node", "formats", "harness", "runtime", "checkers::history"]),
     ("config", &["registry", "units", "formats", "outcome"]),
     (
         "gate",

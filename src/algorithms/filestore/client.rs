@@ -17,8 +17,8 @@ const AGAIN: u64 = 150 * MILLISECOND;
 const PAUSE: u64 = 20 * MILLISECOND;
 /// After this time, the client gives up the operation.
 const PATIENCE: u64 = 4000 * MILLISECOND;
-/// Both times are longer by this for each whole mebibyte that has to travel.
-const PER_MEBIBYTE: u64 = 200 * MILLISECOND;
+/// Both times are longer by this for each 64 KiB that have to travel, since repeating them too early only adds to the load.
+const PER_BLOCK: u64 = 100 * MILLISECOND;
 const TIMER: Timer = Timer::new("attempt");
 
 /// A client.
@@ -47,7 +47,7 @@ impl Task {
     /// The additional time for large files.
     fn allowance(&self) -> u64 {
         let read = if let Stage::Reading { wanted, .. } = &self.stage { length(wanted) } else { 0 };
-        ((self.text.len() as u64 + read) >> 20) * PER_MEBIBYTE
+        ((self.text.len() as u64 + read) >> 16) * PER_BLOCK
     }
 }
 

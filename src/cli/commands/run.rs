@@ -2,6 +2,7 @@
 
 use super::trial::{self, TrialArguments};
 use crate::cli::args::Global;
+use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::harness::{ClusterUnderTest, Disruption, TrialPlan, workloads};
 use crate::maelstrom::{MaelstromCluster, NodeProgram, Topology};
@@ -13,16 +14,24 @@ use std::time::Duration;
 
 /// Nodes in scripting languages are slow.
 const PROGRAM_RATE: u32 = 200;
+/// The servers of a system record every event, which makes about 20 kB for an operation.
+#[cfg(feature = "serve")]
+const SYSTEM_RATE: u32 = 200;
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
+  causet run raft --faults crash,pause,partition
+  causet run raft --mutant ack-before-commit --faults partition
   causet run --bin ./node --workload lin-kv --faults partition,pause
   causet run --bin python3 --workload broadcast --nodes 5 -- broadcast.py")]
 pub(in crate::cli) struct Arguments {
+    /// An included system (see `causet list systems`)
+    #[arg(value_name = "SYSTEM", required_unless_present = "bin", conflicts_with = "bin", value_parser = Ids::Of(&["systems"]), hide_possible_values = true)]
+    system: Option<String>,
     /// A node that speaks Maelstrom's JSON protocol on standard input and output
-    #[arg(long, value_name = "PATH", required = true, requires = "workload")]
+    #[arg(long, value_name = "PATH", requires = "workload")]
     bin: Option<PathBuf>,
-    /// What the clients do; with --bin: lin-kv, txn-list-append, txn-rw-register, broadcast, g-set, g-counter, pn-counter,
+    /// What the clients do (see `causet explain SYSTEM`); with --bin: lin-kv, txn-list-append, txn-rw-register, broadcast, g-set, g-counter, pn-counter,
     /// unique-ids or echo
     #[arg(long, value_name = "ID")]
     workload: Option<String>,
@@ -32,6 +41,15 @@ pub(in crate::cli) struct Arguments {
     /// Faults to inject: crash, pause, partition, delay; all; none [default: none]
     #[arg(long, value_name = "IDS")]
     faults: Option<String>,
+    /// Allow faults that the system does not tolerate
+    #[arg(long, conflicts_with = "bin")]
+    beyond: bool,
+    /// Enable a known bug of the system (see `causet list mutants`)
+    #[arg(long, value_name = "ID", conflicts_with = "bin", value_parser = Ids::Of(&["mutants"]), hide_possible_values = true)]
+    mutant: Option<String>,
+    /// Option of the system (see `causet explain SYSTEM`); repeatable
+    #[arg(long, value_name = "NAME=VALUE", conflicts_with = "bin")]
+    option: Vec<String>,
     /// With --bin: the mean time that a message between nodes takes [default: none]
     #[arg(long, value_name = "DURATION", value_parser = trial::positive_time, requires = "bin")]
     latency: Option<Duration>,
@@ -46,7 +64,55 @@ pub(in crate::cli) struct Arguments {
 }
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    limits::report("run", &args.trial.reporting, global, |context, _| program(args, context))
+    limits::report("run", &args.trial.reporting, global, |context, _| match &args.system {
+        #[cfg(feature = "serve")]
+        Some(id) => system(id, args, context),
+        #[cfg(not(feature = "serve"))]
+        Some(_) => Err("this program was built without the feature `serve`".to_owned()),
+        None => program(args, context),
+    })
+}
+
+/// The faults for a system: `all` are those that it tolerates.
+#[cfg(feature = "serve")]
+fn faults_of(about: &crate::node::SystemInfo, args: &Arguments) -> Result<Vec<Disruption>, String> {
+    let mut faults = Disruption::parse_list(args.faults.as_deref().unwrap_or("none"))?;
+    let is_allowed = |fault: &Disruption| args.beyond || about.tolerates.contains(&fault.id());
+    if args.faults.as_deref() == Some("all") {
+        faults.retain(is_allowed);
+    }
+    match faults.iter().find(|fault| !is_allowed(fault)) {
+        Some(fault) => {
+            Err(format!("{} does not tolerate the fault {}; --beyond allows it", about.entry.id, fault.id()))
+        }
+        None => Ok(faults),
+    }
+}
+
+#[cfg(feature = "serve")]
+fn system(id: &str, args: &Arguments, context: &Context) -> Result<FullReport, String> {
+    use crate::lab::files::{mutant_of, workload_of};
+    use crate::pipeline::Guarantee;
+    let system = super::serve::system(id)?;
+    let about = system.about();
+    if args.latency.is_some() || args.topology.is_some() || !args.arguments.is_empty() {
+        return Err("--latency, --topology and arguments after -- are for --bin".to_owned());
+    }
+    let workload = workload_of(system, args.workload.as_deref().unwrap_or(about.workloads[0].id))?;
+    let program = std::env::current_exe().map_err(|error| format!("can't find this program: {error}"))?;
+    let mut cluster = crate::served::ServedCluster::new(program, about, args.nodes.unwrap_or(3).into());
+    cluster.options = super::serve::system_options(about, &args.option)?;
+    cluster.mutant = args.mutant.as_deref().map(|id| mutant_of(system, id)).transpose()?;
+    let guarantee = match (&args.trial.property[..], about.promises(&cluster.options)) {
+        ([], _) => Guarantee::System(system, cluster.options.clone()),
+        (properties, [first, ..]) => {
+            Guarantee::Properties { model: first.model.to_owned(), properties: properties.to_vec() }
+        }
+        (_, []) => return Err(format!("--property: the operations of {id} have no model")),
+    };
+    let trial = TrialPlan { faults: faults_of(about, args)?, ..args.trial.trial(id, SYSTEM_RATE) };
+    let source = workloads::SystemWorkload::new(about, *workload, args.trial.keys.unwrap_or(5));
+    trial::perform(&ClusterTest::new(trial, workload.id, guarantee), &mut cluster, Box::new(source), context)
 }
 
 fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {

@@ -5,7 +5,7 @@ use crate::cli::args::Global;
 use crate::cli::ids::Ids;
 use crate::cli::{limits, output};
 use crate::lab::files::mutant_of;
-use crate::node::System;
+use crate::node::{System, SystemInfo};
 use crate::registry::no_such;
 use crate::runtime::{self, ServeOptions, ServerNews, ShellProgram, SpanTarget};
 use crate::units::duration;
@@ -70,23 +70,39 @@ pub(in crate::cli) struct Arguments {
 }
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    let ids = algorithms::ALL.iter().map(|system| system.about().entry.id);
-    let system = algorithms::by_id(&args.system).ok_or_else(|| no_such("system", &args.system, ids))?;
+    let system = system(&args.system)?;
     let options = options(args, system)?;
     let (name, id, quiet) = (format!("n{}", options.index + 1), system.about().entry.id, global.quiet);
     let tell = move |news| match news {
         ServerNews::Ready { clients, servers } => {
-            output::print(&format!("{name} serves {id}: clients at {clients}, servers at {servers}\n"));
+            // A server goes on even if nobody reads this.
+            let _ = output::print(&format!("{name} serves {id}: clients at {clients}, servers at {servers}\n"));
         }
         ServerNews::Milestone(_) if quiet => {}
         ServerNews::Milestone(text) => output::note(&format!("{:.3} {name} {text}", jiff::Timestamp::now())),
         ServerNews::Warning(text) => output::note(&format!("{:.3} {name} warning: {text}", jiff::Timestamp::now())),
     };
-    limits::serve(&Global { quiet: true, ..global.clone() }, |context| {
+    let mut without_progress = global.clone();
+    without_progress.quiet = true;
+    limits::serve(&without_progress, |context| {
         #[cfg(unix)]
         limits::end_with_sigterm(context)?;
         runtime::serve(system, &options, &|| context.stopped().is_some(), tell).map(|()| 0)
     })
+}
+
+pub(super) fn system(id: &str) -> Result<&'static dyn System, String> {
+    algorithms::by_id(id)
+        .ok_or_else(|| no_such("system", id, algorithms::ALL.iter().map(|system| system.about().entry.id)))
+}
+
+/// The names and values of `--option`.
+pub(super) fn system_options(about: &SystemInfo, given: &[String]) -> Result<Vec<(String, String)>, String> {
+    let pair = |option: &String| {
+        let (name, value) = option.split_once('=').ok_or_else(|| format!("--option {option}: expected NAME=VALUE"))?;
+        about.check_option(name, value).map(|()| (name.to_owned(), value.to_owned()))
+    };
+    given.iter().map(pair).collect()
 }
 
 /// The addresses of `n1`, `n2`, … in this order.
@@ -107,10 +123,7 @@ fn options(args: &Arguments, system: &dyn System) -> Result<ServeOptions, String
         let index = (0..options.cluster.len()).find(|index| format!("n{}", index + 1) == *id);
         options.index = index.ok_or_else(|| format!("--id {id}: it is not in --cluster"))?;
     }
-    for option in &args.option {
-        let (name, value) = option.split_once('=').ok_or_else(|| format!("--option {option}: expected NAME=VALUE"))?;
-        options.options.push((name.to_owned(), value.to_owned()));
-    }
+    options.options = system_options(system.about(), &args.option)?;
     if let Some(path) = &args.secret_file {
         let secret = std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;
         options.secret = Some(secret.trim_ascii().to_vec());

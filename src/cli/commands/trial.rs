@@ -25,7 +25,7 @@ pub(in crate::cli) struct TrialArguments {
     /// How long the clients work
     #[arg(long, default_value = "10s", value_name = "DURATION", value_parser = positive_time)]
     duration: Duration,
-    /// Most operations per second, of all clients together [default: 1000; with --bin, 200]
+    /// Most operations per second, of all clients together [default: 200 for run, 1000 for probe]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     rate: Option<u32>,
     /// Number of keys that are in use at a time [default: depends on the workload]

@@ -81,7 +81,7 @@ fn a_bad_request_ends_only_its_connection() {
         ("*99999999\r\n", "more than 1024 words"),
         ("*1\r\n$-5\r\n", "expected `$` and a length"),
         ("*1\r\n$1\r\nabc\r\n", "longer than its length"),
-        (&endless, "a line is longer"),
+        (endless.as_str(), "a line is longer"),
         ("POST / HTTP/1.1\r\n\r\nSET k v\r\n", "not a web server"),
     ] {
         let mut client = server.connect();

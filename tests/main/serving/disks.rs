@@ -31,7 +31,7 @@ fn a_torn_tail_is_cut_off_and_lost_data_is_noticed() {
     changed(10, &[9]);
     assert!(refusal(&mut start()).contains("its format has version 9"));
     // After the last batch comes the beginning of another.
-    changed(intact.iter().rposition(|byte| *byte != 0).unwrap() + 4, &intact[16..50]);
+    std::fs::write(&log, [&intact[..], &intact[16..50]].concat()).unwrap();
     assert_eq!(Server::start(&mut start()).connect().ready().say("APPEND key !"), ":9");
     assert_eq!(Server::start(&mut start()).connect().ready().say("GET key"), "precious!");
 }

@@ -45,7 +45,7 @@ fn jobs_on_files_run_the_commands_of_the_servers() {
     let mut client = servers[1].connect();
     let parts = client.say("MAPREDUCE in out");
     let expected = [("a", "8999101"), ("b", "2"), ("c", "1")].map(|(key, sum)| (key.to_owned(), sum.to_owned()));
-    assert_eq!(output(&shared, &parts), expected.into());
+    assert_eq!(output(&shared, &parts), BTreeMap::from(expected));
     assert!(shared.join("out/_SUCCESS").exists() && !shared.join("out/_temporary").exists());
     for (command, why) in [
         ("MAPREDUCE poison failed", "exit status: 3: poisoned"),

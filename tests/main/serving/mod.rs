@@ -3,6 +3,7 @@
 mod commands;
 mod disks;
 mod files;
+mod runs;
 mod spans;
 
 use std::io::{BufRead, BufReader, Read, Write};

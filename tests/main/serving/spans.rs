@@ -12,7 +12,9 @@ fn traced(name: &str, arguments: &[&str]) -> Vec<PathBuf> {
         assert_eq!(clients[round % 3].say(&format!("SET k {round}")), "+OK");
         assert_eq!(clients[(round + 1) % 3].say("GET k"), round.to_string());
     }
-    assert_eq!(clients[0].say("TRACEPARENT 00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"), "+OK");
+    if arguments.contains(&"--sample") {
+        assert_eq!(clients[0].say("TRACEPARENT 00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"), "+OK");
+    }
     assert_eq!(clients[0].say("GET k"), "49");
     servers.into_iter().for_each(Server::terminate);
     ["n1", "n2", "n3"].map(|id| data.join(format!("{id}.jsonl"))).into()
@@ -32,7 +34,9 @@ fn spans(files: &[PathBuf]) -> Vec<Value> {
 #[test]
 fn a_complete_recording_is_a_history_with_an_exact_order() {
     let files = traced("complete", &[]);
-    let output = causet().args(["check", "--property", "linearizable"]).args(&files).output().unwrap();
+    let all = files[0].with_file_name("all.jsonl");
+    std::fs::write(&all, files.iter().flat_map(|file| std::fs::read(file).unwrap()).collect::<Vec<u8>>()).unwrap();
+    let output = causet().args(["check", "--property", "linearizable"]).arg(all).output().unwrap();
     assert_eq!(output.status.code(), Some(0), "{}", String::from_utf8_lossy(&output.stdout));
     let spans = spans(&files);
     let events = || spans.iter().filter_map(|span| span["events"].as_array()).flatten();

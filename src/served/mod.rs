@@ -1,0 +1,217 @@
+//! An included system as a cluster under test: a process of `causet serve` for each server, and proxies between them.
+//!
+//! Each client talks to one server, in whose process the system's own client looks for the leader and repeats requests;
+//! the spans of that process show these attempts.
+
+#![expect(clippy::disallowed_methods, reason = "real processes need a real clock and threads")]
+
+mod connection;
+mod proxy;
+
+use crate::harness::{ChildProcess, ClientConnection, ClusterUnderTest, Surroundings, lock};
+use crate::node::{Mutant, SystemInfo};
+use connection::Connection;
+use proxy::Network;
+use std::fs::{self, OpenOptions};
+use std::io::{self, BufRead, BufReader};
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+use std::sync::{Mutex, mpsc};
+use std::time::Duration;
+
+/// How long a server may take to start.
+const STARTING: Duration = Duration::from_secs(30);
+/// The time for the first election before clients begin, and for the last spans before the servers are killed.
+const WARMING: Duration = Duration::from_millis(400);
+const COOLING: Duration = Duration::from_millis(100);
+
+/// A server that runs.
+struct Running {
+    process: ChildProcess,
+    clients: SocketAddr,
+}
+
+/// The servers of an included system, on loopback.
+#[non_exhaustive]
+pub struct ServedCluster {
+    /// The options of the system.
+    pub options: Vec<(String, String)>,
+    /// A known bug to enable.
+    pub mutant: Option<&'static Mutant>,
+    program: PathBuf,
+    about: &'static SystemInfo,
+    folder: PathBuf,
+    network: Option<Network>,
+    servers: Vec<Mutex<Option<Running>>>,
+    /// A file for each start of a server.
+    span_files: Mutex<Vec<PathBuf>>,
+}
+
+impl ServedCluster {
+    /// A cluster of this size. `program` is the path of `causet`.
+    pub fn new(program: PathBuf, about: &'static SystemInfo, servers: usize) -> Self {
+        Self {
+            options: Vec::new(),
+            mutant: None,
+            program,
+            about,
+            folder: PathBuf::new(),
+            network: None,
+            servers: (0..servers).map(|_| Mutex::default()).collect(),
+            span_files: Mutex::default(),
+        }
+    }
+
+    fn network(&self) -> Result<&Network, String> {
+        self.network.as_ref().ok_or_else(|| "the cluster is not running".to_owned())
+    }
+
+    fn log(&self, node: usize) -> PathBuf {
+        self.folder.join(format!("n{}.log", node + 1))
+    }
+
+    /// What is wrong with a server, with its last words.
+    fn trouble(&self, node: usize, what: &str) -> String {
+        let log = fs::read_to_string(self.log(node)).unwrap_or_default();
+        format!(
+            "n{} {what}: {}; see {}",
+            node + 1,
+            log.lines().last().unwrap_or("it said nothing"),
+            self.log(node).display()
+        )
+    }
+
+    fn command(&self, node: usize, network: &Network) -> io::Result<Command> {
+        let id = format!("n{}", node + 1);
+        let address = |(to, proxy): (usize, &SocketAddr)| match to == node {
+            true => format!("{id}=127.0.0.1:0"),
+            false => format!("n{}={proxy}", to + 1),
+        };
+        let cluster: Vec<String> = network.addresses[node].iter().enumerate().map(address).collect();
+        let mut files = lock(&self.span_files);
+        let spans = self.folder.join(format!("{id}-{}.spans", files.len()));
+        let mut command = Command::new(&self.program);
+        command.args([
+            "serve",
+            self.about.entry.id,
+            "--id",
+            &id,
+            "--cluster",
+            &cluster.join(","),
+            "--listen",
+            "127.0.0.1:0",
+        ]);
+        // All servers read the same clock.
+        command.args(["--clock-uncertainty", "1ms", "--threads", "1", "--data"]).arg(self.folder.join(&id));
+        command.arg("--traces").arg(&spans).args(self.mutant.iter().flat_map(|mutant| ["--mutant", mutant.id]));
+        command.args(self.options.iter().map(|(name, value)| format!("--option={name}={value}")));
+        let log = OpenOptions::new().create(true).append(true).open(self.log(node))?;
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log);
+        files.push(spans);
+        Ok(command)
+    }
+}
+
+/// The addresses for clients and for servers in the first line of a server.
+fn addresses(line: &str) -> Option<(SocketAddr, SocketAddr)> {
+    let (clients, servers) = line.trim_end().split_once("clients at ")?.1.split_once(", servers at ")?;
+    clients.parse().ok().zip(servers.parse().ok())
+}
+
+impl ClusterUnderTest for ServedCluster {
+    fn name(&self) -> String {
+        self.about.entry.id.to_owned()
+    }
+
+    fn nodes(&self) -> Vec<String> {
+        (1..=self.servers.len()).map(|number| format!("n{number}")).collect()
+    }
+
+    fn start(&mut self, surroundings: &Surroundings) -> Result<(), String> {
+        self.folder.clone_from(&surroundings.folder);
+        let network = Network::start(self.servers.len(), surroundings.seed);
+        self.network = Some(network.map_err(|error| format!("can't start the proxies: {error}"))?);
+        (0..self.servers.len()).try_for_each(|node| self.restart(node))?;
+        std::thread::sleep(WARMING);
+        Ok(())
+    }
+
+    /// Each client has its server, and takes the next one while that is down.
+    fn connect(&self, client: usize) -> Result<Box<dyn ClientConnection + '_>, String> {
+        let mut nodes = (client..client + self.servers.len()).map(|node| node % self.servers.len());
+        let found = nodes.find_map(|node| Some((node, lock(&self.servers[node]).as_ref()?.clients)));
+        let (node, address) = found.ok_or("all servers are down")?;
+        let strongest = self.about.promises(&self.options).first().and_then(|promise| promise.level);
+        let connection =
+            Connection::open(address, node, strongest).map_err(|error| format!("n{}: {error}", node + 1))?;
+        Ok(Box::new(connection))
+    }
+
+    fn stop(&mut self) -> Result<Vec<PathBuf>, String> {
+        // Without the network, the servers fall silent, and no message is received whose send is not in the traces.
+        self.network = None;
+        std::thread::sleep(COOLING);
+        self.servers.iter().for_each(|server| *lock(server) = None);
+        Ok(lock(&self.span_files).iter().filter(|file| file.exists()).cloned().collect())
+    }
+
+    fn health(&self) -> Result<(), String> {
+        for (node, server) in self.servers.iter().enumerate() {
+            if let Some(status) = lock(server).as_mut().and_then(|server| server.process.exit_status()) {
+                return Err(self.trouble(node, &format!("ended by itself ({status})")));
+            }
+        }
+        Ok(())
+    }
+
+    /// The server that was elected last. Its log has the time at the start of each line.
+    fn leader(&self) -> Option<usize> {
+        let elected = |node: usize| {
+            let log = fs::read_to_string(self.log(node)).ok()?;
+            Some((log.lines().rfind(|line| line.split(' ').nth(2) == Some("elected"))?.to_owned(), node))
+        };
+        (0..self.servers.len()).filter_map(elected).max().map(|(_, node)| node)
+    }
+
+    fn survives_total_crash(&self) -> bool {
+        self.about.tolerates.contains(&"power-failure")
+    }
+
+    fn sessions_end_with_connections(&self) -> bool {
+        true
+    }
+
+    fn crash(&self, node: usize) -> Result<(), String> {
+        *lock(&self.servers[node]) = None;
+        // Another process may get its port.
+        self.network()?.conditions.send_modify(|now| now.targets[node] = None);
+        Ok(())
+    }
+
+    fn restart(&self, node: usize) -> Result<(), String> {
+        let network = self.network()?;
+        let process = self.command(node, network).and_then(|mut command| ChildProcess::spawn(&mut command));
+        let mut process = process.map_err(|error| format!("can't start {}: {error}", self.program.display()))?;
+        let ((_, output), (tell, first_line)) = (process.take_pipes(), mpsc::channel());
+        std::thread::spawn(move || tell.send(output.and_then(|output| BufReader::new(output).lines().next()?.ok())));
+        let found = first_line.recv_timeout(STARTING).ok().flatten().as_deref().and_then(addresses);
+        let (clients, servers) = found.ok_or_else(|| self.trouble(node, "did not start"))?;
+        network.conditions.send_modify(|now| now.targets[node] = Some(servers));
+        *lock(&self.servers[node]) = Some(Running { process, clients });
+        Ok(())
+    }
+
+    fn pause(&self, node: usize, is_paused: bool) -> Result<(), String> {
+        let Some(Running { process, .. }) = &*lock(&self.servers[node]) else { return Ok(()) };
+        if is_paused { process.pause() } else { process.resume() }.map_err(|error| format!("n{}: {error}", node + 1))
+    }
+
+    fn partition(&self, side: &[usize]) -> Result<(), String> {
+        self.network().map(|network| network.conditions.send_modify(|now| now.side = side.to_vec()))
+    }
+
+    fn delay(&self, nodes: &[usize], longest: Duration) -> Result<(), String> {
+        self.network().map(|network| network.conditions.send_modify(|now| now.slow = (nodes.to_vec(), longest)))
+    }
+}

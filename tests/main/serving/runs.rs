@@ -1,0 +1,43 @@
+//! `causet run SYSTEM`: real servers under real faults.
+
+use super::*;
+use serde_json::Value;
+
+/// The exit code and the report of a run.
+fn run(name: &str, arguments: &str) -> (Option<i32>, Value) {
+    let mut command = causet();
+    command
+        .arg("run")
+        .args(arguments.split(' '))
+        .args(["--report", "json", "--out"])
+        .arg(folder(&format!("run-{name}")));
+    let output = command.output().unwrap();
+    (output.status.code(), serde_json::from_slice(&output.stdout).unwrap())
+}
+
+/// The gate takes Raft, and `.ci/full exhaustive` all systems that promise something.
+#[test]
+fn systems_keep_their_promises_under_tolerated_faults() {
+    let systems =
+        causet::algorithms::ALL.iter().map(|system| system.about()).filter(|about| !about.promises.is_empty());
+    let (count, seconds) = if crate::stride() == 1 { (usize::MAX, 20) } else { (1, 6) };
+    for id in systems.take(count).map(|about| about.entry.id) {
+        let workload = if id == "raft" { " --workload append" } else { "" };
+        let (code, report) =
+            run(id, &format!("{id}{workload} --faults all --duration {seconds}s --rate 50 --op-timeout 3s"));
+        assert_eq!(code, Some(0), "{id}: {report}");
+        assert!(!report["run"]["faults"].as_array().unwrap().is_empty());
+    }
+}
+
+#[test]
+fn a_known_bug_is_caught() {
+    let (code, report) = run("bug", "raft --mutant follower-read --workload append --duration 4s --keys 1 --rate 100");
+    assert_eq!(code, Some(1), "{report}");
+}
+
+#[test]
+fn a_fault_beyond_a_system_is_refused() {
+    let (code, report) = run("beyond", "three-phase --faults partition");
+    assert!(code == Some(2) && report.to_string().contains("--beyond"), "{report}");
+}
