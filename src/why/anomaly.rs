@@ -4,6 +4,7 @@
 //! write, or with a write twice. So this works for every model, and each answer can be checked.
 
 use super::CheckedAs;
+use super::values::Writers;
 use crate::outcome::Violation;
 use causet_checkers::budget::Budget;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
@@ -35,8 +36,18 @@ pub(super) struct Anomaly {
     pub obstacle: Option<OperationId>,
     /// The write that the result does not show, although it must.
     pub missed: Option<OperationId>,
+    /// Whether the result has the value of an earlier write, and not that of the missed one.
+    pub is_skipped: bool,
     /// The result would be right if one of these had happened twice; the latest first.
     pub repeatable: Vec<OperationId>,
+    /// A write whose value is twice in the result.
+    pub doubled: Option<OperationId>,
+    /// The first operation with a result that contradicts the wrong one, if no write is missing.
+    pub rival: Option<OperationId>,
+    /// Whether the wrong operation changes nothing.
+    pub is_read: bool,
+    /// Whether the result lacks fields that earlier ones have.
+    pub is_incomplete: bool,
     /// A write whose amount is by how much the total of the result is off.
     pub halved: Option<OperationId>,
     /// Whether later results miss the write too; `None` if they do not tell.
@@ -54,9 +65,11 @@ impl Anomaly {
         let probe = Probe::new(history, violation, how);
         let (wrong, cut) = probe.first_wrong(violation)?;
         let mut others: Vec<OperationId> = of_example(violation).filter(|other| *other != wrong).collect();
+        others.retain(|other| probe.operation(*other).call <= probe.operation(wrong).ret);
         others.sort_by_key(|other| std::cmp::Reverse(probe.operation(*other).call));
+        let is_read = probe.only_reads(wrong);
         let is_transactional = probe.scope.iter().any(|id| touches_several(probe.operation(*id)));
-        let mut anomaly = Self { wrong, others, is_transactional, ..Self::default() };
+        let mut anomaly = Self { wrong, others, is_read, is_transactional, ..Self::default() };
         if let Some(cut) = cut.filter(|_| probe.operation(wrong).status == Status::Ok) {
             anomaly.is_examined = true;
             anomaly.examine(&probe, cut);
@@ -71,6 +84,15 @@ impl Anomaly {
         for other in self.others.iter().filter(|other| !probe.only_reads(**other)).take(MAX_CANDIDATES) {
             writes.extend((!writes.contains(other)).then_some(*other));
         }
+        // A write that took long was probably sent again.
+        let mut slow: Vec<OperationId> =
+            probe.writes().filter(|write| probe.operation(*write).call <= called).collect();
+        slow.drain(..slow.len().saturating_sub(10 * MAX_CANDIDATES));
+        slow.retain(|write| !writes.contains(write));
+        slow.sort_by_key(|write| {
+            std::cmp::Reverse(probe.operation(*write).ret.saturating_sub(probe.operation(*write).call))
+        });
+        writes.extend(slow.into_iter().take(MAX_CANDIDATES));
         let is_repeatable = |write: &OperationId| probe.is_valid(&Change { repeated: Some(*write), ..base.clone() });
         self.repeatable = writes.iter().copied().filter(is_repeatable).collect();
         writes.retain(|write| *write != wrong);
@@ -83,7 +105,24 @@ impl Anomaly {
                 probe.is_valid(&Change { unanswered: Some(*write), only_read: Some(wrong), ..base.clone() })
             }),
         };
-        self.halved = probe.halved(wrong, &writes);
+        let writers = Writers::new(probe.history, probe.writes());
+        let skipped = writers.skipped(wrong);
+        let named = skipped.iter().find(|write| self.others.contains(write));
+        self.missed = self.missed.or(named.or(skipped.first()).copied());
+        self.is_skipped = self.missed.is_some_and(|missed| skipped.contains(&missed));
+        self.doubled = writers.doubled(wrong);
+        self.rival = self.others.iter().find_map(|other| probe.first_with_result_of(*other, wrong));
+        // Two operations that each decided a value contradict each other; neither is a write that the other missed.
+        if !self.is_read
+            && !self.is_transactional
+            && self.obstacle.is_none()
+            && self.rival.is_some()
+            && !self.is_skipped
+        {
+            self.missed = None;
+        }
+        self.is_incomplete = probe.is_incomplete(wrong);
+        self.halved = probe.halved(wrong, &writes).filter(|_| !self.is_incomplete);
         self.is_lasting = self.missed.and_then(|missed| probe.is_lasting(missed, wrong));
     }
 }
@@ -190,11 +229,23 @@ impl<'a> Probe<'a> {
         Some(first.map_or((named, None), |(ret, wrong)| (*wrong, Some(*ret))))
     }
 
-    /// The latest operations that may have changed something and were called up to a position; the latest first.
+    /// The operations that may have changed something.
+    fn writes(&self) -> impl DoubleEndedIterator<Item = OperationId> {
+        self.scope.iter().zip(&self.reads).filter(|(_, only_reads)| !**only_reads).map(|(id, _)| *id)
+    }
+
+    /// The first operation that returned what another one did, if that is a value which the wrong one did not return.
+    fn first_with_result_of(&self, other: OperationId, wrong: OperationId) -> Option<OperationId> {
+        let output = &self.operation(other).output;
+        let is_value = !matches!(output, Value::Nil | Value::Bool(_)) && *output != self.operation(wrong).output;
+        let same = self.scope.iter().copied().filter(|id| is_value && self.operation(*id).output == *output);
+        same.min_by_key(|id| self.operation(*id).ret)
+    }
+
+    /// The latest writes that were called up to a position; the latest first.
     fn writes_before(&self, position: i64) -> Vec<OperationId> {
-        let writes = self.scope.iter().zip(&self.reads).filter(|(_, only_reads)| !**only_reads).map(|(id, _)| *id);
         let called = |id: &OperationId| self.operation(*id).call <= position;
-        writes.rev().filter(called).take(MAX_CANDIDATES).collect()
+        self.writes().rev().filter(called).take(MAX_CANDIDATES).collect()
     }
 
     /// The latest return before which the wrong operation would have been right.
@@ -229,6 +280,17 @@ impl<'a> Probe<'a> {
             self.verdict(&Change { cut: returned, removed: vec![wrong, *write], ..base.clone() }) == Some(false)
         };
         writes.iter().copied().find(is_needed).or(writes.first().copied())
+    }
+
+    /// Whether a result is a map of numbers with fewer fields than the others of its function.
+    fn is_incomplete(&self, wrong: OperationId) -> bool {
+        let fields = |id: OperationId| match &self.operation(id).output {
+            output @ Value::Map(fields) if self.operation(id).input.is_nil() && total(output).is_some() => {
+                Some(fields.len())
+            }
+            _ => None,
+        };
+        fields(wrong).is_some_and(|own| self.scope.iter().filter_map(|id| fields(*id)).any(|other| other > own))
     }
 
     /// A write with a number in its input by which the total of a result differs from that of the first one.

@@ -4,12 +4,16 @@
 use super::clues::Clues;
 use super::disturbances::{Disturbance, Trouble};
 use super::execution::{EventId, MILLISECOND, Party};
+use super::route::Route;
 use super::rules::Ruling;
 use crate::outcome::{FaultWindow, Mechanism, WhyBasis};
-use std::collections::BTreeSet;
 
 /// A fault acts some time after the nemesis has asked for it.
 const LAG: i64 = 50 * MILLISECOND;
+/// A disturbance that begins within this time after an event may still hit its consequences.
+const SOON: i64 = 20 * MILLISECOND;
+/// A delay, a duplicate, a slow disk or a changed clock with at most this weight is what any system has all the time.
+const JITTER: i32 = 3;
 
 #[derive(Default)]
 pub(super) struct Blame<'c> {
@@ -17,7 +21,7 @@ pub(super) struct Blame<'c> {
     pub recorded: Option<&'c FaultWindow>,
     /// A message of the write that the disturbance affected.
     pub message: Option<EventId>,
-    /// Whether nothing disturbed the nodes of the operations from the first call to the wrong result.
+    /// Whether nothing but jitter disturbed the nodes of the operations from the first call to the wrong result.
     pub is_undisturbed: bool,
     /// That time.
     pub period: (i64, i64),
@@ -27,54 +31,80 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, recorded: &'c
     let execution = clues.execution;
     let routes = || [Some(&clues.wrong), ruling.write, clues.shown.as_ref()].into_iter().flatten();
     let (since, until) = (routes().map(|route| execution.time(route.begin)).min().unwrap_or(0), clues.until());
-    let nodes: BTreeSet<Party> =
-        routes().flat_map(|route| route.witnesses.iter().copied().chain(route.server)).collect();
-    let of_write = ruling.write.unwrap_or(&clues.wrong);
-    let carriers: BTreeSet<EventId> = of_write.requests.iter().chain(&of_write.flow).copied().collect();
-    let hit = |disturbance: &Disturbance| disturbance.messages.iter().copied().find(|send| carriers.contains(send));
+    let nodes: Vec<Party> = routes().flat_map(|route| route.witnesses.iter().copied().chain(route.server)).collect();
+    let write = ruling.write.unwrap_or(&clues.wrong);
     let is_near = |disturbance: &&Disturbance| {
+        let is_involved = nodes.iter().any(|node| disturbance.involves(execution, *node));
+        let is_grave = matches!(disturbance.trouble, Trouble::Crash | Trouble::Loss | Trouble::Pause);
         disturbance.overlaps(since, until)
-            && (hit(disturbance).is_some() || nodes.iter().any(|node| disturbance.involves(execution, *node)))
+            && (hit(disturbance, write).is_some()
+                || is_involved && (is_grave || weight(disturbance, clues, ruling) > JITTER))
     };
-    let weight = |disturbance: &&Disturbance| {
-        let is_culprits = ruling.node.is_some_and(|node| disturbance.nodes.contains(&node));
-        (
-            3 * u32::from(hit(disturbance).is_some())
-                + 2 * u32::from(is_culprits)
-                + affinity(ruling.mechanism, disturbance.trouble),
-            disturbance.messages.len(),
-        )
-    };
-    let disturbance = ruling.restart.or_else(|| clues.disturbances.iter().filter(is_near).max_by_key(weight));
-    let names: Vec<&str> = disturbance
-        .map_or(Vec::from_iter(nodes.iter().copied()), |found| found.nodes.clone())
-        .iter()
-        .map(|node| execution.name(*node))
-        .collect();
-    let (from, to) = disturbance.map_or((since, until), |found| (found.start, found.end.unwrap_or(until).min(until)));
-    let overlap = |window: &&FaultWindow| {
-        window.end_ns.unwrap_or(i64::MAX).saturating_add(LAG).min(to).saturating_sub(window.start_ns.max(from))
-    };
-    let is_named = |window: &FaultWindow| window.nodes.iter().any(|node| names.contains(&&**node));
+    let near = clues.disturbances.iter().filter(is_near);
+    let disturbance =
+        ruling.restart.or_else(|| near.max_by_key(|found| (weight(found, clues, ruling), found.messages.len())));
     let is_blind =
         clues.wrong.witnesses.is_empty() && (execution.basis == WhyBasis::History || clues.wrong.end.is_some());
+    let (nodes, from, to) = match disturbance {
+        Some(found) => (&found.nodes, found.start, found.end.unwrap_or(until).min(until).max(found.start)),
+        None => (&nodes, since, until),
+    };
+    let overlap = |window: &FaultWindow| {
+        window
+            .end_ns
+            .unwrap_or(i64::MAX)
+            .saturating_add(LAG)
+            .min(to)
+            .saturating_sub(window.start_ns.saturating_sub(LAG).max(from))
+    };
+    let is_named =
+        |window: &FaultWindow| nodes.iter().any(|node| window.nodes.iter().any(|name| name == execution.name(*node)));
     // Where the records show that nothing was disturbed, a fault at that time is a coincidence.
-    let candidates = recorded.iter().filter(|window| overlap(window) >= 0 && (disturbance.is_some() || is_blind));
+    let fits = |window: &FaultWindow| disturbance.map_or(is_blind, |found| can_cause(&window.kind, found.trouble));
+    let candidates = recorded.iter().filter(|window| window.start_ns <= until && overlap(window) >= 0 && fits(window));
     Blame {
         disturbance,
         recorded: candidates.max_by_key(|window| (is_named(window), overlap(window))),
-        message: disturbance.and_then(hit),
-        is_undisturbed: disturbance.is_none() && !is_blind,
+        message: disturbance.and_then(|found| hit(found, write)),
+        is_undisturbed: disturbance.is_none() && !is_blind && ruling.mechanism != Mechanism::Unknown,
         period: (since, until),
     }
 }
 
-/// How well a trouble fits a mechanism.
-fn affinity(mechanism: Mechanism, trouble: Trouble) -> u32 {
-    match (mechanism, trouble) {
-        (Mechanism::AppliedTwice, Trouble::Duplicate) => 3,
-        (_, Trouble::Duplicate) => 0,
-        (_, Trouble::Crash | Trouble::Loss | Trouble::Pause) => 2,
-        _ => 1,
+/// Whether a recorded fault can be behind a trouble. One of an unknown kind can be behind any.
+fn can_cause(kind: &str, trouble: Trouble) -> bool {
+    match kind {
+        "crash" => matches!(trouble, Trouble::Crash | Trouble::Loss),
+        "partition" | "pause" => !matches!(trouble, Trouble::Duplicate | Trouble::Clock),
+        "clock" => trouble == Trouble::Clock,
+        _ => true,
     }
+}
+
+/// The first message of an operation that a disturbance affected.
+fn hit(disturbance: &Disturbance, route: &Route) -> Option<EventId> {
+    let messages = route.requests.iter().chain(&route.flow).copied();
+    messages.filter(|send| disturbance.messages.binary_search(send).is_ok()).min()
+}
+
+/// How likely a disturbance is the cause. The weights are rounded from a fit to the bugs that are not held out.
+fn weight(disturbance: &Disturbance, clues: &Clues<'_>, ruling: &Ruling<'_>) -> i32 {
+    let (execution, write) = (clues.execution, ruling.write.unwrap_or(&clues.wrong));
+    let is_at = |event: EventId| disturbance.overlaps(execution.time(event), execution.time(event) + SOON);
+    let first = write.attempts_at_work(execution).first().copied();
+    let by_kind = match disturbance.trouble {
+        Trouble::Duplicate if ruling.mechanism == Mechanism::AppliedTwice => 3,
+        Trouble::Crash => 3,
+        Trouble::Loss | Trouble::Pause => 2,
+        Trouble::Delay | Trouble::Duplicate => 0,
+        Trouble::SlowDisk | Trouble::Clock => -2,
+    };
+    let signs = [
+        (3, first.is_some_and(|first| is_at(first) && disturbance.nodes.contains(&execution.events[first].node))),
+        (2, is_at(write.decision())),
+        (2, disturbance.overlaps(clues.until() - SOON, clues.until())),
+        (1, hit(disturbance, write).is_some()),
+        (1, disturbance.messages.len() > 3),
+    ];
+    by_kind + signs.into_iter().filter(|(_, applies)| *applies).map(|(weight, _)| weight).sum::<i32>()
 }

@@ -59,7 +59,9 @@ pub(super) fn align(events: &mut [Event<'_>], lanes: &[Vec<EventId>], nodes: &[P
         alignment.count(&lanes[servers[done]], &mut contacts);
     }
     // The first ones knew only the clients.
-    servers.into_iter().flat_map(|node| alignment.correct(&lanes[node])).collect()
+    let changes = servers.iter().flat_map(|node| alignment.correct(&lanes[*node])).collect();
+    servers.iter().for_each(|node| alignment.limit(&lanes[*node]));
+    changes
 }
 
 impl Alignment<'_, '_> {
@@ -102,6 +104,17 @@ impl Alignment<'_, '_> {
             start = end;
         }
         changes
+    }
+
+    /// While a node is cut off, a change of its clock goes unnoticed. Still, no event is later than the arrival of a message
+    /// that follows it.
+    fn limit(&mut self, lane: &[EventId]) {
+        let mut latest = i64::MAX;
+        for id in lane.iter().rev() {
+            let receipt = self.partner(*id).filter(|_| self.events[*id].act == Act::Send);
+            latest = receipt.map_or(latest, |receipt| latest.min(self.events[receipt].time));
+            self.events[*id].time = latest.min(self.events[*id].time);
+        }
     }
 
     /// The position in the lane up to which one correction fits all bounds.

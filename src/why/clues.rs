@@ -4,11 +4,16 @@ use super::anomaly::{Anomaly, OperationId};
 use super::disturbances::{Disturbance, Disturbances, Trouble};
 use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
 use super::route::Route;
-use causet_checkers::history::{History, Status};
+use causet_checkers::history::{History, Operation, Status};
 use std::collections::BTreeSet;
 
 /// The time before a reply in which the traffic shows who leads.
 const RECENT: i64 = 100 * MILLISECOND;
+
+/// News take at most so many times the latency of a message.
+const FRESH: i64 = 40;
+/// The maximum number of other operations that are followed.
+const MAX_SAMPLE: usize = 40;
 
 pub(super) struct Clues<'c> {
     pub history: &'c History,
@@ -33,15 +38,21 @@ impl<'c> Clues<'c> {
         disturbances: &'c Disturbances,
         anomaly: &Anomaly,
     ) -> Option<Self> {
-        let route = |operation: OperationId| Route::of(history, execution, operation);
+        let route = |operation: OperationId| Route::of(history, execution, operation, false);
+        let of_read = |operation: OperationId| Route::of(history, execution, operation, true);
         Some(Self {
             history,
             execution,
             disturbances: &disturbances.0,
-            wrong: route(anomaly.wrong)?,
-            write: anomaly.halved.or(anomaly.missed).or(anomaly.others.first().copied()).and_then(route),
-            shown: anomaly.obstacle.filter(|obstacle| Some(*obstacle) != anomaly.missed).and_then(route),
-            repeatable: anomaly.repeatable.iter().copied().filter_map(route).collect(),
+            wrong: Route::of(history, execution, anomaly.wrong, anomaly.is_read)?,
+            write: anomaly
+                .halved
+                .or(anomaly.missed)
+                .or(anomaly.rival)
+                .or(anomaly.others.first().copied())
+                .and_then(route),
+            shown: anomaly.obstacle.filter(|obstacle| Some(*obstacle) != anomaly.missed).and_then(of_read),
+            repeatable: anomaly.doubled.iter().chain(&anomaly.repeatable).copied().filter_map(route).collect(),
             anomaly: anomaly.clone(),
         })
     }
@@ -49,6 +60,59 @@ impl<'c> Clues<'c> {
     /// The route of the missed write.
     pub(super) fn missed(&self) -> Option<&Route> {
         self.write.as_ref().filter(|write| Some(write.operation) == self.anomaly.missed)
+    }
+
+    /// Whether the other operation is no missed write, but one that changes the object and has a contradicting result.
+    pub(super) fn is_rival(&self) -> bool {
+        !self.anomaly.is_read && self.anomaly.missed.is_none() && self.anomaly.rival.is_some()
+    }
+
+    /// Whether a server did more for an operation than look into its memory.
+    pub(super) fn has_worked(&self, route: &Route) -> bool {
+        self.missed().is_some() || !route.attempts_at_work(self.execution).is_empty()
+    }
+
+    /// When the first of the operations was called.
+    pub(super) fn since(&self) -> i64 {
+        self.execution.time(self.write.as_ref().unwrap_or(&self.wrong).begin.min(self.wrong.begin))
+    }
+
+    /// Whether the wrong result came so soon after a write that news of it may still have been on their way.
+    pub(super) fn is_fresh(&self, write: &Route) -> bool {
+        let [written, read] = [write, &self.wrong].map(|route| self.execution.time(route.decision()));
+        read - written < FRESH * self.execution.latency
+    }
+
+    /// The routes of the operations that succeeded, in the order of their calls, among those that a filter passes.
+    fn routes(&self, wanted: impl Fn(&Operation) -> bool) -> impl DoubleEndedIterator<Item = Route> {
+        let operation = |id: OperationId| self.history.operation(id as u32);
+        let mut ids: Vec<OperationId> = (0..self.history.len())
+            .filter(|id| operation(*id).status == Status::Ok && wanted(operation(*id)))
+            .collect();
+        ids.sort_by_key(|id| operation(*id).call);
+        ids.into_iter().filter_map(|id| Route::of(self.history, self.execution, id, false))
+    }
+
+    /// Whether the server gave the wrong result again when it was asked the same a little later; `None` if it was not.
+    pub(super) fn is_wrong_again(&self) -> Option<bool> {
+        let wrong = self.history.operation(self.wrong.operation as u32);
+        let is_same_question = |later: &Operation| {
+            (later.function, &later.key, &later.input) == (wrong.function, &wrong.key, &wrong.input)
+                && later.call > wrong.ret
+        };
+        let settled = self.until() + FRESH * self.execution.latency;
+        let is_there = |later: &Route| later.server == self.wrong.server && self.execution.time(later.begin) > settled;
+        let later = self.routes(is_same_question).take(MAX_SAMPLE).find(is_there)?;
+        Some(self.history.operation(later.operation as u32).output == wrong.output)
+    }
+
+    /// Whether the same server led for most consecutive operations with an input.
+    pub(super) fn has_leaders(&self) -> bool {
+        let called = self.history.operation(self.wrong.operation as u32).call;
+        let writes = self.routes(|write| !write.input.is_nil() && write.call <= called);
+        let hubs: Vec<Option<Party>> = writes.rev().take(MAX_SAMPLE).map(|write| self.hub(&write)).collect();
+        let changes = hubs.windows(2).filter(|pair| pair[0] != pair[1]).count();
+        changes <= 2 + hubs.len() / 4
     }
 
     /// When the wrong result was decided; for an operation without one, a second after its call.
@@ -80,6 +144,19 @@ impl<'c> Clues<'c> {
             0 => (0..self.execution.nodes.len()).filter(asked).count(),
             active => active,
         }
+    }
+
+    /// The witness of the wrong result that takes part in all messages between servers, and gets none from a client.
+    pub(super) fn store(&self) -> Option<Party> {
+        let events = &self.execution.events;
+        let is_store = |node: &Party| {
+            let is_own = |id: EventId| events[id].node == *node || events[id].to == Some(*node);
+            let is_request = |id: EventId| events[id].act == Act::Send && !self.execution.is_server(events[id].node);
+            (0..events.len()).all(|id| {
+                if is_request(id) { !is_own(id) } else { is_own(id) || !self.execution.is_between_servers(id) }
+            })
+        };
+        self.wrong.witnesses.iter().copied().find(is_store)
     }
 
     /// The witness of an operation that addressed the most servers shortly before its reply.
@@ -131,7 +208,10 @@ impl<'c> Clues<'c> {
     pub(super) fn last_word(&self, crash: &Disturbance) -> Option<EventId> {
         let is_orphan = |id: &EventId| {
             let event = &self.execution.events[*id];
-            event.act == Act::Receive && event.peer.is_none() && event.to == Some(crash.nodes[0])
+            event.act == Act::Receive
+                && event.peer.is_none()
+                && event.to == Some(crash.nodes[0])
+                && self.execution.is_server(event.node)
         };
         self.execution.during(crash.start, crash.end? + self.execution.latency).rev().find(is_orphan)
     }

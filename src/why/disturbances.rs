@@ -9,6 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum time between two messages of one disturbance on different links.
 const CLOSE: i64 = 250 * MILLISECOND;
+/// Fewer messages between servers that are only presumed lost are as likely exceptions to a habit.
+const MIN_PRESUMED: usize = 4;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Trouble {
@@ -24,7 +26,7 @@ pub(super) enum Trouble {
 #[derive(Clone, Debug)]
 pub(super) struct Disturbance {
     pub trouble: Trouble,
-    /// As few nodes as take part in all its messages.
+    /// As few nodes as take part in all its messages between servers.
     pub nodes: Vec<Party>,
     pub start: i64,
     /// `None` if it lasts until the records end.
@@ -87,7 +89,10 @@ impl Disturbances {
         let finder = Finder { execution, patience: 5 * execution.latency + 3 * MILLISECOND };
         let mut all = finder.crashes();
         let streaks = finder.streaks(&mut all);
-        all.extend(merged(streaks).into_iter().map(|streak| finder.of_messages(streak)));
+        let is_guess = |send: &EventId| execution.events[*send].is_presumed && execution.is_between_servers(*send);
+        let is_credible =
+            |streak: &Streak| streak.messages.len() >= MIN_PRESUMED || !streak.messages.iter().all(is_guess);
+        all.extend(merged(streaks).into_iter().filter(is_credible).map(|streak| finder.of_messages(streak)));
         all.extend(finder.slow_disks());
         all.extend(execution.clock_changes.iter().map(|change| {
             let time = execution.time(change.event);
@@ -114,7 +119,8 @@ impl Finder<'_, '_> {
     fn crashes(&self) -> Vec<Disturbance> {
         let events = &self.execution.events;
         let pairs = self.execution.lanes.iter().flat_map(|lane| lane.windows(2));
-        let restarts = pairs.filter(|pair| events[pair[0]].incarnation != events[pair[1]].incarnation);
+        let is_restart = |pair: &&[EventId]| events[pair[0]].incarnation != events[pair[1]].incarnation;
+        let restarts = pairs.filter(is_restart).filter(|pair| self.execution.is_server(events[pair[0]].node));
         restarts
             .map(|pair| self.of_node(Trouble::Crash, pair[1], events[pair[0]].time, Some(events[pair[1]].time)))
             .collect()
@@ -191,6 +197,13 @@ impl Finder<'_, '_> {
         match (receipts.next(), receipts.next()) {
             (None, _) => Some(Trouble::Loss),
             (Some(_), Some(_)) => Some(Trouble::Duplicate),
+            // The span of a client goes on after the reply, if it pauses or waits for another one.
+            (Some(receive), _)
+                if self.execution.basis == WhyBasis::Spans
+                    && !self.execution.is_server(self.execution.events[receive].node) =>
+            {
+                None
+            }
             _ => (self.lateness(send) > self.patience).then_some(Trouble::Delay),
         }
     }
@@ -222,7 +235,7 @@ impl Finder<'_, '_> {
         Disturbance { trouble, nodes, start, end: Some(end), messages, event, amount }
     }
 
-    /// Few nodes that take part in all messages; both ends if there is only one link.
+    /// Few nodes that take part in all messages between servers; both ends if there is only one link.
     fn cover(&self, messages: &[EventId]) -> Vec<Party> {
         let ends = |send: &EventId| {
             let Event { node, to, .. } = self.execution.events[*send];
@@ -230,6 +243,11 @@ impl Finder<'_, '_> {
             [node.min(to), node.max(to)]
         };
         let mut links: BTreeSet<[Party; 2]> = messages.iter().map(ends).collect();
+        // Clients are on either side of a partition.
+        let is_inner = |link: &[Party; 2]| link.iter().all(|node| self.execution.is_server(*node));
+        if links.iter().any(is_inner) {
+            links.retain(is_inner);
+        }
         let mut nodes: Vec<Party> = links.first().filter(|_| links.len() == 1).into_iter().flatten().copied().collect();
         links.retain(|_| nodes.is_empty());
         while !links.is_empty() {

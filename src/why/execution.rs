@@ -192,14 +192,14 @@ impl<'a> Draft<'a> {
         for id in 0..self.events.len() {
             let Event { act: Act::Receive, peer: Some(send), time, .. } = self.events[id] else { continue };
             let send = &mut self.events[send];
-            send.time = time.clamp(send.time, send.time + std::mem::take(&mut send.slack));
+            send.time = (time - 1).clamp(send.time, send.time + std::mem::take(&mut send.slack));
         }
     }
 
     /// Merges the lanes by time. An event waits for its peer, and takes its time if that is later.
     fn order(&mut self) -> Vec<EventId> {
         let lanes = self.lanes();
-        let mut next = vec![0; lanes.len()];
+        let mut next = vec![0_usize; lanes.len()];
         let mut is_done = vec![false; self.events.len()];
         let mut order: Vec<EventId> = Vec::with_capacity(self.events.len());
         let head = |lane: &Vec<EventId>| lane.first().map(|id| Reverse((self.events[*id].time, *id)));
@@ -207,10 +207,15 @@ impl<'a> Draft<'a> {
         let mut waiting: Vec<EventId> = Vec::new();
         loop {
             let Some(Reverse((time, id))) = ready.pop() else {
-                // The records contradict themselves: the earliest of the waiting events loses its peer.
-                let Some(at) = (0..waiting.len()).min_by_key(|at| self.events[waiting[*at]].time) else { return order };
+                // The records contradict themselves: the message of the earliest waiting event gets two loose ends.
+                let Some(at) = (0..waiting.len()).min_by_key(|at| self.events[waiting[*at]].time) else {
+                    order.sort_by_key(|id| self.events[*id].time);
+                    return order;
+                };
                 let id = waiting.swap_remove(at);
-                self.events[id].peer = None;
+                if let Some(send) = self.events[id].peer.take().filter(|_| self.events[id].act == Act::Receive) {
+                    (self.events[id].to, self.events[send].to) = (Some(self.events[send].node), None);
+                }
                 ready.push(Reverse((self.events[id].time, id)));
                 continue;
             };
@@ -218,10 +223,12 @@ impl<'a> Draft<'a> {
                 waiting.push(id);
                 continue;
             }
-            self.events[id].time = order.last().map_or(time, |last| time.max(self.events[*last].time));
+            let node = self.events[id].node;
+            let causes = [self.events[id].peer, next[node].checked_sub(1).map(|last| lanes[node][last])];
+            self.events[id].time =
+                causes.into_iter().flatten().map(|cause| self.events[cause].time).fold(time, i64::max);
             is_done[id] = true;
             order.push(id);
-            let node = self.events[id].node;
             next[node] += 1;
             let woken = waiting.extract_if(.., |waits| self.events[*waits].peer == Some(id));
             let successors = woken.chain(lanes[node].get(next[node]).copied());

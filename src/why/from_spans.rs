@@ -21,10 +21,12 @@ pub(super) fn execution<'a>(
     spans: &'a SpanStore,
     carried: &History,
 ) -> Option<Execution<'a>> {
-    let (operations, shift) = matching::spans_of(history, notes, spans, carried)?;
+    let (mut operations, shift) = matching::spans_of(history, notes, spans, carried)?;
     let mut reader = Reader { spans, family: Family::new(spans), places: Vec::new(), draft: Draft::default() };
     reader.places();
-    reader.mark_clients(operations.values().copied());
+    let callers: Vec<usize> = operations.values().copied().collect();
+    operations.values_mut().for_each(|span| *span = reader.delegate(*span).unwrap_or(*span));
+    reader.mark_clients(callers.into_iter().chain(operations.values().copied()));
     reader.activities(&operations.values().copied().collect());
     let is_exact =
         |span: &usize| spans.span(*span).events().any(|event| reader.find(event.attributes, "causet.seq").is_some());
@@ -89,7 +91,9 @@ impl<'a> Reader<'a> {
         let spans = self.spans;
         let mut services: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
         let mut starts = vec![u64::MAX; spans.resources().len()];
+        let mut serves = vec![false; starts.len()];
         for span in spans.iter() {
+            serves[span.resource_id().index()] |= span.kind() != SpanKind::Client;
             let start = &mut starts[span.resource_id().index()];
             *start = span.start().min(*start);
         }
@@ -97,7 +101,7 @@ impl<'a> Reader<'a> {
             let (service, instance) = spans.resources()[at].process();
             (spans.text(service), spans.text(instance))
         };
-        for (service, instance) in (0..starts.len()).map(named) {
+        for (service, instance) in (0..starts.len()).filter(|at| serves[*at]).map(named) {
             services.entry(instance).or_default().insert(service);
         }
         let mut order: Vec<usize> = (0..starts.len()).collect();
@@ -107,7 +111,10 @@ impl<'a> Reader<'a> {
         for at in order {
             let node = match named(at) {
                 (service, "") => self.draft.node(service),
-                (_, instance) if services[instance].len() == 1 => self.draft.node(instance),
+                // Of several services in one instance, the only one that does more than call has its plain name.
+                (service, instance) if services.get(instance).is_none_or(|all| all.iter().eq([&service])) => {
+                    self.draft.node(instance)
+                }
                 (service, instance) => self.draft.node(&format!("{service} {instance}")),
             };
             let rows = spans.resources()[at].attributes;
@@ -119,17 +126,29 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Clients are the nodes that call operations, and the others of their services that serve nobody.
+    /// The span that performs an operation for its caller: the last one of a client on another node, as in a gateway.
+    fn delegate(&self, operation: usize) -> Option<usize> {
+        let children = |span: usize| self.family.children(span).iter().map(|child| *child as usize);
+        let below =
+            children(operation).flat_map(|child| children(child).chain([child])).map(|span| self.spans.span(span));
+        let caller = self.place(self.spans.span(operation)).node;
+        let delegates = below.filter(|span| span.kind() == SpanKind::Client && self.place(*span).node != caller);
+        let is_called = |span: &StoredSpan<'_>| {
+            self.family.parent(span.index()).is_some_and(|parent| self.place(self.spans.span(parent)).node == caller)
+        };
+        delegates.filter(is_called).max_by_key(|span| span.start()).map(StoredSpan::index)
+    }
+
+    /// Clients are the nodes that call operations, and the others of their services if these serve nobody.
     fn mark_clients(&mut self, operations: impl Iterator<Item = usize>) {
         let spans = self.spans;
         let calls: Vec<_> =
             operations.map(|span| spans.span(span)).filter(|span| span.kind() != SpanKind::Server).collect();
-        let services: BTreeSet<&str> = calls.iter().map(|span| span.service_text()).collect();
-        let serves = |span: &StoredSpan<'_>| matches!(span.kind(), SpanKind::Server | SpanKind::Consumer);
-        let servers: BTreeSet<Party> = spans.iter().filter(serves).map(|span| self.place(span).node).collect();
-        let idle = spans
-            .iter()
-            .filter(|span| services.contains(span.service_text()) && !servers.contains(&self.place(*span).node));
+        let mut services: BTreeSet<&str> = calls.iter().map(|span| span.service_text()).collect();
+        for span in spans.iter().filter(|span| span.kind() == SpanKind::Server) {
+            services.remove(span.service_text());
+        }
+        let idle = spans.iter().filter(|span| services.contains(span.service_text()));
         let clients: BTreeSet<Party> = idle.chain(calls).map(|span| self.place(span).node).collect();
         clients.into_iter().for_each(|node| self.draft.nodes[node].is_client = true);
     }
@@ -199,12 +218,16 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// The services of an instance count their events together.
     fn mark_gaps(&mut self) {
-        let events = &mut self.draft.events;
-        let known: BTreeSet<(Party, u64, u64)> =
-            events.iter().map(|event| (event.node, event.incarnation, event.seq)).collect();
+        let (spans, events) = (self.spans, &mut self.draft.events);
+        let lane = |event: &Event<'_>| {
+            let (service, instance) = spans.span(event.activity).process();
+            (spans.text(if spans.text(instance).is_empty() { service } else { instance }), event.incarnation)
+        };
+        let known: BTreeSet<_> = events.iter().map(|event| (lane(event), event.seq)).collect();
         for event in events.iter_mut() {
-            event.follows_gap = event.seq > 1 && !known.contains(&(event.node, event.incarnation, event.seq - 1));
+            event.follows_gap = event.seq > 1 && !known.contains(&(lane(event), event.seq - 1));
         }
     }
 
@@ -219,7 +242,7 @@ impl<'a> Reader<'a> {
         for span in spans.iter() {
             let node = self.place(span).node;
             let caller = self.family.parent(span.index()).filter(|parent| self.place(spans.span(*parent)).node != node);
-            let sources: Vec<usize> =
+            let sources: BTreeSet<usize> =
                 caller.into_iter().chain(linked.of(span.index() as u32).iter().map(|at| *at as usize)).collect();
             for source in sources.iter().map(|source| spans.span(*source)) {
                 let sent = Event {
@@ -229,8 +252,9 @@ impl<'a> Reader<'a> {
                     ..self.event(source, Act::Send)
                 };
                 // A request is sent once, however often it arrives.
-                let first =
-                    caller.filter(|caller| *caller == source.index()).and_then(|_| self.first_child_on(source, node));
+                let first = caller
+                    .filter(|caller| *caller == source.index() && span.kind() == SpanKind::Server)
+                    .and_then(|_| self.first_child_on(source, node));
                 let is_again = first.is_some_and(|first| first != span.index());
                 let peer = (!is_again)
                     .then(|| self.draft.push(if first.is_some() { Event { slack: 0, ..sent } } else { sent }));

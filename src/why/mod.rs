@@ -26,6 +26,7 @@ mod route;
 mod rules;
 mod silence;
 mod story;
+mod values;
 
 use crate::formats::journal::JournalEvent;
 use crate::formats::sidenotes::Sidenotes;

@@ -33,7 +33,13 @@ pub(super) struct Route {
 }
 
 impl Route {
-    pub(super) fn of(history: &History, execution: &Execution<'_>, operation: OperationId) -> Option<Self> {
+    /// A read owes nothing to its earlier attempts, while a write may have taken effect in any of them.
+    pub(super) fn of(
+        history: &History,
+        execution: &Execution<'_>,
+        operation: OperationId,
+        is_read: bool,
+    ) -> Option<Self> {
         let own: Vec<EventId> = execution.within(*execution.operations.get(&operation)?).collect();
         let (begin, is_answered) = (*own.first()?, history.operation(operation as u32).ret != OPEN);
         let returned = own.iter().copied().find(|event| execution.events[*event].act == Act::Return);
@@ -62,14 +68,14 @@ impl Route {
         }
         route.flow = flow(execution, &route.deliveries);
         if route.server.is_none() {
-            route.find_reply(execution, &own);
+            route.find_reply(execution, &own, is_read);
         }
         Some(route)
     }
 
     /// A client may ask in several phases, each with a name of its own, and may repeat a phase. The last round of each
     /// phase counts, and the phase with the most witnesses decided the result.
-    fn find_reply(&mut self, execution: &Execution<'_>, own: &[EventId]) {
+    fn find_reply(&mut self, execution: &Execution<'_>, own: &[EventId], is_read: bool) {
         let mut phases: Vec<(&str, Vec<EventId>)> = Vec::new();
         for &id in own.iter().filter(|id| self.end.is_some_and(|end| **id <= end)) {
             let event = &execution.events[id];
@@ -83,7 +89,9 @@ impl Route {
             }
         }
         for (_, replies) in &phases {
-            let found = witnesses(execution, &self.deliveries, replies);
+            let answered = replies.iter().map(|reply| self.delivery_for(execution, *reply).filter(|_| is_read));
+            let answered: Option<Vec<EventId>> = answered.collect();
+            let found = witnesses(execution, answered.as_ref().unwrap_or(&self.deliveries), replies);
             if found.len() > self.witnesses.len() || self.reply.is_none() {
                 (self.reply, self.witnesses) = (replies.last().copied(), found);
             }
@@ -96,6 +104,14 @@ impl Route {
         } else if execution.basis == WhyBasis::Spans && self.witnesses.len() == 1 {
             self.allow_for_relays(execution);
         }
+    }
+
+    /// The request that a reply answers: the one of its activity, else the last one that its server received.
+    fn delivery_for(&self, execution: &Execution<'_>, reply: EventId) -> Option<EventId> {
+        let reply_event = &execution.events[reply];
+        let there =
+            self.deliveries.iter().copied().filter(|id| *id < reply && execution.events[*id].node == reply_event.node);
+        there.max_by_key(|id| (execution.events[*id].activity == reply_event.activity, *id))
     }
 
     /// Spans do not show a reply from another server than the one that was asked. If the client waited much longer than
@@ -163,7 +179,7 @@ fn witnesses(execution: &Execution<'_>, deliveries: &[EventId], replies: &[Event
         Some((send, receive))
     };
     for delivery in deliveries {
-        first.entry(node(*delivery)).or_insert(*delivery);
+        first.entry(node(*delivery)).and_modify(|first| *first = (*delivery).min(*first)).or_insert(*delivery);
     }
     for (send, receive) in (start..=end).filter_map(message) {
         if first.get(&node(send)).is_some_and(|first| *first <= send) {
@@ -178,8 +194,13 @@ fn witnesses(execution: &Execution<'_>, deliveries: &[EventId], replies: &[Event
             last.entry(node(send)).and_modify(|last| *last = send.max(*last)).or_insert(send);
         }
     }
-    last.into_iter()
-        .filter(|(node, last)| first.get(node).is_some_and(|first| first <= last))
-        .map(|(node, _)| node)
-        .collect()
+    let is_between = |node: Party, event: EventId| {
+        first.get(&node).is_some_and(|first| *first <= event) && last.get(&node).is_some_and(|last| event <= *last)
+    };
+    // The sender of a message whose own records are lost may have taken part too.
+    let orphans =
+        (start..=end).filter(|id| execution.events[*id].act == Act::Receive && execution.events[*id].peer.is_none());
+    let unrecorded = orphans.filter(|id| is_between(node(*id), *id)).filter_map(|id| execution.events[id].to);
+    let recorded = last.iter().filter(|(node, last)| is_between(**node, **last)).map(|(node, _)| *node);
+    recorded.chain(unrecorded.filter(|node| execution.is_server(*node))).collect::<BTreeSet<_>>().into_iter().collect()
 }

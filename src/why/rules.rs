@@ -2,12 +2,12 @@
 
 use super::clues::Clues;
 use super::disturbances::Disturbance;
-use super::execution::{MILLISECOND, Party};
+use super::execution::{EventId, MILLISECOND, Party};
 use super::route::Route;
 use crate::outcome::{Confidence, Mechanism};
 
-/// How long before a write a crash may have prepared its loss.
-const EARLIER: i64 = 1000 * MILLISECOND;
+/// How long before a write a crash may have prepared its loss: the time of an election.
+const EARLIER: i64 = 300 * MILLISECOND;
 
 #[derive(Clone, Copy, Default)]
 pub(super) struct Ruling<'c> {
@@ -25,85 +25,174 @@ pub(super) fn ruling<'c>(clues: &'c Clues<'c>) -> Ruling<'c> {
         applied_twice,
         failed_write,
         without_witnesses,
+        shared_store,
+        without_write,
         unsynced,
         transaction,
         early_ack,
         uncommitted,
-        local_read,
-        restart,
+        unconfirmed,
+        forgotten,
+        forgotten_alone,
         handover,
     ];
-    let found = rules.into_iter().find_map(|rule| rule(clues));
-    found.unwrap_or_else(|| rule(clues, Mechanism::WrongLocalState, clues.wrong.server, Confidence::Low))
+    rules.into_iter().find_map(|rule| rule(clues)).unwrap_or_else(|| wrong_state(clues))
 }
 
 fn rule<'c>(clues: &'c Clues<'c>, mechanism: Mechanism, node: Option<Party>, confidence: Confidence) -> Ruling<'c> {
     Ruling { mechanism, node, confidence, write: clues.write.as_ref(), restart: None }
 }
 
-/// A write explains the result if it happened twice, and either servers worked on it twice or nothing else explains it.
+fn lost_in<'c>(clues: &'c Clues<'c>, crash: &'c Disturbance, confidence: Confidence) -> Ruling<'c> {
+    Ruling { restart: Some(crash), ..rule(clues, Mechanism::LostInRestart, Some(crash.nodes[0]), confidence) }
+}
+
+/// A write is twice in the result. Or it explains the result if it happened twice, and either servers worked on it twice or
+/// nothing else explains it.
 fn applied_twice<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
     let (execution, anomaly) = (clues.execution, &clues.anomaly);
-    let overwritten = clues.missed().map_or(i64::MIN, |missed| execution.time(missed.begin) - 20 * MILLISECOND);
     let effective = || clues.repeatable.iter().filter(|write| !clues.has_failed(write));
-    let again = |write: &'c Route| {
-        let last = *write.attempts_at_work(execution).get(1..)?.last()?;
-        (execution.time(last) >= overwritten).then_some((write, Some(execution.events[last].node), Confidence::High))
+    let is_repeated = |write: &&Route| {
+        let attempts = write.attempts_at_work(execution);
+        let Some((last, earlier)) = attempts.split_last() else { return false };
+        // A repetition hides a later write only if it came after that.
+        let is_hiding =
+            |missed: &Route| !anomaly.is_transactional && clues.is_earlier(missed) && *last > missed.decision();
+        let is_late = clues.missed().is_none_or(is_hiding);
+        is_late && earlier.iter().any(|first| execution.events[*first].label == execution.events[*last].label)
     };
-    let only = || {
-        let write = effective().rev().max_by_key(|write| write.deliveries.len())?;
-        let is_only = anomaly.missed.is_none() && anomaly.obstacle.is_none() && anomaly.halved.is_none();
-        is_only.then_some((write, write.server.filter(|_| !write.witnesses.is_empty()), Confidence::Medium))
-    };
-    let (write, node, confidence) = effective().find_map(again).or_else(only)?;
+    let is_only = anomaly.missed.is_none() && anomaly.obstacle.is_none() && anomaly.halved.is_none();
+    let certain = effective().find(|write| Some(write.operation) == anomaly.doubled);
+    let only = || effective().rev().max_by_key(|write| write.deliveries.len()).filter(|_| is_only);
+    let write = certain.or_else(|| effective().find(is_repeated)).or_else(only)?;
+    // The repetition is right if the node has lost its record of the first time.
+    let has_lost =
+        |crash: &&Disturbance| clues.sent_before_durable(crash).is_some_and(|send| write.flow.contains(&send));
+    if let Some(crash) = clues.restarts(execution.time(write.begin)).find(has_lost).filter(|_| anomaly.is_transactional)
+    {
+        return Some(Ruling { write: Some(write), ..lost_in(clues, crash, Confidence::High) });
+    }
+    let node = if anomaly.is_transactional { write.server } else { clues.wrong.server };
+    let confidence =
+        if certain.is_some() || is_only && is_repeated(&write) { Confidence::High } else { Confidence::Medium };
+    let node = node.filter(|_| !clues.wrong.witnesses.is_empty());
     Some(Ruling { write: Some(write), ..rule(clues, Mechanism::AppliedTwice, node, confidence) })
 }
 
 /// Nothing explains the result but a write that was reported to have failed.
 fn failed_write<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
-    let write = clues.repeatable.iter().find(|write| clues.has_failed(write))?;
+    let write =
+        clues.repeatable.iter().find(|write| clues.has_failed(write)).filter(|_| clues.anomaly.missed.is_none())?;
     let mechanism =
         if clues.anomaly.is_transactional { Mechanism::BrokenTransaction } else { Mechanism::UncommittedRead };
     let node = clues.wrong.server.filter(|_| !clues.wrong.witnesses.is_empty());
-    clues
-        .anomaly
-        .missed
-        .is_none()
-        .then(|| Ruling { write: Some(write), ..rule(clues, mechanism, node, Confidence::Medium) })
+    Some(Ruling { write: Some(write), ..rule(clues, mechanism, node, Confidence::Medium) })
 }
 
-/// Without a view into the servers, or without a result, nothing more can be said.
+/// Without a view into the servers, or without a wrong result, nothing more can be said.
 fn without_witnesses<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
     let mechanism = if clues.anomaly.halved.is_some() { Mechanism::BrokenTransaction } else { Mechanism::Unknown };
     let is_blind = clues.wrong.witnesses.is_empty() || !clues.anomaly.is_examined;
     is_blind.then(|| rule(clues, mechanism, None, Confidence::Low))
 }
 
-fn since(clues: &Clues<'_>) -> i64 {
-    clues.execution.time(clues.write.as_ref().unwrap_or(&clues.wrong).begin.min(clues.wrong.begin))
+/// The servers keep nothing themselves: both operations went through the same store, which no client asks.
+fn shared_store<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
+    let (write, store) = (clues.missed()?, clues.store()?);
+    let mechanism =
+        if clues.anomaly.is_lasting == Some(true) { Mechanism::WrongLocalState } else { Mechanism::UnconfirmedRead };
+    // Without an obstacle, the write may as well have been overwritten by one of those who use the store.
+    let is_behind =
+        [write, &clues.wrong].iter().all(|route| route.witnesses.contains(&store)) && clues.anomaly.obstacle.is_some();
+    is_behind.then(|| rule(clues, mechanism, Some(store), Confidence::Low))
 }
 
-/// A node told another one something that it then lost in a crash.
+/// The result is wrong by itself. If a server that worked for it restarted meanwhile, its part may be missing.
+fn without_write<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
+    if clues.write.is_some() || clues.anomaly.is_transactional {
+        return None;
+    }
+    let has_helped = |crash: &&Disturbance| {
+        let arrival = clues.wrong.arrival_at(clues.execution, crash.nodes[0]);
+        Some(crash.nodes[0]) != clues.wrong.server && arrival.is_some_and(|arrival| arrival < crash.event)
+    };
+    let crash = clues.restarts(clues.since()).find(has_helped);
+    let lost = crash.map(|crash| lost_in(clues, crash, Confidence::Low));
+    Some(lost.or_else(|| forgotten_alone(clues)).unwrap_or_else(|| wrong_state(clues)))
+}
+
+/// A node told another one something that it then lost in a crash: about the write, or in reply at about that time.
 fn unsynced<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
-    let crash = clues.restarts(since(clues) - EARLIER).rfind(|crash| clues.sent_before_durable(crash).is_some())?;
-    Some(Ruling {
-        restart: Some(crash),
-        ..rule(clues, Mechanism::LostInRestart, Some(crash.nodes[0]), Confidence::High)
+    let execution = clues.execution;
+    let routes = || clues.write.iter().chain([&clues.wrong]);
+    let is_reply = |send: EventId| {
+        let mut own = execution.within(execution.events[send].activity);
+        own.any(|event| execution.sender(event).is_some() && execution.sender(event) == execution.events[send].to)
+    };
+    let evidence = |crash: &'c Disturbance| match clues.sent_before_durable(crash) {
+        Some(send) if clues.write.as_ref().is_some_and(|write| write.flow.contains(&send)) => {
+            Some((Confidence::High, crash))
+        }
+        Some(send) => (is_reply(send) && !clues.anomaly.is_transactional).then_some((Confidence::Medium, crash)),
+        // Its last message decided an operation, and it crashed so soon that it can't have waited for its disk.
+        None => {
+            let receive =
+                clues.last_word(crash).filter(|_| !clues.anomaly.is_transactional || clues.anomaly.halved.is_some())?;
+            let is_for = |route: &Route| {
+                let is_during =
+                    route.deliveries.first().is_some_and(|first| *first < receive) && receive < route.decision();
+                is_during
+                    && route.witnesses.contains(&execution.events[receive].node)
+                    && route.server != Some(crash.nodes[0])
+            };
+            routes().any(is_for).then_some((Confidence::Low, crash))
+        }
+    };
+    let found = clues.restarts(clues.since() - EARLIER).filter_map(evidence).max_by_key(|(confidence, _)| *confidence);
+    found
+        .filter(|_| clues.anomaly.is_lasting != Some(false))
+        .map(|(confidence, crash)| lost_in(clues, crash, confidence))
+}
+
+/// Operations on several objects: one is seen in part, too late, or out of order.
+fn transaction<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
+    let (anomaly, write) = (&clues.anomaly, clues.write.as_ref().unwrap_or(&clues.wrong));
+    if !anomaly.is_transactional {
+        return None;
+    }
+    if anomaly.is_incomplete {
+        return Some(Ruling {
+            write: None,
+            ..rule(clues, Mechanism::BrokenTransaction, clues.wrong.server, Confidence::Medium)
+        });
+    }
+    if anomaly.halved.is_some() {
+        let is_hit = |crash: &&Disturbance| crash.messages.iter().any(|send| write.flow.contains(send));
+        let broken = rule(clues, Mechanism::BrokenTransaction, write.server, Confidence::Medium);
+        return Some(
+            clues
+                .restarts(clues.since())
+                .rfind(is_hit)
+                .map_or(broken, |crash| lost_in(clues, crash, Confidence::Medium)),
+        );
+    }
+    Some(match anomaly.obstacle.filter(|_| clues.missed().is_some_and(|missed| clues.is_earlier(missed))) {
+        Some(_) if clues.wrong.is_local() => {
+            rule(clues, Mechanism::UnconfirmedRead, clues.wrong.server, Confidence::Low)
+        }
+        Some(_) => rule(clues, Mechanism::EarlyAck, write.server, Confidence::Low),
+        None => rule(clues, Mechanism::BrokenTransaction, write.server, Confidence::Low),
     })
 }
 
-fn transaction<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
-    let node = clues.write.as_ref().unwrap_or(&clues.wrong).server;
-    let confidence = if clues.anomaly.halved.is_some() { Confidence::Medium } else { Confidence::Low };
-    let found = restart(clues).filter(|_| clues.anomaly.halved.is_some());
-    clues.anomaly.is_transactional.then(|| found.unwrap_or(rule(clues, Mechanism::BrokenTransaction, node, confidence)))
-}
-
-/// The missed write was acknowledged although at most half of the servers can have had it.
+/// The write was acknowledged although at most half of the servers can have had it.
 fn early_ack<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
-    let write = clues.missed().filter(|write| clues.is_earlier(write) && !write.witnesses.is_empty())?;
+    let write = clues.write.as_ref().filter(|write| !write.witnesses.is_empty() && clues.has_worked(write))?;
+    let has_input = !clues.history.operation(write.operation as u32).input.is_nil();
+    let is_due = clues.missed().map_or(has_input, |missed| clues.is_earlier(missed));
     let confidence = if write.is_local() { Confidence::High } else { Confidence::Medium };
-    (2 * write.witnesses.len() <= clues.servers()).then(|| rule(clues, Mechanism::EarlyAck, write.server, confidence))
+    (is_due && 2 * write.witnesses.len() <= clues.servers() && clues.store().is_none())
+        .then(|| rule(clues, Mechanism::EarlyAck, write.server, confidence))
 }
 
 /// An earlier result showed a write that was still on its way.
@@ -114,28 +203,53 @@ fn uncommitted<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
     applies.then(|| rule(clues, Mechanism::UncommittedRead, shown.server, Confidence::Medium))
 }
 
-/// One server answered alone, and missed a write that others had.
-fn local_read<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
-    let write = clues.missed().filter(|_| clues.wrong.is_local() && clues.anomaly.is_lasting != Some(true))?;
-    let confidence = if write.server == clues.wrong.server { Confidence::Medium } else { Confidence::High };
+/// The result is only out of date: one server gave it alone, or later results are right again.
+fn unconfirmed<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
+    let (write, anomaly) = (clues.missed()?, &clues.anomaly);
+    let confidence = match (clues.wrong.is_local(), anomaly.is_lasting, clues.is_wrong_again()) {
+        _ if anomaly.obstacle.is_none() => return None,
+        (_, Some(true), _) => return None,
+        _ if clues.servers() == 1 => return None,
+        (true, ..) if write.server != clues.wrong.server => Confidence::High,
+        (true, ..) => Confidence::Medium,
+        (false, _, Some(false)) if anomaly.is_lasting.is_some() || clues.is_fresh(write) => Confidence::Low,
+        (false, Some(false), None) => Confidence::Low,
+        _ => return None,
+    };
     Some(rule(clues, Mechanism::UnconfirmedRead, clues.wrong.server, confidence))
 }
 
-/// A server that had the write restarted, and then took part in the wrong result.
-fn restart<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
-    let write = clues.write.as_ref()?;
-    let took_part = |crash: &&Disturbance| {
-        write.arrival_at(clues.execution, crash.nodes[0]).is_some() && clues.wrong.witnesses.contains(&crash.nodes[0])
-    };
-    let crash = clues.restarts(since(clues)).find(took_part)?;
-    Some(Ruling {
-        restart: Some(crash),
-        ..rule(clues, Mechanism::LostInRestart, Some(crash.nodes[0]), Confidence::Medium)
-    })
+/// All servers that took part in both operations restarted between them. For two results that contradict each other, one
+/// is enough.
+fn forgotten<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
+    let write = clues.write.as_ref().filter(|_| clues.missed().is_some() || clues.is_rival())?;
+    let since = if clues.is_rival() { clues.since() } else { clues.execution.time(write.decision()) };
+    let restart_of = |node: &Party| clues.restarts(since).find(|crash| crash.nodes[0] == *node);
+    let common = || clues.wrong.witnesses.iter().filter(|node| write.witnesses.contains(node));
+    let crash =
+        common().filter_map(restart_of).min_by_key(|crash| (Some(crash.nodes[0]) == write.server, crash.start))?;
+    (clues.is_rival() || common().all(|node| restart_of(node).is_some()))
+        .then(|| lost_in(clues, crash, Confidence::Low))
 }
 
-/// Another server led for the wrong result than for the write.
+/// No single write explains the result, which a server that shares nothing with others gave after a restart.
+fn forgotten_alone<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
+    let lane = &clues.execution.lanes[clues.wrong.server?];
+    let is_alone = !lane.iter().any(|event| clues.execution.is_between_servers(*event));
+    let crash = clues.restarts(i64::MIN).rfind(|crash| Some(crash.nodes[0]) == clues.wrong.server)?;
+    (is_alone && clues.missed().is_none()).then(|| Ruling { write: None, ..lost_in(clues, crash, Confidence::Low) })
+}
+
+/// Another server led for the wrong result than for the write, and had the time to take over.
 fn handover<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
-    let (before, after) = (clues.hub(clues.write.as_ref()?), clues.hub(&clues.wrong));
-    (before != after).then(|| rule(clues, Mechanism::LostInHandover, after, Confidence::Medium))
+    let write = clues.write.as_ref()?;
+    let (before, after) = (clues.hub(write), clues.hub(&clues.wrong));
+    let can_take_over = clues.is_rival() || clues.has_leaders() && !clues.is_fresh(write);
+    (before != after && can_take_over).then(|| rule(clues, Mechanism::LostInHandover, after, Confidence::Medium))
+}
+
+fn wrong_state<'c>(clues: &'c Clues<'c>) -> Ruling<'c> {
+    let node = clues.wrong.server;
+    let has_write = clues.missed().zip(node).is_some_and(|(write, node)| write.witnesses.contains(&node));
+    rule(clues, Mechanism::WrongLocalState, node, if has_write { Confidence::Medium } else { Confidence::Low })
 }

@@ -167,7 +167,13 @@ impl Teller<'_> {
             (1, ..=1) => String::new(),
             (1, _) => " without waiting for any other server".to_owned(),
             (_, servers) if route.witnesses.len() >= servers => format!(" after messages with {}", self.names(&others)),
-            (_, servers) => format!(" after messages with {} only, of {servers} servers", self.names(&others)),
+            (_, servers) => {
+                format!(
+                    " after messages with {} only ({} of {servers} servers)",
+                    self.names(&others),
+                    route.witnesses.len()
+                )
+            }
         };
         let guess = if self.notes.servers_are_presumed && self.execution.basis == WhyBasis::History {
             ", by Jepsen's rule for assigning clients,"
@@ -177,7 +183,9 @@ impl Teller<'_> {
         let text = match (status, server) {
             (Status::Ok, Some(server)) if route.reply.is_some() => format!("{server}{guess} answered {operation}{how}"),
             (Status::Ok, _) => format!("{operation} returned"),
-            (Status::Fail, Some(server)) => format!("{operation}{guess} went to {server}, and failed"),
+            (Status::Fail, Some(server)) => {
+                format!("{operation}{guess} went to {server}, and failed{}", self.sequel(route))
+            }
             (Status::Fail, None) => format!("{operation} failed"),
             (Status::Info, Some(server)) if route.deliveries.is_empty() => {
                 format!("{operation}{guess} was sent to {server}, and its outcome is unknown")
@@ -216,10 +224,13 @@ impl Teller<'_> {
             return None;
         }
         let receive = write.arrival_at(self.execution, node)?;
+        let (label, name) = (self.label(write.operation), self.node_of(receive));
+        if write.deliveries.contains(&receive) {
+            return Some(self.at(receive, format!("{name} received `{label}` and began to work on it")));
+        }
         let message = self.message(self.execution.events[receive].peer?);
         let when = if receive > self.clues.wrong.decision() { "only after" } else { "before" };
-        let label = self.label(write.operation);
-        Some(self.at(receive, format!("{message}, which followed from `{label}`, arrived {when} the wrong result")))
+        Some(self.at(receive, format!("`{label}` led to {message}, which arrived {when} the wrong result")))
     }
 
     /// The first and the last time that a server worked on a write.
@@ -255,7 +266,7 @@ impl Teller<'_> {
         let is_presumed = messages.iter().any(|send| self.execution.events[*send].is_presumed);
         let subject = match (messages.len(), example) {
             (1, Some(only)) => format!("{} was", self.message(only)),
-            (count, _) => format!("within {lasted}, {} of {nodes} were", counted(count as u64, "message")),
+            (count, _) => format!("within {lasted}, {}, mainly of {nodes}, were", counted(count as u64, "message")),
         };
         let among = match blame.message {
             Some(send) if messages.len() > 1 || *trouble == Trouble::Crash => {
@@ -280,6 +291,9 @@ impl Teller<'_> {
                 time_span(*amount),
                 time_span(self.execution.latency)
             ),
+            Trouble::Duplicate if self.execution.basis == WhyBasis::Spans => {
+                format!("{subject} handled by two spans{among}")
+            }
             Trouble::Duplicate => format!("{subject} received twice{among}"),
             Trouble::SlowDisk => format!("writes to the disk of {nodes} took up to {}", time_span(*amount)),
             Trouble::Clock => format!(
@@ -310,6 +324,9 @@ impl Teller<'_> {
         let (anomaly, history) = (&self.clues.anomaly, self.clues.history);
         let wrong = self.label(anomaly.wrong);
         let text = match (ruling.write, anomaly.halved, anomaly.obstacle, anomaly.missed) {
+            (Some(write), ..) if Some(write.operation) == anomaly.doubled => {
+                format!("`{wrong}` has the value of `{}` twice", self.label(write.operation))
+            }
             (Some(write), ..) if ruling.mechanism == Mechanism::AppliedTwice => {
                 format!("`{wrong}` would be right if `{}` had taken effect twice", self.label(write.operation))
             }
@@ -327,7 +344,13 @@ impl Teller<'_> {
                 });
                 format!("`{wrong}` is out of date: `{}` had returned{gap} before it was called", self.label(obstacle))
             }
-            (.., Some(missed)) => format!("`{wrong}` would be right if `{}` had not taken effect", self.label(missed)),
+            (.., Some(missed)) if anomaly.is_skipped => {
+                format!("`{wrong}` lacks the value of `{}`, which had returned before", self.label(missed))
+            }
+            (.., Some(missed)) => {
+                format!("`{wrong}` would be right, other reads aside, if `{}` had not returned yet", self.label(missed))
+            }
+            _ if anomaly.is_incomplete => format!("`{wrong}` lacks fields that other results have"),
             _ if anomaly.is_examined => format!("`{wrong}` is the first result that no valid order explains"),
             _ => return None,
         };

@@ -55,6 +55,7 @@ impl TrueAnswers {
     fn window_behind(&self, fault: &FaultWindow) -> Option<&TrueWindow> {
         let (from, until) = (fault.start_ns - TOLERANCE, fault.end_ns.map_or(i64::MAX, |end| end + TOLERANCE));
         let harms: &[&str] = match &*fault.kind {
+            "crash" if fault.end_ns.is_none() => &["crash", "lost"],
             "crash" => &["crash"],
             "partition" | "drop" => &["lost"],
             "delay" | "pause" => &["delayed"],

@@ -11,14 +11,15 @@
 use crate::lab::causes::answering_servers;
 use crate::lab::shrink::reduce;
 use crate::lab::{Experiment, FaultChoice, JudgedBy, attempt, judge, judged_history};
-use crate::node::NodeId;
-use crate::node::record::Recorder;
+use crate::node::record::{FaultEffect, Harm, Recorder};
+use crate::node::{NodeId, Performed};
 use crate::outcome::{CheckResult, FaultWindow, Violation};
 use crate::sim::{MILLISECOND, PlannedOperation, Recording, Run, Schedule, Variation, When, Window, vary};
 use crate::why::{CheckedAs, onset};
 use causet_checkers::Shrink;
 use causet_checkers::history::History;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// How far a violation may move and still be the same. A run is cut off so long after it.
@@ -80,8 +81,9 @@ fn first_violation(
     experiment: &Experiment,
     run: &Run,
     property: Option<&str>,
+    shrink: Shrink,
 ) -> Option<(u64, History, CheckResult, Violation)> {
-    let results = judge(experiment.system, &run.observed, Shrink::Off).results;
+    let results = judge(experiment.system, &run.observed, shrink).results;
     let first_of = |result: CheckResult| {
         let history = judged_history(experiment.system, &run.observed, &result)?;
         let how = CheckedAs::from_known_start();
@@ -119,7 +121,7 @@ impl DiagnosedRun {
     /// Records a run up to its first violation; `None` if its history has none.
     pub fn new(experiment: &Experiment) -> Option<Self> {
         let (whole, _) = vary(experiment.system, &experiment.config(Recording::History), &Variation::default());
-        let (time, _, result, _) = first_violation(experiment, &whole, None)?;
+        let (time, _, result, _) = first_violation(experiment, &whole, None, Shrink::Off)?;
         // The last reads need the whole run.
         let until_ns = whole.ending_ns.is_none_or(|ending| time < ending).then_some(time + NEAR);
         let experiment = pinned(experiment, &whole, until_ns.unwrap_or(u64::MAX));
@@ -128,7 +130,8 @@ impl DiagnosedRun {
             &experiment.config(Recording::Full),
             &Variation { until_ns, ..Variation::default() },
         );
-        let (onset_ns, history, result, violation) = first_violation(&experiment, &run, Some(&result.property))?;
+        let (onset_ns, history, result, violation) =
+            first_violation(&experiment, &run, Some(&result.property), Shrink::Auto)?;
         Some(Self { experiment, run, history, result, violation, onset_ns, until_ns })
     }
 
@@ -141,15 +144,22 @@ impl DiagnosedRun {
             &experiment.config(Recording::History),
             &Variation { until_ns: *until_ns, ..Variation::default() },
         );
+        let wrong = run.observed.performed.iter().find(|of| of.return_ns == Some(self.onset_ns));
         let replay = |experiment: &Experiment, bug_off: Range<u64>| {
             let variation = Variation { bug_off, until_ns: *until_ns, tape: Some(&tape) };
             let (run, _) = vary(experiment.system, &experiment.config(Recording::History), &variation);
-            first_violation(experiment, &run, Some(&self.result.property)).map(|(time, ..)| time)
+            let (time, ..) = first_violation(experiment, &run, Some(&self.result.property), Shrink::Off)?;
+            // Another operation that was in progress may have been wrong all along.
+            let is_other =
+                |of: &Performed| wrong.is_some_and(|wrong| of.client != wrong.client) && of.call_ns < self.onset_ns;
+            let is_same = !run.observed.performed.iter().any(|of| of.return_ns == Some(time) && is_other(of));
+            Some((time, is_same))
         };
         let event = |id: u32| &record.events()[id as usize - 1];
         let steps = &record.causes().bug_steps;
         let steps = &steps[..steps.partition_point(|step| event(*step).time_ns <= self.onset_ns)];
-        let needed_steps = steps.partition_point(|step| replay(experiment, u64::from(*step)..u64::MAX).is_none());
+        let needed_steps = steps
+            .partition_point(|step| replay(experiment, u64::from(*step)..u64::MAX).is_none_or(|(_, is_same)| !is_same));
         let name = |node: NodeId| record.cluster().name(node).to_string();
         let schedule = experiment.schedule();
         let is_early = |window: &usize| run.faults[*window].start_ns.is_some_and(|start| start < self.onset_ns);
@@ -158,10 +168,18 @@ impl DiagnosedRun {
         let stays = |kept: &[usize]| {
             let windows = kept.iter().map(|window| schedule.windows[*window].clone()).collect();
             let fewer = Experiment { faults: FaultChoice::Windows(Schedule { windows }, spare), ..experiment.clone() };
-            replay(&fewer, 0..0).is_some_and(|time| time.abs_diff(self.onset_ns) <= NEAR)
+            replay(&fewer, 0..0).is_some_and(|(time, _)| time.abs_diff(self.onset_ns) <= NEAR)
         };
         let needed = if stays(&[]) { Vec::new() } else { reduce(early.clone(), stays) };
-        let wrong = run.observed.performed.iter().find(|of| of.return_ns == Some(self.onset_ns));
+        // Of two windows that do the same at the same time, either would do.
+        let is_needed = |window: usize| {
+            let own = &run.faults[window];
+            needed.iter().map(|needed| &run.faults[*needed]).any(|other| {
+                let common = own.end_ns.min(other.end_ns).saturating_sub(own.start_ns.max(other.start_ns).unwrap_or(0));
+                (own.fault, &own.nodes) == (other.fault, &other.nodes)
+                    && 2 * common > own.end_ns - own.start_ns.unwrap_or(0)
+            }) || needed.contains(&window)
+        };
         let has_sent = |node: &NodeId| {
             record.events().iter().any(|of| of.peer > 0 && of.node != *node && event(of.peer).node == *node)
         };
@@ -170,13 +188,19 @@ impl DiagnosedRun {
             answered_by: wrong.and_then(|wrong| answering_servers(record).get(&wrong.span_id).copied()).map(name),
             node: needed_steps.checked_sub(1).map(|last| name(event(steps[last]).node)),
             servers: record.cluster().servers().filter(has_sent).count(),
-            windows: early.iter().map(|window| self.window(record, *window, needed.contains(window))).collect(),
+            windows: early.iter().map(|window| self.window(record, *window, is_needed(*window))).collect(),
         }
     }
 
     fn window(&self, record: &Recorder, window: usize, is_needed: bool) -> TrueWindow {
         let (fault, name) = (&self.run.faults[window], |node: NodeId| record.cluster().name(node).to_string());
         let effects = record.causes().effects.iter().filter(|effect| effect.window == Some(window));
+        // A message that is still on its way when the run is cut off looks lost.
+        let arrived: BTreeSet<u32> = record.events().iter().map(|event| event.peer).collect();
+        let harm = |effect: &FaultEffect| match effect.harm {
+            Harm::Delayed if !arrived.contains(&effect.event) => Harm::Lost,
+            harm => harm,
+        };
         TrueWindow {
             window: FaultWindow {
                 kind: fault.fault.to_owned(),
@@ -186,7 +210,7 @@ impl DiagnosedRun {
             },
             is_needed,
             effects: effects
-                .map(|effect| (effect.harm.id().to_owned(), effect.time_ns as i64, effect.nodes.map(name)))
+                .map(|effect| (harm(effect).id().to_owned(), effect.time_ns as i64, effect.nodes.map(name)))
                 .collect(),
         }
     }

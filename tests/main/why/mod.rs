@@ -28,7 +28,7 @@ fn output(folder: &Path, arguments: &str) -> (Option<i32>, String) {
 
 /// The report of a command that finds a violation.
 fn violated(folder: &Path, arguments: &str) -> FullReport {
-    let (code, text) = output(folder, &format!("{arguments} --report json"));
+    let (code, text) = output(folder, &arguments.replacen(' ', " --report json ", 1));
     assert_eq!(code, Some(1), "{arguments}: {text}");
     let report: FullReport = serde_json::from_str(&text).unwrap();
     report.why.iter().for_each(assert_well_formed);
@@ -128,4 +128,19 @@ fn the_method_knows_no_system_and_no_bug() {
         let words: Vec<&str> = text.split(|letter: char| !letter.is_alphanumeric() && letter != '-').collect();
         assert_eq!(names.iter().find(|name| words.contains(&name.as_str())), None, "{}", file.display());
     }
+}
+
+#[test]
+fn a_run_of_real_processes_is_explained() {
+    let folder = folder("processes");
+    fs::copy("testdata/nodes/node.py", folder.join("node.py")).unwrap();
+    // Each node keeps its values to itself.
+    let report = violated(
+        &folder,
+        "run --bin python3 --workload lin-kv --faults none --duration 1s --out run -- node.py lin-kv memory",
+    );
+    let why = &report.why[0];
+    assert!(why.basis == WhyBasis::ExactEvents && why.node.is_some(), "{why:?}");
+    assert!(texts(why).contains("without waiting for any other server"), "{}", texts(why));
+    assert_eq!(violated(&folder, "why run").why[0].steps, why.steps);
 }

@@ -29,7 +29,7 @@ fn all_verbs_give_the_same_explanation_without_the_truth() {
         "why run",
         "check run/history.jsonl",
         "why operations.jsonl run/traces.otlp.jsonl",
-        "gate",
+        "gate --strict",
         "gate operations.jsonl run/traces.otlp.jsonl",
     ];
     for command in commands {
@@ -103,16 +103,20 @@ fn no_fault_is_named_in_a_run_without_any() {
 #[test]
 fn the_evaluation_keeps_its_truth_and_exports_no_leak() {
     let folder = folder("eval");
-    let command = "eval why raft/follower-read@2 --truth truth --out out";
+    let command = "eval why raft/follower-read@1 --truth truth --out out";
     let (code, table) = output(&folder, command);
     assert!(code == Some(0) && table.contains("| mechanism | 1 | 100 % | 100 % | the commonest 100 % |"), "{table}");
     assert!(table.contains("| node | 1 | 100 % | 100 % |") && table.contains("model-labelled"), "{table}");
-    let traces = fs::read_to_string(folder.join("out/raft-follower-read-2/traces.otlp.jsonl")).unwrap();
-    for leak in ["seed:", "causet.recovered", "causet.clock", "\"incarnation\"", "\"elected\"", "\"term\""] {
+    let traces = fs::read_to_string(folder.join("out/raft-follower-read-1/traces.otlp.jsonl")).unwrap();
+    for leak in ["seed:", "causet.recovered", "causet.clock", "\"elected\"", "\"term\""] {
         assert!(!traces.contains(leak), "{leak}");
     }
-    assert_eq!(violated(&folder, "why out/raft-follower-read-2").why[0].mechanism, Mechanism::UnconfirmedRead);
-    let path = folder.join("truth/raft-follower-read-2.json");
+    let spans = causet::pipeline::read_bytes("traces", traces.as_bytes(), &Default::default()).spans;
+    let lifetimes: Vec<&str> =
+        spans.iter().filter(|span| span.name_text() == "incarnation").map(|span| span.service_text()).collect();
+    assert!(!spans.is_empty() && lifetimes.iter().all(|service| *service == "raft-client"), "{lifetimes:?}");
+    assert_eq!(violated(&folder, "why out/raft-follower-read-1").why[0].mechanism, Mechanism::UnconfirmedRead);
+    let path = folder.join("truth/raft-follower-read-1.json");
     fs::write(&path, fs::read_to_string(&path).unwrap().replace("\"node\":\"n", "\"node\":\"m")).unwrap();
     assert!(output(&folder, command).1.contains("| node | 1 | 0 % | 0 % |"));
 }
