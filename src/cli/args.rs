@@ -259,6 +259,9 @@ pub(super) struct Reporting {
     /// Write a report in this format (see `causet list reports`) to a file or standard output; repeatable
     #[arg(long, value_name = "FORMAT[=PATH]", value_parser = Ids::Of(&["reports"]), hide_possible_values = true)]
     pub report: Vec<String>,
+    /// Open the html report in a browser; without `--report html=PATH`, it is written to causet-report.html
+    #[arg(long)]
+    pub open: bool,
     /// Maximum number of rows in each table, and of findings in text; 0: all [default: what fits the screen, else 15]
     #[arg(long, value_name = "N")]
     pub limit: Option<usize>,

@@ -97,9 +97,13 @@ pub(super) fn report<R: Into<FullReport>>(
 ) -> Result<u8, String> {
     let destinations = Destinations::new(command, reporting, global)?;
     let known = Known::new(&Report::new(command));
-    let report = within(global, destinations.emergency(&known), |context| work(context, &known));
+    let report = within(global, destinations.emergency(&known), |context| {
+        let context = if destinations.has_page() { context.with_exhibits() } else { context.clone() };
+        let report: FullReport = work(&context, &known)?.into();
+        Ok(FullReport { exhibits: context.take_exhibits(), ..report })
+    });
     Ok(match report {
-        Ok(report) => destinations.deliver(&report.into()),
+        Ok(report) => destinations.deliver(&report),
         Err(message) => destinations.refuse(known.take(), message),
     })
 }

@@ -7,6 +7,7 @@
 #![expect(clippy::disallowed_methods, reason = "the command line is where clocks and threads are")]
 
 mod args;
+mod browser;
 mod commands;
 mod engine;
 mod exit;

@@ -2,8 +2,8 @@
 //! what a CI system would execute.
 
 use super::args::{Color, Global, Reporting};
-use super::exit;
 use super::progress::Display;
+use super::{browser, exit};
 use crate::formats::input;
 use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report, Unknown};
 use crate::pipeline::{Done, OutputFile, Progress};
@@ -143,6 +143,11 @@ fn check_fit(command: &str, report: &str) -> Result<(), String> {
     }
 }
 
+/// The first file that gets an `html` report.
+fn page_file<'a>(reports: &'a [(&Renderer, Option<PathBuf>)]) -> Option<&'a PathBuf> {
+    reports.iter().filter(|(renderer, _)| renderer.entry.id == "html").find_map(|(_, path)| path.as_ref())
+}
+
 #[derive(Clone)]
 pub(super) struct Destinations {
     reports: Vec<(&'static Renderer, Option<PathBuf>)>,
@@ -167,6 +172,10 @@ impl Destinations {
         if reports.is_empty() {
             reports.extend(report::by_id("text").map(|renderer| (renderer, None)));
         }
+        if reporting.open && page_file(&reports).is_none() {
+            check_fit(command, "html").map_err(|message| format!("--open: {message}"))?;
+            reports.push((find("html", Some(Path::new(browser::PAGE)))?, Some(browser::PAGE.into())));
+        }
         let verbosity = if global.quiet { -1 } else { i8::try_from(global.verbose).unwrap_or(i8::MAX) };
         let rows = |unless_asked: usize| Some(reporting.limit.unwrap_or(unless_asked)).filter(|rows| *rows > 0);
         let (width, height) = screen();
@@ -182,6 +191,11 @@ impl Destinations {
             },
             asked: reporting.clone(),
         })
+    }
+
+    /// Whether one of the reports is an `html` page.
+    pub(super) fn has_page(&self) -> bool {
+        self.reports.iter().any(|(renderer, _)| renderer.entry.id == "html")
     }
 
     /// Writes every report, prints the errors, and returns the exit code.
@@ -215,6 +229,11 @@ impl Destinations {
             let is_written = path.is_some() || print_as(&text, renderer.syntax) == 0;
             if !is_written || !failures.is_empty() {
                 code = exit::USAGE;
+            } else if let Some(page) =
+                page_file(&self.reports).filter(|page| self.asked.open && path.as_ref() == Some(page))
+            {
+                // The verdict does not depend on a browser.
+                browser::open(page).unwrap_or_else(|message| note(&format!("warning: {message}")));
             }
         }
         self.note_verdict(report);

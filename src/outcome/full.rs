@@ -22,6 +22,9 @@ pub struct FullReport {
     /// What the checks assumed, and what their verdicts do not say.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Remark>,
+    /// What only the `html` page shows.
+    #[serde(skip)]
+    pub(crate) exhibits: super::Exhibits,
     /// The names of the fields that a query grouped by, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub by: Vec<String>,

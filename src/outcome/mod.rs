@@ -6,6 +6,7 @@
 mod analysis;
 mod change;
 mod check;
+mod exhibit;
 mod fault;
 mod filtered;
 mod finding;
@@ -33,6 +34,9 @@ pub use analysis::{
 pub use change::{Aspect, CallChange, CallStats, ChangeKind, Changes};
 pub use check::{
     CheckResult, Circumstances, LevelAnswer, Measured, OperationStatus, Reason, ViolatingOperation, Violation,
+};
+pub(crate) use exhibit::{
+    Exhibits, Pairs, ShownHistory, ShownKey, ShownMoment, ShownOperation, ShownSpan, ShownTrace, nearest_to_marks,
 };
 pub use fault::{FaultDuring, FaultWindow};
 pub use filtered::{Extent, FilterFlag, Filtered};

@@ -1,8 +1,10 @@
 //! An overview of some traces: the tables that `analyze` shows.
 
+mod exhibit;
 mod timeline;
 mod waterfall;
 
+pub(crate) use exhibit::{Choice, exhibit_traces};
 pub use timeline::timeline;
 pub(crate) use waterfall::span_events;
 pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};

@@ -100,6 +100,7 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
         report.analysis.changes = Some(changes(calls, &Calls::new(&store, &Family::new(&store), |_| true)));
     }
     report.note_losses();
+    context.exhibit_traces(&store, &report);
     Ok(report)
 }
 

@@ -139,6 +139,7 @@ impl CheckRequest {
         if context.stopped().is_none() {
             faults::note(&mut report, context);
         }
+        context.exhibit_traces(&data.spans, &report);
         report
     }
 
@@ -330,6 +331,7 @@ impl CheckOptions {
         let how = CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order };
         let checked = Checked { history, carrier: source.spans, how, first_result };
         source.surroundings.explain(&checked, &self.rules, &context, report);
+        context.exhibit_check(&checked, &source.surroundings, prepared.and_then(Result::ok).as_ref(), report);
     }
 
     fn budget(&self, context: &Context) -> Budget {

@@ -7,11 +7,11 @@
 
 use super::memory::resident;
 use crate::formats::ReadOptions;
-use crate::outcome::Unknown;
+use crate::outcome::{Exhibits, Unknown};
 use crate::units::show_size;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant, SystemTime};
 
 /// The interval at which time and memory are checked.
@@ -69,6 +69,8 @@ pub struct Context {
     progress: Arc<dyn Progress>,
     now: fn() -> Duration,
     reading: Arc<ReadOptions>,
+    /// Collects what the `html` page shows, if there will be one.
+    exhibits: Option<Arc<Mutex<Exhibits>>>,
     /// The watching thread exits when the last clone is dropped.
     watched: Arc<()>,
 }
@@ -77,7 +79,7 @@ impl Default for Context {
     fn default() -> Self {
         let now = || SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
         let (limits, reading, watched) = Default::default();
-        Self { limits, stop: Stop::new(), progress: Arc::new(Silent), now, reading, watched }
+        Self { limits, stop: Stop::new(), progress: Arc::new(Silent), now, reading, exhibits: None, watched }
     }
 }
 
@@ -104,6 +106,21 @@ impl Context {
     pub fn with_reading(mut self, change: impl FnOnce(&mut ReadOptions)) -> Self {
         change(Arc::make_mut(&mut self.reading));
         self
+    }
+
+    /// The same context, in which checks and analyses keep the histories and traces that the `html` page shows.
+    #[must_use]
+    pub(crate) fn with_exhibits(&self) -> Self {
+        Self { exhibits: Some(Arc::default()), ..self.clone() }
+    }
+
+    pub(super) fn exhibits(&self) -> Option<MutexGuard<'_, Exhibits>> {
+        Some(self.exhibits.as_ref()?.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Hands over what was kept.
+    pub(crate) fn take_exhibits(&self) -> Exhibits {
+        self.exhibits().map(|mut exhibits| std::mem::take(&mut *exhibits)).unwrap_or_default()
     }
 
     pub(super) fn reading(&self) -> &Arc<ReadOptions> {

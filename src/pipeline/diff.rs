@@ -39,5 +39,6 @@ pub(crate) fn full_diff(base: &Data, head: &Data, fail_on: Option<Severity>, con
     let normal = Traffic::new(base, &families[0]);
     root_cause::compare(head, &families[1], Some(&normal), &mut report.analysis);
     report.note_losses();
+    context.exhibit_traces(head, &report);
     report
 }

@@ -16,9 +16,12 @@ pub(super) fn note(report: &mut Report, context: &Context) {
     let mut read: BTreeMap<PathBuf, Option<Truth>> = BTreeMap::new();
     let traces: Vec<String> =
         report.inputs.iter().filter(|input| input.spans > 0).map(|input| input.path.clone()).collect();
-    for result in report.results.iter_mut().filter(|result| !result.counterexamples.is_empty()) {
+    let has_page = context.has_page();
+    for result in report.results.iter_mut().filter(|result| has_page || !result.counterexamples.is_empty()) {
         // Operations from traces have a span id, which identifies them in any of the files.
-        let of_traces = result.counterexamples[0].operations.iter().any(|operation| operation.span_id.is_some());
+        let operations = result.counterexamples.iter().flat_map(|example| &example.operations);
+        let of_traces =
+            operations.take(1).any(|operation| operation.span_id.is_some()) || traces.contains(&result.input);
         let files = if of_traces { traces.clone() } else { vec![result.input.clone()] };
         if let Some(Ok(run)) = files.iter().find_map(|file| RunManifest::beside(Path::new(file))) {
             let start = if of_traces { run.epoch_ns } else { 0 };
@@ -26,6 +29,9 @@ pub(super) fn note(report: &mut Report, context: &Context) {
             for example in &mut result.counterexamples {
                 example.note_faults(&run.faults, |of| Some((since_start(of.call_ns?), of.return_ns.map(since_start))));
             }
+            context.exhibit_faults(&result.input, &run.faults, |_, operation| {
+                operation.times().map(|(call, ret)| (since_start(call), ret.map(since_start)))
+            });
         }
         for path in files.iter().filter_map(|file| truth_beside(Path::new(file))) {
             let load = || {
@@ -35,6 +41,12 @@ pub(super) fn note(report: &mut Report, context: &Context) {
             };
             if let Some(truth) = read.entry(path.clone()).or_insert_with(|| load().ok()) {
                 apply(truth, result);
+                context.exhibit_faults(&result.input, &truth.windows, |history, operation| match operation.span {
+                    // The `truth.json` of another run has other clients.
+                    _ if !truth.nodes.contains(&history.processes[operation.process as usize]) => None,
+                    Some(span) => truth.operations.get(&format!("{span:016x}")).copied(),
+                    None => operation.times(),
+                });
             }
         }
     }

@@ -279,6 +279,7 @@ impl Run<'_> {
         context.begin("expectations");
         self.expectations(store, &graph);
         self.excuse(true);
+        context.exhibit_traces(store, &self.report);
     }
 
     /// Checks the operations in the traces. `incomplete` does not apply to them: a lost operation changes a verdict.

@@ -19,6 +19,7 @@ mod context;
 mod convert;
 mod demo;
 mod diff;
+mod exhibit;
 mod faults;
 mod filter;
 mod gate;

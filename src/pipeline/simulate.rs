@@ -50,10 +50,14 @@ pub fn simulate_and_explain(experiment: &Experiment, options: &SimulateOptions, 
     for result in &mut report.results {
         result.input = format!("{} seed {}", simulation.system, simulation.seed);
     }
+    context.exhibit_simulation(&smaller, &run, &report.results);
     report.cause = inactive(experiment, &simulation.faults);
     report.lab = Some(LabReport::Simulation(simulation));
     context.begin("explaining");
     explain(&smaller, &run, &mut report);
+    if context.has_page() {
+        context.exhibit_traces(&traces(&smaller, &run), &report);
+    }
     report
 }
 

@@ -100,6 +100,7 @@ impl ClusterTest {
                         example.note_faults(&summary.faults, |of| Some((of.call_ns?, of.return_ns)));
                     }
                 }
+                context.exhibit_run(|| super::read(&Inputs::new([&history]), context), &results, &summary.faults);
                 let mut report = Report { results, ..Report::new(self.command) }.into();
                 super::why::explain_recorded_run(*system, &observed, Path::new(&history), context, &mut report);
                 report

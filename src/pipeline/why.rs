@@ -79,6 +79,7 @@ impl Surroundings<'_> {
                 problems.push("the traces or the journal do not have the operation with the wrong result".to_owned());
             }
             report.add_why(found);
+            spans.filter(|_| given.is_none()).into_iter().for_each(|spans| context.exhibit_traces(spans, report));
         }
         warn(&input, problems, report);
     }
@@ -111,7 +112,7 @@ impl Surroundings<'_> {
         Some(data.spans).filter(|spans| !spans.is_empty())
     }
 
-    fn sidenotes(&self, context: &Context, problems: &mut Vec<String>) -> Sidenotes {
+    pub(super) fn sidenotes(&self, context: &Context, problems: &mut Vec<String>) -> Sidenotes {
         let has_notes = |(path, format): &(&Path, &str)| {
             path.is_file() && matches!(*format, "jepsen-edn" | "jepsen-json" | "jsonl")
         };
@@ -204,6 +205,7 @@ pub(super) fn explain_recorded_run(
     {
         context.begin("explaining");
         explain_promises(system, observed, (&spans, &surroundings.sidenotes(context, &mut problems)), report);
+        context.exhibit_traces(&spans, report);
     }
     warn(&history.display().to_string(), problems, report);
 }

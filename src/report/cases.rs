@@ -341,7 +341,7 @@ pub(super) fn fault_text(fault: &FaultDuring) -> String {
 }
 
 /// A number with its unit: `1 span`, `33.3 %`.
-fn measured(value: f64, unit: &str) -> String {
+pub(super) fn measured(value: f64, unit: &str) -> String {
     let rounded = (value * 1e4).round() / 1e4;
     match unit {
         "ratio" => format!("{} %", (value * 1e4).round() / 1e2),

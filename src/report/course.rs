@@ -73,7 +73,6 @@ pub(super) fn page(out: &mut String, report: &Report) {
     let rows = rows(timeline);
     let width = 100.0 / timeline.intervals.len().max(1) as f64;
     let height = rows.len() * ROW;
-    out.push_str("<h2>Over time</h2>\n");
     let _ = write!(out, "<svg width=\"100%\" height=\"{height}\" role=\"img\" aria-label=\"traces over time\">");
     for (number, (name, values, top, most)) in rows.iter().enumerate() {
         let bottom = (number + 1) * ROW - 4;

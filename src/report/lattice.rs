@@ -1,7 +1,6 @@
 //! The consistency levels of a history: which hold, and which follow from which. Part of `text` and `html`.
 
 use super::html;
-use super::html::svg;
 use super::markup::escape;
 use super::numbers::{count, duration};
 use super::text::{DIM, mark};
@@ -76,23 +75,15 @@ pub(super) fn measures(measures: &[Measured]) -> String {
 }
 
 /// Pixels of a level in the drawing.
-const WIDTH: usize = 250;
+const WIDTH: usize = 300;
 const HEIGHT: usize = 26;
-const ROW: usize = 56;
+const ROW: usize = 46;
 
-/// A drawing for each history, and the counterexamples of the weakest levels that it violates.
+/// A drawing for each history.
 pub(super) fn page(out: &mut String, report: &Report) {
     for result in report.results.iter().filter(|result| !result.levels.is_empty()) {
-        put!(out, "<h2>Consistency levels of {}</h2>", html::name(&result.input));
+        put!(out, "<h3>{}</h3>", html::name(&result.input));
         draw(out, &result.levels);
-        for violated in report.results.iter().filter(|other| is_limit(result, other)) {
-            put!(out, "<section class=\"note\">\n<h3>{} is violated</h3>", html::name(&violated.property));
-            for example in violated.counterexamples.iter().take(1) {
-                html::steps(out, example, svg::PICTURES);
-                html::picture(out, &violated.property, example);
-            }
-            out.push_str("</section>\n");
-        }
     }
 }
 

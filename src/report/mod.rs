@@ -26,8 +26,8 @@ pub(crate) use printable::tame;
 #[cfg(feature = "collect")]
 pub(crate) use {
     headline::findings as findings_in_words,
-    markup::escape,
-    numbers::{counted, duration, moment},
+    html::live,
+    numbers::{counted, moment},
     text::live::{news, news_as_json},
 };
 

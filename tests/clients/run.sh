@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Sends spans to `causet collect` with the OpenTelemetry SDKs for Rust, Python and JavaScript, over each protocol, and
-# compares what was sent with what was stored, field by field. Then it opens the live page in Chromium.
+# compares what was sent with what was stored, field by field.
 #
 #   tests/clients/run.sh target/debug/causet [ORDERS]
 #
@@ -53,12 +53,3 @@ wait "$collector"
 collector=
 grep -q "rejected 1 of the spans" "$work/notes" || { echo "the span named 404 was not rejected"; exit 1; }
 "$causet" convert "$work/data" --to otlp-json --strict | "$python" compare.py "$work"/*.sent
-
-if ! command -v chromium >/dev/null && command -v apt-get >/dev/null && [ "$(id -u)" = 0 ]; then
-  { apt-get update && apt-get install --yes --no-install-recommends chromium; } >"$work/apt" 2>&1 || tail -3 "$work/apt"
-fi
-if command -v chromium >/dev/null; then
-  node page.mjs "$causet"
-else
-  echo "skipped: the test of the live page needs chromium"
-fi

@@ -27,6 +27,7 @@ mod licenses;
 mod looking;
 mod losing;
 mod mixes;
+mod page;
 mod pipeline;
 #[cfg(unix)]
 mod processes;

@@ -172,7 +172,7 @@ fn the_page_fits_from_a_telephone_to_a_wall() {
                    Math.min(0, ...failed.map(x => x.left)), Math.max(0, ...failed.map(x => x.right))].join(' ')}</script></main>";
     let runs = [&["check", "testdata/histories/kv", "--model", "kv"][..], RUNS[1], RUNS[5], RUNS[7]];
     for (at, arguments) in runs.into_iter().enumerate() {
-        // The page itself forbids scripts, so it is measured from outside.
+        // The page forbids other scripts than its own.
         let page = report(arguments, "html").replace("Content-Security-Policy", "x").replace("</main>", measure);
         let page = page.replace('&', "&amp;").replace('"', "&quot;");
         let frame =
@@ -198,11 +198,11 @@ fn the_page_is_well_formed_small_and_loads_nothing() {
     for arguments in RUNS {
         let page = report(arguments, "html");
         assert!(page.starts_with("<!doctype html>") && page.ends_with("</html>\n"));
-        for loads in ["<script", " src=", "url(", "@import", "<iframe"] {
+        for loads in [" src=", "url(", "@import", "<iframe", "fetch("] {
             assert!(!page.contains(loads), "{arguments:?}: {loads}");
         }
         assert!(page.len() < 5 << 20);
-        for element in ["table", "section", "svg", "ul", "tr", "span", "g"] {
+        for element in ["table", "section", "details", "div", "svg", "ul", "li", "tr", "span", "g"] {
             let opened = page.matches(&format!("<{element}>")).count() + page.matches(&format!("<{element} ")).count();
             assert_eq!(opened, page.matches(&format!("</{element}>")).count(), "{element}");
         }
@@ -216,7 +216,7 @@ fn the_page_is_well_formed_small_and_loads_nothing() {
 fn the_page_shows_the_trace_that_was_asked_for_and_every_picture_tells_the_filters() {
     let page = report(RUNS[7], "html");
     for part in [
-        "<h2>Trace <code>5b8efff798038103d269b633813fc60c</code></h2>\n<p>1.00 s, 3 spans, 1 error<br>2018-12-13 14:51:00 UTC</p>",
+        "<h3>Trace <code>5b8efff798038103d269b633813fc60c</code></h3>\n<p>1.00 s, 3 spans, 1 error<br>2018-12-13 14:51:00 UTC</p>",
         "checkout POST /checkout <span class=\"error\">✗</span></td>",
         "<td class=\"dim\">declined ✗<br>→ link to span 000000000000000b of trace 0000000000000000000000000000000a, not in the data",
         "<td class=\"num\">1.00 s</td><td class=\"num\">200 ms</td><td><svg ",
@@ -230,7 +230,7 @@ fn the_page_shows_the_trace_that_was_asked_for_and_every_picture_tells_the_filte
     ] {
         assert!(page.contains(part), "{part}\n{page}");
     }
-    assert!(!report(RUNS[5], "html").contains("<h2>Trace "));
+    assert!(!report(RUNS[5], "html").contains("<h3>Trace "));
     let account = "trace-id 5b8efff798038103d269b633813fc60c: 3 of 4 spans in 1 of 2 traces; rows omitted by --limit: 1 of operations, 1 of trace";
     for format in ["html", "svg"] {
         assert!(report(RUNS[7], format).contains(account), "{format}");
@@ -249,7 +249,10 @@ fn findings_lead_and_what_was_not_asked_has_no_verdict() {
     assert!(run(&[], "text").starts_with(&format!("{headline}\n")));
     let page = run(&[], "html");
     assert!(page.contains(&format!("<title>causet analyze: {headline}</title>")), "{page}");
-    assert!(page.contains("<section class=\"error\">\n<h3><span class=\"high\">high</span> error-status: "), "{page}");
+    assert!(
+        page.split("<h3>").nth(1).unwrap().starts_with("<span class=\"high\">high</span> error-status: "),
+        "{page}"
+    );
     assert!(run(&[], "github").contains(&format!("\n## causet analyze: {headline}\n")));
     assert!(run(&[], "github").starts_with("::error file=testdata/otlp/sample.jsonl,line="));
     assert!(run(&[], "junit").contains(&format!("<property name=\"summary\" value=\"{headline}\"/>")));
@@ -344,7 +347,7 @@ fn a_page_of_hostile_names_stays_a_page() {
     }
     std::fs::write(&path, text).unwrap();
     let page = report(&["check", path.to_str().unwrap(), "--model", "register"], "html");
-    assert!(!page.contains("<script"), "a name became markup");
+    assert_eq!((page.matches("<script").count(), page.matches("</script").count()), (2, 2), "a name became markup");
     assert!(page.contains("of 300") && page.len() < 5_000_000, "{}", page.len());
 }
 

@@ -11,12 +11,14 @@ mod infer;
 mod initial;
 mod lattice;
 mod recorded;
+mod replay;
 mod rounds;
 mod transactions;
 mod warnings;
 
 pub use clocks::{ClockBounds, Clocks};
 pub use happens_before::HappensBefore;
+pub use replay::Replay;
 
 use crate::budget::{Budget, Shrink};
 use crate::explain::{Style, text};

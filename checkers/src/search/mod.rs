@@ -12,6 +12,7 @@ pub(crate) mod ties;
 mod wgl;
 mod window;
 
+pub(crate) use cut::until;
 pub use stream::{AnyStream, Settled, Stream, Ticket};
 
 use crate::verdict::CauseKind;

@@ -3,7 +3,6 @@
 //! The page works without JavaScript; with it, the server pushes new content. It loads nothing from elsewhere.
 
 mod content;
-mod graph;
 
 use super::counters::Counters;
 use super::live::Snapshot;
@@ -14,8 +13,9 @@ use super::receive::receiver::{Receiver, has_token};
 use super::receive::refusals::Refusals;
 use super::storage::segments::{Readiness, Segments};
 use crate::outcome::{CheckResult, Report};
-use crate::pipeline::{AnalyzeOptions, Context, Filter, analyze};
-use content::{Content, SECONDS, render};
+use crate::pipeline::{AnalyzeOptions, Context, Filter, full_analysis};
+use crate::report::live::{self, SECONDS};
+use content::Drawn;
 use http_body_util::channel::Channel;
 use http_body_util::{BodyExt, Full};
 use hyper::body::{Bytes, Incoming};
@@ -46,6 +46,7 @@ pub(super) struct Page {
     pub violations: Arc<Violations>,
     /// Spans received in each of the last seconds.
     pub rates: Mutex<VecDeque<u64>>,
+    drawn: Mutex<Drawn>,
     pub viewers: Arc<Semaphore>,
     pub token: Option<String>,
     pub hosts: Arc<Hosts>,
@@ -84,6 +85,7 @@ impl Page {
             latest,
             violations,
             rates: Mutex::default(),
+            drawn: Mutex::default(),
             viewers: Arc::new(Semaphore::new(VIEWERS)),
             token: receiver.token.clone(),
             hosts: Arc::clone(&receiver.hosts),
@@ -161,7 +163,7 @@ impl Page {
             return text(StatusCode::METHOD_NOT_ALLOWED, "text/plain", "only GET\n".to_owned());
         }
         match path {
-            "/" => html(&self.page()),
+            "/" => html(&live::page(&self.chart(), &self.content())),
             "/events" => self.events(),
             "/metrics" => {
                 let metrics = self.counters.prometheus(self.allowance.used());
@@ -174,15 +176,16 @@ impl Page {
         }
     }
 
-    /// The whole page.
-    fn page(&self) -> String {
-        let content = Content {
-            snapshot: lock(&self.latest).clone(),
-            results: lock(&self.violations.0).iter().cloned().collect(),
-            rates: lock(&self.rates).iter().copied().collect(),
-            operations: self.counters.operations.load(Ordering::Relaxed),
-        };
-        content.draw()
+    /// The spans of the last seconds.
+    fn chart(&self) -> String {
+        live::rates(lock(&self.rates).make_contiguous(), self.counters.operations.load(Ordering::Relaxed))
+    }
+
+    /// Everything else on the page.
+    fn content(&self) -> Arc<str> {
+        let snapshot = lock(&self.latest).clone();
+        let results = lock(&self.violations.0).iter().cloned().collect();
+        lock(&self.drawn).content(snapshot, results)
     }
 
     /// One trace, span by span.
@@ -190,10 +193,11 @@ impl Page {
         let data = Arc::clone(&lock(&self.latest).data);
         let filter = Filter { trace: Some(id.parse().ok()?), ..Filter::default() };
         let options = AnalyzeOptions { filter, ..AnalyzeOptions::default() };
-        let report = analyze(&data, &options, &Context::default()).ok()?;
+        let context = Context::default().with_exhibits();
+        let mut report = full_analysis(&data, &options, &context).ok()?;
         report.analysis.trace.as_ref()?;
-        let page = render(&report);
-        Some(page.replacen("<main>", "<main>\n<p><a href=\"/\">← live</a></p>", 1))
+        report.exhibits = context.take_exhibits();
+        Some(live::trace(&report))
     }
 
     /// Pushes the content of the page whenever it changes.
@@ -204,18 +208,20 @@ impl Page {
         let (mut sender, body) = Channel::new(1);
         let shown = Arc::clone(self);
         tokio::spawn(async move {
-            let mut sent = String::new();
+            let mut sent: Arc<str> = Arc::from("");
             while shown.context.stopped().is_none() {
                 let drawn = Arc::clone(&shown);
-                let Ok(page) = tokio::task::spawn_blocking(move || drawn.page()).await else { break };
-                let main = page.split_once("<main>").and_then(|(_, rest)| rest.split_once("</main>"));
-                let main = main.map_or("", |(main, _)| main);
-                // A comment shows whether the browser is still there.
-                let event = match main == sent {
-                    true => ":\n\n".to_owned(),
-                    false => main.lines().map(|line| format!("data: {line}\n")).collect::<String>() + "\n",
+                let Ok(content) = tokio::task::spawn_blocking(move || drawn.content()).await else { break };
+                let event = |name: &str, markup: &str| {
+                    format!(
+                        "event: {name}\n{}\n",
+                        markup.lines().map(|line| format!("data: {line}\n")).collect::<String>()
+                    )
                 };
-                main.clone_into(&mut sent);
+                // The chart also shows whether the browser is still there.
+                let news = if content == sent { String::new() } else { event("content", &content) };
+                let event = event("rates", &shown.chart()) + &news;
+                sent = content;
                 if !matches!(tokio::time::timeout(PATIENCE, sender.send_data(Bytes::from(event))).await, Ok(Ok(()))) {
                     break;
                 }
@@ -232,9 +238,8 @@ impl Page {
 
 fn html(page: &str) -> Response<Body> {
     let mut response = text(StatusCode::OK, "text/html; charset=utf-8", page.to_owned());
-    let policy = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; connect-src 'self'; \
-                  img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
-    response.headers_mut().insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(policy));
+    let policy = HeaderValue::try_from(live::policy()).expect("the policy is ASCII");
+    response.headers_mut().insert(CONTENT_SECURITY_POLICY, policy);
     response
 }
 

@@ -1,6 +1,6 @@
-//! One trace as a waterfall on the `html` page: a row for each span with its time as a bar, and the critical path.
+//! One trace as a waterfall for a page without scripts: a row for each span with its time as a bar, and the critical path.
 
-use super::{name as text, omitted, table};
+use super::parts::{name as text, omitted, table};
 use crate::outcome::{FullReport, PathStep, Waterfall, WaterfallRow};
 use crate::report::markup::escape;
 use crate::report::numbers::duration;
@@ -22,7 +22,7 @@ const KEY: [(&str, &str); 4] =
 /// At most `most` spans of a trace, and as many steps of its critical path.
 pub(super) fn waterfall(out: &mut String, report: &FullReport, trace: &Waterfall, most: usize) {
     let [size, begin] = facts(trace);
-    put!(out, "<h2>Trace <code>{}</code></h2>\n<p>{size}<br>{begin}</p>", escape(&trace.trace_id));
+    put!(out, "<h3>Trace <code>{}</code></h3>\n<p>{size}<br>{begin}</p>", escape(&trace.trace_id));
     let swatch = |(class, meaning): (&str, &str)| {
         format!(
             "<span><svg viewBox=\"0 0 2 1\" aria-hidden=\"true\"><rect class=\"{class}\" width=\"2\" height=\"1\"/></svg>{meaning}</span> "

@@ -1,0 +1,89 @@
+//! Replays an object: an order of its operations with the state after each, as far as a linearization gets.
+
+use super::Prepared;
+use crate::budget::Meter;
+use crate::history::Value;
+use crate::models::{Transitions, prefixes};
+use crate::search::problem::{Problem, Ties};
+use crate::search::{Answer, Engine, race, until};
+
+/// How often the search is repeated with an earlier end. An engine may name a later return than the first that no order
+/// passes.
+const ATTEMPTS: usize = 16;
+/// The most states that are named after one step of a nondeterministic model.
+const NAMED: usize = 3;
+
+/// One linearization of an object, or of its operations up to the first return that no order passes.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Replay {
+    /// The initial state, in words.
+    pub initial: String,
+    /// The operations in the order in which they take effect (indices into the history), each with the state after it.
+    pub steps: Vec<(u32, String)>,
+    /// The operation whose return no order passes; `None` if the order is complete.
+    pub stuck: Option<u32>,
+}
+
+impl Prepared<'_> {
+    /// The keys of the objects, in order; only [`Value::Nil`] if all operations are on one object.
+    pub fn keys(&self) -> impl Iterator<Item = &Value> {
+        self.objects.iter().map(|(key, _)| key)
+    }
+
+    /// Replays an object from the model's initial state, with exact clocks. This is for display and is no verdict:
+    /// [`Prepared::check`] also allows for other initial states. `None` if there is no such key, if the model does not
+    /// support an operation, or if the meter runs out.
+    pub fn replay(&self, key: &Value, meter: &mut Meter<'_>) -> Option<Replay> {
+        let (_, indices) = &self.objects[self.objects.binary_search_by(|(other, _)| other.cmp(key)).ok()?];
+        let stop = &self.query.budget.stop;
+        let (order, stuck) = {
+            let (classes, mut table) = prefixes::prepare(&*self.model, self.history, indices, stop).ok()?;
+            longest(Problem::new(self.history, indices, &classes, &table, Ties::Exact), &mut table, meter)?
+        };
+        // The states of the search may be abstractions.
+        let (classes, mut table) = self.model.prepare(self.history, &order, stop).ok()?;
+        let mut replay = Replay { initial: table.describe(0), steps: Vec::with_capacity(order.len()), stuck };
+        let mut states = vec![0];
+        for (index, class) in order.into_iter().zip(classes) {
+            states = successors(&mut table, &states, class);
+            let named: Vec<String> = states.iter().take(NAMED).map(|state| table.describe(*state)).collect();
+            let text = named.join(" or ") + if states.len() > NAMED { " or …" } else { "" };
+            meter.step((states.len() + text.len() / 64) as u64).and_then(|()| meter.hold(table.bytes())).ok()?;
+            replay.steps.push((index, text));
+        }
+        (!states.is_empty()).then_some(replay)
+    }
+}
+
+/// An order that passes as many returns as any, and the operation whose return it does not pass.
+fn longest(
+    mut problem: Problem,
+    table: &mut Transitions<'_>,
+    meter: &mut Meter<'_>,
+) -> Option<(Vec<u32>, Option<u32>)> {
+    let engine = if problem.is_interval_order() { Engine::Auto } else { Engine::DepthFirst };
+    let mut stuck = None;
+    for _ in 0..ATTEMPTS {
+        match race::decide(&problem, table, meter, engine).ok()?.0 {
+            Answer::Holds(order) => return Some((order, stuck)),
+            Answer::Violated(failure) => {
+                let item = problem.items[failure.item? as usize];
+                stuck = Some(item.index);
+                problem = until(&problem, table, item.ret - 1);
+            }
+        }
+    }
+    None
+}
+
+fn successors(table: &mut Transitions<'_>, states: &[u32], class: u32) -> Vec<u32> {
+    let mut all = Vec::new();
+    for &state in states {
+        let next = table.next(state, class);
+        all.extend((0..).map_while(|n| table.nth(next, n)));
+    }
+    all.sort_unstable();
+    all.dedup();
+    all
+}

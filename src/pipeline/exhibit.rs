@@ -1,0 +1,259 @@
+//! Collects the histories and traces that the `html` page shows, if the [`Context`] asks for them.
+
+use super::why::{Checked, Surroundings};
+use super::{Context, Data, read_bytes};
+use crate::lab::{Experiment, files};
+use crate::outcome::{
+    Answer, CheckResult, FaultWindow, FullReport, OperationStatus, ShownHistory, ShownKey, ShownMoment, ShownOperation,
+    ViolatingOperation, nearest_to_marks,
+};
+use crate::overview::{self, Choice};
+use crate::sim::Run;
+use crate::store::{ReadPosition, SpanStore};
+use causet_checkers::budget::Budget;
+use causet_checkers::explain::words;
+use causet_checkers::history::{History, OPEN, Operation, Status, Value};
+use causet_checkers::{Prepared, Query, prepare};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum number of operations of all histories with a violation, and of all others.
+const OPERATIONS: usize = 200_000;
+/// Maximum number of histories of each of the two kinds.
+const HISTORIES: usize = 100;
+/// Maximum length of an operation or a state, in characters.
+const TEXT: usize = 400;
+/// The limits of the search for the linearizations of one history: about a second.
+const STEPS: u64 = 10_000_000;
+const BYTES: u64 = 256 << 20;
+
+const LINEARIZABLE: &str = "linearizable";
+const TRACES: Choice = Choice { traces: 1_000, bytes: 10 << 20, latest: false };
+
+impl Context {
+    /// Whether anything is collected.
+    pub(super) fn has_page(&self) -> bool {
+        self.exhibits().is_some()
+    }
+
+    /// Shows some of the traces that a report is about.
+    pub(crate) fn exhibit_traces(&self, store: &SpanStore, report: &FullReport) {
+        if let Some(mut exhibits) = self.exhibits().filter(|_| self.stopped().is_none() && !store.is_empty()) {
+            overview::exhibit_traces(store, report, TRACES, &mut exhibits);
+        }
+    }
+
+    /// Shows faults in the history of an input. `times` gives the call and the return of an operation by their clock.
+    pub(crate) fn exhibit_faults(
+        &self,
+        input: &str,
+        windows: &[FaultWindow],
+        times: impl Fn(&ShownHistory, &ShownOperation) -> Option<(i64, Option<i64>)>,
+    ) {
+        let Some(mut exhibits) = self.exhibits() else { return };
+        for history in exhibits.histories.iter_mut().filter(|history| history.input == input) {
+            let times: BTreeMap<u32, _> = history.operations.iter().map(|op| (op.index, times(history, op))).collect();
+            history.note_faults(windows, |operation| times[&operation.index]);
+        }
+    }
+
+    /// Shows a history that was checked, with the faults that its file records.
+    pub(super) fn exhibit_check(
+        &self,
+        checked: &Checked<'_>,
+        surroundings: &Surroundings<'_>,
+        prepared: Option<&Prepared<'_>>,
+        report: &FullReport,
+    ) {
+        let results = &report.results[checked.first_result..];
+        if self.exhibit_history(checked.history, checked.carrier, results, prepared) {
+            // An explanation warns of what is unreadable.
+            let notes = surroundings.sidenotes(self, &mut Vec::new());
+            self.exhibit_faults(&results[0].input, &notes.faults, |_, operation| operation.times());
+        }
+    }
+
+    /// Shows the history of a simulated run as its file has it.
+    pub(super) fn exhibit_simulation(&self, experiment: &Experiment, run: &Run, results: &[CheckResult]) {
+        let data = || {
+            let mut bytes = Vec::new();
+            let written = files::write_history(&run.observed.performed, experiment.cluster(), &mut bytes);
+            written.map(|()| read_bytes("history.jsonl", &bytes, &Self::default())).unwrap_or_default()
+        };
+        self.exhibit_run(data, results, &files::windows(experiment.cluster(), run));
+    }
+
+    /// Shows the history of a run that was checked against the promises of its system, with its faults.
+    pub(super) fn exhibit_run(&self, data: impl FnOnce() -> Data, results: &[CheckResult], faults: &[FaultWindow]) {
+        let Some(first) = results.first().filter(|_| self.has_page()) else { return };
+        for (_, history) in data().histories {
+            let model = results.iter().find(|result| result.property == LINEARIZABLE).map(|result| &*result.model);
+            let query = Query { model, ..Query::default() };
+            self.exhibit_history(&history, None, results, model.and_then(|_| prepare(&history, &query).ok()).as_ref());
+            self.exhibit_faults(&first.input, faults, |_, operation| operation.times());
+        }
+    }
+
+    /// Shows a history with the results of its checks. With `prepared`, it gets linearizations. Returns whether there was
+    /// room for it.
+    fn exhibit_history(
+        &self,
+        history: &History,
+        spans: Option<&SpanStore>,
+        results: &[CheckResult],
+        prepared: Option<&Prepared<'_>>,
+    ) -> bool {
+        let (Some(mut exhibits), Some(CheckResult { check, input, .. })) = (self.exhibits(), results.first()) else {
+            return false;
+        };
+        let operations = results.iter().flat_map(|result| &result.counterexamples).flat_map(|one| &one.operations);
+        let indices: BTreeMap<_, _> =
+            operations.filter_map(|op| Some(((op.index, op.call), locate(history, op)?))).collect();
+        let marked: BTreeSet<usize> = indices.values().map(|index| *index as usize).collect();
+        let is_alike = |shown: &&ShownHistory| shown.indices.is_empty() == marked.is_empty();
+        let alike: Vec<usize> = exhibits.histories.iter().filter(is_alike).map(|one| one.operations.len()).collect();
+        // A violation always gets its surroundings.
+        let room = OPERATIONS.saturating_sub(alike.iter().sum()).max(marked.len().min(10) * 200);
+        let is_known = exhibits.histories.iter().any(|shown| shown.check == *check && shown.input == *input);
+        if is_known || room == 0 || alike.len() >= HISTORIES || history.len() + history.failed() == 0 {
+            return false;
+        }
+        let (mut shown, keys) = copy(history, spans, &marked, room);
+        if let Some((prepared, result)) = prepared.zip(results.iter().find(|one| one.property == LINEARIZABLE)) {
+            self.linearize(&mut shown, &keys, prepared, result);
+        }
+        exhibits.histories.push(ShownHistory { check: check.clone(), input: input.clone(), indices, ..shown });
+        true
+    }
+
+    /// Adds the order and the states of each key, the violated ones first, unless they disagree with the verdict: that may
+    /// allow for clocks, or for another initial state.
+    fn linearize(&self, shown: &mut ShownHistory, keys: &[&Value], prepared: &Prepared<'_>, result: &CheckResult) {
+        let violated: BTreeSet<&Value> =
+            result.counterexamples.iter().map(|example| example.partition.as_deref().unwrap_or(&Value::Nil)).collect();
+        if prepared.keys().eq([&Value::Nil]) && keys != [&Value::Nil] || result.answer == Answer::Unknown {
+            return;
+        }
+        let places: BTreeMap<u32, usize> = shown.operations.iter().map(|op| op.index).zip(0..).collect();
+        let mut keys: Vec<(usize, &Value)> = keys.iter().copied().enumerate().collect();
+        keys.sort_by_key(|(_, key)| !violated.contains(key));
+        let mut left = STEPS;
+        for (at, key) in keys {
+            let budget =
+                Budget { stop: self.stop().clone(), steps: Some(left), bytes: Some(BYTES), ..Budget::default() };
+            let mut meter = budget.meter();
+            let replay = prepared.replay(key, &mut meter);
+            left = left.saturating_sub(meter.steps());
+            if let Some(replay) = replay.filter(|replay| replay.stuck.is_some() == violated.contains(key)) {
+                (shown.keys[at].initial, shown.keys[at].stuck) = (Some(cut(replay.initial)), replay.stuck);
+                for ((index, state), step) in replay.steps.into_iter().zip(0..) {
+                    if let Some(place) = places.get(&index) {
+                        shown.operations[*place].step = Some((step, cut(state)));
+                    }
+                }
+            }
+            if left == 0 {
+                break;
+            }
+        }
+    }
+}
+
+/// The index of an operation of a counterexample. The simulator checks parts of its history, which have other indices.
+fn locate(history: &History, operation: &ViolatingOperation) -> Option<u32> {
+    let is_it = |at: &usize| {
+        history.time_ns(*at).map(|(call, _)| call) == operation.call_ns && history.function(*at) == operation.function
+    };
+    let all = 0..history.len() + history.failed();
+    let own = Some(operation.index as usize).filter(|at| all.contains(at));
+    own.into_iter().chain(all).find(is_it).map(|at| at as u32)
+}
+
+/// A transaction as `read x = 1, append 2 to y`.
+fn transaction(operation: &Operation) -> Option<String> {
+    let has_output = operation.status == Status::Ok && !operation.output.is_nil();
+    let step = |step: &Value| {
+        let [action, key, value] = step.as_list()? else { return None };
+        let key = key.as_str().map_or_else(|| key.to_string(), str::to_owned);
+        match action.as_str()? {
+            "r" | "read" if !has_output => Some(format!("read {key}")),
+            "r" | "read" => Some(format!("read {key} = {}", cut(value.to_string()))),
+            "w" | "write" => Some(format!("write {key} = {value}")),
+            "append" => Some(format!("append {value} to {key}")),
+            _ => None,
+        }
+    };
+    let steps = if has_output { &operation.output } else { &operation.input }.as_list()?;
+    let steps: Vec<String> = steps.iter().map(step).collect::<Option<_>>().filter(|_| !steps.is_empty())?;
+    let outcome = match operation.status {
+        Status::Ok => "",
+        Status::Info => " → ?",
+        Status::Fail => " → failed",
+    };
+    Some(steps.join(", ") + outcome)
+}
+
+/// At most `most` operations around the marked ones, and their keys.
+fn copy<'h>(
+    history: &'h History,
+    spans: Option<&SpanStore>,
+    marked: &BTreeSet<usize>,
+    most: usize,
+) -> (ShownHistory, Vec<&'h Value>) {
+    let mut order: Vec<usize> = history.by_call().collect();
+    order.sort_by_key(|at| history.operation(*at as u32).call);
+    let total = order.len() as u64;
+    let mut keep = nearest_to_marks(&order.iter().map(|at| marked.contains(at)).collect::<Vec<_>>(), most).into_iter();
+    order.retain(|_| keep.next() == Some(true));
+    let keys: BTreeSet<&Value> = order.iter().map(|at| &history.operation(*at as u32).key).collect();
+    let keys: Vec<&Value> = keys.into_iter().collect();
+    let operation = |at: usize| {
+        let (op, times) = (history.operation(at as u32), history.time_ns(at));
+        let position = history.position(at);
+        let place = position.filter(|_| spans.is_none()).and_then(|bits| ReadPosition::from_bits(bits).get());
+        let place = place.map(|(unit, number)| crate::causal::place("", unit, number).position);
+        ShownOperation {
+            index: at as u32,
+            process: op.process,
+            key: keys.partition_point(|key| **key < op.key) as u32,
+            label: cut(transaction(op).unwrap_or_else(|| words(history, at as u32))),
+            status: match op.status {
+                Status::Ok => OperationStatus::Ok,
+                Status::Info => OperationStatus::Info,
+                Status::Fail => OperationStatus::Fail,
+            },
+            call: ShownMoment { position: op.call, time_ns: times.map(|(call, _)| call) },
+            ret: (op.ret != OPEN).then(|| ShownMoment {
+                position: op.ret,
+                time_ns: times.map(|(_, ret)| ret).filter(|ret| *ret != OPEN),
+            }),
+            line: if let Some(crate::outcome::Position::Line(line)) = place { Some(line) } else { None },
+            span: spans.zip(position).map(|(spans, at)| spans.span(at as usize).id()),
+            step: None,
+            is_marked: marked.contains(&at),
+        }
+    };
+    let key = |key: &&Value| ShownKey {
+        name: if key.is_nil() { String::new() } else { cut(key.to_string()) },
+        ..ShownKey::default()
+    };
+    let shown = ShownHistory {
+        total,
+        operations: order.into_iter().map(operation).collect(),
+        processes: history.processes().iter().map(|name| cut(name.to_owned())).collect(),
+        keys: keys.iter().map(key).collect(),
+        ..ShownHistory::default()
+    };
+    (shown, keys)
+}
+
+/// Omits the middle of a long text: a state that grows changes at one of its ends.
+fn cut(text: String) -> String {
+    if text.len() <= TEXT {
+        return text;
+    }
+    format!(
+        "{} … {}",
+        &text[..text.floor_char_boundary(TEXT / 2)],
+        &text[text.ceil_char_boundary(text.len() - TEXT / 2)..]
+    )
+}

@@ -1,0 +1,132 @@
+// Adds the views to the markup, and follows links into them.
+//
+// `#ID` is a card, a step or a section; `#trace=ID&span=ID` a span; `#history=N&op=INDEX` an operation, and
+// `#history=N&mark=ID` the counterexample of a card.
+
+import { all, button, count, html, one } from "./dom.js";
+import { unpack } from "./data.js";
+import { HistoryView } from "./history.js";
+import { drawCycles } from "./cycle.js";
+import { drawExplanations } from "./spacetime.js";
+import { serviceGraph } from "./services.js";
+import { TraceView } from "./traces.js";
+import { applyFilter, filterField, makeSortable, shortenLists } from "./filter.js";
+import { follow } from "./live.js";
+
+const main = /** @type {HTMLElement} */ (one("main"));
+const eventsAddress = document.body.dataset.events;
+/** @type {HistoryView | undefined} */
+let historyView;
+/** @type {TraceView | undefined} */
+let traceView;
+/** The traces of the page, and the trace of each span. @type {Map<string, string>} */
+let traceOf = new Map();
+
+const matchCount = html("output");
+const field = filterField(filterPage);
+const navigation = html("div");
+
+function filterPage() {
+  const { shown, total } = applyFilter(field.value);
+  matchCount.value = field.value.trim() && total > 0 ? `${count(shown)} of ${count(total)}` : "";
+  if (!traceView) return;
+  traceView.filter = field.value;
+  traceView.refresh();
+}
+
+/** Leads the links to spans to their traces, if the page has them. @param {ParentNode} root */
+function linkSpans(root) {
+  for (const link of all("a[data-span]", root)) {
+    const trace = traceOf.get(link.dataset.trace || link.dataset.span || "");
+    if (trace) link.setAttribute("href", `#trace=${trace}&span=${link.dataset.span}`);
+    else if (!link.hasAttribute("href")) link.title = "This trace is not in the page.";
+  }
+}
+
+/** Puts a view in the place of what a section has without scripts. @param {string} id @param {HTMLElement} view */
+function mount(id, view) {
+  const plain = one(`#${id} > .plain`);
+  plain?.before(view);
+  plain?.setAttribute("hidden", "");
+}
+
+/** @param {import("./data.js").Data | null} data */
+function enhance(data) {
+  navigation.replaceChildren(...all("#contents", main));
+  drawCycles();
+  makeSortable();
+  shortenLists();
+  if (data) {
+    traceOf = new Map(data.traces.flatMap(({ id, spans }) => [id, ...spans.map((span) => span.id)].map((key) => [key, id])));
+    drawExplanations(data.why, linkSpans);
+    if (data.histories.length > 0) mount("history", (historyView = new HistoryView(data, linkSpans)).element);
+    data.histories.forEach(({ marks }, number) => {
+      for (const { card } of marks) document.getElementById(card)?.querySelector(".actions")?.prepend(html("a", { href: `#history=${number}&mark=${card}` }, "Show in the history"));
+    });
+    if (traceView?.element.isConnected) traceView.data = data;
+    else if (data.traces.length > 0) mount("traces", (traceView = new TraceView(data, linkSpans, eventsAddress !== undefined)).element);
+    const table = one("#services > .plain");
+    if (table && data.calls.length > 0) {
+      const graph = serviceGraph(data, (service) => {
+        field.value = field.value === service ? "" : service;
+        filterPage();
+      });
+      table.before(graph);
+      graph.after(html("details", { id: "calls", open: isTableOpen, ontoggle: (event) => (isTableOpen = event.target.open) }, html("summary", {}, "The calls as a table"), table));
+    }
+  }
+  linkSpans(main);
+  filterPage();
+}
+
+let isTableOpen = false;
+
+/** Goes where the address points. */
+function navigate() {
+  const hash = location.hash.slice(1);
+  const asked = new URLSearchParams(hash);
+  const [trace, number] = [asked.get("trace"), asked.get("history")];
+  if (trace !== null && traceView) {
+    if (traceView.go(trace, asked.get("span"))) traceView.stage.scrollIntoView();
+    traceView.waterfall?.selected?.element?.focus({ preventScroll: true });
+  } else if (number !== null && historyView) {
+    historyView.go(Number(number), asked.get("mark"), Number(asked.get("op") ?? -1));
+    one("#history")?.scrollIntoView();
+    historyView.canvas.focus({ preventScroll: true });
+  } else {
+    const target = document.getElementById(hash);
+    if (target?.closest("[hidden], .unmatched")) {
+      field.value = "";
+      filterPage();
+    }
+    target?.closest(".brief")?.nextElementSibling?.dispatchEvent(new Event("click"));
+    for (let details = target?.closest("details"); details; details = details.parentElement?.closest("details")) details.open = true;
+    target?.scrollIntoView();
+    target?.focus({ preventScroll: true });
+  }
+}
+
+/** A button that changes between light and dark, by rewriting the conditions of the style sheet. */
+function themeButton() {
+  const system = matchMedia("(prefers-color-scheme: dark)");
+  const rules = [...document.styleSheets[0].cssRules].filter((rule) => rule instanceof CSSMediaRule).filter((rule) => rule.conditionText.includes("color-scheme"));
+  let isInverted = false;
+  system.onchange = () => historyView?.refresh();
+  return button("◐", () => {
+    isInverted = !isInverted;
+    for (const rule of rules) rule.media.mediaText = `(prefers-color-scheme: ${isInverted ? "light" : "dark"})`;
+    historyView?.refresh();
+  }, "Change between light and dark");
+}
+
+const topBar = html("div", { id: "bar" }, html("a", { href: "#top", class: "brand" }, "causet"), navigation, matchCount, field, themeButton());
+main.before(topBar);
+enhance(await unpack(main));
+if (eventsAddress) topBar.append(follow(eventsAddress, main, enhance));
+addEventListener("hashchange", navigate);
+// A link to where the address already points causes no event.
+addEventListener("click", ({ target }) => {
+  if (target instanceof Element && target.closest("a")?.getAttribute("href") === location.hash) navigate();
+});
+navigate();
+document.body.classList.add("ready");

@@ -1,0 +1,293 @@
+// Paints a history and its overview on canvases. The work depends on the pixels, not on the number of operations.
+
+import { bisect, clamp, precisely, scale, shorten, ticks } from "./dom.js";
+import { FAILED, PENDING } from "./lanes.js";
+
+/** @typedef {import("./lanes.js").Operation} Operation */
+/** @typedef {import("./lanes.js").Scene} Scene */
+
+/**
+ * @typedef {object} Picture
+ * @property {Scene} scene
+ * @property {{from: number, to: number}} view
+ * @property {Operation[]} marked The counterexample in question.
+ * @property {Operation | undefined} failed
+ * @property {Operation | undefined} selected
+ * @property {number} key The key whose states are shown; -1: none.
+ */
+
+const [AXIS, ROW, CHARACTER] = [22, 20, 7.25];
+const MONO = "12px ui-monospace, monospace";
+
+/** Sizes a canvas; its unit is a pixel at the smallest font. @param {HTMLCanvasElement} canvas @param {number} height */
+function prepare(canvas, height) {
+  const unit = scale();
+  canvas.style.height = `${height * unit}px`;
+  const [width, density] = [canvas.clientWidth / unit, unit * Math.min(devicePixelRatio, 2)];
+  [canvas.width, canvas.height] = [width * density, height * density];
+  const pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
+  pen.scale(density, density);
+  pen.textBaseline = "middle";
+  const style = getComputedStyle(canvas);
+  const names = ["ink", "dim", "line", "paper", "panel", "bad", "bad-fill", "odd", "odd-fill", "path", "path-fill", "good", "good-fill", "fault", "bar"];
+  const colors = Object.fromEntries(names.map((name) => [name, style.getPropertyValue(`--${name}`)]));
+  return { pen, width, colors, sans: `12px ${style.fontFamily}` };
+}
+
+/** Where the parts of the picture are. @param {Scene} scene @param {number} width */
+export function measures(scene, width) {
+  const { keys, processes } = scene.run.columns;
+  const longest = processes.reduce((most, name) => Math.max(most, name.length), 5);
+  const states = AXIS + scene.faultRows * ROW;
+  const top = states + (keys.some((key) => key.initial !== null) ? ROW + 10 : 4);
+  const lane = clamp(Math.floor(560 / scene.lanes.length), 6, 34);
+  return { left: Math.min(longest * (processes.length > scene.lanes.length ? 12 : 7) + 14, width / 6), states, top, lane, height: top + lane * scene.lanes.length + 6 };
+}
+
+/** The text of an operation. @param {Scene} scene @param {Operation} operation */
+export function caption(scene, operation) {
+  const { keys, label } = scene.run.columns;
+  return scene.key < 0 && keys.length > 1 ? `${keys[operation.key].name}: ${label[operation.at]}` : label[operation.at];
+}
+
+class Painter {
+  /** @param {HTMLCanvasElement} canvas @param {Picture} picture */
+  constructor(canvas, picture) {
+    this.picture = picture;
+    this.at = measures(picture.scene, canvas.clientWidth / scale());
+    const { pen, width, colors, sans } = prepare(canvas, this.at.height);
+    this.pen = pen;
+    this.width = width;
+    this.colors = colors;
+    this.sans = sans;
+    this.density = (width - this.at.left) / (picture.view.to - picture.view.from);
+    this.thick = this.at.lane > 16 ? this.at.lane - 10 : this.at.lane - 2;
+  }
+
+  /** @param {number} place */
+  x(place) {
+    return clamp(this.at.left + (place - this.picture.view.from) * this.density, -50, this.width + 50);
+  }
+
+  /** The top of a bar. @param {Operation} operation */
+  y(operation) {
+    return this.at.top + operation.lane * this.at.lane + (this.at.lane - this.thick) / 2;
+  }
+
+  /** @param {string} color @param {number} x @param {number} y @param {number} width @param {number} height */
+  box(color, x, y, width, height, alpha = 1) {
+    Object.assign(this.pen, { fillStyle: this.colors[color], globalAlpha: alpha });
+    this.pen.fillRect(x, y, width, height);
+    this.pen.globalAlpha = 1;
+  }
+
+  /** Writes as much as fits between two places. @param {string} text @param {string} color @param {number} from @param {number} to @param {number} y */
+  write(text, color, from, to, y) {
+    const start = Math.max(from, this.at.left) + 5;
+    const room = Math.floor((Math.min(to, this.width) - start - 2) / CHARACTER);
+    if (room < Math.min(text.length, 4)) return;
+    Object.assign(this.pen, { fillStyle: this.colors[color], font: MONO });
+    this.pen.fillText(shorten(text, room), start, y + 0.5);
+  }
+
+  axis() {
+    const { pen, picture: { view, scene } } = this;
+    const range = (scene.timeAt(Math.floor(view.to)) ?? scene.run.rising.at(-1)) - (scene.timeAt(Math.ceil(view.from)) ?? 0);
+    for (const { at, label } of ticks(view.from, view.to, (this.width - this.at.left) / 110, scene.timed)) {
+      this.box("line", Math.round(this.x(at)), 4, 1, this.at.height, 0.55);
+      Object.assign(pen, { fillStyle: this.colors.dim, font: this.sans });
+      const time = scene.timed ? undefined : scene.timeAt(at);
+      pen.fillText(time === undefined ? (scene.timed || scene.run.times.length === 0 ? label : "") : precisely(time, range), this.x(at) + 5, AXIS / 2);
+    }
+    for (const { label, row, from, to } of scene.faults) {
+      const [start, end, y] = [this.x(from), this.x(to), AXIS + row * ROW];
+      if (end < 0 || start > this.width) continue;
+      this.box("fault", start, y, Math.max(end - start, 1.5), this.at.height, 0.07);
+      this.box("fault", start, y, Math.max(end - start, 1.5), ROW - 2, 0.13);
+      this.box("fault", start, y, 1.5, ROW - 2);
+      this.write(label, "fault", start, end, y + ROW / 2 - 1);
+    }
+  }
+
+  /** @param {Operation} operation @param {string} color @param {boolean} isStrong */
+  bar(operation, color, isStrong) {
+    const { pen, thick, picture: { scene } } = this;
+    const [from, y] = [this.x(operation.from), this.y(operation)];
+    const length = Math.max(this.x(operation.to) - from - 1, isStrong ? 4 : 1);
+    // A pending operation goes on as a line.
+    const width = operation.ret < Infinity || isStrong ? length : Math.min(length, 220);
+    if (width < length) this.box(color, from + width, y + thick / 2 - 0.5, length - width, 1, 0.5);
+    const status = scene.run.columns.status[operation.at];
+    if (width < 4) return this.box(color, from, y, width, thick, 0.6);
+    pen.beginPath();
+    if (operation.ret < Infinity) pen.roundRect(from + 0.5, y + 0.5, width - 1, thick - 1, 3);
+    else for (const [dx, dy] of [[width - 6, 0.5], [0.5, 0.5], [0.5, thick - 0.5], [width - 6, thick - 0.5], [width, thick / 2], [width - 6, 0.5]]) pen.lineTo(from + Math.max(dx, 0.5), y + dy);
+    Object.assign(pen, { fillStyle: this.colors[`${color}-fill`] ?? this.colors.panel, strokeStyle: this.colors[color], lineWidth: isStrong ? 2 : 1 });
+    pen.setLineDash(status === PENDING ? [4, 3] : status === FAILED ? [1, 2] : []);
+    pen.fill();
+    pen.globalAlpha = isStrong ? 1 : 0.6;
+    pen.stroke();
+    pen.globalAlpha = 1;
+    pen.setLineDash([]);
+    if (thick >= 13) this.write(caption(scene, operation), status === FAILED ? "dim" : "ink", from, from + width, y + thick / 2);
+  }
+
+  lanes() {
+    const { scene, view } = this.picture;
+    for (const lane of scene.lanes) {
+      let at = Math.max(bisect(lane.length, (each) => lane[each].from <= view.from) - 1, 0);
+      while (at < lane.length && lane[at].from <= view.to) {
+        const operation = lane[at];
+        this.bar(operation, ["path", "odd", "dim"][scene.run.columns.status[operation.at]], false);
+        // Of those that begin in the same pixel, the last one may be long.
+        const pixel = operation.from + 1 / this.density;
+        at = Math.max(at + 1, lane[at + 2]?.from < pixel ? bisect(lane.length, (each) => lane[each].from < pixel) - 1 : 0);
+      }
+    }
+  }
+
+  /** The steps in view, with one more on each side; none if they are too dense. */
+  steps() {
+    const { scene, view, key } = this.picture;
+    const order = scene.run.orders[key] ?? [];
+    const [first, last] = [view.from, view.to].map((edge) => bisect(order.length, (at) => scene.x(order[at].point) < edge));
+    const start = Math.max(first - 1, 0);
+    return { order, start, shown: last - first > this.width / 5 ? null : order.slice(start, last + 1) };
+  }
+
+  /** The state between the steps, and a line from each step to the next. */
+  states() {
+    const { pen, picture: { scene, key, selected } } = this;
+    if (this.at.top - this.at.states < ROW) return;
+    const { order, start, shown } = this.steps();
+    const [y, { keys, state }] = [this.at.states + 3, scene.run.columns];
+    const hint = key < 0 ? "select an operation" : keys[key].initial === null ? "no order is known" : !shown && "zoom in";
+    if (hint || !shown) return this.write(`${hint}`, "dim", 0, this.width, y + ROW / 2);
+    const stuck = scene.run.stuck(key);
+    const end = stuck ? this.x(stuck.to) : this.width;
+    const changes = [{ x: 0, text: start === 0 ? (scene.run.stateBefore(key, 0) ?? "") : "" }];
+    for (const operation of shown) {
+      if (state[operation.at] !== changes.at(-1)?.text) changes.push({ x: this.x(scene.x(operation.point)), text: state[operation.at] });
+    }
+    changes.forEach(({ x, text }, at) => {
+      const to = changes[at + 1]?.x ?? end;
+      this.box("good-fill", x, y, Math.max(to - x, 0), ROW);
+      this.box("good", x, y, 1.5, ROW);
+      this.write(text, "ink", x, to, y + ROW / 2);
+    });
+    if (stuck) {
+      this.box("bad", end - 1, y, 2, this.y(stuck) - y);
+      this.write("no order gets past here", "bad", end, this.width, y + ROW / 2);
+    }
+    if (selected && order.includes(selected)) this.box("good", this.x(scene.x(selected.point)), y, 1.5, this.y(selected) - y);
+    pen.beginPath();
+    for (const operation of shown) if (scene.x(operation.point) <= operation.to) pen.lineTo(this.x(scene.x(operation.point)), this.y(operation));
+    Object.assign(pen, { strokeStyle: this.colors.good, lineWidth: 1, globalAlpha: 0.4 });
+    pen.stroke();
+    pen.globalAlpha = 1;
+  }
+
+  points() {
+    const { pen, picture: { scene } } = this;
+    Object.assign(pen, { fillStyle: this.colors.good, strokeStyle: this.colors.paper, lineWidth: 1 });
+    for (const operation of this.steps().shown ?? []) {
+      if (scene.x(operation.point) > operation.to) continue;
+      pen.beginPath();
+      pen.arc(this.x(scene.x(operation.point)), this.y(operation), Math.min(3.5, this.thick / 2), 0, 7);
+      pen.fill();
+      pen.stroke();
+    }
+  }
+
+  /** The counterexample and the selection. If they are few, a label that does not fit its bar stands next to it. */
+  marks() {
+    const { pen, thick, picture: { scene, marked, failed, selected } } = this;
+    for (const operation of marked) this.bar(operation, "bad", true);
+    /** @type {[number, number, number][]} */
+    const taken = marked.map((operation) => [this.x(operation.from), this.x(operation.to), this.y(operation)]);
+    for (const operation of new Set([failed, selected, ...(marked.length <= 12 ? marked : [])])) {
+      if (!operation) continue;
+      const [from, to, y] = [this.x(operation.from), this.x(operation.to), this.y(operation)];
+      if (to < this.at.left || from > this.width) continue;
+      if (operation === selected) {
+        Object.assign(pen, { strokeStyle: this.colors.ink, lineWidth: 2 });
+        pen.beginPath();
+        pen.roundRect(from - 2, y - 2, Math.max(to - from, 5) + 3, thick + 4, 5);
+        pen.stroke();
+      }
+      const text = shorten(caption(scene, operation), Math.min(32, Math.floor(this.width / 20))) + (operation === failed ? " ✗" : "");
+      const width = text.length * CHARACTER + 9;
+      const room = thick < 13 ? 0 : Math.min(to, this.width) - Math.max(from, this.at.left);
+      if (room > width && operation === failed) this.write("✗", "bad", Math.min(to, this.width) - 20, to + 9, y + thick / 2);
+      const isFree = (/** @type {number} */ x) => x >= this.at.left && x + width <= this.width && taken.every(([a, b, top]) => Math.abs(top - y) > 18 || x > b || x + width < a);
+      const x = [Math.max(to, from + 4) + 4, from - width - 4].find(isFree);
+      if (room > Math.min(width - 16, 90) || x === undefined) continue;
+      taken.push([x, x + width, y]);
+      this.box(marked.includes(operation) ? "bad" : "ink", x, y + thick / 2 - 9, width, 18);
+      this.write(text, "paper", x - 1, x + width + 4, y + thick / 2);
+    }
+  }
+
+  names() {
+    const { pen, at, picture: { scene, view } } = this;
+    const { processes, process } = scene.run.columns;
+    this.box("paper", 0, 0, at.left, at.height);
+    Object.assign(pen, { fillStyle: this.colors.dim, font: this.sans });
+    if (at.top - at.states > ROW) pen.fillText("state", 6, at.states + 3 + ROW / 2);
+    scene.lanes.forEach((_, lane) => {
+      // A lane passes from one process to the next.
+      const [first, last] = [view.from, view.to].map((edge) => processes[process[scene.nearest(lane, edge)?.at ?? 0]]);
+      if (at.lane >= 12) pen.fillText(shorten(first === last ? first : `${first}–${last}`, Math.floor(at.left / 7) - 1), 6, at.top + (lane + 0.5) * at.lane);
+    });
+  }
+}
+
+/** @param {HTMLCanvasElement} canvas @param {Picture} picture */
+export function paint(canvas, picture) {
+  const painter = new Painter(canvas, picture);
+  painter.axis();
+  painter.states();
+  painter.lanes();
+  painter.marks();
+  painter.points();
+  painter.names();
+}
+
+/** The whole scene: calls by outcome, faults, and all counterexamples. @param {HTMLCanvasElement} canvas @param {Scene} scene */
+export function paintOverview(canvas, scene) {
+  const HEIGHT = 34;
+  const { pen, width, colors } = prepare(canvas, HEIGHT);
+  const x = (/** @type {number} */ place) => ((place - scene.start) / (scene.end - scene.start)) * width;
+  Object.assign(pen, { fillStyle: colors.fault, globalAlpha: 0.2 });
+  for (const { from, to } of scene.faults) pen.fillRect(x(from), 0, Math.max(x(to) - x(from), 1), HEIGHT);
+  pen.globalAlpha = 1;
+  const color = (/** @type {number} */ status) => colors[["bar", "odd", "dim"][status]];
+  const isSparse = scene.operations.length < width / 2;
+  const lane = (HEIGHT - 8) / scene.lanes.length;
+  const draw = (/** @type {Operation} */ { from, to, lane: row }) => pen.fillRect(x(from), 4 + row * lane, Math.max(x(to) - x(from) - 1, 1), Math.max(lane - 1, 1));
+  // Many operations are counted in bins.
+  const bins = Array.from({ length: Math.ceil(width / 4) }, () => [0, 0, 0]);
+  for (const operation of scene.operations) {
+    const status = scene.run.columns.status[operation.at];
+    if (isSparse) {
+      pen.fillStyle = color(status);
+      draw(operation);
+    } else bins[clamp(Math.floor(x(operation.from) / 4), 0, bins.length - 1)][status]++;
+  }
+  const most = Math.max(...bins.map(([a, b, c]) => a + b + c));
+  bins.forEach((bin, at) => {
+    let y = HEIGHT;
+    bin.forEach((number, status) => {
+      const high = number && Math.max((number / most) * (HEIGHT - 10), 1);
+      pen.fillStyle = color(status);
+      pen.fillRect(at * 4, (y -= high), 3, high);
+    });
+  });
+  pen.fillStyle = colors.bad;
+  for (const index of scene.run.columns.marks.flatMap((mark) => mark.operations)) {
+    const operation = scene.run.byIndex.get(index);
+    if (!operation || (scene.key >= 0 && operation.key !== scene.key)) continue;
+    if (isSparse) draw(operation);
+    else pen.fillRect(x(operation.from) - 1, 0, 2, HEIGHT);
+  }
+}

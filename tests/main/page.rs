@@ -1,0 +1,198 @@
+//! The data of the `html` page, and `--open`. `tests/page/` tests what the page does with it in a browser.
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::fmt::Write;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+fn folder(name: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("page").join(name);
+    let _ = std::fs::remove_dir_all(&folder);
+    std::fs::create_dir_all(&folder).unwrap();
+    folder
+}
+
+fn report(arguments: &[&str], format: &str) -> String {
+    let output = Command::new(env!("CARGO_BIN_EXE_causet")).args(arguments).args(["--report", format]).output();
+    String::from_utf8(output.unwrap().stdout).unwrap()
+}
+
+fn data(page: &str) -> Value {
+    let packed = page.split_once("id=\"data\">").unwrap().1.split_once('<').unwrap().0;
+    let bytes = BASE64_STANDARD.decode(packed).unwrap();
+    serde_json::from_reader(std::io::BufReader::new(flate2::read::GzDecoder::new(&bytes[..]))).unwrap()
+}
+
+/// An operation in the data; `ret` is `i64::MAX` without a return.
+#[derive(Clone, Debug)]
+struct Operation {
+    index: i64,
+    call: i64,
+    ret: i64,
+    is_ok: bool,
+    step: i64,
+    label: String,
+    state: String,
+}
+
+fn operations(history: &Value) -> Vec<Operation> {
+    let (mut index, mut call) = (0, 0);
+    let operation = |at: usize| {
+        let number = |name: &str| history[name][at].as_i64().unwrap();
+        let text = |name: &str| history[name][at].as_str().unwrap().to_owned();
+        (index, call) = (index + number("index"), call + number("call"));
+        let ret = if number("length") < 0 { i64::MAX } else { call + number("length") };
+        let (label, state) = (text("label"), text("state"));
+        Operation { index, call, ret, is_ok: number("status") == 0, step: number("step"), label, state }
+    };
+    (0..history["call"].as_array().unwrap().len()).map(operation).collect()
+}
+
+/// Replays the order on the page with a register of its own. Returns whether the order is complete.
+fn verify_register(history: &Value) -> bool {
+    let all = operations(history);
+    let stuck = all.iter().find(|operation| history["keys"][0]["stuck"] == operation.index);
+    let order: BTreeMap<i64, &Operation> = all.iter().filter(|op| op.step >= 0).map(|op| (op.step, op)).collect();
+    let (mut value, mut latest_call) = (history["keys"][0]["initial"].as_str().unwrap().to_owned(), 0);
+    for operation in order.values() {
+        assert!(operation.ret >= latest_call, "{operation:?} returned before an earlier step was called");
+        latest_call = latest_call.max(operation.call);
+        let words = operation.label.split([' ', '[', ']', ',']).filter(|word| !word.is_empty());
+        match words.collect::<Vec<_>>()[..] {
+            ["read", "→", read] => assert_eq!(read, value),
+            ["write", written, ..] => written.clone_into(&mut value),
+            ["cas", old, _, "→", "false"] => assert_ne!(old, value),
+            ["cas", old, new, ..] if old == value => new.clone_into(&mut value),
+            _ => assert!(!operation.is_ok, "{operation:?} in state {value}"),
+        }
+        assert_eq!(operation.state, value, "{operation:?}");
+    }
+    let end = stuck.map_or(i64::MAX, |stuck| stuck.ret);
+    let left_out = all.iter().find(|operation| operation.is_ok && operation.ret < end && operation.step < 0);
+    assert!(left_out.is_none() && stuck.is_none_or(|stuck| stuck.step < 0), "{left_out:?} {stuck:?}");
+    stuck.is_none()
+}
+
+#[test]
+fn the_states_on_the_page_are_those_of_a_valid_order() {
+    let mut folders = vec![PathBuf::from("testdata/histories/cas-register")];
+    folders.extend(crate::public_data::path("histories/etcd"));
+    for folder in folders {
+        let arguments = ["check", folder.to_str().unwrap(), "--model", "cas-register"];
+        let verdicts: Value = serde_json::from_str(&report(&arguments, "json")).unwrap();
+        let results = verdicts["results"].as_array().unwrap();
+        let data = data(&report(&arguments, "html"));
+        let histories = data["histories"].as_array().unwrap();
+        assert_eq!(histories.len(), results.len());
+        for history in histories {
+            let result = results.iter().find(|result| result["input"] == history["name"]).unwrap();
+            assert_eq!(verify_register(history), result["verdict"] == "holds", "{}", history["name"]);
+        }
+    }
+}
+
+#[test]
+fn no_order_is_shown_that_contradicts_the_verdict() {
+    let path = folder("clocks").join("history.jsonl");
+    let write = json!({"process": "a", "f": "write", "input": 1, "call": 1000, "return": 2000, "status": "ok"});
+    let read = json!({"process": "b", "f": "read", "output": null, "call": 3000, "return": 4000, "status": "ok"});
+    std::fs::write(&path, format!("{write}\n{read}\n")).unwrap();
+    let key = |more: &[&str]| {
+        let page = report(&[&["check", path.to_str().unwrap(), "--model", "register"], more].concat(), "html");
+        data(&page)["histories"][0]["keys"][0].clone()
+    };
+    assert_eq!(key(&[]), json!({"name": "", "initial": "null", "stuck": 1}));
+    assert_eq!(key(&["--clock-uncertainty", "1ms"]), json!({"name": "", "initial": null, "stuck": null}));
+}
+
+#[test]
+fn a_history_that_does_not_fit_is_cut_around_its_counterexample() {
+    let path = folder("large").join("history.jsonl");
+    let (mut text, mut random) = (String::new(), 1u64);
+    for at in 0..16_000u64 {
+        let mut value = String::new();
+        for _ in 0..24 {
+            random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            value +=
+                &BASE64_STANDARD.encode([random.to_be_bytes(), random.rotate_left(29).to_le_bytes()].concat())[..16];
+        }
+        let (f, field) = if at == 15_000 { ("read", "output") } else { ("write", "input") };
+        let line = json!({"process": "p", "f": f, field: value, "call": 2 * at, "return": 2 * at + 1, "status": "ok"});
+        writeln!(text, "{line}").unwrap();
+    }
+    std::fs::write(&path, text).unwrap();
+    let page = report(&["check", path.to_str().unwrap(), "--model", "register"], "html");
+    assert!((3_000_000..5_000_000).contains(&page.len()), "{}", page.len());
+    let history = &data(&page)["histories"][0];
+    let shown = operations(history);
+    assert_eq!((&history["total"], &history["marks"][0]["failed"]), (&json!(16_000), &json!(15_000)));
+    assert!(shown.len() < 16_000 && shown.iter().any(|operation| operation.index == 15_000));
+}
+
+#[test]
+fn the_page_has_the_traces_that_the_report_names_and_json_does_not() {
+    let arguments = ["analyze", "testdata/incidents/locked-table.jsonl.zst"];
+    let path = folder("traces").join("page.html");
+    let json = report(&[&arguments[..], &["--report", &format!("html={}", path.display())]].concat(), "json");
+    assert_eq!(json, report(&arguments, "json"));
+    let (json, data): (Value, _) =
+        (serde_json::from_str(&json).unwrap(), data(&std::fs::read_to_string(path).unwrap()));
+    let traces = data["traces"].as_array().unwrap();
+    let spans: usize = traces.iter().map(|trace| trace["spans"].as_array().unwrap().len()).sum();
+    assert_eq!(
+        (json!(traces.len()), json!(spans)),
+        (json["summary"]["traces"].clone(), json["summary"]["spans"].clone())
+    );
+    assert_eq!(traces[0]["id"], json["root_causes"][0]["exemplars"][0]["trace_id"]);
+    // The waterfall of the text and JSON reports has the same spans and the same critical path.
+    let one = report(&[&arguments[..], &["--trace-id", traces[0]["id"].as_str().unwrap()]].concat(), "json");
+    let one: Value = serde_json::from_str(&one).unwrap();
+    let critical = |span: &Value| -> u64 {
+        span["critical"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|part| part[1].as_u64().unwrap() - part[0].as_u64().unwrap())
+            .sum()
+    };
+    let by_id = |spans: &Value, id: &str| -> BTreeMap<String, (Value, u64)> {
+        spans
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|span| (span[id].to_string(), (span["depth"].clone(), critical(span))))
+            .collect()
+    };
+    assert_eq!(by_id(&traces[0]["spans"], "id"), by_id(&one["trace"]["spans"], "span_id"));
+}
+
+#[cfg(unix)]
+#[test]
+fn open_hands_the_page_to_a_browser() {
+    let folder = folder("open");
+    let history = std::path::absolute("testdata/cli/input/register.jsonl").unwrap();
+    let run = |browser: &str, more: &[&str]| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+        command.current_dir(&folder).env("BROWSER", browser).arg("check").arg(&history).arg("--open").args(more);
+        let output = command.output().unwrap();
+        (output.status.code(), String::from_utf8(output.stdout).unwrap(), String::from_utf8(output.stderr).unwrap())
+    };
+    let (code, text, notes) = run("true", &[]);
+    assert!(code == Some(1) && text.contains("violated") && notes.is_empty(), "{text}{notes}");
+    assert_eq!(data(&std::fs::read_to_string(folder.join("causet-report.html")).unwrap())["histories"][0]["total"], 4);
+    // This browser removes the file that it gets.
+    run("rm", &["--report", "html=-named.html", "--report", "html=second.html"]);
+    assert!(folder.join("second.html").exists());
+    let is_removed = |_| {
+        std::thread::sleep(std::time::Duration::from_millis(50));
+        !folder.join("-named.html").exists()
+    };
+    assert!((0..200).any(is_removed));
+    let (code, _, notes) = run("no-such-browser", &[]);
+    assert!(
+        code == Some(1) && notes.starts_with("warning: can't open causet-report.html: no-such-browser: "),
+        "{notes}"
+    );
+}

@@ -1,0 +1,91 @@
+// The collector's live page while spans arrive.
+
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { createServer } from "node:http";
+import { createInterface } from "node:readline";
+import { after, test } from "node:test";
+import { CAUSET, launch, open, painted } from "./browser.mjs";
+import { attributes, order, span } from "./inputs.mjs";
+
+const shop = createServer((_, response) => response.setHeader("content-type", "text/html").end("<p>shop"));
+await new Promise((done) => shop.listen(0, "127.0.0.1", () => done(null)));
+const origin = `http://127.0.0.1:${/** @type {import("node:net").AddressInfo} */ (shop.address()).port}`;
+const ports = ["grpc", "http", "page"].flatMap((service) => ["--listen", `${service}=127.0.0.1:0`]);
+const options = ["--max-delay", "300ms", "--allow-origin", origin, "--check", "linearizable", "--model", "register"];
+const collector = spawn(CAUSET, ["collect", ...options, ...ports], { stdio: ["ignore", "ignore", "pipe"] });
+const browser = await launch();
+after(async () => {
+  await browser.close();
+  collector.kill();
+  shop.close();
+});
+
+/** @type {string[]} */
+const addresses = [];
+for await (const line of createInterface({ input: collector.stderr })) {
+  addresses.push(...(line.match(/http:\/\/\S+/) ?? []));
+  if (addresses.length === 2) break;
+}
+collector.stderr.resume();
+const [otlp, live] = addresses;
+
+/** @param {object} request */
+async function send(request) {
+  const answer = await fetch(`${otlp}/v1/traces`, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(request) });
+  assert.equal(answer.status, 200);
+}
+
+/** A trace of one span. @param {number} trace @param {string} name @param {object} [more] */
+const single = (trace, name, more) => span({ trace, id: trace, service: "other", name, from: (trace % 10) * 50, to: (trace % 10) * 50 + 5, epoch: Date.now(), more });
+
+test("the live page follows what arrives, and keeps what the reader did", async () => {
+  const { page, problems } = await open(browser, `${live}/`);
+  assert.equal(await page.locator("h1").innerText(), "waiting for traces");
+  for (const trace of [1, 2, 3]) await send(order(trace, Date.now()));
+  await page.locator(".list button").nth(2).waitFor();
+  assert.equal(await page.locator(".service").count(), 4);
+  const register = [["write", "input", "1"], ["write", "input", "2"], ["read", "output", "1"]].map(([f, field, value], at) =>
+    single(1001 + at, f, { attributes: attributes({ "causet.op.f": f, "causet.op.process": "client", [`causet.op.${field}`]: value }) }));
+  await send({ resourceSpans: register });
+  await page.locator("h1", { hasText: /^1 violation/ }).waitFor();
+
+  await page.keyboard.press(" ");
+  assert.equal(await page.locator("#live").innerText(), "Continue");
+  await send({ resourceSpans: [single(2000, "GET /paused")] });
+  while (!(await (await fetch(live)).text()).includes("GET /paused")) await page.waitForTimeout(200);
+  await page.waitForTimeout(1500);
+  assert.equal(await page.getByText("GET /paused").count(), 0);
+  await page.keyboard.press(" ");
+  await page.locator(".list button", { hasText: "GET /paused" }).waitFor();
+
+  await page.locator("#filter").fill("stock");
+  assert.equal(await page.locator(".list button").count(), 3);
+  await page.locator(".list button").first().click();
+  await page.locator(".spans .name").nth(1).click();
+  await page.locator("#operations th button").first().focus();
+  await send(order(4, Date.now()));
+  await page.locator(".list button").nth(3).waitFor();
+  assert.deepEqual(await page.locator("#operations tbody tr:visible td:first-child").allTextContents(), ["stock"]);
+  assert.match(await page.locator(".detail").innerText(), /sku-/);
+  assert.ok(await page.evaluate(() => document.activeElement?.matches("#operations th button")), "new content takes the focus away");
+
+  for (const path of ["/", `/trace/${"1".padStart(32, "0")}`]) {
+    await page.goto(live + path);
+    await page.locator(".spans").waitFor();
+    for (const width of [360, 1280, 3840]) {
+      await page.setViewportSize({ width, height: 800 });
+      await painted(page);
+      assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= width, `${path} at ${width}`);
+    }
+  }
+  assert.deepEqual(problems, []);
+});
+
+test("a page of an allowed origin sends spans with sendBeacon", { timeout: 30_000 }, async ({ signal }) => {
+  const page = await browser.newPage();
+  await page.goto(origin);
+  const beacon = JSON.stringify({ resourceSpans: [single(3000, "GET /beacon")] });
+  await page.evaluate(([address, body]) => navigator.sendBeacon(address, new Blob([body], { type: "application/json" })), [`${otlp}/v1/traces`, beacon]);
+  while (!(await (await fetch(live, { signal })).text()).includes("GET /beacon")) await page.waitForTimeout(200);
+});
