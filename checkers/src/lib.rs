@@ -81,7 +81,8 @@ pub fn check_model<M: models::Model>(
 
 /// Panics with an explanation unless a history is linearizable: `assert_linearizable!(history, Register)`.
 ///
-/// The model is a type that implements `Default`, or an expression (put a variable in parentheses).
+/// The model is a type that implements `Default`, or an expression (put a variable in parentheses). It also panics if no
+/// operation succeeded, because such a history tests nothing.
 ///
 /// ```should_panic
 /// use causet_checkers::{assert_linearizable, history::{Completion, HistoryBuilder, Value}, models::Register};

@@ -346,10 +346,14 @@ pub(crate) fn run_model(model: &dyn AnyModel, history: &History, budget: &Budget
 /// The implementation of [`crate::assert_linearizable!`].
 ///
 /// # Panics
-/// Unless the history is linearizable; the message explains the violation, or why the verdict is unknown.
+/// Unless the history is linearizable; the message explains the violation, or why the verdict is unknown. Also if no
+/// operation succeeded.
 #[track_caller]
 pub fn assert_linearizable<M: Model>(history: &History, model: &M) {
     match run_model(model, history, &Budget::default()) {
+        Verdict::Holds(_) if history.len() == history.pending() => {
+            panic!("no operation succeeded, so nothing was tested")
+        }
         Verdict::Holds(_) => {}
         Verdict::Unknown(cause) => panic!("it is unknown whether the history is linearizable: {cause}"),
         Verdict::Violated(found) => {

@@ -153,3 +153,17 @@ fn values_that_differ_stay_different() {
     }
     assert_eq!([5_u8.to_value(), 5_u128.to_value(), 5.0_f32.to_value()], [const { Value::Int(5) }; 3]);
 }
+
+#[test]
+fn a_model_of_ones_own_does_not_pass_until_an_operation_succeeds() {
+    let recorder = HistoryRecorder::new();
+    let check = || causet_checkers::assert_linearizable!(recorder.history(), causet_checkers::models::Register);
+    let message = || *catch_unwind(AssertUnwindSafe(check)).expect_err("it passed").downcast::<&str>().unwrap();
+    let ann = recorder.client("ann");
+    assert_eq!(message(), "no operation succeeded, so nothing was tested");
+    ann.invoke("write", (), 1).fail();
+    drop(ann.invoke("write", (), 2));
+    assert_eq!(message(), "no operation succeeded, so nothing was tested");
+    ann.invoke("read", (), ()).ok(2);
+    check();
+}
