@@ -63,7 +63,7 @@ download() {
 }
 
 build() {
-    local toolchain cargo=(cargo)
+    local toolchain cargo=(cargo) compiled=${CARGO_TARGET_DIR:-$cache/target}
     toolchain=$(manifest rust-version)
     [ -z "${CAUSET_SHA256:-}" ] || die 'there is no release to compare the given checksum with'
     say 'building from source, once'
@@ -73,8 +73,10 @@ build() {
         cargo=(rustup run "$toolchain" cargo)
     fi
     command -v "${cargo[0]}" >/dev/null || die "a build needs Rust $toolchain or later; see https://rustup.rs"
-    PATH=$work/bin:$PATH "${cargo[@]}" install --locked --path "$root" --root "$work" --no-track \
-        --target-dir "${CARGO_TARGET_DIR:-$cache/target}"
+    # Cargo compares only the times of files, and would take another revision's build for this one's if it is newer.
+    "${cargo[@]}" clean --quiet --locked --release --manifest-path "$root/Cargo.toml" --target-dir "$compiled" \
+        --package causet --package causet-checkers
+    PATH=$work/bin:$PATH "${cargo[@]}" install --locked --path "$root" --root "$work" --no-track --target-dir "$compiled"
 }
 
 case ${1:-} in

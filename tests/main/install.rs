@@ -5,9 +5,9 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-/// It logs its arguments, and installs a script that says `built`.
+/// It logs the arguments of an installation, and installs a script that says `built`.
 const CARGO: &str = r#"#!/bin/sh
-echo "$*" >>cargo.log
+case $* in *" --root "*) echo "$*" >>cargo.log ;; *) exit ;; esac
 while [ "$1" != --root ]; do shift; done
 mkdir -p "$2/bin" && printf '#!/bin/sh\necho built "$@"\n' >"$2/bin/causet" && chmod +x "$2/bin/causet"
 "#;
