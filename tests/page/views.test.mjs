@@ -206,7 +206,8 @@ scenario("tables sort, and findings have deep links", PAGES.incident, async (pag
 });
 
 const wrong = Array.from({ length: 30 }, (_, key) => [{ f: "write", input: 1, call: 1, return: 2 }, { f: "read", output: 2, call: 3, return: 4 }].map((each) => ({ ...each, key, process: key, status: "ok" })));
-scenario("a long list is shortened, and counterexamples follow each other", report(["check", input("keys.jsonl", wrong.flat()), "--model", "register"]), async (page) => {
+input("keys.jsonl", wrong.flat());
+scenario("a long list is shortened, and counterexamples follow each other", report(["check", "keys.jsonl", "--model", "register"], folder), async (page) => {
   assert.equal(await number(page, ".card:visible"), 12);
   await press(page, "Next of 30 counterexamples");
   assert.match(await text(page, ".inspector"), /linearizable, key 1\b/);
@@ -263,7 +264,8 @@ function unreadable() {
   };
   /** @type {(element: Element) => string} */
   const behind = (element) => {
-    const color = getComputedStyle(element).backgroundColor;
+    // The label of a bar is beside it.
+    const color = element.matches(".bar") ? "none" : getComputedStyle(element).backgroundColor;
     return color.startsWith("rgb(") || !element.parentElement ? color : behind(element.parentElement);
   };
   const written = [...document.querySelectorAll("main *, #bar *")].filter((element) =>

@@ -237,7 +237,7 @@ class Painter {
     scene.lanes.forEach((_, lane) => {
       // A lane passes from one process to the next.
       const [first, last] = [view.from, view.to].map((edge) => processes[process[scene.nearest(lane, edge)?.at ?? 0]]);
-      if (at.lane >= 12) pen.fillText(shorten(first === last ? first : `${first}–${last}`, Math.floor(at.left / 7) - 1), 6, at.top + (lane + 0.5) * at.lane);
+      if (at.lane >= 12) pen.fillText(shorten(first === last ? first : `${first}…${last}`, Math.floor(at.left / 7) - 1), 6, at.top + (lane + 0.5) * at.lane);
     });
   }
 }

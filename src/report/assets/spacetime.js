@@ -19,12 +19,12 @@ class Diagram {
     this.link = link;
     this.items = all(".story li", card);
     const { events, messages, omitted } = excerpt;
-    const list = toggle("Label all events", (pressed) => {
+    this.switch = toggle("Label all events", (pressed) => {
       this.isListed = pressed;
       this.draw();
     });
     const size = `${counted(events.length, "event")} and ${counted(messages.length, "message")}${omitted > 0 ? `; ${counted(omitted, "event")} between them omitted` : ""}`;
-    const tools = html("div", { class: "tools" }, this.status, html("span", { class: "gap" }), html("small", { class: "dim" }, size), list);
+    const tools = html("div", { class: "tools" }, this.status, html("span", { class: "gap" }), html("small", { class: "dim" }, size), this.switch);
     one(".story", card)?.append(html("figure", {}, this.sheet, tools));
     this.items.forEach((item, step) => {
       item.tabIndex = 0;
@@ -66,17 +66,18 @@ class Diagram {
     if (place) this.sheet.scrollBy(place.x - left - width / 2, place.y - top - height / 2);
   }
 
-  /** The place of each event along the axis. Neighbors on different nodes share one, unless each needs a line for its label. @param {boolean} isListed */
+  /** The place of each event along the axis. Different nodes share one at almost the same time, unless each needs a line for its label. @param {boolean} isListed */
   places(isListed) {
     const { events, messages, steps } = this.excerpt;
     /** @type {number[]} */
     const places = [];
     /** @type {number[]} */
     const free = [];
-    events.forEach(({ node }, at) => {
+    events.forEach(({ node, time }, at) => {
+      const isLater = at > 0 && time - events[at - 1].time > (events.at(-1)?.time ?? 0) / 50;
       const sent = messages.filter(({ to }) => to === at).map(({ from }) => (places[from] ?? 0) + 1.5);
       const room = steps.includes(at) ? 1.8 : 1;
-      places.push(isListed ? at : Math.max(places.at(-1) ?? 0, free[node] === undefined ? 0 : free[node] + room / 2, ...sent));
+      places.push(isListed ? at : Math.max((places.at(-1) ?? 0) + Number(isLater), free[node] === undefined ? 0 : free[node] + room / 2, ...sent));
       free[node] = places[at] + room / 2;
     });
     return places;
@@ -88,14 +89,15 @@ class Diagram {
     if (room === 0) return;
     const { nodes, events } = this.excerpt;
     const isListed = this.isListed || room < WIDE;
+    this.switch.hidden = room < WIDE;
     const places = this.places(isListed);
     const last = (places.at(-1) ?? 0) + 1;
     const names = clamp(Math.max(...nodes.map(({ name }) => name.length)) * 7.5 + 26, 50, 150);
     const across = isListed ? clamp((room - 220) / nodes.length, 34, 110) : clamp(400 / nodes.length, 44, 68);
-    const along = isListed ? 22 : Math.max((room - names - 40) / last, 7);
+    const along = isListed ? 22 : Math.max((room - names - 20) / (last + 0.7), 7);
     /** @param {number} place @param {number} node @returns {[number, number]} */
-    const point = (place, node) => (isListed ? [(node + 0.5) * across, 50 + place * along] : [names + 20 + place * along, 24 + (node + 0.5) * across]);
-    const [width, height] = isListed ? [Math.max(room, nodes.length * across + 200), 56 + last * along] : [names + 40 + last * along, 46 + nodes.length * across];
+    const point = (place, node) => (isListed ? [(node + 0.5) * across, 50 + place * along] : [names + (place + 0.7) * along, 24 + (node + 0.5) * across]);
+    const [width, height] = isListed ? [Math.max(room, nodes.length * across + 200), 56 + last * along] : [names + 20 + (last + 0.7) * along, 46 + nodes.length * across];
     const past = this.selected < 0 ? null : this.past(this.selected);
     /** @type {Layout} */
     const layout = { isListed, places, point, last, across, width, height, past, written: [] };
@@ -129,7 +131,7 @@ class Diagram {
   /** A time as the steps have it; with a wall clock, the time since the first event. @param {number} time */
   when(time) {
     const { origin, events } = this.excerpt;
-    return origin < 1e12 ? precisely(origin + time, (events.at(-1)?.time ?? 0) / 5, 1e9) : `+${duration(time)}`;
+    return origin < 1e12 ? precisely(origin + time, Math.min((events.at(-1)?.time ?? 0) / 5, 2e7), 1e9) : `+${duration(time)}`;
   }
 
   /** A band on each node that a fault touches. @param {Layout} layout */
@@ -164,11 +166,11 @@ class Diagram {
       const label = svg("text", isListed ? { x: x1, y: 18, "text-anchor": "middle" } : { x: 8, y: y1 }, shorten(name, isListed ? Math.floor(across / 7.5) : 16));
       return svg("g", { class: `node${is_client ? " client" : ""}${name === culprit ? " culprit" : ""}` }, svg("title", {}, name), svg("line", { x1, y1, x2, y2 }), label);
     });
-    let free = 0;
+    let [free, before] = [0, ""];
     const times = events.flatMap(({ time }, at) => {
       const [x] = point(places[at], 0);
-      if (isListed || !timed || x < free || x > width - 60) return [];
-      free = x + 110;
+      if (isListed || !timed || x < free || x > width - 60 || this.when(time) === before) return [];
+      [free, before] = [x + 110, this.when(time)];
       return [svg("text", { class: "time", x, y: height - 10 }, this.when(time))];
     });
     return [...lines, ...times];
