@@ -18,6 +18,8 @@ const WORKLOADS: [&str; 3] = ["lin-kv", "txn-list-append", "g-counter"];
 const SETUP_TIMEOUT: Duration = Duration::from_secs(10);
 /// The least time for a client to connect. Handshakes take longer than operations.
 const MIN_CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+/// A replica that answers this many reads without any data does not replicate. Stale reads alone violate nothing there.
+const MAX_EMPTY_REPLICA_READS: u64 = 20;
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// The servers of one database. Clients spread over those that take writes, and turn to the next if theirs fails.
@@ -30,6 +32,8 @@ pub struct ProbedDatabase {
     connect_timeout: Duration,
     written_keys: Mutex<BTreeSet<i64>>,
     may_have_data: bool,
+    /// The number of reads that the replica has answered; `None` once one of them has found data.
+    empty_replica_reads: Mutex<Option<u64>>,
 }
 
 impl ProbedDatabase {
@@ -60,8 +64,16 @@ impl ProbedDatabase {
         let namespace = format!("causet_{:016x}", RandomState::new().hash_one(std::process::id()));
         let settings = SessionSettings { namespace, level: levels[0], is_replica: false };
         let (connect_timeout, written_keys) = (timeout.max(MIN_CONNECT_TIMEOUT), Mutex::default());
-        let mut database =
-            Self { servers, has_replica, product, settings, connect_timeout, written_keys, may_have_data: false };
+        let mut database = Self {
+            servers,
+            has_replica,
+            product,
+            settings,
+            connect_timeout,
+            written_keys,
+            may_have_data: false,
+            empty_replica_reads: Mutex::new(Some(0)),
+        };
         let (node, mut session) = database.writer(0, SETUP_TIMEOUT)?;
         database.settings.level = match level {
             Some(level) => level,
@@ -198,7 +210,12 @@ impl ClusterUnderTest for ProbedDatabase {
                 Err(_) => std::thread::sleep(RETRY_PAUSE),
             }
         }
-        Ok(Vec::new())
+        match lock(&self.empty_replica_reads).filter(|reads| *reads >= MAX_EMPTY_REPLICA_READS) {
+            Some(reads) => {
+                Err(format!("--read-from: none of {reads} reads found any data; is it a replica of this database?"))
+            }
+            None => Ok(Vec::new()),
+        }
     }
 }
 
@@ -217,11 +234,27 @@ impl ClientConnection for Client<'_> {
         lock(&self.database.written_keys).extend(keys);
         call.attempt(*node);
         let scrubbed = |text: String| self.database.servers[*node].scrubbed(&text);
-        session.perform(&request, Deadline::after(call.timeout)).map_err(|error| match error {
+        let output = session.perform(&request, Deadline::after(call.timeout)).map_err(|error| match error {
             CallError::Failed(text) => CallError::Failed(scrubbed(text)),
             CallError::Disconnected(text) => CallError::Disconnected(scrubbed(text)),
             CallError::Unknown(text) => CallError::Unknown(scrubbed(text)),
             CallError::Fatal(text) => CallError::Fatal(scrubbed(text)),
-        })
+        })?;
+        if *node == self.database.writers() {
+            let mut reads = lock(&self.database.empty_replica_reads);
+            *reads = reads.filter(|_| is_empty(&output)).map(|reads| reads + 1);
+        }
+        Ok(output)
+    }
+}
+
+/// Whether a read has returned the initial state.
+fn is_empty(output: &Value) -> bool {
+    let found_nothing = |step: &Value| {
+        step.as_list().and_then(<[Value]>::last).and_then(Value::as_list).is_some_and(<[Value]>::is_empty)
+    };
+    match output {
+        Value::List(steps) => steps.iter().all(found_nothing),
+        _ => matches!(output, Value::Nil | Value::Int(0)),
     }
 }

@@ -1,7 +1,7 @@
 //! Redis and Valkey. Errors: "Transactions" and the error reference in the documentation of Redis.
 
 use super::address::DatabaseUrl;
-use super::session::{COUNTER_KEY, Deadline, ListStep, Request, Session, SessionSettings, number, timed_out};
+use super::session::{COUNTER_KEY, Deadline, ListStep, Request, Session, SessionSettings, message, number, timed_out};
 use crate::harness::CallError;
 use causet_checkers::history::Value;
 use redis::{
@@ -53,7 +53,10 @@ pub(super) fn connect(
         };
         client.get_connection_with_timeout(deadline.left())
     };
-    Ok(RedisSession { connection: connect().map_err(|error| error.to_string())?, namespace: settings.namespace })
+    Ok(RedisSession {
+        connection: connect().map_err(|error| message(&classify(&error)).to_owned())?,
+        namespace: settings.namespace,
+    })
 }
 
 fn classify(error: &RedisError) -> CallError {

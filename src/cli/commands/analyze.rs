@@ -142,7 +142,7 @@ fn next(args: &Arguments, report: &Report) -> Vec<String> {
 }
 
 /// Quotes an argument for a shell if necessary.
-fn quoted(argument: &str) -> String {
+pub(super) fn quoted(argument: &str) -> String {
     let plain = |c: char| c.is_alphanumeric() || "/._-+=:,@%".contains(c);
     if argument.chars().all(plain) { argument.to_owned() } else { format!("'{}'", argument.replace('\'', r"'\''")) }
 }

@@ -5,7 +5,7 @@ use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::harness::workloads::StandardWorkload;
 use crate::harness::{ClusterUnderTest, OperationSource, TrialPlan};
-use crate::outcome::FullReport;
+use crate::outcome::{Answer, FullReport};
 use crate::pipeline::{ClusterTest, Context, Guarantee};
 use crate::units::duration;
 use std::path::PathBuf;
@@ -93,5 +93,10 @@ pub(super) fn perform(
     context: &Context,
 ) -> Result<FullReport, String> {
     let run = limits::to_its_end(|| test.record(cluster, source, context))?;
-    Ok(test.check(run, context))
+    let mut report = test.check(run, context);
+    // Of a database, the traces have only the clients' side.
+    if test.command == "run" && report.answer() == Some(Answer::Violated) {
+        report.next.push(format!("causet why {}", super::analyze::quoted(&test.trial.out.to_string_lossy())));
+    }
+    Ok(report)
 }

@@ -90,10 +90,17 @@ fn one_redis_is_linearizable_and_keeps_other_keys() {
     }
     // Writes are refused for a while; if one of them took effect, a read would return a value that nobody wrote.
     let refuse = format!("{}; sleep 0.3; {}", redis.cli("config set maxmemory 1"), redis.cli("config set maxmemory 0"));
-    let report = finish(probe(&out, &redis.url(), "--duration 1s").args(["--fault-command", &refuse]), 0);
+    let report = finish(
+        probe(&out, &redis.url(), "--duration 1500ms --fault-interval 300ms").args(["--fault-command", &refuse]),
+        0,
+    );
     assert!(report["run"]["failed"].as_u64() > Some(0), "{report}");
     let limited = finish(&mut probe(&out, &redis.url(), "--duration 1s --rate 200"), 0);
     assert!(limited["run"]["ok"].as_u64() < Some(300), "{limited}");
+    for workload in ["lin-kv", "txn-list-append"] {
+        let other_database = format!("--duration 1s --workload {workload} --read-from {}/1", redis.url());
+        assert!(error(&mut probe(&out, &redis.url(), &other_database)).contains("is it a replica"));
+    }
     assert_eq!(redis.ask("keys '*'").unwrap(), "mine");
 }
 
@@ -114,7 +121,11 @@ fn a_redis_replica_lags_and_a_failover_loses_writes() {
 
     let (promote, primary_id) = (replica.cli("replicaof no one"), primary.server.process.id());
     let failover = format!("[ $CAUSET_FAULT_ROUND != 1 ] || {{ {promote}; sleep 0.5; kill -s KILL {primary_id}; }}");
-    let mut command = probe(&out, &primary.url(), &format!("{} --workload g-counter --duration 2s", replica.url()));
+    let mut command = probe(
+        &out,
+        &primary.url(),
+        &format!("{} --workload g-counter --duration 2s --fault-interval 500ms", replica.url()),
+    );
     assert_eq!(verdicts(&finish(command.args(["--fault-command", &failover]), 1)), ["counter-bounds violated"]);
     assert_eq!(replica.ask("dbsize").unwrap(), "0");
 }
