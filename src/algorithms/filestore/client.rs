@@ -17,8 +17,10 @@ const AGAIN: u64 = 150 * MILLISECOND;
 const PAUSE: u64 = 20 * MILLISECOND;
 /// After this time, the client gives up the operation.
 const PATIENCE: u64 = 4000 * MILLISECOND;
-/// Both times are longer by this for each 64 KiB that have to travel, since repeating them too early only adds to the load.
+/// In a real process, both times are longer by this for each 64 KiB that have to travel, up to a number of them: repeating
+/// them too early only adds to the load.
 const PER_BLOCK: u64 = 100 * MILLISECOND;
+const MOST_BLOCKS: u64 = 32;
 const TIMER: Timer = Timer::new("attempt");
 
 /// A client.
@@ -41,13 +43,28 @@ struct Task {
     text: Vec<u8>,
     since: u64,
     stage: Stage,
+    large: Option<LargeFile>,
+}
+
+/// What a client in a real process keeps track of, where a file can have so many chunks that no attempt gets all of them.
+#[derive(Default)]
+struct LargeFile {
+    /// The chunks that arrived before it opened the file again, and the servers that have sent any.
+    found: BTreeMap<ChunkId, Vec<u8>>,
+    senders: Vec<NodeId>,
+    /// How often chunks did not travel in time.
+    late: u32,
 }
 
 impl Task {
     /// The additional time for large files.
     fn allowance(&self) -> u64 {
-        let read = if let Stage::Reading { wanted, .. } = &self.stage { length(wanted) } else { 0 };
-        ((self.text.len() as u64 + read) >> 16) * PER_BLOCK
+        let bytes = match &self.stage {
+            Stage::Asking(_) => 0,
+            Stage::Reading { wanted, .. } => length(wanted),
+            Stage::Storing(_) => self.text.len() as u64,
+        };
+        self.large.as_ref().map_or(0, |large| ((bytes >> 16).min(MOST_BLOCKS) * PER_BLOCK) << large.late.min(2))
     }
 }
 
@@ -89,8 +106,10 @@ impl Client {
 
     fn invoke(&mut self, function: &str, name: &str, text: Vec<u8>, out: &mut Out<'_>) {
         let stage = Stage::Asking(Request::Read(name.to_owned()));
+        let large = self.setup.is_served().then(LargeFile::default);
         let (function, name) = (function.to_owned(), name.to_owned());
-        self.task = Some(Task { function: function.clone(), name: name.clone(), text, since: out.elapsed(), stage });
+        self.task =
+            Some(Task { function: function.clone(), name: name.clone(), text, since: out.elapsed(), stage, large });
         match &*function {
             "get" | "append" => self.open(out),
             "put" => self.store(None, Vec::new(), &[], out),
@@ -136,6 +155,9 @@ impl Client {
                 for (at, chunk) in open.enumerate() {
                     // The names may know no copy although a server has one.
                     let holders = if chunk.servers.is_empty() { &servers } else { &chunk.servers };
+                    let senders = task.large.iter().flat_map(|large| &large.senders);
+                    let alive: Vec<NodeId> = senders.copied().filter(|server| holders.contains(server)).collect();
+                    let holders = if alive.is_empty() { holders } else { &alive };
                     let Some(server) = out.random().pick(holders).copied() else { continue };
                     if at == 0 {
                         out.attempt(server);
@@ -194,22 +216,39 @@ impl Client {
         }
         let extended = file.chunks.last().filter(|last| (last.length as usize) < self.size);
         let wanted = if reads { file.chunks.clone() } else { extended.cloned().into_iter().collect() };
-        self.enter(Stage::Reading { file, wanted, found: BTreeMap::new() }, out);
+        let large = self.task.as_mut().and_then(|task| task.large.as_mut());
+        let mut found = large.map(|large| std::mem::take(&mut large.found)).unwrap_or_default();
+        found.retain(|id, _| wanted.iter().any(|chunk| chunk.id == *id));
+        self.enter(Stage::Reading { file, wanted, found }, out);
         self.read(out);
     }
 
-    fn bytes(&mut self, id: ChunkId, bytes: Option<Vec<u8>>, out: &mut Out<'_>) {
-        let Some(Task { stage: Stage::Reading { wanted, found, .. }, .. }) = &mut self.task else { return };
+    fn bytes(&mut self, id: ChunkId, from: NodeId, bytes: Option<Vec<u8>>, out: &mut Out<'_>) {
+        let Some(Task { stage: Stage::Reading { wanted, found, .. }, large, .. }) = &mut self.task else { return };
         if wanted.iter().all(|chunk| chunk.id != id) {
             return;
         }
+        if let Some(large) = large {
+            large.senders.retain(|server| *server != from);
+            large.senders.extend(bytes.is_some().then_some(from));
+        }
         match bytes {
             Some(bytes) => {
-                found.insert(id, bytes);
+                if found.insert(id, bytes).is_none() {
+                    self.progressed(out);
+                }
                 self.read(out);
             }
             // When the timer expires, the client opens the file again.
             None => out.set_timer(TIMER, PAUSE),
+        }
+    }
+
+    /// A chunk has travelled. In a real process, the client waits as long as that goes on.
+    fn progressed(&mut self, out: &mut Out<'_>) {
+        if let Some(task) = self.task.as_mut().filter(|task| task.large.is_some()) {
+            task.since = out.elapsed();
+            out.set_timer(TIMER, AGAIN + task.allowance());
         }
     }
 
@@ -253,6 +292,7 @@ impl Client {
         let chunk = upload.new.iter_mut().map(|(chunk, ..)| chunk).find(|chunk| chunk.id == id);
         if let Some(chunk) = chunk.filter(|chunk| !chunk.servers.contains(&server)) {
             chunk.servers.push(server);
+            self.progressed(out);
             self.commit(self.copies, out);
         }
     }
@@ -277,11 +317,19 @@ impl Client {
 
     fn timer(&mut self, out: &mut Out<'_>) {
         let allowance = self.task.as_ref().map_or(0, Task::allowance);
-        let Some(Task { since, stage, .. }) = &mut self.task else { return };
-        if out.elapsed() > *since + PATIENCE + 3 * allowance {
+        let Some(Task { since, stage, large, .. }) = &mut self.task else { return };
+        if out.elapsed() > *since + PATIENCE + allowance {
             // The master may still commit the version.
             let commits = matches!(stage, Stage::Asking(Request::Write(_)));
             return self.complete(if commits { Response::Unknown } else { Response::Fail }, out);
+        }
+        if let Some(large) = large.as_mut().filter(|_| !matches!(stage, Stage::Asking(_))) {
+            large.late += 1;
+            // The allowance does not count against its patience with the master, as long as there are few of them.
+            *since += if large.late <= 3 { allowance } else { 0 };
+            if let Stage::Reading { found, .. } = stage {
+                large.found = std::mem::take(found);
+            }
         }
         match stage {
             Stage::Asking(_) => {
@@ -321,7 +369,7 @@ impl Process for Client {
                         self.reply(result, out);
                     }
                 }
-                Message::Bytes { id, found } => self.bytes(id, found.map(|(_, bytes)| bytes), out),
+                Message::Bytes { id, found } => self.bytes(id, from, found.map(|(_, bytes)| bytes), out),
                 Message::Stored { id } => self.stored(id, from, out),
                 _ => {}
             },

@@ -23,6 +23,15 @@ fn a_binary_file_comes_back_although_one_disk_has_damaged_it() {
     assert!(servers[1].connect().ready().ask(&[b"GET", b"photo"]) == file);
 }
 
+#[test]
+fn a_file_of_many_chunks_is_read_although_a_server_is_down() {
+    let mut servers = cluster("filestore", &folder("chunks"), &["--option", "chunk=8"]);
+    let (mut client, file) = (servers[0].connect().ready(), "0123456789".repeat(40));
+    assert_eq!(client.say(&format!("SET file {file}")), "+OK");
+    servers.pop();
+    assert_eq!(client.ready().say("GET file"), file);
+}
+
 /// The lines of all output files of a job, as a map.
 fn output(shared: &Path, parts: &str) -> BTreeMap<String, String> {
     let text: String = parts.split(' ').map(|part| fs::read_to_string(shared.join(part)).expect(parts)).collect();
