@@ -25,6 +25,9 @@ const MOST_LARGE: usize = 8;
 /// The time for giving the secret, for sending the rest of a large request, and for taking a reply.
 const PATIENCE: Duration = Duration::from_secs(30);
 
+/// A client that only closes its side after a command, as `nc` does, gets a reply that takes no longer than this.
+const ABANDONED: Duration = Duration::from_secs(1);
+
 /// What the connections of a process share.
 pub(super) struct Gateway {
     pub(super) about: &'static SystemInfo,
@@ -145,7 +148,11 @@ impl Session {
                             until = tokio::time::Instant::now() + PATIENCE;
                         }
                         let Some((name, arguments)) = words.split_first() else { continue };
-                        self.command(name, arguments).await.unwrap_or_else(Frame::Error)
+                        tokio::select! {
+                        biased;
+                        replied = self.command(name, arguments) => replied.unwrap_or_else(Frame::Error),
+                        () = abandoned(&stream), if !name.eq_ignore_ascii_case(b"MAPREDUCE") => return None,
+                        }
                     }
                     Err(why) => {
                         self.ends = true;
@@ -175,6 +182,16 @@ impl Session {
             return Response::Fail;
         }
         response.await.unwrap_or(Response::Unknown)
+    }
+}
+
+/// Returns when a client has closed its connection while a command takes long. Otherwise the commands of clients that
+/// time out and connect again would pile up, and keep each other from ending.
+async fn abandoned(stream: &TcpStream) {
+    sleep(ABANDONED).await;
+    let mut byte = [0];
+    if stream.peek(&mut byte).await.is_ok_and(|length| length > 0) {
+        std::future::pending::<()>().await;
     }
 }
 

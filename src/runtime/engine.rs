@@ -173,7 +173,12 @@ impl<'a> Engine<'a> {
             } else if self.next_alarm() <= now
                 && let Some(Reverse((_, number, node, timer))) = self.env.alarms.pop()
             {
-                self.step(node, HostInput::Timer { timer, number }, None)?;
+                let caller = &self.env.callers[self.env.layout.slot(node)];
+                if node != self.env.layout.me && caller.as_ref().is_some_and(oneshot::Sender::is_closed) {
+                    self.dismiss(node);
+                } else {
+                    self.step(node, HostInput::Timer { timer, number }, None)?;
+                }
             } else {
                 return Ok(());
             }
@@ -208,13 +213,25 @@ impl<'a> Engine<'a> {
         self.step(self.env.layout.me, input, None)
     }
 
+    /// Ends a client. The outcome of its operation, if it has one, is unknown.
+    fn dismiss(&mut self, client: NodeId) {
+        self.host.crash(&self.env, client);
+        if let Some(tracer) = &mut self.env.tracer {
+            tracer.resume_operation(client, wall_clock());
+        }
+        self.env.completed(client, &Response::Unknown);
+        if let Some(tracer) = &mut self.env.tracer {
+            tracer.end();
+        }
+    }
+
     fn call(&mut self, Call { slot, is_new, operation, parent, reply }: Call) -> Result<(), String> {
         let client = self.env.layout.client(slot);
         if is_new || !self.host.is_up(client) {
             // No client makes more than one request in a microsecond.
             let last_number = self.last_number + self.env.started.elapsed().as_micros() as u64;
             self.host.set_option(Setup::LAST_NUMBER, last_number.to_string());
-            self.host.crash(&self.env, client);
+            self.dismiss(client);
             self.host.start(&mut self.env, client, DiskContents::default());
         }
         self.env.callers[usize::from(slot)] = Some(reply);
@@ -231,8 +248,7 @@ impl<'a> Engine<'a> {
             input => self.host.step(&mut self.env, node, &input),
         };
         if stepped == Stepped::Halted && node != self.env.layout.me {
-            self.host.crash(&self.env, node);
-            self.env.completed(node, &Response::Unknown);
+            self.dismiss(node);
         }
         if let Some(tracer) = &mut self.env.tracer {
             tracer.end();

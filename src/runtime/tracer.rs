@@ -174,11 +174,16 @@ impl Tracer {
         self.names.describe(&parcel.frame, false).0
     }
 
-    /// A step begins.
-    pub(super) fn begin(&mut self, node: NodeId, input: &HostInput, parent: Option<TraceParent>, now: u64) {
+    /// What follows belongs to the operation of a client, if it has one.
+    pub(super) fn resume_operation(&mut self, node: NodeId, now: u64) {
         self.now = now;
         self.step = if node == self.me { 0 } else { self.operations.get(&node).copied().unwrap_or(0) };
         self.current = self.step;
+    }
+
+    /// A step begins.
+    pub(super) fn begin(&mut self, node: NodeId, input: &HostInput, parent: Option<TraceParent>, now: u64) {
+        self.resume_operation(node, now);
         let (name, kind, peer, about): (Cow<'static, str>, _, _, _) = match input {
             HostInput::Message(parcel) => return self.receive(parcel),
             HostInput::Invoke { operation, .. } => return self.invoke(node, operation, parent),

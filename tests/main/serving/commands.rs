@@ -72,6 +72,18 @@ fn a_new_client_is_not_taken_for_an_old_one() {
     }
 }
 
+/// Without a majority, the write would go on for four seconds and then get a reply.
+#[test]
+fn the_command_of_a_client_that_has_gone_is_given_up() {
+    let mut servers = cluster("raft", &folder("gone"), &[]);
+    servers.truncate(1);
+    let mut client = servers[0].connect();
+    client.send(&[b"SET", b"k", b"v"]);
+    client.0.get_ref().shutdown(std::net::Shutdown::Write).unwrap();
+    assert_eq!(client.reply(), b"");
+    assert_eq!(servers[0].connect().say("CALL nothing"), "-FAILED the operation did not take effect");
+}
+
 #[test]
 fn a_bad_request_ends_only_its_connection() {
     let server = Server::start(&mut serve("raft", &folder("bad"), &[]));
