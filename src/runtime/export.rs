@@ -204,7 +204,7 @@ impl Origin {
             ];
             let attributes = store.rows(&pairs);
             let resource = store.resource(NewResource { attributes, ..NewResource::default() });
-            for span in spans.iter().filter(|span| (span.kind == SpanRole::Client) == of_clients) {
+            for span in spans.iter().filter(|span| (role(span) == SpanRole::Client) == of_clients) {
                 span.events.iter().for_each(|event| add_event(event, self.layout.cluster(), &mut store));
                 let span = new_span(span, &mut store);
                 store.span(NewSpan { resource, scope, ..span });
@@ -212,6 +212,11 @@ impl Origin {
         }
         store.finish()
     }
+}
+
+/// For a caller with a span of its own, the process is a server.
+fn role(span: &Span) -> SpanRole {
+    if span.kind == SpanRole::Client && span.parent != 0 { SpanRole::Server } else { span.kind }
 }
 
 fn clock_pairs(stamp: &Stamp, pairs: &mut Vec<Attribute>, store: &mut StoreBuilder) {
@@ -261,7 +266,7 @@ fn new_span(span: &Span, store: &mut StoreBuilder) -> NewSpan {
         id: span.context.parent_id,
         parent: span.parent,
         name: store.string(&span.name),
-        kind: span.kind as i32,
+        kind: role(span) as i32,
         start: span.start,
         end: span.end,
         attributes: store.rows(&pairs),
