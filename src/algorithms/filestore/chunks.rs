@@ -10,6 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The interval at which a server verifies its next chunk, and compares what it has with what it should have.
 const TEND: u64 = 50_000_000;
+/// Real chunks are large: verifying them must leave time for everything else.
+const TEND_SERVED: u64 = 20 * TEND;
 const TIMER: Timer = Timer::new("tend");
 const PREFIX: &str = "chunk/";
 
@@ -41,7 +43,11 @@ fn fields(ChunkId(client, number): ChunkId) -> [(&'static str, Field); 2] {
 impl Server {
     pub(super) fn start(&mut self, blobs: &[String], out: &mut Out<'_>) {
         self.chunks.stored = blobs.iter().filter_map(|name| id_of(name)).collect();
-        out.set_timer(TIMER, TEND);
+        self.tend_later(out);
+    }
+
+    fn tend_later(&self, out: &mut Out<'_>) {
+        out.set_timer(TIMER, if self.setup.is_served() { TEND_SERVED } else { TEND });
     }
 
     /// A client writes a chunk.
@@ -132,7 +138,7 @@ impl Server {
     /// Verifies the next chunk. Compares the chunks with those in the names that this server knows: the master may have been
     /// told about a loss by a message that did not arrive.
     pub(super) fn tend(&mut self, out: &mut Out<'_>) {
-        out.set_timer(TIMER, TEND);
+        self.tend_later(out);
         let names = self.names.state();
         let lost = |chunk: &&Chunk| chunk.servers.contains(&self.setup.me) && !self.chunks.stored.contains(&chunk.id);
         for chunk in names.chunks().filter(lost) {
