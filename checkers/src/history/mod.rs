@@ -155,6 +155,12 @@ impl History {
         history
     }
 
+    /// The same operations with other numbers for the values of their steps.
+    #[must_use]
+    pub(crate) fn with_steps(&self, steps: Steps) -> Self {
+        Self { steps: Arc::new(steps), ..self.clone() }
+    }
+
     /// The same operations without any order, not even that of a process.
     #[must_use]
     pub(crate) fn without_order(&self) -> Self {

@@ -72,6 +72,12 @@ impl Steps {
         Some(&self.all[start as usize..end as usize])
     }
 
+    /// The same to change them; empty if there are none.
+    pub(crate) fn of_mut(&mut self, operation: usize) -> &mut [Step] {
+        let (start, end) = self.rows.get(operation).copied().filter(|row| *row != OTHER).unwrap_or_default();
+        &mut self.all[start as usize..end as usize]
+    }
+
     /// The number of steps of all transactions.
     pub(crate) fn len(&self) -> usize {
         self.all.len()

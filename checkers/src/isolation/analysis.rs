@@ -7,6 +7,7 @@ use super::dependencies::{SEEN, SESSION, UNSURE, WR, WW};
 use super::findings::{Cycle, Finding, Link, Relation};
 use super::levels::{Anomaly, LEVELS, Level, LevelScope};
 use super::past::Past;
+use super::repeated::Repeats;
 use super::sights::{Seen, Sight};
 use super::transactions::{Guess, NONE, Transactions};
 use super::words::ENGINE;
@@ -84,10 +85,21 @@ impl<'h> IsolationAnalysis<'h> {
                 let holds = |guess: &Self| matches!(guess.decide(level, &mut budget.meter()), Judgement::Holds);
                 match cause.kind == CauseKind::Unsupported && self.guesses().iter().any(holds) {
                     true => Verdict::Holds(Witness { engine: ENGINE, ..Witness::default() }),
-                    false => Verdict::Unknown(cause),
+                    false => self.by_cases(level, budget).unwrap_or(Verdict::Unknown(cause)),
                 }
             }
         }
+    }
+
+    /// The verdict of all ways to tell repeated values apart, if they are few.
+    fn by_cases(&self, level: &Level, budget: &Budget) -> Option<Verdict> {
+        let made = &self.transactions;
+        made.unsure.as_ref()?;
+        // Lists that contradict each other may also disagree about which element is whose.
+        let is_incompatible = made.findings.iter().any(|found| found.oddity.anomaly() == Anomaly::IncompatibleOrder);
+        let judge = |history: &History| Some(IsolationAnalysis::new(history, self.initial).ok()?.judge(level, budget));
+        let verdict = Repeats::new(made.history, made.start)?.decide(budget, judge)?;
+        Some(verdict).filter(|verdict| !is_incompatible || matches!(verdict, Verdict::Holds(_)))
     }
 
     fn guesses(&self) -> &[Self] {

@@ -18,6 +18,7 @@ mod likely;
 mod links;
 mod past;
 mod reading;
+mod repeated;
 mod shrink;
 mod sights;
 mod trace;

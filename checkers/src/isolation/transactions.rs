@@ -4,7 +4,7 @@
 //! version is identified by its last element, in an `rw-register` history (`w` and reads of single values) by its
 //! value. Each value should therefore be written only once per key. Reads of a value that was written twice are ignored,
 //! so the verdict may then be "violated", but not "holds" ([`Transactions::unsure`]). For registers, a [`Guess`] of the
-//! right write can still prove that a level holds.
+//! right write can still prove that a level holds, and [`super::repeated`] decides small histories.
 //!
 //! - A **failed** transaction did not happen; a transaction that read from it read aborted data.
 //! - An **indeterminate** transaction happened if a committed transaction read from it. Otherwise it is ignored:

@@ -79,7 +79,7 @@ fn fits(
 /// The versions that a read could have seen, the likeliest first.
 fn likely(subject: &Subject<'_>, sessions: &Sessions, unclear: &Unclear) -> Vec<Version> {
     let ret = subject.history.operation(unclear.read.op).ret;
-    let mut versions = unclear.versions.clone();
+    let mut versions = unclear.versions.to_vec();
     versions.sort_by_key(|&version| {
         let write = sessions.writes[version as usize].map(|write| sessions.touches[write as usize].op);
         let call = write.map_or(i64::MIN, |op| subject.history.operation(op).call);

@@ -191,8 +191,27 @@ impl Precedence {
         Ok(None)
     }
 
+    /// Pairs of operations of which the first precedes the second in any one order that fits all reads; nothing if there is no
+    /// such order.
+    pub(super) fn necessary(&self, meter: &mut Meter<'_>) -> Result<Option<Vec<(u32, u32)>>, CauseKind> {
+        let (steps, cyclic) = self.derive(&self.reads.iter().collect::<Vec<_>>(), Demand::All, meter)?;
+        let derived = steps.iter().filter(|step| step.from != START && step.why != Why::Session);
+        Ok(cyclic.is_none().then(|| derived.map(|step| (self.op(step.from), self.op(step.to))).collect()))
+    }
+
     /// A contradiction between these reads.
     fn cycle(&self, reads: &[&Read], demand: Demand, meter: &mut Meter<'_>) -> Result<Option<Vec<Step>>, CauseKind> {
+        let (steps, cyclic) = self.derive(reads, demand, meter)?;
+        Ok(cyclic.map(|graph| Proof::new(self.nodes.len(), steps).shortest(&graph)))
+    }
+
+    /// All steps that follow from these reads; or those up to the first cycle, with their graph.
+    fn derive(
+        &self,
+        reads: &[&Read],
+        demand: Demand,
+        meter: &mut Meter<'_>,
+    ) -> Result<(Vec<Step>, Option<Digraph>), CauseKind> {
         let mut steps = self.steps.clone();
         let sources = if demand == Demand::Session { reads } else { &self.reads.iter().collect::<Vec<_>>()[..] };
         let seen = sources.iter().filter(|read| read.source != START);
@@ -203,10 +222,10 @@ impl Precedence {
             let order = graph.topological(1);
             meter.step((self.nodes.len() + steps.len()) as u64)?;
             if order.len() < self.nodes.len() {
-                return Ok(Some(Proof::new(self.nodes.len(), steps).shortest(&graph)));
+                return Ok((steps, Some(graph)));
             }
             if demand == Demand::Converge && round == 1 {
-                return Ok(None);
+                return Ok((steps, None));
             }
             let clocks = self.clocks(&graph, &order, meter)?;
             let known = steps.len();
@@ -215,7 +234,7 @@ impl Precedence {
                 meter.step(self.lanes as u64)?;
             }
             if steps.len() == known {
-                return Ok(None);
+                return Ok((steps, None));
             }
             round += 1;
         }

@@ -14,6 +14,7 @@ use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 use hashbrown::hash_map::Entry;
+use std::sync::Arc;
 
 pub(super) const ENGINE: &str = "version-order";
 
@@ -53,13 +54,16 @@ pub(super) struct Unclear {
     pub(super) read: Touch,
     /// How many touches come before it.
     pub(super) at: u32,
-    pub(super) versions: Vec<Version>,
+    /// Shared by all reads of the value.
+    pub(super) versions: Arc<[Version]>,
 }
 
 /// The writes of one value to one place.
 struct Source {
     first: Version,
     others: Vec<Version>,
+    /// All that a read of it could have seen, once there is such a read.
+    all: Option<Arc<[Version]>>,
 }
 
 /// A read or write whose value has not been matched yet.
@@ -146,7 +150,7 @@ impl Sessions {
         for unclear in &mut unclear {
             renumber(&mut unclear.read);
             unclear.at = before[unclear.at as usize];
-            unclear.versions.iter_mut().for_each(|one| *one = version(*one, unclear.read.place));
+            unclear.versions = unclear.versions.iter().map(|one| version(*one, unclear.read.place)).collect();
         }
         let objects = places.iter().map(|&place| self.objects[place as usize]).collect();
         Self { touches, writes, objects, unclear, doubt: self.doubt.clone() }
@@ -296,7 +300,7 @@ impl<'s> Matcher<'s> {
                 let place = intern(&mut places, &mut place_ids, (*object, place.clone()));
                 match sources.entry((place, value.clone())) {
                     Entry::Occupied(known) => known.into_mut().others.push(next),
-                    Entry::Vacant(free) => drop(free.insert(Source { first: next, others: Vec::new() })),
+                    Entry::Vacant(free) => drop(free.insert(Source { first: next, others: Vec::new(), all: None })),
                 }
                 next += 1;
             }
@@ -348,16 +352,16 @@ impl<'s> Matcher<'s> {
     fn read(&mut self, raw: &Raw, place: u32, value: &Value) -> Result<(), Verdict> {
         let history = self.subject.history;
         let is_blank = *value == self.blank;
-        match self.sources.get(&(place, value.clone())) {
+        match self.sources.get_mut(&(place, value.clone())) {
             None if is_blank => self.push(raw.op, place, place, false),
             None => return Err(self.unwritten(raw, place, value)),
-            Some(Source { first, others }) if !is_blank && others.is_empty() => {
-                self.push(raw.op, place, *first, false);
+            Some(&mut Source { first, ref others, .. }) if !is_blank && others.is_empty() => {
+                self.push(raw.op, place, first, false);
             }
-            Some(Source { first, others }) => {
+            Some(Source { first, others, all }) => {
                 let initial = is_blank.then_some(place);
-                let versions: Vec<Version> =
-                    initial.into_iter().chain([*first]).chain(others.iter().copied()).collect();
+                let versions = || initial.into_iter().chain([*first]).chain(others.iter().copied()).collect();
+                let versions = all.get_or_insert_with(versions).clone();
                 let operation = history.operation(raw.op);
                 let (session, returned) = (operation.process, returned(operation));
                 let read = Touch { op: raw.op, session, place, version: versions[0], is_write: false, returned };

@@ -45,8 +45,12 @@ pub struct Standing {
     pub weaker: Vec<&'static str>,
 }
 
-/// Checks the levels that a history may have, stronger ones first in the result.
-pub(crate) fn walk(history: &History, check: impl Fn(&'static str) -> Outcome) -> Vec<Standing> {
+/// Checks the levels that a history may have, stronger ones first in the result. `is_likely` says quickly whether one holds.
+pub(crate) fn walk(
+    history: &History,
+    check: impl Fn(&'static str) -> Outcome,
+    is_likely: impl Fn(&str) -> bool,
+) -> Vec<Standing> {
     let transactions = !history.is_empty() && history.functions().iter().all(|name| name == "txn");
     let levels: Vec<&'static str> = match transactions {
         true => LEVELS.iter().map(|level| level.id).collect(),
@@ -56,8 +60,13 @@ pub(crate) fn walk(history: &History, check: impl Fn(&'static str) -> Outcome) -
     let above =
         |a: usize, b: usize| a != b && implies(levels[a], levels[b]) && (a < b || !implies(levels[b], levels[a]));
     let mut found: Vec<(Option<bool>, Option<Outcome>)> = vec![(None, None); levels.len()];
-    // The strongest one often holds. If not, weak ones are cheaper, and a violation of them decides the others.
-    for at in std::iter::once(0).chain((1..levels.len()).rev()) {
+    // One of the strongest often holds. If not, weak ones are cheaper, and a violation of them decides the others.
+    let second = levels.iter().position(|level| *level == "sequential");
+    for (turn, at) in [0].into_iter().chain(second).chain((1..levels.len()).rev()).enumerate() {
+        let is_early = turn == 1 && second.is_some();
+        if found[at].0.is_some() || is_early && found[0].0 != Some(true) && !is_likely(levels[at]) {
+            continue;
+        }
         let known = |wanted: bool, other: usize| found[other].0 == Some(wanted);
         if (0..levels.len()).any(|other| above(other, at) && known(true, other)) {
             found[at].0 = Some(true);

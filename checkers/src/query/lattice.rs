@@ -9,13 +9,20 @@ use crate::budget::Budget;
 use crate::isolation::Anomaly;
 use crate::properties::{self, Decide, PropertyEntry, Subject, TimeUse, implies, sessions};
 use crate::verdict::{Cause, CauseKind, Outcome, Verdict, Witness};
+use std::collections::BTreeMap;
+use std::sync::{MutexGuard, PoisonError};
 
 /// The steps of a short search: about a second, and more for a long history.
 const TRIAL_STEPS: u64 = 1 << 23;
 const TRIAL_STEPS_PER_OPERATION: u64 = 1 << 12;
+const GLANCE_STEPS: u64 = 1 << 19;
+const GLANCE_STEPS_PER_OPERATION: u64 = 1 << 7;
 
 impl Prepared<'_> {
     pub(super) fn settle(&self, property: &'static PropertyEntry) -> Outcome {
+        if let Some(known) = self.trials().get(property.id).filter(|known| matches!(known.verdict, Verdict::Holds(_))) {
+            return known.clone();
+        }
         let is_search = matches!(property.decide, Decide::Transactions(level) if level.forbids.has(Anomaly::LostUpdate))
             && property.time == TimeUse::None
             && self.has_transactions();
@@ -75,17 +82,31 @@ impl Prepared<'_> {
         properties::all().iter().copied().filter(move |level| level.id != property.id && has_method(level))
     }
 
+    fn trials(&self) -> MutexGuard<'_, BTreeMap<&'static str, Outcome>> {
+        self.trials.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Whether a level holds by a search that hardly goes back.
+    pub(super) fn holds_at_a_glance(&self, level: &str) -> bool {
+        let Some(level) = properties::find(level) else { return false };
+        let steps = GLANCE_STEPS + GLANCE_STEPS_PER_OPERATION * self.history.len() as u64;
+        let steps = Some(steps.min(self.query.budget.steps.unwrap_or(u64::MAX)));
+        let outcome = self.decide(level, &Budget { steps, ..self.query.budget.clone() });
+        let holds = matches!(outcome.verdict, Verdict::Holds(_));
+        self.trials().extend(holds.then_some((level.id, outcome)));
+        holds
+    }
+
     /// The outcome of a short search.
     fn trial(&self, level: &'static PropertyEntry) -> Outcome {
-        let trials = || self.trials.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
-        if let Some(known) = trials().get(level.id) {
+        if let Some(known) = self.trials().get(level.id) {
             return known.clone();
         }
         let all = TRIAL_STEPS + TRIAL_STEPS_PER_OPERATION * self.history.len() as u64;
         let shares = if matches!(level.decide, Decide::EachObject(_)) { self.objects.len().max(1) as u64 } else { 1 };
         let steps = Some((all / shares).min(self.query.budget.steps.unwrap_or(u64::MAX)));
         let outcome = self.decide(level, &Budget { steps, ..self.query.budget.clone() });
-        trials().insert(level.id, outcome.clone());
+        self.trials().insert(level.id, outcome.clone());
         outcome
     }
 

@@ -236,7 +236,7 @@ impl Prepared<'_> {
 
     /// The same if the caller checks each level, given by its id.
     pub fn levels_by(&self, check: impl Fn(&'static str) -> Outcome) -> Vec<Standing> {
-        strongest::walk(self.history, check)
+        strongest::walk(self.history, check, |level| self.holds_at_a_glance(level))
     }
 
     /// Checks a property without the help of other levels.

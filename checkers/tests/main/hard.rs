@@ -80,3 +80,44 @@ fn a_long_history_of_a_stack_is_explained_by_a_few_operations() {
     };
     assert!(found[0].operations.len() <= 5, "{:#?}", found[0]);
 }
+
+/// Ten clients of a linearizable store with ten keys; then one read returns an earlier value. Without `values`, all differ.
+fn with_a_stale_read(seed: u64, operations: usize, values: Option<usize>) -> causet_checkers::history::History {
+    let (mut random, mut rows) = (crate::generate::Random(seed), Vec::new());
+    let (mut written, mut free) = (vec![vec![Value::Nil]; 10], [0; 10]);
+    let names = ["a", "b", "c", "d", "e", "f", "g", "h", "i", "j"];
+    for (at, moment) in (0..operations).zip((0..).step_by(10)) {
+        let idle: Vec<usize> = (0..10).filter(|client| free[*client] < moment - 1).collect();
+        let Some(&client) = idle.get(random.below(idle.len().max(1))) else { continue };
+        let call = (moment - random.below(40) as i64).max(free[client] + 1);
+        free[client] = moment + random.below(40) as i64;
+        let (key, is_stale) = (random.below(10), at == operations * 3 / 4);
+        let (function, input, output) = if is_stale || random.chance(50) {
+            ("get", Value::Nil, written[key].iter().rev().nth(2 * usize::from(is_stale)).cloned().unwrap_or_default())
+        } else {
+            written[key].push(Value::Int(values.map_or(at, |values| random.below(values)) as i64));
+            ("put", written[key].last().unwrap().clone(), Value::Nil)
+        };
+        let (key, ret, completion) = (Value::Int(key as i64), Some(free[client]), Completion::Ok(output));
+        rows.push(Complete { process: names[client], function, key, input, call, ret, completion });
+    }
+    let mut builder = HistoryBuilder::new();
+    rows.into_iter().for_each(|row| builder.operation(row).unwrap());
+    builder.finish()
+}
+
+#[test]
+fn one_stale_read_does_not_make_a_long_history_undecidable() {
+    // With repeated values, the write that the stale read returned is a guess.
+    for (values, most_unknown) in [(None, 0), (Some(5), 2)] {
+        let verdicts: Vec<&str> = (1..=20)
+            .map(|seed| {
+                let budget = Budget { steps: Some(1 << 20), ..Budget::default() };
+                let query = Query { model: Some("kv"), property: "sequential", budget, ..Query::default() };
+                check(&with_a_stale_read(seed, 5000, values), &query).unwrap().verdict.id()
+            })
+            .collect();
+        let unknown = verdicts.iter().filter(|verdict| **verdict == "unknown").count();
+        assert!(unknown <= most_unknown, "{values:?}: {verdicts:?}");
+    }
+}

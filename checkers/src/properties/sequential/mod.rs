@@ -5,8 +5,9 @@
 //! each have such an order that do not fit together. So all keys are checked at once.
 //!
 //! Deciding this is NP-complete (P. Gibbons and E. Korach 1997). `precedence` finds most contradictions in polynomial
-//! time if values are written once; `search` decides the rest for any model.
+//! time if values are written once; `nearly` orders histories with a few stale reads; `search` decides the rest for any model.
 
+mod nearly;
 mod search;
 
 use super::causal::explain;
@@ -61,7 +62,7 @@ pub(crate) fn decide(subject: &Subject<'_>, budget: &Budget) -> Verdict {
         Err(kind) => return Verdict::Unknown(meter.cause(kind, "the order of reads and writes is not complete")),
     }
     drop(precedence);
-    if let Some(order) = without_unread_writes(subject, budget) {
+    if let Some(order) = nearly::order(subject, budget).or_else(|| without_unread_writes(subject, budget)) {
         return Verdict::Holds(Witness { order, engine: ENGINE, ..Witness::default() });
     }
     let problem = match Problem::new(subject, &ops, &sessions, budget) {

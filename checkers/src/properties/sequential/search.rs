@@ -11,10 +11,12 @@ use crate::budget::{Budget, Meter};
 use crate::history::{OPEN, Status};
 use crate::intern::HASHER;
 use crate::models::Transitions;
+use crate::order::PackedLists;
 use crate::verdict::{Cause, CauseKind};
 use foldhash::fast::FixedState;
 use hashbrown::HashSet;
 use std::cell::RefCell;
+use std::cmp::Reverse;
 use std::hash::BuildHasher;
 use std::ops::Range;
 
@@ -129,6 +131,14 @@ struct Branch {
     ways: Vec<(u32, u32)>,
 }
 
+/// What is known about the order, by operation.
+pub(super) struct Guide<'g> {
+    /// Its likely place.
+    pub(super) ranks: &'g [u32],
+    /// Operations that come before it.
+    pub(super) before: PackedLists<u32>,
+}
+
 pub(super) struct Search<'p, 'a> {
     problem: &'p Problem<'a>,
     lanes: Vec<Lane>,
@@ -150,6 +160,8 @@ pub(super) struct Search<'p, 'a> {
     timed: bool,
     /// By lane and item: the earliest return of a write from there on.
     returns: Vec<Vec<i64>>,
+    /// With whether each operation is done.
+    guide: Option<(Guide<'p>, Vec<bool>)>,
 }
 
 impl<'p, 'a> Search<'p, 'a> {
@@ -207,8 +219,15 @@ impl<'p, 'a> Search<'p, 'a> {
             seen: HashSet::with_hasher(HASHER),
             timed,
             returns: returns.collect(),
+            guide: None,
             lanes,
         }
+    }
+
+    /// The same search, which only finds orders that agree with a guide.
+    pub(super) fn guided(self, guide: Guide<'p>) -> Self {
+        let is_done = vec![false; guide.ranks.len()];
+        Self { guide: Some((guide, is_done)), ..self }
     }
 
     /// How many operations the longest order had.
@@ -273,7 +292,11 @@ impl<'p, 'a> Search<'p, 'a> {
         let Lane { items, after, .. } = &self.lanes[lane];
         let item = *items.get(self.at[lane] as usize)?;
         let waits = self.at[lane] == 0 && after.is_some_and(|(other, count)| self.at[other as usize] < count);
-        (!waits).then(|| &self.problem.items[item as usize])
+        let item = &self.problem.items[item as usize];
+        let is_due = |(guide, is_done): &(Guide<'_>, Vec<bool>)| {
+            guide.before.get(item.op).iter().all(|op| is_done[*op as usize])
+        };
+        (!waits && self.guide.as_ref().is_none_or(is_due)).then_some(item)
     }
 
     /// Applies every read that fits, until none does.
@@ -306,9 +329,10 @@ impl<'p, 'a> Search<'p, 'a> {
             let next = table.next(self.states[item.object as usize], item.class);
             let states: Vec<u32> = (0..).map_while(|n| table.nth(next, n)).collect();
             for state in states {
-                let wanted = self.is_wanted(item.object, state, table);
+                let rank = self.guide.as_ref().map(|(guide, _)| Reverse(guide.ranks[item.op as usize]));
+                let wanted = rank.is_none() && self.is_wanted(item.object, state, table);
                 // An operation that need not have happened comes last, unless a read waits for it.
-                let likely = (wanted, self.lanes[lane].must, std::cmp::Reverse(item.ret), std::cmp::Reverse(item.call));
+                let likely = (rank, wanted, self.lanes[lane].must, Reverse(item.ret), Reverse(item.call));
                 ways.push((likely, (lane as u32, state)));
             }
         }
@@ -344,6 +368,7 @@ impl<'p, 'a> Search<'p, 'a> {
                 self.readers[touch.version as usize] -= 1;
             }
         }
+        self.guide.iter_mut().for_each(|(_, is_done)| is_done[item.op as usize] = true);
         self.mark(lane, item.object, before, state);
         self.at[lane as usize] += 1;
         fits
@@ -362,6 +387,7 @@ impl<'p, 'a> Search<'p, 'a> {
             }
         }
         self.left += usize::from(*must);
+        self.guide.iter_mut().for_each(|(_, is_done)| is_done[item.op as usize] = false);
         let after = std::mem::replace(&mut self.states[item.object as usize], state);
         self.mark(lane, item.object, state, after);
     }

@@ -131,7 +131,7 @@ fn initials(txns: &[Txn], key: usize) -> Vec<Vec<i64>> {
     found
 }
 
-/// No verdict contradicts the axioms; "unknown" is allowed only where a value has more than one possible writer.
+/// No verdict contradicts the axioms; "unknown" is rare, and only where a value has more than one possible writer.
 fn agree_in_trouble(shape: Shape, seeds: std::ops::Range<u64>, kind: Trouble) {
     let mut counts = [0; 3];
     for seed in seeds {
@@ -165,7 +165,10 @@ fn agree_in_trouble(shape: Shape, seeds: std::ops::Range<u64>, kind: Trouble) {
         }
     }
     let enough = cases() / 1000;
-    assert!(counts[0] > enough && counts[1] > enough, "{kind:?}: {counts:?}");
+    assert!(
+        counts[0] > enough && counts[1] > enough && counts[2] * 100 <= counts[0] + counts[1],
+        "{kind:?}: {counts:?}"
+    );
 }
 
 #[test]
