@@ -3,8 +3,8 @@
 pub use crate::deprecated::store_frames::*;
 
 use polars::prelude::{
-    ArrowDataType, DataFrame, IntoColumn, KeyValueMetadata, NamedFrom, ParquetReader, ParquetWriter, PolarsError,
-    PolarsResult, SerReader, Series,
+    ArrowDataType, ChunkedArray, DataFrame, IntoColumn, KeyValueMetadata, NamedFrom, ParquetReader, ParquetWriter,
+    PolarsError, PolarsNumericType, PolarsResult, SerReader, Series,
 };
 use std::borrow::Cow;
 use std::io::{self, Cursor, Write};
@@ -180,9 +180,10 @@ fn table<'a>(frame: &'a DataFrame, like: &ColumnTable<'_>) -> Result<ColumnTable
     let column = |name: &str, like: &Column<'_>| -> PolarsResult<Column<'a>> {
         let column = frame.column(name)?;
         Ok(match like {
-            Column::U32(_) => Column::U32(column.u32()?.iter().map(Option::unwrap_or_default).collect()),
-            Column::U64(_) => Column::U64(column.u64()?.iter().map(Option::unwrap_or_default).collect()),
-            Column::I32(_) => Column::I32(column.i32()?.iter().map(Option::unwrap_or_default).collect()),
+            Column::U32(_) => Column::U32(numbers(column.u32()?)),
+            Column::U64(_) => Column::U64(numbers(column.u64()?)),
+            Column::I32(_) => Column::I32(numbers(column.i32()?)),
+            Column::Text(_) if column.str()?.null_count() == column.len() => Column::Text(vec![None; column.len()]),
             Column::Text(_) => {
                 let text = column.str()?;
                 let size = |size: (usize, usize)| {
@@ -195,11 +196,18 @@ fn table<'a>(frame: &'a DataFrame, like: &ColumnTable<'_>) -> Result<ColumnTable
                     let message = format!("column `{name}` repeats {stored} bytes of text until they are {all}");
                     return Err(PolarsError::ComputeError(message.into()));
                 }
-                Column::Text(text.iter().map(|text| text.map(Cow::Borrowed)).collect())
+                let mut cells = Vec::with_capacity(text.len());
+                text.downcast_iter().for_each(|part| cells.extend(part.iter().map(|text| text.map(Cow::Borrowed))));
+                Column::Text(cells)
             }
         })
     };
     like.iter().map(|(name, like)| column(name, like).map(|column| (*name, column)).map_err(message)).collect()
+}
+
+/// The numbers of a column; 0 for null.
+fn numbers<T: PolarsNumericType>(column: &ChunkedArray<T>) -> Vec<T::Native> {
+    column.cont_slice().map_or_else(|_| column.iter().map(Option::unwrap_or_default).collect(), <[_]>::to_vec)
 }
 
 /// Limit for the text in one piece, unless the file itself is larger: dictionary encoding can expand kilobytes to any

@@ -167,7 +167,7 @@ impl<'a> Sink<'a> {
         })
     }
 
-    fn attributes(&mut self, pairs: &[KeyValue<'_>]) -> Rows {
+    pub(crate) fn attributes(&mut self, pairs: &[KeyValue<'_>]) -> Rows {
         let pairs: Vec<Attribute> = pairs
             .iter()
             .map(|pair| {

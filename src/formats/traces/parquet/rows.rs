@@ -4,8 +4,9 @@ use super::empty_table;
 use crate::formats::Reading;
 use crate::formats::syntax::json::{AnyValue, At, Decode, KeyValue, List, Scalar, Seed, Text};
 use crate::formats::traces::otlp::json_decode::{ResourceFields, ScopeFields, Sink, SpanFields, StatusFields};
+use crate::formats::traces::otlp::json_sink::{is_none, span_id, trace_id};
 use crate::store::frames::{Column, ColumnTable, read_parquet};
-use crate::store::{ResourceId, ScopeId};
+use crate::store::{NewSpan, ResourceId, Rows, ScopeId, Sym};
 use foldhash::{HashMap, HashMapExt};
 use serde::de::{Deserialize, DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 use std::borrow::Cow;
@@ -17,6 +18,9 @@ const PIECE: usize = 50_000;
 
 /// The cells of a resource or a scope: its texts, and the number of attributes that it dropped.
 type Owner<'a, const N: usize> = ([&'a str; N], u32);
+
+/// A span, its name, trace state and status message, and its attributes.
+type PlainSpan<'a> = (NewSpan, [&'a str; 3], List<KeyValue<'a>>);
 
 /// The resources or scopes of a table. They repeat, most often in the next row.
 struct Owners<'a, const N: usize, Id> {
@@ -33,7 +37,10 @@ impl<'a, const N: usize, Id: Copy> Owners<'a, N, Id> {
 
     fn of(&mut self, at: usize, add: impl FnOnce(Owner<'a, N>) -> Result<Id, String>) -> Result<Id, String> {
         let owner = (self.texts.map(|texts| texts.str(at)), self.dropped[at]);
-        let same = self.last.filter(|(last, _)| *last == owner).map(|(_, id)| id);
+        // Cells from a dictionary are the same bytes in memory.
+        let is_same = |(a, b): (&&str, &&str)| a.len() == b.len() && (a.is_empty() || std::ptr::eq(*a, *b) || a == b);
+        let same = self.last.as_ref().filter(|(last, _)| last.1 == owner.1 && last.0.iter().zip(&owner.0).all(is_same));
+        let same = same.map(|(_, id)| *id);
         let id = match same.or_else(|| self.known.get(&owner).copied()) {
             Some(id) => id,
             None => *self.known.entry(owner).or_insert(add(owner)?),
@@ -60,10 +67,21 @@ pub(super) fn take(first: u64, table: Result<ColumnTable<'_>, String>, into: &mu
     let texts = ["scope_name", "scope_version", "scope_attributes", "scope_schema_url"];
     let mut scopes =
         Owners::new(texts.map(|name| columns.texts(name)), columns.counts("scope_dropped_attributes_count"));
-    let span = columns.spans();
+    let (span, plain) = (columns.spans(), columns.plain_spans());
     for at in 0..columns.texts("trace_id").0.len() {
         let row = first.wrapping_add(at as u64);
         let mut sink = Sink::of_row(into, row);
+        if let Some((span, texts, attributes)) = plain(at)
+            && let Ok(resource) = resources.of(at, |cells| resource(&mut sink, cells))
+            && let Ok(scope) = scopes.of(at, |cells| scope(&mut sink, cells))
+        {
+            let attributes = if attributes.0.is_empty() { Rows::default() } else { sink.attributes(&attributes.0) };
+            let (position, spans) = (sink.position, &mut into.spans);
+            let [name, trace_state, status_message] =
+                texts.map(|text| if text.is_empty() { Sym::EMPTY } else { spans.string(text) });
+            spans.span(NewSpan { name, trace_state, status_message, attributes, resource, scope, position, ..span });
+            continue;
+        }
         let added = span(at).and_then(|span| {
             let resource = resources.of(at, |cells| resource(&mut sink, cells))?;
             let scope = scopes.of(at, |cells| scope(&mut sink, cells))?;
@@ -134,7 +152,38 @@ impl<'a> Columns<'a> {
         counts
     }
 
-    /// The function that returns the span of a row.
+    /// The function that returns a row without events, links and faults. Most are such, and need no further checks.
+    fn plain_spans(self) -> impl Fn(usize) -> Option<PlainSpan<'a>> {
+        let [trace, id, parent, attributes, events, links] =
+            ["trace_id", "span_id", "parent_span_id", "attributes", "events", "links"].map(|name| self.texts(name));
+        let texts = ["name", "trace_state", "status_message"].map(|name| self.texts(name));
+        let dropped =
+            ["dropped_attributes_count", "dropped_events_count", "dropped_links_count"].map(|n| self.counts(n));
+        let flags = self.counts("flags");
+        let numbers = ["start_time_unix_nano", "end_time_unix_nano", "kind", "status_code"].map(|name| self.find(name));
+        move |at| {
+            let [Column::U64(start), Column::U64(end), Column::I32(kind), Column::I32(code)] = numbers else {
+                return None;
+            };
+            (events.str(at).is_empty() && links.str(at).is_empty()).then_some(())?;
+            let parent = parent.str(at).as_bytes();
+            let span = NewSpan {
+                trace_id: trace_id("", trace.str(at).as_bytes()).ok()?,
+                id: span_id("", id.str(at).as_bytes()).ok()?,
+                parent: if is_none(parent) { 0 } else { span_id("", parent).ok()? },
+                start: start[at],
+                end: end[at],
+                kind: kind[at],
+                status_code: code[at],
+                flags: flags[at],
+                dropped: dropped.map(|counts| counts[at]),
+                ..NewSpan::default()
+            };
+            Some((span, texts.map(|texts| texts.str(at)), parse_attributes(attributes.str(at)).ok()?))
+        }
+    }
+
+    /// The function that returns the span of any row.
     fn spans(self) -> impl Fn(usize) -> Result<SpanFields<'a>, String> {
         let [trace_id, span_id, trace_state, parent, name, message] =
             ["trace_id", "span_id", "trace_state", "parent_span_id", "name", "status_message"].map(|n| self.texts(n));
