@@ -58,9 +58,11 @@ impl Sampling {
         let requests = family.requests(store);
         let alike = requests.filter_map(|root| Some(((group(root.trace())?, root.service(), kinds.of(root)), root)));
         for (_, mut roots) in grouped(alike) {
-            roots.sort_by_cached_key(|root| (self.weight(*root).to_bits(), root.start(), root.trace_id()));
+            roots.sort_by_cached_key(|root| {
+                (self.weight(*root).to_bits(), root.has_failed(), root.duration(), root.trace_id())
+            });
             let most = roots.last().map_or(1.0, |root| self.weight(*root));
-            // Every nth is taken: drawing them by chance would add noise.
+            // Every nth by outcome and duration is taken: chance would add noise, and time may have a period of n.
             let mut due = most / 2.0;
             for root in roots {
                 due += self.weight(root);

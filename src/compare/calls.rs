@@ -18,9 +18,8 @@ pub(super) struct CallKind<T = String> {
 /// The calls of a group of traces.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Calls {
+    /// Those of an [even sample](Sampling::evened).
     pub(super) traces: TimeWindow,
-    /// How many of them are counted: those of an [even sample](Sampling::evened).
-    pub(super) counted: u64,
     /// How many traces begin with each operation.
     pub(super) roots: BTreeMap<Operation<String>, u64>,
     pub(super) groups: BTreeMap<CallKind, Group>,
@@ -41,6 +40,9 @@ pub(super) struct Group {
     pub failed: Option<SpanRef>,
 }
 
+/// Fewer calls do not show what is usual for their work.
+const MIN_CALLS_OF_PART: u64 = 5;
+
 /// The calls of a group that do the same work.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Part {
@@ -54,16 +56,26 @@ impl Group {
     /// What these calls would be with the mix of requests and statements of other ones. Work that only the others do is taken
     /// to be like all of these.
     pub(super) fn with_mix_of(&self, other: &Self) -> Self {
-        let (mut durations, mut errors) = (Vec::new(), 0.0);
+        let (mut durations, mut errors, mut variance) = (Vec::new(), 0.0, 0.0);
         for (key, wanted) in &other.parts {
-            let own = self.parts.get(key);
-            let error_rate = own.map_or(self.stats.error_rate(), |own| own.errors as f64 / own.calls as f64);
+            let own = self.parts.get(key).filter(|own| own.calls >= MIN_CALLS_OF_PART);
+            variance += (wanted.calls as f64).powi(2) / own.map_or(self.stats.calls, |own| own.calls) as f64;
+            // Requests that fail early often lack their route: then the failure makes the kind, and is not excused by it.
+            let rate = own.map(|own| own.errors as f64 / own.calls as f64).filter(|rate| *rate < 0.5);
+            let error_rate = rate.unwrap_or(self.stats.error_rate());
             errors += error_rate * wanted.calls as f64;
             let (usual, count) = (own.map_or(&self.durations, |own| &own.durations), wanted.durations.len());
             durations.extend((0..count).filter_map(|rank| quantile(usual, (rank as f64 + 0.5) / count as f64)));
         }
-        let stats = CallStats { calls: other.stats.calls, errors: errors.round() as u64, ..self.stats };
+        // The size of a plain sample that would be as precise (Kish, 1965).
+        let traces = self.stats.traces.min(((other.stats.calls as f64).powi(2) / variance).ceil() as u64);
+        let stats = CallStats { calls: other.stats.calls, errors: errors.round() as u64, traces, ..self.stats };
         Self { stats, ..Self::default() }.with_durations(sorted(durations.into_iter()))
+    }
+
+    /// Whether the calls do different kinds of work.
+    pub(super) fn is_mixed(&self) -> bool {
+        self.parts.len() > 1
     }
 
     fn with_durations(mut self, ascending: Vec<u64>) -> Self {
@@ -97,6 +109,7 @@ impl Calls {
         let roots = family.roots();
         let root_of = |trace: u32| roots[trace as usize].map(|root| Operation::of(store.span(root as usize)));
         let weights = Sampling::new(store).evened(store, family, |trace| counts(trace).then_some(0));
+        let counts = |trace: usize| counts(trace) && weights[trace] > 0.0;
         let (kinds, shapes) = (RequestKinds::new(store), Shapes::new(store));
         let kind = |root: StoredSpan<'_>| hashed(root.service_text()) ^ u64::from(kinds.of(root));
         let kinds: Vec<u64> = roots.iter().map(|root| root.map_or(0, |root| kind(store.span(root as usize)))).collect();
@@ -106,12 +119,11 @@ impl Calls {
         for (trace, start) in store.trace_starts().into_iter().enumerate().filter(|(trace, _)| counts(*trace)) {
             let start = start.unwrap_or(calls.traces.end_ns);
             calls.traces = calls.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
-            calls.counted += u64::from(weights[trace] > 0.0);
-            if let Some(root) = root_of(trace as u32).filter(|_| weights[trace] > 0.0) {
+            if let Some(root) = root_of(trace as u32) {
                 *calls.roots.entry(root.text(store)).or_default() += 1;
             }
         }
-        let counted = store.iter().filter(|span| counts(span.trace()) && weights[span.trace()] > 0.0);
+        let counted = store.iter().filter(|span| counts(span.trace()));
         let made = counted.flat_map(|span| made(family, span));
         for (CallKind { caller, callee }, made) in grouped(made) {
             let caller = caller.map(|caller| store.text(caller).to_owned());

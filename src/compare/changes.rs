@@ -3,7 +3,6 @@
 use super::calls::{CallKind, Calls, Group};
 use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Severity};
 use crate::statistics::{chance_of_rise, dominance, two_sided};
-use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -49,12 +48,14 @@ struct Difference {
     severity: Option<Severity>,
 }
 
-impl Difference {
-    /// The part of it that another mix of requests does not explain.
-    fn within(self, with_same_mix: Self) -> Option<Self> {
-        let agree = self.severity.is_some() == with_same_mix.severity.is_some();
+/// What another mix of requests neither explains nor hides, from the differences without and with the same mix.
+fn beyond_mix(plain: Option<Difference>, with_same_mix: Option<Difference>) -> Option<Difference> {
+    let adjusted = with_same_mix?;
+    match plain.filter(|plain| plain.severity.is_some() == adjusted.severity.is_some()) {
         // Between groups with the same mix, the two differ by chance.
-        agree.then(|| if 2.0 * with_same_mix.strength < self.strength { with_same_mix } else { self })
+        Some(plain) if 2.0 * adjusted.strength >= plain.strength => Some(plain),
+        Some(_) => Some(adjusted),
+        None => Some(adjusted).filter(|adjusted| adjusted.severity.is_some()),
     }
 }
 
@@ -65,11 +66,13 @@ fn change(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> CallChang
     let (mut effect, mut p_value) = (0.0, 1.0);
     if let Some((before, after)) = before.zip(after) {
         (effect, p_value) = shift(before, after);
-        let expected = LazyCell::new(|| before.with_mix_of(after));
+        let expected = before.is_mixed().then(|| before.with_mix_of(after));
         for compare in [errors, latency] {
-            found.extend(
-                compare(before, after, chance).and_then(|plain| plain.within(compare(&expected, after, chance)?)),
-            );
+            let plain = compare(before, after, chance);
+            found.extend(match &expected {
+                Some(expected) => beyond_mix(plain, compare(expected, after, chance)),
+                None => plain,
+            });
         }
     }
     let kind = match (before, after) {
@@ -78,7 +81,7 @@ fn change(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> CallChang
         _ => ChangeKind::Both,
     };
     let share = |calls: &Calls, group: Option<&Group>| {
-        group.map_or(0.0, |group| group.stats.traces as f64) / calls.counted.max(1) as f64
+        group.map_or(0.0, |group| group.stats.traces as f64) / calls.traces.traces.max(1) as f64
     };
     let strength = found.iter().map(|found| found.strength).fold(0.0, f64::max);
     let example = after.or(before).map(|group| match &group.failed {
@@ -125,7 +128,7 @@ fn number(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> (f64, Opt
     if call.caller.is_none() && !(base.roots.contains_key(&call.callee) && head.roots.contains_key(&call.callee)) {
         // Requests that only one group has: compared by their share of all traces.
         let [old, new] = [base, head].map(|calls| calls.roots.get(&call.callee).map_or(0.0, |traces| *traces as f64));
-        let (before, after) = (base.counted.max(1) as f64, head.counted as f64);
+        let (before, after) = (base.traces.traces.max(1) as f64, head.traces.traces as f64);
         expected += old / before * after;
         observed += new;
         variance += (old + new) * (after / before).max(1.0);

@@ -102,6 +102,8 @@ pub(super) fn what(call: &CallChange) -> String {
         if factor < 9.95 { format!("×{factor:.1}") } else { format!("×{factor:.0}") }
     };
     let (base, head) = (call.base.unwrap_or_default(), call.head.unwrap_or_default());
+    // With another mix of requests, the totals may improve although each kind is worse.
+    let is_only_worse = call.severity.is_some() && call.changed.len() == 1;
     let aspect = |aspect: &Aspect| match (aspect, call.kind) {
         (Aspect::Calls, ChangeKind::New) => "new".to_owned(),
         (Aspect::Calls, ChangeKind::Vanished) => "vanished".to_owned(),
@@ -110,6 +112,7 @@ pub(super) fn what(call: &CallChange) -> String {
             format!("{more} calls {}", ratio(call.calls_ratio, 1.0))
         }
         (Aspect::Errors, _) if head.error_rate() > base.error_rate() => "more errors".to_owned(),
+        (Aspect::Errors, _) if is_only_worse => "more errors for the same requests".to_owned(),
         (Aspect::Errors, _) => "fewer errors".to_owned(),
         (Aspect::Latency, _) => {
             // Of the median and the 95th percentile, what changed more. If both hardly did, only few calls are slower.
@@ -121,6 +124,9 @@ pub(super) fn what(call: &CallChange) -> String {
             } else {
                 most
             };
+            if new <= old && is_only_worse {
+                return "slower for the same requests".to_owned();
+            }
             let slower = if new > old { "slower" } else { "faster" };
             format!("{slower} {}", ratio(new as f64, old as f64))
         }

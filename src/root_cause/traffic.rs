@@ -174,11 +174,11 @@ impl Traffic<Sym> {
         // A sampler may have other rates in another period.
         let group = |trace: usize| window(trace).map(|at| if matches!(purpose, Purpose::Comparison) { at } else { 0 });
         let weights = calls.sampling.evened(calls.store, calls.family, group);
-        let is_seen = |trace: usize| weights[trace] > 0.0 && sample.is_none_or(|sample| sample[trace]);
+        let is_seen = |trace: usize| sample.is_none_or(|sample| sample[trace]);
         let mut windows: [Self; N] = std::array::from_fn(|_| Self::default());
         let mut counted: [Counted; N] = std::array::from_fn(|_| Counted::default());
         for (trace, start) in calls.store.trace_starts().into_iter().enumerate() {
-            let Some(window) = window(trace).filter(|window| *window < N) else { continue };
+            let Some(window) = window(trace).filter(|window| *window < N && weights[trace] > 0.0) else { continue };
             let (traffic, start) = (&mut windows[window], start.unwrap_or(0));
             traffic.traces = traffic.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
             let Some(root) = calls.family.roots()[trace].filter(|_| is_seen(trace)) else {

@@ -100,6 +100,15 @@ fn another_mix_of_routes_is_no_change() {
     let reports = Shop { reports: 80, ..USUAL };
     assert_eq!((cause(Some(USUAL), reports), worse_calls(USUAL, reports)), (String::new(), 0));
     assert!(worse_calls(USUAL, Shop { sales: (SALES, 200), ..reports }) > 0);
+    let fewer_but_slower = diff(
+        &record(reports, 1),
+        &record(Shop { sales: (SALES, 120), reports: 30, ..USUAL }, 2),
+        None,
+        &Context::default(),
+    );
+    assert!(
+        fewer_but_slower.diff.unwrap().calls.iter().any(|call| call.operation == "SELECT" && call.severity.is_some())
+    );
 }
 
 #[test]

@@ -7,7 +7,7 @@ use super::dependencies::{SEEN, SESSION, UNSURE, WR, WW};
 use super::findings::{Cycle, Finding, Link, Relation};
 use super::levels::{Anomaly, LEVELS, Level, LevelScope};
 use super::past::Past;
-use super::repeated::Repeats;
+use super::repeated::{self, Repeats};
 use super::sights::{Seen, Sight};
 use super::transactions::{Guess, NONE, Transactions};
 use super::words::ENGINE;
@@ -15,7 +15,7 @@ use crate::budget::{Budget, Meter};
 use crate::history::{History, Value};
 use crate::models::Unsupported;
 use crate::order::{Digraph, Edges, PackedLists};
-use crate::verdict::{Cause, CauseKind, Verdict, Witness};
+use crate::verdict::{Cause, CauseKind, Counterexample, Verdict, Witness};
 use std::sync::OnceLock;
 
 /// The result of checking a history against a level.
@@ -97,8 +97,27 @@ impl<'h> IsolationAnalysis<'h> {
         made.unsure.as_ref()?;
         // Lists that contradict each other may also disagree about which element is whose.
         let is_incompatible = made.findings.iter().any(|found| found.oddity.anomaly() == Anomaly::IncompatibleOrder);
-        let judge = |history: &History| Some(IsolationAnalysis::new(history, self.initial).ok()?.judge(level, budget));
-        let verdict = Repeats::new(made.history, made.start)?.decide(budget, judge)?;
+        let repeats = Repeats::new(made.history, made.start)?;
+        let mut meter = budget.meter();
+        let judge = |history: &History| {
+            let case = IsolationAnalysis::new(history, self.initial).ok()?;
+            if repeats.is_one_case() {
+                return Some(case.judge(level, budget));
+            }
+            let example = match case.decide(level, &mut meter) {
+                Judgement::Holds => return Some(Verdict::Holds(Witness { engine: ENGINE, ..Witness::default() })),
+                Judgement::Odd(finding) => case.transactions.tell_finding(&finding),
+                Judgement::Circular(cycle) => case.transactions.tell_cycle(&cycle),
+                // To minimize each case would take long.
+                Judgement::Disordered(core) => {
+                    let operations = core.iter().map(|&at| case.transactions.span(at).operation).collect();
+                    Counterexample { operations, ..Counterexample::default() }
+                }
+                Judgement::Unknown(_) => return None,
+            };
+            (meter.steps() < repeated::MOST_STEPS).then(|| Verdict::Violated(vec![example]))
+        };
+        let verdict = repeats.decide(budget, judge)?;
         Some(verdict).filter(|verdict| !is_incompatible || matches!(verdict, Verdict::Holds(_)))
     }
 

@@ -12,6 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Limit for the number of cases times the size of the history: about a second. One case is always judged.
 const MOST_WORK: usize = 1 << 20;
+/// The same for the searches of all cases together.
+pub(super) const MOST_STEPS: u64 = 1 << 25;
 /// What a case costs beyond its size.
 const OVERHEAD: usize = 32;
 
@@ -64,12 +66,20 @@ impl<'h> Repeats<'h> {
         Some(Self { choices: choices.into_iter().collect(), ..made })
     }
 
+    pub(super) fn is_one_case(&self) -> bool {
+        self.choices.is_empty()
+    }
+
     /// The verdict of all cases; nothing if they are too many, or one of them is undecided.
-    pub(super) fn decide(&self, budget: &Budget, judge: impl Fn(&History) -> Option<Verdict>) -> Option<Verdict> {
+    pub(super) fn decide(
+        &self,
+        budget: &Budget,
+        mut judge: impl FnMut(&History) -> Option<Verdict>,
+    ) -> Option<Verdict> {
         let size = OVERHEAD + self.steps.len() + self.steps.lists.items().len();
         let cases = self.choices.iter().try_fold(1_usize, |cases, (_, of)| cases.checked_mul(self.twins[of].len()));
         let cases = cases.filter(|cases| *cases <= (MOST_WORK / size).max(1))?;
-        let (mut meter, mut found, mut is_undecided) = (budget.meter(), Vec::new(), false);
+        let (mut meter, mut found) = (budget.meter(), Vec::new());
         for mut case in 0..cases {
             meter.step(size as u64).ok()?;
             let mut chosen = BTreeMap::new();
@@ -81,10 +91,10 @@ impl<'h> Repeats<'h> {
             match judge(&self.history.with_steps(self.with_reads(|choice, _| chosen.get(&choice).copied())))? {
                 holds @ Verdict::Holds(_) => return Some(holds),
                 Verdict::Violated(examples) => found.extend(examples),
-                Verdict::Unknown(_) => is_undecided = true,
+                Verdict::Unknown(_) => return None,
             }
         }
-        (!is_undecided).then(|| Verdict::Violated(vec![self.of_all_cases(found)]))
+        Some(Verdict::Violated(vec![self.of_all_cases(found)]))
     }
 
     /// The steps with the numbers that `choose` gives to what committed transactions read.
@@ -137,9 +147,11 @@ impl<'h> Repeats<'h> {
         let shown = found.iter().flat_map(|example| example.operations.iter().copied());
         let mut operations = Vec::from_iter(shown.chain(writers.map(|op| op as u32)).collect::<BTreeSet<u32>>());
         operations.sort_by_key(|op| history.operation(*op).call);
-        let (cases, first) = (found.len(), found.swap_remove(0));
+        // A case in which a read saw a failed write, or its own later one, has a short anomaly that says nothing.
+        let telling = (0..found.len()).max_by_key(|at| found[*at].because.len()).unwrap_or(0);
+        let (cases, first) = (found.len(), found.swap_remove(telling));
         let text = format!(
-            "values were written more than once, and each of the {cases} ways to tell them apart has an anomaly, such as this"
+            "values were written more than once, and each of the {cases} ways to tell them apart has an anomaly"
         );
         let intro = Because {
             kind: "core",

@@ -191,10 +191,15 @@ impl Precedence {
         Ok(None)
     }
 
-    /// Pairs of operations of which the first precedes the second in any one order that fits all reads; nothing if there is no
+    /// Pairs of operations of which the first precedes the second in any one order that fits the reads of some operations; nothing if there is no
     /// such order.
-    pub(super) fn necessary(&self, meter: &mut Meter<'_>) -> Result<Option<Vec<(u32, u32)>>, CauseKind> {
-        let (steps, cyclic) = self.derive(&self.reads.iter().collect::<Vec<_>>(), Demand::All, meter)?;
+    pub(super) fn necessary(
+        &self,
+        counts: impl Fn(u32) -> bool,
+        meter: &mut Meter<'_>,
+    ) -> Result<Option<Vec<(u32, u32)>>, CauseKind> {
+        let reads: Vec<&Read> = self.reads.iter().filter(|read| counts(self.op(read.node))).collect();
+        let (steps, cyclic) = self.derive(&reads, Demand::All, meter)?;
         let derived = steps.iter().filter(|step| step.from != START && step.why != Why::Session);
         Ok(cyclic.is_none().then(|| derived.map(|step| (self.op(step.from), self.op(step.to))).collect()))
     }

@@ -16,7 +16,7 @@ use std::sync::{MutexGuard, PoisonError};
 const TRIAL_STEPS: u64 = 1 << 23;
 const TRIAL_STEPS_PER_OPERATION: u64 = 1 << 12;
 const GLANCE_STEPS: u64 = 1 << 19;
-const GLANCE_STEPS_PER_OPERATION: u64 = 1 << 7;
+const GLANCE_STEPS_PER_OPERATION: u64 = 1 << 8;
 
 impl Prepared<'_> {
     pub(super) fn settle(&self, property: &'static PropertyEntry) -> Outcome {

@@ -79,7 +79,7 @@ impl<'a> Cells<'a> {
         let fractions = self.mapping.fractions;
         let has_fraction = match &value {
             Value::Float(number) => number.get().is_finite(),
-            Value::Int(_) => fractions == Some(Fractions::Text) && text.contains(['.', ',']),
+            Value::Int(_) => text.contains(['.', ',']),
             _ => false,
         };
         if !has_fraction || *self.are_times.entry(column.to_owned()).or_insert_with(|| is_time(column, self.mapping)) {

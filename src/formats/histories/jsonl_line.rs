@@ -180,6 +180,7 @@ fn rounded(value: &Value) -> Option<f64> {
     match value {
         Value::Float(number) => Some(number.get()).filter(|number| is_rounded(*number)),
         Value::List(items) => items.iter().find_map(rounded),
+        Value::Map(pairs) => pairs.iter().find_map(|(_, value)| rounded(value)),
         _ => None,
     }
 }

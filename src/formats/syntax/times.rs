@@ -103,7 +103,10 @@ pub(crate) fn moment(value: &Value) -> Option<i64> {
 
 /// The time since midnight in `12:00:00.5`.
 pub(crate) fn time_of_day(value: &Value) -> Option<i64> {
-    let time: Time = value.as_str().filter(|text| text.as_bytes().get(2) == Some(&b':'))?.parse().ok()?;
+    // The parser would drop an offset.
+    let is_plain =
+        |text: &&str| text.contains(':') && text.bytes().all(|byte| byte.is_ascii_digit() || b":.,".contains(&byte));
+    let time: Time = value.as_str().filter(is_plain)?.parse().ok()?;
     Time::midnight().duration_until(time).as_nanos().try_into().ok()
 }
 

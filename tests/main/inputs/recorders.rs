@@ -143,6 +143,7 @@ fn outcomes_and_units_are_found_wherever_a_recorder_has_them() {
         (table("start,end,success", "1,2,1", "3,4,1"), 1, "violated"),
         (table("start,end", "00:00:00,00:00:00.5", "00:00:01.000,00:00:02"), 1, "violated"),
         (table("start,end", "23:59:58,23:59:59", "00:00:01,00:00:02"), 3, "midnight"),
+        (table("start,end", "08:00:00+02:00,08:00:01+02:00", "07:00:00Z,07:00:01Z"), 2, "expected a time"),
         (table("start,end", "1 Jan,2 Jan", "3 Jan,4 Jan"), 2, "expected a time as `start`"),
         (table("start,end", "{nanos: 1},{seconds: 1}", "\"{seconds: 1, nanos: 1}\",{seconds: 2}"), 1, "violated"),
         (
@@ -176,6 +177,8 @@ fn different_values_never_become_one_without_a_word() {
         (json.clone(), "", 2, "lost the last digits"),
         (json.replace(rounded, "1"), "", 0, "holds"),
         (stale("1152921504606846977", "1152921504606846978"), "", 1, "violated"),
+        (json.replace(&format!("[0,{rounded}]"), &format!(r#"{{"id":{rounded}}}"#)), "", 2, "lost the last digits"),
+        (stale("1.0", "1.00"), "", 3, "`fractions`"),
         (stale("1.1", "1.10"), "", 3, "`fractions`"),
         (stale("1.1", "1.10"), "fractions = 'text'", 1, "violated"),
         (stale("1.1", "1.10"), "fractions = 'numbers'", 0, "holds"),

@@ -47,6 +47,9 @@ pub(crate) fn decide(subject: &Subject<'_>, budget: &Budget) -> Verdict {
     if follows_from_objects(subject.history, &ops) && is_linearizable(subject, budget) {
         return Verdict::Holds(Witness { engine: strongest::ENGINE, ..Witness::default() });
     }
+    if let Some(order) = nearly::order(subject, budget) {
+        return Verdict::Holds(Witness { order, engine: ENGINE, ..Witness::default() });
+    }
     let mut meter = budget.meter();
     let sessions = match Sessions::new(subject, Coverage::Clear, budget) {
         Ok(sessions) => sessions,
@@ -62,7 +65,7 @@ pub(crate) fn decide(subject: &Subject<'_>, budget: &Budget) -> Verdict {
         Err(kind) => return Verdict::Unknown(meter.cause(kind, "the order of reads and writes is not complete")),
     }
     drop(precedence);
-    if let Some(order) = nearly::order(subject, budget).or_else(|| without_unread_writes(subject, budget)) {
+    if let Some(order) = without_unread_writes(subject, budget) {
         return Verdict::Holds(Witness { order, engine: ENGINE, ..Witness::default() });
     }
     let problem = match Problem::new(subject, &ops, &sessions, budget) {

@@ -20,8 +20,11 @@ use hashbrown::HashMap;
 const MOST_STALE: usize = 8;
 /// So many writes of the same value are tried as the one that a stale read returned.
 const GUESSES: usize = 6;
+/// What follows from reads is derived in stretches of so many operations around stale ones: over a whole history, that would take
+/// ever more rounds.
+const STRETCH: usize = 256;
 /// Steps for each operation, and in any case.
-const STEPS: u64 = 1 << 7;
+const STEPS: u64 = 1 << 8;
 const STEPS_AT_LEAST: u64 = 1 << 19;
 
 /// An order of all operations, if one is found in a time that grows linearly.
@@ -54,11 +57,25 @@ pub(super) fn order(subject: &Subject<'_>, budget: &Budget) -> Option<Vec<u32>> 
     let has_choice = sessions.unclear.iter().any(|unclear| is_stale[unclear.read.op as usize]);
     (0..if has_choice { GUESSES } else { 1 }).find_map(|guess| {
         let sessions = sessions.choose(&sources(&sessions, &ranks, &is_stale, guess));
-        let pairs = Precedence::new(&sessions, true).necessary(&mut budget.meter()).ok()??;
+        let is_near = near_stale_reads(&sessions, &ranks, &is_stale);
+        let is_near = |op: u32| is_near[ranks[op as usize] as usize / STRETCH];
+        let pairs = Precedence::new(&sessions, true).necessary(is_near, &mut budget.meter()).ok()??;
         let before = PackedLists::grouped(history.len(), pairs.iter().map(|&(first, second)| (second, first)));
         let problem = Problem::new(subject, &ops, &sessions, budget).ok()?;
         Search::new(&problem, &|_| true, false).guided(Guide { ranks: &ranks, before }).run(&mut budget.meter()).ok()?
     })
+}
+
+/// By stretch: whether it is between a stale read and its write, or next to such a one.
+fn near_stale_reads(sessions: &Sessions, ranks: &[u32], is_stale: &[bool]) -> Vec<bool> {
+    let mut is_near = vec![false; ranks.len() / STRETCH + 2];
+    let stretch = |op: u32| ranks[op as usize] as usize / STRETCH;
+    for read in sessions.touches.iter().filter(|touch| is_stale[touch.op as usize]) {
+        let write =
+            sessions.writes[read.version as usize].map_or(0, |write| stretch(sessions.touches[write as usize].op));
+        is_near[write.min(stretch(read.op)).saturating_sub(1)..=write.max(stretch(read.op)) + 1].fill(true);
+    }
+    is_near
 }
 
 /// A linearization of an object without some reads, and these reads.
