@@ -119,6 +119,15 @@ fn a_wrong_checksum_installs_nothing() {
 }
 
 #[test]
+fn the_dockerfile_passes_the_release_and_its_checksum_to_the_script() {
+    let dockerfile = fs::read_to_string("integrations/Dockerfile").unwrap();
+    let (before, _) = dockerfile.split_once("bash integrations/install.sh").unwrap();
+    let (_, stage) = before.rsplit_once("\nFROM ").unwrap();
+    let arguments: Vec<&str> = stage.lines().filter_map(|line| line.strip_prefix("ARG ")).collect();
+    assert_eq!(arguments, ["CAUSET_RELEASES", "CAUSET_SHA256"]);
+}
+
+#[test]
 fn a_build_has_the_toolchain_of_causet() {
     let machine = Machine::new("toolchain", RELEASED);
     machine.write("tools/rustc", "#!/bin/sh\necho rustc 1.70.0\n");

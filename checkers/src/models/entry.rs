@@ -49,7 +49,7 @@ impl ModelEntry {
 
     /// Whether `false` is no result of a function, and so can mean that it was refused. A `delete` returns `false` if there
     /// was nothing to delete.
-    pub(crate) fn can_refuse(&self, name: &str) -> bool {
+    pub fn can_refuse(&self, name: &str) -> bool {
         name != "delete" && self.function(name).is_some_and(|function| !function.has_result())
     }
 

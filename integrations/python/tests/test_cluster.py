@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+import tarfile
 from pathlib import Path
 from typing import Any
 
@@ -31,6 +32,19 @@ def error(report: Json) -> str:
     assert (report["code"], report["verdict"], report["results"]) == (2, "error", [])
     [only] = report["errors"]
     return str(only["message"])
+
+
+def step(at: int, f: str, key: str, **fields: object) -> Json:
+    return {"process": 0, "f": f, "key": key, "call": 10 * at, "return": 10 * at + 5, **fields}
+
+
+def same_merged_violation(*arguments: object) -> set[str]:
+    """The processes of the counterexamples."""
+    [ours], [theirs] = (run("check", *arguments, "--merge")["results"] for run in (split, embedded))
+    assert (ours["verdict"], ours["fingerprint"]) == ("violated", theirs["fingerprint"])
+    names = [[op["process"] for each in of["counterexamples"] for op in each["operations"]] for of in (ours, theirs)]
+    assert names[0] == names[1]
+    return set(names[0])
 
 
 @pytest.mark.parametrize(("stale", "verdict"), [(0, "holds"), (7, "violated")])
@@ -66,6 +80,66 @@ def test_files_of_clients_are_merged(tmp_path: Path) -> None:
     )
     places = [[op["place"] for each in of["counterexamples"] for op in each["operations"]] for of in (ours, theirs)]
     assert places[0] == places[1] != []
+
+
+def test_files_with_one_name_are_different_clients(tmp_path: Path) -> None:
+    for at, functions in enumerate([["acquire", "release"], ["acquire"], ["release"]]):
+        (tmp_path / f"n{at}").mkdir()
+        write(tmp_path / f"n{at}/h.jsonl", [step(2 * at + i, f, "lock") for i, f in enumerate(functions)])
+    assert "n2/h.jsonl:0" in same_merged_violation(tmp_path, "--model=owner-mutex")
+
+
+def test_a_process_is_named_after_its_file_in_every_partition(tmp_path: Path) -> None:
+    write(tmp_path / "a.jsonl", [step(0, "put", "x", input=1), step(1, "get", "x", output=None)])
+    write(tmp_path / "b.jsonl", [step(2, "put", "y", input=1)])
+    assert same_merged_violation(tmp_path) == {"a.jsonl:0"}
+
+
+def test_files_without_processes_are_one_client_each(tmp_path: Path) -> None:
+    for name, row in [("a", step(0, "put", "x", input=1)), ("b", step(1, "get", "x", output=None))]:
+        del row["process"]
+        write(tmp_path / f"{name}.jsonl", [row])
+    assert same_merged_violation(tmp_path) == {"a.jsonl:client", "b.jsonl:client"}
+
+
+def test_the_histories_of_an_archive_are_merged(tmp_path: Path) -> None:
+    with tarfile.open(tmp_path / "run.tar", "w") as archive:
+        for name, row in [("a.jsonl", step(0, "put", "x", input=1)), ("b.jsonl", step(1, "get", "x", output=None))]:
+            archive.add(write(tmp_path / name, [row]), name)
+    assert same_merged_violation(tmp_path / "run.tar") == {"a.jsonl:0", "b.jsonl:0"}
+
+
+def test_false_is_a_refusal_only_if_no_key_has_booleans(tmp_path: Path) -> None:
+    rows = [step(1, "enqueue", "jobs", input=1, output=False), step(2, "dequeue", "jobs", output=None)]
+    assert same_check(write(tmp_path / "h.jsonl", rows))["verdict"] == "holds"
+    path = write(tmp_path / "h.jsonl", [step(0, "enqueue", "flags", input=True), *rows])
+    assert embedded("check", path)["verdict"] == "violated"
+    assert "`enqueue` returns false" in error(split("check", path))
+
+
+def test_a_boolean_is_noticed_among_values_of_many_shapes(tmp_path: Path) -> None:
+    items: list[object] = [None, True, False, -1, 0, 1, 0.5, "ok", "a", [], {}]
+    values = [[a, b, c] for a in items for b in items for c in items]
+    rows = [step(at, "enqueue", f"k{at}", input=value) for at, value in enumerate([*values, True])]
+    path = write(tmp_path / "h.jsonl", [*rows, step(len(rows), "enqueue", "jobs", input=1, output=False)])
+    engine = [f"--engine={word}" for word in [sys.executable, ENGINE]]
+    command = [causet.executable(), "cluster", *engine, "check", path, "--model=fifo-queue", "--partitions=3"]
+    assert "`enqueue` returns false" in error(report(command))
+
+
+def test_a_pending_write_of_null_is_refused_if_null_is_written(tmp_path: Path) -> None:
+    pending = {"process": 1, "f": "put", "key": "jobs", "input": None, "call": 20, "status": "info"}
+    rows = [step(1, "put", "jobs", input=1), pending, step(3, "get", "jobs", output=None)]
+    assert same_check(write(tmp_path / "h.jsonl", rows))["verdict"] == "unknown"
+    path = write(tmp_path / "h.jsonl", [step(0, "put", "flags", input=None), *rows])
+    assert embedded("check", path)["verdict"] == "holds"
+    assert "a `put` of null never returned" in error(split("check", path))
+
+
+def test_a_pending_change_that_takes_no_value_is_checked(tmp_path: Path) -> None:
+    pending = {"process": 1, "f": "acquire", "key": "b", "call": 20, "status": "info"}
+    path = write(tmp_path / "h.jsonl", [step(0, "acquire", "a"), pending])
+    assert same_check(path, "--model=mutex")["verdict"] == "holds"
 
 
 @pytest.mark.parametrize(("stale", "verdict"), [(0, "unknown"), (2, "violated")])
@@ -147,6 +221,15 @@ def test_traces_are_not_checked_and_filters_are_not_ignored() -> None:
     assert "filters" in error(split("analyze", INCIDENT, "--service=rides"))
 
 
+def test_traces_beside_a_history_are_named_and_can_be_ignored(tmp_path: Path) -> None:
+    write(tmp_path / "h.jsonl", operations(100, 5, stale=1))
+    (tmp_path / INCIDENT.name).write_bytes(INCIDENT.read_bytes())
+    message = error(split("check", tmp_path))
+    assert f"{INCIDENT.name} has traces" in message
+    assert "--ignore" in message
+    assert split("check", tmp_path, "--ignore=*.zst")["verdict"] == "violated"
+
+
 @pytest.mark.parametrize("verb", ["check", "analyze"])
 @pytest.mark.parametrize(
     ("fault", "reason"),
@@ -193,6 +276,15 @@ def test_a_sample_is_declared_and_leaves_the_totals_alone() -> None:
     assert sampled["root_causes"][0]["service"] == whole["root_causes"][0]["service"]
     assert sum(interval["traces"] for interval in sampled["timeline"]["intervals"]) < 0.7 * whole["summary"]["traces"]
     assert "% of the traces" in sampled["remarks"][0]["text"]
+
+
+def test_a_partial_sample_does_not_pass_a_gate() -> None:
+    missed = split("analyze", INCIDENT, "--fail-on=high", "--sample=500")
+    assert (missed["verdict"], missed["code"]) == ("unknown", 3)
+    everything = missed["summary"]["spans"]
+    assert f"--sample {everything} " in missed["cause"]["detail"]
+    assert split("analyze", INCIDENT, "--fail-on=high", f"--sample={everything}")["code"] == 1
+    assert split("analyze", INCIDENT, "--sample=500")["code"] == 0
 
 
 @pytest.mark.parametrize("detector", ["queueing", "two-leaders", "stale-leader-reads", "clock-disagreement"])

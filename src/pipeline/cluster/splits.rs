@@ -259,8 +259,7 @@ pub(super) fn read<T: Serialize>(
     let (mut blocks, mut replies) = (Vec::new(), Vec::new());
     for split in from_json::<Vec<Split>>(splits)? {
         let notes = Arc::new(Notes::default());
-        // Histories are merged after they are divided by key.
-        let context = task.context.clone().with_progress(notes.clone()).with_reading(|reading| reading.merges = false);
+        let context = task.context.clone().with_progress(notes.clone());
         let (mut data, lines, shift) = split.read(task.inputs, &context).map_err(|error| {
             format!(
                 "{}: {error}; each executor must see the inputs under the driver's paths",
@@ -317,6 +316,11 @@ impl Split {
             folder.metadata()?;
         }
         let mut data = read_places(&places, inputs, context);
+        // Histories are merged after they are divided by key, so those of an archive are read again, each on its own.
+        if data.merged.is_some() {
+            drop(data);
+            data = read_places(&places, inputs, &context.clone().with_reading(|reading| reading.merges = false));
+        }
         if !inputs.strict && data.inputs.iter().any(|account| input::is_damaged_part_of_store(&places[0], account)) {
             data.errors.clear();
         }

@@ -29,7 +29,8 @@ enum Order {
 pub(super) fn work(request: &CheckRequest, task: &Task<'_>) -> Result<Output, String> {
     match from_json(task.order)? {
         Order::Scatter { partitions } => {
-            splits::read(task, |split, data, blocks| scatter::scatter(split, data, partitions, blocks))
+            let merges = task.context.reading().merges;
+            splits::read(task, |split, data, blocks| scatter::scatter(split, data, partitions, merges, blocks))
         }
         Order::Check(plans) => task.reply(Vec::new(), &partition::check(&request.options, &plans, task)?),
     }

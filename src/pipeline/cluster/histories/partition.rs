@@ -13,7 +13,7 @@ use crate::store::ReadPosition;
 use causet_checkers::history::{History, Value};
 use causet_checkers::{Query, prepare};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// With a guessed initial value, a violation is already known, so hard keys must not delay the result.
 const GUESS_STEPS: u64 = 1 << 22;
@@ -31,6 +31,8 @@ pub(super) struct Plan {
     pub guess: Option<(String, SentValue)>,
     /// Whether the parts are different files that are ordered by their times.
     pub is_merged: bool,
+    /// The names of processes that mean another client in each of the merged files.
+    pub shared_processes: BTreeSet<String>,
     pub parts: Vec<Part>,
 }
 
@@ -39,6 +41,8 @@ pub(super) struct Plan {
 pub(super) struct Part {
     pub id: PartId,
     pub input: String,
+    /// Its path below the common folder of the merged files.
+    pub name: String,
     pub shift: Shift,
     /// The indices in the whole history of its first operation that did not fail, and of the first that did.
     pub first_indices: [u64; 2],
@@ -76,8 +80,6 @@ struct Gathered {
 impl Gathered {
     fn new(plan: &Plan, blocks: &BTreeMap<PartId, &[u8]>) -> Result<Self, String> {
         let mut all = Self::default();
-        // By process: the first file that has it. Each client may count its processes from 0.
-        let mut owners: BTreeMap<String, &str> = BTreeMap::new();
         for part in &plan.parts {
             let Some(bytes) = blocks.get(&part.id) else { continue };
             let Block { files, rows, .. } = from_block(bytes)?;
@@ -90,8 +92,8 @@ impl Gathered {
                 row.position = position.in_input(own + position.input().map_or(0, |file| file + 1)).to_bits();
                 if let Some(times) = row.time_ns().filter(|_| plan.is_merged) {
                     ((row.call, row.ret), row.times) = (times, Times::Same);
-                    if *owners.entry(row.process.clone()).or_insert(&part.input) != part.input {
-                        row.process = format!("{}:{}", part.input.rsplit('/').next().unwrap_or_default(), row.process);
+                    if plan.shared_processes.contains(&row.process) {
+                        row.process = format!("{}:{}", part.name, row.process);
                     }
                 }
                 all.rows.push(row);

@@ -3,6 +3,7 @@
 use super::partition::{Part, Plan};
 use super::rows::{self, Row};
 use super::scatter::{Outline, PartId, Scattered};
+use crate::formats::UNNAMED_PROCESS;
 use crate::outcome::{FullReport, InputAccount, InputState, RemarkKind};
 use crate::pipeline::check::{RUNS_BACKWARDS, Source, known_as};
 use crate::pipeline::cluster::splits::{Shift, Survey};
@@ -15,6 +16,7 @@ use causet_checkers::history::{History, Operation, Status, Value};
 use causet_checkers::models::{self, ModelEntry};
 use causet_checkers::{Clocks, Query, prepare, properties};
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 /// The properties that hold for a history exactly if they hold for each key.
 const LOCAL_PROPERTIES: [&str; 8] = [
@@ -78,7 +80,9 @@ pub(super) fn plan(
 ) -> Result<(FullReport, Vec<Planned>), String> {
     let Survey { mut data, contents, shifts } = survey;
     if contents.iter().any(|split| split.has_spans) {
-        return Err(refusal("operations are extracted from all traces together"));
+        let path = data.inputs.iter().find(|input| input.spans > 0).map_or("an input", |input| input.path.as_str());
+        let why = refusal("operations are extracted from all traces together");
+        return Err(format!("{path} has traces: {why}. If they have no operations, omit them with --ignore GLOB"));
     }
     let mut pieces = Vec::new();
     for (split, (scattered, shift)) in contents.into_iter().zip(shifts).enumerate() {
@@ -183,6 +187,8 @@ impl Whole<'_> {
         options.model = Some(model.id.to_owned());
         refuse_options(&options)?;
         refuse_unstated_results(specimens, model, &options)?;
+        refuse_ambiguous_false(specimens, model, &options)?;
+        refuse_ambiguous_null(specimens, model)?;
         Ok(Some(Plan {
             input: input.clone(),
             known_as,
@@ -191,16 +197,37 @@ impl Whole<'_> {
             initial: specimens.initial().map(Into::into),
             guess: None,
             is_merged: self.is_merged,
+            shared_processes: self.shared_processes(),
             parts: self.parts(),
         }))
     }
 
+    /// Each client may count its processes from 0, or not name them at all.
+    fn shared_processes(&self) -> BTreeSet<String> {
+        let mut shared = BTreeSet::from([UNNAMED_PROCESS.to_owned()]);
+        let mut first_files: BTreeMap<&str, &str> = BTreeMap::new();
+        for piece in self.pieces {
+            let file = piece.outline.input.as_str();
+            for process in &piece.outline.processes {
+                let first: &str = first_files.entry(process.as_str()).or_insert(file);
+                if first != file {
+                    shared.insert(process.clone());
+                }
+            }
+        }
+        shared
+    }
+
     fn parts(&self) -> Vec<Part> {
+        // The path of a merged history is `FOLDER/*`.
+        let folder = Path::new(&self.account.path).parent().unwrap_or(Path::new(""));
         let mut next = [0, self.total(|outline| outline.operations)];
         let part = |Piece { id, shift, outline }: &Piece| {
             let first_indices = next;
             next = [next[0] + outline.operations, next[1] + outline.failed];
-            Part { id: *id, input: outline.input.clone(), shift: *shift, first_indices }
+            let input = outline.input.as_str();
+            let name = Path::new(input).strip_prefix(folder).ok().and_then(Path::to_str).unwrap_or(input);
+            Part { id: *id, input: input.to_owned(), name: name.to_owned(), shift: *shift, first_indices }
         };
         self.pieces.iter().map(part).collect()
     }
@@ -221,14 +248,60 @@ impl Whole<'_> {
     }
 }
 
-/// What the results of writes mean is inferred from all of them, and partitions could disagree.
-fn refuse_unstated_results(specimens: &History, model: &ModelEntry, options: &CheckOptions) -> Result<(), String> {
-    let is_stated =
-        options.model_options.iter().any(|(name, value)| name == "results" && value.as_str() != Some("auto"));
-    if is_stated || model.options.iter().all(|option| option.name != "results") {
+fn states_results(options: &CheckOptions) -> bool {
+    options.model_options.iter().any(|(name, value)| name == "results" && value.as_str() != Some("auto"))
+}
+
+fn has_boolean_input(specimens: &History) -> bool {
+    specimens.operations().iter().any(|operation| matches!(operation.input, Value::Bool(_)))
+}
+
+/// A change that returned `false` was refused, unless any key has a boolean input. A partition sees only its own keys.
+fn refuse_ambiguous_false(specimens: &History, model: &ModelEntry, options: &CheckOptions) -> Result<(), String> {
+    if states_results(options) || !has_boolean_input(specimens) {
         return Ok(());
     }
-    let has_booleans = specimens.operations().iter().any(|operation| matches!(operation.input, Value::Bool(_)));
+    for operation in specimens.operations() {
+        let name = specimens.functions().get(operation.function);
+        if operation.status == Status::Ok && matches!(operation.output, Value::Bool(false)) && model.can_refuse(name) {
+            return Err(refusal(&format!(
+                "booleans are written and `{name}` returns false: whether that means \"refused\" depends on all keys"
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// A change with a null input that never returned has an unrecorded value, unless its function wrote null to any key.
+fn refuse_ambiguous_null(specimens: &History, model: &ModelEntry) -> Result<(), String> {
+    for function in model.functions {
+        // A shape is `INPUT` or `INPUT → RESULT`. The `add` of a set is a change that may have a result.
+        let is_change = !function.shape.contains('→') || function.name == "add";
+        let input = function.shape.split('→').next().unwrap_or_default();
+        let takes_value = !input.is_empty() && !input.contains("null");
+        let number = specimens.functions().find(function.name);
+        let has_null = |status: Status| {
+            specimens
+                .operations()
+                .iter()
+                .any(|op| Some(op.function) == number && op.status == status && op.input.is_nil())
+        };
+        if is_change && takes_value && has_null(Status::Ok) && has_null(Status::Info) {
+            return Err(refusal(&format!(
+                "a `{}` of null never returned: whether null is its value depends on all keys",
+                function.name
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// What the results of writes mean is inferred from all of them, and partitions could disagree.
+fn refuse_unstated_results(specimens: &History, model: &ModelEntry, options: &CheckOptions) -> Result<(), String> {
+    if states_results(options) || model.options.iter().all(|option| option.name != "results") {
+        return Ok(());
+    }
+    let has_booleans = has_boolean_input(specimens);
     let has_result = |operation: &&Operation| {
         let is_write = matches!(specimens.functions().get(operation.function), "write" | "put" | "add");
         let is_plain = match &operation.output {

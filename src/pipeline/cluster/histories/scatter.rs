@@ -14,7 +14,8 @@ use std::hash::{Hash, Hasher};
 
 /// The number of first operations among the specimens.
 const FIRST_SPECIMENS: usize = 20;
-/// Histories have a few dozen shapes of operations, unless their values have no common structure.
+/// Histories have a few dozen shapes of operations, unless their values have no common structure. Beyond so many, the items
+/// of lists no longer count, so that a rare boolean or null is still among the specimens.
 const MAX_SPECIMENS: usize = 1000;
 const HOT_KEYS: usize = 4;
 
@@ -54,12 +55,15 @@ pub(super) struct Outline {
     pub specimens: Vec<Row>,
     /// The keys with the most operations.
     pub hot_keys: Vec<(SentValue, u64)>,
+    /// The names of its processes, if histories are to be merged.
+    pub processes: Vec<String>,
 }
 
 pub(super) fn scatter(
     split: &Split,
     data: &mut Data,
     partitions: usize,
+    merges: bool,
     blocks: &mut Vec<(usize, Vec<u8>)>,
 ) -> Scattered {
     let mut outlines = Vec::new();
@@ -77,6 +81,9 @@ pub(super) fn scatter(
             outline.sent.push((partition, rows.len() as u64));
             let block = Block { part: (split.number, number), files: data.spans.inputs().to_vec(), rows };
             blocks.push((partition, to_block(&block)));
+        }
+        if merges {
+            outline.processes = history.processes().iter().map(str::to_owned).collect();
         }
         let is_of_run = data.origins.contains_key(&account.path);
         outlines.push(Outline { input: account.path.clone(), is_of_run, ..outline });
@@ -96,6 +103,7 @@ fn divide(history: &History, split: &Split, partitions: usize) -> (Vec<Vec<Row>>
         sent: Vec::new(),
         specimens: Vec::new(),
         hot_keys: Vec::new(),
+        processes: Vec::new(),
     };
     let header_lines = split.header_lines();
     let is_own = |at: &usize| {
@@ -111,7 +119,8 @@ fn divide(history: &History, split: &Split, partitions: usize) -> (Vec<Vec<Row>>
         let row = Row::new(history, at, *count);
         *count += 1;
         outline.pending += u64::from(operation.status == Status::Info);
-        let is_new = shapes.len() < MAX_SPECIMENS && shapes.insert(shape(operation, &row));
+        let depth = if shapes.len() < MAX_SPECIMENS { 2 } else { 0 };
+        let is_new = shapes.len() < 2 * MAX_SPECIMENS && shapes.insert(shape(operation, &row, depth));
         if is_new || outline.specimens.len() < FIRST_SPECIMENS || own.peek().is_none() {
             outline.specimens.push(row.clone());
         }
@@ -125,7 +134,7 @@ fn divide(history: &History, split: &Split, partitions: usize) -> (Vec<Vec<Row>>
 }
 
 /// A hash of what models and readers of results distinguish in an operation.
-fn shape(operation: &Operation, row: &Row) -> u64 {
+fn shape(operation: &Operation, row: &Row, depth: u32) -> u64 {
     fn add(value: &Value, depth: u32, hasher: &mut impl Hasher) {
         std::mem::discriminant(value).hash(hasher);
         match value {
@@ -139,7 +148,7 @@ fn shape(operation: &Operation, row: &Row) -> u64 {
     let mut hasher = std::hash::DefaultHasher::new();
     let is_reversed = row.time_ns().is_some_and(|(call, ret)| ret < call);
     (operation.function, operation.status, operation.input == operation.output, is_reversed).hash(&mut hasher);
-    add(&operation.input, 2, &mut hasher);
-    add(&operation.output, 2, &mut hasher);
+    add(&operation.input, depth, &mut hasher);
+    add(&operation.output, depth, &mut hasher);
     hasher.finish()
 }

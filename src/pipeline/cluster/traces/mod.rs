@@ -13,7 +13,7 @@ mod totals;
 use super::splits::{self, Splits, Survey};
 use super::{Division, Engine, Output, Round, Task, from_json, replies, to_json, verify};
 use crate::detect::Tallies;
-use crate::outcome::{FullReport, RemarkKind, Report};
+use crate::outcome::{Answer, FullReport, RemarkKind, Report, Unknown};
 use crate::pipeline::analyze::insert_causes;
 use crate::pipeline::{AnalyzeOptions, Context, Inputs};
 use crate::store::repair::{Renaming, store_of_names};
@@ -98,6 +98,12 @@ pub(crate) fn analyze(
     report.analysis.findings = findings;
     totals.replace_in(&mut report);
     report.note_losses();
+    // Root causes are findings too, and the traces outside the sample may show one.
+    if options.fail_on.is_some() && agreed.sample_hash < u64::MAX && report.report.answer() == Some(Answer::Holds) {
+        let all: u64 = survey.contents.iter().map(|split| split.spans).sum();
+        let detail = format!("root causes were searched only in a sample; --sample {all} takes all traces");
+        report.report.cause = Some(Unknown::new("missing-data", detail));
+    }
     Ok(report)
 }
 
