@@ -56,6 +56,8 @@ pub(super) struct Life {
     pub(super) incarnation: u32,
     /// Above all numbers that the clients of earlier incarnations gave to requests.
     pub(super) last_number: u64,
+    /// How far that was ahead of the clock. The numbers of this incarnation stay so far ahead.
+    lead: u64,
     /// The event and the clocks of the last persist, if spans were made.
     pub(super) traced: Option<(u64, Stamp)>,
 }
@@ -175,14 +177,17 @@ impl Folder {
         let wal =
             if is_new { Wal::create(&path.join("log.new")) } else { Wal::open(&log, |at, batch| index.add(at, batch)) };
         let wal = wal.map_err(|error| io::Error::other(format!("log: {error}")))?;
+        // The numbers of files that were freed may have been used again since.
+        index.unused.clear();
         let before = index.life.clone();
         if !is_new && before.owner != owner {
             return Err(io::Error::other(format!("it has the data of {}, not of {owner}", before.owner)));
         }
         // Numbers grow with the clock. The step is for a clock that was set back.
-        let last_number = now.max(before.last_number + (1 << 32));
+        let last_number = (now + before.lead).max(before.last_number + (1 << 32));
         let incarnation = if is_new { 0 } else { before.incarnation + 1 };
-        let life = Life { owner: owner.to_owned(), incarnation, last_number, traced: before.traced };
+        let life =
+            Life { owner: owner.to_owned(), incarnation, last_number, lead: last_number - now, traced: before.traced };
         let mut folder = Self { path: path.to_owned(), _lock: lock, wal, index, last_file: 0 };
         let mut batch = Vec::new();
         put(&mut batch, &Change::Start(life), &[]);
@@ -350,5 +355,41 @@ impl Folder {
             }
             self.compact()?;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn empty_folder(name: &str) -> PathBuf {
+        let path = std::env::temp_dir().join(format!("causet-{name}-{}", std::process::id()));
+        let _ = fs::remove_dir_all(&path);
+        path
+    }
+
+    #[test]
+    fn a_file_whose_number_was_freed_before_survives_a_restart() {
+        let path = empty_folder("blobs");
+        let change = |change: Change<'_>| {
+            let (mut folder, mut batch) = (Folder::open(&path, "n1", 0).unwrap(), Vec::new());
+            fs::write(folder.file(1), "data").unwrap();
+            put(&mut batch, &change, &[]);
+            folder.commit(&batch).unwrap();
+        };
+        change(Change::BlobInFile { name: "a", file: 1 });
+        change(Change::NoBlob { name: "a" });
+        change(Change::BlobInFile { name: "b", file: 1 });
+        assert_eq!(Folder::open(&path, "n1", 0).unwrap().load("b").as_deref(), Some(&b"data"[..]));
+        fs::remove_dir_all(path).unwrap();
+    }
+
+    #[test]
+    fn numbers_of_requests_never_go_back() {
+        let (path, minute) = (empty_folder("numbers"), 60_000_000);
+        let start = |now: u64| Folder::open(&path, "n1", now).unwrap().life().last_number;
+        let [_, second, third] = [1000, 1001, 1121].map(|minutes| start(minutes * minute));
+        assert!(third >= second + 120 * minute && start(0) > third);
+        fs::remove_dir_all(path).unwrap();
     }
 }

@@ -66,7 +66,10 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, recorded: &'c
         disturbance,
         recorded: candidates.max_by_key(|window| (is_named(window), overlap(window))),
         message: disturbance.and_then(|found| hit(found, write)),
-        is_undisturbed: disturbance.is_none() && !is_blind && ruling.mechanism != Mechanism::Unknown,
+        is_undisturbed: disturbance.is_none()
+            && !is_blind
+            && !write.witnesses.is_empty()
+            && ruling.mechanism != Mechanism::Unknown,
         period: (since, until),
     }
 }

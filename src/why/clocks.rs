@@ -47,9 +47,12 @@ pub(super) fn align(events: &mut [Event<'_>], lanes: &[Vec<EventId>], nodes: &[P
     let mut alignment = Alignment { events, local, receipt, is_aligned };
     // By node: its messages to and from the nodes that are aligned. The best connected one is next.
     let mut contacts = vec![0_usize; nodes.len()];
-    let mut servers: Vec<Party> = (0..nodes.len()).filter(|node| !alignment.is_aligned[*node]).collect();
+    // Without a message, nothing is known about a clock.
+    let has_messages = |node: &Party| lanes[*node].iter().any(|id| alignment.partner(*id).is_some());
+    let unaligned = (0..nodes.len()).filter(|node| !alignment.is_aligned[*node]);
+    let (mut servers, silent): (Vec<Party>, Vec<Party>) = unaligned.partition(has_messages);
     (0..nodes.len())
-        .filter(|node| !servers.contains(node))
+        .filter(|node| alignment.is_aligned[*node])
         .for_each(|node| alignment.count(&lanes[node], &mut contacts));
     for done in 0..servers.len() {
         let best = (done..servers.len()).max_by_key(|at| contacts[servers[*at]]).unwrap_or(done);
@@ -58,6 +61,7 @@ pub(super) fn align(events: &mut [Event<'_>], lanes: &[Vec<EventId>], nodes: &[P
         alignment.is_aligned[servers[done]] = true;
         alignment.count(&lanes[servers[done]], &mut contacts);
     }
+    servers.extend(silent);
     // The first ones knew only the clients.
     let changes = servers.iter().flat_map(|node| alignment.correct(&lanes[*node])).collect();
     servers.iter().for_each(|node| alignment.limit(&lanes[*node]));

@@ -310,7 +310,10 @@ impl<'a> Reader<'a> {
         let has_failed = |span: StoredSpan<'_>| span.status() == crate::store::StatusCode::Error;
         let has_failed =
             has_failed(call) || self.family.parent(call.index()).is_some_and(|parent| has_failed(spans.span(parent)));
-        if let Some(address) = self.text(call.attributes(), "server.address").filter(|_| served.is_empty()) {
+        let peers = ["server.address", "net.peer.name", "peer.service", "db.system.name", "db.system"];
+        if let Some(address) =
+            peers.iter().find_map(|key| self.text(call.attributes(), key)).filter(|_| served.is_empty())
+        {
             let is_traced = self.draft.find(address).is_some_and(|node| !self.draft.nodes[node].is_opaque);
             let answered = (!is_traced && !has_failed).then(|| signed(call.end()));
             self.draft.opaque_exchange(&Event { label: "", ..self.event(call, Act::Send) }, address, answered);

@@ -243,7 +243,7 @@ fn forgotten_alone<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
 /// Another server led for the wrong result than for the write, and had the time to take over.
 fn handover<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
     let write = clues.write.as_ref()?;
-    let (before, after) = (clues.hub(write), clues.hub(&clues.wrong));
+    let (before, after) = (Some(clues.hub(write)?), clues.hub(&clues.wrong));
     let can_take_over = clues.is_rival() || clues.has_leaders() && !clues.is_fresh(write);
     (before != after && can_take_over).then(|| rule(clues, Mechanism::LostInHandover, after, Confidence::Medium))
 }

@@ -63,13 +63,20 @@ impl<'h> Writers<'h> {
         })
     }
 
-    /// A write whose value is twice in one part of a result.
+    /// A write whose value is in one part of a result twice, and more often than it wrote it.
     pub(super) fn doubled(&self, result: OperationId) -> Option<OperationId> {
         let operation = self.operation(result);
         parts(operation, &operation.output).into_iter().find_map(|Shown { object, mut values }| {
             values.sort_unstable();
             let mut twice = values.windows(2).filter(|pair| pair[0] == pair[1]);
-            twice.find_map(|pair| *self.by_value.get(&(object, pair[0].clone()))?)
+            let count = |values: &[Value], value: &Value| values.iter().filter(|other| *other == value).count();
+            twice.find_map(|pair| {
+                let writer = (*self.by_value.get(&(object, pair[0].clone()))?)?;
+                let write = self.operation(writer);
+                let written = parts(write, &write.input).into_iter().filter(|part| part.object == object);
+                let written: usize = written.map(|part| count(&part.values, &pair[0])).sum();
+                (count(&values, &pair[0]) > written).then_some(writer)
+            })
         })
     }
 
