@@ -221,7 +221,10 @@ impl Report {
             verdict(findings.any(|each| each.severity >= limit && self.excuse(&each.fingerprint).is_none()))
         });
         let changes = self.diff.as_ref().zip(self.fail_on);
-        let changes = changes.map(|(diff, limit)| verdict(diff.calls.iter().any(|call| call.severity >= Some(limit))));
+        let changes = changes.map(|(diff, limit)| {
+            let causes = self.analysis.findings.iter().map(|cause| Some(cause.severity));
+            verdict(diff.calls.iter().map(|call| call.severity).chain(causes).any(|severity| severity >= Some(limit)))
+        });
         let gaps = self.gate.iter().flat_map(|gate| &gate.gaps).map(|gap| gap.answer);
         let spans = match self.analysis.summary {
             Some(summary) if summary.spans == 0 => Some(Answer::Empty),

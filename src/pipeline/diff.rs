@@ -38,6 +38,10 @@ pub(crate) fn full_diff(base: &Data, head: &Data, fail_on: Option<Severity>, con
     context.begin("root causes");
     let normal = Traffic::new(base, &families[0]);
     root_cause::compare(head, &families[1], Some(&normal), &mut report.analysis);
+    // A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
+    let is_shown = report.diff.iter().flat_map(|diff| &diff.calls).any(|call| call.severity.is_some());
+    let causes = report.analysis.root_causes.iter().filter(|_| !is_shown);
+    report.analysis.findings = causes.filter_map(root_cause::finding).collect();
     report.note_losses();
     context.exhibit_traces(head, &report);
     report

@@ -306,7 +306,7 @@ impl Folder {
         for (name, place) in &self.index.blobs {
             match *place {
                 Place::Log((at, length)) => {
-                    put(&mut batch, &Change::Blob { name, length }, &self.wal.read(at, length)?)
+                    put(&mut batch, &Change::Blob { name, length }, &self.wal.read(at, length)?);
                 }
                 Place::File(file) => put(&mut batch, &Change::BlobInFile { name, file }, &[]),
             }

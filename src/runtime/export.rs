@@ -66,7 +66,7 @@ impl Exporter {
         let (queue, tell) = (Arc::new(Queue::default()), tell.clone());
         let (of_thread, origin) = (queue.clone(), Origin { system, layout, incarnation });
         let thread = std::thread::spawn(move || {
-            work(&of_thread, sinks, &origin, if is_eager { SHORT_PAUSE } else { PAUSE }, &tell)
+            work(&of_thread, sinks, &origin, if is_eager { SHORT_PAUSE } else { PAUSE }, &tell);
         });
         Ok(Some(Self { queue, thread }))
     }

@@ -93,7 +93,7 @@ impl Frame {
             }
             Self::List(items) => items.iter().for_each(|item| item.write(version, to)),
             Self::Map(pairs) => {
-                pairs.iter().flat_map(|(key, value)| [key, value]).for_each(|item| item.write(version, to))
+                pairs.iter().flat_map(|(key, value)| [key, value]).for_each(|item| item.write(version, to));
             }
             _ => {}
         }

@@ -56,7 +56,7 @@ impl Network {
                 loop {
                     match listener.accept().await {
                         Ok((stream, _)) => {
-                            drop(tokio::spawn(relay(stream, pair, conditions.clone(), Random::new(random.next()))))
+                            drop(tokio::spawn(relay(stream, pair, conditions.clone(), Random::new(random.next()))));
                         }
                         Err(_) => tokio::time::sleep(Duration::from_millis(20)).await,
                     }

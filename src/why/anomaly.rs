@@ -122,7 +122,7 @@ impl Anomaly {
             self.missed = None;
         }
         self.is_incomplete = probe.is_incomplete(wrong);
-        self.halved = probe.halved(wrong, &writes).filter(|_| !self.is_incomplete);
+        self.halved = probe.halved(wrong, &writes).filter(|_| self.is_transactional && !self.is_incomplete);
         self.is_lasting = self.missed.and_then(|missed| probe.is_lasting(missed, wrong));
     }
 }

@@ -138,8 +138,8 @@ impl Finder<'_, '_> {
         let execution = self.execution;
         let mut crash_before: BTreeMap<Result<EventId, Party>, usize> =
             crashes.iter().enumerate().map(|(at, crash)| (Ok(crash.event), at)).collect();
-        let (mut streaks, mut links): (Vec<Streak>, BTreeMap<(Party, Party), (i64, Option<usize>)>) =
-            Default::default();
+        let mut streaks: Vec<Streak> = Vec::new();
+        let mut links: BTreeMap<(Party, Party), (i64, Option<usize>)> = BTreeMap::new();
         let end = execution.events.last().map_or(0, |event| event.time);
         for (id, event) in execution.events.iter().enumerate() {
             let Event { act: Act::Send, to: Some(to), node, time, .. } = *event else { continue };

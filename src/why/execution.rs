@@ -116,9 +116,9 @@ impl<'a> Draft<'a> {
         self.activities.len() - 1
     }
 
-    pub(super) fn push(&mut self, event: Event<'a>) -> EventId {
-        let (time, slack) = (event.time.clamp(-MAX_TIME, MAX_TIME), event.slack.clamp(0, MAX_TIME / 4));
-        self.events.push(Event { time, slack, ..event });
+    pub(super) fn push(&mut self, mut event: Event<'a>) -> EventId {
+        (event.time, event.slack) = (event.time.clamp(-MAX_TIME, MAX_TIME), event.slack.clamp(0, MAX_TIME / 4));
+        self.events.push(event);
         self.events.len() - 1
     }
 

@@ -88,8 +88,11 @@ fn by_content(history: &History, carried: &History) -> SpansOfOperations {
     found
 }
 
+/// The function, key and input of an operation.
+type Signature<'h> = (&'h str, &'h Value, &'h Value);
+
 /// The calls and indexes of the operations, by function, key and input.
-fn alike(history: &History) -> BTreeMap<(&str, &Value, &Value), Vec<(i64, OperationId)>> {
+fn alike(history: &History) -> BTreeMap<Signature<'_>, Vec<(i64, OperationId)>> {
     let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for id in all(history) {
         let operation = history.operation(id as u32);

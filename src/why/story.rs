@@ -103,7 +103,7 @@ impl Teller<'_> {
         let is_active =
             |window: &&FaultWindow| window.start_ns <= until && window.end_ns.is_none_or(|end| end >= since);
         let others = self.notes.faults.iter().filter(is_active).filter(|window| Some(*window) != blame.recorded);
-        lines.extend(blame.recorded.into_iter().chain(others).map(|window| Self::recorded(window)));
+        lines.extend(blame.recorded.into_iter().chain(others).map(Self::recorded));
         lines
     }
 
@@ -131,7 +131,7 @@ impl Teller<'_> {
     fn label(&self, id: OperationId) -> String {
         let (operation, mut text) =
             (self.clues.history.operation(id as u32), self.clues.history.function(id).to_owned());
-        if !operation.input.is_nil() && !(operation.input.as_list().is_some() && operation.output.as_list().is_some()) {
+        if !(operation.input.is_nil() || operation.input.as_list().is_some() && operation.output.as_list().is_some()) {
             text += &format!(" {}", short(&operation.input));
         }
         if operation.status == Status::Ok

@@ -91,8 +91,10 @@ impl<'h> Writers<'h> {
             shown.sort_unstable();
             let Some(first) = shown.iter().map(|write| self.operation(*write).ret).min() else { continue };
             let is_due = |write: &OperationId| {
-                let Operation { call, ret, status, .. } = *self.operation(*write);
-                status == Status::Ok && first <= call && ret <= self.operation(result).call
+                let Operation { call, ret, status, function, .. } = *self.operation(*write);
+                // A removal names its value too, and is never shown.
+                let is_alike = shown.iter().any(|shown| self.operation(*shown).function == function);
+                is_alike && status == Status::Ok && first <= call && ret <= self.operation(result).call
             };
             let writes = self.by_value.iter().filter(|((of, _), _)| *of == object).filter_map(|(_, write)| *write);
             skipped.extend(writes.filter(is_due).filter(|write| shown.binary_search(write).is_err()));

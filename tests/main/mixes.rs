@@ -142,3 +142,14 @@ fn a_smaller_pool_is_named_with_its_size() {
     assert!(reason.contains("runs at most 2 calls at a time, as through a pool, and normally 12"), "{reason}");
     assert!(report.analysis.findings.iter().any(|finding| finding.rule == "concurrency-limit"));
 }
+
+#[test]
+fn a_cause_fails_a_diff_whose_base_is_too_small_to_show_it_in_any_call() {
+    let context = Context::default();
+    let read = |path: &str| causet::pipeline::read(&causet::pipeline::Inputs::new([path]), &context);
+    let (base, head) = (read("testdata/normal/rides.jsonl.zst"), read("testdata/rides/locked-table.jsonl.zst"));
+    assert_eq!(
+        diff(&base, &head, Some(Severity::Medium), &context).answer().map(|answer| answer.id()),
+        Some("violated")
+    );
+}

@@ -57,7 +57,7 @@ impl Process for Client {
             }
             NodeInput::Timer(_) => match self.text.clone() {
                 Some(text) if self.attempts < if text.starts_with(MARK) { ATTEMPTS_FOR_FILES } else { ATTEMPTS } => {
-                    self.attempt(text, out)
+                    self.attempt(text, out);
                 }
                 Some(_) => {
                     // A job changes nothing, so it does not matter whether it is still executed.

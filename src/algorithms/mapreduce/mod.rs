@@ -144,7 +144,7 @@ impl Process for Server {
             NodeInput::Timer(Timer { name: "check", .. }) => coordinator.iter_mut().for_each(|of| of.check(out)),
             NodeInput::Timer(timer) => worker.iter_mut().for_each(|of| of.timer(timer.name, out)),
             NodeInput::Blob { name, bytes } => {
-                worker.iter_mut().for_each(|of| of.executed(&name, bytes.as_deref(), out))
+                worker.iter_mut().for_each(|of| of.executed(&name, bytes.as_deref(), out));
             }
             _ => {}
         }

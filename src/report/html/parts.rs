@@ -37,7 +37,7 @@ impl Page {
         match fold {
             Fold::Never => put!(self.sections, "<section id=\"{id}\">\n<h2>{title}</h2>\n{body}</section>"),
             _ => {
-                put!(self.sections, "<details id=\"{id}\"{open}><summary><h2>{title}</h2></summary>\n{body}</details>")
+                put!(self.sections, "<details id=\"{id}\"{open}><summary><h2>{title}</h2></summary>\n{body}</details>");
             }
         }
     }

@@ -115,6 +115,25 @@ fn a_history_alone_shows_a_write_that_happened_twice_or_although_it_failed() {
 }
 
 #[test]
+fn an_innocent_write_is_not_blamed() {
+    let folder = folder("innocent");
+    let explained = |model: &str, operations: &[(&str, &str)]| {
+        let line = |(at, (f, value)): (usize, &(&str, &str))| {
+            format!(r#"{{"process":0,"f":"{f}","value":{value},"call":{},"return":{}}}"#, 2 * at, 2 * at + 1)
+        };
+        fs::write(folder.join("h.jsonl"), operations.iter().enumerate().map(line).collect::<Vec<_>>().join("\n"))
+            .unwrap();
+        texts(&violated(&folder, &format!("why h.jsonl --model {model}")).why[0])
+    };
+    for [old, new] in [["[0,0]", "[1,2]"], [r#"{"v":1}"#, r#"{"v":2}"#]] {
+        let steps = explained("register", &[("write", old), ("write", new), ("read", old)]);
+        assert!(steps.contains("out of date") && !steps.contains("twice") && !steps.contains("total"), "{steps}");
+    }
+    let steps = explained("set", &[("add", "1"), ("add", "2"), ("remove", "7"), ("read", "[1,2,9]")]);
+    assert!(!steps.contains("remove"), "{steps}");
+}
+
+#[test]
 fn the_method_knows_no_system_and_no_bug() {
     let mut names: Vec<String> = Vec::new();
     for system in causet::algorithms::ALL {
