@@ -36,7 +36,7 @@ fn program(server: &str, name: &str) -> Option<PathBuf> {
         Some(path) => return Some(path),
     };
     // Unlike `eprintln!`, this is not captured.
-    writeln!(std::io::stderr(), "skipped a test of {server}: {reason}").unwrap();
+    let _ = writeln!(std::io::stderr(), "skipped a test of {server}: {reason}");
     None
 }
 

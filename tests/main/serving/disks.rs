@@ -24,7 +24,7 @@ fn a_torn_tail_is_cut_off_and_lost_data_is_noticed() {
     assert!(refusal(&mut serve("zab", &data, &[])).contains("it has the data of n1 of 1 servers of raft"));
     let intact = std::fs::read(&log).unwrap();
     let changed = |at: usize, bytes: &[u8]| {
-        std::fs::write(&log, [&intact[..at], bytes, &intact[at + bytes.len()..]].concat()).unwrap()
+        std::fs::write(&log, [&intact[..at], bytes, &intact[at + bytes.len()..]].concat()).unwrap();
     };
     changed(intact.windows(8).position(|bytes| bytes == b"precious").unwrap(), b"P");
     assert!(refusal(&mut start()).contains("data that was durable is lost"));
