@@ -12,6 +12,7 @@ use causet_checkers::models::{self, Call};
 use causet_checkers::verdict::Verdict;
 use causet_checkers::{Query, Shrink};
 use std::cell::Cell;
+use std::collections::BTreeSet;
 
 /// An index into the history.
 pub(super) type OperationId = usize;
@@ -75,6 +76,12 @@ impl Anomaly {
             anomaly.examine(&probe, cut);
         }
         Some(anomaly)
+    }
+
+    /// All operations that it names.
+    pub(super) fn operations(&self) -> BTreeSet<OperationId> {
+        let single = [Some(self.wrong), self.obstacle, self.missed, self.doubled, self.rival, self.halved];
+        single.into_iter().flatten().chain(self.repeatable.iter().chain(self.others.first()).copied()).collect()
     }
 
     fn examine(&mut self, probe: &Probe<'_>, cut: i64) {

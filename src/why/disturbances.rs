@@ -83,9 +83,6 @@ struct Streak {
 
 impl Disturbances {
     pub(super) fn of(execution: &Execution<'_>) -> Self {
-        if execution.basis == WhyBasis::History {
-            return Self::default();
-        }
         let finder = Finder { execution, patience: 5 * execution.latency + 3 * MILLISECOND };
         let mut all = finder.crashes();
         let streaks = finder.streaks(&mut all);
@@ -139,6 +136,7 @@ impl Finder<'_, '_> {
         let mut crash_before: BTreeMap<Result<EventId, Party>, usize> =
             crashes.iter().enumerate().map(|(at, crash)| (Ok(crash.event), at)).collect();
         let mut streaks: Vec<Streak> = Vec::new();
+        // By link: when its last message was sent, and the streak that it is in.
         let mut links: BTreeMap<(Party, Party), (i64, Option<usize>)> = BTreeMap::new();
         let end = execution.events.last().map_or(0, |event| event.time);
         for (id, event) in execution.events.iter().enumerate() {

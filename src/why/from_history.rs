@@ -4,6 +4,7 @@ use super::execution::{Act, Activity, Draft, Event, Execution};
 use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::WhyBasis;
 use causet_checkers::history::{History, OPEN};
+use std::collections::BTreeSet;
 
 /// The call and the return of an operation: times if the history has them, else positions.
 pub(super) fn interval(history: &History, id: usize) -> (i64, Option<i64>) {
@@ -13,9 +14,10 @@ pub(super) fn interval(history: &History, id: usize) -> (i64, Option<i64>) {
     (bounded(call), (ret != OPEN).then(|| bounded(ret.max(call))))
 }
 
-pub(super) fn execution<'a>(history: &'a History, notes: &Sidenotes) -> Execution<'a> {
+/// The run of some operations.
+pub(super) fn execution<'a>(history: &'a History, notes: &Sidenotes, operations: &BTreeSet<usize>) -> Execution<'a> {
     let mut draft = Draft::default();
-    for id in 0..history.len() + history.failed() {
+    for &id in operations {
         let (process, (call, ret)) = (history.process(id), interval(history, id));
         let node = draft.node(process);
         draft.nodes[node].is_client = true;

@@ -56,8 +56,7 @@ pub enum RunRecords<'a> {
 pub struct Inquiry<'a> {
     history: &'a History,
     notes: &'a Sidenotes,
-    execution: Execution<'a>,
-    disturbances: Disturbances,
+    run: Option<(Execution<'a>, Disturbances)>,
 }
 
 impl<'a> Inquiry<'a> {
@@ -69,8 +68,11 @@ impl<'a> Inquiry<'a> {
             RunRecords::Spans(spans, operations) => from_spans::execution(history, notes, spans, operations),
             RunRecords::Journal(events) => from_journal::execution(history, events),
         };
-        let execution = execution.unwrap_or_else(|| from_history::execution(history, notes));
-        Self { history, notes, disturbances: Disturbances::of(&execution), execution }
+        let with_disturbances = |execution| {
+            let disturbances = Disturbances::of(&execution);
+            (execution, disturbances)
+        };
+        Self { history, notes, run: execution.map(with_disturbances) }
     }
 
     /// Explains a counterexample that a check found in the history. The caller fills in the input.
@@ -83,8 +85,9 @@ impl<'a> Inquiry<'a> {
             let why = story::tell(&clues, &ruling, &blame, self.notes);
             Some(Why { fingerprint: violation.fingerprint.clone(), ..why })
         };
-        explain(&self.execution, &self.disturbances)
-            .or_else(|| explain(&from_history::execution(self.history, self.notes), &Disturbances::default()))
+        let alone = || from_history::execution(self.history, self.notes, &anomaly.operations());
+        let found = self.run.as_ref().and_then(|(execution, disturbances)| explain(execution, disturbances));
+        found.or_else(|| explain(&alone(), &Disturbances::default()))
     }
 }
 

@@ -236,7 +236,9 @@ impl Teller<'_> {
     /// The first and the last time that a server worked on a write.
     fn attempts(&self, write: &Route) -> Vec<Line> {
         let label = self.label(write.operation);
-        let [first, .., last] = write.attempts_at_work(self.execution)[..] else { return Vec::new() };
+        let mut attempts = write.attempts_at_work(self.execution);
+        attempts.retain(|attempt| *attempt <= self.clues.wrong.decision());
+        let [first, .., last] = attempts[..] else { return Vec::new() };
         let is_copy = self.execution.events[first].peer == self.execution.events[last].peer;
         let again = if is_copy { "a copy of the same request" } else { "a repeated request" };
         vec![
