@@ -64,15 +64,30 @@ pub(super) fn to_its_end<T>(work: impl FnOnce() -> T) -> T {
     result
 }
 
-/// Service managers stop a service with SIGTERM. It is handled from here on.
-#[cfg(all(unix, any(feature = "collect", feature = "serve")))]
+/// Service managers and CI systems stop a program with SIGTERM. It is handled from here on.
+#[cfg(all(unix, any(feature = "collect", feature = "probe", feature = "serve")))]
 pub(super) fn end_with_sigterm(context: &Context) -> Result<(), String> {
-    use tokio::signal::unix::{SignalKind, signal};
-    let fail = |error: std::io::Error| format!("SIGTERM can't be handled: {error}");
+    end_with(tokio::signal::unix::SignalKind::terminate(), "SIGTERM", context)
+}
+
+/// A terminal that closes sends SIGHUP. It is handled from here on, unless it is ignored, as under `nohup`.
+#[cfg(all(unix, any(feature = "collect", feature = "probe", feature = "serve")))]
+pub(super) fn end_with_sighup(context: &Context) -> Result<(), String> {
+    // A child inherits that a signal is ignored; asking the system would need unsafe code.
+    let child = std::process::Command::new("/bin/sh").args(["-c", "kill -s HUP $$"]).output();
+    if child.is_ok_and(|child| child.status.success()) {
+        return Ok(());
+    }
+    end_with(tokio::signal::unix::SignalKind::hangup(), "SIGHUP", context)
+}
+
+#[cfg(all(unix, any(feature = "collect", feature = "probe", feature = "serve")))]
+fn end_with(kind: tokio::signal::unix::SignalKind, name: &str, context: &Context) -> Result<(), String> {
+    let fail = |error: std::io::Error| format!("{name} can't be handled: {error}");
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(fail)?;
     let mut signals = {
         let _context = runtime.enter();
-        signal(SignalKind::terminate()).map_err(fail)?
+        tokio::signal::unix::signal(kind).map_err(fail)?
     };
     let stop = context.stop().clone();
     std::thread::spawn(move || {

@@ -1,5 +1,6 @@
 //! The loop of a client: it connects, calls one operation at a time, and records each with its outcome.
 
+use super::outdated::is_outdated;
 use super::trial::Stage;
 use super::{CallError, ClientConnection, LiveSpan, OperationCall, SpanValue, files, lock};
 use crate::formats::json_text;
@@ -54,19 +55,34 @@ impl<'a> Client<'a> {
         }
     }
 
-    /// Calls a final read until it returns; each try is an operation of its own. Returns whether it did.
-    pub(super) fn read_finally(&mut self, read: &ClientOperation) -> bool {
+    /// Calls a final read until it returns and is up to date; each try is an operation of its own. An error says what
+    /// it did not do in time.
+    pub(super) fn read_finally(&mut self, read: &ClientOperation) -> Result<(), &'static str> {
         let Stage { trial, clock, stop, .. } = self.stage;
         let end = clock.elapsed() + trial.settle;
+        let mut problem = "did not return";
         while stop.raised().is_none() {
             if self.connect() && self.perform(read.clone()) {
-                return true;
+                if !self.stage.cluster.reads_lag() || !self.last_read_is_outdated() {
+                    return Ok(());
+                }
+                problem = "did not show all acknowledged writes";
             }
             if clock.elapsed() >= end || !clock.sleep(RECONNECT_PAUSE, stop) {
                 break;
             }
         }
-        false
+        Err(problem)
+    }
+
+    fn last_read_is_outdated(&self) -> bool {
+        let operations = lock(&self.stage.operations);
+        let history = operations.iter().map(|recorded| &recorded.performed);
+        history.clone().rfind(|of| of.client == self.id()).is_some_and(|read| is_outdated(read, history))
+    }
+
+    fn id(&self) -> NodeId {
+        NodeId((self.stage.nodes.len() + self.index) as u16)
     }
 
     fn connect(&mut self) -> bool {
@@ -122,7 +138,7 @@ impl<'a> Client<'a> {
             process = format!("{}/{}", self.name, self.unknown);
         }
         let performed = Performed {
-            client: NodeId((self.stage.nodes.len() + self.index) as u16),
+            client: self.id(),
             process,
             operation,
             call_ns,

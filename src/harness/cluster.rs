@@ -71,6 +71,12 @@ pub trait ClusterUnderTest: Sync {
         false
     }
 
+    /// Whether a read may miss a write that was acknowledged before it. Then a final read of a register or a list is
+    /// repeated until it misses none.
+    fn reads_lag(&self) -> bool {
+        false
+    }
+
     /// Kills a node.
     fn crash(&self, _node: usize) -> Result<(), String> {
         Err(format!("{} can't be crashed", self.name()))

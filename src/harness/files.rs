@@ -3,7 +3,7 @@
 use super::clients::Recorded;
 use crate::formats::json_text;
 use crate::node::Response;
-use crate::outcome::FaultWindow;
+use crate::outcome::{FaultWindow, Unknown};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::fs::{self, File};
@@ -36,6 +36,8 @@ pub struct RunManifest {
     pub nodes: Vec<String>,
     /// The faults.
     pub faults: Vec<FaultWindow>,
+    /// Why the run is inconclusive even if its history is correct: an error, a limit, or something that did not happen.
+    pub inconclusive: Option<Unknown>,
 }
 
 impl RunManifest {

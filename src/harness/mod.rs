@@ -14,6 +14,7 @@ mod clock;
 mod cluster;
 mod files;
 mod nemesis;
+mod outdated;
 mod spans;
 mod trial;
 pub mod workloads;

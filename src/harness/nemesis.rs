@@ -145,6 +145,8 @@ pub(super) fn run_command(
         }
         let mut command = Command::new("/bin/sh");
         command.args(["-c", script]).env("CAUSET_FAULT_ROUND", round.to_string());
+        // Its output is kept in the folder of the run.
+        command.env_remove("CAUSET_PASSWORD");
         command.stdin(Stdio::null()).stdout(output()?).stderr(output()?);
         let window = open_window(stage, COMMAND, &[]);
         let process = match started.take() {

@@ -5,7 +5,7 @@ use super::files::{self, HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
 use super::nemesis::{self, Disruption};
 use super::{ChildProcess, ClusterUnderTest, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, lock};
 use crate::node::{ClientOperation, Performed, Response};
-use crate::outcome::{ErrorCount, FaultWindow, LiveRun};
+use crate::outcome::{ErrorCount, FaultWindow, LiveRun, Unknown};
 use crate::statistics::{quantile, sorted};
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
@@ -120,6 +120,8 @@ pub fn conduct(
     manifest.nodes.clone_from(&nodes);
     manifest.seed = trial.seed;
     manifest.epoch_ns = clock.epoch_ns() as i64;
+    // This stays if the process is killed.
+    manifest.inconclusive = Some(Unknown::new("missing-data", "the run did not reach its end"));
     let folder = files::prepare(&trial.out, &manifest).map_err(in_folder)?;
     let traces = Arc::new(TraceFile::create(&trial.out.join(TRACES_FILE), clock).map_err(in_folder)?);
     progress("starting", Duration::ZERO);
@@ -135,17 +137,18 @@ pub fn conduct(
     let mut summary = stage.summary(&manifest, &operations);
     let gap = stage.gap(&operations);
     let mut failures: Vec<String> = lock(&stage.failure).take().into_iter().collect();
+    let stopped = stage.stop.raised().map(|kind| Unknown::new(kind.id(), "the run was stopped early"));
     drop(stage);
     progress("stopping", trial.duration);
     let span_files = cluster.stop().map_err(|error| failures.push(error)).unwrap_or_default();
     drop(left_by_command);
     manifest.faults.clone_from(&summary.faults);
-    let written = [
-        files::write_history(&trial.out, &operations, &nodes),
-        manifest.write(&trial.out),
-        surroundings.traces.finish(&span_files),
-    ];
-    written.into_iter().collect::<Result<(), _>>().map_err(in_folder)?;
+    let written = files::write_history(&trial.out, &operations, &nodes).and(surroundings.traces.finish(&span_files));
+    if written.is_ok() {
+        let failed = failures.first().map(|error| Unknown::new("missing-data", format!("the run failed: {error}")));
+        manifest.inconclusive = failed.or(stopped).or_else(|| Some(Unknown::new("missing-data", gap.clone()?)));
+    }
+    written.and(manifest.write(&trial.out)).map_err(in_folder)?;
     summary.files =
         [HISTORY_FILE, TRACES_FILE, MANIFEST_FILE].map(|name| trial.out.join(name).display().to_string()).into();
     let performed = operations.into_iter().map(|recorded| recorded.performed).collect();
@@ -250,9 +253,9 @@ impl<'a> Stage<'a> {
     fn final_reads(&self, client: &mut Client<'_>, index: usize, readers: usize) {
         let reads = lock(&self.source).final_reads();
         let (first, step) = if self.converges { (0, 1) } else { (index, readers) };
-        if !reads.iter().skip(first).step_by(step).all(|read| client.read_finally(read)) {
+        if let Err(problem) = reads.iter().skip(first).step_by(step).try_for_each(|read| client.read_finally(read)) {
             let settle = self.trial.settle;
-            let text = format!("a final read of c{} did not return within {settle:?} (--settle)", index + 1);
+            let text = format!("a final read of c{} {problem} within {settle:?} (--settle)", index + 1);
             lock(&self.unanswered_read).get_or_insert(text);
         }
     }
@@ -269,7 +272,9 @@ impl<'a> Stage<'a> {
             *has_succeeded |= error.is_none();
         }
         let futile = successes.iter().find(|(_, (_, has_succeeded))| !has_succeeded);
+        let is_unwritten = operations.iter().all(|recorded| only_reads(&recorded.performed.operation));
         (futile.map(|(kind, (calls, _))| format!("none of {calls} {kind} succeeded")))
+            .or_else(|| is_unwritten.then(|| "no operation wrote anything".to_owned()))
             .or_else(|| lock(&self.unanswered_read).take())
             .or_else(|| idle.map(|id| format!("the run ended before the fault {id} had its turn")))
     }
@@ -314,7 +319,14 @@ impl<'a> Stage<'a> {
 
 /// Operations of which at least one must succeed. A database that only lets transactions read proves nothing.
 fn kind_of(operation: &ClientOperation) -> String {
-    let mut steps = operation.input.as_list().unwrap_or_default().iter().filter_map(|step| step.as_list()?.first());
-    let writes = operation.function == "txn" && steps.any(|function| function.as_str() != Some("r"));
+    let writes = operation.function == "txn" && !only_reads(operation);
     format!("`{}`{}", operation.function, if writes { " that write" } else { "" })
+}
+
+fn only_reads(operation: &ClientOperation) -> bool {
+    let mut steps = operation.input.as_list().unwrap_or_default().iter().filter_map(|step| step.as_list()?.first());
+    match &*operation.function {
+        "txn" => steps.all(|function| function.as_str() == Some("r")),
+        function => matches!(function, "read" | "get"),
+    }
 }

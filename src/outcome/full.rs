@@ -93,11 +93,12 @@ impl FullReport {
         self.add_remarks(texts.into_iter().map(|text| Remark { input: input.to_owned(), kind, text }));
     }
 
-    /// Adds the inputs, results, errors and remarks of a check of further inputs.
+    /// Adds the inputs, results, errors, cause and remarks of a check of further inputs.
     pub(crate) fn append(&mut self, part: Self) {
         self.report.inputs.extend(part.report.inputs);
         self.report.results.extend(part.report.results);
         self.report.errors.extend(part.report.errors);
+        self.report.cause = self.report.cause.take().or(part.report.cause);
         self.add_remarks(part.remarks);
         self.add_why(part.why);
     }

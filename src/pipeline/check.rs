@@ -131,7 +131,11 @@ impl CheckRequest {
             };
             let recorded = match &data.traces[..] {
                 [only] => self.of_recorded_run(&only.path, &mut report),
-                _ => None,
+                several => {
+                    let cause = several.iter().find_map(|traces| super::trial::cause_of_recorded_run(&traces.path));
+                    report.cause = report.cause.take().or(cause);
+                    None
+                }
             };
             let traces = Source { start_is_known: recorded.is_some(), ..traces };
             recorded.as_ref().unwrap_or(self).options.spans(&data.spans, traces, context, &mut report);
@@ -155,7 +159,7 @@ impl CheckRequest {
         });
         // If the limit was reached before the format of any input was recognized, no result has it as its cause.
         if report.results.iter().all(|result| result.answer != Answer::Unknown) {
-            report.cause = context.stopped();
+            report.cause = context.stopped().or(report.cause.take());
         }
         report
     }

@@ -50,7 +50,7 @@ fn gate(plan: &Plan, inputs: &Inputs, context: &Context) -> FullReport {
     let mut known = BTreeSet::new();
     report.errors.retain(|error| known.insert(error.clone()));
     if report.results.iter().all(|result| result.answer != Answer::Unknown) {
-        report.cause = context.stopped();
+        report.cause = context.stopped().or(report.cause.take());
     }
     if context.stopped().is_none() {
         faults::note(&mut report, context);

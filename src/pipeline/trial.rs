@@ -107,6 +107,8 @@ impl ClusterTest {
             }
         };
         self.command.clone_into(&mut report.command);
+        // What the check has read from `faults.json` is known here at first hand.
+        report.cause = report.cause.take().filter(|_| context.stopped().is_some());
         let is_clean = failures.is_empty() && report.answer() != Some(Answer::Violated);
         let gap = gap.filter(|_| is_clean).map(|gap| Unknown::new("missing-data", gap));
         report.cause = report.cause.take().or(context.stopped().filter(|_| report.results.is_empty())).or(gap);
@@ -119,10 +121,12 @@ impl ClusterTest {
 
 impl CheckRequest {
     /// The request for a file that `causet run` or `causet probe` has written: what the user left open is as in that run.
+    /// If that run was inconclusive, so is the report.
     pub(super) fn of_recorded_run(&self, input: &str, report: &mut FullReport) -> Option<Self> {
         let run = RunManifest::beside(Path::new(input))?;
         let run =
             run.map_err(|error| report.remark(input, RemarkKind::Warning, [format!("not used: {error}")])).ok()?;
+        report.cause = report.cause.take().or(run.inconclusive);
         let mut request = self.clone();
         request.options.model = request.options.model.or(run.model);
         if self.follows_workload && !run.properties.is_empty() {
@@ -134,6 +138,11 @@ impl CheckRequest {
         }
         Some(request)
     }
+}
+
+/// Why the run that has written this file was inconclusive, if there is such a run.
+pub(super) fn cause_of_recorded_run(input: &str) -> Option<Unknown> {
+    RunManifest::beside(Path::new(input))?.ok()?.inconclusive
 }
 
 fn options(model: &str, properties: &[String]) -> CheckOptions {

@@ -1,7 +1,7 @@
 //! The servers of one database as a cluster under test: which server a client uses, and the data's life.
 
 use super::address::Product;
-use super::session::{Deadline, Request, Session, SessionSettings, message};
+use super::session::{Deadline, READ_ONLY, Request, Session, SessionSettings, message};
 use super::{DatabaseUrl, IsolationSetting, etcd, mysql, postgres, promises, redis, transport};
 use crate::harness::workloads::{self, StandardWorkload};
 use crate::harness::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings, lock};
@@ -32,6 +32,7 @@ pub struct ProbedDatabase {
     connect_timeout: Duration,
     written_keys: Mutex<BTreeSet<i64>>,
     may_have_data: bool,
+    leftovers: Vec<String>,
     /// The number of reads that the replica has answered; `None` once one of them has found data.
     empty_replica_reads: Mutex<Option<u64>>,
 }
@@ -72,6 +73,7 @@ impl ProbedDatabase {
             connect_timeout,
             written_keys,
             may_have_data: false,
+            leftovers: Vec::new(),
             empty_replica_reads: Mutex::new(Some(0)),
         };
         let (node, mut session) = database.writer(0, SETUP_TIMEOUT)?;
@@ -111,9 +113,13 @@ impl ProbedDatabase {
         promises::property(self.product, self.level(), self.has_replica, workload.id)
     }
 
-    /// Whether a read may miss a write that was acknowledged before it.
-    pub fn reads_lag(&self) -> bool {
-        promises::reads_lag(self.product, self.level(), self.has_replica)
+    /// After the run: a warning for each server at which the data may remain, though another one has removed it.
+    pub fn leftovers(&self) -> &[String] {
+        &self.leftovers
+    }
+
+    fn data(&self) -> String {
+        format!("{} {}", if self.product.is_sql() { "the table" } else { "the keys with" }, self.namespace())
     }
 
     /// The message of an error at a server.
@@ -162,17 +168,27 @@ impl ProbedDatabase {
         self.has_replica.then(|| Ok((node, connect()?))).transpose()
     }
 
-    /// Removes the data at each server that takes writes: after a failover, two may have it.
-    fn remove(&self) -> Result<(), String> {
-        let remove = |node: usize| {
-            let mut session = self.writable(node, self.connect_timeout)?;
-            let removed = session.remove(&lock(&self.written_keys), Deadline::after(SETUP_TIMEOUT));
-            removed.map_err(|error| self.at(node, message(&error)))
+    /// Removes the data at each server that takes writes: after a failover, two may have it. Fails if none has removed
+    /// it; otherwise returns a warning for each server that may have a copy of its own.
+    fn remove(&self) -> Result<Vec<String>, String> {
+        let remove = |node: usize| -> Result<(), String> {
+            let deadline = Deadline::after(self.connect_timeout);
+            let mut session = self.session(node, deadline)?;
+            let removed = (session.require_writable(deadline))
+                .and_then(|()| session.remove(&lock(&self.written_keys), Deadline::after(SETUP_TIMEOUT)));
+            removed.map_err(|error| message(&error).to_owned())
         };
-        (0..self.servers.len())
-            .map(remove)
-            .reduce(|first, next| if next.is_ok() { next } else { first })
-            .unwrap_or(Ok(()))
+        let errors: Vec<(usize, String)> =
+            (0..self.servers.len()).filter_map(|node| Some((node, remove(node).err()?))).collect();
+        if errors.len() == self.servers.len() {
+            return Err(errors.iter().map(|(node, error)| self.at(*node, error)).collect::<Vec<_>>().join("; "));
+        }
+        // Replicas, the other shards of a Redis cluster and the members of etcd have no copy of their own.
+        let follows = |error: &str| {
+            self.product == Product::Etcd || [READ_ONLY, "READONLY", "MOVED"].iter().any(|text| error.starts_with(text))
+        };
+        let others = errors.iter().filter(|(_, error)| !follows(error));
+        Ok(others.map(|(node, error)| format!("{} may remain at {}", self.data(), self.at(*node, error))).collect())
     }
 }
 
@@ -198,14 +214,17 @@ impl ClusterUnderTest for ProbedDatabase {
         Ok(Box::new(Client { database: self, writer, reader: self.reader(self.connect_timeout)? }))
     }
 
+    fn reads_lag(&self) -> bool {
+        promises::reads_lag(self.product, self.level(), self.has_replica)
+    }
+
     fn stop(&mut self) -> Result<Vec<PathBuf>, String> {
         let deadline = Deadline::after(SETUP_TIMEOUT);
         while self.may_have_data {
             match self.remove() {
-                Ok(()) => self.may_have_data = false,
+                Ok(leftovers) => (self.leftovers, self.may_have_data) = (leftovers, false),
                 Err(error) if deadline.has_passed() => {
-                    let what = if self.product.is_sql() { "the table" } else { "the keys with" };
-                    return Err(format!("{what} {} could not be removed: {error}", self.namespace()));
+                    return Err(format!("{} could not be removed: {error}", self.data()));
                 }
                 Err(_) => std::thread::sleep(RETRY_PAUSE),
             }

@@ -9,6 +9,8 @@ use std::time::{Duration, Instant};
 
 /// The key of the counter.
 pub(super) const COUNTER_KEY: i64 = 0;
+/// The error of a SQL server that is a replica.
+pub(super) const READ_ONLY: &str = "the server is read-only";
 
 /// What is the same in all sessions of a run.
 #[derive(Clone, Debug)]

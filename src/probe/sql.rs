@@ -110,7 +110,7 @@ impl<L: SqlLink> Session for SqlSession<L> {
 
     fn require_writable(&mut self, deadline: Deadline) -> Result<(), CallError> {
         match self.statement(L::IS_READ_ONLY, deadline)?.map(|answer| answer.to_lowercase()).as_deref() {
-            Some("on" | "1") => Err(CallError::Disconnected("the server is read-only".to_owned())),
+            Some("on" | "1") => Err(CallError::Disconnected(super::session::READ_ONLY.to_owned())),
             _ => Ok(()),
         }
     }

@@ -68,13 +68,12 @@ fn probe(args: &Arguments, context: &Context) -> Result<FullReport, String> {
     let guarantee = args.trial.guarantee(workload, &[promise]);
     let test = ClusterTest { command: "probe", ..ClusterTest::new(trial, workload.id, guarantee) };
     let source = workload.source(args.trial.keys, database.reads_lag())?;
-    #[cfg(unix)]
-    stop_at_termination(context)?;
     context.note(&format!("the data is in {}, which is removed in the end", database.namespace()));
     let mut report = super::trial::perform(&test, &mut database, source, context)?;
     let replica = if args.read_from.is_some() { " with reads from a replica" } else { "" };
     let promised = format!("at the level {}{replica}, {} promises {promise}", database.level().id(), database.name());
     report.remark(&history, RemarkKind::Assumption, [promised]);
+    report.remark(&history, RemarkKind::Warning, database.leftovers().to_vec());
     Ok(report)
 }
 
@@ -82,20 +81,4 @@ fn probe(args: &Arguments, context: &Context) -> Result<FullReport, String> {
 fn probe(args: &Arguments, _: &Context) -> Result<FullReport, String> {
     let _ = (&args.urls, &args.workload, &args.isolation, &args.read_from);
     Err("this program was built without the cargo feature `probe`".to_owned())
-}
-
-/// Lets SIGTERM, with which CI systems cancel a job, end the run like Ctrl-C, so that its data is removed.
-#[cfg(all(feature = "probe", unix))]
-fn stop_at_termination(context: &Context) -> Result<(), String> {
-    use tokio::signal::unix::{SignalKind, signal};
-    let runtime =
-        tokio::runtime::Builder::new_current_thread().enable_io().build().map_err(|error| error.to_string())?;
-    let mut termination =
-        runtime.block_on(async { signal(SignalKind::terminate()) }).map_err(|error| error.to_string())?;
-    let stop = context.stop().clone();
-    std::thread::spawn(move || {
-        runtime.block_on(termination.recv());
-        stop.raise(causet_checkers::verdict::CauseKind::Cancelled);
-    });
-    Ok(())
 }

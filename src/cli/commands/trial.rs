@@ -85,13 +85,15 @@ impl TrialArguments {
     }
 }
 
-/// Runs a test and checks it. After Ctrl-C, the cluster is still stopped and the files are written.
+/// Runs a test and checks it. After Ctrl-C, SIGTERM or SIGHUP, the cluster is still stopped and the files are written.
 pub(super) fn perform(
     test: &ClusterTest,
     cluster: &mut dyn ClusterUnderTest,
     source: Box<dyn OperationSource>,
     context: &Context,
 ) -> Result<FullReport, String> {
+    #[cfg(all(unix, any(feature = "collect", feature = "probe", feature = "serve")))]
+    limits::end_with_sigterm(context).and_then(|()| limits::end_with_sighup(context))?;
     let run = limits::to_its_end(|| test.record(cluster, source, context))?;
     let mut report = test.check(run, context);
     // Of a database, the traces have only the clients' side.

@@ -98,8 +98,9 @@ fn one_redis_is_linearizable_and_keeps_other_keys() {
     let limited = finish(&mut probe(&out, &redis.url(), "--duration 1s --rate 200"), 0);
     assert!(limited["run"]["ok"].as_u64() < Some(300), "{limited}");
     for workload in ["lin-kv", "txn-list-append"] {
-        let other_database = format!("--duration 1s --workload {workload} --read-from {}/1", redis.url());
-        assert!(error(&mut probe(&out, &redis.url(), &other_database)).contains("is it a replica"));
+        let other_database =
+            format!("--duration 1s --settle 200ms --workload {workload} --read-from {}/1", redis.url());
+        assert!(error(causet("probe", &out, &other_database).arg(redis.url())).contains("is it a replica"));
     }
     assert_eq!(redis.ask("keys '*'").unwrap(), "mine");
 }
@@ -117,6 +118,8 @@ fn a_redis_replica_lags_and_a_failover_loses_writes() {
         command
     };
     assert_eq!(holds(&mut lagging("")), "bounded-staleness");
+    let lists = finish(&mut lagging("--workload txn-list-append"), 0);
+    assert!(!lists.to_string().contains("may remain"), "{lists}");
     violation(&mut lagging("--property linearizable"));
 
     let (promote, primary_id) = (replica.cli("replicaof no one"), primary.server.process.id());
@@ -128,6 +131,31 @@ fn a_redis_replica_lags_and_a_failover_loses_writes() {
     );
     assert_eq!(verdicts(&finish(command.args(["--fault-command", &failover]), 1)), ["counter-bounds violated"]);
     assert_eq!(replica.ask("dbsize").unwrap(), "0");
+}
+
+#[test]
+fn final_reads_notice_a_replica_that_has_stopped_following() {
+    let Some(primary) = Redis::start("redis-followed", None) else { return };
+    let out = folder("redis-detached");
+    for workload in ["lin-kv", "txn-list-append"] {
+        let replica = Redis::start("redis-detached-replica", Some(&primary)).unwrap();
+        let options = format!("--workload {workload} --duration 2s --settle 300ms --rate 100 --keys 10");
+        let mut command = causet("probe", &out, &format!("{options} {} --read-from {}", primary.url(), replica.url()));
+        let report = finish(command.args(["--fault-command", &replica.cli("replicaof no one")]), 3);
+        assert!(report["cause"]["detail"].as_str().unwrap().contains("did not show all acknowledged"), "{report}");
+    }
+}
+
+#[test]
+fn data_that_one_server_keeps_is_named() {
+    let Some(keeper) = Redis::start("redis-keeper", None) else { return };
+    let other = Redis::start("redis-other", None).unwrap();
+    let options =
+        format!("--workload g-counter --clients 1 --duration 1s --op-timeout 20s {} {}", keeper.url(), other.url());
+    let mut command = causet("probe", &folder("redis-leftovers"), &options);
+    let report = finish(command.args(["--fault-command", &keeper.cli("config set min-replicas-to-write 1")]), 0);
+    let expected = format!("may remain at 127.0.0.1:{}: NOREPLICAS", keeper.server.port);
+    assert!(report.to_string().contains(&expected), "{report}");
 }
 
 #[test]

@@ -149,6 +149,20 @@ fn a_program_that_breaks_the_protocol_is_an_error() {
 }
 
 #[test]
+fn a_run_without_a_write_is_inconclusive_and_so_are_its_files() {
+    let out = folder("unwritten");
+    for workload in ["lin-kv", "txn-list-append"] {
+        // No operation is due so early, which leaves the final reads.
+        let options = "--nodes 1 --clients 1 --duration 1ms --rate 1 --op-timeout 20s";
+        let run = finish(&mut node(&out, workload, "memory", options), 3);
+        assert_eq!(run["cause"]["detail"], "no operation wrote anything");
+        for input in [out.clone(), out.join("history.jsonl"), out.join("traces.otlp.jsonl")] {
+            assert_eq!(read_again("check", &input, 3)["cause"], run["cause"]);
+        }
+    }
+}
+
+#[test]
 fn files_that_no_run_has_written_are_kept() {
     let out = folder("foreign");
     fs::create_dir(out.join("nodes")).unwrap();
@@ -164,15 +178,18 @@ fn a_fault_command_that_fails_ends_the_run() {
         causet("run", &out, "--bin python3 --workload lin-kv --nodes 1 --duration 100s --fault-interval 100ms");
     command.args([
         "--fault-command",
-        "test $CAUSET_FAULT_ROUND -lt 3",
+        "echo \"$CAUSET_FAULT_ROUND$CAUSET_PASSWORD\"; test $CAUSET_FAULT_ROUND -lt 3",
         "--",
         "testdata/nodes/node.py",
         "lin-kv",
         "memory",
     ]);
-    let report = finish(&mut command, 2);
+    let report = finish(command.env("CAUSET_PASSWORD", "secret"), 2);
     assert_eq!(report["run"]["faults"].as_array().unwrap().len(), 3);
     assert!(report["errors"][0]["message"].as_str().unwrap().starts_with("--fault-command: exit status: 1"));
+    assert_eq!(fs::read_to_string(out.join("nodes/fault-command.log")).unwrap(), "1\n2\n3\n");
+    let again = read_again("check", &out, 3);
+    assert!(again["cause"]["detail"].as_str().unwrap().starts_with("the run failed: --fault-command"), "{again}");
 }
 
 #[test]
@@ -182,7 +199,9 @@ fn no_process_outlives_a_run() {
         let listed = Command::new("ps").args(["-o", "stat=", "-p", id]).output().unwrap();
         String::from_utf8_lossy(&listed.stdout).trim().chars().next().unwrap_or('Z')
     };
-    for name in ["INT", "TERM", "KILL"] {
+    // Under `nohup`, runs ignore SIGHUP too.
+    let ignores_hangups = Command::new("sh").args(["-c", "kill -s HUP $$"]).status().unwrap().success();
+    for name in ["INT", "TERM", "HUP", "KILL"].into_iter().filter(|name| *name != "HUP" || !ignores_hangups) {
         let out = folder(&format!("signal-{name}"));
         let script = format!("sleep 600 & echo $$ $! >\"$CAUSET_DATA/ids\"; {INIT}; wait");
         let options = "--duration 10m --faults pause --fault-interval 300ms --op-timeout 50ms";
@@ -192,8 +211,9 @@ fn no_process_outlives_a_run() {
         signal(name, run.id());
         let output = run.wait_with_output().unwrap();
         until("the node and its child have ended", || ids().split_whitespace().all(|id| state(id) == 'Z'));
-        if name == "INT" {
-            assert_eq!(report(&output, 130)["cause"]["kind"], "cancelled");
+        if name == "INT" || (name != "KILL" && cfg!(any(feature = "collect", feature = "probe", feature = "serve"))) {
+            assert_eq!(report(&output, if name == "INT" { 130 } else { 3 })["cause"]["kind"], "cancelled");
+            assert_eq!(read_again("check", &out, 3)["cause"]["kind"], "cancelled");
             assert!(!json_lines(&out.join("history.jsonl")).is_empty());
         }
     }
