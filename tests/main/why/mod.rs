@@ -130,7 +130,7 @@ fn an_innocent_write_is_not_blamed() {
         assert!(steps.contains("out of date") && !steps.contains("twice") && !steps.contains("total"), "{steps}");
     }
     let steps = explained("set", &[("add", "1"), ("add", "2"), ("remove", "7"), ("read", "[1,2,9]")]);
-    assert!(!steps.contains("remove"), "{steps}");
+    assert!(!steps.contains("lacks"), "{steps}");
 }
 
 #[test]

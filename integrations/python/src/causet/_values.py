@@ -28,6 +28,9 @@ def _dump(plain: object) -> str:
 def _plain(value: object) -> object:
     if isinstance(value, enum.Enum):
         return _plain(value.value)
+    if isinstance(value, float) and 2**53 <= abs(value) <= 2**64:
+        # With an exponent, causet would take it for an integer that was rounded on its way.
+        return int(value)
     if value is None or isinstance(value, bool | int | float | str):
         return value
     if isinstance(value, bytes | bytearray | memoryview):
