@@ -88,6 +88,8 @@ impl<'a> Cells<'a> {
         match fractions {
             Some(Fractions::Text) => Ok(Value::str(text)),
             Some(Fractions::Numbers) => Ok(value),
+            // Only a number has an exponent.
+            None if text.contains(['e', 'E']) => Ok(value),
             None => match self.spellings.entry(value.clone()).or_insert_with(|| text.to_owned()) {
                 first if first == text => Ok(value),
                 first => Err(format!(

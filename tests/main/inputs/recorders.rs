@@ -178,6 +178,7 @@ fn different_values_never_become_one_without_a_word() {
         (json.replace(rounded, "1"), "", 0, "holds"),
         (stale("1152921504606846977", "1152921504606846978"), "", 1, "violated"),
         (json.replace(&format!("[0,{rounded}]"), &format!(r#"{{"id":{rounded}}}"#)), "", 2, "lost the last digits"),
+        (stale("1200.5", "1.2005E+03"), "", 0, "holds"),
         (stale("1.0", "1.00"), "", 3, "`fractions`"),
         (stale("1.1", "1.10"), "", 3, "`fractions`"),
         (stale("1.1", "1.10"), "fractions = 'text'", 1, "violated"),
