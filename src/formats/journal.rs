@@ -4,10 +4,11 @@
 //! `ev`(type, time, message).
 
 use super::Source;
+use super::input::again::Rereading;
 use super::syntax::fressian::{Object, Objects};
 use causet_checkers::history::Value;
 use std::io::Read;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::rc::Rc;
 
 /// A message was sent or received.
@@ -50,18 +51,23 @@ impl JournalEvent {
 
 /// The events of one file, and why the rest of it could not be read.
 pub fn parse(bytes: &[u8]) -> (Vec<JournalEvent>, Option<String>) {
+    parse_while(bytes, &|| true)
+}
+
+fn parse_while(bytes: &[u8], go_on: &dyn Fn() -> bool) -> (Vec<JournalEvent>, Option<String>) {
     let (mut objects, mut events) = (Objects::new(bytes), Vec::new());
-    loop {
+    while go_on() {
         let start = objects.at;
         match objects
             .next()
             .and_then(|object| object.map(|object| event(&object).ok_or("not an event of a journal")).transpose())
         {
             Ok(Some(event)) => events.push(event),
-            Ok(None) => return (events, None),
+            Ok(None) => break,
             Err(reason) => return (events, Some(format!("byte {start}: {reason}"))),
         }
     }
+    (events, None)
 }
 
 fn event(object: &Object) -> Option<JournalEvent> {
@@ -87,28 +93,28 @@ fn event(object: &Object) -> Option<JournalEvent> {
     Some(event)
 }
 
-/// The events of the journal in the folder of a run, in order; `None` if it has none.
+/// The events of the journal in the folder of a run, in order; none if it has no journal, or if the work was stopped.
 ///
 /// # Errors
 /// A file that can't be read to its end, with the position: without all events, messages would seem lost.
-pub fn read(folder: &Path) -> Option<Result<Vec<JournalEvent>, String>> {
-    let stripes = folder.join("net-journal").read_dir().into_iter().flatten().flatten().map(|entry| entry.path());
-    let is_journal = |path: &PathBuf| {
-        path.is_file() && path.file_name().is_some_and(|name| name.to_string_lossy().contains(".fressian"))
-    };
-    let mut files: Vec<PathBuf> = stripes.chain([folder.join("net-journal.fressian")]).filter(is_journal).collect();
-    files.sort();
-    let of_file = |path: &PathBuf| {
+pub(crate) fn read(folder: &Path, how: &Rereading<'_>) -> Result<Vec<JournalEvent>, String> {
+    let mut events = Vec::new();
+    let mut add = |path: &Path, source: &mut Source| {
+        // An archive from macOS has a hidden file beside each one.
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        if name.starts_with('.') || !name.contains(".fressian") {
+            return Ok(());
+        }
         let mut bytes = Vec::new();
-        let read = Source::open(path).and_then(|mut source| source.read_to_end(&mut bytes));
-        let (events, damage) = parse(&bytes);
-        let problem = read.err().map(|error| error.to_string()).or(damage);
-        problem.map_or(Ok(events), |problem| Err(format!("{}: {problem}", path.display())))
+        source.read_to_end(&mut bytes).map_err(|error| error.to_string())?;
+        let (more, damage) = parse_while(&bytes, &*how.go_on);
+        events.extend(more);
+        damage.map_or(Ok(()), Err)
     };
-    let sorted = |parts: Vec<Vec<JournalEvent>>| {
-        let mut events = parts.concat();
-        events.sort_by_key(|event| event.order);
-        events
-    };
-    (!files.is_empty()).then(|| files.iter().map(of_file).collect::<Result<_, _>>().map(sorted))
+    let result = how.each(&["net-journal", "net-journal.fressian"].map(|name| folder.join(name)), &mut add);
+    if !(how.go_on)() {
+        return Ok(Vec::new());
+    }
+    events.sort_by_key(|event| event.order);
+    result.map(|()| events)
 }

@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 /// The name of a run's history in its folder.
 pub const HISTORY_FILE: &str = "history.jsonl";
 pub(super) const TRACES_FILE: &str = "traces.otlp.jsonl";
-pub(super) const MANIFEST_FILE: &str = "faults.json";
+pub(crate) const MANIFEST_FILE: &str = "faults.json";
 const NODES_FOLDER: &str = "nodes";
 
 /// `faults.json`: what was tested, what it should guarantee, and when faults were active.

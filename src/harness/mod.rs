@@ -22,6 +22,7 @@ pub mod workloads;
 pub use child::{ChildProcess, ProcessPipes};
 pub use clock::RunClock;
 pub use cluster::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings};
+pub(crate) use files::MANIFEST_FILE;
 pub use files::{HISTORY_FILE, RunManifest};
 pub use nemesis::Disruption;
 pub use spans::{LiveEvent, LiveSpan, SpanValue, TraceFile};

@@ -101,6 +101,8 @@ pub struct WhyStep {
     pub time_ns: Option<i64>,
     /// The span that shows it; null if there is none.
     pub span_id: Option<String>,
+    /// The trace of that span.
+    pub trace_id: Option<String>,
     /// Index of its event in the excerpt; null if it has none.
     pub event: Option<u32>,
 }
@@ -151,6 +153,8 @@ pub struct ExcerptEvent {
     pub label: String,
     /// The span that it belongs to; null if there is none.
     pub span_id: Option<String>,
+    /// The trace of that span.
+    pub trace_id: Option<String>,
 }
 
 /// A message in an excerpt.
@@ -159,7 +163,7 @@ pub struct ExcerptEvent {
 pub struct ExcerptMessage {
     /// Index of the event that sent it.
     pub from: u32,
-    /// Index of the event that received it; null if it was lost.
+    /// Index of the event that received it; null if the records have none.
     pub to: Option<u32>,
     /// Index of the node that it was sent to.
     pub to_node: u32,

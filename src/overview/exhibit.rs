@@ -66,7 +66,7 @@ fn named(store: &SpanStore, report: &FullReport) -> (Vec<(usize, &'static str)>,
     let mut wanted: Vec<(&str, &str, &'static str)> = Vec::new();
     wanted.extend(analysis.trace.iter().map(|trace| (&*trace.trace_id, "", "selected")));
     let steps = report.why.iter().flat_map(|why| &why.steps);
-    wanted.extend(steps.filter_map(|step| Some(("", step.span_id.as_deref()?, "explanation"))));
+    wanted.extend(steps.filter_map(|step| Some((step.trace_id.as_deref()?, step.span_id.as_deref()?, "explanation"))));
     let operations = report.results.iter().flat_map(|result| &result.counterexamples).flat_map(|one| &one.operations);
     wanted.extend(operations.filter_map(|operation| Some(("", operation.span_id.as_deref()?, "violation"))));
     let causes = analysis.root_causes.iter().flat_map(|cause| &cause.exemplars).map(|span| (span, "cause"));

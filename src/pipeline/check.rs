@@ -220,6 +220,7 @@ impl CheckRequest {
             lost: input.lost(),
             surroundings: Surroundings {
                 file: Some((Path::new(&input.path), &input.format)),
+                run: data.origins.get(&input.path).map(|origin| &origin.run),
                 spans: Some(&data.spans),
                 paths: &self.traces,
                 is_always: self.always_explains,

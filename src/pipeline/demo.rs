@@ -43,7 +43,7 @@ pub(crate) fn demonstrate_in_full() -> Result<(u64, FullReport), String> {
     for result in &mut report.results {
         result.input = "the cluster".to_owned();
     }
-    explain(&experiment, &run, &mut report);
+    explain(&experiment, &run, &super::Context::default(), &mut report);
     if report.why.is_empty() {
         Err("the violation has no explanation".to_owned())
     } else {

@@ -65,7 +65,10 @@ impl Context {
         report: &FullReport,
     ) {
         let results = &report.results[checked.first_result..];
-        if self.exhibit_history(checked.history, checked.carrier, results, prepared) {
+        // An archive is not decompressed again for each history that holds.
+        let is_cheap = surroundings.file.is_some_and(|(path, _)| path.is_file());
+        let is_violated = results.iter().any(|result| result.answer == Answer::Violated);
+        if self.exhibit_history(checked.history, checked.carrier, results, prepared) && (is_cheap || is_violated) {
             // An explanation warns of what is unreadable.
             let notes = surroundings.sidenotes(self, &mut Vec::new());
             self.exhibit_faults(&results[0].input, &notes.faults, |_, operation| operation.times());

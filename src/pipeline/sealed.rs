@@ -6,6 +6,7 @@ use crate::formats::{self, sidenotes::Sidenotes};
 use crate::lab::diagnosis::{DiagnosedRun, sealed_traces};
 use crate::outcome::Why;
 use crate::why::{CheckedAs, Inquiry, RunRecords};
+use causet_checkers::budget::Stop;
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};
 use std::path::Path;
@@ -32,7 +33,7 @@ pub fn explain_sealed(run: &DiagnosedRun, folder: Option<&Path>) -> Result<[Why;
     let (notes, how) = (Sidenotes::default(), CheckedAs::from_known_start());
     Ok(sealed.map(|spans| {
         let carried = operations_of(&spans, &[]);
-        let inquiry = Inquiry::new(&run.history, &notes, RunRecords::Spans(&spans, &carried));
+        let inquiry = Inquiry::new(&run.history, &notes, RunRecords::Spans(&spans, &carried), &Stop::new());
         inquiry.explain(&run.violation, &how.of(&run.result)).unwrap_or_default()
     }))
 }

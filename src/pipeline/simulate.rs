@@ -54,7 +54,7 @@ pub fn simulate_and_explain(experiment: &Experiment, options: &SimulateOptions, 
     report.cause = inactive(experiment, &simulation.faults);
     report.lab = Some(LabReport::Simulation(simulation));
     context.begin("explaining");
-    explain(&smaller, &run, &mut report);
+    explain(&smaller, &run, context, &mut report);
     if context.has_page() {
         context.exhibit_traces(&traces(&smaller, &run), &report);
     }
@@ -62,10 +62,10 @@ pub fn simulate_and_explain(experiment: &Experiment, options: &SimulateOptions, 
 }
 
 /// Explains the counterexamples of a run.
-pub(super) fn explain(experiment: &Experiment, run: &Run, report: &mut FullReport) {
+pub(super) fn explain(experiment: &Experiment, run: &Run, context: &Context, report: &mut FullReport) {
     if report.results.iter().any(|result| !result.counterexamples.is_empty()) {
         let records = (&traces(experiment, run), &Sidenotes::default());
-        explain_promises(experiment.system, &run.observed, records, report);
+        explain_promises(experiment.system, &run.observed, records, context.stop(), report);
     }
 }
 

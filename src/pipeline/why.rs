@@ -3,17 +3,20 @@
 use super::read::read_places;
 use super::{Context, Inputs};
 use crate::extract::{self, Rule};
+use crate::formats::input::again::Rereading;
 use crate::formats::input::jepsen_run::JepsenRun;
 use crate::formats::input::{self, InputPlace};
+use crate::formats::journal::JournalEvent;
 use crate::formats::sidenotes::Sidenotes;
 use crate::formats::{self, Source, journal, json_value};
-use crate::harness::RunManifest;
+use crate::harness::{HISTORY_FILE, MANIFEST_FILE, RunManifest};
 use crate::lab;
 use crate::node::System;
 use crate::node::host::Observed;
 use crate::outcome::{CheckResult, FullReport, RemarkKind, Violation, Why};
 use crate::store::SpanStore;
 use crate::why::{CheckedAs, Inquiry, RunRecords};
+use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
 use std::path::Path;
 
@@ -25,6 +28,8 @@ const MAX_EXPLAINED: usize = 3;
 pub(super) struct Surroundings<'a> {
     /// The file of the history, and the id of its format.
     pub file: Option<(&'a Path, &'a str)>,
+    /// The Jepsen or Maelstrom run that it belongs to.
+    pub run: Option<&'a JepsenRun>,
     /// Spans that were read with it.
     pub spans: Option<&'a SpanStore>,
     /// Further inputs, among which may be traces.
@@ -53,24 +58,26 @@ impl Surroundings<'_> {
             return;
         };
         if context.stopped().is_some() {
-            return;
+            return warn(&input, Vec::new(), self.is_always, context, report);
         }
         let mut problems = Vec::new();
         let given = checked.carrier.or(self.spans).filter(|spans| !spans.is_empty());
         let found = given.is_none().then(|| self.read_traces(context, &mut problems)).flatten();
         let spans = given.or(found.as_ref());
-        let journal = self.file.filter(|_| spans.is_none()).and_then(|(path, _)| journal::read(path.parent()?));
-        let journal = journal.and_then(|read| read.map_err(|problem| problems.push(problem)).ok());
-        let extracted = spans.filter(|_| checked.carrier.is_none()).map(|spans| operations_of(spans, rules));
+        let journal = spans.is_none().then(|| self.read_journal(context, &mut problems)).flatten();
+        let is_needed = checked.carrier.is_none() && context.stopped().is_none();
+        let extracted = spans.filter(|_| is_needed).map(|spans| operations_of(spans, rules));
         let records = match (spans, &journal) {
             (Some(spans), _) => RunRecords::Spans(spans, extracted.as_ref().unwrap_or(checked.history)),
             (None, Some(events)) => RunRecords::Journal(events),
             (None, None) => RunRecords::Nothing,
         };
-        if self.is_always || !matches!(records, RunRecords::Nothing) {
+        let is_wanted = self.is_always || !matches!(records, RunRecords::Nothing);
+        if is_wanted {
             context.begin("explaining");
             let notes = self.sidenotes(context, &mut problems);
-            let mut found = explanations(&Inquiry::new(checked.history, &notes, records), results, &checked.how);
+            let inquiry = Inquiry::new(checked.history, &notes, records, context.stop());
+            let mut found = explanations(&inquiry, results, &checked.how);
             if !self.is_always {
                 found.retain(|why| why.basis > crate::outcome::WhyBasis::History && !is_about_clients_only(why));
             } else if !matches!(records, RunRecords::Nothing)
@@ -81,7 +88,15 @@ impl Surroundings<'_> {
             report.add_why(found);
             spans.filter(|_| given.is_none()).into_iter().for_each(|spans| context.exhibit_traces(spans, report));
         }
-        warn(&input, problems, report);
+        warn(&input, problems, is_wanted, context, report);
+    }
+
+    /// The journal in the folder of the history. An archive is read again only if it is known to have a Maelstrom run.
+    fn read_journal(&self, context: &Context, problems: &mut Vec<String>) -> Option<Vec<JournalEvent>> {
+        let is_of_maelstrom = self.run.is_some_and(|run| run.has_maelstrom_files);
+        let (path, _) = self.file.filter(|(path, _)| is_of_maelstrom || path.is_file())?;
+        let events = journal::read(path.parent()?, &rereading(context));
+        events.map_err(|problem| problems.push(problem)).ok().filter(|events| !events.is_empty())
     }
 
     /// The traces in the folder of the history; if it has none, all that were named.
@@ -113,23 +128,28 @@ impl Surroundings<'_> {
     }
 
     pub(super) fn sidenotes(&self, context: &Context, problems: &mut Vec<String>) -> Sidenotes {
-        let has_notes = |(path, format): &(&Path, &str)| {
-            path.is_file() && matches!(*format, "jepsen-edn" | "jepsen-json" | "jsonl")
-        };
+        let has_notes = |(_, format): &(&Path, &str)| matches!(*format, "jepsen-edn" | "jepsen-json" | "jsonl");
         let Some((path, format)) = self.file.filter(has_notes) else { return Sidenotes::default() };
-        let source = Source::open(path).map(|source| source.with_options(context.reading().clone()));
-        let notes = source.and_then(|mut source| Sidenotes::read(&mut source, format == "jepsen-edn"));
-        let mut notes =
-            notes.map_err(|error| problems.push(format!("{}: {error}", path.display()))).unwrap_or_default();
-        if let Some(Ok(run)) = RunManifest::beside(path) {
+        let (mut notes, mut manifest) = (Sidenotes::default(), None::<RunManifest>);
+        let mut read = |file: &Path, source: &mut Source| {
+            if file == path {
+                notes = Sidenotes::read(source, format == "jepsen-edn").map_err(|error| error.to_string())?;
+            } else {
+                manifest = serde_json::from_reader(std::io::BufReader::new(source)).ok();
+            }
+            Ok(())
+        };
+        let is_of_run = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with(HISTORY_FILE));
+        let files: Vec<_> =
+            [path.to_owned()].into_iter().chain(is_of_run.then(|| path.with_file_name(MANIFEST_FILE))).collect();
+        problems.extend(rereading(context).each(&files, &mut read).err());
+        if let Some(run) = manifest {
             notes.faults = run.faults;
         } else if format != "jsonl" {
-            let run = JepsenRun::of(path).unwrap_or_default();
             let is_node = |word: &&String| word.contains(|letter: char| letter.is_ascii_digit());
             let nodes = |words: &[String]| words.iter().take_while(is_node).cloned().collect::<Vec<_>>();
-            notes.presume_servers(
-                run.after("nodes").map(nodes).filter(|nodes| !nodes.is_empty()).last().unwrap_or_default(),
-            );
+            let named = self.run.into_iter().flat_map(|run| run.after("nodes")).map(nodes);
+            notes.presume_servers(named.filter(|nodes| !nodes.is_empty()).last().unwrap_or_default());
         }
         notes
     }
@@ -179,12 +199,16 @@ pub(super) fn explain_promises(
     system: &dyn System,
     observed: &Observed,
     (spans, notes): (&SpanStore, &Sidenotes),
+    stop: &Stop,
     report: &mut FullReport,
 ) {
     let carried = operations_of(spans, &[]);
     for at in 0..report.results.len() {
+        if report.results[at].counterexamples.is_empty() {
+            continue;
+        }
         let Some(history) = lab::judged_history(system, observed, &report.results[at]) else { continue };
-        let inquiry = Inquiry::new(&history, notes, RunRecords::Spans(spans, &carried));
+        let inquiry = Inquiry::new(&history, notes, RunRecords::Spans(spans, &carried), stop);
         let found = explanations(&inquiry, &report.results[at..=at], &CheckedAs::from_known_start());
         report.add_why(found);
     }
@@ -200,20 +224,26 @@ pub(super) fn explain_recorded_run(
 ) {
     let surroundings = Surroundings { file: Some((history, "jsonl")), ..Surroundings::default() };
     let mut problems = Vec::new();
-    if report.results.iter().any(|result| !result.counterexamples.is_empty())
-        && let Some(spans) = surroundings.read_traces(context, &mut problems)
-    {
+    let is_wanted = report.results.iter().any(|result| !result.counterexamples.is_empty());
+    if is_wanted && let Some(spans) = surroundings.read_traces(context, &mut problems) {
         context.begin("explaining");
-        explain_promises(system, observed, (&spans, &surroundings.sidenotes(context, &mut problems)), report);
+        let notes = surroundings.sidenotes(context, &mut problems);
+        explain_promises(system, observed, (&spans, &notes), context.stop(), report);
         context.exhibit_traces(&spans, report);
     }
-    warn(&history.display().to_string(), problems, report);
+    warn(&history.display().to_string(), problems, is_wanted, context, report);
 }
 
-fn warn(input: &str, problems: Vec<String>, report: &mut FullReport) {
-    report.remark(
-        input,
-        RemarkKind::Warning,
-        problems.into_iter().map(|problem| format!("not used to explain: {problem}")),
-    );
+fn rereading(context: &Context) -> Rereading<'_> {
+    let stop = context.stop().clone();
+    Rereading { options: context.reading(), go_on: std::sync::Arc::new(move || stop.raised().is_none()) }
+}
+
+/// Says what was not used; or that a limit cut off an explanation, after which all files seem damaged.
+fn warn(input: &str, problems: Vec<String>, is_wanted: bool, context: &Context, report: &mut FullReport) {
+    let texts: Vec<String> = match context.stopped() {
+        Some(cause) => is_wanted.then(|| format!("not fully explained: {}", cause.detail)).into_iter().collect(),
+        None => problems.into_iter().map(|problem| format!("not used to explain: {problem}")).collect(),
+    };
+    report.remark(input, RemarkKind::Warning, texts);
 }

@@ -35,6 +35,8 @@ pub(super) struct Anomaly {
     pub wrong: OperationId,
     /// The result would be right if it had been called before this operation returned.
     pub obstacle: Option<OperationId>,
+    /// Whether the result would be right as it is, if a new process had asked for it.
+    pub is_of_own_order: bool,
     /// The write that the result does not show, although it must.
     pub missed: Option<OperationId>,
     /// Whether the result has the value of an earlier write, and not that of the missed one.
@@ -51,6 +53,8 @@ pub(super) struct Anomaly {
     pub is_incomplete: bool,
     /// A write whose amount is by how much the total of the result is off.
     pub halved: Option<OperationId>,
+    /// That total, and the one of the first result if there is an earlier one.
+    pub totals: (i64, Option<i64>),
     /// Whether later results miss the write too; `None` if they do not tell.
     pub is_lasting: Option<bool>,
     /// Whether the violation is one of a result, and changed histories could be checked.
@@ -103,7 +107,11 @@ impl Anomaly {
         let is_repeatable = |write: &OperationId| probe.is_valid(&Change { repeated: Some(*write), ..base.clone() });
         self.repeatable = writes.iter().copied().filter(is_repeatable).collect();
         writes.retain(|write| *write != wrong);
-        self.obstacle = probe.obstacle(wrong, &base, &self.others);
+        self.is_of_own_order = probe.is_valid(&Change { moved: Some((wrong, called)), ..base.clone() });
+        self.obstacle = match self.is_of_own_order {
+            true => probe.predecessor(wrong, &self.others),
+            false => probe.obstacle(wrong, &base),
+        };
         let is_due =
             |write: &OperationId| probe.operation(*write).status == Status::Ok && probe.operation(*write).ret < called;
         self.missed = match self.obstacle {
@@ -129,7 +137,10 @@ impl Anomaly {
             self.missed = None;
         }
         self.is_incomplete = probe.is_incomplete(wrong);
-        self.halved = probe.halved(wrong, &writes).filter(|_| self.is_transactional && !self.is_incomplete);
+        if let Some(totals) = probe.totals(wrong).filter(|_| self.is_transactional && !self.is_incomplete) {
+            self.totals = totals;
+            self.halved = probe.halved(wrong, totals.0.abs_diff(totals.1.unwrap_or(0)), &writes);
+        }
         self.is_lasting = self.missed.and_then(|missed| probe.is_lasting(missed, wrong));
     }
 }
@@ -255,18 +266,21 @@ impl<'a> Probe<'a> {
         self.writes().rev().filter(called).take(MAX_CANDIDATES).collect()
     }
 
+    fn has_returned_before(&self, id: OperationId, wrong: OperationId) -> bool {
+        self.operation(id).status == Status::Ok && self.operation(id).ret <= self.operation(wrong).call
+    }
+
+    /// The operation that is in the way if only the order of the wrong one's process is, or the property has no real time.
+    fn predecessor(&self, wrong: OperationId, others: &[OperationId]) -> Option<OperationId> {
+        let process = self.operation(wrong).process;
+        let earlier = others.iter().copied().filter(|id| self.has_returned_before(*id, wrong));
+        earlier.max_by_key(|id| (self.operation(*id).process == process, self.operation(*id).ret))
+    }
+
     /// The latest return before which the wrong operation would have been right.
-    fn obstacle(&self, wrong: OperationId, base: &Change, others: &[OperationId]) -> Option<OperationId> {
-        let called = self.operation(wrong).call;
-        let is_earlier =
-            |id: &OperationId| self.operation(*id).status == Status::Ok && self.operation(*id).ret <= called;
+    fn obstacle(&self, wrong: OperationId, base: &Change) -> Option<OperationId> {
+        let is_earlier = |id: &OperationId| self.has_returned_before(*id, wrong);
         let is_valid = |call: i64| self.is_valid(&Change { moved: Some((wrong, call)), ..base.clone() });
-        // The order of its own process is in the way, or the property has no real time.
-        if is_valid(called) {
-            let process = self.operation(wrong).process;
-            let earlier = others.iter().copied().filter(is_earlier);
-            return earlier.max_by_key(|id| (self.operation(*id).process == process, self.operation(*id).ret));
-        }
         let mut earlier: Vec<OperationId> = self.scope.iter().copied().filter(is_earlier).collect();
         earlier.sort_by_key(|id| std::cmp::Reverse(self.operation(*id).ret));
         earlier.get(earlier.partition_point(|id| !is_valid(self.operation(*id).ret))).copied()
@@ -300,12 +314,14 @@ impl<'a> Probe<'a> {
         fields(wrong).is_some_and(|own| self.scope.iter().filter_map(|id| fields(*id)).any(|other| other > own))
     }
 
-    /// A write with a number in its input by which the total of a result differs from that of the first one.
-    fn halved(&self, wrong: OperationId, writes: &[OperationId]) -> Option<OperationId> {
-        let now = total(&self.operation(wrong).output)?;
-        let earlier = self.scope.iter().filter(|id| self.operation(**id).ret < self.operation(wrong).ret);
-        let usual = earlier.filter_map(|id| total(&self.operation(*id).output)).next().unwrap_or(0);
-        let difference = now.abs_diff(usual);
+    /// The total of a result, and that of the first one before it.
+    fn totals(&self, wrong: OperationId) -> Option<(i64, Option<i64>)> {
+        let mut earlier = self.scope.iter().filter(|id| self.operation(**id).ret < self.operation(wrong).ret);
+        Some((total(&self.operation(wrong).output)?, earlier.find_map(|id| total(&self.operation(*id).output))))
+    }
+
+    /// A write with a number in its input by which the total of a result is off.
+    fn halved(&self, wrong: OperationId, difference: u64, writes: &[OperationId]) -> Option<OperationId> {
         let has_amount = |write: &OperationId| match &self.operation(*write).input {
             Value::Map(fields) => {
                 fields.iter().any(|(_, value)| value.as_int().map(i64::unsigned_abs) == Some(difference))
@@ -340,7 +356,7 @@ impl<'a> Probe<'a> {
     /// Whether the property holds after a change; `None` if that is unknown.
     fn verdict(&self, change: &Change) -> Option<bool> {
         self.work.set(self.work.get() + self.scope.len());
-        if self.work.get() > MAX_WORK {
+        if self.work.get() > MAX_WORK || self.query.budget.stop.raised().is_some() {
             return None;
         }
         match causet_checkers::check(&self.changed(change)?, &self.query).ok()?.verdict {

@@ -45,6 +45,10 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, recorded: &'c
         ruling.restart.or_else(|| near.max_by_key(|found| (weight(found, clues, ruling), found.messages.len())));
     let is_blind =
         clues.wrong.witnesses.is_empty() && (execution.basis == WhyBasis::History || clues.wrong.end.is_some());
+    let has_gap = execution
+        .during(since, until)
+        .map(|id| &execution.events[id])
+        .any(|event| event.follows_gap && nodes.contains(&event.node));
     let (nodes, from, to) = match disturbance {
         Some(found) => (&found.nodes, found.start, found.end.unwrap_or(until).min(until).max(found.start)),
         None => (&nodes, since, until),
@@ -60,7 +64,8 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, recorded: &'c
     let is_named =
         |window: &FaultWindow| nodes.iter().any(|node| window.nodes.iter().any(|name| name == execution.name(*node)));
     // Where the records show that nothing was disturbed, a fault at that time is a coincidence.
-    let fits = |window: &FaultWindow| disturbance.map_or(is_blind, |found| can_cause(&window.kind, found.trouble));
+    let fits =
+        |window: &FaultWindow| disturbance.map_or(is_blind || has_gap, |found| can_cause(&window.kind, found.trouble));
     let candidates = recorded.iter().filter(|window| window.start_ns <= until && overlap(window) >= 0 && fits(window));
     Blame {
         disturbance,
@@ -68,6 +73,7 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, recorded: &'c
         message: disturbance.and_then(|found| hit(found, write)),
         is_undisturbed: disturbance.is_none()
             && !is_blind
+            && !has_gap
             && !write.witnesses.is_empty()
             && ruling.mechanism != Mechanism::Unknown,
         period: (since, until),

@@ -4,6 +4,8 @@
 //! clock, and each one that it sends an upper bound. Where the bounds contradict each other, the clock has changed.
 
 use super::execution::{Act, Event, EventId, MILLISECOND, Participant, Party};
+use super::go_on;
+use causet_checkers::budget::Stop;
 
 /// Smaller changes of a correction are errors of the estimate.
 const NOTICEABLE: i64 = 10 * MILLISECOND;
@@ -35,7 +37,12 @@ struct Alignment<'e, 'a> {
 }
 
 /// Corrects the times of the events. `lanes` has the events of each node in its own order.
-pub(super) fn align(events: &mut [Event<'_>], lanes: &[Vec<EventId>], nodes: &[Participant]) -> Vec<ClockChange> {
+pub(super) fn align(
+    events: &mut [Event<'_>],
+    lanes: &[Vec<EventId>],
+    nodes: &[Participant],
+    stop: &Stop,
+) -> Option<Vec<ClockChange>> {
     let mut receipt = vec![None; events.len()];
     for id in lanes.iter().flatten().rev() {
         if let Event { act: Act::Receive, peer: Some(send), .. } = events[*id] {
@@ -55,6 +62,7 @@ pub(super) fn align(events: &mut [Event<'_>], lanes: &[Vec<EventId>], nodes: &[P
         .filter(|node| alignment.is_aligned[*node])
         .for_each(|node| alignment.count(&lanes[node], &mut contacts));
     for done in 0..servers.len() {
+        go_on(stop)?;
         let best = (done..servers.len()).max_by_key(|at| contacts[servers[*at]]).unwrap_or(done);
         servers.swap(done, best);
         alignment.correct(&lanes[servers[done]]);
@@ -63,9 +71,10 @@ pub(super) fn align(events: &mut [Event<'_>], lanes: &[Vec<EventId>], nodes: &[P
     }
     servers.extend(silent);
     // The first ones knew only the clients.
-    let changes = servers.iter().flat_map(|node| alignment.correct(&lanes[*node])).collect();
-    servers.iter().for_each(|node| alignment.limit(&lanes[*node]));
-    changes
+    let going = || servers.iter().take_while(|_| go_on(stop).is_some());
+    let changes = going().flat_map(|node| alignment.correct(&lanes[*node])).collect();
+    going().for_each(|node| alignment.limit(&lanes[*node]));
+    go_on(stop).map(|()| changes)
 }
 
 impl Alignment<'_, '_> {

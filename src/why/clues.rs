@@ -193,7 +193,8 @@ impl<'c> Clues<'c> {
         let before = before.filter(|id| execution.events[*id].incarnation == crashed);
         let durable = before
             .clone()
-            .find_map(|id| execution.events[id].peer.filter(|_| execution.events[id].act == Act::Durable));
+            .filter_map(|id| execution.events[id].peer.filter(|_| execution.events[id].act == Act::Durable))
+            .max();
         let unfinished = before.filter(|id| execution.events[*id].act == Act::Persist && Some(*id) > durable);
         let is_from_server = |event: EventId| execution.sender(event).is_some_and(|sender| execution.is_server(sender));
         // A server may ask others while it writes for a client. But what it tells a peer then, it must not forget.

@@ -4,7 +4,9 @@
 //! had another fate meanwhile.
 
 use super::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
+use super::go_on;
 use crate::outcome::{FaultWindow, WhyBasis};
+use causet_checkers::budget::Stop;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum time between two messages of one disturbance on different links.
@@ -82,10 +84,10 @@ struct Streak {
 }
 
 impl Disturbances {
-    pub(super) fn of(execution: &Execution<'_>) -> Self {
+    pub(super) fn of(execution: &Execution<'_>, stop: &Stop) -> Option<Self> {
         let finder = Finder { execution, patience: 5 * execution.latency + 3 * MILLISECOND };
         let mut all = finder.crashes();
-        let streaks = finder.streaks(&mut all);
+        let streaks = finder.streaks(&mut all, stop)?;
         let is_guess = |send: &EventId| execution.events[*send].is_presumed && execution.is_between_servers(*send);
         let is_credible =
             |streak: &Streak| streak.messages.len() >= MIN_PRESUMED || !streak.messages.iter().all(is_guess);
@@ -96,7 +98,7 @@ impl Disturbances {
             Disturbance { amount: change.by, ..finder.of_node(Trouble::Clock, change.event, time, Some(time)) }
         }));
         all.sort_by_key(|disturbance| disturbance.start);
-        Self(all)
+        Some(Self(all))
     }
 }
 
@@ -131,7 +133,7 @@ impl Finder<'_, '_> {
     }
 
     /// The streaks of all links. A message to a node that is down goes to its crash instead.
-    fn streaks(&self, crashes: &mut Vec<Disturbance>) -> Vec<Streak> {
+    fn streaks(&self, crashes: &mut Vec<Disturbance>, stop: &Stop) -> Option<Vec<Streak>> {
         let execution = self.execution;
         let mut crash_before: BTreeMap<Result<EventId, Party>, usize> =
             crashes.iter().enumerate().map(|(at, crash)| (Ok(crash.event), at)).collect();
@@ -141,6 +143,7 @@ impl Finder<'_, '_> {
         let end = execution.events.last().map_or(0, |event| event.time);
         for (id, event) in execution.events.iter().enumerate() {
             let Event { act: Act::Send, to: Some(to), node, time, .. } = *event else { continue };
+            go_on(stop)?;
             let trouble = self.trouble(id);
             if trouble == Some(Trouble::Loss) {
                 let (before, after) = self.around(to, time + self.patience);
@@ -181,7 +184,7 @@ impl Finder<'_, '_> {
             }
             *last = time;
         }
-        streaks
+        Some(streaks)
     }
 
     /// Whether a server's last event is long before the end of the records. In a journal, it may only be cut off.
@@ -195,6 +198,8 @@ impl Finder<'_, '_> {
         match (receipts.next(), receipts.next()) {
             (None, _) => Some(Trouble::Loss),
             (Some(_), Some(_)) => Some(Trouble::Duplicate),
+            // Nobody recorded when one of its ends happened.
+            (Some(receive), _) if [send, receive].iter().any(|end| self.execution.events[*end].is_presumed) => None,
             // The span of a client goes on after the reply, if it pauses or waits for another one.
             (Some(receive), _)
                 if self.execution.basis == WhyBasis::Spans

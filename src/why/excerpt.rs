@@ -72,8 +72,15 @@ fn diagram(execution: &Execution<'_>, places: &BTreeMap<EventId, u32>, labels: &
             (None, Act::Persist) => "write to disk".to_owned(),
             (None, _) => label.clone(),
         };
-        let span_id = execution.span_id(id);
-        excerpt.events.push(ExcerptEvent { node: lane(event.node), time_ns: event.time, label: text, span_id });
+        let (trace_id, span_id) = execution.span(id).unzip();
+        let text = if event.is_presumed { format!("{text} (presumed)") } else { text };
+        excerpt.events.push(ExcerptEvent {
+            node: lane(event.node),
+            time_ns: event.time,
+            label: text,
+            span_id,
+            trace_id,
+        });
         let Some(to) = event.to.filter(|_| event.act == Act::Send) else { continue };
         let message =
             |receive| ExcerptMessage { from: places[&id], to: receive, to_node: lane(to), label: label.clone() };

@@ -2,7 +2,9 @@
 
 use super::anomaly::OperationId;
 use super::clocks::{self, ClockChange};
+use super::go_on;
 use crate::outcome::WhyBasis;
+use causet_checkers::budget::Stop;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
@@ -46,7 +48,7 @@ pub(super) struct Event<'a> {
     pub peer: Option<EventId>,
     /// The receiver of a send; or the sender of a receive whose send is missing from the records.
     pub to: Option<Party>,
-    /// Whether events before this one are missing from the records.
+    /// Whether events of its node before this one may be missing from the records, as before any restart.
     pub follows_gap: bool,
     /// Whether the records only imply it.
     pub is_presumed: bool,
@@ -65,7 +67,8 @@ pub(super) struct Participant {
 pub(super) struct Activity {
     /// The activity of the same node that it is a part of.
     pub parent: Option<ActivityId>,
-    pub span_id: Option<u64>,
+    /// The ids of its trace and its span.
+    pub span: Option<(u128, u64)>,
 }
 
 /// A run, while its events are collected.
@@ -77,6 +80,7 @@ pub(super) struct Draft<'a> {
     /// By operation: the activity of its client.
     pub operations: BTreeMap<OperationId, ActivityId>,
     names: BTreeMap<String, Party>,
+    pub stop: Stop,
 }
 
 pub(super) struct Execution<'a> {
@@ -97,6 +101,10 @@ pub(super) struct Execution<'a> {
 }
 
 impl<'a> Draft<'a> {
+    pub(super) fn new(stop: &Stop) -> Self {
+        Self { stop: stop.clone(), ..Self::default() }
+    }
+
     /// The node with this name; a new one is a server.
     pub(super) fn node(&mut self, name: &str) -> Party {
         if let Some(node) = self.find(name) {
@@ -138,25 +146,26 @@ impl<'a> Draft<'a> {
         self.push(Event { act: Act::Receive, time: answered, peer: Some(reply), label: "", ..client.clone() });
     }
 
-    /// Aligns the clocks with those of the clients, adds `shift` to all times, and orders the events.
-    pub(super) fn finish(mut self, basis: WhyBasis, shift: i64) -> Execution<'a> {
+    /// Aligns the clocks with those of the clients, adds `shift` to all times, and orders the events. `None` if the
+    /// work was stopped.
+    pub(super) fn finish(mut self, basis: WhyBasis, shift: i64) -> Option<Execution<'a>> {
         let has_own_clocks = matches!(basis, WhyBasis::Spans | WhyBasis::ExactEvents);
         let mut clock_changes = Vec::new();
         if has_own_clocks {
-            let lanes = self.lanes();
-            clock_changes = clocks::align(&mut self.events, &lanes, &self.nodes);
+            let lanes = self.lanes()?;
+            clock_changes = clocks::align(&mut self.events, &lanes, &self.nodes, &self.stop)?;
             self.place_sends();
         }
-        let order = self.order();
+        let order = self.order()?;
         let mut place = vec![0; order.len()];
         order.iter().enumerate().for_each(|(new, old)| place[*old] = new);
         let shift = shift.clamp(-MAX_TIME, MAX_TIME);
         let moved = |old: &EventId| {
             let event = &self.events[*old];
             let time = event.time.saturating_add(shift).clamp(-MAX_TIME, MAX_TIME);
-            Event { peer: event.peer.map(|peer| place[peer]), time, ..event.clone() }
+            go_on(&self.stop).map(|()| Event { peer: event.peer.map(|peer| place[peer]), time, ..event.clone() })
         };
-        let events: Vec<Event<'a>> = order.iter().map(moved).collect();
+        let events: Vec<Event<'a>> = order.iter().map(moved).collect::<Option<_>>()?;
         clock_changes.iter_mut().for_each(|change| change.event = place[change.event]);
         let mut execution = Execution {
             basis,
@@ -170,21 +179,22 @@ impl<'a> Draft<'a> {
             receipts: Vec::new(),
             members: Vec::new(),
         };
-        execution.index();
-        execution
+        execution.index(&self.stop)?;
+        Some(execution)
     }
 
     /// By node: its events in its own order.
-    fn lanes(&self) -> Vec<Vec<EventId>> {
+    fn lanes(&self) -> Option<Vec<Vec<EventId>>> {
         let mut lanes = vec![Vec::new(); self.nodes.len()];
         self.events.iter().enumerate().for_each(|(id, event)| lanes[event.node].push(id));
         for lane in &mut lanes {
-            lane.sort_by_key(|id| {
+            go_on(&self.stop)?;
+            lane.sort_by_cached_key(|id| {
                 let event = &self.events[*id];
                 (event.incarnation, event.seq, event.time, event.act)
             });
         }
-        lanes
+        Some(lanes)
     }
 
     /// Moves each send of unknown time to the latest one that fits, so that all that may have come before it does.
@@ -197,8 +207,8 @@ impl<'a> Draft<'a> {
     }
 
     /// Merges the lanes by time. An event waits for its peer, and takes its time if that is later.
-    fn order(&mut self) -> Vec<EventId> {
-        let lanes = self.lanes();
+    fn order(&mut self) -> Option<Vec<EventId>> {
+        let lanes = self.lanes()?;
         let mut next = vec![0_usize; lanes.len()];
         let mut is_done = vec![false; self.events.len()];
         let mut order: Vec<EventId> = Vec::with_capacity(self.events.len());
@@ -206,11 +216,12 @@ impl<'a> Draft<'a> {
         let mut ready: BinaryHeap<Reverse<(i64, EventId)>> = lanes.iter().filter_map(head).collect();
         let mut waiting: Vec<EventId> = Vec::new();
         loop {
+            go_on(&self.stop)?;
             let Some(Reverse((time, id))) = ready.pop() else {
                 // The records contradict themselves: the message of the earliest waiting event gets two loose ends.
                 let Some(at) = (0..waiting.len()).min_by_key(|at| self.events[waiting[*at]].time) else {
                     order.sort_by_key(|id| self.events[*id].time);
-                    return order;
+                    return Some(order);
                 };
                 let id = waiting.swap_remove(at);
                 if let Some(send) = self.events[id].peer.take().filter(|_| self.events[id].act == Act::Receive) {
@@ -238,9 +249,13 @@ impl<'a> Draft<'a> {
 }
 
 impl<'a> Execution<'a> {
-    fn index(&mut self) {
+    fn index(&mut self, stop: &Stop) -> Option<()> {
         let mut latencies = Vec::new();
-        for (id, event) in self.events.iter().enumerate() {
+        for id in 0..self.events.len() {
+            go_on(stop)?;
+            let before = self.lanes[self.events[id].node].last().map(|before| self.events[*before].incarnation);
+            self.events[id].follows_gap |= before.is_some_and(|before| before != self.events[id].incarnation);
+            let event = &self.events[id];
             self.lanes[event.node].push(id);
             let enclosing = std::iter::successors(Some(event.activity), |part| self.activities[*part].parent);
             self.members.extend(enclosing.take(16).map(|activity| (activity, id)));
@@ -250,10 +265,12 @@ impl<'a> Execution<'a> {
             }
         }
         self.receipts.sort_unstable();
+        go_on(stop)?;
         self.members.sort_unstable();
         latencies.retain(|latency| *latency > 0);
         latencies.sort_unstable();
         self.latency = latencies.get(latencies.len() / 2).copied().unwrap_or(0);
+        go_on(stop)
     }
 
     /// The receives of a send.
@@ -275,6 +292,11 @@ impl<'a> Execution<'a> {
         let prompt = lane[lane.partition_point(|id| *id <= cause)..].iter().copied().take_while(is_prompt);
         let is_orphan = move |id: &EventId| self.within(self.events[*id].activity).next() == Some(*id);
         self.within(activity).filter(move |id| *id > cause).chain(prompt.filter(is_orphan))
+    }
+
+    /// The first consequence of an event that is a write to disk or a message to another server.
+    pub(super) fn work_after(&self, cause: EventId) -> Option<EventId> {
+        self.consequences(cause).find(|id| self.events[*id].act == Act::Persist || self.is_between_servers(*id))
     }
 
     /// The node that sent what an event received.
@@ -307,8 +329,10 @@ impl<'a> Execution<'a> {
         &self.nodes[node].name
     }
 
-    pub(super) fn span_id(&self, event: EventId) -> Option<String> {
-        self.activities[self.events[event].activity].span_id.map(|id| format!("{id:016x}"))
+    /// The ids of the trace and the span of an event.
+    pub(super) fn span(&self, event: EventId) -> Option<(String, String)> {
+        let (trace, span) = self.activities[self.events[event].activity].span?;
+        Some((format!("{trace:032x}"), format!("{span:016x}")))
     }
 }
 

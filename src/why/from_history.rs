@@ -15,7 +15,11 @@ pub(super) fn interval(history: &History, id: usize) -> (i64, Option<i64>) {
 }
 
 /// The run of some operations.
-pub(super) fn execution<'a>(history: &'a History, notes: &Sidenotes, operations: &BTreeSet<usize>) -> Execution<'a> {
+pub(super) fn execution<'a>(
+    history: &'a History,
+    notes: &Sidenotes,
+    operations: &BTreeSet<usize>,
+) -> Option<Execution<'a>> {
     let mut draft = Draft::default();
     for &id in operations {
         let (process, (call, ret)) = (history.process(id), interval(history, id));

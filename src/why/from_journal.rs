@@ -5,22 +5,31 @@
 use super::anomaly::OperationId;
 use super::execution::{Act, Activity, ActivityId, Draft, Event, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
+use super::go_on;
 use crate::formats::journal::JournalEvent;
 use crate::outcome::WhyBasis;
+use causet_checkers::budget::Stop;
 use causet_checkers::history::{History, Status, Value};
 use std::collections::BTreeMap;
 
 /// The maximum time between a call and its request, beyond that of the first one.
 const LAG: i64 = 500 * MILLISECOND;
 
-pub(super) fn execution<'a>(history: &'a History, journal: &'a [JournalEvent]) -> Option<Execution<'a>> {
-    let mut draft = Draft::default();
+pub(super) fn execution<'a>(history: &'a History, journal: &'a [JournalEvent], stop: &Stop) -> Option<Execution<'a>> {
+    let mut draft = Draft::new(stop);
     let mut sends: BTreeMap<i64, EventId> = BTreeMap::new();
     // By node, other node and number of a request: the activity that waits for its reply, or owes it.
     let mut asked: BTreeMap<(Party, Party, i64), ActivityId> = BTreeMap::new();
     let mut owed = asked.clone();
     let mut requests = Vec::new();
+    // How often events are missing, as with a lost file; and by node, how often they were at its last event.
+    let (mut gaps, mut known_gaps) = (0, BTreeMap::new());
+    let mut last = None;
     for (seq, entry) in (1..).zip(journal) {
+        go_on(stop)?;
+        // Early versions do not number their events.
+        let is_next = last.replace(entry.order).is_none_or(|last| entry.order.abs_diff(last) <= 1);
+        gaps += u64::from(!is_next && entry.order != entry.time_ns);
         let (from, to) = (draft.node(&entry.from), draft.node(&entry.to));
         draft.nodes[from].is_client = entry.is_from_client();
         draft.nodes[to].is_client = entry.is_to_client();
@@ -31,7 +40,8 @@ pub(super) fn execution<'a>(history: &'a History, journal: &'a [JournalEvent]) -
             |open: &BTreeMap<(Party, Party, i64), ActivityId>| open.get(&(node, other, entry.in_reply_to?)).copied();
         let known = if entry.is_send { replied(&owed) } else { replied(&asked).filter(|_| is_client) };
         let activity = known.unwrap_or_else(|| draft.activity(Activity::default()));
-        let event = Event { node, seq, time, activity, label: &entry.kind, ..Event::default() };
+        let follows_gap = known_gaps.insert(node, gaps).unwrap_or(0) != gaps;
+        let event = Event { node, seq, time, activity, label: &entry.kind, follows_gap, ..Event::default() };
         if entry.is_send {
             let send = draft.push(Event { act: Act::Send, to: Some(to), ..event });
             sends.insert(entry.message, send);
@@ -44,7 +54,7 @@ pub(super) fn execution<'a>(history: &'a History, journal: &'a [JournalEvent]) -
     }
     let (matched, shift) = match_requests(history, &requests, &draft)?;
     draft.operations = matched.into_iter().map(|(id, send)| (id, draft.events[send].activity)).collect();
-    Some(draft.finish(WhyBasis::Messages, shift))
+    draft.finish(WhyBasis::Messages, shift)
 }
 
 /// Finds the request of each operation, and what must be added to the times of the journal. Both are in the same order
@@ -69,6 +79,7 @@ fn match_requests(
         let mut clients: BTreeMap<&str, &str> = BTreeMap::new();
         let (mut first, mut lags) = (0, Vec::new());
         for &id in &operations {
+            go_on(&draft.stop)?;
             let expected = interval(history, id).0.saturating_add(offset);
             while first < requests.len() && (is_taken[first] || time(first) < expected.saturating_sub(LAG)) {
                 first += 1;

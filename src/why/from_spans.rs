@@ -4,11 +4,13 @@
 //! remote parent or from each span that it is linked to, and a server's span ends with its reply.
 
 use super::execution::{Act, Activity, Draft, Event, EventId, Execution, MILLISECOND, Party};
-use super::{matching, silence};
+use super::places::{Place, places};
+use super::{go_on, matching, silence};
 use crate::calls::{Family, linked_spans};
 use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::WhyBasis;
 use crate::store::{Any, Rows, SpanKind, SpanStore, StoredSpan};
+use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,33 +22,29 @@ pub(super) fn execution<'a>(
     notes: &Sidenotes,
     spans: &'a SpanStore,
     carried: &History,
+    stop: &Stop,
 ) -> Option<Execution<'a>> {
-    let (mut operations, shift) = matching::spans_of(history, notes, spans, carried)?;
-    let mut reader = Reader { spans, family: Family::new(spans), places: Vec::new(), draft: Draft::default() };
-    reader.places();
+    let (mut operations, shift) = matching::spans_of(history, notes, spans, carried, stop)?;
+    go_on(stop)?;
+    let (family, mut draft) = (Family::new(spans), Draft::new(stop));
+    go_on(stop)?;
+    let mut reader = Reader { spans, family, places: places(spans, &mut draft), draft };
     let callers: Vec<usize> = operations.values().copied().collect();
     operations.values_mut().for_each(|span| *span = reader.delegate(*span).unwrap_or(*span));
     reader.mark_clients(callers.into_iter().chain(operations.values().copied()));
-    reader.activities(&operations.values().copied().collect());
+    reader.activities(&operations.values().copied().collect())?;
     let is_exact =
         |span: &usize| spans.span(*span).events().any(|event| reader.find(event.attributes, "causet.seq").is_some());
     let basis = if operations.values().any(is_exact) {
-        reader.exact_events();
+        reader.exact_events()?;
         WhyBasis::ExactEvents
     } else {
-        reader.ordinary_events(&operations.values().copied().collect());
-        silence::presume_losses(&mut reader.draft);
+        reader.ordinary_events(&operations.values().copied().collect())?;
+        silence::presume_losses(&mut reader.draft)?;
         WhyBasis::Spans
     };
     reader.draft.operations = operations;
-    Some(reader.draft.finish(basis, shift))
-}
-
-/// The process that recorded a span.
-#[derive(Clone, Copy)]
-struct Place {
-    node: Party,
-    incarnation: u64,
+    reader.draft.finish(basis, shift)
 }
 
 /// The name of an exact event.
@@ -86,46 +84,6 @@ impl<'a> Reader<'a> {
         self.places[span.resource_id().index()]
     }
 
-    /// A node is an instance, or a service without instances. Its incarnations are stated, or are its process ids.
-    fn places(&mut self) {
-        let spans = self.spans;
-        let mut services: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-        let mut starts = vec![u64::MAX; spans.resources().len()];
-        let mut serves = vec![false; starts.len()];
-        for span in spans.iter() {
-            serves[span.resource_id().index()] |= span.kind() != SpanKind::Client;
-            let start = &mut starts[span.resource_id().index()];
-            *start = span.start().min(*start);
-        }
-        let named = |at: usize| {
-            let (service, instance) = spans.resources()[at].process();
-            (spans.text(service), spans.text(instance))
-        };
-        for (service, instance) in (0..starts.len()).filter(|at| serves[*at]).map(named) {
-            services.entry(instance).or_default().insert(service);
-        }
-        let mut order: Vec<usize> = (0..starts.len()).collect();
-        order.sort_by_key(|at| starts[*at]);
-        let mut processes: BTreeMap<Party, Vec<i64>> = BTreeMap::new();
-        self.places = vec![Place { node: 0, incarnation: 0 }; starts.len()];
-        for at in order {
-            let node = match named(at) {
-                (service, "") => self.draft.node(service),
-                // Of several services in one instance, the only one that does more than call has its plain name.
-                (service, instance) if services.get(instance).is_none_or(|all| all.iter().eq([&service])) => {
-                    self.draft.node(instance)
-                }
-                (service, instance) => self.draft.node(&format!("{service} {instance}")),
-            };
-            let rows = spans.resources()[at].attributes;
-            let (known, process) = (processes.entry(node).or_default(), self.integer(rows, "process.pid"));
-            known.extend(process.filter(|process| !known.contains(process)));
-            let counted = known.iter().position(|known| Some(*known) == process).unwrap_or(0) as u64;
-            let incarnation = self.integer(rows, "causet.incarnation").map_or(counted, i64::unsigned_abs);
-            self.places[at] = Place { node, incarnation };
-        }
-    }
-
     /// The span that performs an operation for its caller: the last one of a client on another node, as in a gateway.
     fn delegate(&self, operation: usize) -> Option<usize> {
         let children = |span: usize| self.family.children(span).iter().map(|child| *child as usize);
@@ -155,26 +113,28 @@ impl<'a> Reader<'a> {
 
     /// A span is a part of its parent on the same node, if that is an operation or was itself caused by another span.
     /// The children of a span for a whole process have nothing to do with each other.
-    fn activities(&mut self, operations: &BTreeSet<usize>) {
+    fn activities(&mut self, operations: &BTreeSet<usize>) -> Option<()> {
         for span in self.spans.iter() {
+            go_on(&self.draft.stop)?;
             let is_enclosing = |parent: &usize| {
                 let above = self.spans.span(*parent);
                 let has_cause = above.parent() != 0 || above.links().len() > 0 || operations.contains(parent);
                 self.place(above).node == self.place(span).node && has_cause
             };
             let parent = self.family.parent(span.index()).filter(is_enclosing);
-            self.draft.activity(Activity { parent, span_id: Some(span.id()) });
+            self.draft.activity(Activity { parent, span: Some((span.trace_id(), span.id())) });
         }
+        Some(())
     }
 
     /// An event at the start of a span.
     fn event(&self, span: StoredSpan<'a>, act: Act) -> Event<'a> {
-        let Place { node, incarnation } = self.place(span);
+        let Place { node, incarnation, .. } = self.place(span);
         let (time, activity, label) = (signed(span.start()), span.index(), span.name_text());
         Event { node, incarnation, time, act, activity, label, ..Event::default() }
     }
 
-    fn exact_events(&mut self) {
+    fn exact_events(&mut self) -> Option<()> {
         let spans = self.spans;
         let name = |value: Option<Any>| match value? {
             Any::Str(text) => Some(spans.integer(value?).map_or(EventName::Text(spans.text(text)), EventName::Number)),
@@ -183,6 +143,7 @@ impl<'a> Reader<'a> {
         let mut ids: BTreeMap<EventName<'_>, EventId> = BTreeMap::new();
         let mut references = Vec::new();
         for (span, recorded) in spans.iter().flat_map(|span| span.events().map(move |event| (span, event))) {
+            go_on(&self.draft.stop)?;
             let rows = recorded.attributes;
             let Some(seq) = self.integer(rows, "causet.seq") else { continue };
             let act = match self.text(rows, "causet.event.kind").unwrap_or_default() {
@@ -203,8 +164,9 @@ impl<'a> Reader<'a> {
                 references.push((id, name(self.find(rows, "causet.peer")), self.text(rows, "from")));
             }
         }
-        self.mark_gaps();
+        self.mark_gaps()?;
         for (id, peer, from) in references {
+            go_on(&self.draft.stop)?;
             let Event { act, node, .. } = self.draft.events[id];
             let wanted = if act == Act::Receive { Act::Send } else { Act::Persist };
             let peer =
@@ -216,30 +178,39 @@ impl<'a> Reader<'a> {
                 _ => {}
             }
         }
+        Some(())
     }
 
-    /// The services of an instance count their events together.
-    fn mark_gaps(&mut self) {
-        let (spans, events) = (self.spans, &mut self.draft.events);
-        let lane = |event: &Event<'_>| {
-            let (service, instance) = spans.span(event.activity).process();
-            (spans.text(if spans.text(instance).is_empty() { service } else { instance }), event.incarnation)
-        };
-        let known: BTreeSet<_> = events.iter().map(|event| (lane(event), event.seq)).collect();
-        for event in events.iter_mut() {
-            event.follows_gap = event.seq > 1 && !known.contains(&(lane(event), event.seq - 1));
+    /// The services of a process count their events together, so a missing one may be of any of them.
+    fn mark_gaps(&mut self) -> Option<()> {
+        let counted =
+            |(id, event): (EventId, &Event<'_>)| (self.place(self.spans.span(event.activity)).counter, event.seq, id);
+        let mut order: Vec<(usize, u64, EventId)> = self.draft.events.iter().enumerate().map(counted).collect();
+        order.sort_unstable();
+        for process in order.chunk_by(|one, next| one.0 == next.0) {
+            go_on(&self.draft.stop)?;
+            // By node: how many gaps there were up to its last event.
+            let (mut last, mut gaps, mut known) = (0, 0, BTreeMap::new());
+            for &(_, seq, id) in process {
+                gaps += u64::from(seq - std::mem::replace(&mut last, seq) > 1);
+                let event = &mut self.draft.events[id];
+                event.follows_gap = known.insert(event.node, gaps).unwrap_or(0) != gaps;
+            }
         }
+        Some(())
     }
 
-    fn ordinary_events(&mut self, operations: &BTreeSet<usize>) {
+    fn ordinary_events(&mut self, operations: &BTreeSet<usize>) -> Option<()> {
         let (spans, linked) = (self.spans, linked_spans(self.spans));
         // The node that has all spans of a trace: it sent what a missing span of that trace sent.
         let mut owners: BTreeMap<u128, Option<Party>> = BTreeMap::new();
         for span in spans.iter() {
+            go_on(&self.draft.stop)?;
             let node = Some(self.place(span).node);
             owners.entry(span.trace_id()).and_modify(|owner| *owner = owner.filter(|_| *owner == node)).or_insert(node);
         }
         for span in spans.iter() {
+            go_on(&self.draft.stop)?;
             let node = self.place(span).node;
             let caller = self.family.parent(span.index()).filter(|parent| self.place(spans.span(*parent)).node != node);
             let sources: BTreeSet<usize> =
@@ -273,7 +244,7 @@ impl<'a> Reader<'a> {
                 self.reply(span);
             }
         }
-        self.join_repeated_requests();
+        self.join_repeated_requests()
     }
 
     /// The earliest child of a span on a node.
@@ -284,11 +255,12 @@ impl<'a> Reader<'a> {
     }
 
     /// Gives the later children of a span on one node the request of the first.
-    fn join_repeated_requests(&mut self) {
+    fn join_repeated_requests(&mut self) -> Option<()> {
         let requests = self.draft.events.iter().enumerate().filter(|(_, event)| event.act == Act::Send);
         let requests: BTreeMap<_, EventId> =
             requests.map(|(id, event)| ((event.activity, event.to, event.label), id)).collect();
         for id in 0..self.draft.events.len() {
+            go_on(&self.draft.stop)?;
             let Event { act: Act::Receive, peer: None, to: None, activity, node, label, .. } = self.draft.events[id]
             else {
                 continue;
@@ -296,6 +268,7 @@ impl<'a> Reader<'a> {
             let request = self.family.parent(activity).and_then(|parent| requests.get(&(parent, Some(node), label)));
             self.draft.events[id].peer = request.copied();
         }
+        Some(())
     }
 
     /// Adds the replies that a client's span got, or its request if no server recorded that.

@@ -3,8 +3,10 @@
 use super::anomaly::OperationId;
 use super::execution::MILLISECOND;
 use super::from_history::interval;
+use super::go_on;
 use crate::formats::sidenotes::Sidenotes;
 use crate::store::SpanStore;
+use causet_checkers::budget::Stop;
 use causet_checkers::history::{History, Value};
 use std::collections::BTreeMap;
 
@@ -18,12 +20,15 @@ pub(super) fn spans_of(
     notes: &Sidenotes,
     spans: &SpanStore,
     carried: &History,
+    stop: &Stop,
 ) -> Option<(SpansOfOperations, i64)> {
+    go_on(stop)?;
     let mut found = by_id(history, notes, spans);
     if found.is_empty() {
-        found = by_content(history, carried);
+        found = by_content(history, carried, stop)?;
     }
     if found.is_empty() {
+        go_on(stop)?;
         found = by_time(history, spans);
     }
     let difference =
@@ -51,12 +56,12 @@ fn by_id(history: &History, notes: &Sidenotes, spans: &SpanStore) -> SpansOfOper
     spans.iter().filter_map(|span| Some((*named.get(&span.id())?, span.index()))).collect()
 }
 
-fn by_content(history: &History, carried: &History) -> SpansOfOperations {
+fn by_content(history: &History, carried: &History, stop: &Stop) -> Option<SpansOfOperations> {
     let span = |id: OperationId| carried.position(id).map(|span| span as usize);
     if std::ptr::eq(history, carried) {
-        return all(history).filter_map(|id| Some((id, span(id)?))).collect();
+        return Some(all(history).filter_map(|id| Some((id, span(id)?))).collect());
     }
-    let (own, theirs) = (alike(history), alike(carried));
+    let (own, theirs) = (alike(history, stop)?, alike(carried, stop)?);
     let pairs = || own.iter().filter_map(|(content, own)| Some((own, theirs.get(content)?)));
     // Where both have equally many of a kind, they are the same ones in the same order.
     let certain =
@@ -65,6 +70,7 @@ fn by_content(history: &History, carried: &History) -> SpansOfOperations {
     let mut found = BTreeMap::new();
     for (own, theirs) in pairs() {
         for (at, (call, id)) in own.iter().enumerate() {
+            go_on(stop)?;
             let nearest = shift.filter(|_| history.time_ns(*id).is_some()).and_then(|shift| {
                 let expected = call.saturating_sub(shift);
                 let after = theirs.partition_point(|(time, _)| *time < expected);
@@ -85,16 +91,17 @@ fn by_content(history: &History, carried: &History) -> SpansOfOperations {
     if found.iter().filter(|(id, _)| is_answered(id)).filter(differs).count() * 10 > found.len() {
         found.clear();
     }
-    found
+    Some(found)
 }
 
 /// The function, key and input of an operation.
 type Signature<'h> = (&'h str, &'h Value, &'h Value);
 
 /// The calls and indexes of the operations, by function, key and input.
-fn alike(history: &History) -> BTreeMap<Signature<'_>, Vec<(i64, OperationId)>> {
+fn alike<'h>(history: &'h History, stop: &Stop) -> Option<BTreeMap<Signature<'h>, Vec<(i64, OperationId)>>> {
     let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for id in all(history) {
+        go_on(stop)?;
         let operation = history.operation(id as u32);
         groups
             .entry((history.function(id), &operation.key, &operation.input))
@@ -102,7 +109,7 @@ fn alike(history: &History) -> BTreeMap<Signature<'_>, Vec<(i64, OperationId)>> 
             .push((interval(history, id).0, id));
     }
     groups.values_mut().for_each(|group| group.sort_unstable());
-    groups
+    Some(groups)
 }
 
 /// The only root span that begins and ends within a millisecond of the operation.

@@ -22,6 +22,7 @@ mod from_history;
 mod from_journal;
 mod from_spans;
 mod matching;
+mod places;
 mod route;
 mod rules;
 mod silence;
@@ -34,6 +35,7 @@ use crate::outcome::{CheckResult, Violation, Why};
 use crate::store::SpanStore;
 use anomaly::Anomaly;
 use causet_checkers::Query;
+use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
 use clues::Clues;
 use disturbances::Disturbances;
@@ -57,27 +59,33 @@ pub struct Inquiry<'a> {
     history: &'a History,
     notes: &'a Sidenotes,
     run: Option<(Execution<'a>, Disturbances)>,
+    stop: Stop,
 }
 
 impl<'a> Inquiry<'a> {
     /// Relates a history to the records. If they have none of its operations, the history stands alone.
-    /// O(events × log events).
-    pub fn new(history: &'a History, notes: &'a Sidenotes, records: RunRecords<'a>) -> Self {
+    /// O(events × log events), or until `stop` is raised; after that, nothing is explained.
+    pub fn new(history: &'a History, notes: &'a Sidenotes, records: RunRecords<'a>, stop: &Stop) -> Self {
         let execution = match records {
             RunRecords::Nothing => None,
-            RunRecords::Spans(spans, operations) => from_spans::execution(history, notes, spans, operations),
-            RunRecords::Journal(events) => from_journal::execution(history, events),
+            RunRecords::Spans(spans, operations) => from_spans::execution(history, notes, spans, operations, stop),
+            RunRecords::Journal(events) => from_journal::execution(history, events, stop),
         };
         let with_disturbances = |execution| {
-            let disturbances = Disturbances::of(&execution);
-            (execution, disturbances)
+            let disturbances = Disturbances::of(&execution, stop)?;
+            Some((execution, disturbances))
         };
-        Self { history, notes, run: execution.map(with_disturbances) }
+        Self { history, notes, run: execution.and_then(with_disturbances), stop: stop.clone() }
     }
 
     /// Explains a counterexample that a check found in the history. The caller fills in the input.
     pub fn explain(&self, violation: &Violation, how: &CheckedAs<'_>) -> Option<Why> {
-        let anomaly = Anomaly::of(self.history, violation, how)?;
+        let mut how = how.clone();
+        how.query.budget.stop = self.stop.clone();
+        // Checks that were stopped say nothing, and an anomaly from them would be another one.
+        go_on(&self.stop)?;
+        let anomaly = Anomaly::of(self.history, violation, &how)?;
+        go_on(&self.stop)?;
         let explain = |execution: &Execution<'_>, disturbances: &Disturbances| {
             let clues = Clues::new(self.history, execution, disturbances, &anomaly)?;
             let ruling = rules::ruling(&clues);
@@ -87,8 +95,13 @@ impl<'a> Inquiry<'a> {
         };
         let alone = || from_history::execution(self.history, self.notes, &anomaly.operations());
         let found = self.run.as_ref().and_then(|(execution, disturbances)| explain(execution, disturbances));
-        found.or_else(|| explain(&alone(), &Disturbances::default()))
+        found.or_else(|| explain(&alone()?, &Disturbances::default()))
     }
+}
+
+/// `None` once the work was stopped. Long loops end early then, and ask this before anything uses what they left.
+fn go_on(stop: &Stop) -> Option<()> {
+    stop.raised().is_none().then_some(())
 }
 
 /// How a history was checked, so that changed ones can be checked alike.

@@ -25,6 +25,8 @@ pub(super) struct Route {
     pub flow: Vec<EventId>,
     /// The send of the reply that decided the result.
     pub reply: Option<EventId>,
+    /// The sends of all replies to the same round of requests.
+    pub replies: Vec<EventId>,
     /// The server that sent it; else the last one that worked on the operation, or was asked to.
     pub server: Option<Party>,
     /// The servers on any chain of messages from a request to the reply. No other one can have taken part. Empty if that
@@ -53,6 +55,7 @@ impl Route {
             deliveries: Vec::new(),
             flow: Vec::new(),
             reply: None,
+            replies: Vec::new(),
             server: None,
             witnesses: Vec::new(),
         };
@@ -93,7 +96,7 @@ impl Route {
             let answered: Option<Vec<EventId>> = answered.collect();
             let found = witnesses(execution, answered.as_ref().unwrap_or(&self.deliveries), replies);
             if found.len() > self.witnesses.len() || self.reply.is_none() {
-                (self.reply, self.witnesses) = (replies.last().copied(), found);
+                (self.reply, self.replies, self.witnesses) = (replies.last().copied(), replies.clone(), found);
             }
         }
         let worked = self.attempts_at_work(execution).last().or(self.deliveries.last()).copied();
@@ -129,10 +132,41 @@ impl Route {
     /// The deliveries after which the server wrote to its disk or turned to another server. The others were turned away,
     /// or answered from memory.
     pub(super) fn attempts_at_work(&self, execution: &Execution<'_>) -> Vec<EventId> {
-        let is_work =
-            |event: EventId| execution.events[event].act == Act::Persist || execution.is_between_servers(event);
-        let works = |delivery: &EventId| execution.consequences(*delivery).any(is_work);
-        self.deliveries.iter().copied().filter(works).collect()
+        self.deliveries.iter().copied().filter(|delivery| execution.work_after(*delivery).is_some()).collect()
+    }
+
+    /// The servers beside its sender that are on a chain of messages from any of the requests to the reply.
+    pub(super) fn confirmers(&self, execution: &Execution<'_>) -> Vec<Party> {
+        let mut servers = witnesses(execution, &self.deliveries, self.reply.as_slice());
+        servers.retain(|server| Some(*server) != self.server);
+        servers
+    }
+
+    /// Whether the records prove that they have every event which can have led from the call to the reply. Ordinary spans
+    /// never do: they may be sampled, and need not record each message.
+    pub(super) fn is_fully_recorded(&self, execution: &Execution<'_>) -> bool {
+        let Some(reply) = self.reply.filter(|_| execution.basis > WhyBasis::Spans) else { return false };
+        // Backwards from the reply: the sends that led to it, and the servers that have been reached.
+        let (mut sends, mut servers) = (BTreeSet::from([reply]), BTreeSet::new());
+        (self.begin + 1..=reply).rev().all(|id| {
+            let event = &execution.events[id];
+            if sends.remove(&id) && execution.is_server(event.node) {
+                servers.insert(event.node);
+            }
+            let is_receive = event.act == Act::Receive;
+            if !servers.contains(&event.node) {
+                return true;
+            }
+            sends.extend(event.peer.filter(|_| is_receive));
+            !event.follows_gap && (event.peer.is_some() || !is_receive)
+        })
+    }
+
+    /// Whether the reply is the last message that the client got before it returned.
+    pub(super) fn is_reply_final(&self, execution: &Execution<'_>) -> bool {
+        let own = execution.within(execution.operations[&self.operation]).filter(|id| Some(*id) <= self.end);
+        let last = own.filter(|id| execution.events[*id].act == Act::Receive).last();
+        self.reply == self.end || last.is_some_and(|last| execution.events[last].peer == self.reply)
     }
 
     /// The first receive of a node among the messages of the operation.

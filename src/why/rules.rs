@@ -36,7 +36,18 @@ pub(super) fn ruling<'c>(clues: &'c Clues<'c>) -> Ruling<'c> {
         forgotten_alone,
         handover,
     ];
-    rules.into_iter().find_map(|rule| rule(clues)).unwrap_or_else(|| wrong_state(clues))
+    let ruling = rules.into_iter().find_map(|rule| rule(clues)).unwrap_or_else(|| wrong_state(clues));
+    // These rest on messages that are not there.
+    let lonely = match ruling.mechanism {
+        Mechanism::UnconfirmedRead => Some(&clues.wrong),
+        Mechanism::EarlyAck => ruling.write,
+        _ => None,
+    };
+    let is_doubtful = lonely.is_some_and(|route| !route.is_fully_recorded(clues.execution));
+    Ruling {
+        confidence: if is_doubtful { ruling.confidence.min(Confidence::Medium) } else { ruling.confidence },
+        ..ruling
+    }
 }
 
 fn rule<'c>(clues: &'c Clues<'c>, mechanism: Mechanism, node: Option<Party>, confidence: Confidence) -> Ruling<'c> {

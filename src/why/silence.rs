@@ -4,6 +4,7 @@
 //! not has probably sent a message that was lost.
 
 use super::execution::{Act, Draft, Event, Party};
+use super::go_on;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The minimum number of spans of a name that show a habit.
@@ -29,12 +30,13 @@ struct Habit<'a> {
     message: &'a str,
 }
 
-pub(super) fn presume_losses(draft: &mut Draft<'_>) {
+pub(super) fn presume_losses(draft: &mut Draft<'_>) -> Option<()> {
     let is_server = |node: Party| !draft.nodes[node].is_client && !draft.nodes[node].is_opaque;
     let mut exchanges: BTreeMap<usize, Exchange> = BTreeMap::new();
     // By server: when it first heard from another one. Before that, it may not have been a member.
     let mut joined: BTreeMap<Party, i64> = BTreeMap::new();
     for (id, event) in draft.events.iter().enumerate().filter(|(_, event)| is_server(event.node)) {
+        go_on(&draft.stop)?;
         if matches!(event.act, Act::Receive | Act::Step) {
             let sender = event.peer.map(|send| draft.events[send].node);
             exchanges.insert(event.activity, Exchange { start: id, sender, ..Exchange::default() });
@@ -45,6 +47,7 @@ pub(super) fn presume_losses(draft: &mut Draft<'_>) {
     }
     let mut habits: BTreeMap<&str, Habit<'_>> = BTreeMap::new();
     for event in draft.events.iter().filter(|event| event.act == Act::Send) {
+        go_on(&draft.stop)?;
         let to = event.to.filter(|to| is_server(*to) && *to != event.node);
         if let Some((exchange, to)) = exchanges.get_mut(&event.activity).zip(to) {
             exchange.receivers.insert(to);
@@ -52,6 +55,7 @@ pub(super) fn presume_losses(draft: &mut Draft<'_>) {
         }
     }
     for exchange in exchanges.values() {
+        go_on(&draft.stop)?;
         let habit = habits.entry(draft.events[exchange.start].label).or_default();
         habit.spans += 1;
         habit.sending += usize::from(!exchange.receivers.is_empty());
@@ -61,6 +65,7 @@ pub(super) fn presume_losses(draft: &mut Draft<'_>) {
     }
     let mut lost = Vec::new();
     for exchange in exchanges.values() {
+        go_on(&draft.stop)?;
         let start = &draft.events[exchange.start];
         let habit = &habits[start.label];
         let mut expected: BTreeSet<Party> = BTreeSet::new();
@@ -77,4 +82,5 @@ pub(super) fn presume_losses(draft: &mut Draft<'_>) {
         lost.extend(missing.map(|to| Event { to: Some(*to), ..send.clone() }));
     }
     draft.events.extend(lost);
+    Some(())
 }

@@ -1,12 +1,15 @@
 //! Tells what the records show, in at most seven steps. Each step is an observation that its span or event confirms; only
 //! the summary is a judgment.
+//!
+//! Records may be sampled, and lose their end in a crash. So a step says that something did not happen only where they are
+//! provably complete, and otherwise that they do not show it.
 
 use super::anomaly::OperationId;
 use super::blame::Blame;
 use super::clues::Clues;
 use super::disturbances::{Disturbance, Trouble};
 use super::excerpt;
-use super::execution::{EventId, Execution, Party};
+use super::execution::{Act, EventId, Execution, Party};
 use super::from_history::interval;
 use super::route::Route;
 use super::rules::Ruling;
@@ -40,12 +43,16 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, blame: &Blame<
     lines.extend(teller.conclusion(ruling));
     let marked: Vec<EventId> = lines.iter().filter_map(|line| line.event).collect();
     let (excerpt, places) = excerpt::cut(&teller.labels(ruling), clues, ruling, blame, &marked, &notes.faults);
-    let step = |Line { text, event, time }| WhyStep {
-        text,
-        node: event.map(|event| execution.name(execution.events[event].node).to_owned()),
-        time_ns: has_times.then_some(time),
-        span_id: event.and_then(|event| teller.span_id(event)),
-        event: event.and_then(|event| places.get(&event).copied()),
+    let step = |Line { text, event, time }| {
+        let (trace_id, span_id) = event.and_then(|event| teller.span(event)).unzip();
+        WhyStep {
+            text,
+            node: event.map(|event| teller.node_of(event).to_owned()),
+            time_ns: has_times.then_some(time),
+            span_id,
+            trace_id,
+            event: event.and_then(|event| places.get(&event).copied()),
+        }
     };
     Why {
         mechanism: ruling.mechanism,
@@ -122,9 +129,17 @@ impl Teller<'_> {
     }
 
     /// The span of an event; for one that only a client implies, that of the client.
-    fn span_id(&self, event: EventId) -> Option<String> {
+    fn span(&self, event: EventId) -> Option<(String, String)> {
         let other_end = || self.execution.receipts(event).next().or(self.execution.events[event].peer);
-        self.execution.span_id(event).or_else(|| self.execution.span_id(other_end()?))
+        self.execution.span(event).or_else(|| self.execution.span(other_end()?))
+    }
+
+    /// The reservation for a claim that something did not happen.
+    fn as_recorded(&self) -> &'static str {
+        match self.execution.basis {
+            WhyBasis::Messages => "as far as the journal shows",
+            _ => "as far as the traces show",
+        }
     }
 
     /// An operation as in a timeline: `put 4`, `get → 3`.
@@ -155,58 +170,86 @@ impl Teller<'_> {
         routes.flat_map(ends).flatten().collect()
     }
 
-    /// Who answered an operation, and who can have taken part.
+    /// Who answered an operation, or how far it got.
     fn outcome(&self, route: &Route) -> Line {
-        let (history, id) = (self.clues.history, route.operation);
+        let (history, execution, id) = (self.clues.history, self.execution, route.operation);
         let operation = format!("`{}` of process {}", self.label(id), history.process(id));
-        let server = route.server.map(|server| self.execution.name(server));
-        let status = history.operation(id as u32).status;
-        let others: Vec<Party> = route.witnesses.iter().copied().filter(|node| Some(*node) != route.server).collect();
-        let how = match (route.witnesses.len(), self.clues.servers()) {
-            (0, _) => String::new(),
-            (1, ..=1) => String::new(),
-            (1, _) => " without waiting for any other server".to_owned(),
-            (_, servers) if route.witnesses.len() >= servers => format!(" after messages with {}", self.names(&others)),
-            (_, servers) => {
-                format!(
-                    " after messages with {} only ({} of {servers} servers)",
-                    self.names(&others),
-                    route.witnesses.len()
-                )
-            }
-        };
-        let guess = if self.notes.servers_are_presumed && self.execution.basis == WhyBasis::History {
+        let guess = if self.notes.servers_are_presumed && execution.basis == WhyBasis::History {
             ", by Jepsen's rule for assigning clients,"
         } else {
             ""
         };
-        let text = match (status, server) {
-            (Status::Ok, Some(server)) if route.reply.is_some() => format!("{server}{guess} answered {operation}{how}"),
-            (Status::Ok, _) => format!("{operation} returned"),
-            (Status::Fail, Some(server)) => {
-                format!("{operation}{guess} went to {server}, and failed{}", self.sequel(route))
-            }
-            (Status::Fail, None) => format!("{operation} failed"),
-            (Status::Info, Some(server)) if route.deliveries.is_empty() => {
-                format!("{operation}{guess} was sent to {server}, and its outcome is unknown")
-            }
-            (Status::Info, Some(server)) => {
-                format!("{server} received {operation}, whose outcome is unknown{}", self.sequel(route))
-            }
-            (Status::Info, None) => format!("{operation} was called, and its outcome is unknown"),
+        let status = history.operation(id as u32).status;
+        if let Some((reply, end)) = route.reply.zip(route.end).filter(|_| status == Status::Ok) {
+            // A span does not tell whether its server, or another one, sent the reply.
+            let verb = if execution.basis == WhyBasis::Spans { "handled" } else { "answered" };
+            let part = if route.is_reply_final(execution) { "" } else { " a request for" };
+            let text = format!("{}{guess} {verb}{part} {operation}{}", self.node_of(reply), self.support(route));
+            // Of a server that recorded nothing, only the arrival of the reply has a time.
+            let time = execution.time(if execution.events[reply].is_presumed { end } else { reply });
+            return Line { text, event: Some(reply), time };
+        }
+        let mut deliveries =
+            route.attempts_at_work(execution).into_iter().rev().chain(route.deliveries.iter().rev().copied());
+        let delivery = deliveries.find(|delivery| !execution.events[*delivery].is_presumed);
+        let asked = route.requests.last().and_then(|request| Some((*request, execution.events[*request].to?)));
+        let fate = match status {
+            Status::Ok => "succeeded",
+            Status::Fail => "failed",
+            Status::Info => "has no known outcome",
         };
-        let at_work = route.attempts_at_work(self.execution).last().copied().filter(|_| route.reply.is_none());
-        self.at(at_work.unwrap_or(route.decision()), text)
+        match (delivery, asked) {
+            (Some(delivery), _) => {
+                let sequel = self.sequel(route, delivery);
+                self.at(delivery, format!("{} received {operation}, which {fate}{sequel}", self.node_of(delivery)))
+            }
+            (None, Some((request, server))) => {
+                let server = execution.name(server);
+                self.at(request, format!("{operation}{guess} was addressed to {server}, and {fate}"))
+            }
+            (None, None) => match route.end.filter(|_| status != Status::Info) {
+                Some(end) => self.at(end, format!("{operation} {fate}")),
+                None => self.at(route.begin, format!("{operation} was called, and {fate}")),
+            },
+        }
     }
 
-    /// What a server did with a request that did not succeed.
-    fn sequel(&self, route: &Route) -> String {
-        let client = Some(self.execution.events[route.begin].node);
-        let last = route.flow.iter().rfind(|send| self.execution.events[**send].to == client).or(route.flow.last());
-        match last.filter(|_| self.execution.basis > WhyBasis::Spans) {
-            Some(send) => format!("; the last that followed was {}", self.message(*send)),
-            None if self.execution.basis > WhyBasis::Spans => "; it sent nothing in response".to_owned(),
-            None => String::new(),
+    /// Which other servers can have heard of a request and got word to its server before the reply, and which replied too.
+    fn support(&self, route: &Route) -> String {
+        let (execution, servers) = (self.execution, self.clues.servers());
+        let others = route.confirmers(execution);
+        let mut replied: Vec<Party> = route.replies.iter().map(|reply| execution.events[*reply].node).collect();
+        replied.retain(|node| Some(*node) != route.server);
+        replied.sort_unstable();
+        replied.dedup();
+        let too = if replied.is_empty() { String::new() } else { format!("; {} replied too", self.names(&replied)) };
+        let hedge =
+            if route.is_fully_recorded(execution) { String::new() } else { format!("{}, ", self.as_recorded()) };
+        match others.len() {
+            _ if route.witnesses.is_empty() => too,
+            0 if servers <= 1 => too,
+            0 if replied.is_empty() => format!("; {hedge}no other server confirmed it"),
+            0 => too,
+            count if count + 1 >= servers || !replied.is_empty() => {
+                format!("; {} may have confirmed it{too}", self.names(&others))
+            }
+            count => format!(
+                "; {hedge}only {} may have confirmed it ({} of {servers} active servers)",
+                self.names(&others),
+                count + 1
+            ),
+        }
+    }
+
+    /// A message that followed a request without a known reply: one to the client if there is any, and a late one.
+    fn sequel(&self, route: &Route, delivery: EventId) -> String {
+        let (events, client) = (&self.execution.events, self.execution.events[route.begin].node);
+        let later = || route.flow.iter().filter(|send| **send > delivery && !events[**send].is_presumed);
+        let last = later().rfind(|send| events[**send].to == Some(client)).or(later().next_back());
+        match last {
+            _ if self.execution.basis <= WhyBasis::Spans => String::new(),
+            Some(send) => format!("; {} followed", self.message(*send)),
+            None => format!("; {}, it led to no message", self.as_recorded()),
         }
     }
 
@@ -218,100 +261,121 @@ impl Teller<'_> {
         format!("{name} from {}{to}", self.node_of(send))
     }
 
-    /// Whether the messages of a write had reached a node in time for the wrong result.
+    /// What a server did after a request.
+    fn work(&self, delivery: EventId) -> String {
+        let work = self.execution.work_after(delivery).map(|work| &self.execution.events[work]);
+        match work.filter(|work| !work.is_presumed).map(|work| (work.act, work.to)) {
+            Some((Act::Persist, _)) => ", and then began to write to its disk".to_owned(),
+            Some((_, Some(to))) => format!(", and then sent a message to {}", self.execution.name(to)),
+            _ => String::new(),
+        }
+    }
+
+    /// When the messages of a write reached a node.
     fn arrival(&self, write: &Route, node: Party) -> Option<Line> {
         if write.witnesses.is_empty() || Some(node) == write.server {
             return None;
         }
-        let receive = write.arrival_at(self.execution, node)?;
+        let execution = self.execution;
+        let receive = write.arrival_at(execution, node).filter(|receive| !execution.events[*receive].is_presumed)?;
         let (label, name) = (self.label(write.operation), self.node_of(receive));
         if write.deliveries.contains(&receive) {
-            return Some(self.at(receive, format!("{name} received `{label}` and began to work on it")));
+            return Some(self.at(receive, format!("{name} received `{label}`{}", self.work(receive))));
         }
-        let message = self.message(self.execution.events[receive].peer?);
-        let when = if receive > self.clues.wrong.decision() { "only after" } else { "before" };
-        Some(self.at(receive, format!("`{label}` led to {message}, which arrived {when} the wrong result")))
+        let message = self.message(execution.events[receive].peer?);
+        // Only on one node is the order certain.
+        let when = match self.clues.wrong.reply.filter(|reply| execution.events[*reply].node == node) {
+            Some(reply) if reply < receive => ", after it had given the wrong result",
+            Some(_) => ", before it gave the wrong result",
+            None => "",
+        };
+        Some(self.at(receive, format!("`{label}` was followed by {message}, which {name} received{when}")))
     }
 
     /// The first and the last time that a server worked on a write.
     fn attempts(&self, write: &Route) -> Vec<Line> {
-        let label = self.label(write.operation);
+        let (label, events) = (self.label(write.operation), &self.execution.events);
         let mut attempts = write.attempts_at_work(self.execution);
         attempts.retain(|attempt| *attempt <= self.clues.wrong.decision());
         let [first, .., last] = attempts[..] else { return Vec::new() };
-        let is_copy = self.execution.events[first].peer == self.execution.events[last].peer;
-        let again = if is_copy { "a copy of the same request" } else { "a repeated request" };
+        let again = if events[first].peer == events[last].peer { "a copy of that request" } else { "another request" };
         vec![
-            self.at(first, format!("{} received `{label}` and began to work on it", self.node_of(first))),
-            self.at(last, format!("{} received {again}, and worked on it again", self.node_of(last))),
+            self.at(first, format!("{} received `{label}`{}", self.node_of(first), self.work(first))),
+            self.at(last, format!("{} received `{label}` in {again}{}", self.node_of(last), self.work(last))),
         ]
     }
 
     fn before_crash(&self, crash: &Disturbance) -> Option<Line> {
         if let Some(send) = self.clues.sent_before_durable(crash) {
-            let text = format!("{} left before the write to disk had finished, which it never did", self.message(send));
-            return Some(self.at(send, text));
+            let (message, hedge) = (self.message(send), self.as_recorded());
+            return Some(self.at(send, format!("{message} left during a write to disk that, {hedge}, never finished")));
         }
         let receive = self.clues.last_word(crash)?;
         let (label, from) = (short(&self.execution.events[receive].label), self.names(&crash.nodes));
-        let text = format!(
-            "{} received `{label}` from {from}, whose own record of it was lost in the crash",
-            self.node_of(receive)
-        );
+        let text = format!("{} received `{label}` from {from}, whose own traces do not have it", self.node_of(receive));
         Some(self.at(receive, text))
+    }
+
+    /// The messages of a disturbance as the subject of a sentence, with its verb.
+    fn subject(&self, disturbance: &Disturbance) -> String {
+        let Disturbance { nodes, start, end, messages, .. } = disturbance;
+        if let [only] = messages[..] {
+            return format!("{} was", self.message(only));
+        }
+        let ends = messages.iter().map(|send| &self.execution.events[*send]).map(|send| [Some(send.node), send.to]);
+        let theirs = ends.filter(|ends| ends.iter().flatten().any(|end| nodes.contains(end))).count();
+        let share = if theirs == messages.len() { "all".to_owned() } else { format!("{theirs} of them") };
+        let (lasted, count) = (time_span(end.map_or(0, |end| end - start)), counted(messages.len() as u64, "message"));
+        format!("within {lasted}, {count}, {share} to or from {}, were", self.names(nodes).replace(" and ", " or "))
     }
 
     fn disturbance(&self, disturbance: &Disturbance, blame: &Blame<'_>) -> Line {
         let Disturbance { trouble, nodes, start, end, messages, amount, .. } = disturbance;
-        let (nodes, lasted) = (self.names(nodes), end.map(|end| time_span(end - start)).unwrap_or_default());
-        let example = blame.message.or(messages.first().copied());
+        let (nodes, subject, most) = (self.names(nodes), self.subject(disturbance), time_span(*amount));
         let is_presumed = messages.iter().any(|send| self.execution.events[*send].is_presumed);
-        let subject = match (messages.len(), example) {
-            (1, Some(only)) => format!("{} was", self.message(only)),
-            (count, _) => format!("within {lasted}, {}, mainly of {nodes}, were", counted(count as u64, "message")),
-        };
         let among = match blame.message {
-            Some(send) if messages.len() > 1 || *trouble == Trouble::Crash => {
-                format!("; among the messages was {}", self.message(send))
-            }
+            Some(send) if messages.len() > 1 => format!("; among them was {}", self.message(send)),
             _ => String::new(),
         };
-        let text = match trouble {
-            Trouble::Crash if end.is_none() => format!("{nodes} recorded nothing more, and received no more messages"),
-            Trouble::Crash => format!("{nodes} restarted, {lasted} after its last event"),
-            Trouble::Pause => format!(
-                "{nodes} did nothing while {} waited for it, up to {}",
-                counted(messages.len() as u64, "message"),
-                time_span(*amount)
+        let hedge = self.as_recorded();
+        let text = match (trouble, end) {
+            (Trouble::Crash, None) => format!("this is the last that the traces have of {nodes}"),
+            (Trouble::Crash, Some(end)) => format!(
+                "{nodes} went on as a new process, {} after the last record of the old one",
+                time_span(end - start)
             ),
-            Trouble::Loss if is_presumed => {
-                format!("{subject} expected, by what such spans usually cause, but not received{among}")
-            }
-            Trouble::Loss => format!("{subject} never received{among}"),
-            Trouble::Delay => format!(
-                "{subject} late, taking up to {} where {} is usual{among}",
-                time_span(*amount),
-                time_span(self.execution.latency)
+            (Trouble::Pause, _) => format!(
+                "{hedge}, {nodes} did nothing while {} were sent to it, which took up to {most} to arrive",
+                counted(messages.len() as u64, "message")
             ),
-            Trouble::Duplicate if self.execution.basis == WhyBasis::Spans => {
-                format!("{subject} handled by two spans{among}")
+            (Trouble::Loss, _) if is_presumed => {
+                format!("{subject} to be expected from other spans, but not received {hedge}{among}")
             }
-            Trouble::Duplicate => format!("{subject} received twice{among}"),
-            Trouble::SlowDisk => format!("writes to the disk of {nodes} took up to {}", time_span(*amount)),
-            Trouble::Clock => format!(
-                "the clock of {nodes} moved {} {} against the others",
-                time_span(*amount),
+            (Trouble::Loss, _) => format!("{subject} not received, {hedge}{among}"),
+            (Trouble::Delay, _) => {
+                format!(
+                    "{subject} late, taking up to {most} where {} is usual{among}",
+                    time_span(self.execution.latency)
+                )
+            }
+            (Trouble::Duplicate, _) if self.execution.basis == WhyBasis::Spans => {
+                format!("{subject} handled by more than one span{among}")
+            }
+            (Trouble::Duplicate, _) => format!("{subject} received more than once{among}"),
+            (Trouble::SlowDisk, _) => format!("writes to the disk of {nodes} took up to {most}"),
+            (Trouble::Clock, _) => format!(
+                "by the times of its messages, the clock of {nodes} moved about {most} {} against the others",
                 if *amount > 0 { "forwards" } else { "backwards" }
             ),
         };
         let is_of_messages = matches!(trouble, Trouble::Loss | Trouble::Delay | Trouble::Duplicate);
-        self.at(example.filter(|_| is_of_messages).unwrap_or(disturbance.event), text)
+        self.at(blame.message.filter(|_| is_of_messages).unwrap_or(disturbance.event), text)
     }
 
     fn recorded(window: &FaultWindow) -> Line {
         let nodes: Vec<&str> = window.nodes.iter().map(String::as_str).collect();
         let on = if nodes.is_empty() { String::new() } else { format!(" on {}", listed(&nodes)) };
-        let lasted = window.end_ns.map_or("until the end".to_owned(), |end| {
+        let lasted = window.end_ns.map_or("with no recorded end".to_owned(), |end| {
             format!("for {}", time_span(end.saturating_sub(window.start_ns)))
         });
         Line {
@@ -338,13 +402,22 @@ impl Teller<'_> {
                     self.label(write.operation)
                 )
             }
-            (_, Some(half), ..) => format!("the total of `{wrong}` is off by the amount of `{}`", self.label(half)),
+            (_, Some(half), ..) => {
+                let ((total, earlier), half) = (anomaly.totals, self.label(half));
+                match earlier {
+                    Some(earlier) => format!(
+                        "`{wrong}` adds up to {total} and an earlier result to {earlier}; `{half}` has the difference in its input"
+                    ),
+                    None => format!("`{wrong}` adds up to {total}, an amount that `{half}` has in its input"),
+                }
+            }
             (_, _, Some(obstacle), _) => {
-                let gap = interval(history, obstacle).1.filter(|_| history.time_ns(obstacle).is_some());
-                let gap = gap.map_or_else(String::new, |ret| {
-                    format!(" {}", time_span(interval(history, anomaly.wrong).0 - ret))
-                });
-                format!("`{wrong}` is out of date: `{}` had returned{gap} before it was called", self.label(obstacle))
+                let ret = interval(history, obstacle).1.filter(|_| history.time_ns(obstacle).is_some());
+                let gap = ret.map(|ret| interval(history, anomaly.wrong).0 - ret).filter(|gap| *gap > 0);
+                let gap = gap.map_or_else(String::new, |gap| format!(" {}", time_span(gap)));
+                let verdict =
+                    if anomaly.is_of_own_order { "would be right for a new process" } else { "is out of date" };
+                format!("`{wrong}` {verdict}: `{}` had returned{gap} before it was called", self.label(obstacle))
             }
             (.., Some(missed)) if anomaly.is_skipped => {
                 format!("`{wrong}` lacks the value of `{}`, which had returned before", self.label(missed))
@@ -353,7 +426,7 @@ impl Teller<'_> {
                 format!("`{wrong}` would be right, other reads aside, if `{}` had not returned yet", self.label(missed))
             }
             _ if anomaly.is_incomplete => format!("`{wrong}` lacks fields that other results have"),
-            _ if anomaly.is_examined => format!("`{wrong}` is the first result that no valid order explains"),
+            _ if anomaly.is_examined => format!("`{wrong}` and the other results together violate the property"),
             _ => return None,
         };
         Some(self.at(self.clues.wrong.end?, text))

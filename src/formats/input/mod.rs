@@ -1,5 +1,6 @@
 //! Loading an input: opens it, recognizes its format, reads it, and reports what was read and skipped.
 
+pub(crate) mod again;
 mod archive;
 pub(super) mod blocks;
 mod compression;

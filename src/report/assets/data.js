@@ -55,7 +55,7 @@ import { one } from "./dom.js";
 /**
  * @typedef {object} Excerpt The part of a run that explains a violation.
  * @property {{name: string, is_client: boolean}[]} nodes
- * @property {{node: number, time: number, label: string, span: string | null}[]} events
+ * @property {{node: number, time: number, label: string, span: string | null, trace: string | null}[]} events
  * @property {{from: number, to: number | null, to_node: number, label: string}[]} messages
  * @property {{kind: string, nodes: string[], start: number, end: number | null, blamed: boolean}[]} faults
  * @property {(number | null)[]} steps The event of each step.

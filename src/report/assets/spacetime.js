@@ -57,7 +57,7 @@ class Diagram {
     this.items.forEach((item, step) => item.classList.toggle("lit", steps[step] === at));
     fill(this.status, !event ? [html("span", { class: "dim" }, "Select a step or an event to see which of these events led to it.")] : [
       html("b", {}, nodes[event.node].name), ` ${event.label} `, timed && html("span", { class: "dim" }, `${moment(origin + event.time)} `),
-      event.span && html("a", { "data-trace": "", "data-span": event.span }, `span ${event.span}`),
+      event.span && html("a", { "data-trace": event.trace ?? "", "data-span": event.span, title: `of trace ${event.trace}` }, `span ${event.span}`),
     ]);
     this.link(this.status);
     this.draw();
@@ -192,7 +192,7 @@ class Diagram {
       // More losses usually follow a lost message, so its label is on its left.
       const text = shorten(label, 24);
       const name = isTold && !isListed && this.write(written, text, (x1 + x) / 2 + (to === null ? -8 - text.length * 6.8 : 8), y1 + (y - y1) * 0.5 + Math.sign(y1 - y) * 12);
-      return svg("g", { class: `message${to === null ? " lost" : ""}${state}` }, svg("title", {}, to === null ? `${label} (lost)` : label), svg("line", { x1, y1, x2, y2 }), end, name);
+      return svg("g", { class: `message${to === null ? " lost" : ""}${state}` }, svg("title", {}, to === null ? `${label} (no receipt recorded)` : label), svg("line", { x1, y1, x2, y2 }), end, name);
     });
   }
 

@@ -142,7 +142,7 @@ fn diagram(why: &Why) -> Value {
     };
     let events = why.excerpt.events.iter();
     let events = events.map(
-        |e| json!({"node": e.node, "time": since(e.time_ns), "label": shorten(&e.label, TEXT), "span": e.span_id}),
+        |e| json!({"node": e.node, "time": since(e.time_ns), "label": shorten(&e.label, TEXT), "span": e.span_id, "trace": e.trace_id}),
     );
     json!({
         "nodes": why.excerpt.nodes, "events": events.collect::<Vec<_>>(), "messages": why.excerpt.messages,

@@ -64,7 +64,9 @@ fn fault_in_words(FaultWindow { kind, nodes, start_ns, end_ns }: &FaultWindow) -
 
 /// The node, the time and the span of a step.
 fn source(step: &WhyStep, links: Links<'_>) -> String {
-    let span = step.span_id.as_ref().map(|span| links.to("", span, &format!("span {}", escape(span))));
+    let link =
+        |(trace, span): (&String, &String)| links.to(trace, span, &escape(&format!("span {span} of trace {trace}")));
+    let span = step.trace_id.as_ref().zip(step.span_id.as_ref()).map(link);
     let parts = [step.node.as_deref().map(name), step.time_ns.map(time), span];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
 }

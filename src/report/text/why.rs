@@ -8,7 +8,7 @@ use crate::report::numbers::clock;
 /// Later times are dates, not times since the start of a run.
 const A_YEAR: i64 = 365 * 24 * 3600 * 1_000_000_000;
 
-/// An explanation, with each line indented.
+/// An explanation, with each line indented. A step names its trace unless that is the one of the span before.
 pub(in crate::report) fn text(out: &mut String, why: &Why, look: &Look) {
     let style = if why.mechanism == Mechanism::Unknown { ODD } else { BAD };
     put!(out, "    {HEAD}why:{HEAD:#} {style}{}{style:#}: {}", why.mechanism.id(), why.summary);
@@ -25,9 +25,12 @@ pub(in crate::report) fn text(out: &mut String, why: &Why, look: &Look) {
     };
     let (node, confidence) = (why.node.as_deref().unwrap_or("unknown"), why.confidence.id());
     put!(out, "    node: {node}; fault: {fault} {DIM}(confidence {confidence}, from {basis}){DIM:#}");
+    let mut last_trace = None;
     for (number, step) in (1..).zip(&why.steps).filter(|_| look.verbosity >= 0) {
         let time = step.time_ns.map_or_else(String::new, |time| format!("{:>9}  ", moment(time)));
-        let span = step.span_id.as_ref().map_or_else(String::new, |id| format!("  {DIM}span {id}{DIM:#}"));
+        let trace = step.trace_id.as_ref().filter(|id| last_trace.replace(*id) != Some(*id));
+        let trace = trace.map_or_else(String::new, |id| format!(" of trace {id}"));
+        let span = step.span_id.as_ref().map_or_else(String::new, |id| format!("  {DIM}span {id}{trace}{DIM:#}"));
         put!(out, "    {number}. {DIM}{time}{DIM:#}{}{span}", step.text);
     }
 }

@@ -7,7 +7,7 @@ use std::io::Write;
 
 type Files<'a> = [(&'a str, &'a [u8])];
 
-pub(super) fn zip(files: &Files<'_>) -> Vec<u8> {
+pub(crate) fn zip(files: &Files<'_>) -> Vec<u8> {
     let mut archive = rawzip::ZipArchiveWriter::new(Vec::new());
     for (name, bytes) in files {
         let (mut entry, config) =
@@ -37,7 +37,7 @@ fn gzip(bytes: &[u8]) -> Vec<u8> {
     encoder.finish().unwrap()
 }
 
-fn tarball(files: &Files<'_>) -> Vec<u8> {
+pub(crate) fn tarball(files: &Files<'_>) -> Vec<u8> {
     gzip(&tar(files))
 }
 

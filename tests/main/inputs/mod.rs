@@ -1,6 +1,6 @@
 //! Files as tools, terminals and people write them give the result of a clean file, or a message that names the cause.
 
-mod archives;
+pub(crate) mod archives;
 mod exporters;
 mod limits;
 mod logs;

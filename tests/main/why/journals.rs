@@ -1,6 +1,7 @@
 //! Maelstrom's journal: its Fressian, and a run that it explains.
 
 use super::{folder, texts, violated};
+use crate::inputs::archives::{tarball, zip};
 use causet::formats::journal;
 use causet::node::Random;
 use causet::outcome::{Mechanism, WhyBasis};
@@ -181,8 +182,14 @@ fn a_maelstrom_run_is_explained_by_its_journal() {
         (Mechanism::UnconfirmedRead, Some("n2"), WhyBasis::Messages)
     );
     assert_eq!(why.fault.as_ref().map(|fault| (&*fault.kind, fault.start_ns / 1_000_000)), Some(("drop", 201)));
-    assert!(texts(why).contains("`copy` from n0 to n2 was never received"), "{}", texts(why));
+    assert!(
+        texts(why).contains("`copy` from n0 to n2 was not received, as far as the journal shows"),
+        "{}",
+        texts(why)
+    );
     assert!(why.excerpt.messages.iter().any(|message| message.to.is_none() && message.label == "copy"));
+
+    assert!(texts(why).contains("n2 answered `read → 1` of process 2; no other server confirmed it"), "{}", texts(why));
 
     // With a part of the journal, messages would seem lost.
     let stripe = folder.join("net-journal/1.fressian");
@@ -191,4 +198,33 @@ fn a_maelstrom_run_is_explained_by_its_journal() {
     let report = violated(&folder, "why .");
     assert_eq!(report.why[0].basis, WhyBasis::History);
     assert!(report.remarks.iter().any(|remark| remark.text.contains("1.fressian: byte ")), "{:?}", report.remarks);
+}
+
+#[test]
+fn a_journal_in_an_archive_explains_the_history_beside_it() {
+    let folder = folder("archived");
+    write_run(&folder);
+    let unpacked = violated(&folder, "why .").why.remove(0);
+    let read = |name: &str| fs::read(folder.join(name)).unwrap();
+    let [history, first, second] = ["history.edn", "net-journal/0.fressian", "net-journal/1.fressian"].map(read);
+    let files = |second| {
+        [
+            ("store/1/net-journal/0.fressian", &first[..]),
+            ("store/1/history.edn", &history),
+            ("store/1/net-journal/._1.fressian", b"hidden"),
+            ("store/1/net-journal/1.fressian", second),
+        ]
+    };
+    let (packed, zipped) = (tarball(&files(&second)), zip(&files(&second)));
+    for (name, bytes) in
+        [("a.tgz", &packed), ("a.zip", &zipped), ("nested.zip", &zip(&[("a.tgz", &packed), ("README.md", b"#")]))]
+    {
+        fs::write(folder.join(name), bytes).unwrap();
+        let why = violated(&folder, &format!("check {name}")).why.remove(0);
+        assert_eq!((why.basis, &why.steps), (WhyBasis::Messages, &unpacked.steps), "{name}");
+    }
+    fs::write(folder.join("cut.zip"), zip(&files(&second[..second.len() - 3]))).unwrap();
+    let report = violated(&folder, "why cut.zip");
+    let position = "cut.zip/store/1/net-journal/1.fressian: byte ";
+    assert!(report.remarks.iter().any(|remark| remark.text.contains(position)), "{:?}", report.remarks);
 }

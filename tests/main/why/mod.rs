@@ -1,9 +1,11 @@
 //! `causet why`: explanations from traces, journals and histories, and the truth that they are measured against.
 
+mod claims;
 mod journals;
 mod simulated;
 mod truth;
 
+use crate::inputs::archives::zip;
 use causet::outcome::{FullReport, Mechanism, RunExcerpt, Why, WhyBasis};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -48,6 +50,7 @@ fn assert_well_formed(why: &Why) {
     for step in &why.steps {
         let event = step.event.map(|event| &events[event as usize]);
         assert_eq!(event.map(|event| &nodes[event.node as usize].name), step.node.as_ref(), "{step:?}");
+        assert_eq!(step.span_id.is_some(), step.trace_id.is_some(), "{step:?}");
     }
     for message in messages {
         assert!((message.from as usize) < events.len() && (message.to_node as usize) < nodes.len());
@@ -90,6 +93,8 @@ fn a_jepsen_history_shows_its_nemesis_and_its_nodes() {
     assert_eq!(nodes, [None, Some("n1"), Some("n2"), Some("4")], "{}", texts(why));
     assert!(texts(why).contains("`read → 1` is out of date: `write 2` had returned 900 ms before"), "{}", texts(why));
     assert!(texts(why).contains("by Jepsen's rule"));
+    fs::write(folder.join("run.zip"), zip(&[("1/history.edn", JEPSEN.as_bytes()), ("1/results.edn", b"{}")])).unwrap();
+    assert_eq!(violated(&folder, "why run.zip").why[0].steps, why.steps);
 
     fs::write(folder.join("history.edn"), JEPSEN.replace(":process 4,", ":process 4, :node \"db7\",")).unwrap();
     let told = texts(&violated(&folder, "why history.edn").why[0]);
@@ -160,6 +165,6 @@ fn a_run_of_real_processes_is_explained() {
     );
     let why = &report.why[0];
     assert!(why.basis == WhyBasis::ExactEvents && why.node.is_some(), "{why:?}");
-    assert!(texts(why).contains("without waiting for any other server"), "{}", texts(why));
+    assert!(texts(why).contains("; no other server confirmed it"), "{}", texts(why));
     assert_eq!(violated(&folder, "why run").why[0].steps, why.steps);
 }
