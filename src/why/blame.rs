@@ -63,15 +63,20 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, recorded: &'c
     };
     let is_named =
         |window: &FaultWindow| nodes.iter().any(|node| window.nodes.iter().any(|name| name == execution.name(*node)));
-    // Where the records show that nothing was disturbed, a fault at that time is a coincidence.
-    let fits =
-        |window: &FaultWindow| disturbance.map_or(is_blind || has_gap, |found| can_cause(&window.kind, found.trouble));
+    // Where the records prove that nothing was disturbed, a fault at that time is a coincidence.
+    let fits = |window: &FaultWindow| {
+        disturbance.map_or(is_blind || has_gap || execution.basis == WhyBasis::Spans, |found| {
+            can_cause(&window.kind, found.trouble)
+        })
+    };
     let candidates = recorded.iter().filter(|window| window.start_ns <= until && overlap(window) >= 0 && fits(window));
+    let recorded = candidates.max_by_key(|window| (is_named(window), overlap(window)));
     Blame {
         disturbance,
-        recorded: candidates.max_by_key(|window| (is_named(window), overlap(window))),
+        recorded,
         message: disturbance.and_then(|found| hit(found, write)),
         is_undisturbed: disturbance.is_none()
+            && recorded.is_none()
             && !is_blind
             && !has_gap
             && !write.witnesses.is_empty()

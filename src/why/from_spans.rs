@@ -28,7 +28,8 @@ pub(super) fn execution<'a>(
     go_on(stop)?;
     let (family, mut draft) = (Family::new(spans), Draft::new(stop));
     go_on(stop)?;
-    let mut reader = Reader { spans, family, places: places(spans, &mut draft), draft };
+    let mut reader = Reader { spans, family, places: places(spans, &mut draft), guests: BTreeMap::new(), draft };
+    reader.find_guests(operations.values().copied())?;
     let callers: Vec<usize> = operations.values().copied().collect();
     operations.values_mut().for_each(|span| *span = reader.delegate(*span).unwrap_or(*span));
     reader.mark_clients(callers.into_iter().chain(operations.values().copied()));
@@ -59,6 +60,8 @@ struct Reader<'a> {
     family: Family,
     /// By resource.
     places: Vec<Place>,
+    /// By span: the client that made it, if that is inside the process of a server.
+    guests: BTreeMap<usize, Party>,
     draft: Draft<'a>,
 }
 
@@ -81,16 +84,40 @@ impl<'a> Reader<'a> {
     }
 
     fn place(&self, span: StoredSpan<'_>) -> Place {
-        self.places[span.resource_id().index()]
+        let place = self.places[span.resource_id().index()];
+        Place { node: self.guests.get(&span.index()).copied().unwrap_or(place.node), ..place }
+    }
+
+    /// The children and grandchildren of a span.
+    fn below(&self, span: usize) -> impl Iterator<Item = StoredSpan<'a>> {
+        let children = |span: usize| self.family.children(span).iter().map(|child| *child as usize);
+        children(span).flat_map(move |child| children(child).chain([child])).map(|span| self.spans.span(span))
+    }
+
+    /// A server that invokes an operation for its caller has a client of its own, which may ask any server.
+    fn find_guests(&mut self, operations: impl Iterator<Item = usize>) -> Option<()> {
+        for operation in operations {
+            go_on(&self.draft.stop)?;
+            let caller = self.place(self.spans.span(operation)).node;
+            let invokes = |span: &StoredSpan<'_>| {
+                let kind = span.events().next().and_then(|event| self.text(event.attributes, "causet.event.kind"));
+                span.kind() == SpanKind::Server && kind == Some("invoke") && self.place(*span).node != caller
+            };
+            for span in self.below(operation).filter(invokes).collect::<Vec<_>>() {
+                let host = self.places[span.resource_id().index()].node;
+                let guest = self.draft.node(&format!("{}'s client", self.draft.nodes[host].name));
+                self.draft.nodes[guest].is_client = true;
+                self.guests.insert(span.index(), guest);
+            }
+        }
+        Some(())
     }
 
     /// The span that performs an operation for its caller: the last one of a client on another node, as in a gateway.
     fn delegate(&self, operation: usize) -> Option<usize> {
-        let children = |span: usize| self.family.children(span).iter().map(|child| *child as usize);
-        let below =
-            children(operation).flat_map(|child| children(child).chain([child])).map(|span| self.spans.span(span));
         let caller = self.place(self.spans.span(operation)).node;
-        let delegates = below.filter(|span| span.kind() == SpanKind::Client && self.place(*span).node != caller);
+        let calls = |span: &StoredSpan<'_>| span.kind() == SpanKind::Client || self.guests.contains_key(&span.index());
+        let delegates = self.below(operation).filter(|span| calls(span) && self.place(*span).node != caller);
         let is_called = |span: &StoredSpan<'_>| {
             self.family.parent(span.index()).is_some_and(|parent| self.place(self.spans.span(parent)).node == caller)
         };
@@ -141,7 +168,7 @@ impl<'a> Reader<'a> {
             value => spans.integer(value).map(EventName::Number),
         };
         let mut ids: BTreeMap<EventName<'_>, EventId> = BTreeMap::new();
-        let mut references = Vec::new();
+        let (mut references, mut addressees) = (Vec::new(), BTreeMap::new());
         for (span, recorded) in spans.iter().flat_map(|span| span.events().map(move |event| (span, event))) {
             go_on(&self.draft.stop)?;
             let rows = recorded.attributes;
@@ -155,16 +182,18 @@ impl<'a> Reader<'a> {
                 "complete" => Act::Return,
                 _ => Act::Step,
             };
-            let to = self.text(rows, "to").filter(|_| act == Act::Send).and_then(|to| self.draft.find(to));
+            let addressee = self.text(rows, "to").filter(|_| act == Act::Send);
+            let to = addressee.and_then(|to| self.draft.find(to));
             let label = self.text(rows, "message").unwrap_or(span.name_text());
             let (seq, time) = (seq.unsigned_abs(), signed(recorded.time));
             let id = self.draft.push(Event { seq, time, to, label, ..self.event(span, act) });
             ids.extend(name(self.find(rows, "causet.event.id")).map(|name| (name, id)));
+            addressees.extend(addressee.filter(|_| !self.guests.is_empty()).map(|to| (id, to)));
             if matches!(act, Act::Receive | Act::Durable) {
                 references.push((id, name(self.find(rows, "causet.peer")), self.text(rows, "from")));
             }
         }
-        self.mark_gaps()?;
+        let mut aliases = BTreeMap::new();
         for (id, peer, from) in references {
             go_on(&self.draft.stop)?;
             let Event { act, node, .. } = self.draft.events[id];
@@ -173,12 +202,28 @@ impl<'a> Reader<'a> {
                 peer.and_then(|peer| ids.get(&peer)).copied().filter(|peer| self.draft.events[*peer].act == wanted);
             self.draft.events[id].peer = peer;
             match peer {
-                Some(send) if act == Act::Receive => self.draft.events[send].to = Some(node),
+                Some(send) if act == Act::Receive => {
+                    self.draft.events[send].to = Some(node);
+                    aliases.extend(from.zip(self.guests.get(&self.draft.events[send].activity).copied()));
+                }
                 None if act == Act::Receive => self.draft.events[id].to = from.and_then(|from| self.draft.find(from)),
                 _ => {}
             }
         }
-        Some(())
+        self.address_guests(&addressees, &aliases);
+        self.mark_gaps()
+    }
+
+    /// Gives clients inside servers the replies that were lost or came after their operation. Servers know them by aliases.
+    fn address_guests(&mut self, addressees: &BTreeMap<EventId, &str>, aliases: &BTreeMap<&str, Party>) {
+        for (id, event) in self.draft.events.iter_mut().enumerate() {
+            let guest = |send: EventId| aliases.get(addressees.get(&send)?).copied();
+            match event.act {
+                Act::Send => event.to = guest(id).or(event.to),
+                Act::Receive => event.node = event.peer.and_then(guest).unwrap_or(event.node),
+                _ => {}
+            }
+        }
     }
 
     /// The services of a process count their events together, so a missing one may be of any of them.

@@ -285,8 +285,8 @@ impl Teller<'_> {
         let message = self.message(execution.events[receive].peer?);
         // Only on one node is the order certain.
         let when = match self.clues.wrong.reply.filter(|reply| execution.events[*reply].node == node) {
-            Some(reply) if reply < receive => ", after it had given the wrong result",
-            Some(_) => ", before it gave the wrong result",
+            Some(reply) if reply < receive => " after it had given the wrong result",
+            Some(_) => " before it gave the wrong result",
             None => "",
         };
         Some(self.at(receive, format!("`{label}` was followed by {message}, which {name} received{when}")))

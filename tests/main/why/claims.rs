@@ -1,7 +1,7 @@
 //! Steps say no more than their records prove, also if these are incomplete or their processes hard to tell apart.
 
 use super::{folder, texts, violated};
-use causet::outcome::{Answer, Confidence, Mechanism, Why};
+use causet::outcome::{Answer, Confidence, Mechanism, Why, WhyBasis};
 use causet::pipeline::{CheckRequest, Context, Done, Inputs, Progress};
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
@@ -112,15 +112,16 @@ fn a_server_that_recorded_nothing_has_no_times_of_its_own() {
     assert_eq!(times, [40, 110, 110], "{}", texts(&why));
 }
 
+/// An exact event. Its id is 100 times the number of its node, and its position.
+fn event(kind: &str, id: u64, peer: u64, other: &str) -> Value {
+    json!({
+        "causet.event.kind": kind, "causet.event.id": id, "causet.seq": id % 100, "causet.peer": peer,
+        "to": other, "from": other, "message": "m",
+    })
+}
+
 /// Exact events: n2 takes the writes, and n1 the read. If it `asks`, the last two spans are the round trip through n2.
 fn with_events(asks: bool) -> Vec<Value> {
-    // The id of an event is 100 times the number of its node, and its position.
-    let event = |kind: &str, id: u64, peer: u64, other: &str| {
-        json!({
-            "causet.event.kind": kind, "causet.event.id": id, "causet.seq": id % 100, "causet.peer": peer,
-            "to": other, "from": other, "message": "m",
-        })
-    };
     let (send, receive) = (|id, to| event("send", id, 0, to), |id, peer, from| event("receive", id, peer, from));
     let mut spans = Vec::new();
     let answer = if asks { 104 } else { 102 };
@@ -161,6 +162,29 @@ fn only_complete_events_prove_that_nobody_confirmed() {
     assert_eq!(told(true, 0), "n2 may have confirmed it");
     assert_eq!(told(true, 1), "as far as the traces show, no other server confirmed it");
     assert_eq!(told(true, 2), "n2 may have confirmed it");
+}
+
+/// As in `causet run SYSTEM`: the caller asks n1, in whose process a client finds the server.
+#[test]
+fn a_client_inside_a_server_is_followed_to_the_server_that_answered() {
+    let mut spans = Vec::new();
+    for ((id, (.., call)), server) in (1..).zip(STALE_READ).zip(["n3", "n3", "n2"]) {
+        let (own, theirs) = (97 + 4 * id, if server == "n3" { 299 + 2 * id } else { 201 });
+        let asked = [event("invoke", own, 0, ""), event("send", own + 1, 0, server)];
+        let answered = [event("receive", own + 2, theirs + 1, server), event("complete", own + 3, 0, "")];
+        let served = [event("receive", theirs, own + 1, "c9"), event("send", theirs + 1, 0, "c9")];
+        spans.push(span(&node("c"), [id, id, 0], 3, [call, call + 10], &[]));
+        spans.push(span(&node("n1"), [id, 10 + id, id], 2, [call + 1, call + 9], &[asked, answered].concat()));
+        spans.push(span(&node(server), [id, 20 + id, 10 + id], 2, [call + 1, call + 1], &served));
+    }
+    let why = explained("guest", &spans);
+    let nodes: Vec<_> = why.steps.iter().filter_map(|step| step.node.as_deref()).collect();
+    assert_eq!((why.basis, nodes), (WhyBasis::ExactEvents, vec!["n3", "n2", "n1's client"]), "{}", texts(&why));
+    assert!(
+        texts(&why).contains("n2 answered `read → 1` of process 0; no other server confirmed it"),
+        "{}",
+        texts(&why)
+    );
 }
 
 struct StopsExplaining(Stop);
