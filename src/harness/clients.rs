@@ -37,7 +37,7 @@ impl<'a> Client<'a> {
         Self { stage, index, random: Random::stream(stage.trial.seed, &name), name, connection: None, unknown: 0 }
     }
 
-    /// Calls operations of the workload until this time on the clock of the run.
+    /// Calls operations of the workload until this time on the clock of the run, and after it while there is overtime.
     pub(super) fn work_until(&mut self, end: Duration) {
         let Stage { trial, clock, stop, .. } = self.stage;
         let mean_gap = trial.rate.map_or(Duration::ZERO, |rate| Duration::from_secs(trial.clients as u64) / rate);
@@ -45,14 +45,21 @@ impl<'a> Client<'a> {
         loop {
             // Random gaps let the clients overlap in changing ways. A client that was held up does not catch up.
             due = (due + mean_gap.mul_f64(2.0 * self.random.unit())).max(clock.elapsed());
-            if !clock.sleep_until(due.min(end), stop) || due >= end {
+            if !clock.sleep_until(due.min(end), stop) || due >= end && !clock.sleep_until(due, &self.stage.overtime) {
                 return;
             }
             if self.connect() {
-                let operation = lock(&self.stage.source).next(self.index, &mut self.random);
+                let operation = self.next_operation();
                 self.perform(operation);
             }
         }
+    }
+
+    fn next_operation(&mut self) -> ClientOperation {
+        let Stage { trial, source, .. } = self.stage;
+        let mut source = lock(source);
+        let read = if self.index + trial.readers >= trial.clients { source.latest_read() } else { None };
+        read.unwrap_or_else(|| source.next(self.index, &mut self.random))
     }
 
     /// Calls a final read until it returns and is up to date; each try is an operation of its own. An error says what

@@ -9,6 +9,7 @@ use crate::node::Random;
 use crate::outcome::FaultWindow;
 use crate::registry::no_such;
 use std::fs::File;
+use std::panic::resume_unwind;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
@@ -59,15 +60,16 @@ impl Disruption {
     }
 }
 
-/// Injects these faults in turn until `end`, and ends the last one.
+/// Injects these faults in turn until `end`, but each at least once, and ends the last one.
 pub(super) fn disrupt(stage: &Stage<'_>, mut faults: Vec<Disruption>, end: Duration) -> Result<(), String> {
     let Stage { trial, clock, stop, .. } = stage;
     let Some(first) = faults.first() else { return Ok(()) };
     let mut random = Random::stream(trial.seed, first.id());
     random.shuffle(&mut faults);
-    // In a short run, each fault still gets its turn.
     let mean = trial.fault_interval.min(trial.duration / (3 * faults.len() as u32));
-    for &fault in faults.iter().cycle() {
+    for (turn, &fault) in faults.iter().cycle().enumerate() {
+        // The first round fits into the run, unless a restart is slow.
+        let end = if turn < faults.len() { Duration::MAX } else { end };
         let start = clock.elapsed() + mean.mul_f64(0.5 + random.unit());
         if start >= end || !clock.sleep_until(start, stop) {
             break;
@@ -105,7 +107,10 @@ fn switch(stage: &Stage<'_>, fault: Disruption, victims: &[usize], is_on: bool) 
     let affected = if is_on { victims } else { &[] };
     match fault {
         Disruption::Crash if is_on => victims.iter().try_for_each(|&node| cluster.crash(node)),
-        Disruption::Crash => victims.iter().try_for_each(|&node| cluster.restart(node)),
+        Disruption::Crash => std::thread::scope(|scope| {
+            let restarts: Vec<_> = victims.iter().map(|&node| scope.spawn(move || cluster.restart(node))).collect();
+            restarts.into_iter().try_for_each(|restart| restart.join().unwrap_or_else(|panic| resume_unwind(panic)))
+        }),
         Disruption::Pause => victims.iter().try_for_each(|&node| cluster.pause(node, is_on)),
         Disruption::Partition => cluster.partition(affected),
         Disruption::Delay => cluster.delay(affected, LONGEST_DELAY),

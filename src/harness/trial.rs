@@ -3,6 +3,7 @@
 use super::clients::{Client, Recorded};
 use super::files::{self, HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
 use super::nemesis::{self, Disruption};
+use super::workloads::only_reads;
 use super::{ChildProcess, ClusterUnderTest, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, lock};
 use crate::node::{ClientOperation, Performed, Response};
 use crate::outcome::{ErrorCount, FaultWindow, LiveRun, Unknown};
@@ -26,6 +27,8 @@ const MAX_LISTED_ERRORS: usize = 10;
 pub struct TrialPlan {
     /// The number of clients.
     pub clients: usize,
+    /// How many of them only read what was written last. They go on at a server at which all others wait for a write.
+    pub readers: usize,
     /// How long they call operations.
     pub duration: Duration,
     /// The most operations per second of all clients together, on average; `None`: as many as they can.
@@ -51,6 +54,7 @@ impl TrialPlan {
     pub fn new(out: impl Into<PathBuf>) -> Self {
         Self {
             clients: 5,
+            readers: 0,
             duration: Duration::from_secs(10),
             rate: Some(1000),
             timeout: Duration::from_secs(1),
@@ -89,6 +93,8 @@ pub(super) struct Stage<'a> {
     pub traces: Arc<TraceFile>,
     /// Raised by a failure, or if the caller cancels.
     pub stop: Stop,
+    /// Raised when the clients need not work beyond the duration of the run.
+    pub overtime: Stop,
     pub source: Mutex<Box<dyn OperationSource>>,
     pub converges: bool,
     pub operations: Mutex<Vec<Recorded>>,
@@ -171,6 +177,7 @@ impl<'a> Stage<'a> {
             clock: surroundings.clock,
             traces: surroundings.traces.clone(),
             stop: Stop::new(),
+            overtime: Stop::new(),
             converges: source.converges(),
             source: Mutex::new(source),
             operations: Mutex::default(),
@@ -192,8 +199,11 @@ impl<'a> Stage<'a> {
         let begin = self.clock.elapsed();
         let end = begin + self.trial.duration;
         // Every node of a cluster that converges needs a client that reads it in the end.
-        let readers = if self.converges { self.trial.clients.max(self.nodes.len()) } else { self.trial.clients };
+        let threads = if self.converges { self.trial.clients.max(self.nodes.len()) } else { self.trial.clients };
         let (gate, mut started) = (RwLock::new(()), None);
+        if self.trial.faults.is_empty() {
+            self.overtime.raise(CauseKind::Cancelled);
+        }
         std::thread::scope(|scope| {
             let closed = gate.write();
             let mut faults = Vec::new();
@@ -216,10 +226,10 @@ impl<'a> Stage<'a> {
                     }
                     drop(working);
                     drop(gate.read());
-                    self.final_reads(&mut client, index, readers);
+                    self.final_reads(&mut client, index, threads);
                 })
             };
-            let clients: Vec<_> = (0..readers).map(start_client).collect();
+            let clients: Vec<_> = (0..threads).map(start_client).collect();
             drop(working);
             let wait = |name: &str, is_over: &dyn Fn() -> bool| {
                 while !is_over() {
@@ -230,9 +240,16 @@ impl<'a> Stage<'a> {
             };
             let have_ended = |threads: &[ScopedJoinHandle<'_, ()>]| threads.iter().all(ScopedJoinHandle::is_finished);
             let have_worked = || worked.try_recv() == Err(std::sync::mpsc::TryRecvError::Disconnected);
-            wait("running", &|| have_ended(&faults) && have_worked());
+            let is_past = |time| self.clock.elapsed() >= time || self.stop.raised().is_some();
+            wait("running", &|| have_ended(&faults) && is_past(end));
+            // Faults may have kept a kind of operation from ever succeeding.
+            let recovered = self.clock.elapsed() + self.trial.settle;
+            let is_futile = || self.overtime.raised().is_none() && futile(&lock(&self.operations)).is_some();
+            wait("recovering", &|| is_past(recovered) || !is_futile());
+            self.overtime.raise(CauseKind::Cancelled);
+            wait("running", &have_worked);
             let settled = self.clock.elapsed() + if self.converges { self.trial.settle } else { Duration::ZERO };
-            wait("waiting for replicas", &|| self.clock.elapsed() >= settled || self.stop.raised().is_some());
+            wait("waiting for replicas", &|| is_past(settled));
             drop(closed);
             wait("final reads", &|| have_ended(&clients));
         });
@@ -250,9 +267,9 @@ impl<'a> Stage<'a> {
     }
 
     /// Where replicas converge, each client makes all final reads; otherwise the clients share them.
-    fn final_reads(&self, client: &mut Client<'_>, index: usize, readers: usize) {
+    fn final_reads(&self, client: &mut Client<'_>, index: usize, clients: usize) {
         let reads = lock(&self.source).final_reads();
-        let (first, step) = if self.converges { (0, 1) } else { (index, readers) };
+        let (first, step) = if self.converges { (0, 1) } else { (index, clients) };
         if let Err(problem) = reads.iter().skip(first).step_by(step).try_for_each(|read| client.read_finally(read)) {
             let settle = self.trial.settle;
             let text = format!("a final read of c{} {problem} within {settle:?} (--settle)", index + 1);
@@ -265,16 +282,7 @@ impl<'a> Stage<'a> {
         let command = self.trial.fault_command.as_ref().map(|_| nemesis::COMMAND);
         let mut requested = self.trial.faults.iter().map(|fault| fault.id()).chain(command);
         let idle = requested.find(|id| windows.iter().all(|window| window.kind != *id));
-        let mut successes: BTreeMap<String, (u64, bool)> = BTreeMap::new();
-        for Recorded { performed, error } in operations {
-            let (calls, has_succeeded) = successes.entry(kind_of(&performed.operation)).or_default();
-            *calls += 1;
-            *has_succeeded |= error.is_none();
-        }
-        let futile = successes.iter().find(|(_, (_, has_succeeded))| !has_succeeded);
-        let is_unwritten = operations.iter().all(|recorded| only_reads(&recorded.performed.operation));
-        (futile.map(|(kind, (calls, _))| format!("none of {calls} {kind} succeeded")))
-            .or_else(|| is_unwritten.then(|| "no operation wrote anything".to_owned()))
+        futile(operations)
             .or_else(|| lock(&self.unanswered_read).take())
             .or_else(|| idle.map(|id| format!("the run ended before the fault {id} had its turn")))
     }
@@ -317,16 +325,22 @@ impl<'a> Stage<'a> {
     }
 }
 
+/// Why these operations prove nothing, if one kind of them never succeeded, or none wrote.
+fn futile(operations: &[Recorded]) -> Option<String> {
+    let mut successes: BTreeMap<String, (u64, bool)> = BTreeMap::new();
+    for Recorded { performed, error } in operations {
+        let (calls, has_succeeded) = successes.entry(kind_of(&performed.operation)).or_default();
+        *calls += 1;
+        *has_succeeded |= error.is_none();
+    }
+    let unsuccessful = successes.iter().find(|(_, (_, has_succeeded))| !has_succeeded);
+    let is_unwritten = operations.iter().all(|recorded| only_reads(&recorded.performed.operation));
+    (unsuccessful.map(|(kind, (calls, _))| format!("none of {calls} {kind} succeeded")))
+        .or_else(|| is_unwritten.then(|| "no operation wrote anything".to_owned()))
+}
+
 /// Operations of which at least one must succeed. A database that only lets transactions read proves nothing.
 fn kind_of(operation: &ClientOperation) -> String {
     let writes = operation.function == "txn" && !only_reads(operation);
     format!("`{}`{}", operation.function, if writes { " that write" } else { "" })
-}
-
-fn only_reads(operation: &ClientOperation) -> bool {
-    let mut steps = operation.input.as_list().unwrap_or_default().iter().filter_map(|step| step.as_list()?.first());
-    match &*operation.function {
-        "txn" => steps.all(|function| function.as_str() == Some("r")),
-        function => matches!(function, "read" | "get"),
-    }
 }

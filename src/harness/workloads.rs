@@ -3,7 +3,7 @@
 use crate::node::{self, ClientOperation, Draw, Random, SystemInfo};
 use crate::registry::no_such;
 use causet_checkers::history::Value;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 /// A register is replaced by a new one after this many writes, which keeps the search for a linearization short.
 const WRITES_PER_REGISTER: u64 = 100;
@@ -14,11 +14,18 @@ const MAX_STEPS_PER_TRANSACTION: u64 = 4;
 const MAX_FINAL_KEYS: i64 = 200;
 /// Reads of a set return all elements, so they are rare.
 const SET_READ_SHARE: f64 = 0.1;
+/// A workload has no reads if there is none among this many of its operations.
+const SAMPLED_OPERATIONS: u64 = 200;
 
 /// The operations of a run.
 pub trait OperationSource: Send {
     /// The next operation of a client.
     fn next(&mut self, client: usize, random: &mut Random) -> ClientOperation;
+
+    /// A read of what was written last, for the clients that only read; `None` if no key has been written.
+    fn latest_read(&self) -> Option<ClientOperation> {
+        None
+    }
 
     /// The reads that end the run after all faults have ended. They show whether writes were lost.
     fn final_reads(&self) -> Vec<ClientOperation> {
@@ -95,7 +102,14 @@ impl StandardWorkload {
         }
         let keys = keys.unwrap_or(self.keys).max(1) as i64;
         let active = (0..keys).map(|key| ActiveKey { key, writes: 0, last_value: 0 }).collect();
-        Ok(Box::new(Generator { workload: self, active, next_key: keys, last_unique: 0, replicas_lag }))
+        Ok(Box::new(Generator {
+            workload: self,
+            active,
+            next_key: keys,
+            last_written: None,
+            last_unique: 0,
+            replicas_lag,
+        }))
     }
 
     fn has_one_readable_object(&self) -> bool {
@@ -113,6 +127,7 @@ struct Generator {
     workload: &'static StandardWorkload,
     active: Vec<ActiveKey>,
     next_key: i64,
+    last_written: Option<i64>,
     last_unique: i64,
     replicas_lag: bool,
 }
@@ -125,10 +140,18 @@ impl Generator {
 
     /// Notes a write to a key, and replaces the key if it has had `limit` of them.
     fn wrote(&mut self, slot: usize, limit: u64) {
+        self.last_written = Some(self.active[slot].key);
         self.active[slot].writes += 1;
         if self.active[slot].writes >= limit {
             self.active[slot] = ActiveKey { key: self.next_key, writes: 0, last_value: 0 };
             self.next_key += 1;
+        }
+    }
+
+    fn read_of(&self, key: i64) -> ClientOperation {
+        match self.workload.model {
+            "cas-register" => ClientOperation::new("read", Value::Int(key), Value::Nil),
+            _ => read_transaction([Value::Int(key)]),
         }
     }
 
@@ -153,7 +176,7 @@ impl Generator {
             let slot = random.below(self.active.len() as u64) as usize;
             let key = self.active[slot].key;
             if random.chance(0.5) {
-                return read_step(key);
+                return read_step(Value::Int(key));
             }
             self.wrote(slot, APPENDS_PER_LIST);
             Value::list([Value::str(write), Value::Int(key), Value::Int(self.unique())])
@@ -169,8 +192,28 @@ impl Generator {
     }
 }
 
-fn read_step(key: i64) -> Value {
-    Value::list([Value::str("r"), Value::Int(key), Value::Nil])
+fn read_step(key: Value) -> Value {
+    Value::list([Value::str("r"), key, Value::Nil])
+}
+
+fn read_transaction(keys: impl IntoIterator<Item = Value>) -> ClientOperation {
+    ClientOperation::new("txn", None, Value::list(keys.into_iter().map(read_step)))
+}
+
+/// The keys that a transaction writes; none for other operations.
+fn written_keys(operation: &ClientOperation) -> impl Iterator<Item = &Value> {
+    let steps = operation.input.as_list().filter(|_| operation.function == "txn");
+    steps.unwrap_or_default().iter().filter_map(|step| match step.as_list()? {
+        [function, key, ..] if function.as_str() != Some("r") => Some(key),
+        _ => None,
+    })
+}
+
+pub(super) fn only_reads(operation: &ClientOperation) -> bool {
+    match &*operation.function {
+        "txn" => written_keys(operation).next().is_none(),
+        function => matches!(function, "read" | "get" | "learn"),
+    }
 }
 
 fn counter(least: i64, random: &mut Random) -> ClientOperation {
@@ -185,13 +228,14 @@ impl OperationSource for Generator {
         (self.workload.next)(self, random)
     }
 
+    fn latest_read(&self) -> Option<ClientOperation> {
+        self.last_written.map(|key| self.read_of(key))
+    }
+
     fn final_reads(&self) -> Vec<ClientOperation> {
         let keys = (self.next_key - MAX_FINAL_KEYS).max(0)..self.next_key;
-        match self.workload.model {
-            "cas-register" => keys.map(|key| ClientOperation::new("read", Value::Int(key), Value::Nil)).collect(),
-            "list-append" | "multi-register" => {
-                keys.map(|key| ClientOperation::new("txn", None, Value::list([read_step(key)]))).collect()
-            }
+        match self.workload.keys {
+            1.. => keys.map(|key| self.read_of(key)).collect(),
             _ if self.workload.has_one_readable_object() => vec![ClientOperation::new("read", None, Value::Nil)],
             _ => Vec::new(),
         }
@@ -208,13 +252,29 @@ pub struct SystemWorkload {
     workload: node::Workload,
     keys: u64,
     last_unique: u64,
-    used_keys: BTreeSet<Value>,
+    /// One of its reads, if it has any.
+    read: Option<ClientOperation>,
+    latest_read: Option<ClientOperation>,
+    /// By key: the number of the last operation that has used it.
+    used: BTreeMap<Value, u64>,
 }
 
 impl SystemWorkload {
     /// The operations of one of the system's workloads on this number of keys.
     pub fn new(about: &'static SystemInfo, workload: node::Workload, keys: u64) -> Self {
-        Self { about, workload, keys, last_unique: 0, used_keys: BTreeSet::new() }
+        let random = &mut Random::new(0);
+        let mut sample =
+            (1..=SAMPLED_OPERATIONS).map(|unique| (workload.next)(&mut Draw { random, client: 0, unique, keys }));
+        let read = sample.find(only_reads);
+        Self { about, workload, keys, last_unique: 0, read, latest_read: None, used: BTreeMap::new() }
+    }
+
+    /// The read with which a run ends; at the strongest level, unless the system has one for this purpose.
+    fn read_of(&self, key: &Value) -> Option<ClientOperation> {
+        (self.about.last_read)(key).or_else(|| match &self.read.as_ref()?.function {
+            function if function == "txn" => Some(read_transaction([key.clone()])),
+            function => Some(ClientOperation::new(function.clone(), key.clone(), Value::Nil)),
+        })
     }
 }
 
@@ -223,15 +283,49 @@ impl OperationSource for SystemWorkload {
         self.last_unique += 1;
         let mut draw = Draw { random, client: client as u16, unique: self.last_unique, keys: self.keys };
         let operation = (self.workload.next)(&mut draw);
-        self.used_keys.extend(operation.key.clone());
+        for key in operation.key.iter().chain(written_keys(&operation)) {
+            self.used.insert(key.clone(), self.last_unique);
+            if !only_reads(&operation) {
+                let level = operation.level.clone();
+                self.latest_read = self.read_of(key).map(|read| ClientOperation { level, ..read });
+            }
+        }
         operation
     }
 
+    fn latest_read(&self) -> Option<ClientOperation> {
+        self.latest_read.clone()
+    }
+
     fn final_reads(&self) -> Vec<ClientOperation> {
-        self.used_keys.iter().filter_map(self.about.last_read).collect()
+        let mut keys: Vec<(&Value, &u64)> = self.used.iter().collect();
+        keys.sort_by_key(|(_, last_use)| std::cmp::Reverse(**last_use));
+        // `eventual` needs final reads of all keys.
+        keys.truncate(if self.converges() { usize::MAX } else { MAX_FINAL_KEYS as usize });
+        let of_everything = self.read.clone().filter(|read| read.key.is_none() && read.function != "txn");
+        keys.into_iter().filter_map(|(key, _)| self.read_of(key)).chain(of_everything).collect()
     }
 
     fn converges(&self) -> bool {
         self.about.promises.iter().any(|promise| promise.property == "eventual")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn readers_and_final_reads_ask_for_what_was_written() {
+        fn next(draw: &mut Draw<'_>) -> ClientOperation {
+            let function = if draw.unique.is_multiple_of(2) { "get" } else { "put" };
+            ClientOperation::new(function, Value::Int(draw.unique as i64), Value::Nil).at("weak")
+        }
+        let mut source = SystemWorkload::new(&SystemInfo::EMPTY, node::Workload { id: "", summary: "", next }, 5);
+        assert_eq!(source.latest_read(), None);
+        (0..300).for_each(|_| drop(source.next(0, &mut Random::new(1))));
+        let get = |key| ClientOperation::new("get", Value::Int(key), Value::Nil);
+        assert_eq!(source.latest_read(), Some(get(299).at("weak")));
+        assert_eq!(source.final_reads(), (101..=300).rev().map(get).collect::<Vec<_>>());
     }
 }

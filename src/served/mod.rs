@@ -137,11 +137,11 @@ impl ClusterUnderTest for ServedCluster {
         Ok(())
     }
 
-    /// Each client has its server, and takes the next one while that is down.
+    /// Each client stays with its server. If it turned to another one, a restarted server would have no clients.
     fn connect(&self, client: usize) -> Result<Box<dyn ClientConnection + '_>, String> {
-        let mut nodes = (client..client + self.servers.len()).map(|node| node % self.servers.len());
-        let found = nodes.find_map(|node| Some((node, lock(&self.servers[node]).as_ref()?.clients)));
-        let (node, address) = found.ok_or("all servers are down")?;
+        let node = client % self.servers.len();
+        let address = lock(&self.servers[node]).as_ref().map(|server| server.clients);
+        let address = address.ok_or_else(|| format!("n{} is down", node + 1))?;
         let strongest = self.about.promises(&self.options).first().and_then(|promise| promise.level);
         let connection =
             Connection::open(address, node, strongest).map_err(|error| format!("n{}: {error}", node + 1))?;

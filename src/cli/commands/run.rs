@@ -104,13 +104,21 @@ fn system(id: &str, args: &Arguments, context: &Context) -> Result<FullReport, S
     cluster.options = super::serve::system_options(about, &args.option)?;
     cluster.mutant = args.mutant.as_deref().map(|id| mutant_of(system, id)).transpose()?;
     let guarantee = match (&args.trial.property[..], about.promises(&cluster.options)) {
+        (_, []) => {
+            return Err(format!(
+                "{id} promises nothing that its clients can see, so a run has no history to check; \
+                 `causet simulate {id}` checks its invariants"
+            ));
+        }
         ([], _) => Guarantee::System(system, cluster.options.clone()),
         (properties, [first, ..]) => {
             Guarantee::Properties { model: first.model.to_owned(), properties: properties.to_vec() }
         }
-        (_, []) => return Err(format!("--property: the operations of {id} have no model")),
     };
-    let trial = TrialPlan { faults: faults_of(about, args)?, ..args.trial.trial(id, SYSTEM_RATE) };
+    let trial = TrialPlan {
+        faults: faults_of(about, args)?,
+        ..args.trial.trial_with_readers(id, SYSTEM_RATE, cluster.nodes().len())
+    };
     let source = workloads::SystemWorkload::new(about, *workload, args.trial.keys.unwrap_or(5));
     trial::perform(&ClusterTest::new(trial, workload.id, guarantee), &mut cluster, Box::new(source), context)
 }
@@ -129,7 +137,8 @@ fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {
     };
     let mut cluster = MaelstromCluster::new(program);
     let faults = Disruption::parse_list(args.faults.as_deref().unwrap_or("none"))?;
-    let trial = TrialPlan { faults, ..args.trial.trial(&cluster.name(), PROGRAM_RATE) };
+    let trial =
+        TrialPlan { faults, ..args.trial.trial_with_readers(&cluster.name(), PROGRAM_RATE, cluster.nodes().len()) };
     let test = ClusterTest::new(trial, workload.id, args.trial.guarantee(workload, workload.properties));
     trial::perform(&test, &mut cluster, workload.source(args.trial.keys, true)?, context)
 }

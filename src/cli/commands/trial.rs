@@ -19,9 +19,9 @@ pub(in crate::cli) struct TrialArguments {
     /// repeatable
     #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = Ids::Of(&["properties"]), hide_possible_values = true)]
     pub property: Vec<String>,
-    /// Number of clients
-    #[arg(long, default_value_t = 5, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1000))]
-    clients: u16,
+    /// Number of clients [default: 5, and for run one more for each node]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1000))]
+    clients: Option<u16>,
     /// How long the clients work
     #[arg(long, default_value = "10s", value_name = "DURATION", value_parser = positive_time)]
     duration: Duration,
@@ -65,7 +65,7 @@ impl TrialArguments {
     pub(super) fn trial(&self, name: &str, rate: u32) -> TrialPlan {
         let defaults = TrialPlan::new(self.out.clone().unwrap_or_else(|| PathBuf::from("causet-run").join(name)));
         TrialPlan {
-            clients: self.clients.into(),
+            clients: self.clients.map_or(defaults.clients, usize::from),
             duration: self.duration,
             rate: Some(self.rate.unwrap_or(rate)),
             timeout: self.op_timeout,
@@ -75,6 +75,16 @@ impl TrialArguments {
             seed: self.seed.unwrap_or(defaults.seed),
             ..defaults
         }
+    }
+
+    /// The same with a client at each of these nodes that only reads, as far as half of the clients suffice.
+    pub(super) fn trial_with_readers(&self, name: &str, rate: u32, nodes: usize) -> TrialPlan {
+        let trial = self.trial(name, rate);
+        let (clients, readers) = match self.clients {
+            Some(_) => (trial.clients, nodes.min(trial.clients / 2)),
+            None => (trial.clients + nodes, nodes),
+        };
+        TrialPlan { clients, readers, ..trial }
     }
 
     /// The properties of `--property`, or else the promised ones.

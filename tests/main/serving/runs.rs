@@ -36,6 +36,26 @@ fn a_known_bug_is_caught() {
     assert_eq!(code, Some(1), "{report}");
 }
 
+/// Only a reader can show it, in the moments between the election and the old leader's resignation: who writes there waits.
+#[test]
+fn stale_reads_of_a_leader_that_is_cut_off_are_caught() {
+    let arguments = "raft --mutant local-read --faults partition --duration 4s --fault-interval 700ms --seed";
+    assert!((1..=15).any(|seed| run("stale", &format!("{arguments} {seed}")).0 == Some(1)));
+}
+
+#[test]
+fn a_run_goes_on_until_each_fault_has_had_its_turn_and_operations_succeed() {
+    let (code, report) = run("short", "raft --faults all --duration 1ms --settle 1m --op-timeout 20s");
+    assert_eq!(code, Some(0), "{report}");
+    assert_eq!(report["run"]["faults"].as_array().unwrap().len(), 4);
+}
+
+#[test]
+fn a_system_without_a_promise_to_its_clients_is_refused() {
+    let (code, report) = run("clocks", "clocks");
+    assert!(code == Some(2) && report.to_string().contains("causet simulate clocks"), "{report}");
+}
+
 #[test]
 fn a_fault_beyond_a_system_is_refused() {
     let (code, report) = run("beyond", "three-phase --faults partition");
