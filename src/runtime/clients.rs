@@ -88,8 +88,17 @@ pub(super) async fn accept(listener: TcpListener, gateway: Gateway) {
             continue;
         };
         let (gateway, is_admitted) = (gateway.clone(), gateway.password.is_none());
-        let mut session =
-            Session { gateway, slot, is_new: true, is_admitted, version: 2, level: None, parent: None, ends: false };
+        let mut session = Session {
+            gateway,
+            slot,
+            is_new: true,
+            is_admitted,
+            is_in_transaction: false,
+            version: 2,
+            level: None,
+            parent: None,
+            ends: false,
+        };
         tokio::spawn(async move { session.talk(stream).await });
     }
 }
@@ -102,6 +111,8 @@ pub(super) struct Session {
     pub(super) is_new: bool,
     /// Whether it has given the secret, or needs none.
     pub(super) is_admitted: bool,
+    /// Whether it is between MULTI and EXEC.
+    pub(super) is_in_transaction: bool,
     /// The version of RESP.
     pub(super) version: u8,
     pub(super) level: Option<&'static str>,
@@ -172,16 +183,16 @@ impl Session {
         timeout(Duration::from_secs(1), tokio::io::copy(&mut stream, &mut tokio::io::sink())).await.ok().map(drop)
     }
 
-    /// Has the system's client perform an operation.
-    pub(super) async fn perform(&mut self, mut operation: ClientOperation) -> Response {
+    /// Has the system's client perform an operation; `None` if it has no such operation.
+    pub(super) async fn submit(&mut self, mut operation: ClientOperation) -> Option<Response> {
         operation.level = self.level.map(Into::into);
         let (reply, response) = oneshot::channel();
         let call =
             Call { slot: self.slot, is_new: std::mem::take(&mut self.is_new), operation, parent: self.parent, reply };
         if self.gateway.inbox.send(Input::Call(call)).await.is_err() {
-            return Response::Fail;
+            return Some(Response::Fail);
         }
-        response.await.unwrap_or(Response::Unknown)
+        response.await.unwrap_or(Some(Response::Unknown))
     }
 }
 

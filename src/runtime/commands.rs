@@ -14,6 +14,7 @@ pub(super) type Replied = Result<Frame, String>;
 const OK: Frame = Frame::Status("OK");
 const FAILED: &str = "FAILED the operation did not take effect";
 const UNKNOWN: &str = "UNKNOWN the operation may or may not take effect";
+const NO_TRANSACTIONS: &str = "ERR there are no transactions: all commands from MULTI to EXEC or DISCARD are refused";
 const LONGEST_KEY: usize = 4096;
 /// How often a command that reads and then writes begins again because another was faster.
 const MOST_CONFLICTS: usize = 1000;
@@ -62,7 +63,7 @@ fn misused(name: &str) -> String {
     }
 }
 
-pub(super) fn output(response: Response) -> Result<Value, String> {
+fn output(response: Response) -> Result<Value, String> {
     match response {
         Response::Ok(output) => Ok(output),
         Response::Fail => Err(FAILED.to_owned()),
@@ -87,6 +88,15 @@ impl Session {
             ("AUTH", [secret] | [_, secret]) => self.admit(secret).map(|()| OK),
             ("HELLO", arguments) => self.hello(arguments),
             _ if !self.is_admitted => Err("NOAUTH Authentication required.".to_owned()),
+            // Clients send the commands of a transaction without waiting for the reply to MULTI.
+            ("EXEC" | "DISCARD", _) if self.is_in_transaction => {
+                self.is_in_transaction = false;
+                if name == "EXEC" { Err("EXECABORT none of the commands took effect".to_owned()) } else { Ok(OK) }
+            }
+            _ if self.is_in_transaction || name == "MULTI" => {
+                self.is_in_transaction = true;
+                Err(NO_TRANSACTIONS.to_owned())
+            }
             ("TRACEPARENT", [header]) => {
                 self.parent = TraceParent::parse(&shown(header)).ok();
                 return self.parent.map(|_| OK).ok_or_else(|| "ERR expected a W3C traceparent".to_owned());
@@ -100,6 +110,14 @@ impl Session {
         };
         self.parent = None;
         replied
+    }
+
+    /// Returns the output of an operation, or the text of an error.
+    pub(super) async fn perform(&mut self, operation: ClientOperation) -> Result<Value, String> {
+        let (system, function) = (self.gateway.about.entry.id, operation.function.clone());
+        let invalid =
+            || format!("ERR {system} takes no `{function}` with this key and input; see `causet explain {system}`");
+        output(self.submit(operation).await.ok_or_else(invalid)?)
     }
 
     fn admit(&mut self, secret: &[u8]) -> Result<(), String> {
@@ -184,13 +202,13 @@ impl Session {
         if operation.input.as_str().is_some_and(|text| text.starts_with('\0')) && operation.function == "count" {
             return Err("ERR the text begins with a zero byte".to_owned());
         }
-        Ok(Frame::text(&json_text(&output(self.perform(operation).await)?)))
+        Ok(Frame::text(&json_text(&self.perform(operation).await?)))
     }
 
     async fn on(&mut self, function: &'static str, key: &[u8], input: Value) -> Result<Value, String> {
         // A client of `kv` remembers every key that it has seen, which linearizable operations do not need.
         self.is_new |= self.level.is_none() && self.gateway.about.entry.id == "kv";
-        output(self.perform(ClientOperation::new(function, value(key), input)).await)
+        self.perform(ClientOperation::new(function, value(key), input)).await
     }
 
     /// Whether the system can compare and set.

@@ -173,6 +173,8 @@ impl Folder {
         let lock = File::create(path.join("lock"))?;
         lock.try_lock().map_err(|_| io::Error::other("another server uses it"))?;
         let (mut index, log) = (Index::default(), path.join("log"));
+        // The copy of a log that a full disk or a crash has interrupted takes room that the log needs.
+        let _ = fs::remove_file(path.join("log.new"));
         let is_new = !log.try_exists()?;
         let wal =
             if is_new { Wal::create(&path.join("log.new")) } else { Wal::open(&log, |at, batch| index.add(at, batch)) };

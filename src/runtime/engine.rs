@@ -40,7 +40,8 @@ pub(super) struct Call {
     pub(super) operation: ClientOperation,
     /// The caller's span.
     pub(super) parent: Option<TraceParent>,
-    pub(super) reply: oneshot::Sender<Response>,
+    /// Gets `None` if the client refuses the operation at once.
+    pub(super) reply: oneshot::Sender<Option<Response>>,
 }
 
 pub(super) struct Engine<'a> {
@@ -84,6 +85,7 @@ impl<'a> Engine<'a> {
             done: report.clone(),
             workshop: Workshop { files: options.files.clone(), program: options.program.clone() },
             callers: (0..layout.each).map(|_| None).collect(),
+            is_invoking: false,
             tracer,
             milestones: about.milestones,
             halted: None,
@@ -243,6 +245,7 @@ impl<'a> Engine<'a> {
         if let Some(tracer) = &mut self.env.tracer {
             tracer.begin(node, &input, parent, self.env.clocks.now);
         }
+        self.env.is_invoking = matches!(input, HostInput::Invoke { .. });
         let stepped = match input {
             HostInput::Start(found) => self.host.start(&mut self.env, node, found),
             input => self.host.step(&mut self.env, node, &input),

@@ -1,7 +1,7 @@
 //! The command `MAPREDUCE`: divides files into the tasks of a job, and puts the job's output in its place.
 
 use super::clients::Session;
-use super::commands::{Replied, output};
+use super::commands::Replied;
 use super::resp::Frame;
 use super::tasks::{FAILED, Split, inside};
 use crate::algorithms::mapreduce::external::MARK;
@@ -24,7 +24,7 @@ impl Session {
         let name = |word: &[u8]| String::from_utf8(word.to_vec()).map_err(|_| "ERR a name is not UTF-8".to_owned());
         let job = Job { root, input: name(input)?, output: name(folder)? };
         let (job, text) = blocking(move || job.plan().map(|text| (job, text))).await?;
-        let result = output(self.perform(ClientOperation::new("count", None, Value::str(&text))).await);
+        let result = self.perform(ClientOperation::new("count", None, Value::str(&text))).await;
         let parts = blocking(move || job.finish(result)).await?;
         Ok(Frame::List(parts.iter().map(|part| Frame::text(part)).collect()))
     }
@@ -118,7 +118,7 @@ impl Job {
         for file in files() {
             let part = Path::new(file).file_stem().unwrap_or_default();
             fs::rename(inside(&self.root, file)?, folder.join(part))?;
-            parts.push(format!("{}/{}", self.output, part.display()));
+            parts.push(format!("{}/{}", self.output.trim_end_matches('/'), part.display()));
         }
         fs::File::create(folder.join("_SUCCESS"))?;
         super::wal::sync_folder(folder).map(|()| parts)

@@ -15,6 +15,7 @@ const DEFAULTS: &[(&str, &str)] = &[
     ("piece", "262144"),
     ("heartbeat", "25ms"),
     ("election-timeout", "120ms"),
+    ("round", "250ms"),
     ("capacity", "100000"),
     ("chunk", "262144"),
     ("split", "100000"),
@@ -128,7 +129,10 @@ impl ServeOptions {
 
     /// What all servers of a cluster must agree on.
     pub(super) fn identity(&self, about: &SystemInfo) -> String {
-        let chosen: std::collections::BTreeMap<_, _> = self.options.iter().cloned().collect();
+        let mut chosen: std::collections::BTreeMap<_, _> = self.options.iter().cloned().collect();
+        let of_system = about.options.iter().map(|option| (option.name, option.default));
+        let defaults: std::collections::BTreeMap<_, _> = of_system.chain(DEFAULTS.iter().copied()).collect();
+        chosen.retain(|name, value| defaults.get(&**name) != Some(&&**value));
         let options: String = chosen.iter().map(|(name, value)| format!(", {name}={value}")).collect();
         let bug = self.mutant.map(|mutant| format!(", known bug {}", mutant.id)).unwrap_or_default();
         format!("{} with {} servers{options}{bug}", about.entry.id, self.cluster.len())
@@ -163,5 +167,22 @@ impl Layout {
     /// The server in whose process a node runs; `None` if there is no such node.
     pub(super) fn home(self, node: NodeId) -> Option<NodeId> {
         (node.0 < self.servers * (self.each + 1)).then_some(NodeId(node.0 % self.servers))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn servers_agree_if_one_spells_out_a_default() {
+        let identity = |given: &[(&str, &str)]| {
+            let mut options = ServeOptions::new(0, Vec::new(), PathBuf::new());
+            options.options = given.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+            options.identity(crate::algorithms::by_id("raft").unwrap().about())
+        };
+        assert_eq!(identity(&[("heartbeat", "25ms"), ("reads", "read-index")]), identity(&[]));
+        // The default of the simulator.
+        assert_ne!(identity(&[("heartbeat", "50ms")]), identity(&[]));
     }
 }

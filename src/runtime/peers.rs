@@ -258,11 +258,12 @@ async fn keep_writing(
             Ok(Err(error)) => shared.warn(&format!("can't talk to n{peer} at {address}"), &error),
             Err(_) => {}
         }
-        sleep(pause).await;
-        pause = (pause + RECONNECT / 4).min(5 * RECONNECT);
+        // What is sent from now on waits for the next attempt: the server may be back by then, and expect an answer.
         while let Ok(lost) = buffers.try_recv() {
             waiting.fetch_sub(lost.len(), Ordering::Relaxed);
         }
+        sleep(pause).await;
+        pause = (pause + RECONNECT / 4).min(5 * RECONNECT);
     }
 }
 

@@ -40,7 +40,9 @@ pub(super) struct Surroundings {
     pub(super) done: mpsc::UnboundedSender<Done>,
     pub(super) workshop: Workshop,
     /// By slot: who waits for the operation of a client.
-    pub(super) callers: Vec<Option<oneshot::Sender<Response>>>,
+    pub(super) callers: Vec<Option<oneshot::Sender<Option<Response>>>>,
+    /// Whether the present step is the call of an operation. One that fails there has asked no server.
+    pub(super) is_invoking: bool,
     pub(super) tracer: Option<Tracer>,
     pub(super) milestones: &'static [&'static str],
     /// Why the server has halted.
@@ -104,7 +106,7 @@ impl Environment for Surroundings {
             tracer.complete(client, outcome);
         }
         if let Some(caller) = self.callers[self.layout.slot(client)].take() {
-            let _ = caller.send(outcome.clone());
+            let _ = caller.send((!self.is_invoking || *outcome != Response::Fail).then(|| outcome.clone()));
         }
     }
 

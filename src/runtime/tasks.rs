@@ -90,7 +90,8 @@ fn filter(command: &str, input: &[u8]) -> io::Result<Vec<u8>> {
     }
     let said: String =
         String::from_utf8_lossy(&output.stderr).lines().last().unwrap_or_default().chars().take(500).collect();
-    Err(io::Error::other(format!("`{command}` ended with {}: {said}", output.status)))
+    let colon = if said.is_empty() { "" } else { ": " };
+    Err(io::Error::other(format!("`{command}` ended with {}{colon}{said}", output.status)))
 }
 
 impl MapReduceProgram for ShellProgram {

@@ -318,7 +318,9 @@ impl Client {
     fn timer(&mut self, out: &mut Out<'_>) {
         let allowance = self.task.as_ref().map_or(0, Task::allowance);
         let Some(Task { since, stage, large, .. }) = &mut self.task else { return };
-        if out.elapsed() > *since + PATIENCE + allowance {
+        // A real process may have spent all that time on sending the chunks, and not have read a response yet.
+        let may_be_busy = allowance > 0 && large.as_ref().is_some_and(|large| large.late < 2);
+        if out.elapsed() > *since + PATIENCE + allowance && !may_be_busy {
             // The master may still commit the version.
             let commits = matches!(stage, Stage::Asking(Request::Write(_)));
             return self.complete(if commits { Response::Unknown } else { Response::Fail }, out);

@@ -60,6 +60,15 @@ impl Checksum {
     }
 }
 
+/// Copies bytes at once, where serde would take them one by one. The encoding is the same.
+fn write_whole<S: serde::Serializer>(bytes: &[u8], to: S) -> std::result::Result<S::Ok, S::Error> {
+    to.serialize_bytes(bytes)
+}
+
+fn read_whole<'de, D: serde::Deserializer<'de>>(from: D) -> std::result::Result<Vec<u8>, D::Error> {
+    <&[u8]>::deserialize(from).map(<[u8]>::to_vec)
+}
+
 /// A message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
@@ -67,7 +76,12 @@ pub enum Message {
     /// A message to or from the master, or between the servers that replicate its state.
     Names(raft::Message<Names>),
     /// A client writes a chunk.
-    Store { id: ChunkId, checksum: Checksum, bytes: Vec<u8> },
+    Store {
+        id: ChunkId,
+        checksum: Checksum,
+        #[serde(serialize_with = "write_whole", deserialize_with = "read_whole")]
+        bytes: Vec<u8>,
+    },
     /// The chunk is on disk.
     Stored { id: ChunkId },
     /// A client or another server reads a chunk.

@@ -3,7 +3,7 @@
 use super::super::common::{
     Balances, BankOrder, BankPart, BankRecord, BankReply, BankRequest, Prepared, TransactionId, Waiting,
 };
-use super::{Message, Out, ROUND, Server, SiteState, mutants};
+use super::{Message, Out, Server, SiteState, mutants};
 use crate::node::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -59,7 +59,7 @@ impl Server {
             let prepared = Prepared { part, participants: participants.clone(), request: id };
             out.send_after(reservation, server, Message::CanCommit { tx, prepared, ended });
         }
-        out.set_timer(tx.timer("round"), ROUND);
+        out.set_timer(tx.timer("round"), self.round);
     }
 
     /// A participant has voted yes. When all have, phase 2 begins.
@@ -108,7 +108,7 @@ impl Server {
             _ => None,
         };
         self.rounds.insert(tx, Round::Ready { waiting, commit, ready: BTreeSet::new() });
-        out.set_timer(tx.timer("round"), ROUND);
+        out.set_timer(tx.timer("round"), self.round);
     }
 
     /// A participant knows what will happen. When all do, phase 3 begins.
@@ -160,7 +160,7 @@ impl Server {
     fn remember(&mut self, tx: TransactionId, out: &mut Out<'_>) {
         if let Some(Prepared { participants, request, .. }) = self.books.ledger().prepared().get(&tx).cloned() {
             self.books.write(BankRecord::Committed(tx, participants, request), out);
-            out.set_timer(tx.timer("resend"), ROUND);
+            out.set_timer(tx.timer("resend"), self.round);
         }
     }
 
@@ -196,6 +196,6 @@ impl Server {
         for server in participants {
             out.send_after(out.last_barrier(), *server, Message::Outcome { tx, committed: true });
         }
-        out.set_timer(tx.timer("resend"), ROUND);
+        out.set_timer(tx.timer("resend"), self.round);
     }
 }

@@ -5,9 +5,9 @@
 //! [`termination`] replaces a coordinator that has crashed.
 //!
 //! **It assumes a synchronous network**: no message is lost between running servers, each arrives and is answered within
-//! [`ROUND`], and a server that does not answer in this time has crashed. Partitions, lost and late messages, pauses and slow
-//! disks break this, and then one side commits what the other aborts. They are therefore not among the faults that the
-//! system tolerates; `--beyond` shows the failure.
+//! the option `round`, and a server that does not answer in this time has crashed. Partitions, lost and late messages,
+//! pauses and slow disks break this, and then one side commits what the other aborts. They are therefore not among the faults
+//! that the system tolerates; `--beyond` shows the failure.
 //!
 //! Deviations: the coordinator always takes part in its transactions, with an empty part if it has none of the accounts. That
 //! a transaction is pre-committed is not logged, because a server that has crashed does not take part in the termination of
@@ -21,17 +21,22 @@ use super::common::{
     AUDITS, Balances, BankAudit, BankClient, BankMessage, BankPart, BankRecord, BankReply, BankRequest, BankStep,
     Books, CHECKPOINT_AFTER, Prepared, TRANSFERS, TransactionId,
 };
-use crate::node::{Algorithm, Effects, MILLISECOND, NodeId, NodeInput, Process, Promise, Setup, SystemInfo};
+use crate::node::{Algorithm, Allowed, Effects, NodeId, NodeInput, Process, Promise, Setup, SystemInfo, SystemOption};
 use crate::registry::Entry;
 use coordinator::Round;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use strum::IntoStaticStr;
 
-/// The assumed maximum time between a message and its answer.
-const ROUND: u64 = 50 * MILLISECOND;
-/// After this time without news of a transaction, its coordinator has crashed: it needs at most two rounds.
-const SILENCE: u64 = 250 * MILLISECOND;
+const ROUND: SystemOption = SystemOption {
+    name: "round",
+    summary: "the longest time between a message and its answer; a server that takes longer counts as crashed",
+    default: "50ms",
+    allowed: Allowed::Time(1, 100_000),
+    tries: &[],
+};
+/// After this many rounds without news of a transaction, its coordinator has crashed: it needs at most two.
+const SILENT_ROUNDS: u64 = 5;
 
 /// A message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
@@ -85,6 +90,8 @@ type Out<'a> = Effects<'a, Message, BankRecord>;
 /// A server: coordinator and participant.
 pub struct Server {
     setup: Setup,
+    /// See [`ROUND`].
+    round: u64,
     books: Books,
     /// The transactions that this server coordinates, or whose termination it has begun.
     rounds: BTreeMap<TransactionId, Round>,
@@ -98,6 +105,7 @@ impl Server {
         let books = Books::new(setup, &ABOUT);
         Self {
             setup: setup.clone(),
+            round: setup.time(&ABOUT, ROUND.name),
             books,
             rounds: BTreeMap::new(),
             running: BTreeMap::new(),
@@ -141,7 +149,7 @@ impl Server {
         self.step.prepared = Some(tx);
         let vote = Message::Yes { tx, balances };
         out.send_after(self.setup.after(barrier, &mutants::VOTE_BEFORE_FSYNC), tx.coordinator, vote);
-        out.set_timer(tx.timer("silence"), SILENCE);
+        out.set_timer(tx.timer("silence"), SILENT_ROUNDS * self.round);
     }
 
     /// Phase 2 at the participant: it knows what will happen, and can finish the transaction if the coordinator crashes.
@@ -154,7 +162,7 @@ impl Server {
         }
         out.note(if commit { "pre-commit" } else { "pre-abort" }, tx.fields());
         out.send(from, Message::Ready { tx });
-        out.set_timer(tx.timer("silence"), SILENCE);
+        out.set_timer(tx.timer("silence"), SILENT_ROUNDS * self.round);
     }
 
     /// Phase 3 at the participant.
@@ -256,7 +264,7 @@ static ABOUT: SystemInfo = SystemInfo {
     },
     paper: "Skeen, Nonblocking Commit Protocols (1981)",
     promises: &[Promise::new("bank", "linearizable")],
-    options: &[CHECKPOINT_AFTER],
+    options: &[ROUND, CHECKPOINT_AFTER],
     workloads: &[TRANSFERS, AUDITS],
     invariants: BankAudit::<Server>::ALL,
     mutants: mutants::ALL,

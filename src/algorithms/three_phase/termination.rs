@@ -2,7 +2,7 @@
 
 use super::super::common::TransactionId;
 use super::coordinator::Round;
-use super::{Message, Out, ROUND, SILENCE, Server, SiteState, mutants};
+use super::{Message, Out, SILENT_ROUNDS, Server, SiteState, mutants};
 use crate::node::NodeId;
 use std::collections::BTreeMap;
 
@@ -11,14 +11,14 @@ impl Server {
     pub(super) fn silence(&mut self, tx: TransactionId, out: &mut Out<'_>) {
         let Some(prepared) = self.books.ledger().prepared().get(&tx) else { return };
         if self.rounds.contains_key(&tx) {
-            return out.set_timer(tx.timer("silence"), SILENCE);
+            return out.set_timer(tx.timer("silence"), SILENT_ROUNDS * self.round);
         }
         out.note("silence", tx.fields());
         for server in prepared.participants.iter().filter(|server| **server != self.setup.me) {
             out.send(*server, Message::Ask { tx });
         }
         self.rounds.insert(tx, Round::States(BTreeMap::new()));
-        out.set_timer(tx.timer("round"), ROUND);
+        out.set_timer(tx.timer("round"), self.round);
     }
 
     /// The state of a transaction here. A server that has not voted refuses to vote yes later, and so aborts it.
@@ -93,6 +93,6 @@ impl Server {
         if leader.is_none() && states.len() >= needed && states.keys().next() == Some(&self.setup.me) {
             return self.decide(tx, false, out);
         }
-        out.set_timer(tx.timer("silence"), SILENCE);
+        out.set_timer(tx.timer("silence"), SILENT_ROUNDS * self.round);
     }
 }

@@ -9,6 +9,7 @@ fn any_server_of_a_key_value_system_takes_any_command() {
     for system in ["raft", "multi-paxos", "zab", "chain", "cache"] {
         let servers = cluster(system, &folder(system), &[]);
         let mut clients: Vec<Client> = servers.iter().map(|server| server.connect().ready()).collect();
+        let invalid = format!("-ERR {system} takes no `put` with this key and input; see `causet explain {system}`");
         let talk = [
             ("PING", "+PONG"),
             ("GET a", NIL),
@@ -22,7 +23,7 @@ fn any_server_of_a_key_value_system_takes_any_command() {
             ("DEL a b", ":1"),
             ("EXISTS a", ":0"),
             ("SET a 1 EX 5", "-ERR wrong arguments: expected SET key value [NX | IFEQ old]"),
-            ("CALL put \"a\" [1]", "-FAILED the operation did not take effect"),
+            ("CALL put \"a\" [1]", &invalid),
             ("FLUSHALL", "-ERR unknown command 'FLUSHALL'"),
         ];
         for (at, (command, reply)) in talk.into_iter().enumerate() {
@@ -41,6 +42,17 @@ fn pipelined_commands_take_effect_in_their_order() {
     client.0.get_mut().write_all("APPEND k x\r\n".repeat(50).as_bytes()).unwrap();
     for length in 1..=50 {
         assert_eq!(client.reply(), format!(":{length}").as_bytes());
+    }
+}
+
+#[test]
+fn no_command_of_a_refused_transaction_takes_effect() {
+    let server = Server::start(&mut serve("raft", &folder("multi"), &[]));
+    let mut client = server.connect().ready();
+    for (end, reply) in [("EXEC", "-EXECABORT"), ("DISCARD", "+OK")] {
+        assert!(["MULTI", "SET k v"].iter().all(|command| client.say(command).starts_with("-ERR there are no trans")));
+        assert!(client.say(end).starts_with(reply));
+        assert_eq!(client.say("GET k"), NIL);
     }
 }
 
@@ -81,7 +93,7 @@ fn the_command_of_a_client_that_has_gone_is_given_up() {
     client.send(&[b"SET", b"k", b"v"]);
     client.0.get_ref().shutdown(std::net::Shutdown::Write).unwrap();
     assert_eq!(client.reply(), b"");
-    assert_eq!(servers[0].connect().say("CALL nothing"), "-FAILED the operation did not take effect");
+    assert!(servers[0].connect().say("CALL nothing").starts_with("-ERR raft takes no `nothing`"));
 }
 
 #[test]
@@ -129,4 +141,14 @@ fn clients_and_servers_need_the_secret() {
     let mut warning = String::new();
     BufReader::new(servers[2].child.stderr.take().unwrap()).read_line(&mut warning).unwrap();
     assert!(warning.contains("it has another secret"), "{warning}");
+}
+
+#[test]
+fn a_transfer_fails_for_certain_while_a_participant_is_down() {
+    for system in ["two-phase", "three-phase"] {
+        let mut servers = cluster(system, &folder(&format!("down-{system}")), &[]);
+        drop(servers.pop());
+        let reply = servers[0].connect().say(r#"CALL transfer null {"from":"a1","to":"a3","amount":5}"#);
+        assert!(reply.starts_with("-FAILED"), "{system}: {reply}");
+    }
 }

@@ -16,6 +16,9 @@ const ATTEMPT: u64 = 200 * MILLISECOND;
 const PAUSE: u64 = 40 * MILLISECOND;
 /// After this time, the client gives up the operation.
 const PATIENCE: u64 = 8000 * MILLISECOND;
+/// A real client begins no attempt after an abort later than this, and waits this long for a response: longer than a
+/// coordinator waits for votes. So it can say that a transaction has failed before its caller gives up.
+const SERVED: u64 = 500 * MILLISECOND;
 const TIMER: Timer = Timer::new("attempt");
 
 /// A request. Retries have the same number.
@@ -54,6 +57,8 @@ pub struct BankClient<M, R> {
     order: Option<BankOrder>,
     coordinator: NodeId,
     since: u64,
+    /// How many attempts of the operation are not known to be aborted.
+    open: u64,
     of: PhantomData<fn() -> (M, R)>,
 }
 
@@ -61,25 +66,39 @@ impl<M: BankMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 's
     /// Creates a client.
     pub fn new(setup: &Setup) -> Self {
         let number = setup.last_number();
-        Self { setup: setup.clone(), number, order: None, coordinator: NodeId(0), since: 0, of: PhantomData }
+        Self { setup: setup.clone(), number, order: None, coordinator: NodeId(0), since: 0, open: 0, of: PhantomData }
     }
 
     fn choose(&mut self, out: &mut Effects<'_, M, R>) {
-        self.coordinator = NodeId(out.random().below(self.setup.cluster.members.into()) as u16);
+        let random = NodeId(out.random().below(self.setup.cluster.members.into()) as u16);
+        // No fault keeps the server in the client's own process from saying how a transaction has ended.
+        self.coordinator = self.setup.home().unwrap_or(random);
     }
 
     fn attempt(&mut self, out: &mut Effects<'_, M, R>) {
         let Some(order) = self.order.clone() else { return };
         out.attempt(self.coordinator);
         out.send(self.coordinator, M::request(BankRequest { number: self.number, order }));
-        out.set_timer(TIMER, ATTEMPT);
+        self.open += 1;
+        out.set_timer(TIMER, if self.setup.is_served() { SERVED } else { ATTEMPT });
+    }
+
+    fn aborted(&mut self, out: &mut Effects<'_, M, R>) {
+        self.open = self.open.saturating_sub(1);
+        // Attempts hold locks while they wait for a real disk, so the pauses must grow, or no attempt may get through.
+        let spent = if self.setup.is_served() { out.elapsed() - self.since } else { 0 };
+        let pause = out.random().between(PAUSE / 10, spent.clamp(PAUSE, SERVED));
+        // Only the simulator duplicates messages.
+        if self.setup.is_served() && self.open == 0 && spent + pause > SERVED {
+            self.order = None;
+            out.cancel_timer(TIMER);
+            return out.complete(Response::Fail);
+        }
+        out.set_timer(TIMER, pause);
     }
 
     fn reply(&mut self, done: Option<Balances>, out: &mut Effects<'_, M, R>) {
-        let Some(balances) = done else {
-            let pause = out.random().between(PAUSE / 10, PAUSE);
-            return out.set_timer(TIMER, pause);
-        };
+        let Some(balances) = done else { return self.aborted(out) };
         let output = match self.order.take() {
             Some(BankOrder::Read) => {
                 let pair = |(account, balance): (String, i64)| (Value::str(&account), Value::Int(balance));
@@ -115,7 +134,7 @@ impl<M: BankMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 's
                 Some(order) => {
                     self.number += 1;
                     self.order = Some(order);
-                    self.since = out.elapsed();
+                    (self.since, self.open) = (out.elapsed(), 0);
                     self.choose(out);
                     self.attempt(out);
                 }
