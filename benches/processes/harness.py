@@ -1,4 +1,4 @@
-"""What both benchmarks need: their common options, a cache of generated inputs, and the measurement of a process."""
+"""What the benchmarks share: their common options, a cache of generated inputs, and the measurement of a process."""
 
 import argparse
 import dataclasses

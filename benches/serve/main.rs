@@ -56,6 +56,13 @@ const SYSTEMS: &[(&str, &[(&str, Requests)])] = &[
     ("mapreduce", &[("count", Requests::Resp(|_| words(r#"CALL count null "to-be-or-not-to-be""#)))]),
 ];
 
+/// The load on the same keys, where the first one of a system takes new ones. In `spanner` it is reads, which write to its logs:
+/// an append makes the data itself larger.
+const ON_SAME_KEYS: &[(&str, Requests)] = &[
+    ("paxos", Requests::Resp(|n| words(&format!("CALL propose {} {n}", n % 1000)))),
+    ("spanner", Requests::Resp(|n| words(&format!(r#"CALL txn null [["r","k{}",null]]"#, n % 1000)))),
+];
+
 struct Bench {
     binary: String,
     time: Duration,
@@ -92,9 +99,9 @@ fn main() {
     if wanted("leader", "") {
         bench.new_leader();
     }
-    let on_same_keys = SYSTEMS.iter().filter(|(system, _)| !["paxos", "spanner"].contains(system));
-    for (system, loads) in on_same_keys.filter(|(system, _)| wanted("growth", &format!("growth-{system}"))) {
-        bench.growth(system, loads[0].1);
+    for (system, loads) in SYSTEMS.iter().filter(|(system, _)| wanted("growth", &format!("growth-{system}"))) {
+        let other = ON_SAME_KEYS.iter().find(|(known, _)| known == system);
+        bench.growth(system, other.unwrap_or(&loads[0]).1);
     }
 }
 
