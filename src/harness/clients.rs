@@ -2,11 +2,13 @@
 
 use super::outdated::is_outdated;
 use super::trial::Stage;
+use super::workloads::only_reads;
 use super::{CallError, ClientConnection, LiveSpan, OperationCall, SpanValue, files, lock};
 use crate::formats::json_text;
 use crate::node::record::SpanRole;
 use crate::node::{ClientOperation, NodeId, Performed, Random, Response};
 use crate::trace_context::TraceParent;
+use causet_checkers::history::Value;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -56,10 +58,9 @@ impl<'a> Client<'a> {
     }
 
     fn next_operation(&mut self) -> ClientOperation {
-        let Stage { trial, source, .. } = self.stage;
-        let mut source = lock(source);
-        let read = if self.index + trial.readers >= trial.clients { source.latest_read() } else { None };
-        read.unwrap_or_else(|| source.next(self.index, &mut self.random))
+        let Stage { trial, source, latest_read, .. } = self.stage;
+        let read = if self.index + trial.readers >= trial.clients { lock(latest_read).clone() } else { None };
+        read.unwrap_or_else(|| lock(source).next(self.index, &mut self.random))
     }
 
     /// Calls a final read until it returns and is up to date; each try is an operation of its own. An error says what
@@ -139,6 +140,11 @@ impl<'a> Client<'a> {
                 (Response::Unknown, Some(shortened(&error)))
             }
         };
+        // A compare-and-set that returns false has changed nothing.
+        if matches!(&outcome, Response::Ok(output) if *output != Value::Bool(false)) && !only_reads(&operation) {
+            let read = lock(&self.stage.source).read_after(&operation);
+            *lock(&self.stage.latest_read) = read;
+        }
         let is_unknown = outcome == Response::Unknown;
         self.unknown += u64::from(is_unknown);
         if is_unknown && is_lasting {

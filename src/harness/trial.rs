@@ -96,6 +96,8 @@ pub(super) struct Stage<'a> {
     /// Raised when the clients need not work beyond the duration of the run.
     pub overtime: Stop,
     pub source: Mutex<Box<dyn OperationSource>>,
+    /// A read of the write that was acknowledged last.
+    pub latest_read: Mutex<Option<ClientOperation>>,
     pub converges: bool,
     pub operations: Mutex<Vec<Recorded>>,
     /// Why clients could not connect, and how often.
@@ -180,6 +182,7 @@ impl<'a> Stage<'a> {
             overtime: Stop::new(),
             converges: source.converges(),
             source: Mutex::new(source),
+            latest_read: Mutex::default(),
             operations: Mutex::default(),
             refusals: Mutex::default(),
             windows: Mutex::default(),

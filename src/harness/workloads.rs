@@ -22,8 +22,8 @@ pub trait OperationSource: Send {
     /// The next operation of a client.
     fn next(&mut self, client: usize, random: &mut Random) -> ClientOperation;
 
-    /// A read of what was written last, for the clients that only read; `None` if no key has been written.
-    fn latest_read(&self) -> Option<ClientOperation> {
+    /// A read that shows this write, for the clients that only read; `None` if it has no key.
+    fn read_after(&self, _write: &ClientOperation) -> Option<ClientOperation> {
         None
     }
 
@@ -102,14 +102,7 @@ impl StandardWorkload {
         }
         let keys = keys.unwrap_or(self.keys).max(1) as i64;
         let active = (0..keys).map(|key| ActiveKey { key, writes: 0, last_value: 0 }).collect();
-        Ok(Box::new(Generator {
-            workload: self,
-            active,
-            next_key: keys,
-            last_written: None,
-            last_unique: 0,
-            replicas_lag,
-        }))
+        Ok(Box::new(Generator { workload: self, active, next_key: keys, last_unique: 0, replicas_lag }))
     }
 
     fn has_one_readable_object(&self) -> bool {
@@ -127,7 +120,6 @@ struct Generator {
     workload: &'static StandardWorkload,
     active: Vec<ActiveKey>,
     next_key: i64,
-    last_written: Option<i64>,
     last_unique: i64,
     replicas_lag: bool,
 }
@@ -140,7 +132,6 @@ impl Generator {
 
     /// Notes a write to a key, and replaces the key if it has had `limit` of them.
     fn wrote(&mut self, slot: usize, limit: u64) {
-        self.last_written = Some(self.active[slot].key);
         self.active[slot].writes += 1;
         if self.active[slot].writes >= limit {
             self.active[slot] = ActiveKey { key: self.next_key, writes: 0, last_value: 0 };
@@ -148,10 +139,10 @@ impl Generator {
         }
     }
 
-    fn read_of(&self, key: i64) -> ClientOperation {
+    fn read_of(&self, key: Value) -> ClientOperation {
         match self.workload.model {
-            "cas-register" => ClientOperation::new("read", Value::Int(key), Value::Nil),
-            _ => read_transaction([Value::Int(key)]),
+            "cas-register" => ClientOperation::new("read", key, Value::Nil),
+            _ => read_transaction(key),
         }
     }
 
@@ -196,8 +187,8 @@ fn read_step(key: Value) -> Value {
     Value::list([Value::str("r"), key, Value::Nil])
 }
 
-fn read_transaction(keys: impl IntoIterator<Item = Value>) -> ClientOperation {
-    ClientOperation::new("txn", None, Value::list(keys.into_iter().map(read_step)))
+fn read_transaction(key: Value) -> ClientOperation {
+    ClientOperation::new("txn", None, Value::list([read_step(key)]))
 }
 
 /// The keys that a transaction writes; none for other operations.
@@ -207,6 +198,11 @@ fn written_keys(operation: &ClientOperation) -> impl Iterator<Item = &Value> {
         [function, key, ..] if function.as_str() != Some("r") => Some(key),
         _ => None,
     })
+}
+
+/// A key that a write changes.
+fn key_of(write: &ClientOperation) -> Option<&Value> {
+    write.key.as_ref().or_else(|| written_keys(write).next())
 }
 
 pub(super) fn only_reads(operation: &ClientOperation) -> bool {
@@ -228,14 +224,14 @@ impl OperationSource for Generator {
         (self.workload.next)(self, random)
     }
 
-    fn latest_read(&self) -> Option<ClientOperation> {
-        self.last_written.map(|key| self.read_of(key))
+    fn read_after(&self, write: &ClientOperation) -> Option<ClientOperation> {
+        Some(self.read_of(key_of(write)?.clone()))
     }
 
     fn final_reads(&self) -> Vec<ClientOperation> {
         let keys = (self.next_key - MAX_FINAL_KEYS).max(0)..self.next_key;
         match self.workload.keys {
-            1.. => keys.map(|key| self.read_of(key)).collect(),
+            1.. => keys.map(|key| self.read_of(Value::Int(key))).collect(),
             _ if self.workload.has_one_readable_object() => vec![ClientOperation::new("read", None, Value::Nil)],
             _ => Vec::new(),
         }
@@ -254,7 +250,6 @@ pub struct SystemWorkload {
     last_unique: u64,
     /// One of its reads, if it has any.
     read: Option<ClientOperation>,
-    latest_read: Option<ClientOperation>,
     /// By key: the number of the last operation that has used it.
     used: BTreeMap<Value, u64>,
 }
@@ -266,13 +261,13 @@ impl SystemWorkload {
         let mut sample =
             (1..=SAMPLED_OPERATIONS).map(|unique| (workload.next)(&mut Draw { random, client: 0, unique, keys }));
         let read = sample.find(only_reads);
-        Self { about, workload, keys, last_unique: 0, read, latest_read: None, used: BTreeMap::new() }
+        Self { about, workload, keys, last_unique: 0, read, used: BTreeMap::new() }
     }
 
     /// The read with which a run ends; at the strongest level, unless the system has one for this purpose.
     fn read_of(&self, key: &Value) -> Option<ClientOperation> {
         (self.about.last_read)(key).or_else(|| match &self.read.as_ref()?.function {
-            function if function == "txn" => Some(read_transaction([key.clone()])),
+            function if function == "txn" => Some(read_transaction(key.clone())),
             function => Some(ClientOperation::new(function.clone(), key.clone(), Value::Nil)),
         })
     }
@@ -285,16 +280,12 @@ impl OperationSource for SystemWorkload {
         let operation = (self.workload.next)(&mut draw);
         for key in operation.key.iter().chain(written_keys(&operation)) {
             self.used.insert(key.clone(), self.last_unique);
-            if !only_reads(&operation) {
-                let level = operation.level.clone();
-                self.latest_read = self.read_of(key).map(|read| ClientOperation { level, ..read });
-            }
         }
         operation
     }
 
-    fn latest_read(&self) -> Option<ClientOperation> {
-        self.latest_read.clone()
+    fn read_after(&self, write: &ClientOperation) -> Option<ClientOperation> {
+        Some(ClientOperation { level: write.level.clone(), ..self.read_of(key_of(write)?)? })
     }
 
     fn final_reads(&self) -> Vec<ClientOperation> {
@@ -322,10 +313,10 @@ mod tests {
             ClientOperation::new(function, Value::Int(draw.unique as i64), Value::Nil).at("weak")
         }
         let mut source = SystemWorkload::new(&SystemInfo::EMPTY, node::Workload { id: "", summary: "", next }, 5);
-        assert_eq!(source.latest_read(), None);
-        (0..300).for_each(|_| drop(source.next(0, &mut Random::new(1))));
+        let put = source.next(0, &mut Random::new(1));
+        (1..300).for_each(|_| drop(source.next(0, &mut Random::new(1))));
         let get = |key| ClientOperation::new("get", Value::Int(key), Value::Nil);
-        assert_eq!(source.latest_read(), Some(get(299).at("weak")));
+        assert_eq!(source.read_after(&put), Some(get(1).at("weak")));
         assert_eq!(source.final_reads(), (101..=300).rev().map(get).collect::<Vec<_>>());
     }
 }
