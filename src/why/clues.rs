@@ -115,6 +115,13 @@ impl<'c> Clues<'c> {
         changes <= 2 + hubs.len() / 4
     }
 
+    /// Who led for the last operation like the wrong one that returned before a write did.
+    pub(super) fn earlier_hub(&self, write: &Route) -> Option<Party> {
+        let [wrong, write] = [&self.wrong, write].map(|route| self.history.operation(route.operation as u32));
+        let is_alike = |other: &Operation| other.function == wrong.function && other.ret < write.ret.min(wrong.call);
+        self.hub(&self.routes(is_alike).next_back()?)
+    }
+
     /// When the wrong result was decided; for an operation without one, a second after its call.
     pub(super) fn until(&self) -> i64 {
         let waited = if self.wrong.end.is_some() { 0 } else { 1000 * MILLISECOND };

@@ -256,7 +256,9 @@ fn handover<'c>(clues: &'c Clues<'c>) -> Option<Ruling<'c>> {
     let write = clues.write.as_ref()?;
     let (before, after) = (Some(clues.hub(write)?), clues.hub(&clues.wrong));
     let can_take_over = clues.is_rival() || clues.has_leaders() && !clues.is_fresh(write);
-    (before != after && can_take_over).then(|| rule(clues, Mechanism::LostInHandover, after, Confidence::Medium))
+    // Reads and writes may have different leaders all the time.
+    (before != after && can_take_over && clues.earlier_hub(write) != after)
+        .then(|| rule(clues, Mechanism::LostInHandover, after, Confidence::Medium))
 }
 
 fn wrong_state<'c>(clues: &'c Clues<'c>) -> Ruling<'c> {

@@ -68,6 +68,8 @@ fn steps_are_where_and_when_they_say() {
         ("multi-paxos", "ack-before-chosen", 1, Mechanism::EarlyAck),
         ("zab", "no-dedup", 3, Mechanism::AppliedTwice),
         ("chain", "dirty-read", 11, Mechanism::UncommittedRead),
+        // Reads and writes have different leaders, without any handover.
+        ("chain", "no-sequence-check", 20, Mechanism::WrongLocalState),
     ] {
         let run = diagnosed(system, bug, seed);
         let record = run.run.observed.record.as_ref().unwrap();
