@@ -1,7 +1,7 @@
 //! The loop of a client: it connects, calls one operation at a time, and records each with its outcome.
 
 use super::outdated::is_outdated;
-use super::trial::Stage;
+use super::trial::{Stage, futile, kind_of};
 use super::workloads::only_reads;
 use super::{CallError, ClientConnection, LiveSpan, OperationCall, SpanValue, files, lock};
 use crate::formats::json_text;
@@ -9,11 +9,15 @@ use crate::node::record::SpanRole;
 use crate::node::{ClientOperation, NodeId, Performed, Random, Response};
 use crate::trace_context::TraceParent;
 use causet_checkers::history::Value;
+use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 /// The pause after a connection was refused or lost, so that a server that is down does not fill the history.
 const RECONNECT_PAUSE: Duration = Duration::from_millis(50);
+/// How many operations are drawn to find one of a kind that has not succeeded yet.
+const MAX_DRAWS: usize = 200;
 /// The longest error message that is kept, in characters.
 const MAX_ERROR_LENGTH: usize = 300;
 
@@ -50,11 +54,30 @@ impl<'a> Client<'a> {
             if !clock.sleep_until(due.min(end), stop) || due >= end && !clock.sleep_until(due, &self.stage.overtime) {
                 return;
             }
+            // What has not succeeded so far may have failed under the load, so one client tries it alone.
+            let is_alone = due >= end && self.stage.is_healed.load(Ordering::Relaxed);
+            if is_alone && self.index > 0 {
+                return;
+            }
             if self.connect() {
-                let operation = self.next_operation();
+                let operation = if is_alone { self.unproven_operation() } else { Some(self.next_operation()) };
+                let Some(operation) = operation else { continue };
                 self.perform(operation);
             }
         }
+    }
+
+    /// An operation of a kind that has not succeeded yet, if the run needs one.
+    fn unproven_operation(&mut self) -> Option<ClientOperation> {
+        let kind = |recorded: &Recorded| recorded.error.is_none().then(|| kind_of(&recorded.performed.operation));
+        let operations = lock(&self.stage.operations);
+        // Drawing uses up keys, which the final reads would then ask for.
+        futile(&operations)?;
+        let proven: BTreeSet<String> = operations.iter().filter_map(kind).collect();
+        drop(operations);
+        let mut source = lock(&self.stage.source);
+        let mut drawn = (0..MAX_DRAWS).map(|_| source.next(self.index, &mut self.random));
+        drawn.find(|operation| !proven.contains(&kind_of(operation)))
     }
 
     fn next_operation(&mut self) -> ClientOperation {

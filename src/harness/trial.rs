@@ -12,6 +12,7 @@ use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, RwLock};
 use std::thread::ScopedJoinHandle;
 use std::time::Duration;
@@ -95,6 +96,8 @@ pub(super) struct Stage<'a> {
     pub stop: Stop,
     /// Raised when the clients need not work beyond the duration of the run.
     pub overtime: Stop,
+    /// Whether the duration is over, and all faults have ended.
+    pub is_healed: AtomicBool,
     pub source: Mutex<Box<dyn OperationSource>>,
     /// A read of the write that was acknowledged last.
     pub latest_read: Mutex<Option<ClientOperation>>,
@@ -180,6 +183,7 @@ impl<'a> Stage<'a> {
             traces: surroundings.traces.clone(),
             stop: Stop::new(),
             overtime: Stop::new(),
+            is_healed: AtomicBool::new(false),
             converges: source.converges(),
             source: Mutex::new(source),
             latest_read: Mutex::default(),
@@ -245,6 +249,7 @@ impl<'a> Stage<'a> {
             let have_worked = || worked.try_recv() == Err(std::sync::mpsc::TryRecvError::Disconnected);
             let is_past = |time| self.clock.elapsed() >= time || self.stop.raised().is_some();
             wait("running", &|| have_ended(&faults) && is_past(end));
+            self.is_healed.store(true, Ordering::Relaxed);
             // Faults may have kept a kind of operation from ever succeeding.
             let recovered = self.clock.elapsed() + self.trial.settle;
             let is_futile = || self.overtime.raised().is_none() && futile(&lock(&self.operations)).is_some();
@@ -329,7 +334,7 @@ impl<'a> Stage<'a> {
 }
 
 /// Why these operations prove nothing, if one kind of them never succeeded, or none wrote.
-fn futile(operations: &[Recorded]) -> Option<String> {
+pub(super) fn futile(operations: &[Recorded]) -> Option<String> {
     let mut successes: BTreeMap<String, (u64, bool)> = BTreeMap::new();
     for Recorded { performed, error } in operations {
         let (calls, has_succeeded) = successes.entry(kind_of(&performed.operation)).or_default();
@@ -343,7 +348,7 @@ fn futile(operations: &[Recorded]) -> Option<String> {
 }
 
 /// Operations of which at least one must succeed. A database that only lets transactions read proves nothing.
-fn kind_of(operation: &ClientOperation) -> String {
+pub(super) fn kind_of(operation: &ClientOperation) -> String {
     let writes = operation.function == "txn" && !only_reads(operation);
     format!("`{}`{}", operation.function, if writes { " that write" } else { "" })
 }
