@@ -78,6 +78,17 @@ impl Steps {
         &mut self.all[start as usize..end as usize]
     }
 
+    /// Removes some steps of an operation.
+    pub(crate) fn retain(&mut self, operation: usize, keep: impl Fn(&Step) -> bool) {
+        let steps = self.of_mut(operation);
+        let kept: Vec<Step> = steps.iter().copied().filter(keep).collect();
+        let removed = steps.len() - kept.len();
+        steps[..kept.len()].copy_from_slice(&kept);
+        if removed > 0 {
+            self.rows[operation].1 -= removed as u32;
+        }
+    }
+
     /// The number of steps of all transactions.
     pub(crate) fn len(&self) -> usize {
         self.all.len()

@@ -91,7 +91,7 @@ impl<'h> IsolationAnalysis<'h> {
         }
     }
 
-    /// The verdict of all ways to tell repeated values apart, if they are few.
+    /// The verdict of all ways to tell repeated values apart, if few of them need to be judged.
     fn by_cases(&self, level: &Level, budget: &Budget) -> Option<Verdict> {
         let made = &self.transactions;
         made.unsure.as_ref()?;
@@ -104,7 +104,8 @@ impl<'h> IsolationAnalysis<'h> {
             if repeats.is_one_case() {
                 return Some(case.judge(level, budget));
             }
-            let example = match case.decide(level, &mut meter) {
+            let left = repeated::MOST_STEPS.checked_sub(meter.steps())?;
+            let example = match meter.part(left, |meter| case.decide(level, meter)) {
                 Judgement::Holds => return Some(Verdict::Holds(Witness { engine: ENGINE, ..Witness::default() })),
                 Judgement::Odd(finding) => case.transactions.tell_finding(&finding),
                 Judgement::Circular(cycle) => case.transactions.tell_cycle(&cycle),
@@ -113,9 +114,12 @@ impl<'h> IsolationAnalysis<'h> {
                     let operations = core.iter().map(|&at| case.transactions.span(at).operation).collect();
                     Counterexample { operations, ..Counterexample::default() }
                 }
+                Judgement::Unknown(cause) if cause.kind == CauseKind::Unsupported => {
+                    return Some(Verdict::Unknown(cause));
+                }
                 Judgement::Unknown(_) => return None,
             };
-            (meter.steps() < repeated::MOST_STEPS).then(|| Verdict::Violated(vec![example]))
+            Some(Verdict::Violated(vec![example]))
         };
         let verdict = repeats.decide(budget, judge)?;
         Some(verdict).filter(|verdict| !is_incompatible || matches!(verdict, Verdict::Holds(_)))

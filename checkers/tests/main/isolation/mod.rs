@@ -39,3 +39,42 @@ fn long_transactions_are_judged_like_short_ones() {
         }
     }
 }
+
+/// Transactions that ran one after the other in another order than that of their times, and wrote only three values.
+fn serial_with_few_values(seed: u64, lists: bool) -> Vec<Txn> {
+    let (mut random, mut state) = (crate::generate::Random(seed), oracle::State::new());
+    let mut txn = |at: usize| {
+        let step = |_| {
+            let (key, value) = (random.below(4), 1 + random.below(3) as i64);
+            let step = match random.chance(50) {
+                true => Step::Read(key, state.get(&key).cloned().unwrap_or_default()),
+                false if lists => Step::Append(key, value),
+                false => Step::Write(key, value),
+            };
+            step.apply(&mut state);
+            step
+        };
+        let steps = (0..3).map(step).collect();
+        let call = (2 * at + random.below(12)) as i64;
+        Txn { session: at % 6, call, ret: call + 1, end: End::Ok, steps }
+    };
+    (0..20).map(&mut txn).collect()
+}
+
+#[test]
+fn twenty_transactions_with_three_values_are_decided() {
+    let level = LEVELS.iter().find(|level| level.id == "serializable").unwrap();
+    for (seed, lists) in (0..20).flat_map(|seed| [(seed, false), (seed, true)]) {
+        let mut txns = serial_with_few_values(seed, lists);
+        let verdict = |txns: &[Txn]| {
+            let history = generate::history(txns, |key| lists && key < 4);
+            IsolationAnalysis::new(&history, None).unwrap().judge(level, &Default::default()).id()
+        };
+        assert_eq!(verdict(&txns), "holds", "seed {seed}, lists: {lists}");
+        // Whichever write of 1 the last one read, it missed the other half of that transaction.
+        let both = || vec![Step::Write(4, 1), Step::Write(5, 1)];
+        let steps = [both(), both(), vec![Step::Read(4, vec![1]), Step::Read(5, vec![])]];
+        txns.extend((0..).zip(steps).map(|(session, steps)| Txn { session, call: 99, ret: 100, end: End::Ok, steps }));
+        assert_eq!(verdict(&txns), "violated", "seed {seed}, lists: {lists}");
+    }
+}
