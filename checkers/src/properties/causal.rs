@@ -7,10 +7,10 @@
 //!
 //! An operation that reads and writes counts as a read followed by a write.
 
-use super::choices;
 use super::precedence::{Demand, Precedence, START, Step, Why};
-use super::sessions::{Coverage, Sessions};
-use super::{Decide, PropertyEntry, Subject, TimeUse};
+use super::real_time::by_real_time;
+use super::sessions::{Coverage, Sessions, in_order};
+use super::{Decide, PropertyEntry, Subject, TimeUse, choices};
 use crate::budget::Budget;
 use crate::explain::words;
 use crate::verdict::{Because, Counterexample, Verdict};
@@ -68,7 +68,16 @@ pub(super) static PRAM: PropertyEntry = PropertyEntry {
     decide: Decide::AllObjects(|subject, budget| decide(subject, budget, Demand::Session)),
 };
 
+/// Each operation gets a clock with a counter for each process. With more than this, linearizability is tried first.
+const MANY_PROCESSES: usize = 64;
+
 fn decide(subject: &Subject<'_>, budget: &Budget, demand: Demand) -> Verdict {
+    if subject.history.processes().len() > MANY_PROCESSES
+        && let Ok(ops) = in_order(subject, budget)
+        && let Some(holds) = by_real_time(subject, &ops, budget)
+    {
+        return holds;
+    }
     let sessions = match Sessions::new(subject, Coverage::All, budget) {
         Ok(sessions) => sessions,
         Err(verdict) => return verdict,

@@ -13,6 +13,7 @@ pub(crate) mod invariants;
 mod isolation;
 pub mod linearizability;
 mod precedence;
+mod real_time;
 mod registers;
 pub(crate) mod sequential;
 mod session;

@@ -81,8 +81,10 @@ pub(super) struct Precedence {
     nodes: Vec<Node>,
     lanes: usize,
     reads: Vec<Read>,
-    /// By place: its writes as lane, place in the lane, and node; in this order.
-    writes: PackedLists<(u32, u32, u32)>,
+    /// The nodes that write, in order: a list for each place and lane.
+    writes: PackedLists<u32>,
+    /// By place: the numbers of its lists.
+    writers: PackedLists<u32>,
     steps: Vec<Step>,
 }
 
@@ -97,6 +99,7 @@ impl Precedence {
             lanes: 0,
             reads: Vec::new(),
             writes: PackedLists::default(),
+            writers: PackedLists::default(),
             steps: Vec::new(),
         };
         let mut node_of = Vec::with_capacity(touches.len());
@@ -157,7 +160,13 @@ impl Precedence {
         }
         writes.sort_unstable();
         writes.dedup();
-        self.writes = PackedLists::of_pairs(sessions.objects.len(), &writes);
+        let mut lists = Vec::new();
+        for list in writes.chunk_by(|(a, (a_lane, ..)), (b, (b_lane, ..))| (a, a_lane) == (b, b_lane)) {
+            lists.push((list[0].0, self.writes.len() as u32));
+            list.iter().for_each(|&(_, (.., node))| self.writes.push(node));
+            self.writes.close();
+        }
+        self.writers = PackedLists::of_pairs(sessions.objects.len(), &lists);
     }
 
     /// The operation of a node.
@@ -276,9 +285,9 @@ impl Precedence {
     fn follow(&self, read: &Read, demand: Demand, clocks: &Clocks, steps: &mut Vec<Step>) {
         let limit = steps.len() as u32;
         let &Read { node, source, .. } = read;
-        for writes in self.writes.get(read.place).chunk_by(|a, b| a.0 == b.0) {
-            let before = writes.partition_point(|write| self.precedes(clocks, write.2, node));
-            let latest = writes[..before].iter().rev().map(|write| write.2).find(|&write| write != source);
+        for writes in self.writers.get(read.place).iter().map(|&list| self.writes.get(list)) {
+            let before = writes.partition_point(|&write| self.precedes(clocks, write, node));
+            let latest = writes[..before].iter().rev().copied().find(|&write| write != source);
             if let Some(write) = latest.filter(|&write| write != node) {
                 let wanted = match demand {
                     Demand::Each => self.precedes(clocks, source, write),
@@ -289,8 +298,8 @@ impl Precedence {
                 }
             }
             if demand == Demand::All {
-                let after = writes.partition_point(|write| !self.precedes(clocks, source, write.2));
-                let next = writes[after..].iter().map(|write| write.2).find(|&write| write != node && write != source);
+                let after = writes.partition_point(|&write| !self.precedes(clocks, source, write));
+                let next = writes[after..].iter().copied().find(|&write| write != node && write != source);
                 if let Some(write) = next.filter(|&write| !self.precedes(clocks, node, write)) {
                     steps.push(Step { limit, from: node, to: write, why: Why::Replaced { write: source } });
                 }

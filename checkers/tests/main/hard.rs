@@ -121,3 +121,25 @@ fn one_stale_read_does_not_make_a_long_history_undecidable() {
         assert!(unknown <= most_unknown, "{values:?}: {verdicts:?}");
     }
 }
+
+/// A clock for each operation, with a counter for each of 2,000 processes, would take 32 MB.
+#[test]
+fn causal_consistency_of_many_processes_follows_from_real_time_if_it_can() {
+    let judge = |last_read: i64, bytes: Option<u64>| {
+        let mut builder = HistoryBuilder::new();
+        let mut call = |process: &str, function: &str, input: Value, output: Value| {
+            builder.invoke(process, function, Value::Nil, input, None).unwrap();
+            builder.complete(process, function, Completion::Ok(output), None).unwrap();
+        };
+        for value in 0..2000 {
+            call(&value.to_string(), "write", Value::Int(value), Value::Nil);
+            call("reader", "read", Value::Nil, Value::Int(value));
+        }
+        call("0", "write", Value::Int(-1), Value::Nil);
+        call("0", "read", Value::Nil, Value::Int(last_read));
+        let budget = Budget { bytes, ..Budget::default() };
+        check(&builder.finish(), &Query { property: "causal", budget, ..Query::default() }).unwrap().verdict.id()
+    };
+    // A concurrent write is stale, but causal; the process's own earlier one is neither.
+    assert_eq!([judge(-1, Some(4 << 20)), judge(7, None), judge(0, None)], ["holds", "holds", "violated"]);
+}

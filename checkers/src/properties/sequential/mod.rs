@@ -12,13 +12,13 @@ mod search;
 
 use super::causal::explain;
 use super::precedence::{Demand, Precedence};
-use super::sessions::{Coverage, Sessions, follows_from_objects, in_order};
-use super::{Decide, Object, PropertyEntry, Subject, TimeUse, linearizability, strongest};
-use crate::budget::{Budget, Shrink};
+use super::real_time::{attempt, by_real_time};
+use super::sessions::{Coverage, Sessions, in_order};
+use super::{Decide, Object, PropertyEntry, Subject, TimeUse};
+use crate::budget::Budget;
 use crate::history::{Status, Value};
 use crate::models::Access;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
-use rayon::prelude::*;
 use search::{Problem, Search};
 use std::collections::BTreeSet;
 
@@ -44,8 +44,8 @@ pub(crate) fn decide(subject: &Subject<'_>, budget: &Budget) -> Verdict {
         Ok(ops) => ops,
         Err(verdict) => return verdict,
     };
-    if follows_from_objects(subject.history, &ops) && is_linearizable(subject, budget) {
-        return Verdict::Holds(Witness { engine: strongest::ENGINE, ..Witness::default() });
+    if let Some(holds) = by_real_time(subject, &ops, budget) {
+        return holds;
     }
     if let Some(order) = nearly::order(subject, budget) {
         return Verdict::Holds(Witness { order, engine: ENGINE, ..Witness::default() });
@@ -77,24 +77,6 @@ pub(crate) fn decide(subject: &Subject<'_>, budget: &Budget) -> Verdict {
         Ok(None) => Verdict::Violated(vec![smallest(subject, &problem, budget)]),
         Err(cause) => Verdict::Unknown(cause),
     }
-}
-
-/// Steps for the first attempt, for each operation and in any case.
-const FIRST: u64 = 1 << 10;
-const FIRST_AT_LEAST: u64 = 1 << 20;
-
-/// The budget of a first attempt on this many operations.
-fn attempt(operations: usize, budget: &Budget) -> Budget {
-    let steps = (FIRST * operations as u64).max(FIRST_AT_LEAST).min(budget.steps.unwrap_or(u64::MAX));
-    Budget { steps: Some(steps), ..budget.clone() }
-}
-
-/// Whether a short search finds the history linearizable. Most are, and that is decided key by key.
-fn is_linearizable(subject: &Subject<'_>, budget: &Budget) -> bool {
-    let subject = Subject { shrink: Shrink::Off, ..*subject };
-    subject.objects.par_iter().all(|object| {
-        matches!(linearizability::decide(&subject, object, &attempt(object.1.len(), budget)), Verdict::Holds(_))
-    })
 }
 
 /// An order in which the writes that timed out, and whose values nobody read, did not happen. Each of them would be a
