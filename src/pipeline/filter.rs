@@ -184,8 +184,9 @@ impl Filter {
     }
 
     /// Whether a span of a selected trace is shown.
+    #[inline]
     pub(super) fn matches(&self, span: StoredSpan<'_>) -> bool {
-        self.has(span.service_text(), span.name_text())
+        self.services.is_empty() && self.operations.is_empty() || self.has(span.service_text(), span.name_text())
     }
 
     /// Whether a finding is about spans that are shown.

@@ -206,6 +206,7 @@ impl Attributes {
     }
 
     /// The pairs of a run.
+    #[inline]
     pub fn pairs(&self, rows: Rows) -> impl ExactSizeIterator<Item = Attribute> + '_ {
         let words = &self.words[rows.0 as usize + 1..];
         self.columns(rows).iter().zip(words).map(|(column, &word)| (column.0, self.value(column, word)))

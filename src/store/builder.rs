@@ -68,6 +68,8 @@ pub struct StoreBuilder {
     store: SpanStore,
     pub(super) strings: StringIndex,
     traces: HashTable<u32>,
+    /// By the last byte of its id: the trace that a span had last. The spans of a batch are of few traces.
+    recent: [u32; 256],
     traits: HashTable<u32>,
     resources: HashTable<u32>,
     scopes: HashTable<u32>,
@@ -104,6 +106,7 @@ impl StoreBuilder {
             store: SpanStore::default(),
             strings: StringIndex::default(),
             traces: HashTable::new(),
+            recent: [0; 256],
             traits: HashTable::new(),
             resources: HashTable::new(),
             scopes: HashTable::new(),
@@ -275,8 +278,11 @@ impl StoreBuilder {
     #[inline(always)]
     pub fn span(&mut self, new: NewSpan) {
         assert!(new.id != 0 && new.trace_id != 0, "readers refuse spans without ids");
-        let last = self.store.spans.trace.last().filter(|last| self.store.traces[**last as usize] == new.trace_id);
-        let trace = last.copied().unwrap_or_else(|| self.trace(new.trace_id));
+        let slot = usize::from(new.trace_id as u8);
+        if self.store.traces.get(self.recent[slot] as usize) != Some(&new.trace_id) {
+            self.recent[slot] = self.trace(new.trace_id);
+        }
+        let trace = self.recent[slot];
         let traits = self.traits(SpanTraits {
             name: new.name,
             kind: new.kind,

@@ -12,10 +12,12 @@ impl SpanStore {
     /// Removes duplicate spans; also returns the number of duplicates in each input ([`SpanStore::inputs`]). Two spans
     /// are duplicates if all their fields are equal, and their services; each collector on the way may add attributes of its
     /// own to the resource. Spans that share only their ids are kept. O(spans).
-    pub fn distinct(self) -> (Self, Vec<u64>) {
+    pub fn distinct(mut self) -> (Self, Vec<u64>) {
         let mut by_input = vec![0; self.inputs.len()];
         let suspects = self.suspects(0);
-        if suspects.is_empty() {
+        let mut ids = foldhash::HashSet::default();
+        if suspects.iter().all(|&span| ids.insert((self.spans.trace[span as usize], self.spans.id[span as usize]))) {
+            self.has_distinct_ids = true;
             return (self, by_input);
         }
         let hasher = RandomState::default();
@@ -41,6 +43,9 @@ impl SpanStore {
     /// Candidates for duplicates, in order: every span that shares its ids with another, and a few others. Spans before
     /// position `first` are not looked at.
     pub(super) fn suspects(&self, first: usize) -> Vec<u32> {
+        if self.has_distinct_ids {
+            return Vec::new();
+        }
         let seed = RandomState::default().hash_one(0) | 1;
         let spans = &self.spans;
         let hash = |span: usize| {

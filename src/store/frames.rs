@@ -1,4 +1,4 @@
-//! Reading and writing tables as Parquet. Readers and writers of formats do not depend on polars or arrow.
+//! Reading and writing tables as Parquet.
 
 pub use crate::deprecated::store_frames::*;
 
@@ -10,7 +10,7 @@ use std::borrow::Cow;
 use std::io::{self, Cursor, Write};
 use std::ops::Range;
 use std::panic::AssertUnwindSafe;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// A table: named columns of equal length, as stored in Parquet.
 pub type ColumnTable<'a> = Vec<(&'static str, Column<'a>)>;
@@ -150,12 +150,13 @@ fn read_rows(
     take(start, table.map_err(|error| format!("rows {start} to {end}: {error}")));
 }
 
-static DECODING: AtomicBool = AtomicBool::new(false);
+/// The number of threads that are decoding.
+static DECODING: AtomicUsize = AtomicUsize::new(0);
 
 /// Whether a panic at this place in the source is caught: the decoder of Parquet panics on some damaged data, which is
 /// reported as damage.
 pub fn is_caught(place: &str) -> bool {
-    place.contains("polars") && DECODING.load(Ordering::Relaxed)
+    place.contains("polars") && DECODING.load(Ordering::Relaxed) > 0
 }
 
 /// Limits the threads of the frame library, which has its own pool and reads the size only from the environment.
@@ -170,9 +171,9 @@ pub unsafe fn limit_threads(threads: u16) {
 
 /// Turns the errors and the panics of the decoder into messages.
 pub(crate) fn guarded<T, E: ToString>(read: impl FnOnce() -> Result<T, E>) -> Result<T, String> {
-    DECODING.store(true, Ordering::Relaxed);
+    DECODING.fetch_add(1, Ordering::Relaxed);
     let result = std::panic::catch_unwind(AssertUnwindSafe(read));
-    DECODING.store(false, Ordering::Relaxed);
+    DECODING.fetch_sub(1, Ordering::Relaxed);
     result.map_err(|_| "damaged Parquet: the decoder gave up".to_owned())?.map_err(|error| error.to_string())
 }
 
@@ -212,7 +213,7 @@ fn numbers<T: PolarsNumericType>(column: &ChunkedArray<T>) -> Vec<T::Native> {
 
 /// Limit for the text in one piece, unless the file itself is larger: dictionary encoding can expand kilobytes to any
 /// size.
-const MOST_REPEATED: usize = 1 << 30;
+pub(crate) const MOST_REPEATED: usize = 1 << 30;
 
 #[cfg(test)]
 mod tests {

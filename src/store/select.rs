@@ -56,6 +56,7 @@ impl SpanStore {
             inputs: self.inputs.clone(),
             traits: self.traits.clone(),
             urls: self.urls.clone(),
+            has_distinct_ids: self.has_distinct_ids,
             failed: std::sync::OnceLock::new(),
             listeners: std::sync::OnceLock::new(),
             traces,

@@ -125,6 +125,8 @@ pub struct SpanStore {
     pub(super) links: Vec<SpanLink>,
     pub(super) inputs: Vec<String>,
     pub(super) urls: Urls,
+    /// Whether it is known that no two spans of a trace have the same id.
+    pub(super) has_distinct_ids: bool,
     /// Filled by `calls`, which defines what a failure is.
     pub(crate) failed: OnceLock<FixedBitSet>,
     /// Filled by `calls`: the spans that only listen beside the work of their parent.
@@ -261,6 +263,7 @@ impl SpanStore {
     }
 
     /// The text of a symbol.
+    #[inline]
     pub fn text(&self, sym: Sym) -> &str {
         self.strings.get(sym)
     }
@@ -279,6 +282,7 @@ impl SpanStore {
     }
 
     /// An integer, also if it was recorded as text.
+    #[inline]
     pub fn integer(&self, value: Any) -> Option<i64> {
         match value {
             Any::Int(number) => Some(number),

@@ -38,6 +38,7 @@ impl Default for Strings {
 
 impl Strings {
     /// The text of a symbol of this table.
+    #[inline]
     pub fn get(&self, sym: Sym) -> &str {
         &self.text[self.range(sym)]
     }

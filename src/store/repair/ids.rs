@@ -24,6 +24,7 @@ pub(super) fn join_cut_traces(store: &mut Cow<'_, SpanStore>) -> usize {
     let moved = store.spans.trace.iter().filter(|trace| joined[**trace as usize] != **trace).count();
     if moved > 0 {
         let store = store.to_mut();
+        store.has_distinct_ids = false;
         store.spans.trace.iter_mut().for_each(|trace| *trace = joined[*trace as usize]);
         // This numbers the remaining traces anew.
         *store = store.select(&vec![true; store.len()]);

@@ -10,7 +10,9 @@
 
 mod foreign;
 mod markers;
+mod pages;
 mod parity;
+mod piece;
 mod rows;
 #[cfg(test)]
 mod tests;
@@ -18,10 +20,12 @@ mod tests;
 use super::otlp::json_write::{Events, KeyValues, Links, Plain, span_hex, trace_hex};
 use super::otlp::segment::{Stamp, too_new};
 use crate::formats::{Format, Layout, Reading, Source, Writes};
-use crate::store::frames::{Column, ColumnTable, has_columns, write_parquet_with};
+use crate::store::frames::{Column, ColumnTable, guarded, has_columns, write_parquet_with};
 use crate::store::{Any, ResourceId, Rows, ScopeId, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
+use pages::Pages;
 use parity::Verified;
+use rayon::prelude::*;
 use serde::Serialize;
 use std::borrow::Cow;
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -78,13 +82,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     }
     faults.into_iter().for_each(|(at, reason)| into.skipped.push(format!("byte {at}"), reason));
     if marker.is_some() {
-        for stretch in markers::stretches(&bytes) {
-            let Range { start, end } = stretch.rows;
-            if let Err(reason) = stretch.to_file().and_then(|file| rows::file(&file, start, into)) {
-                let position = format!("byte {}", stretch.bytes.start.min(length));
-                into.skipped.push(position, format!("rows {start} to {end} skipped: {reason}"));
-            }
-        }
+        read_groups(&bytes, length, into);
     } else if !is_cut && !is_damaged {
         let read = match has_columns(&bytes, &empty_table()) {
             true => rows::file(&bytes, 0, into),
@@ -93,6 +91,26 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         read.unwrap_or_else(|error| into.skipped.push("byte 0", error));
     }
     Ok(())
+}
+
+/// Reads the row groups by their markers. Each thread decompresses one. `length` is that of the file as it was read.
+fn read_groups(bytes: &[u8], length: usize, into: &mut Reading) {
+    fn unless_damaged<T>(decode: impl FnOnce() -> Option<T>) -> Option<T> {
+        guarded(|| Ok::<_, String>(decode())).ok().flatten()
+    }
+    for stretches in markers::stretches(bytes).chunks(rayon::current_num_threads()) {
+        let decompressed = |stretch: &markers::Stretch<'_>| unless_damaged(|| Pages::read(&stretch.to_file().ok()?));
+        let groups: Vec<Option<Pages>> = stretches.par_iter().map(decompressed).collect();
+        for (stretch, pages) in stretches.iter().zip(groups) {
+            let Range { start, end } = stretch.rows;
+            if let Some(piece) = unless_damaged(|| pages.as_ref()?.piece()) {
+                rows::add(start as u64, &piece, into);
+            } else if let Err(reason) = stretch.to_file().and_then(|file| rows::file(&file, start, into)) {
+                let position = format!("byte {}", stretch.bytes.start.min(length));
+                into.skipped.push(position, format!("rows {start} to {end} skipped: {reason}"));
+            }
+        }
+    }
 }
 
 /// The version in the footer of a file that ends with these bytes; 0 if it has none. The footer is not decoded, because a

@@ -1,11 +1,12 @@
 //! Turns the rows of a table with our columns into spans.
 
 use super::empty_table;
+use super::piece::{Piece, Texts};
 use crate::formats::Reading;
 use crate::formats::syntax::json::{AnyValue, At, Decode, KeyValue, List, Scalar, Seed, Text};
 use crate::formats::traces::otlp::json_decode::{ResourceFields, ScopeFields, Sink, SpanFields, StatusFields};
 use crate::formats::traces::otlp::json_sink::{is_none, span_id, trace_id};
-use crate::store::frames::{Column, ColumnTable, read_parquet};
+use crate::store::frames::{ColumnTable, read_parquet};
 use crate::store::{NewSpan, ResourceId, Rows, ScopeId, Sym};
 use foldhash::{HashMap, HashMapExt};
 use serde::de::{Deserialize, DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
@@ -17,36 +18,58 @@ use std::fmt;
 const PIECE: usize = 50_000;
 
 /// The cells of a resource or a scope: its texts, and the number of attributes that it dropped.
-type Owner<'a, const N: usize> = ([&'a str; N], u32);
-
-/// A span, its name, trace state and status message, and its attributes.
-type PlainSpan<'a> = (NewSpan, [&'a str; 3], List<KeyValue<'a>>);
+type Owner<'a, const N: usize> = ([&'a [u8]; N], u64);
 
 /// The resources or scopes of a table. They repeat, most often in the next row.
 struct Owners<'a, const N: usize, Id> {
-    texts: [Texts<'a>; N],
-    dropped: &'a [u32],
+    texts: [&'a Texts<'a>; N],
+    dropped: &'a [u64],
     known: HashMap<Owner<'a, N>, Id>,
-    last: Option<(Owner<'a, N>, Id)>,
+    /// With the codes of its texts.
+    last: Option<(([u32; N], u64), Id)>,
 }
 
 impl<'a, const N: usize, Id: Copy> Owners<'a, N, Id> {
-    fn new(texts: [Texts<'a>; N], dropped: &'a [u32]) -> Self {
+    fn new(piece: &'a Piece<'a>, texts: [&str; N], dropped: &str) -> Self {
+        let (texts, dropped) = (texts.map(|name| piece.texts(name)), piece.numbers(dropped));
         Self { texts, dropped, known: HashMap::new(), last: None }
     }
 
+    #[inline]
     fn of(&mut self, at: usize, add: impl FnOnce(Owner<'a, N>) -> Result<Id, String>) -> Result<Id, String> {
-        let owner = (self.texts.map(|texts| texts.str(at)), self.dropped[at]);
-        // Cells from a dictionary are the same bytes in memory.
-        let is_same = |(a, b): (&&str, &&str)| a.len() == b.len() && (a.is_empty() || std::ptr::eq(*a, *b) || a == b);
-        let same = self.last.as_ref().filter(|(last, _)| last.1 == owner.1 && last.0.iter().zip(&owner.0).all(is_same));
-        let same = same.map(|(_, id)| *id);
-        let id = match same.or_else(|| self.known.get(&owner).copied()) {
-            Some(id) => id,
+        let codes = (self.texts.map(|texts| texts.codes[at]), self.dropped[at]);
+        if let Some((_, id)) = self.last.filter(|(last, _)| *last == codes) {
+            return Ok(id);
+        }
+        let owner = (self.texts.map(|texts| texts.get(at)), self.dropped[at]);
+        let id = match self.known.get(&owner) {
+            Some(id) => *id,
             None => *self.known.entry(owner).or_insert(add(owner)?),
         };
-        self.last = Some((owner, id));
+        self.last = Some((codes, id));
         Ok(id)
+    }
+}
+
+/// A column of texts, each of which is converted once.
+struct Converted<'a, T> {
+    column: &'a Texts<'a>,
+    /// By code.
+    known: Vec<Option<T>>,
+}
+
+impl<'a, T: Copy> Converted<'a, T> {
+    fn new(column: &'a Texts<'a>) -> Self {
+        Self { column, known: vec![None; column.texts.len()] }
+    }
+
+    #[inline]
+    fn get(&mut self, at: usize, convert: impl FnOnce(&'a [u8]) -> Option<T>) -> Option<T> {
+        let known = &mut self.known[self.column.codes[at] as usize];
+        if known.is_none() {
+            *known = convert(self.column.get(at));
+        }
+        *known
     }
 }
 
@@ -57,32 +80,30 @@ pub(super) fn file(bytes: &[u8], first_row: usize, into: &mut Reading) -> Result
 
 /// Adds the spans of a table that begins at this row, or says why it could not be read.
 pub(super) fn take(first: u64, table: Result<ColumnTable<'_>, String>, into: &mut Reading) {
-    let table = match table {
-        Ok(table) => table,
-        Err(error) => return into.skipped.push(format!("row {first}"), error),
-    };
-    let columns = Columns(&table);
-    let texts = ["resource_attributes", "resource_entities", "resource_schema_url"].map(|name| columns.texts(name));
-    let mut resources = Owners::new(texts, columns.counts("resource_dropped_attributes_count"));
+    match table {
+        Ok(table) => add(first, &Piece::of_table(&table), into),
+        Err(error) => into.skipped.push(format!("row {first}"), error),
+    }
+}
+
+/// Adds the spans of a piece that begins at this row.
+pub(super) fn add(first: u64, piece: &Piece<'_>, into: &mut Reading) {
+    let texts = ["resource_attributes", "resource_entities", "resource_schema_url"];
+    let mut resources = Owners::new(piece, texts, "resource_dropped_attributes_count");
     let texts = ["scope_name", "scope_version", "scope_attributes", "scope_schema_url"];
-    let mut scopes =
-        Owners::new(texts.map(|name| columns.texts(name)), columns.counts("scope_dropped_attributes_count"));
-    let (span, plain) = (columns.spans(), columns.plain_spans());
-    for at in 0..columns.texts("trace_id").0.len() {
+    let mut scopes = Owners::new(piece, texts, "scope_dropped_attributes_count");
+    let (fields, mut plain) = (span_fields(piece), plain_spans(piece));
+    for at in 0..piece.numbers("flags").len() {
         let row = first.wrapping_add(at as u64);
         let mut sink = Sink::of_row(into, row);
-        if let Some((span, texts, attributes)) = plain(at)
-            && let Ok(resource) = resources.of(at, |cells| resource(&mut sink, cells))
+        if let Ok(resource) = resources.of(at, |cells| resource(&mut sink, cells))
             && let Ok(scope) = scopes.of(at, |cells| scope(&mut sink, cells))
+            && let Some(span) = plain(at, &mut sink)
         {
-            let attributes = if attributes.0.is_empty() { Rows::default() } else { sink.attributes(&attributes.0) };
-            let (position, spans) = (sink.position, &mut into.spans);
-            let [name, trace_state, status_message] =
-                texts.map(|text| if text.is_empty() { Sym::EMPTY } else { spans.string(text) });
-            spans.span(NewSpan { name, trace_state, status_message, attributes, resource, scope, position, ..span });
+            into.spans.span(NewSpan { resource, scope, ..span });
             continue;
         }
-        let added = span(at).and_then(|span| {
+        let added = fields(at).and_then(|span| {
             let resource = resources.of(at, |cells| resource(&mut sink, cells))?;
             let scope = scopes.of(at, |cells| scope(&mut sink, cells))?;
             sink.span(&span).map(|()| (resource, scope))
@@ -101,7 +122,7 @@ pub(super) fn take(first: u64, table: Result<ColumnTable<'_>, String>, into: &mu
 fn resource(sink: &mut Sink<'_>, ([attributes, entities, url], dropped): Owner<'_, 3>) -> Result<ResourceId, String> {
     let fields = ResourceFields {
         attributes: parse_attributes(attributes)?,
-        dropped_attributes: Scalar::Unsigned(dropped.into()),
+        dropped_attributes: Scalar::Unsigned(dropped),
         entities: parse(entities)?,
         ..Default::default()
     };
@@ -113,120 +134,93 @@ fn scope(sink: &mut Sink<'_>, ([name, version, attributes, url], dropped): Owner
         name: text(name),
         version: text(version),
         attributes: parse_attributes(attributes)?,
-        dropped_attributes: Scalar::Unsigned(dropped.into()),
+        dropped_attributes: Scalar::Unsigned(dropped),
         ..Default::default()
     };
     Ok(sink.scope(&fields, &text(url)))
 }
 
-fn text(text: &str) -> Text<'_> {
-    Text(Cow::Borrowed(text.as_bytes()))
+fn text(text: &[u8]) -> Text<'_> {
+    Text(Cow::Borrowed(text))
 }
 
-/// A column of texts, in which a missing one is empty.
-#[derive(Clone, Copy)]
-struct Texts<'a>(&'a [Option<Cow<'a, str>>]);
+const DROPPED: [&str; 3] = ["dropped_attributes_count", "dropped_events_count", "dropped_links_count"];
 
-impl<'a> Texts<'a> {
-    fn str(self, at: usize) -> &'a str {
-        self.0[at].as_deref().unwrap_or_default()
+/// The function that returns a row without events, links and faults. Most are such, and need no further checks.
+fn plain_spans<'a>(piece: &'a Piece<'a>) -> impl FnMut(usize, &mut Sink<'_>) -> Option<NewSpan> {
+    let [id, events, links] = ["span_id", "events", "links"].map(|name| piece.texts(name));
+    let (mut traces, mut parents) =
+        (Converted::new(piece.texts("trace_id")), Converted::new(piece.texts("parent_span_id")));
+    let mut attributes = Converted::new(piece.texts("attributes"));
+    let [mut names, mut states, mut messages] =
+        ["name", "trace_state", "status_message"].map(|name| Converted::<Sym>::new(piece.texts(name)));
+    let [start, end, kind, code, flags] =
+        ["start_time_unix_nano", "end_time_unix_nano", "kind", "status_code", "flags"].map(|name| piece.numbers(name));
+    let dropped = DROPPED.map(|name| piece.numbers(name));
+    move |at, sink| {
+        (events.get(at).is_empty() && links.get(at).is_empty()).then_some(())?;
+        Some(NewSpan {
+            trace_id: traces.get(at, |text| trace_id("", text).ok())?,
+            id: span_id("", id.get(at)).ok()?,
+            parent: parents.get(at, |text| if is_none(text) { Some(0) } else { span_id("", text).ok() })?,
+            name: names.get(at, |text| sink.into.spans.string_from_utf8(text))?,
+            trace_state: states.get(at, |text| sink.into.spans.string_from_utf8(text))?,
+            status_message: messages.get(at, |text| sink.into.spans.string_from_utf8(text))?,
+            attributes: attributes.get(at, |text| match parse_attributes(text).ok()? {
+                List(pairs) if pairs.is_empty() => Some(Rows::default()),
+                List(pairs) => Some(sink.attributes(&pairs)),
+            })?,
+            start: start[at],
+            end: end[at],
+            kind: kind[at] as i32,
+            status_code: code[at] as i32,
+            flags: flags[at] as u32,
+            dropped: dropped.map(|counts| counts[at] as u32),
+            position: sink.position,
+            ..NewSpan::default()
+        })
     }
 }
 
-/// The columns by their names. A table in which one is missing, or has another type, was already rejected.
-#[derive(Clone, Copy)]
-struct Columns<'a>(&'a ColumnTable<'a>);
-
-impl<'a> Columns<'a> {
-    fn find(self, name: &str) -> &'a Column<'a> {
-        &self.0.iter().find(|(known, _)| *known == name).expect("the name is in COLUMNS").1
-    }
-
-    fn texts(self, name: &str) -> Texts<'a> {
-        let Column::Text(texts) = self.find(name) else { unreachable!("`{name}` has texts") };
-        Texts(texts)
-    }
-
-    fn counts(self, name: &str) -> &'a [u32] {
-        let Column::U32(counts) = self.find(name) else { unreachable!("`{name}` has counts") };
-        counts
-    }
-
-    /// The function that returns a row without events, links and faults. Most are such, and need no further checks.
-    fn plain_spans(self) -> impl Fn(usize) -> Option<PlainSpan<'a>> {
-        let [trace, id, parent, attributes, events, links] =
-            ["trace_id", "span_id", "parent_span_id", "attributes", "events", "links"].map(|name| self.texts(name));
-        let texts = ["name", "trace_state", "status_message"].map(|name| self.texts(name));
-        let dropped =
-            ["dropped_attributes_count", "dropped_events_count", "dropped_links_count"].map(|n| self.counts(n));
-        let flags = self.counts("flags");
-        let numbers = ["start_time_unix_nano", "end_time_unix_nano", "kind", "status_code"].map(|name| self.find(name));
-        move |at| {
-            let [Column::U64(start), Column::U64(end), Column::I32(kind), Column::I32(code)] = numbers else {
-                return None;
-            };
-            (events.str(at).is_empty() && links.str(at).is_empty()).then_some(())?;
-            let parent = parent.str(at).as_bytes();
-            let span = NewSpan {
-                trace_id: trace_id("", trace.str(at).as_bytes()).ok()?,
-                id: span_id("", id.str(at).as_bytes()).ok()?,
-                parent: if is_none(parent) { 0 } else { span_id("", parent).ok()? },
-                start: start[at],
-                end: end[at],
-                kind: kind[at],
-                status_code: code[at],
-                flags: flags[at],
-                dropped: dropped.map(|counts| counts[at]),
-                ..NewSpan::default()
-            };
-            Some((span, texts.map(|texts| texts.str(at)), parse_attributes(attributes.str(at)).ok()?))
-        }
-    }
-
-    /// The function that returns the span of any row.
-    fn spans(self) -> impl Fn(usize) -> Result<SpanFields<'a>, String> {
-        let [trace_id, span_id, trace_state, parent, name, message] =
-            ["trace_id", "span_id", "trace_state", "parent_span_id", "name", "status_message"].map(|n| self.texts(n));
-        let [attributes, events, links] = ["attributes", "events", "links"].map(|name| self.texts(name));
-        let [flags, kind, start, end, code] =
-            ["flags", "kind", "start_time_unix_nano", "end_time_unix_nano", "status_code"].map(|name| self.find(name));
-        let dropped = ["dropped_attributes_count", "dropped_events_count", "dropped_links_count"].map(|n| self.find(n));
-        move |at| {
-            let number = |column: &Column<'_>| match column {
-                Column::U32(values) => Scalar::Unsigned(values[at].into()),
-                Column::U64(values) => Scalar::Unsigned(values[at]),
-                Column::I32(values) => Scalar::Signed(values[at].into()),
-                Column::Text(_) => Scalar::Absent,
-            };
-            Ok(SpanFields {
-                trace_id: text(trace_id.str(at)),
-                span_id: text(span_id.str(at)),
-                trace_state: text(trace_state.str(at)),
-                parent: text(parent.str(at)),
-                flags: number(flags),
-                name: text(name.str(at)),
-                kind: number(kind),
-                start: number(start),
-                end: number(end),
-                attributes: parse_attributes(attributes.str(at))?,
-                dropped_attributes: number(dropped[0]),
-                events: parse(events.str(at))?,
-                dropped_events: number(dropped[1]),
-                links: parse(links.str(at))?,
-                dropped_links: number(dropped[2]),
-                status: StatusFields { code: number(code), message: text(message.str(at)), ..Default::default() },
-                ..Default::default()
-            })
-        }
+/// The function that returns the span of any row.
+fn span_fields<'a>(piece: &'a Piece<'a>) -> impl Fn(usize) -> Result<SpanFields<'a>, String> {
+    let [trace_id, span_id, trace_state, parent, name, message] =
+        ["trace_id", "span_id", "trace_state", "parent_span_id", "name", "status_message"].map(|n| piece.texts(n));
+    let [attributes, events, links] = ["attributes", "events", "links"].map(|name| piece.texts(name));
+    let [flags, kind, start, end, code] =
+        ["flags", "kind", "start_time_unix_nano", "end_time_unix_nano", "status_code"].map(|name| piece.numbers(name));
+    let dropped = DROPPED.map(|name| piece.numbers(name));
+    move |at| {
+        let number = |column: &[u64]| Scalar::Unsigned(column[at]);
+        let signed = |column: &[u64]| Scalar::Signed((column[at] as i32).into());
+        Ok(SpanFields {
+            trace_id: text(trace_id.get(at)),
+            span_id: text(span_id.get(at)),
+            trace_state: text(trace_state.get(at)),
+            parent: text(parent.get(at)),
+            flags: number(flags),
+            name: text(name.get(at)),
+            kind: signed(kind),
+            start: number(start),
+            end: number(end),
+            attributes: parse_attributes(attributes.get(at))?,
+            dropped_attributes: number(dropped[0]),
+            events: parse(events.get(at))?,
+            dropped_events: number(dropped[1]),
+            links: parse(links.get(at))?,
+            dropped_links: number(dropped[2]),
+            status: StatusFields { code: signed(code), message: text(message.get(at)), ..Default::default() },
+            ..Default::default()
+        })
     }
 }
 
 /// A list in its OTLP/JSON form.
-fn parse<'a, T: Decode<'a>>(text: &'a str) -> Result<List<T>, String> {
+fn parse<'a, T: Decode<'a>>(text: &'a [u8]) -> Result<List<T>, String> {
     if text.is_empty() {
         return Ok(List::default());
     }
-    let mut json = serde_json::Deserializer::from_str(text);
+    let mut json = serde_json::Deserializer::from_slice(text);
     json.disable_recursion_limit();
     let fault = Cell::new(None);
     let list = Seed::at(At::top_of_stored(&fault)).deserialize(&mut json).map_err(|error| error.to_string())?;
@@ -234,11 +228,11 @@ fn parse<'a, T: Decode<'a>>(text: &'a str) -> Result<List<T>, String> {
 }
 
 /// Attributes from either of their two forms.
-fn parse_attributes(text: &str) -> Result<List<KeyValue<'_>>, String> {
-    if !text.starts_with('{') {
+fn parse_attributes(text: &[u8]) -> Result<List<KeyValue<'_>>, String> {
+    if !text.starts_with(b"{") {
         return parse(text);
     }
-    let mut json = serde_json::Deserializer::from_str(text);
+    let mut json = serde_json::Deserializer::from_str(str::from_utf8(text).map_err(|error| error.to_string())?);
     let pairs = json.deserialize_map(PlainPairs).and_then(|pairs| json.end().map(|()| List(pairs)));
     pairs.map_err(|error| error.to_string())
 }
@@ -289,7 +283,7 @@ impl<'de> Visitor<'de> for PlainVisitor {
         Ok(AnyValue::Double(Scalar::Float(value)))
     }
     fn visit_borrowed_str<E>(self, value: &'de str) -> Result<Self::Value, E> {
-        Ok(AnyValue::Str(text(value)))
+        Ok(AnyValue::Str(text(value.as_bytes())))
     }
     fn visit_str<E>(self, value: &str) -> Result<Self::Value, E> {
         Ok(AnyValue::Str(Text(Cow::Owned(value.into()))))

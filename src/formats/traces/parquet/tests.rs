@@ -81,6 +81,22 @@ fn row_groups_grow_with_the_file() {
     }
 }
 
+/// Otherwise a change in the writer's encodings would only make reading slow.
+#[test]
+fn own_row_groups_are_decoded_by_their_pages_as_by_the_general_decoder() {
+    for store in [sample(), numbered(40_000)] {
+        let file = write("parquet", &store);
+        let (mut paged, mut general) = (Reading::default(), Reading::default());
+        for stretch in markers::stretches(&file) {
+            let pages = Pages::read(&stretch.to_file().unwrap()).unwrap();
+            rows::add(stretch.rows.start as u64, &pages.piece().unwrap(), &mut paged);
+        }
+        rows::file(&file, 0, &mut general).unwrap();
+        assert!(paged.skipped.is_empty() && paged.spans.len() == store.len());
+        assert_eq!(json(&paged.spans.finish()), json(&general.spans.finish()));
+    }
+}
+
 /// This is how other programs and version 0 read.
 #[test]
 fn the_footer_leads_past_markers_and_parity() {
