@@ -63,8 +63,10 @@ class Comparison:
         results = json.loads(output)["results"] if output else [{"input": "", "verdict": "unknown"}]
         return run, [result["verdict"] for result in sorted(results, key=lambda result: result["input"])]
 
-    def beside_porcupine(self, name: str, path: Path, model: str, known: str | None, limit: int = LIMIT) -> None:
-        ours, verdicts = self.check(path, model, limit=limit)
+    def beside_porcupine(
+        self, name: str, path: Path, model: str, known: str | None, limit: int = LIMIT, flags: tuple[str, ...] = ()
+    ) -> None:
+        ours, verdicts = self.check(path, model, *flags, limit=limit)
         if known and verdicts != ["unknown"]:
             self.agree(ours, verdicts, [known])
         if not self.porcupine:
@@ -125,10 +127,10 @@ def show_growth(name: str, small: Run, large: Run, result: str) -> None:
     print(f"{name:<58} {duration(large):>12}  {result:<22} {large.cpu / small.cpu:>10.1f}x of  {duration(small):>12}")
 
 
-def published(c: Comparison, name: str, *, file: str, known: str) -> None:
+def published(c: Comparison, name: str, *, file: str, known: str, flags: tuple[str, ...] = ()) -> None:
     if not c.test_data:
         return print(f"{name:<58} needs --test-data")
-    c.beside_porcupine(name, c.bench.converted(c.test_data / "kv" / file, "jsonl"), "kv", known)
+    c.beside_porcupine(name, c.bench.converted(c.test_data / "kv" / file, "jsonl"), "kv", known, flags=flags)
 
 
 def etcd(c: Comparison, name: str) -> None:
@@ -188,6 +190,9 @@ def rows() -> dict[str, Callable[[Comparison, str], None]]:
     result: dict[str, Callable[[Comparison, str], None]] = {
         "kv, published, 50 clients, valid": partial(published, file="c50-ok.txt", known="holds"),
         "kv, published, 50 clients, violated": partial(published, file="c50-bad.txt", known="violated"),
+        "kv, published, 50 clients, violated, --fail-fast": partial(
+            published, file="c50-bad.txt", known="violated", flags=("--fail-fast",)
+        ),
         "etcd, published, all in one process": etcd,
         "kv, 1M operations": partial(generated, shape=History("kv", 1_000_000, 50, 1_000), limit=LIMIT),
     }

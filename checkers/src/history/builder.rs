@@ -273,6 +273,7 @@ impl HistoryBuilder {
         }
     }
 
+    #[inline]
     fn push(&mut self, times: (i64, i64), operation: Operation) {
         if let Some(position) = self.position {
             self.history.positions.resize(self.history.all.len(), NOWHERE);
@@ -320,6 +321,7 @@ impl HistoryBuilder {
     ///
     /// # Errors
     /// [`Malformed::ReturnBeforeCall`]; the builder is unchanged.
+    #[inline]
     pub fn operation(&mut self, complete: Complete<'_>) -> Result<(), Malformed> {
         let Complete { process, function, key, input, call, ret, completion } = complete;
         if ret.is_some_and(|ret| ret < call) {

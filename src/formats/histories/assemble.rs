@@ -100,6 +100,7 @@ struct Tables {
 }
 
 impl Tables {
+    #[inline(always)]
     fn take(&mut self, at: At, says: Result<Says<'_>, String>) {
         match says {
             Err(reason) => self.damaged.push(at, reason),

@@ -52,6 +52,8 @@ fn recognises(head: &[u8]) -> bool {
 
 /// The fields of the first operation among the first bytes of a file.
 pub(crate) fn first_operation(head: &[u8]) -> Option<Fields> {
+    // Otherwise, all of every other format's head would be parsed.
+    memchr::memmem::find(head, b"type")?;
     let mut source = Source::plain(head);
     let mut forms = Forms::new(&mut source);
     while let Ok(Some((at, found))) = forms.next() {

@@ -22,8 +22,8 @@ pub(crate) const FORMAT: Format = Format {
 
 fn recognises(head: &[u8]) -> bool {
     each_line(At::START, head).any(|(_, line)| {
-        let plain = line.iter().all(|byte| *byte == b'\t' || *byte >= b' ');
-        plain && !begins_as_data(line) && Columns::of(line).is_some_and(|columns| columns.is_operation())
+        let is_plain = || line.iter().all(|byte| *byte == b'\t' || *byte >= b' ');
+        !begins_as_data(line) && is_plain() && Columns::of(line).is_some_and(|columns| columns.is_operation())
     })
 }
 

@@ -65,20 +65,16 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         }
     } else {
         let (is_own, mut lines) = (assembly.mapper.is_own(), Lines::new(source));
+        let mut take = |at: At, line: Line<'_>| match line {
+            Line::Own(says) => assembly.own_line(at, says),
+            Line::Other(document) => add(&mut assembly, at, document),
+            Line::Comment => into.ignored.logs += 1,
+        };
+        let mut parser = Parser::new(is_own, options.limits.nesting);
         while let Some(piece) = lines.next()? {
-            let chunks = match piece {
-                Piece::Lines { at, bytes } => parse_block(at, bytes, is_own, options.limits.nesting),
-                Piece::TooLong { at, reason } => vec![(at, vec![(At { line: 0, byte: 0 }, Line::Other(Err(reason)))])],
-            };
-            for (chunk, lines) in chunks {
-                for (within, line) in lines {
-                    let at = At { line: chunk.line + within.line, byte: chunk.byte + within.byte };
-                    match line {
-                        Line::Own(says) => assembly.own_line(at, says),
-                        Line::Other(document) => add(&mut assembly, at, document),
-                        Line::Comment => into.ignored.logs += 1,
-                    }
-                }
+            match piece {
+                Piece::Lines { at, bytes } => parser.block(at, bytes, &mut take),
+                Piece::TooLong { at, reason } => take(at, Line::Other(Err(reason))),
             }
         }
     }
@@ -195,42 +191,66 @@ fn names_operation(line: &[u8], cut: bool) -> Option<bool> {
     }
 }
 
-/// Parses the lines of a block in parallel. Returns the records of each chunk with the chunk's position.
-fn parse_block(at: At, bytes: &[u8], is_own: bool, nesting: usize) -> Vec<(At, Vec<(At, Line<'_>)>)> {
+/// Parses lines, with a cache of keys for each thread.
+struct Parser {
+    is_own: bool,
+    nesting: usize,
+    caches: Vec<Strings>,
+}
+
+impl Parser {
+    /// Each thread gets at least so many bytes.
     const CHUNK: usize = 64 * 1024;
-    let mut chunks = Vec::with_capacity(bytes.len() / CHUNK + 1);
-    let mut rest = bytes;
-    while !rest.is_empty() {
-        let size = CHUNK.min(rest.len());
-        let end = memchr::memchr(b'\n', &rest[size - 1..]).map_or(rest.len(), |feed| size + feed);
-        let (chunk, after) = rest.split_at(end);
-        chunks.push(chunk);
-        rest = after;
+
+    fn new(is_own: bool, nesting: usize) -> Self {
+        Self { is_own, nesting, caches: (0..rayon::current_num_threads()).map(|_| Strings::default()).collect() }
     }
-    let parsed: Vec<Vec<(At, Line<'_>)>> = chunks
-        .par_iter()
-        .map(|chunk| {
-            let text = std::str::from_utf8(chunk).ok();
-            let mut strings = Strings::default();
-            let lines = each_line(At { line: 0, byte: 0 }, chunk).map(|(at, line)| {
-                let start = at.byte as usize;
-                let json = match text.and_then(|text| text.get(start..start + line.len())) {
-                    Some(text) => Json::of_text(text),
-                    None => Json::new(line),
-                };
-                match is_own.then(|| parse_line(json.nested_up_to(nesting), &mut strings)).flatten() {
-                    Some(says) => (at, Line::Own(says)),
-                    None => other_line(at, line, nesting),
-                }
-            });
-            lines.collect()
-        })
-        .collect();
-    let places = chunks.iter().scan(at, |next, chunk| {
-        let after = next.after(chunk);
-        Some(std::mem::replace(next, after))
-    });
-    places.zip(parsed).collect()
+
+    /// Passes the lines of a block to `take`, in order. One thread does not collect them first.
+    fn block<'a>(&mut self, mut at: At, bytes: &'a [u8], mut take: impl FnMut(At, Line<'a>)) {
+        let how = (self.is_own, self.nesting);
+        let size = bytes.len().div_ceil(self.caches.len()).max(Self::CHUNK);
+        if size >= bytes.len() {
+            return parse_lines(at, bytes, how, &mut self.caches[0], take);
+        }
+        let (mut chunks, mut rest) = (Vec::new(), bytes);
+        while !rest.is_empty() {
+            let size = size.min(rest.len());
+            let end = memchr::memchr(b'\n', &rest[size - 1..]).map_or(rest.len(), |feed| size + feed);
+            let (chunk, after) = rest.split_at(end);
+            chunks.push((at, chunk));
+            (at, rest) = (at.after(chunk), after);
+        }
+        let parse = |((at, chunk), strings): ((At, &'a [u8]), &mut Strings)| {
+            let mut lines = Vec::with_capacity(chunk.len() / 64);
+            parse_lines(at, chunk, how, strings, |at, line| lines.push((at, line)));
+            lines
+        };
+        let parsed: Vec<_> = chunks.into_par_iter().zip(&mut self.caches).map(parse).collect();
+        parsed.into_iter().flatten().for_each(|(at, line)| take(at, line));
+    }
+}
+
+fn parse_lines<'a>(
+    first: At,
+    bytes: &'a [u8],
+    (is_own, nesting): (bool, usize),
+    strings: &mut Strings,
+    mut take: impl FnMut(At, Line<'a>),
+) {
+    let text = std::str::from_utf8(bytes).ok();
+    for (at, line) in each_line(first, bytes) {
+        let start = (at.byte - first.byte) as usize;
+        let text = text.and_then(|text| text.get(start..start + line.len()));
+        let json = text.map_or_else(|| Json::new(line), Json::of_text).nested_up_to(nesting);
+        match if is_own { parse_line(json, strings) } else { None } {
+            Some(says) => take(at, Line::Own(says)),
+            None => {
+                let (at, line) = other_line(at, line, nesting);
+                take(at, line);
+            }
+        }
+    }
 }
 
 #[cfg(test)]

@@ -27,6 +27,7 @@ pub(super) enum Says<'a> {
 }
 
 /// Parses a line; `None` if anything in it is unusual.
+#[inline]
 pub(super) fn parse_line<'a>(mut json: Json<'a>, strings: &mut Strings) -> Option<Says<'a>> {
     let mut fields = Fields::default();
     json.object(|name, json| fields.read(&name, json, strings)).ok()?;
@@ -89,7 +90,7 @@ pub(super) struct Fields<'a> {
 }
 
 impl<'a> Fields<'a> {
-    #[inline]
+    #[inline(always)]
     fn read(&mut self, name: &str, json: &mut Json<'a>, strings: &mut Strings) -> Result<(), Unusual> {
         let is_repeated = match name {
             "process" => self.process.replace(text(json)?).is_some(),
@@ -113,6 +114,7 @@ impl<'a> Fields<'a> {
         if is_repeated { Err(Unusual) } else { Ok(()) }
     }
 
+    #[inline(always)]
     pub(super) fn says(self) -> Result<Says<'a>, String> {
         let (Some(process), Some(function)) = (self.process, self.function) else {
             return Err("expected `process` and `f`".into());
@@ -186,12 +188,14 @@ fn rounded(value: &Value) -> Option<f64> {
 }
 
 /// Text, or a number converted to text.
+#[inline(always)]
 fn text<'a>(json: &mut Json<'a>) -> Result<Cow<'a, str>, Unusual> {
     if json.peek() == Some(b'"') { Ok(json.string()?) } else { Ok(integer(json)?.to_string().into()) }
 }
 
+#[inline(always)]
 fn integer(json: &mut Json<'_>) -> Result<i64, Unusual> {
-    json.value()?.as_int().ok_or(Unusual)
+    json.small_integer().map_or_else(|| json.value()?.as_int().ok_or(Unusual), Ok)
 }
 
 const MAX_SAFE_INTEGER: i64 = (1 << 53) - 1;

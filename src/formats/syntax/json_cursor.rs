@@ -24,7 +24,7 @@ fn first_zero(word: u64) -> u64 {
 
 /// The length of the text before the first quote, backslash or control character.
 #[inline]
-fn plain_length(text: &[u8]) -> usize {
+pub(super) fn plain_length(text: &[u8]) -> usize {
     let mut at = 0;
     while let Some(chunk) = text[at..].first_chunk::<8>() {
         let word = u64::from_le_bytes(*chunk);

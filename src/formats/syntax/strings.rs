@@ -2,12 +2,19 @@
 
 use std::sync::Arc;
 
-/// Cache of recent strings by hash, because most keys and keywords repeat.
-pub(crate) struct Strings([Option<Arc<str>>; 256]);
+const FEWEST: usize = 256;
+const MOST: usize = 1 << 14;
+
+/// Cache of recent strings by hash, because most keys and keywords repeat. It grows while they push each other out.
+pub(crate) struct Strings {
+    /// Their number is a power of two.
+    slots: Vec<Option<Arc<str>>>,
+    misses: usize,
+}
 
 impl Default for Strings {
     fn default() -> Self {
-        Self([const { None }; 256])
+        Self { slots: vec![None; FEWEST], misses: 0 }
     }
 }
 
@@ -15,10 +22,15 @@ impl Strings {
     pub(crate) fn get(&mut self, text: &str) -> Arc<str> {
         let mix = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
         let hash = text.bytes().take(32).fold(0x811c_9dc5, mix);
-        let slot = &mut self.0[(hash >> 16 ^ hash) as usize % 256];
-        match slot {
-            Some(known) if **known == *text => known.clone(),
-            _ => slot.insert(text.into()).clone(),
+        let at = (hash >> 16 ^ hash) as usize & (self.slots.len() - 1);
+        if let Some(known) = self.slots[at].as_ref().filter(|known| ***known == *text) {
+            return known.clone();
         }
+        let new = self.slots[at].insert(text.into()).clone();
+        self.misses += 1;
+        if self.misses > 2 * self.slots.len() && self.slots.len() < MOST {
+            *self = Self { slots: vec![None; 4 * self.slots.len()], misses: 0 };
+        }
+        new
     }
 }

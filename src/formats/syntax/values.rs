@@ -4,6 +4,7 @@
 //! checker. This parser for histories follows RFC 8259, does not recurse, borrows text where possible, and reports
 //! error positions. Writing is the inverse, except for values that JSON can't represent (see [`write_json`]).
 
+use super::json_cursor::plain_length;
 use crate::formats::options::too_deep;
 use causet_checkers::history::{Float, Value};
 use std::borrow::Cow;
@@ -145,6 +146,7 @@ impl<'a> Json<'a> {
     }
 
     /// Consumes this byte if it is the next one.
+    #[inline]
     pub(crate) fn take(&mut self, byte: u8) -> bool {
         let found = self.peek() == Some(byte);
         self.at += usize::from(found);
@@ -182,7 +184,19 @@ impl<'a> Json<'a> {
 
     #[inline]
     pub(crate) fn value(&mut self) -> Result<Value, Bad> {
+        if let Some(number) = self.small_integer() {
+            return Ok(Value::Int(number));
+        }
         if matches!(self.peek(), Some(b'[' | b'{')) { self.nested() } else { self.scalar() }
+    }
+
+    /// Consumes an integer of at most 18 digits, if that is next.
+    #[inline(always)]
+    pub(crate) fn small_integer(&mut self) -> Option<i64> {
+        self.peek()?;
+        let (number, length) = small_integer(&self.bytes[self.at..])?;
+        self.at += length;
+        Some(number)
     }
 
     fn nested(&mut self) -> Result<Value, Bad> {
@@ -247,6 +261,7 @@ impl<'a> Json<'a> {
         Ok(())
     }
 
+    #[inline(always)]
     fn key(&mut self) -> Result<Cow<'a, str>, Bad> {
         if self.peek() != Some(b'"') {
             return self.bad("expected a field name in quotes");
@@ -277,11 +292,10 @@ impl<'a> Json<'a> {
     }
 
     fn number(&mut self) -> Result<Value, Bad> {
-        let rest = &self.bytes[self.at..];
-        if let Some((small, length)) = small_integer(rest) {
-            self.at += length;
+        if let Some(small) = self.small_integer() {
             return Ok(Value::Int(small));
         }
+        let rest = &self.bytes[self.at..];
         let digits = |from: usize| rest[from..].iter().take_while(|byte| byte.is_ascii_digit()).count();
         let sign = usize::from(rest[0] == b'-');
         let whole = digits(sign);
@@ -310,15 +324,28 @@ impl<'a> Json<'a> {
     }
 
     /// A string; the next byte is its opening quote.
+    #[inline(always)]
     pub(crate) fn string(&mut self) -> Result<Cow<'a, str>, Bad> {
         debug_assert_eq!(self.bytes.get(self.at), Some(&b'"'));
+        let (start, end) = (self.at + 1, self.at + 1 + plain_length(&self.bytes[self.at + 1..]));
+        match self.text.filter(|_| self.bytes.get(end) == Some(&b'"')).and_then(|text| text.get(start..end)) {
+            Some(plain) => {
+                self.at = end + 1;
+                Ok(Cow::Borrowed(plain))
+            }
+            None => self.any_string(),
+        }
+    }
+
+    fn any_string(&mut self) -> Result<Cow<'a, str>, Bad> {
         self.at += 1;
         let mut whole: Cow<'a, str> = Cow::Borrowed("");
         loop {
             let rest = &self.bytes[self.at..];
-            let Some(length) = rest.iter().position(|byte| matches!(byte, b'"' | b'\\' | 0..0x20)) else {
+            let length = plain_length(rest);
+            if length == rest.len() {
                 return self.bad("expected the closing quote of this text, but the line ends");
-            };
+            }
             let piece = match self.text.and_then(|text| text.get(self.at..self.at + length)) {
                 Some(piece) => piece,
                 None => match std::str::from_utf8(&rest[..length]) {
@@ -329,10 +356,6 @@ impl<'a> Json<'a> {
                     }
                 },
             };
-            if rest[length] == b'"' && whole.is_empty() {
-                self.at += length + 1;
-                return Ok(Cow::Borrowed(piece));
-            }
             if whole.is_empty() {
                 whole = Cow::Borrowed(piece);
             } else {
