@@ -3,9 +3,10 @@
 use super::{Family, Peers};
 use crate::store::{SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
 
 /// An operation of a service, as symbols of a store or as text.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Operation<T = Sym> {
     pub service: T,
     pub name: T,

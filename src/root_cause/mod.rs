@@ -97,13 +97,23 @@ pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, ana
     let calls = Calls::new(store, family);
     if let Some(normal) = normal {
         let [now] = Traffic::<Sym>::count(&calls, |_| Some(0), Purpose::Comparison);
-        let contrast = Contrast { normal, now: &now.named(store), baseline: Baseline::Reference };
-        analysis.root_causes = explained(&calls, contrast, |_| true);
-        analysis.compared = Some(comparison(contrast));
+        add_differences(&calls, [normal, &now.named(store)], analysis);
     } else {
         unaided::add_causes(&calls, analysis);
     }
     name_examples(store, &mut analysis.root_causes);
+}
+
+/// Like [`compare`] with normal traffic, if the traffic to explain is counted too, and the store has only a sample of it.
+pub(crate) fn compare_counted(sample: &SpanStore, sides: [&Traffic; 2], analysis: &mut Analysis) {
+    add_differences(&Calls::new(sample, &Family::new(sample)), sides, analysis);
+    name_examples(sample, &mut analysis.root_causes);
+}
+
+fn add_differences(calls: &Calls<'_>, [normal, now]: [&Traffic; 2], analysis: &mut Analysis) {
+    let contrast = Contrast { normal, now, baseline: Baseline::Reference };
+    analysis.root_causes = explained(calls, contrast, |_| true);
+    analysis.compared = Some(comparison(contrast));
 }
 
 /// The suspects of an incident that is searched for in the traces of a store; empty if nothing happened. `starts` has the

@@ -5,10 +5,11 @@
 
 use crate::calls::Family;
 use crate::store::{Any, Lists, Resource, SpanStore, StoredSpan, Sym};
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A service and one of its instances; the instance is empty if it is unknown, or the only one.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) struct Party<T> {
     pub service: T,
     pub instance: T,

@@ -3,12 +3,13 @@
 use super::request::Request;
 use crate::statistics::mixed;
 use crate::store::StoredSpan;
+use serde::{Deserialize, Serialize};
 
 /// Number of requests in a sample: enough to notice that 2 % of them became slow.
 const MAX_REQUESTS: usize = 800;
 
 /// The calls of one request at one place.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) struct Observation {
     /// The requests with the smallest keys are kept, so the sample does not depend on the order of reading.
     pub key: u64,
@@ -30,12 +31,13 @@ impl Observation {
 }
 
 /// A sample of durations.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Samples {
     /// Number of spans from which the sample was drawn.
     pub spans: u64,
     kept: Vec<Observation>,
     /// While spans are added: the smallest key that was left out. Larger ones are not kept either.
+    #[serde(skip)]
     left_out: Option<u64>,
 }
 
@@ -84,6 +86,11 @@ impl Samples {
         self.shrink();
         self.left_out = None;
         self.kept.sort_unstable();
+    }
+
+    /// Keeps what a trimmed sample can add to that of so many random parts: twice its expected share, and a margin for chance.
+    pub(super) fn keep_share(&mut self, parts: usize) {
+        self.kept.truncate(2 * MAX_REQUESTS / parts.max(1) + 32);
     }
 
     /// A quantile of the durations of calls in nanoseconds; 0 if there are none.

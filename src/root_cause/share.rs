@@ -3,12 +3,13 @@
 use super::request::Request;
 use super::significance::Test;
 use crate::store::StoredSpan;
+use serde::{Deserialize, Serialize};
 
 /// A rise is reported less this many standard errors, so that small samples weigh less.
 const STANDARD_ERRORS: f64 = 2.0;
 
 /// A number of spans, and how many of them are affected.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Share {
     pub all: u64,
     pub some: u64,
@@ -17,6 +18,7 @@ pub(super) struct Share {
     pub affected_requests: u64,
     /// Trace id and span id of the smallest affected span.
     pub example: Option<(u128, u64)>,
+    #[serde(skip)]
     last: LastRequests,
 }
 
@@ -38,6 +40,7 @@ impl Share {
     }
 
     /// The spans of a request must be added one after the other.
+    #[inline]
     pub(super) fn add(&mut self, request: Request, span: StoredSpan<'_>, is_affected: bool) {
         let [last, last_affected] = &mut self.last.0;
         self.all += 1;

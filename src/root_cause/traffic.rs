@@ -12,11 +12,12 @@ use crate::calls::{Family, Operation};
 use crate::outcome::TimeWindow;
 use crate::store::{SpanStore, Sym};
 use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The counts of some traces. They can be merged, and the result does not depend on the order. Their size depends on
 /// the number of operations and instances, not of spans.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Traffic<T: Ord = String> {
     pub(super) traces: TimeWindow,
     /// Durations of whole traces, by service and operation of the root.
@@ -44,7 +45,7 @@ pub(crate) enum Purpose<'a> {
     Comparison,
     /// The same for windows that are the outcomes of requests in one period.
     Outcomes,
-    /// Without the runs of operations, the instances of callers, and who is responsible for errors.
+    /// Without the runs of operations, the instances of callers, the variants of early ends, and who is responsible for errors.
     PeriodSearch(&'a [bool]),
     /// Without the runs of operations, and their early ends.
     PeerSearch(&'a [bool]),
@@ -114,9 +115,19 @@ impl Traffic {
     }
 
     fn trim(&mut self) {
-        let runs = self.runs.values_mut().map(|runs| &mut runs.durations);
-        self.roots.values_mut().chain(runs).chain([&mut self.arrivals]).for_each(Samples::trim);
         self.timings.values_mut().for_each(Times::trim);
+        self.samples().for_each(Samples::trim);
+    }
+
+    /// Makes the counts small, if they are those of one of so many parts into which a hash divides the traces.
+    pub(crate) fn keep_share(&mut self, parts: usize) {
+        self.samples().for_each(|samples| samples.keep_share(parts));
+    }
+
+    fn samples(&mut self) -> impl Iterator<Item = &mut Samples> {
+        let runs = self.runs.values_mut().map(|runs| &mut runs.durations);
+        let timings = self.timings.values_mut().flat_map(Times::samples);
+        self.roots.values_mut().chain(runs).chain([&mut self.arrivals]).chain(timings)
     }
 
     /// The nodes of clusters that have a role of their own, such as leaders: a quarter of their work, or more, is in other
@@ -220,7 +231,7 @@ impl Counted {
             let step = calls.step(request, span);
             timing::add(&mut self.timings, calls, &step, purpose);
             if !matches!(purpose, Purpose::PeerSearch(_)) {
-                early_end::add(&mut self.points, calls, &step);
+                early_end::add(&mut self.points, calls, &step, purpose);
             }
             let (runs, failing) = self.operations.entry(step.operation).or_default();
             if matches!(purpose, Purpose::Comparison | Purpose::Outcomes) {

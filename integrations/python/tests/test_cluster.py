@@ -278,7 +278,22 @@ def test_a_sample_is_declared_and_leaves_the_totals_alone() -> None:
     assert "% of the traces" in sampled["remarks"][0]["text"]
 
 
-def test_a_partial_sample_does_not_pass_a_gate() -> None:
+@pytest.mark.parametrize("incident", ["locked-table", "refused-connections", "stalled-calls"])
+def test_with_a_reference_all_traces_decide_the_cause_however_small_the_sample(incident: str) -> None:
+    arguments = ["analyze", TESTDATA / f"rides/{incident}.jsonl.zst", "--reference", TESTDATA / "normal"]
+    sampled, whole = split(*arguments, "--fail-on=high", "--sample=100"), embedded(*arguments, "--fail-on=high")
+    decided = ["rank", "service", "operation", "score", "confidence", "evidence"]
+    ours, theirs = ([[cause[field] for field in decided] for cause in of["root_causes"]] for of in (sampled, whole))
+    assert theirs
+    assert (ours, sampled["compared"], sampled["code"]) == (theirs, whole["compared"], whole["code"])
+
+
+def test_with_a_reference_a_partial_sample_passes_a_gate() -> None:
+    calm = split("analyze", TESTDATA / "normal", "--reference", TESTDATA / "normal", "--fail-on=high", "--sample=100")
+    assert (calm["verdict"], calm["root_causes"]) == ("holds", [])
+
+
+def test_without_a_reference_a_partial_sample_does_not_pass_a_gate() -> None:
     missed = split("analyze", INCIDENT, "--fail-on=high", "--sample=500")
     assert (missed["verdict"], missed["code"]) == ("unknown", 3)
     everything = missed["summary"]["spans"]

@@ -39,7 +39,7 @@ enum Verb {
     Analyze {
         #[command(flatten)]
         args: analyze::Arguments,
-        /// Search root causes in whole traces with about this many spans, in one task
+        /// Compute what can't be merged, such as root causes without a reference, from whole traces with about this many spans
         #[arg(long, value_name = "SPANS", default_value_t = 1_000_000, value_parser = clap::value_parser!(u64).range(1..))]
         sample: u64,
     },

@@ -41,7 +41,7 @@ pub(crate) struct Division {
     pub(crate) partitions: Option<usize>,
     /// A file of lines is read in ranges of this size.
     pub(crate) split_bytes: u64,
-    /// Root causes are searched in whole traces with about this many spans.
+    /// What can't be merged is computed from whole traces with about this many spans.
     pub(crate) sample_spans: u64,
 }
 

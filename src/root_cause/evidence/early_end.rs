@@ -13,8 +13,10 @@ use crate::root_cause::clue::{Change, Clue, SYMPTOM, Scope, weight_of_rise};
 use crate::root_cause::contrast::Contrast;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::discoveries;
+use crate::root_cause::traffic::Purpose;
 use crate::store::{StoredSpan, Sym};
 use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// It matters if at least this share of the runs stops early.
@@ -23,7 +25,7 @@ const MIN_RISE: f64 = 0.04;
 const MIN_SPANS_OF_VARIANT: u64 = 10;
 
 /// A point in an operation: after a certain call, or before the first one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Point<T> {
     pub of: Operation<T>,
     /// Service and operation of the last call; empty before the first call.
@@ -37,7 +39,7 @@ impl<T> Point<T> {
 }
 
 /// The spans that reached a point.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Reached {
     /// How often the operation made no further call.
     pub stops: Share,
@@ -90,8 +92,14 @@ pub(crate) fn reached<'a>(calls: &'a Calls<'_>, step: &'a Step<'_>) -> impl Iter
 }
 
 /// If an operation fails because its last call did, its end says nothing: the error has an origin of its own.
-pub(crate) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>) {
+pub(crate) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>, purpose: Purpose<'_>) {
     let has_reason = step.children.last().is_some_and(|last| passes_on(calls, *last)) && step.span.has_failed();
+    if matches!(purpose, Purpose::PeriodSearch(_)) {
+        for (point, is_last) in reached(calls, step).filter(|(_, is_last)| !(*is_last && has_reason)) {
+            points.entry(point).or_default().stops.add(step.request, step.span, is_last);
+        }
+        return;
+    }
     let requests = &calls.requests;
     let of_span = u64::from(step.request.kind)
         ^ requests.kinds.route(step.span).rotate_left(8)

@@ -9,12 +9,13 @@ use crate::root_cause::share::Share;
 use crate::root_cause::targets::remote_address;
 use crate::root_cause::traffic::add_all;
 use crate::store::{SpanKind, StatusCode, StoredSpan, Sym};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
 /// How often an operation fails on its own.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Failing<T> {
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Failing<T: Ord> {
     pub share: Share,
     /// How many of the failures the request survived; see [`is_survived`].
     survived: u64,
@@ -54,7 +55,7 @@ impl Failing<Sym> {
 }
 
 impl Failing<String> {
-    pub(crate) fn add<T>(&mut self, other: Failing<T>, name: impl Fn(T) -> String + Copy) {
+    pub(crate) fn add<T: Ord>(&mut self, other: Failing<T>, name: impl Fn(T) -> String + Copy) {
         self.share.merge(other.share);
         self.survived += other.survived;
         self.timeouts += other.timeouts;

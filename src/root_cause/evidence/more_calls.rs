@@ -16,6 +16,7 @@ use crate::root_cause::share::Share;
 use crate::root_cause::shift::Shift;
 use crate::root_cause::significance::discoveries;
 use crate::statistics::at_once;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -25,7 +26,7 @@ const FACTOR: f64 = 2.0;
 const MIN_SEQUENTIAL_RISE: f64 = 0.25;
 
 /// The spans of an operation.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Runs {
     pub durations: Samples,
     /// Of those with several calls: how many make them mostly one after the other.

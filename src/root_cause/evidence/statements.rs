@@ -6,6 +6,7 @@ use crate::root_cause::calls::Step;
 use crate::root_cause::samples::{Observation, Samples};
 use crate::root_cause::shift::Shift;
 use crate::root_cause::traffic::add_all;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -35,7 +36,23 @@ impl ByStatement {
         while self.0.len() > MAX_STATEMENTS {
             self.0.pop_last();
         }
-        self.0.values_mut().for_each(Samples::trim);
+    }
+
+    pub(crate) fn samples(&mut self) -> impl Iterator<Item = &mut Samples> {
+        self.0.values_mut()
+    }
+}
+
+impl Serialize for ByStatement {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        to.collect_seq(self.0.iter().map(|(statement, samples)| (&**statement, samples)))
+    }
+}
+
+impl<'de> Deserialize<'de> for ByStatement {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        let pairs = Vec::<(String, Samples)>::deserialize(from)?;
+        Ok(Self(pairs.into_iter().map(|(statement, samples)| (statement.into(), samples)).collect()))
     }
 }
 

@@ -12,13 +12,14 @@ use crate::root_cause::traffic::{Purpose, add_all};
 use crate::statistics::covered;
 use crate::store::{SpanKind, StoredSpan, Sym};
 use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// Maximum number of instances that are kept apart at one place.
 const MAX_SITES: usize = 2000;
 
 /// Where time was spent.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Place<T> {
     /// Within an operation. `direct` is service and operation of its first call without a client span, if any: a proxy has
     /// one name for all routes.
@@ -49,7 +50,7 @@ impl<T> Place<T> {
 }
 
 /// The ends of a place. Only a gap has a caller.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum End {
     Worker,
     Caller,
@@ -64,8 +65,8 @@ pub(crate) enum Side {
 }
 
 /// The durations at a place.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Times<T> {
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Times<T: Ord> {
     pub all: Samples,
     /// By end and instance, for services with several instances.
     pub sites: BTreeMap<(End, T), Samples>,
@@ -73,7 +74,7 @@ pub(crate) struct Times<T> {
 }
 
 impl Times<String> {
-    pub(crate) fn add<T>(&mut self, other: Times<T>, name: impl Fn(T) -> String) {
+    pub(crate) fn add<T: Ord>(&mut self, other: Times<T>, name: impl Fn(T) -> String) {
         self.all.merge(other.all);
         self.statements.merge(other.statements);
         add_all(&mut self.sites, other.sites, |(end, instance)| (end, name(instance)), Samples::merge);
@@ -84,7 +85,10 @@ impl Times<String> {
             self.sites.pop_last();
         }
         self.statements.trim();
-        self.sites.values_mut().chain([&mut self.all]).for_each(Samples::trim);
+    }
+
+    pub(crate) fn samples(&mut self) -> impl Iterator<Item = &mut Samples> {
+        self.sites.values_mut().chain([&mut self.all]).chain(self.statements.samples())
     }
 
     /// The instances at one end.

@@ -4,7 +4,8 @@
 //! of traces on to the third round, which has one task for each kind:
 //!
 //! - *Related* traces must be counted together: they link to each other, or belong to a consensus system or an exact order.
-//! - A uniform *sample* of whole traces gets what can't be merged: root causes, changes, critical paths and the timeline.
+//! - A uniform *sample* of whole traces gets what can't be merged: changes, critical paths, the timeline, and the search for root
+//!   causes without a reference. With one, this task merges the counts of all traces instead.
 
 mod spans;
 mod tasks;
@@ -60,7 +61,7 @@ pub(crate) fn analyze(
     let partitions = splits.partitions(division);
     let survey: Survey<Scattered> =
         splits.survey(engine, (to_json(&Order::Scatter { partitions })?, division), inputs.strict, context)?;
-    let agreed = agree(&survey, division);
+    let agreed = agree(&survey, division, partitions);
     if !reference.is_empty() && !agreed.has_reference && survey.data.errors.is_empty() {
         return Err(format!("--reference: no span in {}", reference.join(", ")));
     }
@@ -99,15 +100,17 @@ pub(crate) fn analyze(
     totals.replace_in(&mut report);
     report.note_losses();
     // Root causes are findings too, and the traces outside the sample may show one.
-    if options.fail_on.is_some() && agreed.sample_hash < u64::MAX && report.report.answer() == Some(Answer::Holds) {
+    let may_miss_causes = agreed.is_sampled() && !agreed.has_reference;
+    if options.fail_on.is_some() && may_miss_causes && report.report.answer() == Some(Answer::Holds) {
         let all: u64 = survey.contents.iter().map(|split| split.spans).sum();
-        let detail = format!("root causes were searched only in a sample; --sample {all} takes all traces");
+        let detail =
+            format!("root causes were searched only in a sample; --reference or --sample {all} takes all traces");
         report.report.cause = Some(Unknown::new("missing-data", detail));
     }
     Ok(report)
 }
 
-fn agree(survey: &Survey<Scattered>, division: Division) -> Agreed {
+fn agree(survey: &Survey<Scattered>, division: Division, partitions: usize) -> Agreed {
     let side = |is_reference: bool| survey.contents.iter().filter(move |split| split.is_reference == is_reference);
     let [names, normal] =
         [false, true].map(|is_reference| store_of_names(side(is_reference).flat_map(|split| &split.names)));
@@ -124,17 +127,18 @@ fn agree(survey: &Survey<Scattered>, division: Division) -> Agreed {
         has_exact_order: side(false).any(|split| split.has_exact_order),
         consensus_services: side(false).flat_map(|split| split.consensus_services.clone()).collect(),
         sample_hash: u64::try_from((u128::from(division.sample_spans) << 64) / spans).unwrap_or(u64::MAX),
+        partitions,
     }
 }
 
 /// Says what the last round will not do as the others do.
 fn remark(report: &mut FullReport, (agreed, sent): (&Agreed, [u64; 2]), division: Division, context: &Context) {
-    let sampled = (agreed.sample_hash < u64::MAX).then(|| {
+    let sampled = agreed.is_sampled().then(|| {
+        let causes = if agreed.has_reference { "the onset and impact of root causes" } else { "root causes" };
+        let share = agreed.sample_hash as f64 / u64::MAX as f64 * 100.0;
         format!(
-            "root causes, changes, critical paths, distinctions and the timeline are those of {:.2} % of the traces, with {} \
-             spans; --sample takes more",
-            agreed.sample_hash as f64 / u64::MAX as f64 * 100.0,
-            show_count(sent[SAMPLE])
+            "{causes}, changes, critical paths, distinctions and the timeline are those of {share:.2} % of the traces; --sample \
+             takes more"
         )
     });
     let related = (sent[RELATED] > division.sample_spans).then(|| {

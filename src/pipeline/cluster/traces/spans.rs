@@ -2,6 +2,7 @@
 
 use crate::pipeline::cluster::splits::Shift;
 use crate::pipeline::cluster::{from_block, to_block};
+use crate::root_cause::Traffic;
 use crate::store::{
     Any, NewEvent, NewLink, NewResource, NewScope, NewSpan, ReadPosition, ResourceId, Rows, ScopeId, SpanStore,
     StoreBuilder, StoredSpan, Sym,
@@ -48,10 +49,26 @@ struct SentSpan {
     position: u64,
 }
 
+/// What the spans of a block are. Those of different roles go into different stores.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct SpanRole {
+    pub is_reference: bool,
+    /// Whether they are sent beside the sample, because links join their traces with those of other partitions.
+    pub is_linked: bool,
+}
+
+impl SpanRole {
+    pub(super) const fn of(is_reference: bool) -> Self {
+        Self { is_reference, is_linked: false }
+    }
+}
+
 /// Spans for one partition.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Block<'a> {
-    is_reference: bool,
+    role: SpanRole,
+    /// The counts of other traces, which are not sent.
+    counted: Option<Traffic>,
     /// The split in which positions are counted, if not in the whole file.
     split: Option<usize>,
     /// The traces of the partition that spans elsewhere link to, as [`trace_key`]s.
@@ -67,8 +84,12 @@ pub(super) struct Block<'a> {
 }
 
 impl Block<'_> {
-    pub(super) fn new(is_reference: bool, split: Option<usize>, linked: Vec<u64>) -> Self {
-        Self { is_reference, split, linked, ..Self::default() }
+    pub(super) fn new(role: SpanRole, split: Option<usize>, linked: Vec<u64>) -> Self {
+        Self { role, split, linked, ..Self::default() }
+    }
+
+    pub(super) fn with_counts(role: SpanRole, counted: Traffic) -> Self {
+        Self { role, counted: Some(counted), ..Self::default() }
     }
 }
 
@@ -178,12 +199,20 @@ pub(super) struct Received {
     /// By span.
     pub ordinals: Vec<Ordinal>,
     pub linked: Vec<u64>,
+    pub counted: Traffic,
 }
 
-/// Decodes the blocks of the inputs, or those of the reference. `shifts` are by split.
-pub(super) fn decode(blocks: &[Vec<u8>], is_reference: bool, shifts: &[Shift]) -> Result<Received, String> {
-    let mut blocks: Vec<Block<'_>> = blocks.iter().map(|bytes| from_block(bytes)).collect::<Result<_, _>>()?;
-    blocks.retain(|block| block.is_reference == is_reference);
+/// Decodes the blocks of one role. `shifts` are by split.
+pub(super) fn decode(encoded: &[Vec<u8>], role: SpanRole, shifts: &[Shift]) -> Result<Received, String> {
+    let (mut blocks, mut counted) = (Vec::new(), Traffic::default());
+    for bytes in encoded {
+        // A block begins with its role.
+        if from_block::<SpanRole>(bytes)? == role {
+            let mut block: Block<'_> = from_block(bytes)?;
+            block.counted.take().into_iter().for_each(|more| counted.merge(more));
+            blocks.push(block);
+        }
+    }
     blocks.sort_by_key(|block| block.ordinals.first().copied());
     let (mut builder, mut files) = (StoreBuilder::new(), BTreeMap::new());
     let decoders: Vec<Decoder> = blocks.iter().map(|block| Decoder::new(block, &mut files, &mut builder)).collect();
@@ -200,7 +229,8 @@ pub(super) fn decode(blocks: &[Vec<u8>], is_reference: bool, shifts: &[Shift]) -
         decoders[block].span(from_block(blocks[block].spans[at].0)?, shift, &mut builder);
     }
     let linked = blocks.iter().flat_map(|block| block.linked.iter().copied()).collect();
-    Ok(Received { store: builder.finish(), ordinals: order.into_iter().map(|(ordinal, ..)| ordinal).collect(), linked })
+    let ordinals = order.into_iter().map(|(ordinal, ..)| ordinal).collect();
+    Ok(Received { store: builder.finish(), ordinals, linked, counted })
 }
 
 /// What the numbers of a block mean in a store.

@@ -1,6 +1,6 @@
 //! The tasks of an analysis, in its three rounds.
 
-use super::spans::{Block, Received, decode, encode, trace_key};
+use super::spans::{Block, Received, SpanRole, decode, encode, trace_key};
 use super::totals::Totals;
 use crate::calls::Family;
 use crate::causal::has_recorded_clocks;
@@ -9,6 +9,7 @@ use crate::outcome::Analysis;
 use crate::pipeline::cluster::splits::{Shift, Split};
 use crate::pipeline::cluster::{Output, Task};
 use crate::pipeline::{AnalyzeOptions, Data, full_analysis};
+use crate::root_cause::{self, Traffic};
 use crate::statistics::mixed;
 use crate::store::repair::{Name, Renaming, telling_names};
 use crate::store::{SpanStore, StoredSpan};
@@ -44,6 +45,22 @@ pub(super) struct Agreed {
     pub consensus_services: BTreeSet<String>,
     /// The traces whose hash is at most this are the sample.
     pub sample_hash: u64,
+    pub partitions: usize,
+}
+
+impl Agreed {
+    pub(super) fn is_sampled(&self) -> bool {
+        self.sample_hash < u64::MAX
+    }
+
+    /// Whether each partition counts its traces for the root causes. Without a reference, it is not known yet what to compare.
+    fn counts_traffic(&self) -> bool {
+        self.is_sampled() && self.has_reference
+    }
+
+    fn renaming(&self, is_reference: bool) -> &Renaming {
+        if is_reference { &self.reference_renaming } else { &self.renaming }
+    }
 }
 
 /// What a partition says.
@@ -92,7 +109,7 @@ pub(super) fn scatter(
         parts.into_iter().enumerate().filter(|(_, (spans, linked))| spans.len() + linked.len() > 0)
     {
         sent.push((to, (spans.len() + linked.len()) as u64));
-        let block = Block::new(split.is_reference, Some(split.number), linked);
+        let block = Block::new(SpanRole::of(split.is_reference), Some(split.number), linked);
         let spans = spans.into_iter().map(|span| ((split.number as u32, span.index() as u32), span));
         blocks.push((to, encode(block, store, spans)));
     }
@@ -107,41 +124,74 @@ pub(super) fn scatter(
     }
 }
 
+/// The blocks for the last round.
+#[derive(Default)]
+struct SentOn {
+    blocks: Vec<(usize, Vec<u8>)>,
+    /// By partition.
+    spans: [u64; 2],
+}
+
+impl SentOn {
+    fn send(&mut self, to: usize, block: Block<'_>, from: &Received, is_sent: impl Fn(u64) -> bool) {
+        let all = from.ordinals.iter().copied().zip(from.store.iter());
+        let spans: Vec<_> = all.filter(|(_, span)| is_sent(trace_key(span.trace_id()))).collect();
+        self.spans[to] += spans.len() as u64;
+        self.blocks.push((to, encode(block, &from.store, spans.into_iter())));
+    }
+
+    /// Sends what root causes need: the sample and, if wanted, the counts of all traces but those with links, which are sent whole.
+    fn sample(&mut self, from: &Received, is_reference: bool, agreed: &Agreed) {
+        let role = SpanRole::of(is_reference);
+        // Another hash than that of the partition.
+        self.send(SAMPLE, Block::new(role, None, Vec::new()), from, |trace| mixed(!trace) <= agreed.sample_hash);
+        if agreed.counts_traffic() {
+            let linked = related_traces(from, |_| false);
+            let mut counted = traffic(from.store.select(&outside(&linked, &from.store)), agreed.renaming(is_reference));
+            counted.keep_share(agreed.partitions);
+            let block = Block::with_counts(SpanRole { is_linked: true, ..role }, counted);
+            self.send(SAMPLE, block, from, |trace| linked.contains(&trace));
+        }
+    }
+}
+
+/// The traces that link to others or are linked to, and those with certain spans.
+fn related_traces(read: &Received, is_related: impl Fn(StoredSpan<'_>) -> bool) -> HashSet<u64> {
+    let related = read.store.iter().filter(|span| is_related(*span) || linked_traces(*span).next().is_some());
+    related.map(|span| trace_key(span.trace_id())).chain(read.linked.iter().copied()).collect()
+}
+
+/// By span: whether it belongs to none of these traces.
+fn outside(traces: &HashSet<u64>, store: &SpanStore) -> Vec<bool> {
+    store.iter().map(|span| !traces.contains(&trace_key(span.trace_id()))).collect()
+}
+
+fn traffic(read: SpanStore, renaming: &Renaming) -> Traffic {
+    let store = repaired(read, renaming);
+    Traffic::new(&store, &Family::new(&store))
+}
+
 /// Counts the traces of a partition that stand alone. Those that are related to others, and those of the sample, are sent on.
 pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
-    let (mut blocks, mut sent) = (Vec::new(), [0; 2]);
-    let mut send = |to: usize, from: &Received, is_reference: bool, is_sent: &dyn Fn(u64) -> bool| {
-        let spans = || {
-            from.ordinals.iter().copied().zip(from.store.iter()).filter(|(_, span)| is_sent(trace_key(span.trace_id())))
-        };
-        sent[to] += spans().count() as u64;
-        blocks.push((to, encode(Block::new(is_reference, None, Vec::new()), &from.store, spans())));
-    };
-    // Another hash than that of the partition.
-    let is_sampled = |trace: u64| mixed(!trace) <= agreed.sample_hash;
-    let normal = decode(task.blocks, true, &agreed.shifts)?;
-    send(SAMPLE, &normal, true, &is_sampled);
+    let mut sent = SentOn::default();
+    let normal = decode(task.blocks, SpanRole::of(true), &agreed.shifts)?;
+    sent.sample(&normal, true, agreed);
     let mut received = (normal.store.len() + normal.linked.len()) as u64;
     let normal = repaired(normal.store, &agreed.reference_renaming);
     let reference = Tallies::reference(&normal, &Family::new(&normal), |_| true);
     drop(normal);
 
-    let read = decode(task.blocks, false, &agreed.shifts)?;
+    let read = decode(task.blocks, SpanRole::of(false), &agreed.shifts)?;
     received += (read.store.len() + read.linked.len()) as u64;
-    let is_related = |span: &StoredSpan<'_>| {
-        agreed.has_exact_order
-            || linked_traces(*span).next().is_some()
-            || agreed.consensus_services.contains(span.service_text())
-    };
-    let related = read.store.iter().filter(is_related).map(|span| trace_key(span.trace_id()));
-    let related: HashSet<u64> = related.chain(read.linked.iter().copied()).collect();
-    send(SAMPLE, &read, false, &is_sampled);
-    send(RELATED, &read, false, &|trace| related.contains(&trace));
-    let is_alone: Vec<bool> = read.store.iter().map(|span| !related.contains(&trace_key(span.trace_id()))).collect();
+    let related =
+        related_traces(&read, |span| agreed.has_exact_order || agreed.consensus_services.contains(span.service_text()));
+    sent.sample(&read, false, agreed);
+    sent.send(RELATED, Block::new(SpanRole::of(false), None, Vec::new()), &read, |trace| related.contains(&trace));
+    let is_alone = outside(&related, &read.store);
     let alone = if is_alone.contains(&false) { read.store.select(&is_alone) } else { read.store };
     let totals = Totals::new(alone, &agreed.renaming, &options.thresholds);
     task.unless_stopped()?;
-    task.reply(blocks, &Counted { received, sent, totals, reference })
+    task.reply(sent.blocks, &Counted { received, sent: sent.spans, totals, reference })
 }
 
 fn repaired(read: SpanStore, renaming: &Renaming) -> SpanStore {
@@ -150,7 +200,7 @@ fn repaired(read: SpanStore, renaming: &Renaming) -> SpanStore {
 
 /// Counts the related traces together, or analyzes the sample as one machine would.
 pub(super) fn conclude(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
-    let [read, normal] = [false, true].map(|is_reference| decode(task.blocks, is_reference, &[]));
+    let [read, normal] = [false, true].map(|is_reference| decode(task.blocks, SpanRole::of(is_reference), &[]));
     let (read, normal) = (read?.store, normal?.store);
     let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
     if task.number == RELATED {
@@ -162,6 +212,17 @@ pub(super) fn conclude(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_
         }
         let data = Data { spans: repaired(read, &agreed.renaming), ..Data::default() };
         concluded.analysis = full_analysis(&data, &options, task.context)?.report.analysis;
+        if agreed.counts_traffic() {
+            let mut whole = |is_reference: bool| {
+                let Received { store, mut counted, .. } =
+                    decode(task.blocks, SpanRole { is_reference, is_linked: true }, &[])?;
+                concluded.received += store.len() as u64;
+                counted.merge(traffic(store, agreed.renaming(is_reference)));
+                Ok::<_, String>(counted)
+            };
+            let [normal, now] = [whole(true)?, whole(false)?];
+            root_cause::compare_counted(&data.spans, [&normal, &now], &mut concluded.analysis);
+        }
     }
     task.unless_stopped()?;
     task.reply(Vec::new(), &concluded)
