@@ -161,6 +161,7 @@ func TestValuesAreComparedExactly(t *testing.T) {
 		{*huge, json.Number("18446744073709551616"), ""},
 		{uint64(math.MaxUint64), huge, "got violated"},
 		{1 << 62, float64(1 << 62), ""},
+		{new(big.Int).Lsh(big.NewInt(1), 70), float64(1 << 70), ""},
 		{1<<53 + 1, float64(1 << 53), "got violated"},
 		{&text, []byte(text), ""},
 		{0, nil, "got violated"},

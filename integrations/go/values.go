@@ -54,11 +54,10 @@ func plain(value reflect.Value, depth int) (any, error) {
 		return value.Uint(), nil
 	case value.CanFloat() && (math.IsNaN(value.Float()) || math.IsInf(value.Float(), 0)):
 		return nil, fmt.Errorf("JSON has no %v", value.Float())
-	case value.CanFloat() && math.Abs(value.Float()) >= 1<<53 && math.Abs(value.Float()) <= 1<<64:
-		// With all digits: causet takes an exponent in this range for an integer that was rounded on its way.
+	case value.CanFloat() && math.Abs(value.Float()) >= 1<<53:
+		// With all digits: with an exponent, it would differ from the equal integer, or be taken for a rounded one.
 		return json.Number(strconv.FormatFloat(value.Float(), 'f', 0, 64)), nil
 	case value.CanFloat():
-		// With an exponent: encoding/json fills up large floats with zeros, which makes them other integers.
 		return json.Number(strconv.FormatFloat(value.Float(), 'g', -1, 64)), nil
 	case kind == reflect.String:
 		return value.String(), checkText(value.String())

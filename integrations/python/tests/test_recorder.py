@@ -149,6 +149,8 @@ class Point:
         (2**64 + 1, 2**64 + 1, "holds"),
         (2**64 + 1, 2**64, "violated"),
         (2**53 + 1, float(2**53), "violated"),
+        (10**20, 1e20, "holds"),
+        (2**70 + 1, float(2**70), "violated"),
         (0.1 + 0.2, 0.3, "violated"),
         ("é\n\u2028", "é\n\u2028".encode(), "holds"),
         (1, b"1", "violated"),

@@ -49,7 +49,7 @@ class Recorder:
         self._pid = os.getpid()
         self._start_ns = time.monotonic_ns()
         self._last_ns = 0
-        self._checked_ns: int | None = None
+        self._asserted_ns: int | None = None
         # Kept because the exception may end only a worker thread or a task, and not the test.
         self._first_error: RecordingError | None = None
 
@@ -84,13 +84,8 @@ class Recorder:
     ) -> Report:
         """Checks the history so far, with the options of `causet.check`. With `path`, the history is kept there."""
         with self._file(path) as file:
-            checked_ns = self._last_ns
             self.write(file)
-            report = check(
-                file, model=model, property=property, model_options=model_options, timeout=timeout, args=args
-            )
-        self._checked_ns = checked_ns
-        return report
+            return check(file, model=model, property=property, model_options=model_options, timeout=timeout, args=args)
 
     def assert_holds(
         self,
@@ -104,13 +99,16 @@ class Recorder:
     ) -> None:
         """Checks the history, and raises `AssertionError` with the counterexample; see `Report.assert_holds`."""
         __tracebackhide__ = True
-        self.check(
+        last_ns = self._last_ns
+        report = self.check(
             model=model, property=property, model_options=model_options, timeout=timeout, args=args, path=path
-        ).assert_holds()
+        )
+        self._asserted_ns = last_ns
+        report.assert_holds()
 
-    def _is_checked(self) -> bool:
-        """Whether nothing happened since the last check."""
-        return self._checked_ns == self._last_ns and self._first_error is None
+    def _is_asserted(self) -> bool:
+        """Whether nothing happened since the last `assert_holds`. The result of a `check` may have been ignored."""
+        return self._asserted_ns == self._last_ns and self._first_error is None
 
     @contextlib.contextmanager
     def _file(self, path: StrPath | None) -> Iterator[StrPath]:

@@ -3,6 +3,7 @@
 import dataclasses
 import enum
 import json
+import math
 import reprlib
 from collections.abc import Mapping, Set
 
@@ -28,8 +29,8 @@ def _dump(plain: object) -> str:
 def _plain(value: object) -> object:
     if isinstance(value, enum.Enum):
         return _plain(value.value)
-    if isinstance(value, float) and 2**53 <= abs(value) <= 2**64:
-        # With an exponent, causet would take it for an integer that was rounded on its way.
+    if isinstance(value, float) and 2**53 <= abs(value) < math.inf:
+        # With an exponent, it would differ from the equal integer, or be taken for one that was rounded on its way.
         return int(value)
     if value is None or isinstance(value, bool | int | float | str):
         return value

@@ -17,7 +17,7 @@ def pytest_configure(config: pytest.Config) -> None:
 def causet_recorder(request: pytest.FixtureRequest, tmp_path: Path) -> Recorder:
     """A `causet.Recorder` whose history must hold when the test ends, with the options of the marker `causet`.
 
-    Without the marker, a history that the test has checked itself is not checked again.
+    Without the marker, a history on which the test has called `assert_holds` is not checked again.
     """
     recorder = Recorder()
     request.node.stash[_RECORDING] = (recorder, tmp_path / "causet-history.jsonl")
@@ -32,7 +32,7 @@ def pytest_runtest_call(item: pytest.Item) -> None:
     recorder, path = item.stash[_RECORDING]
     del item.stash[_RECORDING]  # Items live until the end of the session.
     marker = item.get_closest_marker("causet")
-    if marker is None and recorder._is_checked():
+    if marker is None and recorder._is_asserted():
         return
     arguments, options = (marker.args, marker.kwargs) if marker else ((), {})
     try:
