@@ -14,6 +14,7 @@ use std::collections::BTreeSet;
 const REJECTIONS: [&str; 8] = ["BUSY", "EXECABORT", "LOADING", "MISCONF", "NOPERM", "NOREPLICAS", "OOM", "TRYAGAIN"];
 /// The same, but another server may accept it.
 const WRONG_SERVER: [&str; 6] = ["ASK", "CLUSTERDOWN", "MASTERDOWN", "MOVED", "NOAUTH", "READONLY"];
+/// `SET` must stay the last call: the error of a later one could look like a rejection, although the write has happened.
 const COMPARE_AND_SET: &str =
     "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) return 1 end return 0";
 const KEYS_PER_DELETION: usize = 500;
