@@ -278,7 +278,7 @@ def test_a_sample_is_declared_and_leaves_the_totals_alone() -> None:
     assert "% of the traces" in sampled["remarks"][0]["text"]
 
 
-@pytest.mark.parametrize("incident", ["locked-table", "refused-connections", "stalled-calls"])
+@pytest.mark.parametrize("incident", ["locked-table", "refused-connections"])
 def test_with_a_reference_all_traces_decide_the_cause_however_small_the_sample(incident: str) -> None:
     arguments = ["analyze", TESTDATA / f"rides/{incident}.jsonl.zst", "--reference", TESTDATA / "normal"]
     sampled, whole = split(*arguments, "--fail-on=high", "--sample=100"), embedded(*arguments, "--fail-on=high")

@@ -5,7 +5,7 @@ use super::totals::Totals;
 use crate::calls::Family;
 use crate::causal::has_recorded_clocks;
 use crate::detect::{Tallies, consensus_services};
-use crate::outcome::Analysis;
+use crate::outcome::{Analysis, Changes};
 use crate::pipeline::cluster::splits::{Shift, Split};
 use crate::pipeline::cluster::{Output, Task};
 use crate::pipeline::{AnalyzeOptions, Data, full_analysis};
@@ -222,6 +222,9 @@ pub(super) fn conclude(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_
             };
             let [normal, now] = [whole(true)?, whole(false)?];
             root_cause::compare_counted(&data.spans, [&normal, &now], &mut concluded.analysis);
+            // Too few traces leave a verdict unknown, but here it is only the sample that has too few.
+            let has_enough = normal.traces().traces.min(now.traces().traces) >= Changes::MIN_TRACES;
+            concluded.analysis.changes.take_if(|changes| has_enough && changes.has_too_few_traces());
         }
     }
     task.unless_stopped()?;
