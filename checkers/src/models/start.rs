@@ -5,6 +5,7 @@
 
 use super::{Access, AnyModel};
 use crate::history::{History, Operation, Status, Value};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Infers the value of an option from the operations of one object.
 pub type Guess = fn(&dyn AnyModel, &History, &[u32]) -> Vec<Value>;
@@ -41,12 +42,10 @@ pub(super) fn first_read(model: &dyn AnyModel, history: &History, indices: &[u32
     // The writes of all operations up to some call, which are looked up only once.
     let mut by_call: Vec<u32> = indices.iter().copied().chain(failures).collect();
     by_call.sort_by_key(|&index| history.operation(index).call);
-    let (mut by_call, mut writes, mut tails) = (by_call.into_iter().peekable(), Vec::new(), Vec::new());
-    let append = history.functions().find("append");
+    let (mut by_call, mut writes) = (by_call.into_iter().peekable(), Vec::new());
     let mut is_initial = |(ret, place, value): &(i64, Value, Value)| {
         while let Some(index) = by_call.next_if(|&index| history.operation(index).call <= *ret) {
             let op = history.operation(index);
-            tails.extend(op.input.as_str().filter(|tail| Some(op.function) == append && !tail.is_empty()));
             let was_there = |old: &Value| {
                 old.is_nil() || writes.iter().any(|write| matches!(write, Access::Write { value, .. } if value == old))
             };
@@ -55,28 +54,39 @@ pub(super) fn first_read(model: &dyn AnyModel, history: &History, indices: &[u32
                 writes.extend(accesses(index).into_iter().filter(|access| matches!(access, Access::Write { .. })));
             }
         }
-        let is_written = |value: &Value| {
-            writes
-                .iter()
-                .any(|access| matches!(access, Access::Write { place: a, value: b } if a == place && b == value))
-        };
-        let is_made = |start: &str| start.is_empty() || is_written(&Value::str(start));
-        !is_written(value) && !value.as_str().and_then(|text| before_appends(text, &tails)).is_some_and(is_made)
+        let wrote =
+            |access: &Access| matches!(access, Access::Write { place: a, value: b } if a == place && b == value);
+        !writes.iter().any(wrote)
     };
     // Sorting takes less time than looking at the accesses of every operation.
     let mut by_return = indices.to_vec();
     by_return.sort_by_key(|&index| history.operation(index).ret);
     let first = by_return.into_iter().filter_map(read).take(FIRST_READS).find(|read| is_initial(read));
-    first.map(|(_, _, value)| value).into_iter().collect()
+    let Some((ret, place, value)) = first else { return Vec::new() };
+    let append = history.functions().find("append");
+    let earlier = indices.iter().map(|&index| history.operation(index)).filter(|op| op.call <= ret);
+    let tails = earlier.filter(|op| Some(op.function) == append).filter_map(|op| op.input.as_str());
+    let start =
+        value.as_str().and_then(|text| before_appends(text, tails)).map(|start| (ret, place, Value::str(start)));
+    [Some(value), start.filter(is_initial).map(|(.., start)| start)].into_iter().flatten().collect()
 }
 
-/// A text without the appended texts that it ends with, each of which is used once; `None` if it ends with none.
-fn before_appends<'t>(whole: &'t str, tails: &[&str]) -> Option<&'t str> {
-    let (mut text, mut left) = (whole, tails.to_vec());
-    while let Some(at) = left.iter().rposition(|tail| text.ends_with(tail)) {
-        text = &text[..text.len() - left.remove(at).len()];
+/// A text without the appended texts that it ends with, each of which is used once; `None` if that leaves all or nothing.
+fn before_appends<'t>(whole: &'t str, tails: impl Iterator<Item = &'t str>) -> Option<&'t str> {
+    let mut left: BTreeMap<&str, usize> = BTreeMap::new();
+    tails.filter(|tail| !tail.is_empty()).for_each(|tail| *left.entry(tail).or_default() += 1);
+    let lengths: BTreeSet<usize> = left.keys().map(|tail| tail.len()).collect();
+    let mut text = whole;
+    let mut strip = |text: &'t str, length: usize| {
+        let (start, tail) = text.split_at_checked(text.len().checked_sub(length)?)?;
+        let count = left.get_mut(tail)?;
+        *count = count.checked_sub(1)?;
+        Some(start)
+    };
+    while let Some(start) = lengths.iter().rev().find_map(|length| strip(text, *length)) {
+        text = start;
     }
-    (text.len() < whole.len()).then_some(text)
+    (1..whole.len()).contains(&text.len()).then_some(text)
 }
 
 #[cfg(test)]
@@ -86,8 +96,8 @@ mod tests {
     use crate::models::Kv;
 
     #[test]
-    fn a_text_that_appends_made_is_not_taken_for_the_initial_one() {
-        for (seen, is_initial) in [("ab", false), ("pab", false), ("aa", true), ("zb", true)] {
+    fn what_precedes_appended_texts_may_be_the_initial_one() {
+        for (seen, start) in [("ab", None), ("pab", None), ("aa", Some("a")), ("zb", Some("z"))] {
             let mut history = HistoryBuilder::new();
             for (function, input, output) in
                 [("put", "p", ""), ("append", "a", ""), ("append", "b", ""), ("get", "", seen)]
@@ -97,7 +107,7 @@ mod tests {
                 history.complete("ann", function, Completion::Ok(value(output)), None).unwrap();
             }
             let guessed = first_read(&Kv::default(), &history.finish(), &[0, 1, 2, 3]);
-            assert_eq!(guessed, Vec::from_iter(is_initial.then(|| Value::str(seen))), "{seen}");
+            assert_eq!(guessed, Vec::from_iter([seen].into_iter().chain(start).map(Value::str)), "{seen}");
         }
     }
 }
