@@ -78,6 +78,8 @@ struct Reading<'h> {
     guess: Option<Guess>,
     /// By the first version with a value: the others, if there is a guess.
     twins: HashMap<u32, Vec<u32>, FixedState>,
+    /// By key and value: the aborted appends of an element that another transaction appended too.
+    aborted_twins: HashMap<(u32, u32), Vec<u32>, FixedState>,
 }
 
 impl<'h> Reading<'h> {
@@ -122,6 +124,7 @@ impl<'h> Reading<'h> {
             before: Vec::new(),
             guess,
             twins: HashMap::with_hasher(HASHER),
+            aborted_twins: HashMap::with_hasher(HASHER),
         })
     }
 
@@ -161,6 +164,11 @@ impl<'h> Reading<'h> {
             let first = &mut made.versions[*known as usize];
             // A read of an aborted version is wrong anyway, so the value stands for the other one.
             let is_aborted = |writer: u32| writer != NONE && made.fates[writer as usize] == Fate::Aborted;
+            let aborted =
+                [(*known, first.writer), (fresh, transaction)].into_iter().find(|(_, by)| list && is_aborted(*by));
+            if let Some((version, _)) = aborted {
+                self.aborted_twins.entry((key, value)).or_default().push(version);
+            }
             if is_aborted(first.writer) || first.writer == transaction && !list {
                 *known = fresh;
             } else if !is_aborted(transaction) && self.guess.is_some() && !list {
@@ -425,7 +433,10 @@ fn read_trunk(reading: &mut Reading<'_>, read: &ListRead<'_>, is_placed: &mut Ve
         }
         is_placed.resize(is_placed.len().max(version as usize + 1), false);
         if std::mem::replace(&mut is_placed[version as usize], true) {
-            reading.note(Oddity::Duplicate { key: read.key, value }, read.reader);
+            let aborted = reading.aborted_twins.get_mut(&(read.key, value)).and_then(Vec::pop);
+            let oddity =
+                aborted.map_or(Oddity::Duplicate { key: read.key, value }, |version| Oddity::Aborted { version });
+            reading.note(oddity, read.reader);
             continue;
         }
         let missing = reading.appended_before(version);

@@ -201,13 +201,19 @@ impl<'h> Repeats<'h> {
         if self.is_one_case() {
             return found.swap_remove(0);
         }
-        let history = self.history;
-        let is_chosen = |step: &Step| {
-            step.action != Action::Read && self.choices.iter().any(|(_, of)| *of == (step.key, step.value))
-        };
-        let writers = (0..history.len()).filter(|op| history.steps().of(*op).unwrap_or_default().iter().any(is_chosen));
-        let shown = found.iter().flat_map(|example| example.operations.iter().copied());
-        let mut operations = Vec::from_iter(shown.chain(writers.map(|op| op as u32)).collect::<BTreeSet<u32>>());
+        let (history, given) = (self.history, self.history.steps());
+        let steps = |op: u32| given.of(op as usize).unwrap_or_default();
+        let mut shown: BTreeSet<u32> = found.iter().flat_map(|example| example.operations.iter().copied()).collect();
+        let mut read: BTreeSet<Written> = BTreeSet::new();
+        for step in shown.iter().flat_map(|op| steps(*op)).filter(|step| step.action == Action::Read) {
+            let values = if step.value & LIST == 0 { &[step.value] } else { given.lists.get(step.value & !LIST) };
+            read.extend(
+                values.iter().map(|value| (step.key, *value)).filter(|written| self.twins.contains_key(written)),
+            );
+        }
+        let is_read = |step: &Step| step.action != Action::Read && read.contains(&(step.key, step.value));
+        shown.extend((0..history.len() as u32).filter(|op| steps(*op).iter().any(is_read)));
+        let mut operations = Vec::from_iter(shown);
         operations.sort_by_key(|op| history.operation(*op).call);
         // A case in which a read saw a failed write, or its own later one, has a short anomaly that says nothing.
         let telling = (0..found.len()).max_by_key(|at| found[*at].because.len()).unwrap_or(0);

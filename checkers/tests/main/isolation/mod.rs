@@ -78,3 +78,25 @@ fn twenty_transactions_with_three_values_are_decided() {
         assert_eq!(verdict(&txns), "violated", "seed {seed}, lists: {lists}");
     }
 }
+
+#[test]
+fn a_second_copy_of_an_element_is_that_of_an_aborted_append() {
+    let txn = |session, end, step| Txn {
+        session,
+        call: 2 * session as i64,
+        ret: 2 * session as i64 + 1,
+        end,
+        steps: vec![step],
+    };
+    for ends in [[End::Fail, End::Ok], [End::Ok, End::Fail]] {
+        let verdicts = |copies: usize| {
+            let [first, second] = [0, 1].map(|at| txn(at, ends[at], Step::Append(0, 1)));
+            let history =
+                generate::history(&[first, second, txn(2, End::Ok, Step::Read(0, vec![1; copies]))], |_| true);
+            let analysis = IsolationAnalysis::new(&history, None).unwrap();
+            let level = |id| LEVELS.iter().find(|level| level.id == id).unwrap();
+            ["read-uncommitted", "read-committed"].map(|id| analysis.judge(level(id), &Default::default()).id())
+        };
+        assert_eq!([1, 2, 3].map(verdicts), [["holds", "holds"], ["holds", "violated"], ["violated", "violated"]]);
+    }
+}
