@@ -26,6 +26,8 @@ def run(round: Round) -> list[bytes]:
         fullest = max(partitions, key=len)
         if fault == "lose-block":
             fullest.pop()
+        elif fault == "lose-counts" and round.blocks is None:
+            partitions[-1].pop()
         elif fault == "repeat-block":
             fullest.append(fullest[0])
         elif fault == "misplace-block":

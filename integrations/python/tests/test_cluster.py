@@ -293,6 +293,11 @@ def test_with_a_reference_a_partial_sample_passes_a_gate() -> None:
     assert (calm["verdict"], calm["root_causes"]) == ("holds", [])
 
 
+def test_counts_that_are_lost_are_an_error() -> None:
+    arguments = ["analyze", INCIDENT, "--reference", TESTDATA / "normal", "--sample=100"]
+    assert "lost or repeated data" in error(split(*arguments, fault="lose-counts"))
+
+
 def test_without_a_reference_a_partial_sample_does_not_pass_a_gate() -> None:
     missed = split("analyze", INCIDENT, "--fail-on=high", "--sample=500")
     assert (missed["verdict"], missed["code"]) == ("unknown", 3)

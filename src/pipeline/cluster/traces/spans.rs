@@ -67,8 +67,8 @@ impl SpanRole {
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Block<'a> {
     role: SpanRole,
-    /// The counts of other traces, which are not sent.
-    counted: Option<Traffic>,
+    /// The counts of other traces, which are not sent, and the number of their spans.
+    counted: Option<(Traffic, u64)>,
     /// The split in which positions are counted, if not in the whole file.
     split: Option<usize>,
     /// The traces of the partition that spans elsewhere link to, as [`trace_key`]s.
@@ -88,8 +88,8 @@ impl Block<'_> {
         Self { role, split, linked, ..Self::default() }
     }
 
-    pub(super) fn with_counts(role: SpanRole, counted: Traffic) -> Self {
-        Self { role, counted: Some(counted), ..Self::default() }
+    pub(super) fn with_counts(role: SpanRole, counted: Traffic, spans: u64) -> Self {
+        Self { role, counted: Some((counted, spans)), ..Self::default() }
     }
 }
 
@@ -200,16 +200,20 @@ pub(super) struct Received {
     pub ordinals: Vec<Ordinal>,
     pub linked: Vec<u64>,
     pub counted: Traffic,
+    pub counted_spans: u64,
 }
 
 /// Decodes the blocks of one role. `shifts` are by split.
 pub(super) fn decode(encoded: &[Vec<u8>], role: SpanRole, shifts: &[Shift]) -> Result<Received, String> {
-    let (mut blocks, mut counted) = (Vec::new(), Traffic::default());
+    let (mut blocks, mut counted, mut counted_spans) = (Vec::new(), Traffic::default(), 0);
     for bytes in encoded {
         // A block begins with its role.
         if from_block::<SpanRole>(bytes)? == role {
             let mut block: Block<'_> = from_block(bytes)?;
-            block.counted.take().into_iter().for_each(|more| counted.merge(more));
+            if let Some((more, spans)) = block.counted.take() {
+                counted.merge(more);
+                counted_spans += spans;
+            }
             blocks.push(block);
         }
     }
@@ -230,7 +234,7 @@ pub(super) fn decode(encoded: &[Vec<u8>], role: SpanRole, shifts: &[Shift]) -> R
     }
     let linked = blocks.iter().flat_map(|block| block.linked.iter().copied()).collect();
     let ordinals = order.into_iter().map(|(ordinal, ..)| ordinal).collect();
-    Ok(Received { store: builder.finish(), ordinals, linked, counted })
+    Ok(Received { store: builder.finish(), ordinals, linked, counted, counted_spans })
 }
 
 /// What the numbers of a block mean in a store.

@@ -146,10 +146,14 @@ impl SentOn {
         // Another hash than that of the partition.
         self.send(SAMPLE, Block::new(role, None, Vec::new()), from, |trace| mixed(!trace) <= agreed.sample_hash);
         if agreed.counts_traffic() {
-            let linked = related_traces(from, |_| false);
-            let mut counted = traffic(from.store.select(&outside(&linked, &from.store)), agreed.renaming(is_reference));
+            // A link also begins a request, and those of one trace are not spread over the partitions.
+            let linked = related_traces(from, |span| span.links().len() > 0);
+            let others = from.store.select(&outside(&linked, &from.store));
+            let spans = others.len() as u64;
+            let mut counted = traffic(others, agreed.renaming(is_reference));
             counted.keep_share(agreed.partitions);
-            let block = Block::with_counts(SpanRole { is_linked: true, ..role }, counted);
+            self.spans[SAMPLE] += spans;
+            let block = Block::with_counts(SpanRole { is_linked: true, ..role }, counted, spans);
             self.send(SAMPLE, block, from, |trace| linked.contains(&trace));
         }
     }
@@ -214,9 +218,9 @@ pub(super) fn conclude(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_
         concluded.analysis = full_analysis(&data, &options, task.context)?.report.analysis;
         if agreed.counts_traffic() {
             let mut whole = |is_reference: bool| {
-                let Received { store, mut counted, .. } =
+                let Received { store, mut counted, counted_spans, .. } =
                     decode(task.blocks, SpanRole { is_reference, is_linked: true }, &[])?;
-                concluded.received += store.len() as u64;
+                concluded.received += store.len() as u64 + counted_spans;
                 counted.merge(traffic(store, agreed.renaming(is_reference)));
                 Ok::<_, String>(counted)
             };
