@@ -128,10 +128,10 @@ impl Unpacking<'_> {
         let runs: BTreeMap<&Path, RunFiles<'_>> =
             folders.iter().filter_map(|(folder, entries)| Some((*folder, run(entries)?))).collect();
         for (loaded, path) in self.loaded.iter_mut().zip(&paths) {
-            let mut levels = path.ancestors().zip(path.ancestors().skip(1));
-            let Some((entry, folder, run)) =
-                levels.find_map(|(entry, folder)| Some((entry, folder, runs.get(folder)?)))
-            else {
+            // The outermost: a run has folders that look like runs, with the history of each key.
+            let levels = path.ancestors().zip(path.ancestors().skip(1));
+            let runs = levels.filter_map(|(entry, folder)| Some((entry, folder, runs.get(folder)?)));
+            let Some((entry, folder, run)) = runs.last() else {
                 continue;
             };
             if run.history() == Some(path) {

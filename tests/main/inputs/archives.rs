@@ -67,7 +67,9 @@ fn a_jepsen_run_in_an_archive_is_one_history() {
     let file = |name: &str| std::fs::read(format!("testdata/field/histories/store-folder/{name}")).unwrap();
     let names = ["history.txt", "history.edn", "n1/db.log", "results.edn", "test.fressian"];
     let files = names.map(|name| (format!("store/register/1/{name}"), file(name)));
-    let files: Vec<(&str, &[u8])> = files.iter().map(|(name, bytes)| (&**name, &**bytes)).collect();
+    let of_key =
+        ["history.edn", "results.edn"].map(|name| (format!("store/register/1/independent/7/{name}"), file(name)));
+    let files: Vec<(&str, &[u8])> = files.iter().chain(&of_key).map(|(name, bytes)| (&**name, &**bytes)).collect();
     let data = read(tarball(&files));
     assert_eq!((data.histories.len(), data.errors.len()), (1, 0));
     assert!(data.inputs[data.histories[0].0].path.ends_with("1/history.edn"));
