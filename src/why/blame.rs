@@ -3,7 +3,7 @@
 
 use super::clues::Clues;
 use super::disturbances::{Disturbance, Trouble};
-use super::execution::{EventId, MILLISECOND, Party};
+use super::execution::{Act, EventId, MILLISECOND, Party};
 use super::route::Route;
 use super::rules::Ruling;
 use crate::outcome::{FaultWindow, Mechanism, WhyBasis};
@@ -45,10 +45,12 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, recorded: &'c
         ruling.restart.or_else(|| near.max_by_key(|found| (weight(found, clues, ruling), found.messages.len())));
     let is_blind =
         clues.wrong.witnesses.is_empty() && (execution.basis == WhyBasis::History || clues.wrong.end.is_some());
-    let has_gap = execution
-        .during(since, until)
-        .map(|id| &execution.events[id])
-        .any(|event| event.follows_gap && nodes.contains(&event.node));
+    // A presumed message that never arrived is too little for a fault, and too much to rule one out.
+    let has_gap = execution.during(since, until).any(|id| {
+        let event = &execution.events[id];
+        let may_be_lost = event.is_presumed && event.act == Act::Send && execution.receipts(id).next().is_none();
+        (event.follows_gap || may_be_lost) && nodes.contains(&event.node)
+    });
     let (nodes, from, to) = match disturbance {
         Some(found) => (&found.nodes, found.start, found.end.unwrap_or(until).min(until).max(found.start)),
         None => (&nodes, since, until),

@@ -272,8 +272,12 @@ impl<'a> Reader<'a> {
                     .filter(|caller| *caller == source.index() && span.kind() == SpanKind::Server)
                     .and_then(|_| self.first_child_on(source, node));
                 let is_again = first.is_some_and(|first| first != span.index());
-                let peer = (!is_again)
-                    .then(|| self.draft.push(if first.is_some() { Event { slack: 0, ..sent } } else { sent }));
+                // Only the first request of a client's span is known to be sent at its start.
+                let is_at_start = first.is_some()
+                    && source.kind() == SpanKind::Client
+                    && self.children(source).all(|other| other.start() >= span.start());
+                let peer =
+                    (!is_again).then(|| self.draft.push(if is_at_start { Event { slack: 0, ..sent } } else { sent }));
                 self.draft.push(Event { peer, ..self.event(span, Act::Receive) });
             }
             if sources.is_empty() {
@@ -292,10 +296,14 @@ impl<'a> Reader<'a> {
         self.join_repeated_requests()
     }
 
+    /// The first few children of a span.
+    fn children(&self, span: StoredSpan<'_>) -> impl Iterator<Item = StoredSpan<'a>> {
+        self.family.children(span.index()).iter().take(64).map(|child| self.spans.span(*child as usize))
+    }
+
     /// The earliest child of a span on a node.
     fn first_child_on(&self, span: StoredSpan<'_>, node: Party) -> Option<usize> {
-        let children = self.family.children(span.index()).iter().map(|child| self.spans.span(*child as usize));
-        let there = children.take(64).filter(|child| self.place(*child).node == node);
+        let there = self.children(span).filter(|child| self.place(*child).node == node);
         there.min_by_key(|child| child.start()).map(StoredSpan::index)
     }
 
@@ -325,9 +333,9 @@ impl<'a> Reader<'a> {
         served.dedup_by_key(|child| self.place(*child).node);
         let siblings = self.family.parent(call.index()).map_or(&[][..], |parent| self.family.children(parent));
         let is_retried = siblings.iter().take(256).any(|other| spans.span(*other as usize).start() >= call.end());
-        let has_failed = |span: StoredSpan<'_>| span.status() == crate::store::StatusCode::Error;
+        let is_error = |span: StoredSpan<'_>| span.status() == crate::store::StatusCode::Error;
         let has_failed =
-            has_failed(call) || self.family.parent(call.index()).is_some_and(|parent| has_failed(spans.span(parent)));
+            is_error(call) || self.family.parent(call.index()).is_some_and(|parent| is_error(spans.span(parent)));
         let peers = ["server.address", "net.peer.name", "peer.service", "db.system.name", "db.system"];
         if let Some(address) =
             peers.iter().find_map(|key| self.text(call.attributes(), key)).filter(|_| served.is_empty())
@@ -335,6 +343,8 @@ impl<'a> Reader<'a> {
             let is_traced = self.draft.find(address).is_some_and(|node| !self.draft.nodes[node].is_opaque);
             let answered = (!is_traced && !has_failed).then(|| signed(call.end()));
             self.draft.opaque_exchange(&Event { label: "", ..self.event(call, Act::Send) }, address, answered);
+        } else if served.is_empty() && is_error(call) && !self.draft.nodes[client].is_client {
+            self.draft.push(Event { is_presumed: true, ..self.event(call, Act::Send) });
         }
         for server in served {
             let waited = signed(call.duration()) - signed(server.duration());
@@ -353,9 +363,13 @@ impl<'a> Reader<'a> {
                 is_presumed: gave_up,
                 ..self.event(server, Act::Send)
             });
+            // A refusal arrived before the client turned to another server.
+            let later =
+                self.children(call).map(StoredSpan::start).filter(|start| is_error(server) && *start > server.end());
+            let arrival = later.min().map_or(call.end(), |next| next.midpoint(server.end()).min(call.end()));
             if !gave_up || waited <= GIVEN_UP {
                 self.draft.push(Event {
-                    time: signed(call.end()),
+                    time: signed(arrival),
                     peer: Some(reply),
                     label: "",
                     ..self.event(call, Act::Receive)

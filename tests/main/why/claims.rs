@@ -99,6 +99,30 @@ fn ordinary_spans_prove_no_absence() {
     assert!(texts(&why).contains(step) && why.confidence < Confidence::High, "{}", texts(&why));
 }
 
+fn failed(mut span: Value) -> Value {
+    span["resourceSpans"][0]["scopeSpans"][0]["spans"][0]["status"] = json!({"code": 2});
+    span
+}
+
+#[test]
+fn a_retry_within_one_span_is_no_late_message() {
+    let mut spans = served_by(["n1", "n1", "n3"].map(node));
+    spans[3] = span(&node("n1"), [2, 12, 2], 2, [38, 39], &[]);
+    spans.push(failed(span(&node("n2"), [2, 22, 2], 2, [30, 31], &[])));
+    let why = explained("retry", &spans);
+    assert!(texts(&why).contains("n1 handled `write 2`") && !texts(&why).contains("late"), "{}", texts(&why));
+    assert_eq!(why.fault, None);
+}
+
+#[test]
+fn a_failed_call_between_servers_does_not_rule_out_a_fault() {
+    let mut spans = served_by(["n1", "n1", "n3"].map(node));
+    assert!(explained("no-call", &spans).undisturbed);
+    spans.push(failed(span(&node("n1"), [2, 22, 12], 3, [32, 38], &[])));
+    let why = explained("failed-call", &spans);
+    assert_eq!((why.undisturbed, why.fault), (false, None));
+}
+
 #[test]
 fn a_server_that_recorded_nothing_has_no_times_of_its_own() {
     let call = |(id, (.., call)): (u64, (&str, u64, u64))| {
