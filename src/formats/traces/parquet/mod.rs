@@ -10,7 +10,6 @@
 
 mod foreign;
 mod markers;
-mod pages;
 mod parity;
 mod piece;
 mod rows;
@@ -20,11 +19,11 @@ mod tests;
 use super::otlp::json_write::{Events, KeyValues, Links, Plain, span_hex, trace_hex};
 use super::otlp::segment::{Stamp, too_new};
 use crate::formats::{Format, Layout, Reading, Source, Writes};
-use crate::store::frames::{Column, ColumnTable, guarded, has_columns, write_parquet_with};
+use crate::store::frames::{Column, ColumnTable, PagedColumn, guarded, has_columns, write_parquet_with};
 use crate::store::{Any, ResourceId, Rows, ScopeId, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
-use pages::Pages;
 use parity::Verified;
+use piece::Piece;
 use rayon::prelude::*;
 use serde::Serialize;
 use std::borrow::Cow;
@@ -99,11 +98,10 @@ fn read_groups(bytes: &[u8], length: usize, into: &mut Reading) {
         guarded(|| Ok::<_, String>(decode())).ok().flatten()
     }
     for stretches in markers::stretches(bytes).chunks(rayon::current_num_threads()) {
-        let decompressed = |stretch: &markers::Stretch<'_>| unless_damaged(|| Pages::read(&stretch.to_file().ok()?));
-        let groups: Vec<Option<Pages>> = stretches.par_iter().map(decompressed).collect();
+        let groups: Vec<_> = stretches.par_iter().map(|stretch| unless_damaged(|| pages(stretch))).collect();
         for (stretch, pages) in stretches.iter().zip(groups) {
             let Range { start, end } = stretch.rows;
-            if let Some(piece) = unless_damaged(|| pages.as_ref()?.piece()) {
+            if let Some(piece) = unless_damaged(|| Piece::of_pages(pages.as_ref()?)) {
                 rows::add(start as u64, &piece, into);
             } else if let Err(reason) = stretch.to_file().and_then(|file| rows::file(&file, start, into)) {
                 let position = format!("byte {}", stretch.bytes.start.min(length));
@@ -111,6 +109,10 @@ fn read_groups(bytes: &[u8], length: usize, into: &mut Reading) {
             }
         }
     }
+}
+
+fn pages(stretch: &markers::Stretch<'_>) -> Option<Vec<PagedColumn>> {
+    PagedColumn::all(&stretch.to_file().ok()?, &empty_table(), MAX_GROUP_ROWS)
 }
 
 /// The version in the footer of a file that ends with these bytes; 0 if it has none. The footer is not decoded, because a

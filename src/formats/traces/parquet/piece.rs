@@ -1,6 +1,7 @@
 //! Some rows of a table with our columns, in which cells that repeat a text share it.
 
-use crate::store::frames::{Column, ColumnTable};
+use super::{COLUMNS, Cells};
+use crate::store::frames::{Column, ColumnTable, PagedColumn};
 
 /// A column of texts, in which a missing one is empty. Rows with the same code have the same text.
 #[derive(Default)]
@@ -26,6 +27,24 @@ pub(super) struct Piece<'a> {
 }
 
 impl<'a> Piece<'a> {
+    /// Of the pages of all [`COLUMNS`]. The decoder may panic on damaged data.
+    pub(super) fn of_pages(columns: &'a [PagedColumn]) -> Option<Self> {
+        let mut piece = Self::default();
+        for ((name, cells), column) in COLUMNS.iter().zip(columns) {
+            match cells {
+                Cells::U64(_) => piece.numbers.push((name, column.numbers(u64::from_le_bytes)?)),
+                Cells::U32(_) | Cells::I32(_) => {
+                    piece.numbers.push((name, column.numbers(|bytes| u32::from_le_bytes(bytes).into())?));
+                }
+                Cells::Text(_) | Cells::Interned(_) | Cells::Owner(_) => {
+                    let (texts, codes) = column.texts()?;
+                    piece.texts.push((name, Texts { texts, codes }));
+                }
+            }
+        }
+        Some(piece)
+    }
+
     /// Only neighbors share a text.
     pub(super) fn of_table(table: &'a ColumnTable<'a>) -> Self {
         let mut piece = Self::default();

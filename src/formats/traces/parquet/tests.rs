@@ -88,8 +88,8 @@ fn own_row_groups_are_decoded_by_their_pages_as_by_the_general_decoder() {
         let file = write("parquet", &store);
         let (mut paged, mut general) = (Reading::default(), Reading::default());
         for stretch in markers::stretches(&file) {
-            let pages = Pages::read(&stretch.to_file().unwrap()).unwrap();
-            rows::add(stretch.rows.start as u64, &pages.piece().unwrap(), &mut paged);
+            let pages = pages(&stretch).unwrap();
+            rows::add(stretch.rows.start as u64, &Piece::of_pages(&pages).unwrap(), &mut paged);
         }
         rows::file(&file, 0, &mut general).unwrap();
         assert!(paged.skipped.is_empty() && paged.spans.len() == store.len());
