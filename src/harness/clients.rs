@@ -27,6 +27,14 @@ pub(super) struct Recorded {
     pub error: Option<String>,
 }
 
+impl Recorded {
+    /// Whether it changed something, or may have. A compare-and-set that returned false has not.
+    pub(super) fn may_have_written(&self) -> bool {
+        !only_reads(&self.performed.operation)
+            && !matches!(self.performed.outcome, Response::Fail | Response::Ok(Value::Bool(false)))
+    }
+}
+
 pub(super) struct Client<'a> {
     stage: &'a Stage<'a>,
     index: usize,
@@ -61,7 +69,7 @@ impl<'a> Client<'a> {
             }
             if self.connect() {
                 let operation = if is_alone { self.unproven_operation() } else { Some(self.next_operation()) };
-                let Some(operation) = operation else { continue };
+                let Some(operation) = operation else { return };
                 self.perform(operation);
             }
         }
@@ -163,11 +171,6 @@ impl<'a> Client<'a> {
                 (Response::Unknown, Some(shortened(&error)))
             }
         };
-        // A compare-and-set that returns false has changed nothing.
-        if matches!(&outcome, Response::Ok(output) if *output != Value::Bool(false)) && !only_reads(&operation) {
-            let read = lock(&self.stage.source).read_after(&operation);
-            *lock(&self.stage.latest_read) = read;
-        }
         let is_unknown = outcome == Response::Unknown;
         self.unknown += u64::from(is_unknown);
         if is_unknown && is_lasting {
@@ -190,6 +193,10 @@ impl<'a> Client<'a> {
             traces.add(LiveSpan { events, ..span });
         }
         let has_output = recorded.error.is_none();
+        if has_output && recorded.may_have_written() {
+            let read = lock(&self.stage.source).read_after(&recorded.performed.operation);
+            *lock(&self.stage.latest_read) = read;
+        }
         lock(&self.stage.operations).push(recorded);
         if is_lost {
             self.connection = None;

@@ -77,13 +77,26 @@ pub(super) fn disrupt(stage: &Stage<'_>, mut faults: Vec<Disruption>, end: Durat
         let victims = victims(stage, fault, &mut random);
         let window = open_window(stage, fault.id(), &victims);
         switch(stage, fault, &victims, true)?;
+        let before = attempts(stage);
         if !clock.sleep_until((clock.elapsed() + mean.mul_f64(0.5 + random.unit())).min(end), stop) {
             break;
+        }
+        // A fault that no client has met has tested nothing.
+        while turn < faults.len() && attempts(stage) == before {
+            if !clock.sleep(Duration::from_millis(10), stop) {
+                return Ok(());
+            }
         }
         switch(stage, fault, &victims, false)?;
         close_window(stage, window);
     }
     Ok(())
+}
+
+/// How many operations have ended, and how many connections were refused.
+fn attempts(stage: &Stage<'_>) -> u64 {
+    let operations = lock(&stage.operations).len() as u64;
+    operations + lock(&stage.refusals).values().sum::<u64>()
 }
 
 /// A minority, which has the leader more often than not; for some crashes, all nodes.

@@ -342,7 +342,7 @@ pub(super) fn futile(operations: &[Recorded]) -> Option<String> {
         *has_succeeded |= error.is_none();
     }
     let unsuccessful = successes.iter().find(|(_, (_, has_succeeded))| !has_succeeded);
-    let is_unwritten = operations.iter().all(|recorded| only_reads(&recorded.performed.operation));
+    let is_unwritten = !operations.iter().any(Recorded::may_have_written);
     (unsuccessful.map(|(kind, (calls, _))| format!("none of {calls} {kind} succeeded")))
         .or_else(|| is_unwritten.then(|| "no operation wrote anything".to_owned()))
 }
@@ -351,4 +351,29 @@ pub(super) fn futile(operations: &[Recorded]) -> Option<String> {
 pub(super) fn kind_of(operation: &ClientOperation) -> String {
     let writes = operation.function == "txn" && !only_reads(operation);
     format!("`{}`{}", operation.function, if writes { " that write" } else { "" })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::node::NodeId;
+    use causet_checkers::history::Value;
+
+    #[test]
+    fn a_compare_and_set_that_returned_false_wrote_nothing() {
+        let cas = |is_done: bool| {
+            let performed = Performed {
+                client: NodeId(1),
+                process: "c1".to_owned(),
+                operation: ClientOperation::new("cas", Value::Nil, Value::list([Value::Int(1), Value::Int(2)])),
+                call_ns: 1,
+                return_ns: Some(2),
+                outcome: Response::Ok(Value::Bool(is_done)),
+                attempts: Vec::new(),
+                span_id: 1,
+            };
+            futile(&[Recorded { performed, error: None }])
+        };
+        assert_eq!([cas(true), cas(false)], [None, Some("no operation wrote anything".to_owned())]);
+    }
 }

@@ -51,6 +51,14 @@ fn a_run_goes_on_until_each_fault_has_had_its_turn_and_operations_succeed() {
 }
 
 #[test]
+fn a_short_fault_lasts_until_a_client_has_met_it() {
+    let (_, report) = run("met", "raft --faults partition --duration 1ms --rate 5 --seed 3 --op-timeout 3s");
+    let history = std::fs::read_to_string(report["results"][0]["input"].as_str().unwrap()).unwrap();
+    let calls = history.lines().filter_map(|line| serde_json::from_str::<Value>(line).unwrap()["call"].as_i64());
+    assert!(calls.min().unwrap() < report["run"]["faults"][0]["end_ns"].as_i64().unwrap(), "{report}");
+}
+
+#[test]
 fn a_system_without_a_promise_to_its_clients_is_refused() {
     let (code, report) = run("clocks", "clocks");
     assert!(code == Some(2) && report.to_string().contains("causet simulate clocks"), "{report}");
