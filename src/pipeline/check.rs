@@ -132,8 +132,9 @@ impl CheckRequest {
             let recorded = match &data.traces[..] {
                 [only] => self.of_recorded_run(&only.path, &mut report),
                 several => {
-                    let cause = several.iter().find_map(|traces| super::trial::cause_of_recorded_run(&traces.path));
-                    report.cause = report.cause.take().or(cause);
+                    for file in several {
+                        super::trial::note_recorded_run(&file.path, traces.input, &mut report);
+                    }
                     None
                 }
             };

@@ -123,10 +123,7 @@ impl CheckRequest {
     /// The request for a file that `causet run` or `causet probe` has written: what the user left open is as in that run.
     /// If that run was inconclusive, so is the report.
     pub(super) fn of_recorded_run(&self, input: &str, report: &mut FullReport) -> Option<Self> {
-        let run = RunManifest::beside(Path::new(input))?;
-        let run =
-            run.map_err(|error| report.remark(input, RemarkKind::Warning, [format!("not used: {error}")])).ok()?;
-        report.cause = report.cause.take().or(run.inconclusive);
+        let run = note_recorded_run(input, input, report)?;
         let mut request = self.clone();
         request.options.model = request.options.model.or(run.model);
         if self.follows_workload && !run.properties.is_empty() {
@@ -140,9 +137,12 @@ impl CheckRequest {
     }
 }
 
-/// Why the run that has written this file was inconclusive, if there is such a run.
-pub(super) fn cause_of_recorded_run(input: &str) -> Option<Unknown> {
-    RunManifest::beside(Path::new(input))?.ok()?.inconclusive
+/// The run that has written a file of this input, if there is one. The report says if it was inconclusive, or can't be read.
+pub(super) fn note_recorded_run(file: &str, input: &str, report: &mut FullReport) -> Option<RunManifest> {
+    let run = RunManifest::beside(Path::new(file))?;
+    let run = run.map_err(|error| report.remark(input, RemarkKind::Warning, [format!("not used: {error}")])).ok()?;
+    report.cause = report.cause.take().or_else(|| run.inconclusive.clone());
+    Some(run)
 }
 
 fn options(model: &str, properties: &[String]) -> CheckOptions {
