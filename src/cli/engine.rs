@@ -6,12 +6,12 @@
 //!
 //! | from, to | frames |
 //! |---|---|
-//! | driver, engine | a [`Request`]; the order; a block for each task, unless the tasks are the partitions of the last shuffle |
+//! | driver, engine | a [`Request`]; the order; a block for each task, unless the tasks are the partitions of a shuffle |
 //! | engine, driver | the replies; or one frame for [`FAILED`] with the reason |
 //! | executor, worker | the order, addressed to the task's number; its blocks |
 //! | worker, executor | blocks, each addressed to a partition; the reply, addressed to [`DRIVER`] |
 
-use crate::pipeline::cluster::{Engine, Round};
+use crate::pipeline::cluster::{Engine, Round, Source};
 use serde::Serialize;
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::process::{Child, Command, Stdio};
@@ -50,7 +50,8 @@ pub(super) fn read_message(mut from: impl Read) -> io::Result<Vec<(i64, Vec<u8>)
 /// What an engine needs to know about a round.
 #[derive(Serialize)]
 struct Request {
-    reads_shuffle: bool,
+    /// The shuffle that it reads, if any.
+    shuffle: Option<usize>,
     partitions: usize,
 }
 
@@ -75,10 +76,13 @@ impl EngineProcess {
                 none.insert(command.args(&self.command[1..]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?)
             }
         };
-        let request =
-            serde_json::to_vec(&Request { reads_shuffle: round.blocks.is_none(), partitions: round.partitions })?;
+        let (shuffle, blocks) = match &round.source {
+            Source::Blocks(blocks) => (None, &blocks[..]),
+            Source::Shuffle(number) => (Some(*number), &[][..]),
+        };
+        let request = serde_json::to_vec(&Request { shuffle, partitions: round.partitions })?;
         let order = [&self.header[..], b"\n", &round.order].concat();
-        let frames = [&request, &order].into_iter().chain(round.blocks.iter().flatten());
+        let frames = [&request, &order].into_iter().chain(blocks);
         write_message(child.stdin.as_mut().expect("it is piped"), frames.map(|content| (0, &content[..])))?;
         // The engine sends nothing unasked, so the buffer is empty at the end of a message.
         read_message(BufReader::new(child.stdout.as_mut().expect("it is piped")))

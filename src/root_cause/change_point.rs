@@ -9,66 +9,55 @@
 //! operation changes as much in any period. This accounts for the number of periods and operations, and for how much the
 //! system usually varies, without assumptions about distributions.
 
-use super::calls::Calls;
 use super::causes;
+use super::census::{Ask, Asked, BLOCKS, Blocks, Compared, Moments, Period, Question, Series, Sides, Survey, compared};
 use super::clue::Change;
 use super::contrast::{Baseline, Contrast};
-use super::evidence::timing::End;
-use super::moments::Moments;
 use super::share::Share;
 use super::shift::MAX_WEIGHT;
-use super::traffic::{Purpose, Traffic};
-use crate::statistics::{grouped, mixed};
-use crate::store::Sym;
+use super::traffic::Traffic;
+use crate::statistics::mixed;
 use std::collections::BTreeMap;
 
 /// A change is found to a 16th of the traces. With more slices, the best of many short periods is more often chance.
 const SLICES: usize = 16;
 /// Number of blocks in a slice. Blocks of consecutive traces are shuffled, not single traces: neighbors are often alike,
 /// because they belong to the same session or test.
-const PARTS: usize = 4;
-const BLOCKS: usize = SLICES * PARTS;
+const PARTS: usize = BLOCKS / SLICES;
 /// Number of random orders. By chance, the real order differs more than all of them in 1 of 50 cases.
 const SHUFFLES: usize = 49;
-/// Of more traces of one kind, only some are looked at, but at least half of this number: 250 in each slice.
-const ENOUGH: usize = 500 * SLICES;
 /// Fewer traces are no sample of normal operation.
 const FEWEST: f64 = 30.0;
 
-/// Traces of normal operation, and those with which something is wrong.
-pub(super) struct Incident {
-    pub normal: Traffic,
-    pub now: Traffic,
-    /// By trace: whether it is in the second group.
-    pub is_now: Vec<bool>,
-}
-
 /// Whether this number of traces can be searched.
-pub(super) fn is_enough(traces: usize) -> bool {
+pub(super) fn is_enough(traces: u64) -> bool {
     traces as f64 >= 2.0 * FEWEST
 }
 
-/// The incident in some traces, if there is one. `starts` has the time of each trace.
-pub(super) fn find(calls: &Calls<'_>, starts: &[Option<u64>]) -> Option<Incident> {
-    let mut order: Vec<usize> = (0..starts.len()).filter(|trace| starts[*trace].is_some()).collect();
-    let least = (FEWEST * SLICES as f64 / order.len() as f64).ceil();
-    if !is_enough(order.len()) {
-        return None;
+/// The incident in the traces of a survey, if there is one.
+pub(super) fn find<E>(survey: &Survey, ask: Ask<'_, E>) -> Result<Option<Compared>, E> {
+    if !is_enough(survey.timed()) {
+        return Ok(None);
     }
-    order.sort_by_key(|trace| (starts[*trace], calls.store.traces()[*trace]));
-    let mut block = vec![None; starts.len()];
-    for (at, trace) in order.iter().enumerate() {
-        block[*trace] = Some(at * BLOCKS / order.len());
-    }
-    let sample = sample(calls, order.iter().copied());
-    let blocks: [Traffic<Sym>; BLOCKS] =
-        Traffic::<Sym>::count(calls, |trace| block[trace], Purpose::PeriodSearch(&sample));
-    let (from, to) = incident(&blocks, least as usize)?;
-    let period = from * PARTS..to * PARTS;
-    let side = |trace: usize| block[trace].map(|block| usize::from(period.contains(&block)));
-    let [outside, inside] = Traffic::<Sym>::count(calls, side, Purpose::Comparison).map(|side| side.named(calls.store));
-    let harms = [harm(&outside, &inside), harm(&inside, &outside)];
-    let is_inside = match harms {
+    let least = (FEWEST * SLICES as f64 / survey.timed() as f64).ceil();
+    let timeline = survey.timeline();
+    let blocks = ask(Question(Asked::Blocks(timeline.clone(), survey.thinning())))?.blocks;
+    let Some((from, to)) = incident(&blocks, least as usize) else { return Ok(None) };
+    let period = Period { timeline, blocks: from * PARTS..to * PARTS, is_inside: true };
+    let found = compared(vec![Sides::Period(period.clone())], ask)?.pop();
+    Ok(found.and_then(|mut found| {
+        let is_inside = is_worse_inside(&found.counted.traffic, (from, to))?;
+        if !is_inside {
+            found.counted.traffic.reverse();
+            found.counted.requests.reverse();
+        }
+        Some(Compared { sides: Sides::Period(Period { is_inside, ..period }), ..found })
+    }))
+}
+
+/// Whether a period of slices is worse than the rest; nothing if neither is worth a report.
+fn is_worse_inside([outside, inside]: &[Traffic; 2], (from, to): (usize, usize)) -> Option<bool> {
+    Some(match [harm(outside, inside), harm(inside, outside)] {
         [None, None] => return None,
         // Calls that one period adds are missing in the other. Then a much longer period is normal, or else the earlier one.
         [Some((_, Harm::Calls)), Some((_, Harm::Calls))] => {
@@ -78,11 +67,7 @@ pub(super) fn find(calls: &Calls<'_>, starts: &[Option<u64>]) -> Option<Incident
         [Some((_, Harm::Errors)), Some((_, Harm::Calls))] => true,
         [Some((_, Harm::Calls)), Some((_, Harm::Errors))] => false,
         [inside, outside] => inside.map(|(score, _)| score) >= outside.map(|(score, _)| score),
-    };
-    let is_now = |block: &Option<usize>| block.is_some_and(|block| period.contains(&block) == is_inside);
-    let is_now = block.iter().map(is_now).collect();
-    let (normal, now) = if is_inside { (outside, inside) } else { (inside, outside) };
-    Some(Incident { normal, now, is_now })
+    })
 }
 
 /// What is worse in a period.
@@ -105,41 +90,18 @@ fn harm(normal: &Traffic, now: &Traffic) -> Option<(f64, Harm)> {
     Some((causes[0].reported.score, harm))
 }
 
-/// By trace: whether it is looked at. Of each kind of request, this is one of several neighbors, chosen by a hash, because
-/// load balancers distribute requests in turn.
-pub(super) fn sample(calls: &Calls<'_>, order: impl Iterator<Item = usize>) -> Vec<bool> {
-    let roots = calls.family.roots();
-    let kind = |trace: usize| {
-        let root = roots[trace].map(|root| calls.store.span(root as usize));
-        (root.map(|root| (root.service(), root.name())), trace)
-    };
-    let mut sample = vec![false; roots.len()];
-    for (_, traces) in grouped(order.map(kind)) {
-        for neighbors in traces.chunks(traces.len().div_ceil(ENOUGH)) {
-            let hash = mixed(calls.store.traces()[neighbors[0]] as u64);
-            sample[neighbors[hash as usize % neighbors.len()]] = true;
-        }
-    }
-    sample
-}
-
 /// The period, as slices from and to, that differs most from the rest; nothing if that can be chance.
-fn incident(blocks: &[Traffic<Sym>; BLOCKS], least: usize) -> Option<(usize, usize)> {
+fn incident(blocks: &Blocks, least: usize) -> Option<(usize, usize)> {
     let periods = (0..SLICES).flat_map(|from| (from + least..=SLICES).map(move |to| (from, to)));
     let periods: Vec<(usize, usize)> = periods.filter(|(from, to)| SLICES - (to - from) >= least).collect();
     let order: [usize; BLOCKS] = std::array::from_fn(|block| block);
     let (mut groups, mut differences) = (Vec::new(), vec![0.0; periods.len()]);
-    let timings = by_block(blocks, |block| block.timings.iter().map(|(place, times)| (place, Moments::of(&times.all))));
-    // Additional calls only show in the duration of the whole request.
-    let roots = by_block(blocks, |block| block.roots.iter().map(|(root, samples)| (root, Moments::of(samples))));
-    for blocks in timings.into_values().chain(roots.into_values()).chain(by_instance(blocks)) {
+    for blocks in blocks.times.values().flat_map(telling).chain(blocks.roots.values()).map(dense) {
         let sums = running(&blocks, &order, Moments::plus);
         add(&mut differences, &periods, &sums, Moments::minus, Moments::change);
         groups.push(blocks);
     }
-    let points = by_block(blocks, |block| block.points.iter().map(|(point, reached)| (point, reached.stops)));
-    let failures = by_block(blocks, |block| block.failures.iter().map(|(key, failing)| (key, failing.share)));
-    for blocks in points.into_values().chain(failures.into_values()) {
+    for blocks in blocks.stops.values().chain(blocks.failures.values()).map(dense) {
         let sums = running(&blocks, &order, Share::plus);
         // A share that is always 0 or 1 does not change in any order.
         if (1..sums[SLICES].all).contains(&sums[SLICES].some) {
@@ -181,38 +143,15 @@ fn is_chance(groups: &[[Moments; BLOCKS]], periods: &[(usize, usize)]) -> bool {
     strongest[1..].iter().any(|other| *other >= strongest[0])
 }
 
-/// What each block has of each group.
-fn by_block<'a, K: Ord, V: Copy + Default, I: Iterator<Item = (K, V)>>(
-    blocks: &'a [Traffic<Sym>; BLOCKS],
-    groups: impl Fn(&'a Traffic<Sym>) -> I,
-) -> BTreeMap<K, [V; BLOCKS]> {
-    let mut all: BTreeMap<K, [V; BLOCKS]> = BTreeMap::new();
-    for (at, block) in blocks.iter().enumerate() {
-        for (group, value) in groups(block) {
-            all.entry(group).or_insert([V::default(); BLOCKS])[at] = value;
-        }
-    }
-    all
+fn dense<V: Copy + Default>(series: &Series<V>) -> [V; BLOCKS] {
+    std::array::from_fn(|block| series.get(&block).copied().unwrap_or_default())
 }
 
-/// The durations of each instance that shares a place with others, and has enough spans there for two periods.
-fn by_instance(blocks: &[Traffic<Sym>; BLOCKS]) -> Vec<[Moments; BLOCKS]> {
-    let mut places: BTreeMap<_, BTreeMap<_, Vec<(usize, Moments)>>> = BTreeMap::new();
-    for (at, block) in blocks.iter().enumerate() {
-        for (place, times) in &block.timings {
-            let instances = places.entry(place).or_default();
-            for ((_, instance), samples) in times.sites.iter().filter(|((end, _), _)| *end == End::Worker) {
-                instances.entry(instance).or_default().push((at, Moments::of(samples)));
-            }
-        }
-    }
-    let shared = places.into_values().filter(|instances| instances.len() > 1).flat_map(BTreeMap::into_values);
-    let dense = |seen: Vec<(usize, Moments)>| {
-        let mut blocks = [Moments::default(); BLOCKS];
-        seen.into_iter().for_each(|(at, moments)| blocks[at] = moments);
-        blocks
-    };
-    shared.filter(|seen| seen.len() >= SLICES).map(dense).collect()
+/// The durations at a place, and those of each instance that shares it with others and has enough spans there for two periods.
+fn telling(instances: &BTreeMap<String, Series<Moments>>) -> impl Iterator<Item = &Series<Moments>> {
+    let is_shared = instances.len() > 2;
+    let telling = instances.iter().filter(move |(name, series)| name.is_empty() || is_shared && series.len() >= SLICES);
+    telling.map(|(_, series)| series)
 }
 
 /// The sums over the first slices, from none to all of them, with the blocks in some order.
@@ -240,35 +179,5 @@ fn add<V: Copy>(
     let scale = MAX_WEIGHT / changes.iter().copied().fold(MAX_WEIGHT, f64::max);
     for ((difference, change), (from, to)) in differences.iter_mut().zip(changes).zip(periods) {
         *difference += (scale * change).powi(2) * ((to - from) * (SLICES - (to - from))) as f64;
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::calls::Family;
-    use crate::store::{NewSpan, StoreBuilder};
-
-    /// The search looks at a sample of them, but the incident consists of all.
-    #[test]
-    fn an_incident_is_found_among_very_many_requests() {
-        let mut builder = StoreBuilder::new();
-        let resource = builder.resource_of(&[("service.name", "shop")]);
-        for trace in 1..=10_000 {
-            let start = 1_700_000_000_000_000_000 + trace * 1_000_000_000;
-            let ms = if (4000..6000).contains(&trace) { 900 } else { 10 } + trace % 3;
-            let span =
-                NewSpan { trace_id: trace.into(), id: 1, start, end: start + ms * 1_000_000, ..NewSpan::default() };
-            builder.span(NewSpan { resource, ..span });
-        }
-        let store = builder.finish();
-        let family = Family::new(&store);
-        let calls = Calls::new(&store, &family);
-        assert_eq!(sample(&calls, 0..10_000).into_iter().filter(|is_seen| *is_seen).count(), 5000);
-        let Incident { normal, now, .. } = find(&calls, &store.trace_starts()).expect("it is obvious");
-        assert_eq!(normal.traces.traces + now.traces.traces, 10_000);
-        assert!((1500..3000).contains(&now.traces.traces), "{:?}", now.traces);
-        let seen: u64 = now.timings.values().map(|times| times.all.spans).sum();
-        assert_eq!(seen, now.traces.traces);
     }
 }

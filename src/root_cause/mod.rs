@@ -5,20 +5,22 @@
 //!
 //! - *Is it real?* `significance` has exact tests on whole requests, and controls false discoveries among all of them.
 //! - *Does it matter?* `shift` and `share` measure the time and the failures that it adds to requests.
-//! - *Compared with what?* `contrast` lists the baselines. Without a reference, `unaided` finds them in the traces.
+//! - *Compared with what?* `contrast` lists the baselines. Without a reference, `unaided` finds them in the traces, with
+//!   the questions of `census`.
 //!
 //! `score` then decides whose fault the changes are. Since only changes count, no knowledge about the system is needed.
 
 mod calls;
 mod causes;
+mod census;
 mod change_point;
 mod clue;
 mod contrast;
+mod counts;
 mod evidence;
 mod explain;
 mod finding;
 mod messages;
-mod moments;
 mod parties;
 mod request;
 mod samples;
@@ -30,6 +32,8 @@ mod targets;
 mod traffic;
 mod unaided;
 
+pub(crate) use census::{Answer, Question};
+pub(crate) use counts::{Counts, answer};
 pub(crate) use finding::{FINDING, finding};
 pub use traffic::Traffic;
 
@@ -40,10 +44,11 @@ use crate::registry::Entry;
 use crate::store::{SpanStore, Sym};
 use calls::Calls;
 use causes::Cause;
-use change_point::Incident;
+use census::{Ask, Census};
 use contrast::{Baseline, Contrast};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::convert::Infallible;
 use traffic::Purpose;
 
 /// The kinds of evidence, for `causet list` and `causet explain`.
@@ -99,15 +104,11 @@ pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, ana
         let [now] = Traffic::<Sym>::count(&calls, |_| Some(0), Purpose::Comparison);
         add_differences(&calls, [normal, &now.named(store)], analysis);
     } else {
-        unaided::add_causes(&calls, analysis);
+        let census = Census { calls: &calls, starts: &store.trace_starts() };
+        let Ok(search) = unaided::search::<Infallible>(&mut |question| Ok(census.answer(&question)));
+        unaided::add_causes(&search, &census, analysis);
     }
     name_examples(store, &mut analysis.root_causes);
-}
-
-/// Like [`compare`] with normal traffic, if the traffic to explain is counted too, and the store has only a sample of it.
-pub(crate) fn compare_counted(sample: &SpanStore, sides: [&Traffic; 2], analysis: &mut Analysis) {
-    add_differences(&Calls::new(sample, &Family::new(sample)), sides, analysis);
-    name_examples(sample, &mut analysis.root_causes);
 }
 
 fn add_differences(calls: &Calls<'_>, [normal, now]: [&Traffic; 2], analysis: &mut Analysis) {
@@ -119,9 +120,12 @@ fn add_differences(calls: &Calls<'_>, [normal, now]: [&Traffic; 2], analysis: &m
 /// The suspects of an incident that is searched for in the traces of a store; empty if nothing happened. `starts` has the
 /// time of each trace, so that the search can be tried on traces in another order.
 pub fn search(store: &SpanStore, family: &Family, starts: &[Option<u64>]) -> Vec<RootCause> {
-    let incident = change_point::find(&Calls::new(store, family), starts);
-    incident.map_or_else(Vec::new, |Incident { normal, now, .. }| {
-        reported(Contrast { normal: &normal, now: &now, baseline: Baseline::Period })
+    let census = Census { calls: &Calls::new(store, family), starts };
+    let ask: Ask<'_, Infallible> = &mut |question| Ok(census.answer(&question));
+    let Ok(incident) = census::survey(None, false, ask).and_then(|all| change_point::find(&all, ask));
+    incident.map_or_else(Vec::new, |incident| {
+        let [normal, now] = &incident.counted.traffic;
+        reported(Contrast { normal, now, baseline: Baseline::Period })
     })
 }
 

@@ -39,14 +39,12 @@ pub struct Traffic<T: Ord = String> {
     pub(super) hosts: BTreeMap<Party<T>, T>,
 }
 
-/// What to count. The searches without a reference look into a sample of the traces, and need only a part of the counts.
+/// What to count. The comparison of instances looks into a sample of the traces, and needs only a part of the counts.
 #[derive(Clone, Copy)]
 pub(crate) enum Purpose<'a> {
     Comparison,
     /// The same for windows that are the outcomes of requests in one period.
     Outcomes,
-    /// Without the runs of operations, the instances of callers, the variants of early ends, and who is responsible for errors.
-    PeriodSearch(&'a [bool]),
     /// Without the runs of operations, and their early ends.
     PeerSearch(&'a [bool]),
 }
@@ -120,7 +118,7 @@ impl Traffic {
     }
 
     /// Makes the counts small, if they are those of one of so many parts into which a hash divides the traces.
-    pub(crate) fn keep_share(&mut self, parts: usize) {
+    pub(super) fn keep_share(&mut self, parts: usize) {
         self.samples().for_each(|samples| samples.keep_share(parts));
     }
 
@@ -180,7 +178,7 @@ impl Traffic<Sym> {
     ) -> [Self; N] {
         let sample = match purpose {
             Purpose::Comparison | Purpose::Outcomes => None,
-            Purpose::PeriodSearch(sample) | Purpose::PeerSearch(sample) => Some(sample),
+            Purpose::PeerSearch(sample) => Some(sample),
         };
         // A sampler may have other rates in another period.
         let group = |trace: usize| window(trace).map(|at| if matches!(purpose, Purpose::Comparison) { at } else { 0 });
@@ -231,16 +229,13 @@ impl Counted {
             let step = calls.step(request, span);
             timing::add(&mut self.timings, calls, &step, purpose);
             if !matches!(purpose, Purpose::PeerSearch(_)) {
-                early_end::add(&mut self.points, calls, &step, purpose);
+                early_end::add(&mut self.points, calls, &step);
             }
             let (runs, failing) = self.operations.entry(step.operation).or_default();
             if matches!(purpose, Purpose::Comparison | Purpose::Outcomes) {
                 runs.add(&step);
             }
             let (worker, began_here) = (calls.worker(&step), error_origin::begins(calls, &step));
-            if matches!(purpose, Purpose::PeriodSearch(_)) {
-                return failing.share.add(request, span, began_here);
-            }
             failing.add_span(calls, &step, worker, began_here);
             self.service_failures.entry(worker.service).or_default().add(request, span, began_here);
             self.all_failures.add(request, span, began_here);

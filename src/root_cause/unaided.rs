@@ -3,61 +3,74 @@
 //! A period with an incident is compared with the rest, and instances with their peers. In the traces of normal periods, failed
 //! requests are then compared with successful ones, and very slow requests with the others of their kind.
 
-use super::calls::Calls;
-use super::change_point::{self, Incident};
-use super::contrast::{Baseline, Contrast, SLOW_REQUEST_FACTOR};
-use super::traffic::{Purpose, Traffic};
+use super::census::{Ask, Census, Compared, Period, Sides, compared, survey};
+use super::change_point;
+use super::contrast::{Baseline, Contrast};
 use super::{MAX_CAUSES, comparison, explain, explained};
 use crate::outcome::{Analysis, RootCause};
-use crate::statistics::grouped;
-use crate::store::{StoredSpan, Sym};
+use serde::{Deserialize, Serialize};
 
 /// If a smaller share of the requests fails, or is very slow, it is nothing unusual.
 const MIN_BAD_SHARE: f64 = 0.02;
-/// Minimum number of requests of a kind to know its median.
-const MIN_REQUESTS_OF_KIND: usize = 30;
 
-/// By trace: whether its request is bad; nothing if it is not compared.
-type Split = Vec<Option<bool>>;
+/// The comparisons that the traces offer by themselves, the most reliable first.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Search {
+    comparisons: Vec<Compared>,
+    has_enough_traces: bool,
+}
 
-/// Adds the causes that the traces show by themselves.
-pub(super) fn add_causes(calls: &Calls<'_>, analysis: &mut Analysis) {
-    let mut starts = calls.store.trace_starts();
-    let mut incident = change_point::find(calls, &starts);
-    let is_usual = |incident: &Option<Incident>, trace: usize| incident.as_ref().is_none_or(|of| !of.is_now[trace]);
-    let mut failed = failed_requests(calls, |trace| is_usual(&incident, trace));
-    if bad_share(calls, &failed) > 0.5 {
+fn period(incident: Option<&Compared>) -> Option<Period> {
+    if let Sides::Period(period) = &incident?.sides { Some(period.clone()) } else { None }
+}
+
+fn bad_share([good, bad]: [f64; 2]) -> f64 {
+    bad / (good + bad).max(f64::MIN_POSITIVE)
+}
+
+/// Chooses and counts the comparisons.
+pub(super) fn search<E>(ask: Ask<'_, E>) -> Result<Search, E> {
+    let all = survey(None, false, ask)?;
+    let beside = |incident: Option<&Compared>, ask: Ask<'_, E>| {
+        period(incident).map(|period| survey(Some(period), false, ask)).transpose()
+    };
+    let (mut incident, mut timed) = (change_point::find(&all, ask)?, all.timed());
+    let mut usual = beside(incident.as_ref(), ask)?;
+    let mut failed = (period(incident.as_ref()), usual.as_ref().unwrap_or(&all).outcomes);
+    if bad_share(failed.1) > 0.5 {
         // What seemed normal is not. Perhaps something else happened to the other requests.
-        failed = failed_requests(calls, |_| true);
-        starts.iter_mut().zip(&failed).filter(|(_, fails)| **fails == Some(true)).for_each(|(start, _)| *start = None);
-        incident = change_point::find(calls, &starts);
+        failed = (None, all.outcomes);
+        let others = survey(None, true, ask)?;
+        (incident, timed) = (change_point::find(&others, ask)?, others.timed());
+        usual = beside(incident.as_ref(), ask)?;
     }
-    if let Some(Incident { normal, now, is_now }) = &incident {
-        let contrast = Contrast { normal, now, baseline: Baseline::Period };
-        add(analysis, contrast, explained(calls, contrast, |trace| is_now[trace]));
-    }
-    if calls.parties.has_peers() {
-        let sample = change_point::sample(calls, 0..starts.len());
-        let [now] = Traffic::<Sym>::count(calls, |_| Some(0), Purpose::PeerSearch(&sample));
-        let contrast =
-            Contrast { normal: &Traffic::default(), now: &now.named(calls.store), baseline: Baseline::Peers };
-        add(analysis, contrast, explained(calls, contrast, |_| true));
-    }
-    let slow = slow_requests(calls, |trace| is_usual(&incident, trace));
-    for (split, baseline) in [(failed, Baseline::Successes), (slow, Baseline::FastRequests)] {
-        let share = bad_share(calls, &split);
+    let medians = usual.as_ref().unwrap_or(&all).slow_tails(MIN_BAD_SHARE);
+    let others = [
+        all.has_peers.then(|| Sides::Peers(all.thinning())),
+        (bad_share(failed.1) >= MIN_BAD_SHARE).then_some(Sides::Failed { beside: failed.0 }),
+        (!medians.is_empty()).then(|| Sides::Slow { beside: period(incident.as_ref()), medians }),
+    ];
+    let others = compared(others.into_iter().flatten().collect(), ask)?;
+    let comparisons = incident.into_iter().chain(others).collect();
+    Ok(Search { comparisons, has_enough_traces: change_point::is_enough(timed) })
+}
+
+/// Adds the causes that a search shows. The census may have only a sample of the traces that were counted.
+pub(super) fn add_causes(search: &Search, census: &Census<'_>, analysis: &mut Analysis) {
+    for Compared { sides, counted } in &search.comparisons {
+        let ([normal, now], baseline) = (&counted.traffic, sides.baseline());
+        let is_outcome = matches!(baseline, Baseline::Successes | Baseline::FastRequests);
+        let share = if is_outcome { bad_share(counted.requests) } else { 1.0 };
         if share < MIN_BAD_SHARE {
             continue;
         }
-        let sides = Traffic::<Sym>::count(calls, |trace| split[trace].map(usize::from), Purpose::Outcomes);
-        let [normal, now] = sides.map(|traffic| traffic.named(calls.store));
-        let contrast = Contrast { normal: &normal, now: &now, baseline };
-        let mut causes = explained(calls, contrast, |trace| split[trace] == Some(true));
+        let (contrast, is_now) = (Contrast { normal, now, baseline }, sides.of_traces(census));
+        let mut causes = explained(census.calls, contrast, |trace| is_now[trace] == Some(true));
         // If half of all requests are bad, that is as important as an incident.
         causes.iter_mut().for_each(|cause| cause.score = explain::rounded(cause.score * (2.0 * share).min(1.0)));
         add(analysis, contrast, causes);
     }
-    analysis.steady = analysis.compared.is_none() && change_point::is_enough(starts.iter().flatten().count());
+    analysis.steady = analysis.compared.is_none() && search.has_enough_traces;
 }
 
 /// Adds the causes that are not known from a better comparison. The report describes the comparison of the first cause.
@@ -75,39 +88,4 @@ fn add(analysis: &mut Analysis, contrast: Contrast<'_>, mut new: Vec<RootCause>)
     causes.sort_by(|a, b| b.score.total_cmp(&a.score));
     causes.truncate(MAX_CAUSES);
     (1..).zip(causes).for_each(|(rank, cause)| cause.rank = rank);
-}
-
-/// The share of bad requests, before sampling: samplers often keep those that fail or are slow.
-fn bad_share(calls: &Calls<'_>, split: &Split) -> f64 {
-    let sampling = &calls.sampling;
-    let (mut bad, mut all) = (0.0, f64::MIN_POSITIVE);
-    for root in calls.family.requests(calls.store) {
-        let Some(is_bad) = split[root.trace()] else { continue };
-        all += sampling.weight(root);
-        bad += if is_bad { sampling.weight(root) } else { 0.0 };
-    }
-    bad / all
-}
-
-fn failed_requests(calls: &Calls<'_>, is_usual: impl Fn(usize) -> bool) -> Split {
-    let mut split = vec![None; calls.store.traces().len()];
-    let requests = calls.family.requests(calls.store).filter(|root| is_usual(root.trace()));
-    requests.for_each(|root| split[root.trace()] = Some(root.has_failed()));
-    split
-}
-
-/// The successful requests of the kinds that have a slow tail.
-fn slow_requests(calls: &Calls<'_>, is_usual: impl Fn(usize) -> bool) -> Split {
-    let mut split = vec![None; calls.store.traces().len()];
-    let requests = calls.family.requests(calls.store).filter(|root| is_usual(root.trace()) && !root.has_failed());
-    for (_, roots) in grouped(requests.map(|root| ((root.service(), calls.requests.of(root).kind), root))) {
-        let [median] =
-            calls.sampling.quantiles(calls.store, roots.iter().map(|root| (root.duration(), root.index())), [0.5]);
-        let is_slow = |root: &StoredSpan<'_>| root.duration() as f64 > SLOW_REQUEST_FACTOR * median as f64;
-        let slow = roots.iter().filter(|root| is_slow(root)).count();
-        if roots.len() >= MIN_REQUESTS_OF_KIND && slow as f64 >= MIN_BAD_SHARE * roots.len() as f64 {
-            roots.iter().for_each(|root| split[root.trace()] = Some(is_slow(root)));
-        }
-    }
-    split
 }

@@ -89,8 +89,8 @@ def cluster(tmp_path: Path) -> Iterator[Cluster]:
         yield Cluster(url, tmp_path, workers)
 
 
-def with_a_lost_worker(cluster: Cluster, *arguments: object) -> tuple[Json, int]:
-    """Kills the first worker in the second round, when it has a part of the shuffle and a task is running there.
+def with_a_lost_worker(cluster: Cluster, *arguments: object, stages: str = "[3-9]") -> tuple[Json, int]:
+    """Kills the first worker when it has a part of the shuffle and a task of `stages` runs there.
 
     Returns the report and the number of tasks that were started."""
     started, is_held = cluster.folder / "started", cluster.folder / "held"
@@ -99,7 +99,7 @@ def with_a_lost_worker(cluster: Cluster, *arguments: object) -> tuple[Json, int]
     wrapper.write_text(f"""#!/bin/sh
 echo "$PWD" >>'{started}'
 case "$PWD" in '{cluster.folder}'/a/*)
-    if grep -q 'Running task .* in stage [3-9]' stderr; then touch '{is_held}'; exec cat >/dev/null; fi
+    if grep -q 'Running task .* in stage {stages}' stderr; then touch '{is_held}'; exec cat >/dev/null; fi
 esac
 exec '{os.path.abspath(causet.executable())}' "$@"
 """)
@@ -108,7 +108,7 @@ exec '{os.path.abspath(causet.executable())}' "$@"
     command = cluster.command(*arguments, f"--executor-binary={wrapper}", f"--report=json={path}")
     with subprocess.Popen(command, env=ENVIRONMENT) as driver:
         try:
-            wait_until(lambda: is_held.exists() or driver.poll() is not None, "the second round runs")
+            wait_until(lambda: is_held.exists() or driver.poll() is not None, "a later round runs")
             assert driver.poll() is None
             kill(cluster.workers[0])
             code = driver.wait(1200)
@@ -136,6 +136,16 @@ def test_the_analysis_is_the_same_although_a_worker_is_lost(cluster: Cluster) ->
     split, _ = with_a_lost_worker(cluster, *arguments, "--partitions=8", "--split-size=1MiB")
     assert split["root_causes"][0]["service"] == "postgresql"
     assert_same_analysis(split, embedded(*arguments))
+
+
+def test_the_causes_are_the_same_although_a_worker_is_lost_during_their_search(cluster: Cluster) -> None:
+    arguments = ["analyze", TESTDATA / "rides/locked-table.jsonl.zst", "--fail-on=high"]
+    split, _ = with_a_lost_worker(cluster, *arguments, "--partitions=4", "--sample=100", stages="1[0-9]")
+    ours, theirs = (
+        [(cause["service"], cause["score"], cause["evidence"]) for cause in of["root_causes"]]
+        for of in (split, embedded(*arguments))
+    )
+    assert (ours, ours[0][0], split["code"]) == (theirs, "postgresql", 1)
 
 
 def test_the_binary_is_sent_to_the_executors(cluster: Cluster) -> None:

@@ -7,27 +7,27 @@ from causet import executable
 from causet.spark import DRIVER, Round, run_task, serve
 
 fault = sys.argv[1] if len(sys.argv) > 1 else None
-shuffle: list[list[bytes]] = []
+shuffles: list[list[list[bytes]]] = []
 
 
 def run(round: Round) -> list[bytes]:
-    global shuffle
-    inputs = shuffle if round.blocks is None else [[block] for block in round.blocks]
+    is_first = not isinstance(round.source, int)
+    inputs = [[block] for block in round.source] if is_first else shuffles[round.source]
     replies: list[bytes] = []
     partitions: list[list[bytes]] = [[] for _ in range(round.partitions)]
     # Backwards, because a shuffle promises no order.
     for number, blocks in reversed(list(enumerate(inputs))):
-        if fault == "damage-block" and round.blocks is None:
+        if fault == "lose-late" and len(shuffles) == 2 and round.source == 0:
+            blocks = blocks[1:]
+        elif fault == "damage-block" and not is_first:
             blocks = [block[: len(block) // 2] for block in blocks]
         for address, content in run_task(executable(), 1, round.order, number, blocks):
             (replies if address == DRIVER else partitions[address]).append(content)
     if round.partitions:
-        shuffle = partitions
+        shuffles.append(partitions)
         fullest = max(partitions, key=len)
         if fault == "lose-block":
             fullest.pop()
-        elif fault == "lose-counts" and round.blocks is None:
-            partitions[-1].pop()
         elif fault == "repeat-block":
             fullest.append(fullest[0])
         elif fault == "misplace-block":

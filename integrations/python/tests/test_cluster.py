@@ -278,33 +278,45 @@ def test_a_sample_is_declared_and_leaves_the_totals_alone() -> None:
     assert "% of the traces" in sampled["remarks"][0]["text"]
 
 
-@pytest.mark.parametrize("incident", ["locked-table", "refused-connections"])
-def test_with_a_reference_all_traces_decide_the_cause_however_small_the_sample(incident: str) -> None:
-    arguments = ["analyze", TESTDATA / f"rides/{incident}.jsonl.zst", "--reference", TESTDATA / "normal"]
-    sampled, whole = split(*arguments, "--fail-on=high", "--sample=100"), embedded(*arguments, "--fail-on=high")
-    decided = ["rank", "service", "operation", "score", "confidence", "evidence"]
-    ours, theirs = ([[cause[field] for field in decided] for cause in of["root_causes"]] for of in (sampled, whole))
-    assert theirs
+def same_causes(*arguments: object) -> list[Json]:
+    """The sample has too few traces to show anything."""
+    arguments = ("analyze", *arguments, "--fail-on=high")
+    sampled, whole = split(*arguments, "--sample=100"), embedded(*arguments)
+    decided = ["rank", "service", "instance", "operation", "score", "confidence", "evidence"]
+    ours, theirs = ([[cause.get(field) for field in decided] for cause in of["root_causes"]] for of in (sampled, whole))
     assert (ours, sampled["compared"], sampled["code"]) == (theirs, whole["compared"], whole["code"])
+    return list(whole["root_causes"])
 
 
-def test_with_a_reference_a_partial_sample_passes_a_gate() -> None:
-    calm = split("analyze", TESTDATA / "normal", "--reference", TESTDATA / "normal", "--fail-on=high", "--sample=100")
+@pytest.mark.parametrize("reference", [[], ["--reference", TESTDATA / "normal"]])
+@pytest.mark.parametrize("incident", ["locked-table", "refused-connections"])
+def test_all_traces_decide_the_causes_however_small_the_sample(incident: str, reference: list[object]) -> None:
+    assert same_causes(TESTDATA / f"rides/{incident}.jsonl.zst", *reference)
+
+
+def test_the_waits_of_messages_between_traces_decide_the_cause(tmp_path: Path) -> None:
+    def request(service: str, trace: int, kind: int, ms: int, **fields: object) -> Json:
+        times = {"startTimeUnixNano": (10**12 + ms) * 10**6, "endTimeUnixNano": (10**12 + ms + 5) * 10**6}
+        span = {"traceId": f"{trace:032x}", "spanId": f"{trace:016x}", "name": "order", "kind": kind, **times, **fields}
+        resource = {"attributes": [{"key": "service.name", "value": {"stringValue": service}}]}
+        return {"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": [span]}]}]}
+
+    rows = []
+    for at in range(1, 401):
+        wait, link = (800 if at > 300 else 2) + at % 3, {"traceId": f"{at:032x}", "spanId": f"{at:016x}"}
+        rows += [request("shop", at, 4, 1000 * at), request("mail", 1000 + at, 5, 1000 * at + wait, links=[link])]
+        rows.append(request("search", 2000 + at, 2, 1000 * at))
+    assert same_causes(write(tmp_path / "t.jsonl", rows))[0]["service"] == "mail"
+
+
+@pytest.mark.parametrize("reference", [[], ["--reference", TESTDATA / "normal"]])
+def test_a_partial_sample_passes_a_gate(reference: list[object]) -> None:
+    calm = split("analyze", TESTDATA / "normal", *reference, "--fail-on=high", "--sample=100")
     assert (calm["verdict"], calm["root_causes"]) == ("holds", [])
 
 
-def test_counts_that_are_lost_are_an_error() -> None:
-    arguments = ["analyze", INCIDENT, "--reference", TESTDATA / "normal", "--sample=100"]
-    assert "lost or repeated data" in error(split(*arguments, fault="lose-counts"))
-
-
-def test_without_a_reference_a_partial_sample_does_not_pass_a_gate() -> None:
-    missed = split("analyze", INCIDENT, "--fail-on=high", "--sample=500")
-    assert (missed["verdict"], missed["code"]) == ("unknown", 3)
-    everything = missed["summary"]["spans"]
-    assert f"--sample {everything} " in missed["cause"]["detail"]
-    assert split("analyze", INCIDENT, "--fail-on=high", f"--sample={everything}")["code"] == 1
-    assert split("analyze", INCIDENT, "--sample=500")["code"] == 0
+def test_spans_that_are_lost_between_rounds_are_an_error() -> None:
+    assert "lost or repeated data" in error(split("analyze", INCIDENT, "--sample=100", fault="lose-late"))
 
 
 @pytest.mark.parametrize("detector", ["queueing", "two-leaders", "stale-leader-reads", "clock-disagreement"])

@@ -39,7 +39,7 @@ enum Verb {
     Analyze {
         #[command(flatten)]
         args: analyze::Arguments,
-        /// Compute what can't be merged, such as root causes without a reference, from whole traces with about this many spans
+        /// Compute what can't be merged, such as critical paths and the timeline, from whole traces with about this many spans
         #[arg(long, value_name = "SPANS", default_value_t = 1_000_000, value_parser = clap::value_parser!(u64).range(1..))]
         sample: u64,
     },

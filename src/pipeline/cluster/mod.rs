@@ -15,6 +15,8 @@ pub(crate) use histories::check;
 pub(crate) use traces::analyze;
 
 use super::{AnalyzeOptions, CheckRequest, Context, Inputs};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -28,10 +30,17 @@ pub(crate) trait Engine {
 pub(crate) struct Round {
     /// What every task is to do.
     pub(crate) order: Vec<u8>,
-    /// One block for each task; `None`: a task for each partition of the last round that had any.
-    pub(crate) blocks: Option<Vec<Vec<u8>>>,
+    pub(crate) source: Source,
     /// The number of partitions that the tasks send blocks to.
     pub(crate) partitions: usize,
+}
+
+/// What the tasks of a round are given.
+pub(crate) enum Source {
+    /// One block each.
+    Blocks(Vec<Vec<u8>>),
+    /// One partition each, of those that an earlier round filled. Rounds with partitions are numbered from 0.
+    Shuffle(usize),
 }
 
 /// How the work is divided.
@@ -122,6 +131,20 @@ fn from_json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
     // Readers have limited the depth of values.
     json.disable_recursion_limit();
     T::deserialize(&mut json).map_err(|error| format!("a damaged message from the cluster: {error}"))
+}
+
+/// A part of an order or a reply that is large, or has maps that JSON can't have. It is a block, in base64.
+#[derive(Clone, Serialize, Deserialize)]
+struct Packed(String);
+
+impl Packed {
+    fn new(value: &impl Serialize) -> Self {
+        Self(STANDARD.encode(to_block(value)))
+    }
+
+    fn open<T: DeserializeOwned>(&self) -> Result<T, String> {
+        from_block(&STANDARD.decode(&self.0).map_err(|error| format!("a damaged message from the cluster: {error}"))?)
+    }
 }
 
 fn to_block(value: &impl Serialize) -> Vec<u8> {

@@ -3,7 +3,7 @@
 //! A *split* is a file, the files of a rotated log, or a range of a plain file whose lines are independent of each other. A line
 //! belongs to the range in which it begins.
 
-use super::{Division, Engine, Output, Round, Task, from_json, replies, to_json};
+use super::{Division, Engine, Output, Round, Source, Task, from_json, replies, to_json};
 use crate::formats::input::{self, InputPlace};
 use crate::formats::traces::otlp::segment::StoreName;
 use crate::formats::{self, HEAD, HistoryMapping};
@@ -179,7 +179,7 @@ impl Splits {
         context.begin("reading on the cluster");
         let read: Vec<Vec<SplitReply<T>>> = match tasks {
             0 => Vec::new(),
-            _ => replies(engine, &Round { order, blocks: Some(blocks), partitions }, tasks)?,
+            _ => replies(engine, &Round { order, source: Source::Blocks(blocks), partitions }, tasks)?,
         };
         let data = Data { errors: self.errors, ..Data::default() };
         let mut survey = Survey { data, contents: Vec::new(), shifts: Vec::new() };

@@ -13,7 +13,6 @@ use crate::root_cause::clue::{Change, Clue, SYMPTOM, Scope, weight_of_rise};
 use crate::root_cause::contrast::Contrast;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::discoveries;
-use crate::root_cause::traffic::Purpose;
 use crate::store::{StoredSpan, Sym};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
@@ -92,14 +91,12 @@ pub(crate) fn reached<'a>(calls: &'a Calls<'_>, step: &'a Step<'_>) -> impl Iter
 }
 
 /// If an operation fails because its last call did, its end says nothing: the error has an origin of its own.
-pub(crate) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>, purpose: Purpose<'_>) {
-    let has_reason = step.children.last().is_some_and(|last| passes_on(calls, *last)) && step.span.has_failed();
-    if matches!(purpose, Purpose::PeriodSearch(_)) {
-        for (point, is_last) in reached(calls, step).filter(|(_, is_last)| !(*is_last && has_reason)) {
-            points.entry(point).or_default().stops.add(step.request, step.span, is_last);
-        }
-        return;
-    }
+pub(crate) fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
+    step.children.last().is_some_and(|last| passes_on(calls, *last)) && step.span.has_failed()
+}
+
+pub(crate) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>) {
+    let has_reason = has_reason(calls, step);
     let requests = &calls.requests;
     let of_span = u64::from(step.request.kind)
         ^ requests.kinds.route(step.span).rotate_left(8)

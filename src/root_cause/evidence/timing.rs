@@ -151,28 +151,25 @@ pub(crate) fn all(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Me
     measure(calls, step).into_iter().chain(waited(calls, step.span))
 }
 
-/// A call that fails says nothing about how long it usually takes.
+/// The same, unless it failed: that says nothing about how long it usually takes.
+pub(crate) fn usual(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Measurement> {
+    (!step.span.has_failed()).then(|| all(calls, step)).into_iter().flatten()
+}
+
 pub(crate) fn add(
     timings: &mut HashMap<Place<Sym>, Times<Sym>>,
     calls: &Calls<'_>,
     step: &Step<'_>,
     purpose: Purpose<'_>,
 ) {
-    let with_callers = !matches!(purpose, Purpose::PeriodSearch(_));
     let is_compared = matches!(purpose, Purpose::Comparison | Purpose::Outcomes);
-    if step.span.has_failed() {
-        return;
-    }
-    for Measurement { place, ns, worker, caller } in all(calls, step) {
+    for Measurement { place, ns, worker, caller } in usual(calls, step) {
         let times = timings.entry(place).or_default();
         times.all.add(step.request, step.span, ns);
         if is_compared && let Some(statement) = calls.shapes.of(step.span) {
             times.statements.add(statement, step, ns);
         }
-        for site in [(End::Worker, worker), (End::Caller, if with_callers { caller } else { Sym::EMPTY })]
-            .into_iter()
-            .filter(|site| site.1 != Sym::EMPTY)
-        {
+        for site in [(End::Worker, worker), (End::Caller, caller)].into_iter().filter(|site| site.1 != Sym::EMPTY) {
             times.sites.entry(site).or_default().add(step.request, step.span, ns);
         }
     }

@@ -39,8 +39,8 @@ class Round:
     """Tasks that run side by side."""
 
     order: bytes
-    # One for each task; None: a task for each partition of the last shuffle.
-    blocks: Sequence[bytes] | None
+    # A block for each task, or the number of the shuffle that has a partition for each. Shuffles are numbered from 0.
+    source: Sequence[bytes] | int
     # Of the shuffle that follows; 0: there is none.
     partitions: int
 
@@ -117,7 +117,8 @@ def serve(run: Callable[[Round], Iterable[bytes]], stop: Callable[[], None]) -> 
             while True:
                 request, order, *blocks = (content for _, content in read_message(requests))
                 fields = json.loads(request)
-                rounds.put(Round(order, None if fields["reads_shuffle"] else blocks, fields["partitions"]))
+                source = blocks if fields["shuffle"] is None else fields["shuffle"]
+                rounds.put(Round(order, source, fields["partitions"]))
         except EOFError:
             stop()
         finally:
@@ -161,7 +162,7 @@ class SparkEngine:
     def __init__(self, options: argparse.Namespace) -> None:
         self.options = options
         self.context: Any = None
-        self.shuffle: Any = None
+        self.shuffles: list[Any] = []
 
     def connect(self) -> None:
         from pyspark import SparkConf, SparkContext
@@ -181,18 +182,19 @@ class SparkEngine:
     def run(self, round: Round) -> list[bytes]:
         if self.context is None:
             self.connect()
-        if round.blocks is None:
-            source, tasks = self.shuffle, self.shuffle.getNumPartitions() - 1
+        if isinstance(round.source, int):
+            source = self.shuffles[round.source]
+            tasks = source.getNumPartitions() - 1
         else:
-            tasks = len(round.blocks)
-            source = self.context.parallelize(list(enumerate(round.blocks)), tasks)
+            tasks = len(round.source)
+            source = self.context.parallelize(list(enumerate(round.source)), tasks)
         task = functools.partial(spark_task, self.binary, self.is_shipped, round.order, tasks)
         output = source.mapPartitionsWithIndex(task)
         if round.partitions == 0:
             return [reply for _, reply in output.collect()]
         # Modulo the number of partitions, the driver's address is the last.
-        self.shuffle = output.partitionBy(round.partitions + 1, int)
-        return [reply for _, reply in self.context.runJob(self.shuffle, iter, [round.partitions])]
+        self.shuffles.append(output.partitionBy(round.partitions + 1, int))
+        return [reply for _, reply in self.context.runJob(self.shuffles[-1], iter, [round.partitions])]
 
     def stop(self) -> None:
         if self.context is not None:

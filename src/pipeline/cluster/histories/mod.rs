@@ -10,7 +10,7 @@ mod rows;
 mod scatter;
 
 use super::splits::{self, Splits};
-use super::{Division, Engine, Output, Round, Task, from_json, replies, to_json, verify};
+use super::{Division, Engine, Output, Round, Source, Task, from_json, replies, to_json, verify};
 use crate::outcome::{Answer, CheckResult, FullReport, Reason, Remark, Report, Unknown, fingerprint};
 use crate::pipeline::{CheckRequest, Context, Inputs};
 use causet_checkers::history::Value;
@@ -85,7 +85,8 @@ pub(crate) fn check(
 fn run(engine: &mut dyn Engine, planned: &[Planned]) -> Result<Vec<Vec<Checked>>, String> {
     let Some(partitions) = planned.first().map(|first| first.sent.len()) else { return Ok(Vec::new()) };
     let order = to_json(&Order::Check(planned.iter().map(|each| each.plan.clone()).collect()))?;
-    let replies: Vec<Vec<Checked>> = replies(engine, &Round { order, blocks: None, partitions: 0 }, partitions)?;
+    let replies: Vec<Vec<Checked>> =
+        replies(engine, &Round { order, source: Source::Shuffle(0), partitions: 0 }, partitions)?;
     let mut by_plan: Vec<Vec<Checked>> = planned.iter().map(|_| Vec::new()).collect();
     for (partition, reply) in replies.into_iter().enumerate() {
         for ((planned, parts), checked) in planned.iter().zip(&mut by_plan).zip(reply) {

@@ -1,33 +1,40 @@
 //! Analyzes traces on a cluster.
 //!
-//! The first round divides the spans by trace. In the second, each partition repairs and counts its traces, and sends two kinds
-//! of traces on to the third round, which has one task for each kind:
+//! The first round divides the spans by trace. In the second, each partition repairs and counts its traces, and sends three kinds
+//! of traces on to a second shuffle, which has one partition for each kind:
 //!
 //! - *Related* traces must be counted together: they link to each other, or belong to a consensus system or an exact order.
-//! - A uniform *sample* of whole traces gets what can't be merged: changes, critical paths, the timeline, and the search for root
-//!   causes without a reference. With one, this task merges the counts of all traces instead.
+//! - A uniform *sample* of whole traces gets what can't be merged: changes, critical paths, the timeline, the details of causes.
+//! - *Linked* traces answer the questions for root causes together.
+//!
+//! Unless the sample is everything, each of these questions is then a round of its own. The last round reads the second shuffle.
 
 mod spans;
 mod tasks;
 mod totals;
 
 use super::splits::{self, Splits, Survey};
-use super::{Division, Engine, Output, Round, Task, from_json, replies, to_json, verify};
+use super::{Division, Engine, Output, Packed, Round, Source, Task, from_json, replies, to_json, verify};
 use crate::detect::Tallies;
-use crate::outcome::{Answer, FullReport, RemarkKind, Report, Unknown};
+use crate::outcome::{FullReport, RemarkKind, Report};
 use crate::pipeline::analyze::insert_causes;
 use crate::pipeline::{AnalyzeOptions, Context, Inputs};
+use crate::root_cause::{Answer, Counts, Question};
 use crate::store::repair::{Renaming, store_of_names};
 use crate::units::show_count;
 use serde::{Deserialize, Serialize};
-use tasks::{Agreed, Concluded, Counted, RELATED, SAMPLE, Scattered};
+use tasks::{Agreed, Answered, ByKind, Concluded, Counted, LINKED, RELATED, SAMPLE, Scattered};
 use totals::Totals;
+
+const BY_TRACE: Source = Source::Shuffle(0);
+const BY_KIND: Source = Source::Shuffle(1);
 
 #[derive(Serialize, Deserialize)]
 enum Order {
     Scatter { partitions: usize },
     Count(Agreed),
-    Conclude(Agreed),
+    Answer { agreed: Agreed, question: Packed, of_linked: bool },
+    Conclude(Agreed, Option<Packed>),
 }
 
 pub(super) fn work(options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
@@ -36,7 +43,8 @@ pub(super) fn work(options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, 
             splits::read(task, |split, data, blocks| tasks::scatter((split, data), options, partitions, blocks))
         }
         Order::Count(agreed) => tasks::count(&agreed, options, task),
-        Order::Conclude(agreed) => tasks::conclude(&agreed, options, task),
+        Order::Answer { agreed, question, of_linked } => tasks::answer(&agreed, &question.open()?, of_linked, task),
+        Order::Conclude(agreed, counts) => tasks::conclude(&agreed, counts.as_ref(), options, task),
     }
 }
 
@@ -71,18 +79,22 @@ pub(crate) fn analyze(
         let mut sent = vec![0; partitions];
         survey.contents.iter().flat_map(|split| &split.sent).for_each(|(partition, count)| sent[*partition] += count);
         context.begin("counting on the cluster");
-        let round = Round { order: to_json(&Order::Count(agreed.clone()))?, blocks: None, partitions: 2 };
-        let mut sent_on = [0; 2];
+        let mut sent_on = ByKind::default();
+        let round =
+            Round { order: to_json(&Order::Count(agreed.clone()))?, source: BY_TRACE, partitions: sent_on.len() };
         for (partition, counted) in replies::<Counted>(engine, &round, partitions)?.into_iter().enumerate() {
             verify(partition, sent[partition], counted.received, "spans and links")?;
-            sent_on = [RELATED, SAMPLE].map(|to| sent_on[to] + counted.sent[to]);
+            sent_on = std::array::from_fn(|to| sent_on[to] + counted.sent[to]);
             totals.merge(counted.totals);
             normal.merge(counted.reference);
         }
         remark(&mut report, (&agreed, sent_on), division, context);
         context.begin("root causes on the cluster");
-        let round = Round { order: to_json(&Order::Conclude(agreed.clone()))?, blocks: None, partitions: 0 };
-        for (partition, concluded) in replies::<Concluded>(engine, &round, 2)?.into_iter().enumerate() {
+        let counts = agreed.is_sampled().then(|| count_for_causes(engine, &agreed, (&sent, sent_on))).transpose()?;
+        let round = Round { order: to_json(&Order::Conclude(agreed.clone(), counts))?, source: BY_KIND, partitions: 0 };
+        for (partition, concluded) in
+            replies::<Concluded>(engine, &round, sent_on.len())?.into_iter().enumerate().take(LINKED)
+        {
             verify(partition, sent_on[partition], concluded.received, "spans")?;
             totals.merge(concluded.totals);
             if partition == SAMPLE {
@@ -99,15 +111,34 @@ pub(crate) fn analyze(
     report.analysis.findings = findings;
     totals.replace_in(&mut report);
     report.note_losses();
-    // Root causes are findings too, and the traces outside the sample may show one.
-    let may_miss_causes = agreed.is_sampled() && !agreed.has_reference;
-    if options.fail_on.is_some() && may_miss_causes && report.report.answer() == Some(Answer::Holds) {
-        let all: u64 = survey.contents.iter().map(|split| split.spans).sum();
-        let detail =
-            format!("root causes were searched only in a sample; --reference or --sample {all} takes all traces");
-        report.report.cause = Some(Unknown::new("missing-data", detail));
-    }
     Ok(report)
+}
+
+/// Puts the questions for root causes to all traces. `sent` is what the partitions of both shuffles must have.
+fn count_for_causes(engine: &mut dyn Engine, agreed: &Agreed, sent: (&[u64], ByKind)) -> Result<Packed, String> {
+    let mut linked = ByKind::default();
+    linked[LINKED] = sent.1[LINKED];
+    let mut ask = |question: Question| {
+        let mut all = <[Answer; 2]>::default();
+        for (of_linked, source, sent) in [(false, BY_TRACE, sent.0), (true, BY_KIND, &linked[..])] {
+            if sent.iter().all(|count| *count == 0) {
+                continue;
+            }
+            let order =
+                to_json(&Order::Answer { agreed: agreed.clone(), question: Packed::new(&question), of_linked })?;
+            let answered = replies::<Answered>(engine, &Round { order, source, partitions: 0 }, sent.len())?;
+            for (partition, Answered { received, answers }) in answered.into_iter().enumerate() {
+                verify(partition, sent[partition], received, "spans and links")?;
+                all.iter_mut().zip(answers.open::<[Answer; 2]>()?).for_each(|(all, part)| all.merge(part));
+            }
+        }
+        Ok::<_, String>(all)
+    };
+    let counts = match agreed.has_reference {
+        true => Counts::with_reference(ask),
+        false => Counts::unaided(&mut |question| ask(question).map(|[_, answer]| answer)),
+    };
+    Ok(Packed::new(&counts?))
 }
 
 fn agree(survey: &Survey<Scattered>, division: Division, partitions: usize) -> Agreed {
@@ -132,13 +163,12 @@ fn agree(survey: &Survey<Scattered>, division: Division, partitions: usize) -> A
 }
 
 /// Says what the last round will not do as the others do.
-fn remark(report: &mut FullReport, (agreed, sent): (&Agreed, [u64; 2]), division: Division, context: &Context) {
+fn remark(report: &mut FullReport, (agreed, sent): (&Agreed, ByKind), division: Division, context: &Context) {
     let sampled = agreed.is_sampled().then(|| {
-        let causes = if agreed.has_reference { "the onset and impact of root causes" } else { "root causes" };
         let share = agreed.sample_hash as f64 / u64::MAX as f64 * 100.0;
         format!(
-            "{causes}, changes, critical paths, distinctions and the timeline are those of {share:.2} % of the traces; --sample \
-             takes more"
+            "the onset and impact of root causes, changes, critical paths, distinctions and the timeline are those of \
+             {share:.2} % of the traces; --sample takes more"
         )
     });
     let related = (sent[RELATED] > division.sample_spans).then(|| {

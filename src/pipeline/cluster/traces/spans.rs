@@ -2,7 +2,6 @@
 
 use crate::pipeline::cluster::splits::Shift;
 use crate::pipeline::cluster::{from_block, to_block};
-use crate::root_cause::Traffic;
 use crate::store::{
     Any, NewEvent, NewLink, NewResource, NewScope, NewSpan, ReadPosition, ResourceId, Rows, ScopeId, SpanStore,
     StoreBuilder, StoredSpan, Sym,
@@ -49,26 +48,11 @@ struct SentSpan {
     position: u64,
 }
 
-/// What the spans of a block are. Those of different roles go into different stores.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct SpanRole {
-    pub is_reference: bool,
-    /// Whether they are sent beside the sample, because links join their traces with those of other partitions.
-    pub is_linked: bool,
-}
-
-impl SpanRole {
-    pub(super) const fn of(is_reference: bool) -> Self {
-        Self { is_reference, is_linked: false }
-    }
-}
-
 /// Spans for one partition.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Block<'a> {
-    role: SpanRole,
-    /// The counts of other traces, which are not sent, and the number of their spans.
-    counted: Option<(Traffic, u64)>,
+    /// The reference goes into a store of its own.
+    is_reference: bool,
     /// The split in which positions are counted, if not in the whole file.
     split: Option<usize>,
     /// The traces of the partition that spans elsewhere link to, as [`trace_key`]s.
@@ -84,12 +68,8 @@ pub(super) struct Block<'a> {
 }
 
 impl Block<'_> {
-    pub(super) fn new(role: SpanRole, split: Option<usize>, linked: Vec<u64>) -> Self {
-        Self { role, split, linked, ..Self::default() }
-    }
-
-    pub(super) fn with_counts(role: SpanRole, counted: Traffic, spans: u64) -> Self {
-        Self { role, counted: Some((counted, spans)), ..Self::default() }
+    pub(super) fn new(is_reference: bool, split: Option<usize>, linked: Vec<u64>) -> Self {
+        Self { is_reference, split, linked, ..Self::default() }
     }
 }
 
@@ -199,22 +179,22 @@ pub(super) struct Received {
     /// By span.
     pub ordinals: Vec<Ordinal>,
     pub linked: Vec<u64>,
-    pub counted: Traffic,
-    pub counted_spans: u64,
 }
 
-/// Decodes the blocks of one role. `shifts` are by split.
-pub(super) fn decode(encoded: &[Vec<u8>], role: SpanRole, shifts: &[Shift]) -> Result<Received, String> {
-    let (mut blocks, mut counted, mut counted_spans) = (Vec::new(), Traffic::default(), 0);
+impl Received {
+    /// Its spans and links, as the sender has counted them.
+    pub(super) fn count(&self) -> u64 {
+        (self.store.len() + self.linked.len()) as u64
+    }
+}
+
+/// Decodes the blocks of the reference, or the others. `shifts` are by split.
+pub(super) fn decode(encoded: &[Vec<u8>], is_reference: bool, shifts: &[Shift]) -> Result<Received, String> {
+    let mut blocks: Vec<Block<'_>> = Vec::new();
     for bytes in encoded {
-        // A block begins with its role.
-        if from_block::<SpanRole>(bytes)? == role {
-            let mut block: Block<'_> = from_block(bytes)?;
-            if let Some((more, spans)) = block.counted.take() {
-                counted.merge(more);
-                counted_spans += spans;
-            }
-            blocks.push(block);
+        // A block begins with that field.
+        if from_block::<bool>(bytes)? == is_reference {
+            blocks.push(from_block(bytes)?);
         }
     }
     blocks.sort_by_key(|block| block.ordinals.first().copied());
@@ -234,7 +214,7 @@ pub(super) fn decode(encoded: &[Vec<u8>], role: SpanRole, shifts: &[Shift]) -> R
     }
     let linked = blocks.iter().flat_map(|block| block.linked.iter().copied()).collect();
     let ordinals = order.into_iter().map(|(ordinal, ..)| ordinal).collect();
-    Ok(Received { store: builder.finish(), ordinals, linked, counted, counted_spans })
+    Ok(Received { store: builder.finish(), ordinals, linked })
 }
 
 /// What the numbers of a block mean in a store.

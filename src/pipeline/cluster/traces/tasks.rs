@@ -1,15 +1,15 @@
-//! The tasks of an analysis, in its three rounds.
+//! The tasks of an analysis, in its rounds.
 
-use super::spans::{Block, Received, SpanRole, decode, encode, trace_key};
+use super::spans::{Block, Received, decode, encode, trace_key};
 use super::totals::Totals;
 use crate::calls::Family;
 use crate::causal::has_recorded_clocks;
 use crate::detect::{Tallies, consensus_services};
 use crate::outcome::{Analysis, Changes};
 use crate::pipeline::cluster::splits::{Shift, Split};
-use crate::pipeline::cluster::{Output, Task};
+use crate::pipeline::cluster::{Output, Packed, Task};
 use crate::pipeline::{AnalyzeOptions, Data, full_analysis};
-use crate::root_cause::{self, Traffic};
+use crate::root_cause::{self, Answer, Counts, Question};
 use crate::statistics::mixed;
 use crate::store::repair::{Name, Renaming, telling_names};
 use crate::store::{SpanStore, StoredSpan};
@@ -17,9 +17,12 @@ use foldhash::HashSet;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// The partitions of the last round.
+/// The partitions of the second shuffle.
 pub(super) const RELATED: usize = 0;
 pub(super) const SAMPLE: usize = 1;
+pub(super) const LINKED: usize = 2;
+/// A number for each of them.
+pub(super) type ByKind = [u64; 3];
 
 /// What the driver knows of a split.
 #[derive(Serialize, Deserialize)]
@@ -53,11 +56,6 @@ impl Agreed {
         self.sample_hash < u64::MAX
     }
 
-    /// Whether each partition counts its traces for the root causes. Without a reference, it is not known yet what to compare.
-    fn counts_traffic(&self) -> bool {
-        self.is_sampled() && self.has_reference
-    }
-
     fn renaming(&self, is_reference: bool) -> &Renaming {
         if is_reference { &self.reference_renaming } else { &self.renaming }
     }
@@ -68,10 +66,18 @@ impl Agreed {
 pub(super) struct Counted {
     /// Spans and links.
     pub received: u64,
-    /// Spans, by partition of the last round.
-    pub sent: [u64; 2],
+    /// Spans.
+    pub sent: ByKind,
     pub totals: Totals,
     pub reference: Tallies,
+}
+
+/// What a task says to a question.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Answered {
+    pub received: u64,
+    /// The answers of the reference, and of the other traces.
+    pub answers: Packed,
 }
 
 /// What a task of the last round says.
@@ -109,7 +115,7 @@ pub(super) fn scatter(
         parts.into_iter().enumerate().filter(|(_, (spans, linked))| spans.len() + linked.len() > 0)
     {
         sent.push((to, (spans.len() + linked.len()) as u64));
-        let block = Block::new(SpanRole::of(split.is_reference), Some(split.number), linked);
+        let block = Block::new(split.is_reference, Some(split.number), linked);
         let spans = spans.into_iter().map(|span| ((split.number as u32, span.index() as u32), span));
         blocks.push((to, encode(block, store, spans)));
     }
@@ -124,39 +130,35 @@ pub(super) fn scatter(
     }
 }
 
-/// The blocks for the last round.
+/// The blocks of the second shuffle.
 #[derive(Default)]
 struct SentOn {
     blocks: Vec<(usize, Vec<u8>)>,
-    /// By partition.
-    spans: [u64; 2],
+    spans: ByKind,
 }
 
 impl SentOn {
-    fn send(&mut self, to: usize, block: Block<'_>, from: &Received, is_sent: impl Fn(u64) -> bool) {
+    fn send(&mut self, to: usize, is_reference: bool, from: &Received, is_sent: impl Fn(u64) -> bool) {
         let all = from.ordinals.iter().copied().zip(from.store.iter());
         let spans: Vec<_> = all.filter(|(_, span)| is_sent(trace_key(span.trace_id()))).collect();
         self.spans[to] += spans.len() as u64;
-        self.blocks.push((to, encode(block, &from.store, spans.into_iter())));
+        self.blocks.push((to, encode(Block::new(is_reference, None, Vec::new()), &from.store, spans.into_iter())));
     }
 
-    /// Sends what root causes need: the sample and, if wanted, the counts of all traces but those with links, which are sent whole.
+    /// Sends the sample and, unless that is everything, the traces that must answer questions together.
     fn sample(&mut self, from: &Received, is_reference: bool, agreed: &Agreed) {
-        let role = SpanRole::of(is_reference);
         // Another hash than that of the partition.
-        self.send(SAMPLE, Block::new(role, None, Vec::new()), from, |trace| mixed(!trace) <= agreed.sample_hash);
-        if agreed.counts_traffic() {
-            // A link also begins a request, and those of one trace are not spread over the partitions.
-            let linked = related_traces(from, |span| span.links().len() > 0);
-            let others = from.store.select(&outside(&linked, &from.store));
-            let spans = others.len() as u64;
-            let mut counted = traffic(others, agreed.renaming(is_reference));
-            counted.keep_share(agreed.partitions);
-            self.spans[SAMPLE] += spans;
-            let block = Block::with_counts(SpanRole { is_linked: true, ..role }, counted, spans);
-            self.send(SAMPLE, block, from, |trace| linked.contains(&trace));
+        self.send(SAMPLE, is_reference, from, |trace| mixed(!trace) <= agreed.sample_hash);
+        if agreed.is_sampled() {
+            let linked = with_links(from);
+            self.send(LINKED, is_reference, from, |trace| linked.contains(&trace));
         }
     }
+}
+
+/// A link within a trace counts too: it begins a request, and those of one trace are not spread over the partitions.
+fn with_links(read: &Received) -> HashSet<u64> {
+    related_traces(read, |span| span.links().len() > 0)
 }
 
 /// The traces that link to others or are linked to, and those with certain spans.
@@ -165,35 +167,28 @@ fn related_traces(read: &Received, is_related: impl Fn(StoredSpan<'_>) -> bool) 
     related.map(|span| trace_key(span.trace_id())).chain(read.linked.iter().copied()).collect()
 }
 
-/// By span: whether it belongs to none of these traces.
-fn outside(traces: &HashSet<u64>, store: &SpanStore) -> Vec<bool> {
-    store.iter().map(|span| !traces.contains(&trace_key(span.trace_id()))).collect()
-}
-
-fn traffic(read: SpanStore, renaming: &Renaming) -> Traffic {
-    let store = repaired(read, renaming);
-    Traffic::new(&store, &Family::new(&store))
+fn without(traces: &HashSet<u64>, store: SpanStore) -> SpanStore {
+    let stays: Vec<bool> = store.iter().map(|span| !traces.contains(&trace_key(span.trace_id()))).collect();
+    if stays.contains(&false) { store.select(&stays) } else { store }
 }
 
 /// Counts the traces of a partition that stand alone. Those that are related to others, and those of the sample, are sent on.
 pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
     let mut sent = SentOn::default();
-    let normal = decode(task.blocks, SpanRole::of(true), &agreed.shifts)?;
+    let normal = decode(task.blocks, true, &agreed.shifts)?;
     sent.sample(&normal, true, agreed);
-    let mut received = (normal.store.len() + normal.linked.len()) as u64;
+    let mut received = normal.count();
     let normal = repaired(normal.store, &agreed.reference_renaming);
     let reference = Tallies::reference(&normal, &Family::new(&normal), |_| true);
     drop(normal);
 
-    let read = decode(task.blocks, SpanRole::of(false), &agreed.shifts)?;
-    received += (read.store.len() + read.linked.len()) as u64;
+    let read = decode(task.blocks, false, &agreed.shifts)?;
+    received += read.count();
     let related =
         related_traces(&read, |span| agreed.has_exact_order || agreed.consensus_services.contains(span.service_text()));
     sent.sample(&read, false, agreed);
-    sent.send(RELATED, Block::new(SpanRole::of(false), None, Vec::new()), &read, |trace| related.contains(&trace));
-    let is_alone = outside(&related, &read.store);
-    let alone = if is_alone.contains(&false) { read.store.select(&is_alone) } else { read.store };
-    let totals = Totals::new(alone, &agreed.renaming, &options.thresholds);
+    sent.send(RELATED, false, &read, |trace| related.contains(&trace));
+    let totals = Totals::new(without(&related, read.store), &agreed.renaming, &options.thresholds);
     task.unless_stopped()?;
     task.reply(sent.blocks, &Counted { received, sent: sent.spans, totals, reference })
 }
@@ -202,32 +197,47 @@ fn repaired(read: SpanStore, renaming: &Renaming) -> SpanStore {
     read.distinct().0.repaired().with_names(renaming).store.into_owned()
 }
 
-/// Counts the related traces together, or analyzes the sample as one machine would.
-pub(super) fn conclude(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
-    let [read, normal] = [false, true].map(|is_reference| decode(task.blocks, SpanRole::of(is_reference), &[]));
+/// Answers a question for the traces of a partition that have no links, or in the second shuffle for those that have.
+pub(super) fn answer(agreed: &Agreed, question: &Question, of_linked: bool, task: &Task<'_>) -> Result<Output, String> {
+    let (mut received, mut answers) = (0, <[Answer; 2]>::default());
+    let blocks = if of_linked && task.number != LINKED { &[] } else { task.blocks };
+    for (answer, is_reference) in answers.iter_mut().zip([true, false]) {
+        let read = decode(blocks, is_reference, &[])?;
+        received += read.count();
+        let store = if of_linked { read.store } else { without(&with_links(&read), read.store) };
+        *answer = root_cause::answer(&repaired(store, agreed.renaming(is_reference)), question);
+        answer.keep_share(if of_linked { 1 } else { agreed.partitions });
+    }
+    task.unless_stopped()?;
+    task.reply(Vec::new(), &Answered { received, answers: Packed::new(&answers) })
+}
+
+/// Counts the related traces together, or analyzes the sample as one machine would. The root causes are those of `counts`, if any.
+pub(super) fn conclude(
+    agreed: &Agreed,
+    counts: Option<&Packed>,
+    options: &AnalyzeOptions,
+    task: &Task<'_>,
+) -> Result<Output, String> {
+    if task.number == LINKED {
+        return task.reply(Vec::new(), &Concluded::default());
+    }
+    let [read, normal] = [false, true].map(|is_reference| decode(task.blocks, is_reference, &[]));
     let (read, normal) = (read?.store, normal?.store);
     let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
     if task.number == RELATED {
         concluded.totals = Totals::new(read, &agreed.renaming, &options.thresholds);
     } else {
-        let mut options = options.clone();
+        let mut options = AnalyzeOptions { search: options.search && counts.is_none(), ..options.clone() };
         if agreed.has_reference {
             options.compare_with(&repaired(normal, &agreed.reference_renaming), |_| true);
         }
         let data = Data { spans: repaired(read, &agreed.renaming), ..Data::default() };
         concluded.analysis = full_analysis(&data, &options, task.context)?.report.analysis;
-        if agreed.counts_traffic() {
-            let mut whole = |is_reference: bool| {
-                let Received { store, mut counted, counted_spans, .. } =
-                    decode(task.blocks, SpanRole { is_reference, is_linked: true }, &[])?;
-                concluded.received += store.len() as u64 + counted_spans;
-                counted.merge(traffic(store, agreed.renaming(is_reference)));
-                Ok::<_, String>(counted)
-            };
-            let [normal, now] = [whole(true)?, whole(false)?];
-            root_cause::compare_counted(&data.spans, [&normal, &now], &mut concluded.analysis);
+        if let Some(counts) = counts.map(Packed::open::<Counts>).transpose()? {
+            counts.compare(&data.spans, &mut concluded.analysis);
             // Too few traces leave a verdict unknown, but here it is only the sample that has too few.
-            let has_enough = normal.traces().traces.min(now.traces().traces) >= Changes::MIN_TRACES;
+            let has_enough = counts.fewest_traces() >= Some(Changes::MIN_TRACES);
             concluded.analysis.changes.take_if(|changes| has_enough && changes.has_too_few_traces());
         }
     }

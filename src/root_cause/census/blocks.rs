@@ -1,0 +1,133 @@
+//! Durations, early ends and failures in each block of a timeline, as sums: all that the search for a period needs.
+
+use super::division::Timeline;
+use super::draw::Thinning;
+use super::{Census, Moments};
+use crate::calls::Operation;
+use crate::root_cause::calls::Calls;
+use crate::root_cause::evidence::early_end::{self, Point};
+use crate::root_cause::evidence::error_origin;
+use crate::root_cause::evidence::timing::{self, Place};
+use crate::root_cause::request::Request;
+use crate::root_cause::share::Share;
+use crate::root_cause::traffic::add_all;
+use crate::store::{StoredSpan, Sym};
+use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+pub(crate) const BLOCKS: usize = 64;
+
+/// A value for each block that has any.
+pub(crate) type Series<V> = BTreeMap<usize, V>;
+
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct Blocks {
+    /// By place, and by instance: the empty one stands for all.
+    pub times: BTreeMap<Place<String>, BTreeMap<String, Series<Moments>>>,
+    /// Whole requests, by service and name. Additional calls only show here.
+    pub roots: BTreeMap<[String; 2], Series<Moments>>,
+    pub stops: BTreeMap<Point<String>, Series<Share>>,
+    pub failures: BTreeMap<Operation<String>, Series<Share>>,
+}
+
+/// One block, in tables that are faster while they change.
+#[derive(Default)]
+struct Block {
+    times: HashMap<(Place<Sym>, Sym), MeanTimes>,
+    roots: HashMap<[Sym; 2], MeanTimes>,
+    stops: HashMap<Point<Sym>, Share>,
+    failures: HashMap<Operation, Share>,
+}
+
+/// The mean time of the calls of each request. Those of a request must be added one after the other.
+#[derive(Default)]
+struct MeanTimes {
+    earlier: Moments,
+    /// The key of the last request, its time, and its calls.
+    key: u64,
+    ns: u64,
+    calls: u32,
+}
+
+impl MeanTimes {
+    fn add(&mut self, request: Request, ns: u64) {
+        if request.key != self.key {
+            *self = Self { earlier: self.moments(), key: request.key, ..Self::default() };
+        }
+        (self.ns, self.calls) = (self.ns.saturating_add(ns), self.calls + 1);
+    }
+
+    fn moments(&self) -> Moments {
+        match self.calls {
+            0 => self.earlier,
+            calls => self.earlier.plus(Moments::of_duration(self.ns as f64 / 1e6 / f64::from(calls))),
+        }
+    }
+}
+
+impl Block {
+    fn add<'a>(&mut self, calls: &Calls<'a>, request: Request, span: StoredSpan<'a>) {
+        let step = calls.step(request, span);
+        for time in timing::usual(calls, &step) {
+            self.times.entry((time.place, Sym::EMPTY)).or_default().add(request, time.ns);
+            if time.worker != Sym::EMPTY {
+                self.times.entry((time.place, time.worker)).or_default().add(request, time.ns);
+            }
+        }
+        let has_reason = early_end::has_reason(calls, &step);
+        for (point, is_last) in early_end::reached(calls, &step).filter(|(_, is_last)| !(*is_last && has_reason)) {
+            self.stops.entry(point).or_default().add(request, span, is_last);
+        }
+        self.failures.entry(step.operation).or_default().add(request, span, error_origin::begins(calls, &step));
+    }
+}
+
+impl Blocks {
+    pub(super) fn new(census: &Census<'_>, timeline: &Timeline, thinning: &Thinning) -> Self {
+        let (calls, store) = (census.calls, census.calls.store);
+        let weights = calls.sampling.evened(store, calls.family, |trace| timeline.block(census, trace).map(|_| 0));
+        let sample = thinning.sample(calls);
+        let mut counted: [Block; BLOCKS] = std::array::from_fn(|_| Block::default());
+        for root in calls.family.requests(store).filter(|root| sample[root.trace()] && weights[root.trace()] > 0.0) {
+            let Some(block) = timeline.block(census, root.trace()).map(|at| &mut counted[at]) else { continue };
+            block.roots.entry([root.service(), root.name()]).or_default().add(calls.requests.of(root), root.duration());
+            calls.visit(root.trace(), |request, span| block.add(calls, request, span));
+        }
+        let (mut blocks, text) = (Self::default(), |sym: Sym| store.text(sym).to_owned());
+        for (at, block) in counted.into_iter().enumerate() {
+            for ((place, instance), times) in block.times {
+                let instances = blocks.times.entry(place.map(text)).or_default();
+                instances.entry(text(instance)).or_default().insert(at, times.moments());
+            }
+            for (root, times) in block.roots {
+                blocks.roots.entry(root.map(text)).or_default().insert(at, times.moments());
+            }
+            for (point, share) in block.stops {
+                blocks.stops.entry(point.map(text)).or_default().insert(at, share);
+            }
+            for (operation, share) in block.failures {
+                blocks.failures.entry(operation.map(text)).or_default().insert(at, share);
+            }
+        }
+        blocks
+    }
+
+    pub(super) fn merge(&mut self, other: Self) {
+        for (place, instances) in other.times {
+            add_series(self.times.entry(place).or_default(), instances, Moments::plus);
+        }
+        add_series(&mut self.roots, other.roots, Moments::plus);
+        add_series(&mut self.stops, other.stops, Share::plus);
+        add_series(&mut self.failures, other.failures, Share::plus);
+    }
+}
+
+fn add_series<K: Ord, V: Copy + Default>(
+    ours: &mut BTreeMap<K, Series<V>>,
+    theirs: BTreeMap<K, Series<V>>,
+    plus: fn(V, V) -> V,
+) {
+    let add = |ours: &mut V, theirs: V| *ours = plus(*ours, theirs);
+    add_all(ours, theirs, |key| key, |ours, theirs| add_all(ours, theirs, |block| block, add));
+}

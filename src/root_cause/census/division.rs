@@ -1,0 +1,94 @@
+//! Rules that divide traces into groups. Each trace alone says to which group it belongs.
+
+use super::Census;
+use super::draw::Thinning;
+use crate::root_cause::contrast::{Baseline, SLOW_REQUEST_FACTOR};
+use crate::store::StoredSpan;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// By service and the hash of a kind of request.
+pub(super) type ByKind<V> = BTreeMap<String, BTreeMap<u32, V>>;
+
+/// The traces in order of time, in blocks of about equal size.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct Timeline {
+    /// Time and id of the trace with which each block but the first begins.
+    pub cuts: Vec<(u64, u128)>,
+    pub without_failed: bool,
+}
+
+impl Timeline {
+    pub(super) fn block(&self, census: &Census<'_>, trace: usize) -> Option<usize> {
+        let start = census.starts[trace].filter(|_| !(self.without_failed && census.has_failed(trace)))?;
+        Some(self.cuts.partition_point(|cut| *cut <= (start, census.calls.store.traces()[trace])))
+    }
+}
+
+/// Some consecutive blocks, and the rest.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct Period {
+    pub timeline: Timeline,
+    pub blocks: Range<usize>,
+    /// Whether the incident is in these blocks, or in the rest.
+    pub is_inside: bool,
+}
+
+impl Period {
+    pub(super) fn is_now(&self, census: &Census<'_>, trace: usize) -> Option<bool> {
+        self.timeline.block(census, trace).map(|block| self.blocks.contains(&block) == self.is_inside)
+    }
+}
+
+/// Which traces are to be explained, and which are normal.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) enum Sides {
+    /// All are to be explained.
+    All,
+    Period(Period),
+    /// All, of which some are looked at to compare instances.
+    Peers(Thinning),
+    /// The requests that fail, and the others.
+    Failed {
+        beside: Option<Period>,
+    },
+    /// The successful requests that are far above the median of their kind, and the others of these kinds.
+    Slow {
+        beside: Option<Period>,
+        medians: ByKind<u64>,
+    },
+}
+
+impl Sides {
+    pub(crate) fn baseline(&self) -> Baseline {
+        match self {
+            Self::All => Baseline::Reference,
+            Self::Period(_) => Baseline::Period,
+            Self::Peers(_) => Baseline::Peers,
+            Self::Failed { .. } => Baseline::Successes,
+            Self::Slow { .. } => Baseline::FastRequests,
+        }
+    }
+
+    /// By trace: whether it is to be explained; nothing if it is not compared.
+    pub(in crate::root_cause) fn of_traces(&self, census: &Census<'_>) -> Vec<Option<bool>> {
+        let root =
+            |beside: &Option<Period>, trace| census.root(trace).filter(|_| census.is_beside(beside.as_ref(), trace));
+        let is_slow = |medians: &ByKind<u64>, root: StoredSpan<'_>| {
+            let median = medians.get(root.service_text())?.get(&census.calls.requests.kinds.of(root))?;
+            (!root.has_failed()).then(|| is_slow(root.duration(), *median))
+        };
+        let side = |trace: usize| match self {
+            Self::All | Self::Peers(_) => Some(true),
+            Self::Period(period) => period.is_now(census, trace),
+            Self::Failed { beside } => root(beside, trace).map(|root| root.has_failed()),
+            Self::Slow { beside, medians } => is_slow(medians, root(beside, trace)?),
+        };
+        (0..census.starts.len()).map(side).collect()
+    }
+}
+
+pub(super) fn is_slow(ns: u64, median: u64) -> bool {
+    ns as f64 > SLOW_REQUEST_FACTOR * median as f64
+}

@@ -1,0 +1,84 @@
+//! Samples of traces. A hash of its id decides on each trace, so neither their order nor a load balancer's turns matter.
+
+use crate::root_cause::calls::Calls;
+use crate::statistics::mixed;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Of more traces of one kind, only some are looked at, but about half of this number at least: 250 in each slice.
+const ENOUGH: u64 = 8000;
+
+/// Another hash than those by which a cluster divides and samples traces.
+fn lot(trace_id: u128) -> u64 {
+    mixed(mixed(trace_id as u64) ^ (trace_id >> 64) as u64)
+}
+
+/// Values of up to `MOST` traces: those with the smallest hashes.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Drawn<T, const MOST: usize> {
+    /// The number of traces from which they were drawn.
+    pub traces: u64,
+    kept: Vec<(u64, T)>,
+}
+
+impl<T, const MOST: usize> Default for Drawn<T, MOST> {
+    fn default() -> Self {
+        Self { traces: 0, kept: Vec::new() }
+    }
+}
+
+impl<T: Copy + Ord, const MOST: usize> Drawn<T, MOST> {
+    /// Each value comes with the id of its trace.
+    pub(super) fn new(values: impl Iterator<Item = (u128, T)>) -> Self {
+        let kept: Vec<(u64, T)> = values.map(|(trace_id, value)| (lot(trace_id), value)).collect();
+        let mut drawn = Self { traces: kept.len() as u64, kept };
+        drawn.keep(MOST);
+        drawn
+    }
+
+    pub(super) fn merge(&mut self, other: Self) {
+        self.traces += other.traces;
+        self.kept.extend(other.kept);
+        self.keep(MOST);
+    }
+
+    /// Keeps what one of so many random parts can add: twice its expected share, and a margin for chance.
+    pub(super) fn keep_share(&mut self, parts: usize) {
+        self.keep(2 * MOST / parts.max(1) + 32);
+    }
+
+    fn keep(&mut self, most: usize) {
+        if self.kept.len() > most {
+            self.kept.select_nth_unstable(most);
+            self.kept.truncate(most);
+        }
+    }
+
+    pub(super) fn ascending(&self) -> Vec<T> {
+        crate::statistics::sorted(self.kept.iter().map(|(_, value)| *value))
+    }
+}
+
+/// By service and name of the frequent requests: one in so many is looked at.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Thinning(BTreeMap<String, BTreeMap<String, u64>>);
+
+impl Thinning {
+    pub(super) fn new(requests: &BTreeMap<[String; 2], u64>) -> Self {
+        let mut thinning = Self::default();
+        for ([service, name], count) in requests.iter().filter(|(_, count)| **count > ENOUGH) {
+            thinning.0.entry(service.clone()).or_default().insert(name.clone(), count.div_ceil(ENOUGH));
+        }
+        thinning
+    }
+
+    /// By trace: whether it is looked at.
+    pub(super) fn sample(&self, calls: &Calls<'_>) -> Vec<bool> {
+        let mut sample = vec![false; calls.store.traces().len()];
+        for root in calls.family.requests(calls.store) {
+            let one_in = self.0.get(root.service_text()).and_then(|names| names.get(root.name_text()));
+            sample[root.trace()] = one_in.is_none_or(|one_in| lot(root.trace_id()).is_multiple_of(*one_in));
+        }
+        sample
+    }
+}

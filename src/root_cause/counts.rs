@@ -1,0 +1,109 @@
+//! Root causes of traces that no single store has: each part answers questions, and a sample adds the details.
+
+use super::calls::Calls;
+use super::census::{Answer, Ask, Asked, Census, Question, Sides};
+use super::{Traffic, add_differences, name_examples, unaided};
+use crate::calls::Family;
+use crate::outcome::Analysis;
+use crate::store::SpanStore;
+use serde::{Deserialize, Serialize};
+
+/// The counts of all parts.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Counts(Basis);
+
+#[derive(Serialize, Deserialize)]
+enum Basis {
+    Reference(Box<[Traffic; 2]>),
+    Unaided(unaided::Search),
+}
+
+impl Counts {
+    /// `ask` gets the answers of the reference, and of the traces to explain.
+    pub(crate) fn with_reference<E>(ask: impl FnOnce(Question) -> Result<[Answer; 2], E>) -> Result<Self, E> {
+        let all =
+            |mut answer: Answer| answer.sides.pop().map(|all| all.traffic).map(|[_, all]| all).unwrap_or_default();
+        Ok(Self(Basis::Reference(Box::new(ask(Question(Asked::Sides(vec![Sides::All])))?.map(all)))))
+    }
+
+    pub(crate) fn unaided<E>(ask: Ask<'_, E>) -> Result<Self, E> {
+        unaided::search(ask).map(|search| Self(Basis::Unaided(search)))
+    }
+
+    /// The number of traces on the smaller side, if there is a reference.
+    pub(crate) fn fewest_traces(&self) -> Option<u64> {
+        let Basis::Reference(sides) = &self.0 else { return None };
+        sides.iter().map(|side| side.traces.traces).min()
+    }
+
+    /// Like [`compare`](super::compare). What spans add to the counts is taken from a sample of the traces to explain.
+    pub(crate) fn compare(&self, sample: &SpanStore, analysis: &mut Analysis) {
+        with_census(sample, |census| match &self.0 {
+            Basis::Reference(sides) => add_differences(census.calls, sides.each_ref(), analysis),
+            Basis::Unaided(search) => unaided::add_causes(search, census, analysis),
+        });
+        name_examples(sample, &mut analysis.root_causes);
+    }
+}
+
+/// What some of the traces say to a question.
+pub(crate) fn answer(store: &SpanStore, question: &Question) -> Answer {
+    with_census(store, |census| census.answer(question))
+}
+
+fn with_census<T>(store: &SpanStore, look: impl FnOnce(&Census<'_>) -> T) -> T {
+    look(&Census { calls: &Calls::new(store, &Family::new(store)), starts: &store.trace_starts() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::statistics::mixed;
+    use crate::store::{NewSpan, StoreBuilder};
+    use std::convert::Infallible;
+
+    /// More than any draw takes.
+    const REQUESTS: u64 = 18_000;
+
+    /// The requests of a part. `pay` is slow for a while, `mail` fails for a share of its requests, and `find` has a slow tail.
+    fn requests(failing_percent: u64, is_part: impl Fn(u64) -> bool) -> SpanStore {
+        let mut builder = StoreBuilder::new();
+        let services = ["pay", "mail", "find"].map(|name| builder.resource_of(&[("service.name", name)]));
+        for trace in (1..=REQUESTS).filter(|trace| is_part(*trace)) {
+            let (start, chance) = (1_700_000_000_000_000_000 + trace * 1_000_000_000, mixed(trace) % 100);
+            let (service, ms) = match trace % 10 {
+                0 => (0, if (8000..11_000).contains(&trace) { 900 } else { 10 }),
+                1 | 2 => (2, if chance < 15 { 500 } else { 10 }),
+                _ => (1, 10),
+            };
+            let end = start + (ms + trace % 3) * 1_000_000;
+            let status_code = if service == 1 && chance < failing_percent { 2 } else { 0 };
+            let span = NewSpan { trace_id: trace.into(), id: 1, start, end, status_code, ..NewSpan::default() };
+            builder.span(NewSpan { resource: services[service], ..span });
+        }
+        builder.finish()
+    }
+
+    #[test]
+    fn the_answers_of_parts_give_the_causes_of_the_whole() {
+        // If most requests fail, the period is searched again without them.
+        for failing_percent in [10, 95] {
+            let (all, [mut whole, mut merged]) = (requests(failing_percent, |_| true), <[Analysis; 2]>::default());
+            crate::root_cause::compare(&all, &Family::new(&all), None, &mut whole);
+            let services: Vec<&str> = whole.root_causes.iter().map(|cause| &*cause.service).collect();
+            assert!(["pay", "mail", "find"].iter().all(|service| services.contains(service)), "{services:?}");
+
+            let parts = [0, 1, 2].map(|part| requests(failing_percent, |trace| mixed(!trace) % 3 == part));
+            let Ok(counts) = Counts::unaided::<Infallible>(&mut |question| {
+                let mut sum = Answer::default();
+                for mut of_part in parts.iter().map(|part| answer(part, &question)) {
+                    of_part.keep_share(parts.len());
+                    sum.merge(of_part);
+                }
+                Ok(sum)
+            });
+            counts.compare(&all, &mut merged);
+            assert_eq!((merged.root_causes, merged.compared), (whole.root_causes, whole.compared));
+        }
+    }
+}
