@@ -18,6 +18,8 @@ use std::time::Duration;
 const LARGE: usize = 16 << 10;
 /// The log may have this many outdated bytes, and as many as it needs.
 const SPARE: u64 = 2 << 20;
+/// A log is copied in batches of about this size, so that the copy needs no memory in proportion to it.
+const PIECE: usize = 64 << 10;
 /// After this time without a write, an empty batch shows that the last one was complete.
 const IDLE: Duration = Duration::from_millis(200);
 
@@ -296,26 +298,43 @@ impl Folder {
         if self.wal.len() <= 2 * self.index.live + SPARE {
             return Ok(());
         }
-        let (new, mut batch) = (self.path.join("log.new"), Vec::new());
-        put(&mut batch, &Change::Start(self.index.life.clone()), &[]);
-        for (log, extents) in &self.index.logs {
-            let length = extents.iter().map(|(_, length)| length).sum();
-            put(&mut batch, &Change::Log { log: *log, replace: true, length }, &[]);
-            for (at, length) in extents {
-                batch.extend(self.wal.read(*at, *length)?);
+        let new = self.path.join("log.new");
+        let mut old = std::mem::replace(&mut self.wal, Wal::create(&new)?);
+        let (Index { life, logs, blobs, .. }, mut batch) = (std::mem::take(&mut self.index), Vec::new());
+        put(&mut batch, &Change::Start(life), &[]);
+        for (log, extents) in logs {
+            let mut frames = Vec::new();
+            for (number, (at, length)) in (1..).zip(&extents) {
+                frames.extend(old.read(*at, *length)?);
+                if frames.len() >= PIECE || number == extents.len() {
+                    self.copy(&mut batch, &Change::Log { log, replace: false, length: frames.len() as u64 }, &frames)?;
+                    frames.clear();
+                }
             }
         }
-        for (name, place) in &self.index.blobs {
+        for (name, place) in &blobs {
             match *place {
                 Place::Log((at, length)) => {
-                    put(&mut batch, &Change::Blob { name, length }, &self.wal.read(at, length)?);
+                    self.copy(&mut batch, &Change::Blob { name, length }, &old.read(at, length)?)
                 }
-                Place::File(file) => put(&mut batch, &Change::BlobInFile { name, file }, &[]),
-            }
+                Place::File(file) => self.copy(&mut batch, &Change::BlobInFile { name, file }, &[]),
+            }?;
         }
-        (self.wal, self.index) = (Wal::create(&new)?, Index::default());
+        // Some systems don't replace a file that is open.
+        drop(old);
         self.commit(&batch)?;
         self.wal.install(&new, &self.path.join("log"))
+    }
+
+    /// Adds a change to a log that is not installed yet, and writes the batch when it is full.
+    fn copy(&mut self, batch: &mut Vec<u8>, change: &Change<'_>, bytes: &[u8]) -> io::Result<()> {
+        put(batch, change, bytes);
+        if batch.len() >= PIECE {
+            let at = self.wal.append(batch)?;
+            self.index.add(at, batch)?;
+            batch.clear();
+        }
+        Ok(())
     }
 
     /// Does jobs until there are no more senders. After a failure it is unknown what is on the disk, so nothing follows.
@@ -383,6 +402,29 @@ mod tests {
         change(Change::NoBlob { name: "a" });
         change(Change::BlobInFile { name: "b", file: 1 });
         assert_eq!(Folder::open(&path, "n1", 0).unwrap().load("b").as_deref(), Some(&b"data"[..]));
+        fs::remove_dir_all(path).unwrap();
+    }
+
+    #[test]
+    fn a_log_that_is_copied_in_many_batches_keeps_everything() {
+        let path = empty_folder("copy");
+        let mut folder = Folder::open(&path, "n1", 0).unwrap();
+        let (mut batch, mut logs) = (Vec::new(), [Vec::new(), Vec::new()]);
+        for number in 0..250 {
+            let (bytes, log) = ([number; 2000], number % 2);
+            put(&mut batch, &Change::Log { log: log.into(), replace: false, length: 2000 }, &bytes);
+            logs[usize::from(log)].extend(bytes);
+            put(&mut batch, &Change::Blob { name: &number.to_string(), length: 2000 }, &bytes);
+            put(&mut batch, &Change::Blob { name: "outdated", length: 15_000 }, &[number; 15_000]);
+        }
+        folder.commit(&batch).unwrap();
+        folder.compact().unwrap();
+        assert!(folder.wal.len() < 1_100_000 && folder.index.logs[&0].len() > 2);
+        let is_whole = |mut folder: Folder| {
+            folder.contents().unwrap().0 == logs.concat()
+                && (0..250).all(|number| folder.load(&number.to_string()) == Some(vec![number; 2000]))
+        };
+        assert!(is_whole(folder) && is_whole(Folder::open(&path, "n1", 0).unwrap()));
         fs::remove_dir_all(path).unwrap();
     }
 

@@ -4,8 +4,8 @@
 //! its content (u64), the CRC-32C of the content, and the CRC-32C of these two, its position and the salt; all numbers
 //! are little endian. Zeros follow the last batch, so that a write seldom changes the size of the file.
 //!
-//! A batch is durable before the next one is written. So a damaged batch is a torn write if it is the last one, and lost
-//! data if an intact header follows it.
+//! Once the file is installed, a batch is durable before the next one is written. So a damaged batch is a torn write if it is
+//! the last one, and lost data if an intact header follows it.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};

@@ -5,7 +5,7 @@ use postcard::ser_flavors::Size;
 use serde::Serialize;
 
 /// A real server lets its log grow to this many bytes at least.
-const LEAST: usize = 4 << 20;
+const LEAST: usize = 1 << 20;
 /// What an entry costs in memory besides its content.
 const ENTRY: usize = 64;
 
