@@ -141,6 +141,11 @@ impl Clients {
         !last.is_empty() && !self.planned.is_empty()
     }
 
+    /// Draws no further operation. Returns whether any was left.
+    pub(super) fn stop(&mut self) -> bool {
+        self.drawn.as_mut().is_some_and(|drawn| std::mem::take(&mut drawn.left) > 0)
+    }
+
     /// Whether every operation has been called.
     pub(super) fn is_done(&self) -> bool {
         self.drawn.as_ref().is_none_or(|drawn| drawn.left == 0) && self.planned.iter().all(VecDeque::is_empty)

@@ -297,9 +297,17 @@ impl<'a> World<'a> {
     }
 
     fn run(&mut self, until: u64) -> End {
-        let until = until.min(self.config.active_ns + self.config.settle_ns);
+        let mut limit = self.config.active_ns + self.config.settle_ns;
         while let Some((time, happening)) = self.env.queue.pop() {
-            if time > until {
+            // Servers can't settle while clients still call new operations.
+            if time > limit
+                && self.without_success().is_none()
+                && self.host.unsettled().is_some()
+                && self.env.clients.stop()
+            {
+                limit += self.config.settle_ns;
+            }
+            if time > until.min(limit) {
                 return End::Time;
             }
             debug_assert!(time >= self.env.now, "time goes forwards");
@@ -452,6 +460,10 @@ impl<'a> World<'a> {
 }
 
 impl World<'_> {
+    fn without_success(&self) -> Option<String> {
+        never_successful(self.host.operations().performed(), self.config.active_ns, self.config.cluster)
+    }
+
     /// Why the run violates liveness: a client or a kind of operation without success after all faults had healed,
     /// servers that do not settle, or events or elections without end.
     fn stuck(&self, end: End) -> Option<String> {
@@ -461,12 +473,11 @@ impl World<'_> {
         };
         match end {
             End::Events => Some(format!("the run was stopped after {} events", self.host.events())),
-            End::Time | End::Done if self.env.healed => {
-                never_successful(self.host.operations().performed(), self.config.active_ns, self.config.cluster)
-                    .map(|what| format!("{what} after all faults had healed"))
-                    .or_else(|| Some(format!("{}, long after all faults had healed", self.host.unsettled()?)))
-                    .or_else(restless)
-            }
+            End::Time | End::Done if self.env.healed => self
+                .without_success()
+                .map(|what| format!("{what} after all faults had healed"))
+                .or_else(|| Some(format!("{}, long after all faults had healed", self.host.unsettled()?)))
+                .or_else(restless),
             _ => restless(),
         }
     }

@@ -8,7 +8,7 @@ use causet::lab::{self, Experiment, FaultChoice, JudgedBy, files};
 use causet::node::record::{EventDetail, EventRow};
 use causet::node::{Random, System};
 use causet::outcome::Answer;
-use causet::sim::{Recording, Run, faults, simulate};
+use causet::sim::{Recording, Run, SECOND, faults, simulate};
 use causet::store::{SpanStore, StoreBuilder};
 use causet_checkers::budget::Stop;
 use causet_checkers::{Query, Shrink, check};
@@ -89,6 +89,17 @@ fn absurd_runs_are_refused() {
     assert_eq!(config.most_events, u64::MAX);
     let run = simulate(longest.system, &causet::sim::SimConfig { most_events: 10_000, ..config });
     assert!((10_000..10_100).contains(&run.events), "{} events", run.events);
+}
+
+#[test]
+fn clients_that_have_operations_left_are_no_lack_of_liveness() {
+    let raft = algorithms::by_id("raft").unwrap();
+    for seed in 1..=3 {
+        let config = Experiment { operations: 1 << 40, active_ns: SECOND, ..Experiment::new(raft, seed) }
+            .config(Recording::History);
+        let run = simulate(raft, &causet::sim::SimConfig { settle_ns: 2 * SECOND, ..config });
+        assert_eq!(run.observed.liveness, Some(Ok(())), "seed {seed}");
+    }
 }
 
 /// A run.toml is complete: running it gives the same events.
