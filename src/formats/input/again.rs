@@ -27,8 +27,11 @@ impl Rereading<'_> {
         if let Some(archive) = paths.iter().flat_map(|path| path.ancestors().skip(1)).find(|above| above.is_file()) {
             return self.open(archive, Source::open(archive), paths, MAX_DEPTH, read);
         }
-        let below = |path: &PathBuf| path.read_dir().into_iter().flatten().flatten().map(|entry| entry.path());
-        let mut files: Vec<PathBuf> = paths.iter().flat_map(below).chain(paths.iter().cloned()).collect();
+        let mut files = paths.to_vec();
+        for folder in paths.iter().filter(|path| path.is_dir()) {
+            let below = folder.read_dir().and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
+            files.append(&mut below.map_err(|error| format!("{}: {error}", folder.display()))?);
+        }
         files.retain(|path| path.is_file());
         files.sort();
         files.iter().try_for_each(|path| self.open(path, Source::open(path), paths, MAX_DEPTH, read))
