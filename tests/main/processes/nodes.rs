@@ -160,6 +160,14 @@ fn a_run_without_a_write_is_inconclusive_and_so_are_its_files() {
             assert_eq!(read_again("check", &input, 3)["cause"], run["cause"]);
         }
     }
+    fs::write(out.join("faults.json"), "{").unwrap();
+    let mut merged = Command::new(env!("CARGO_BIN_EXE_causet"));
+    let merged =
+        merged.args(["check", "--merge", "--report", "json"]).arg(out.join("traces.otlp.jsonl")).output().unwrap();
+    let merged: Value = serde_json::from_slice(&merged.stdout).unwrap();
+    let is_warning =
+        |remark: &Value| remark["kind"] == "warning" && remark["text"].as_str().unwrap().contains("faults.json");
+    assert!(merged["remarks"].as_array().unwrap().iter().any(is_warning), "{merged}");
 }
 
 #[test]
