@@ -44,7 +44,8 @@ pub struct SimConfig {
     pub load: Load,
     /// Faults are active, and most operations are called, within this time; then all faults heal.
     pub active_ns: u64,
-    /// The time after `active_ns` in which the cluster must complete the remaining operations and settle.
+    /// The time after `active_ns` in which the cluster must complete the remaining operations and settle. If it is
+    /// still at work on them then, the rest is dropped, and it has that time again to settle.
     pub settle_ns: u64,
     /// The faults.
     pub schedule: Schedule,
@@ -300,11 +301,7 @@ impl<'a> World<'a> {
         let mut limit = self.config.active_ns + self.config.settle_ns;
         while let Some((time, happening)) = self.env.queue.pop() {
             // Servers can't settle while clients still call new operations.
-            if time > limit
-                && self.without_success().is_none()
-                && self.host.unsettled().is_some()
-                && self.env.clients.stop()
-            {
+            if time > limit && self.is_at_work() && self.host.unsettled().is_some() && self.env.clients.stop() {
                 limit += self.config.settle_ns;
             }
             if time > until.min(limit) {
@@ -460,8 +457,12 @@ impl<'a> World<'a> {
 }
 
 impl World<'_> {
-    fn without_success(&self) -> Option<String> {
-        never_successful(self.host.operations().performed(), self.config.active_ns, self.config.cluster)
+    /// Whether each client has had a success within the last second.
+    fn is_at_work(&self) -> bool {
+        let recent = self.host.operations().performed().iter().filter(|of| of.call_ns + SECOND >= self.env.now);
+        let successful: BTreeSet<NodeId> =
+            recent.filter(|of| matches!(of.outcome, Response::Ok(_))).map(|of| of.client).collect();
+        self.config.cluster.clients().all(|client| successful.contains(&client))
     }
 
     /// Why the run violates liveness: a client or a kind of operation without success after all faults had healed,
@@ -473,11 +474,12 @@ impl World<'_> {
         };
         match end {
             End::Events => Some(format!("the run was stopped after {} events", self.host.events())),
-            End::Time | End::Done if self.env.healed => self
-                .without_success()
-                .map(|what| format!("{what} after all faults had healed"))
-                .or_else(|| Some(format!("{}, long after all faults had healed", self.host.unsettled()?)))
-                .or_else(restless),
+            End::Time | End::Done if self.env.healed => {
+                never_successful(self.host.operations().performed(), self.config.active_ns, self.config.cluster)
+                    .map(|what| format!("{what} after all faults had healed"))
+                    .or_else(|| Some(format!("{}, long after all faults had healed", self.host.unsettled()?)))
+                    .or_else(restless)
+            }
             _ => restless(),
         }
     }
