@@ -304,13 +304,17 @@ impl Folder {
         put(&mut batch, &Change::Start(life), &[]);
         for (log, extents) in logs {
             let mut frames = Vec::new();
-            for (number, (at, length)) in (1..).zip(&extents) {
-                frames.extend(old.read(*at, *length)?);
-                if frames.len() >= PIECE || number == extents.len() {
-                    self.copy(&mut batch, &Change::Log { log, replace: false, length: frames.len() as u64 }, &frames)?;
-                    frames.clear();
+            for (mut at, mut left) in extents {
+                while left > 0 {
+                    let length = left.min(PIECE as u64);
+                    frames.extend(old.read(at, length)?);
+                    (at, left) = (at + length, left - length);
+                    if frames.len() >= PIECE {
+                        self.copy_frames(&mut batch, log, &mut frames)?;
+                    }
                 }
             }
+            self.copy_frames(&mut batch, log, &mut frames)?;
         }
         for (name, place) in &blobs {
             match *place {
@@ -324,6 +328,10 @@ impl Folder {
         drop(old);
         self.commit(&batch)?;
         self.wal.install(&new, &self.path.join("log"))
+    }
+
+    fn copy_frames(&mut self, batch: &mut Vec<u8>, log: u32, frames: &mut Vec<u8>) -> io::Result<()> {
+        self.copy(batch, &Change::Log { log, replace: false, length: frames.len() as u64 }, &std::mem::take(frames))
     }
 
     /// Adds a change to a log that is not installed yet, and writes the batch when it is full.
@@ -417,9 +425,12 @@ mod tests {
             put(&mut batch, &Change::Blob { name: &number.to_string(), length: 2000 }, &bytes);
             put(&mut batch, &Change::Blob { name: "outdated", length: 15_000 }, &[number; 15_000]);
         }
+        let snapshot: Vec<u8> = (0..200_000u32).map(|at| (at % 251) as u8).collect();
+        put(&mut batch, &Change::Log { log: 0, replace: false, length: 200_000 }, &snapshot);
+        logs[0].extend(snapshot);
         folder.commit(&batch).unwrap();
         folder.compact().unwrap();
-        assert!(folder.wal.len() < 1_100_000 && folder.index.logs[&0].len() > 2);
+        assert!(folder.wal.len() < 1_300_000 && folder.index.logs[&0].len() > 2);
         let is_whole = |mut folder: Folder| {
             folder.contents().unwrap().0 == logs.concat()
                 && (0..250).all(|number| folder.load(&number.to_string()) == Some(vec![number; 2000]))
