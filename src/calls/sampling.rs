@@ -44,6 +44,8 @@ impl Sampling {
     /// By trace: its weight in an *even* sample, or 0 if it is not in it. There, all requests of one kind and group had the
     /// chance of the least likely one, so that counts and exact tests need no weights. A sampler that keeps all failures and a
     /// tenth of the rest thus gives a tenth of both. `group` maps the number of a trace to its group, if any.
+    ///
+    /// Its durations are spread as those of all traces, which thresholds on percentiles need. That takes all traces in one store.
     pub(crate) fn evened(
         &self,
         store: &SpanStore,

@@ -6,6 +6,7 @@
 use super::messages::Messages;
 use super::parties::{Parties, Party};
 use super::request::{Request, Requests};
+use super::setting::Setting;
 use super::targets::Targets;
 use crate::calls::waiting::is_leaked;
 use crate::calls::{Call, Failures, Family, Operation, Peers, Sampling, Shapes, linked_spans};
@@ -65,9 +66,14 @@ impl Step<'_> {
 impl<'a> Calls<'a> {
     /// O(n log n).
     pub(super) fn new(store: &'a SpanStore, family: &'a Family) -> Self {
+        Self::within(store, family, None)
+    }
+
+    /// The same for a store that has only a part of the traces, if what all of them say is `known`.
+    pub(super) fn within(store: &'a SpanStore, family: &'a Family, known: Option<&Setting<Sym>>) -> Self {
         let linked = linked_spans(store);
-        let parties = Parties::new(store, family, &linked);
-        let messages = Messages::new(store, family, &linked, &parties);
+        let parties = Parties::new(store, family, &linked, known);
+        let messages = Messages::new(store, family, &linked, &parties, known);
         let callee = callees(store, family, &parties);
         let mut visit = visits(store, family, &parties);
         let calling = store.iter().filter(|span| callee[span.index()].is_some());
@@ -109,8 +115,13 @@ impl<'a> Calls<'a> {
             waits,
             wait_starts,
         };
-        calls.targets = Targets::new(&calls);
+        calls.targets = Targets::new(&calls, known);
         calls
+    }
+
+    /// Whether a sampler has left out requests, and stated their chances.
+    pub(super) fn has_weights(&self) -> bool {
+        self.sampling.max_weight() > 1.0
     }
 
     /// Visits the spans of a trace, request after request.

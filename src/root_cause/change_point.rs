@@ -10,7 +10,7 @@
 //! system usually varies, without assumptions about distributions.
 
 use super::causes;
-use super::census::{Ask, Asked, BLOCKS, Blocks, Compared, Moments, Period, Question, Series, Sides, Survey, compared};
+use super::census::{BLOCKS, Blocks, Compared, Moments, Period, Poll, Series, Sides, Survey};
 use super::clue::Change;
 use super::contrast::{Baseline, Contrast};
 use super::share::Share;
@@ -35,16 +35,16 @@ pub(super) fn is_enough(traces: u64) -> bool {
 }
 
 /// The incident in the traces of a survey, if there is one.
-pub(super) fn find<E>(survey: &Survey, ask: Ask<'_, E>) -> Result<Option<Compared>, E> {
+pub(super) fn find<E>(survey: &Survey, poll: &mut Poll<'_, E>) -> Result<Option<Compared>, E> {
     if !is_enough(survey.timed()) {
         return Ok(None);
     }
     let least = (FEWEST * SLICES as f64 / survey.timed() as f64).ceil();
     let timeline = survey.timeline();
-    let blocks = ask(Question(Asked::Blocks(timeline.clone(), survey.thinning())))?.blocks;
+    let blocks = poll.blocks(&timeline, survey.thinning())?;
     let Some((from, to)) = incident(&blocks, least as usize) else { return Ok(None) };
     let period = Period { timeline, blocks: from * PARTS..to * PARTS, is_inside: true };
-    let found = compared(vec![Sides::Period(period.clone())], ask)?.pop();
+    let found = poll.compared(vec![Sides::Period(period.clone())])?.pop();
     Ok(found.and_then(|mut found| {
         let is_inside = is_worse_inside(&found.counted.traffic, (from, to))?;
         if !is_inside {
@@ -96,7 +96,7 @@ fn incident(blocks: &Blocks, least: usize) -> Option<(usize, usize)> {
     let periods: Vec<(usize, usize)> = periods.filter(|(from, to)| SLICES - (to - from) >= least).collect();
     let order: [usize; BLOCKS] = std::array::from_fn(|block| block);
     let (mut groups, mut differences) = (Vec::new(), vec![0.0; periods.len()]);
-    for blocks in blocks.times.values().flat_map(telling).chain(blocks.roots.values()).map(dense) {
+    for blocks in telling(blocks).chain(blocks.roots.values()).map(dense) {
         let sums = running(&blocks, &order, Moments::plus);
         add(&mut differences, &periods, &sums, Moments::minus, Moments::change);
         groups.push(blocks);
@@ -147,10 +147,16 @@ fn dense<V: Copy + Default>(series: &Series<V>) -> [V; BLOCKS] {
     std::array::from_fn(|block| series.get(&block).copied().unwrap_or_default())
 }
 
-/// The durations at a place, and those of each instance that shares it with others and has enough spans there for two periods.
-fn telling(instances: &BTreeMap<String, Series<Moments>>) -> impl Iterator<Item = &Series<Moments>> {
-    let is_shared = instances.len() > 2;
-    let telling = instances.iter().filter(move |(name, series)| name.is_empty() || is_shared && series.len() >= SLICES);
+/// The durations at each place, and those of each instance that shares it with others and has enough spans there for two periods.
+fn telling(blocks: &Blocks) -> impl Iterator<Item = &Series<Moments>> {
+    let mut instances = BTreeMap::<_, usize>::new();
+    blocks
+        .times
+        .keys()
+        .filter(|(_, name)| !name.is_empty())
+        .for_each(|(place, _)| *instances.entry(place).or_default() += 1);
+    let telling = (blocks.times.iter())
+        .filter(move |((place, name), series)| name.is_empty() || instances[place] > 1 && series.len() >= SLICES);
     telling.map(|(_, series)| series)
 }
 

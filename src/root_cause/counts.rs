@@ -1,16 +1,40 @@
 //! Root causes of traces that no single store has: each part answers questions, and a sample adds the details.
 
 use super::calls::Calls;
-use super::census::{Answer, Ask, Asked, Census, Question, Sides};
+use super::census::{Answer, Asked, Census, Poll, Sides};
+use super::setting::Setting;
 use super::{Traffic, add_differences, name_examples, unaided};
 use crate::calls::Family;
 use crate::outcome::Analysis;
 use crate::store::SpanStore;
 use serde::{Deserialize, Serialize};
 
+/// What each part is asked.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Question {
+    /// Whether it is for the reference, or for the traces to explain.
+    pub is_reference: bool,
+    asked: Asked,
+    /// Nothing while it is asked for.
+    setting: Option<Setting>,
+}
+
+impl Question {
+    pub(crate) fn answer(&self, mut part: SpanStore) -> Answer {
+        with_census(&mut part, self.setting.as_ref(), |census| census.answer(&self.asked))
+    }
+}
+
+/// Gets the merged answers of all parts.
+type Ask<'a, E> = &'a mut dyn FnMut(Question) -> Result<Answer, E>;
+
 /// The counts of all parts.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Counts(Basis);
+pub(crate) struct Counts {
+    basis: Basis,
+    /// Of the traces to explain.
+    setting: Setting,
+}
 
 #[derive(Serialize, Deserialize)]
 enum Basis {
@@ -19,40 +43,49 @@ enum Basis {
 }
 
 impl Counts {
-    /// `ask` gets the answers of the reference, and of the traces to explain.
-    pub(crate) fn with_reference<E>(ask: impl FnOnce(Question) -> Result<[Answer; 2], E>) -> Result<Self, E> {
-        let all =
-            |mut answer: Answer| answer.sides.pop().map(|all| all.traffic).map(|[_, all]| all).unwrap_or_default();
-        Ok(Self(Basis::Reference(Box::new(ask(Question(Asked::Sides(vec![Sides::All])))?.map(all)))))
-    }
-
-    pub(crate) fn unaided<E>(ask: Ask<'_, E>) -> Result<Self, E> {
-        unaided::search(ask).map(|search| Self(Basis::Unaided(search)))
+    pub(crate) fn new<E>(has_reference: bool, ask: Ask<'_, E>) -> Result<Self, E> {
+        if !has_reference {
+            let (search, setting) = polled(false, ask, unaided::search)?;
+            return Ok(Self { basis: Basis::Unaided(search), setting });
+        }
+        let all = |poll: &mut Poll<'_, E>| {
+            let [_, all] = poll.compared(vec![Sides::All])?.pop().map(|all| all.counted.traffic).unwrap_or_default();
+            Ok(all)
+        };
+        let ((normal, _), (now, setting)) = (polled(true, ask, all)?, polled(false, ask, all)?);
+        Ok(Self { basis: Basis::Reference(Box::new([normal, now])), setting })
     }
 
     /// The number of traces on the smaller side, if there is a reference.
     pub(crate) fn fewest_traces(&self) -> Option<u64> {
-        let Basis::Reference(sides) = &self.0 else { return None };
+        let Basis::Reference(sides) = &self.basis else { return None };
         sides.iter().map(|side| side.traces.traces).min()
     }
 
     /// Like [`compare`](super::compare). What spans add to the counts is taken from a sample of the traces to explain.
-    pub(crate) fn compare(&self, sample: &SpanStore, analysis: &mut Analysis) {
-        with_census(sample, |census| match &self.0 {
+    pub(crate) fn compare(&self, mut sample: SpanStore, analysis: &mut Analysis) {
+        with_census(&mut sample, Some(&self.setting), |census| match &self.basis {
             Basis::Reference(sides) => add_differences(census.calls, sides.each_ref(), analysis),
             Basis::Unaided(search) => unaided::add_causes(search, census, analysis),
         });
-        name_examples(sample, &mut analysis.root_causes);
+        name_examples(&sample, &mut analysis.root_causes);
     }
 }
 
-/// What some of the traces say to a question.
-pub(crate) fn answer(store: &SpanStore, question: &Question) -> Answer {
-    with_census(store, |census| census.answer(question))
+/// Asks for the setting of one side, and then lets a search ask.
+fn polled<T, E>(
+    is_reference: bool,
+    ask: Ask<'_, E>,
+    search: impl FnOnce(&mut Poll<'_, E>) -> Result<T, E>,
+) -> Result<(T, Setting), E> {
+    let setting = ask(Question { is_reference, asked: Asked::Setting, setting: None })?.setting;
+    let ask = &mut |asked| ask(Question { is_reference, asked, setting: Some(setting.clone()) });
+    Ok((search(&mut Poll { ask, has_weights: setting.has_weights })?, setting))
 }
 
-fn with_census<T>(store: &SpanStore, look: impl FnOnce(&Census<'_>) -> T) -> T {
-    look(&Census { calls: &Calls::new(store, &Family::new(store)), starts: &store.trace_starts() })
+fn with_census<T>(store: &mut SpanStore, setting: Option<&Setting>, look: impl FnOnce(&Census<'_>) -> T) -> T {
+    let known = setting.map(|setting| setting.in_store(store));
+    look(&Census { calls: &Calls::within(store, &Family::new(store), known.as_ref()), starts: &store.trace_starts() })
 }
 
 #[cfg(test)]
@@ -62,7 +95,7 @@ mod tests {
     use crate::store::{NewSpan, StoreBuilder};
     use std::convert::Infallible;
 
-    /// More than any draw takes.
+    /// More than are drawn for the timeline, and than are looked at of one kind.
     const REQUESTS: u64 = 18_000;
 
     /// The requests of a part. `pay` is slow for a while, `mail` fails for a share of its requests, and `find` has a slow tail.
@@ -94,15 +127,15 @@ mod tests {
             assert!(["pay", "mail", "find"].iter().all(|service| services.contains(service)), "{services:?}");
 
             let parts = [0, 1, 2].map(|part| requests(failing_percent, |trace| mixed(!trace) % 3 == part));
-            let Ok(counts) = Counts::unaided::<Infallible>(&mut |question| {
+            let Ok(counts) = Counts::new::<Infallible>(false, &mut |question| {
                 let mut sum = Answer::default();
-                for mut of_part in parts.iter().map(|part| answer(part, &question)) {
+                for mut of_part in parts.iter().map(|part| question.answer(part.clone())) {
                     of_part.keep_share(parts.len());
                     sum.merge(of_part);
                 }
                 Ok(sum)
             });
-            counts.compare(&all, &mut merged);
+            counts.compare(all, &mut merged);
             assert_eq!((merged.root_causes, merged.compared), (whole.root_causes, whole.compared));
         }
     }

@@ -1,6 +1,6 @@
 //! Samples of traces. A hash of its id decides on each trace, so neither their order nor a load balancer's turns matter.
 
-use crate::root_cause::calls::Calls;
+use super::calls::Calls;
 use crate::statistics::mixed;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 const ENOUGH: u64 = 8000;
 
 /// Another hash than those by which a cluster divides and samples traces.
-fn lot(trace_id: u128) -> u64 {
+pub(super) fn lot(trace_id: u128) -> u64 {
     mixed(mixed(trace_id as u64) ^ (trace_id >> 64) as u64)
 }
 
@@ -54,6 +54,13 @@ impl<T: Copy + Ord, const MOST: usize> Drawn<T, MOST> {
         }
     }
 
+    /// The hash up to which there are so many traces, or about so many if more were drawn than kept; nothing for none.
+    pub(super) fn highest_of(mut self, traces: u64) -> Option<u64> {
+        self.kept.sort_unstable();
+        let exact = self.kept.get(traces.checked_sub(1)? as usize).map(|(lot, _)| *lot);
+        exact.or(Some((traces as f64 / self.traces as f64 * u64::MAX as f64) as u64))
+    }
+
     pub(super) fn ascending(&self) -> Vec<T> {
         crate::statistics::sorted(self.kept.iter().map(|(_, value)| *value))
     }
@@ -61,7 +68,7 @@ impl<T: Copy + Ord, const MOST: usize> Drawn<T, MOST> {
 
 /// By service and name of the frequent requests: one in so many is looked at.
 #[derive(Clone, Default, Serialize, Deserialize)]
-pub(crate) struct Thinning(BTreeMap<String, BTreeMap<String, u64>>);
+pub(super) struct Thinning(BTreeMap<String, BTreeMap<String, u64>>);
 
 impl Thinning {
     pub(super) fn new(requests: &BTreeMap<[String; 2], u64>) -> Self {

@@ -5,6 +5,7 @@
 //! fastest in each direction are assumed to take equally long, as in NTP.
 
 use super::parties::{Parties, Party};
+use super::setting::Setting;
 use crate::calls::Family;
 use crate::store::{Lists, SpanKind, SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
@@ -17,15 +18,25 @@ pub(super) struct Message {
     pub wait: u64,
 }
 
-/// The messages of a store, by the span that handles them.
-pub(super) struct Messages(BTreeMap<u32, Message>);
+/// The messages of a store.
+pub(super) struct Messages {
+    /// By the span that handles them.
+    handled: BTreeMap<u32, Message>,
+    pub fastest: Fastest<Sym>,
+}
 
-/// Two processes, each as service and instance.
-type Way = [(Sym, Sym); 2];
+/// By the processes that send and receive: the least difference between their times of a message.
+pub(super) type Fastest<T> = BTreeMap<[Party<T>; 2], i64>;
 
 impl Messages {
     /// O(spans), and O(log n) for each message.
-    pub(super) fn new<'a>(store: &'a SpanStore, family: &Family, linked: &Lists<u32>, parties: &Parties) -> Self {
+    pub(super) fn new<'a>(
+        store: &'a SpanStore,
+        family: &Family,
+        linked: &Lists<u32>,
+        parties: &Parties,
+        known: Option<&Setting<Sym>>,
+    ) -> Self {
         let sender = |handler: StoredSpan<'a>| {
             let is_sender =
                 |sender: &StoredSpan<'_>| sender.kind() == SpanKind::Producer || sender.process() != handler.process();
@@ -39,28 +50,29 @@ impl Messages {
         let difference = |[sender, handler]: [StoredSpan<'_>; 2]| {
             handler.start().cast_signed().saturating_sub(sender.start().cast_signed())
         };
-        let mut least: BTreeMap<Way, i64> = BTreeMap::new();
+        let way = |spans: [StoredSpan<'_>; 2]| spans.map(|span| Party::process(span.process()));
+        let mut fastest = known.map_or_else(Fastest::new, |known| known.fastest.clone());
         for spans in &sent {
-            let known = least.entry(spans.map(StoredSpan::process)).or_insert(i64::MAX);
-            *known = difference(*spans).min(*known);
+            let least = fastest.entry(way(*spans)).or_insert(i64::MAX);
+            *least = difference(*spans).min(*least);
         }
         let message = |spans: [StoredSpan<'_>; 2]| {
-            let ahead = ahead(&least, spans.map(StoredSpan::process));
+            let ahead = ahead(&fastest, way(spans));
             let wait = difference(spans).saturating_sub(ahead).max(0).cast_unsigned();
             (spans[1].index() as u32, Message { sender: parties.of(spans[0]), wait })
         };
-        Self(sent.into_iter().map(message).collect())
+        Self { handled: sent.into_iter().map(message).collect(), fastest }
     }
 
     /// The message that a span handles.
     pub(super) fn handled_by(&self, span: StoredSpan<'_>) -> Option<Message> {
-        self.0.get(&(span.index() as u32)).copied()
+        self.handled.get(&(span.index() as u32)).copied()
     }
 }
 
 /// How much the clock of the receiver is ahead of the sender's. If nothing comes back, it is only known that no message
 /// arrives before it is sent.
-fn ahead(least: &BTreeMap<Way, i64>, [sender, receiver]: Way) -> i64 {
+fn ahead(least: &Fastest<Sym>, [sender, receiver]: [Party<Sym>; 2]) -> i64 {
     let there = least.get(&[sender, receiver]).copied().unwrap_or(0);
     least.get(&[receiver, sender]).map_or(there.min(0), |back| there.saturating_sub(*back) / 2)
 }

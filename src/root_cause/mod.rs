@@ -17,14 +17,17 @@ mod change_point;
 mod clue;
 mod contrast;
 mod counts;
+mod draw;
 mod evidence;
 mod explain;
 mod finding;
 mod messages;
+mod odds;
 mod parties;
 mod request;
 mod samples;
 mod score;
+mod setting;
 mod share;
 mod shift;
 mod significance;
@@ -32,8 +35,8 @@ mod targets;
 mod traffic;
 mod unaided;
 
-pub(crate) use census::{Answer, Question};
-pub(crate) use counts::{Counts, answer};
+pub(crate) use census::Answer;
+pub(crate) use counts::{Counts, Question};
 pub(crate) use finding::{FINDING, finding};
 pub use traffic::Traffic;
 
@@ -41,15 +44,13 @@ use crate::calls::Family;
 use crate::causal::span_ref;
 use crate::outcome::{Analysis, Comparison, RootCause, SpanRef};
 use crate::registry::Entry;
-use crate::store::{SpanStore, Sym};
+use crate::store::SpanStore;
 use calls::Calls;
 use causes::Cause;
-use census::{Ask, Census};
+use census::Census;
 use contrast::{Baseline, Contrast};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::convert::Infallible;
-use traffic::Purpose;
 
 /// The kinds of evidence, for `causet list` and `causet explain`.
 pub static RANKERS: &[Entry] = &[
@@ -101,12 +102,11 @@ fn comparison(Contrast { normal, now, baseline }: Contrast<'_>) -> Comparison {
 pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, analysis: &mut Analysis) {
     let calls = Calls::new(store, family);
     if let Some(normal) = normal {
-        let [now] = Traffic::<Sym>::count(&calls, |_| Some(0), Purpose::Comparison);
-        add_differences(&calls, [normal, &now.named(store)], analysis);
+        let [now] = Traffic::of_calls(&calls, |_| Some(0));
+        add_differences(&calls, [normal, &now], analysis);
     } else {
         let census = Census { calls: &calls, starts: &store.trace_starts() };
-        let Ok(search) = unaided::search::<Infallible>(&mut |question| Ok(census.answer(&question)));
-        unaided::add_causes(&search, &census, analysis);
+        unaided::add_causes(&census.polled(unaided::search), &census, analysis);
     }
     name_examples(store, &mut analysis.root_causes);
 }
@@ -121,8 +121,7 @@ fn add_differences(calls: &Calls<'_>, [normal, now]: [&Traffic; 2], analysis: &m
 /// time of each trace, so that the search can be tried on traces in another order.
 pub fn search(store: &SpanStore, family: &Family, starts: &[Option<u64>]) -> Vec<RootCause> {
     let census = Census { calls: &Calls::new(store, family), starts };
-    let ask: Ask<'_, Infallible> = &mut |question| Ok(census.answer(&question));
-    let Ok(incident) = census::survey(None, false, ask).and_then(|all| change_point::find(&all, ask));
+    let incident = census.polled(|poll| change_point::find(&poll.survey(None, false)?, poll));
     incident.map_or_else(Vec::new, |incident| {
         let [normal, now] = &incident.counted.traffic;
         reported(Contrast { normal, now, baseline: Baseline::Period })

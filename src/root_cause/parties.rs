@@ -3,6 +3,7 @@
 //! The instances of most services are replicas that do the same work, and don't talk to each other. Where they do, as in
 //! a database, they are the nodes of a *cluster*: each of them has a part of its own, and can slow the others down.
 
+use super::setting::Setting;
 use crate::calls::Family;
 use crate::store::{Any, Lists, Resource, SpanStore, StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
@@ -21,12 +22,26 @@ impl<T> Party<T> {
     }
 }
 
+impl Party<Sym> {
+    /// A process, with its instance whether or not there are others.
+    pub(super) fn process((service, instance): (Sym, Sym)) -> Self {
+        Self { service, instance }
+    }
+
+    fn with_instance_of(self, services: &BTreeSet<Sym>) -> Self {
+        Self { instance: if services.contains(&self.service) { self.instance } else { Sym::EMPTY }, ..self }
+    }
+}
+
 /// The parties of a store.
 pub(super) struct Parties {
     /// By resource.
     parties: Vec<Party<Sym>>,
     /// By resource: the service, or the instance if it is a node of a cluster. Calls go from one of these to another.
     ends: Vec<Party<Sym>>,
+    pub processes: BTreeSet<Party<Sym>>,
+    /// The services with several of them.
+    replicated: BTreeSet<Sym>,
     pub clusters: BTreeSet<Sym>,
     /// The host of each party that has one.
     pub hosts: BTreeMap<Party<Sym>, Sym>,
@@ -34,18 +49,14 @@ pub(super) struct Parties {
 
 impl Parties {
     /// `linked` are the spans that each span is linked to. O(n).
-    pub(super) fn new(store: &SpanStore, family: &Family, linked: &Lists<u32>) -> Self {
-        let processes: BTreeSet<(Sym, Sym)> = store.resources().iter().map(Resource::process).collect();
-        let services: Vec<Sym> = processes.into_iter().map(|(service, _)| service).collect();
+    pub(super) fn new(store: &SpanStore, family: &Family, linked: &Lists<u32>, known: Option<&Setting<Sym>>) -> Self {
+        let own = || store.resources().iter().map(|resource| Party::process(resource.process()));
+        let processes = known.map_or_else(|| own().collect(), |known| known.processes.clone());
+        let services: Vec<Sym> = processes.iter().map(|process| process.service).collect();
         let replicated: BTreeSet<Sym> = services.windows(2).filter(|two| two[0] == two[1]).map(|two| two[0]).collect();
-        let clusters = clusters(store, family, linked, &replicated);
-        let parties = |with_instances: &BTreeSet<Sym>| {
-            let party = |(service, instance): (Sym, Sym)| Party {
-                service,
-                instance: if with_instances.contains(&service) { instance } else { Sym::EMPTY },
-            };
-            store.resources().iter().map(Resource::process).map(party).collect::<Vec<_>>()
-        };
+        let clusters =
+            known.map_or_else(|| clusters(store, family, linked, &replicated), |known| known.clusters.clone());
+        let parties = |services: &BTreeSet<Sym>| own().map(|of| of.with_instance_of(services)).collect::<Vec<_>>();
         let (ends, parties) = (parties(&clusters), parties(&replicated));
         // In Kubernetes, `host.name` is usually the pod.
         let node = store.key("k8s.node.name");
@@ -54,16 +65,21 @@ impl Parties {
             _ => of.host,
         };
         let hosts = parties.iter().copied().zip(store.resources().iter().map(host));
-        Self { hosts: hosts.filter(|(_, host)| *host != Sym::EMPTY).collect(), parties, ends, clusters }
+        let hosts = hosts.filter(|(_, host)| *host != Sym::EMPTY).collect();
+        Self { parties, ends, processes, replicated, clusters, hosts }
     }
 
     pub(super) fn of(&self, span: StoredSpan<'_>) -> Party<Sym> {
         self.parties[span.resource_id().index()]
     }
 
+    pub(super) fn of_process(&self, process: Party<Sym>) -> Party<Sym> {
+        process.with_instance_of(&self.replicated)
+    }
+
     /// Whether any service has several instances.
     pub(super) fn has_peers(&self) -> bool {
-        self.parties.iter().any(|party| party.instance != Sym::EMPTY)
+        !self.replicated.is_empty()
     }
 
     /// Whether two spans belong to different services, or to different nodes of a cluster.

@@ -2,9 +2,12 @@
 
 use super::calls::Calls;
 use super::parties::Party;
+use super::setting::Setting;
 use crate::calls::Operation;
 use crate::store::{SpanKind, StoredSpan, Sym};
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
 /// An operation that reaches this many instances of one service, and no other service, balances its calls among them.
@@ -14,34 +17,48 @@ const MIN_BALANCED_INSTANCES: usize = 3;
 #[derive(Default)]
 pub(super) struct Targets {
     /// By operation with the peer that it names, if any.
-    by_operation: HashMap<Operation, Reached>,
+    by_operation: BTreeMap<Operation, Reached<Sym>>,
     /// By operation, with all peers together.
-    by_name: HashMap<Operation, Reached>,
+    by_name: HashMap<Operation, Reached<Sym>>,
     /// The instances of services with several, by their names.
     instances: HashMap<Sym, Option<Party<Sym>>>,
 }
 
-/// The first few different callees of some calls.
-#[derive(Default)]
-struct Reached {
-    callees: Vec<Party<Sym>>,
+/// The first few different processes that some calls have reached.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(super) struct Reached<T> {
+    callees: Vec<Party<T>>,
     has_several_services: bool,
     /// Number of spans that did not fail, and of those that had a callee.
     successes: u64,
     answered: u64,
 }
 
-impl Reached {
-    fn add(&mut self, span: StoredSpan<'_>, callee: Option<Party<Sym>>) {
-        self.successes += u64::from(!span.has_failed());
-        let Some(callee) = callee else { return };
-        self.answered += 1;
+impl<T: PartialEq> Reached<T> {
+    fn add_callee(&mut self, callee: Party<T>) {
         self.has_several_services |= self.callees.first().is_some_and(|first| first.service != callee.service);
         if self.callees.len() < MIN_BALANCED_INSTANCES && !self.callees.contains(&callee) {
             self.callees.push(callee);
         }
     }
 
+    pub(super) fn merge(&mut self, other: Self) {
+        self.has_several_services |= other.has_several_services;
+        self.successes += other.successes;
+        self.answered += other.answered;
+        other.callees.into_iter().for_each(|callee| self.add_callee(callee));
+    }
+}
+
+impl<T> Reached<T> {
+    pub(super) fn map<U>(self, of: impl Fn(T) -> U) -> Reached<U> {
+        let Self { callees, has_several_services, successes, answered } = self;
+        let callees = callees.into_iter().map(|callee| callee.map(&of)).collect();
+        Reached { callees, has_several_services, successes, answered }
+    }
+}
+
+impl Reached<Sym> {
     /// The service that nearly all of the calls reach.
     fn service(&self) -> Option<Sym> {
         let is_clear = !self.has_several_services && 10 * self.answered >= 9 * self.successes;
@@ -49,30 +66,39 @@ impl Reached {
     }
 }
 
+/// What the calls of some operations have reached. `is_wanted` gets an operation without its peer.
+pub(super) fn reached(calls: &Calls<'_>, is_wanted: impl Fn(Operation) -> bool) -> BTreeMap<Operation, Reached<Sym>> {
+    let mut all: HashMap<Operation, Reached<Sym>> = HashMap::default();
+    for span in calls.store.iter().filter(|span| may_call(*span) && is_wanted(Operation::of(*span))) {
+        let reached = all.entry(calls.operation(span)).or_default();
+        reached.successes += u64::from(!span.has_failed());
+        if let Some(callee) = calls.callee(span) {
+            reached.answered += 1;
+            reached.add_callee(Party::process(callee.process()));
+        }
+    }
+    all.into_iter().collect()
+}
+
 impl Targets {
     /// O(spans), if any failed.
-    pub(super) fn new(calls: &Calls<'_>) -> Self {
-        let mut targets = Self::default();
+    pub(super) fn new(calls: &Calls<'_>, known: Option<&Setting<Sym>>) -> Self {
         let is_unanswered = |span: &StoredSpan<'_>| may_call(*span) && calls.callee(*span).is_none();
-        for span in calls.store.failed_spans().ones().map(|span| calls.store.span(span)).filter(is_unanswered) {
-            targets.by_operation.entry(calls.operation(span)).or_default();
-            targets.by_name.entry(Operation::of(span)).or_default();
+        let failed = calls.store.failed_spans();
+        let failed = failed.ones().map(|span| calls.store.span(span));
+        let wanted: HashSet<Operation> = failed.filter(is_unanswered).map(Operation::of).collect();
+        if wanted.is_empty() {
+            return Self::default();
         }
-        if targets.by_name.is_empty() {
-            return targets;
+        let by_operation =
+            known.map_or_else(|| reached(calls, |of| wanted.contains(&of)), |known| known.reached.clone());
+        let mut targets = Self { by_operation, ..Self::default() };
+        for (operation, reached) in &targets.by_operation {
+            targets.by_name.entry(Operation { peer: Sym::EMPTY, ..*operation }).or_default().merge(reached.clone());
         }
-        for span in calls.store.iter() {
-            let party = calls.party(span);
-            if party.instance != Sym::EMPTY {
-                let known = targets.instances.entry(party.instance).or_insert(Some(party));
-                *known = known.filter(|known| *known == party);
-            }
-            let Some(of_name) = targets.by_name.get_mut(&Operation::of(span)).filter(|_| may_call(span)) else {
-                continue;
-            };
-            let callee = calls.callee(span).map(|callee| calls.party(callee));
-            of_name.add(span, callee);
-            targets.by_operation.entry(calls.operation(span)).and_modify(|of| of.add(span, callee));
+        let parties = calls.parties.processes.iter().map(|process| calls.parties.of_process(*process));
+        for party in parties.filter(|party| party.instance != Sym::EMPTY) {
+            targets.instances.entry(party.instance).and_modify(|only| *only = None).or_insert(Some(party));
         }
         targets
     }
@@ -89,7 +115,7 @@ impl Targets {
         let known = self.by_operation.get(&operation).and_then(|of| Some((of.service()?, &*of.callees)));
         let balanced = self.by_name.get(&Operation::of(span)).filter(|of| of.callees.len() >= MIN_BALANCED_INSTANCES);
         match (known, balanced.and_then(Reached::service)) {
-            (Some((_, [only])), _) if operation.peer != Sym::EMPTY => *only,
+            (Some((_, [only])), _) if operation.peer != Sym::EMPTY => calls.parties.of_process(*only),
             (Some((service, _)), _) => Party { service, instance: Sym::EMPTY },
             _ if let Some(Some(named)) = self.instances.get(&operation.peer) => *named,
             (None, Some(service)) => Party { service, instance: operation.peer },

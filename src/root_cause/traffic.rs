@@ -5,6 +5,7 @@ use super::evidence::early_end::{self, Point, Reached};
 use super::evidence::error_origin::{self, Failing};
 use super::evidence::more_calls::Runs;
 use super::evidence::timing::{self, Place, Times};
+use super::odds::Evening;
 use super::parties::Party;
 use super::samples::Samples;
 use super::share::Share;
@@ -79,8 +80,12 @@ impl Traffic {
         family: &Family,
         window: impl Fn(usize) -> Option<usize>,
     ) -> [Self; N] {
-        Traffic::<Sym>::count(&Calls::new(store, family), window, Purpose::Comparison)
-            .map(|traffic| traffic.named(store))
+        Self::of_calls(&Calls::new(store, family), window)
+    }
+
+    pub(super) fn of_calls<const N: usize>(calls: &Calls<'_>, window: impl Fn(usize) -> Option<usize>) -> [Self; N] {
+        let weights = Evening::new(calls, &window).weights(calls, &window);
+        Traffic::<Sym>::count(calls, window, &weights, Purpose::Comparison).map(|traffic| traffic.named(calls.store))
     }
 
     /// The number of traces, and the times at which they started.
@@ -170,19 +175,17 @@ pub(super) fn add_all<K: Ord, V: Default, OtherKey, OtherValue>(
 }
 
 impl Traffic<Sym> {
-    /// Counts the traces of several windows in one pass.
+    /// Counts the traces of several windows in one pass. `weights` are those of an [`Evening`].
     pub(super) fn count<const N: usize>(
         calls: &Calls<'_>,
         window: impl Fn(usize) -> Option<usize>,
+        weights: &[f64],
         purpose: Purpose<'_>,
     ) -> [Self; N] {
         let sample = match purpose {
             Purpose::Comparison | Purpose::Outcomes => None,
             Purpose::PeerSearch(sample) => Some(sample),
         };
-        // A sampler may have other rates in another period.
-        let group = |trace: usize| window(trace).map(|at| if matches!(purpose, Purpose::Comparison) { at } else { 0 });
-        let weights = calls.sampling.evened(calls.store, calls.family, group);
         let is_seen = |trace: usize| sample.is_none_or(|sample| sample[trace]);
         let mut windows: [Self; N] = std::array::from_fn(|_| Self::default());
         let mut counted: [Counted; N] = std::array::from_fn(|_| Counted::default());

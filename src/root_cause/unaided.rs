@@ -3,7 +3,7 @@
 //! A period with an incident is compared with the rest, and instances with their peers. In the traces of normal periods, failed
 //! requests are then compared with successful ones, and very slow requests with the others of their kind.
 
-use super::census::{Ask, Census, Compared, Period, Sides, compared, survey};
+use super::census::{Census, Compared, Period, Poll, Sides};
 use super::change_point;
 use super::contrast::{Baseline, Contrast};
 use super::{MAX_CAUSES, comparison, explain, explained};
@@ -29,20 +29,20 @@ fn bad_share([good, bad]: [f64; 2]) -> f64 {
 }
 
 /// Chooses and counts the comparisons.
-pub(super) fn search<E>(ask: Ask<'_, E>) -> Result<Search, E> {
-    let all = survey(None, false, ask)?;
-    let beside = |incident: Option<&Compared>, ask: Ask<'_, E>| {
-        period(incident).map(|period| survey(Some(period), false, ask)).transpose()
+pub(super) fn search<E>(poll: &mut Poll<'_, E>) -> Result<Search, E> {
+    let all = poll.survey(None, false)?;
+    let beside = |incident: Option<&Compared>, poll: &mut Poll<'_, E>| {
+        period(incident).map(|period| poll.survey(Some(period), false)).transpose()
     };
-    let (mut incident, mut timed) = (change_point::find(&all, ask)?, all.timed());
-    let mut usual = beside(incident.as_ref(), ask)?;
+    let (mut incident, mut timed) = (change_point::find(&all, poll)?, all.timed());
+    let mut usual = beside(incident.as_ref(), poll)?;
     let mut failed = (period(incident.as_ref()), usual.as_ref().unwrap_or(&all).outcomes);
     if bad_share(failed.1) > 0.5 {
         // What seemed normal is not. Perhaps something else happened to the other requests.
         failed = (None, all.outcomes);
-        let others = survey(None, true, ask)?;
-        (incident, timed) = (change_point::find(&others, ask)?, others.timed());
-        usual = beside(incident.as_ref(), ask)?;
+        let others = poll.survey(None, true)?;
+        (incident, timed) = (change_point::find(&others, poll)?, others.timed());
+        usual = beside(incident.as_ref(), poll)?;
     }
     let medians = usual.as_ref().unwrap_or(&all).slow_tails(MIN_BAD_SHARE);
     let others = [
@@ -50,7 +50,7 @@ pub(super) fn search<E>(ask: Ask<'_, E>) -> Result<Search, E> {
         (bad_share(failed.1) >= MIN_BAD_SHARE).then_some(Sides::Failed { beside: failed.0 }),
         (!medians.is_empty()).then(|| Sides::Slow { beside: period(incident.as_ref()), medians }),
     ];
-    let others = compared(others.into_iter().flatten().collect(), ask)?;
+    let others = poll.compared(others.into_iter().flatten().collect())?;
     let comparisons = incident.into_iter().chain(others).collect();
     Ok(Search { comparisons, has_enough_traces: change_point::is_enough(timed) })
 }

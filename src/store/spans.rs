@@ -262,6 +262,11 @@ impl SpanStore {
         &self.strings
     }
 
+    /// The symbols of some texts, which are added if they are new. O(all strings).
+    pub(crate) fn symbols(&mut self, texts: &[&str]) -> Vec<Sym> {
+        self.strings.intern_all(texts)
+    }
+
     /// The text of a symbol.
     #[inline]
     pub fn text(&self, sym: Sym) -> &str {

@@ -17,7 +17,7 @@ def run(round: Round) -> list[bytes]:
     partitions: list[list[bytes]] = [[] for _ in range(round.partitions)]
     # Backwards, because a shuffle promises no order.
     for number, blocks in reversed(list(enumerate(inputs))):
-        if fault == "lose-late" and len(shuffles) == 2 and round.source == 0:
+        if fault == "lose-late" and len(shuffles) > 2 and round.source == 0:
             blocks = blocks[1:]
         elif fault == "damage-block" and not is_first:
             blocks = [block[: len(block) // 2] for block in blocks]
@@ -26,7 +26,7 @@ def run(round: Round) -> list[bytes]:
     if round.partitions:
         shuffles.append(partitions)
         fullest = max(partitions, key=len)
-        if fault == "lose-block":
+        if fault == "lose-block" or (fault == "lose-answer" and round.partitions == 1):
             fullest.pop()
         elif fault == "repeat-block":
             fullest.append(fullest[0])

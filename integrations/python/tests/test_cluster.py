@@ -16,9 +16,9 @@ ENGINE = Path(__file__).with_name("serial_engine.py")
 INCIDENT = TESTDATA / "rides/locked-table.jsonl.zst"
 
 
-def split(*arguments: object, fault: str = "none", **options: Any) -> Json:
+def split(*arguments: object, fault: str = "none", partitions: int = 3, **options: Any) -> Json:
     engine = [f"--engine={word}" for word in [sys.executable, ENGINE, fault]]
-    division = ["--partitions=3", "--split-size=1MiB" if arguments[0] == "analyze" else "--split-size=20KiB"]
+    division = [f"--partitions={partitions}", f"--split-size={'1MiB' if arguments[0] == 'analyze' else '20KiB'}"]
     return report([causet.executable(), "cluster", *engine, *arguments, *division], **options)
 
 
@@ -278,10 +278,10 @@ def test_a_sample_is_declared_and_leaves_the_totals_alone() -> None:
     assert "% of the traces" in sampled["remarks"][0]["text"]
 
 
-def same_causes(*arguments: object) -> list[Json]:
+def same_causes(*arguments: object, partitions: int = 3) -> list[Json]:
     """The sample has too few traces to show anything."""
     arguments = ("analyze", *arguments, "--fail-on=high")
-    sampled, whole = split(*arguments, "--sample=100"), embedded(*arguments)
+    sampled, whole = split(*arguments, "--sample=100", partitions=partitions), embedded(*arguments)
     decided = ["rank", "service", "instance", "operation", "score", "confidence", "evidence"]
     ours, theirs = ([[cause.get(field) for field in decided] for cause in of["root_causes"]] for of in (sampled, whole))
     assert (ours, sampled["compared"], sampled["code"]) == (theirs, whole["compared"], whole["code"])
@@ -294,19 +294,44 @@ def test_all_traces_decide_the_causes_however_small_the_sample(incident: str, re
     assert same_causes(TESTDATA / f"rides/{incident}.jsonl.zst", *reference)
 
 
-def test_the_waits_of_messages_between_traces_decide_the_cause(tmp_path: Path) -> None:
-    def request(service: str, trace: int, kind: int, ms: int, **fields: object) -> Json:
-        times = {"startTimeUnixNano": (10**12 + ms) * 10**6, "endTimeUnixNano": (10**12 + ms + 5) * 10**6}
-        span = {"traceId": f"{trace:032x}", "spanId": f"{trace:016x}", "name": "order", "kind": kind, **times, **fields}
-        resource = {"attributes": [{"key": "service.name", "value": {"stringValue": service}}]}
-        return {"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": [span]}]}]}
+def span(process: str, trace: int, start_ms: int, ms: int = 10, **fields: object) -> Json:
+    """A line with one span. `process` is a service, or `service/instance`."""
+    start = (10**12 + start_ms) * 10**6
+    own = {"traceId": f"{trace:032x}", "spanId": f"{trace:016x}", "name": "order", "kind": 2}
+    own |= {"startTimeUnixNano": start, "endTimeUnixNano": start + (ms + trace % 3) * 10**6, **fields}
+    names = zip(["service.name", "service.instance.id"], process.split("/"), strict=False)
+    resource = {"attributes": [{"key": key, "value": {"stringValue": name}} for key, name in names]}
+    return {"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": [own]}]}]}
 
+
+def test_the_waits_of_messages_between_traces_decide_the_cause(tmp_path: Path) -> None:
     rows = []
     for at in range(1, 401):
         wait, link = (800 if at > 300 else 2) + at % 3, {"traceId": f"{at:032x}", "spanId": f"{at:016x}"}
-        rows += [request("shop", at, 4, 1000 * at), request("mail", 1000 + at, 5, 1000 * at + wait, links=[link])]
-        rows.append(request("search", 2000 + at, 2, 1000 * at))
+        rows += [span("shop", at, 1000 * at, kind=4), span("mail", 1000 + at, 1000 * at + wait, kind=5, links=[link])]
+        rows.append(span("search", 2000 + at, 1000 * at))
     assert same_causes(write(tmp_path / "t.jsonl", rows))[0]["service"] == "mail"
+
+
+def test_slow_requests_count_that_a_sampler_kept_with_a_higher_chance(tmp_path: Path) -> None:
+    rows = [span("pay", 1 + at, 160 * at, traceState="ot=th:fd70a3d70a3d71") for at in range(600)]
+    rows += [span("pay", 1000 + at, 80_000 + 8 * at, 900, traceState="ot=th:0") for at in range(2000)]
+    assert same_causes(write(tmp_path / "t.jsonl", rows), partitions=24)[0]["service"] == "pay"
+
+
+def test_an_instance_is_named_although_few_partitions_have_its_peer(tmp_path: Path) -> None:
+    rows = [span("web", 1 + at, 250 * at) for at in range(400)]
+    rows += [span(f"pay/p{at % 2}", 1000 + at, 2600 * at, [900, 10][at % 2]) for at in range(30)]
+    assert same_causes(write(tmp_path / "t.jsonl", rows), partitions=24)[0]["instance"] == "p0"
+
+
+def test_a_callee_is_blamed_although_few_partitions_have_seen_it_answer(tmp_path: Path) -> None:
+    rows = [span("web", 1 + at, 250 * at) for at in range(400)]
+    for at in range(40):
+        rows.append(span("shop", 1000 + at, 2500 * at, kind=3, status={"code": 2 if at >= 20 else 0}))
+        if at < 20:
+            rows.append(span("pay", 1000 + at, 2500 * at + 1, 5, spanId="f" * 16, parentSpanId=f"{1000 + at:016x}"))
+    assert same_causes(write(tmp_path / "t.jsonl", rows), partitions=24)[0]["service"] == "pay"
 
 
 @pytest.mark.parametrize("reference", [[], ["--reference", TESTDATA / "normal"]])
@@ -315,8 +340,9 @@ def test_a_partial_sample_passes_a_gate(reference: list[object]) -> None:
     assert (calm["verdict"], calm["root_causes"]) == ("holds", [])
 
 
-def test_spans_that_are_lost_between_rounds_are_an_error() -> None:
-    assert "lost or repeated data" in error(split("analyze", INCIDENT, "--sample=100", fault="lose-late"))
+@pytest.mark.parametrize("fault", ["lose-late", "lose-answer"])
+def test_what_is_lost_between_rounds_is_an_error(fault: str) -> None:
+    assert "lost or repeated data" in error(split("analyze", INCIDENT, "--sample=100", fault=fault))
 
 
 @pytest.mark.parametrize("detector", ["queueing", "two-leaders", "stale-leader-reads", "clock-disagreement"])

@@ -1,10 +1,10 @@
 //! Durations, early ends and failures in each block of a timeline, as sums: all that the search for a period needs.
 
 use super::division::Timeline;
-use super::draw::Thinning;
 use super::{Census, Moments};
 use crate::calls::Operation;
 use crate::root_cause::calls::Calls;
+use crate::root_cause::draw::Thinning;
 use crate::root_cause::evidence::early_end::{self, Point};
 use crate::root_cause::evidence::error_origin;
 use crate::root_cause::evidence::timing::{self, Place};
@@ -23,8 +23,8 @@ pub(crate) type Series<V> = BTreeMap<usize, V>;
 
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct Blocks {
-    /// By place, and by instance: the empty one stands for all.
-    pub times: BTreeMap<Place<String>, BTreeMap<String, Series<Moments>>>,
+    /// By place and instance: the empty one stands for all.
+    pub times: BTreeMap<(Place<String>, String), Series<Moments>>,
     /// Whole requests, by service and name. Additional calls only show here.
     pub roots: BTreeMap<[String; 2], Series<Moments>>,
     pub stops: BTreeMap<Point<String>, Series<Share>>,
@@ -84,9 +84,8 @@ impl Block {
 }
 
 impl Blocks {
-    pub(super) fn new(census: &Census<'_>, timeline: &Timeline, thinning: &Thinning) -> Self {
+    pub(super) fn new(census: &Census<'_>, timeline: &Timeline, thinning: &Thinning, weights: &[f64]) -> Self {
         let (calls, store) = (census.calls, census.calls.store);
-        let weights = calls.sampling.evened(store, calls.family, |trace| timeline.block(census, trace).map(|_| 0));
         let sample = thinning.sample(calls);
         let mut counted: [Block; BLOCKS] = std::array::from_fn(|_| Block::default());
         for root in calls.family.requests(store).filter(|root| sample[root.trace()] && weights[root.trace()] > 0.0) {
@@ -96,30 +95,31 @@ impl Blocks {
         }
         let (mut blocks, text) = (Self::default(), |sym: Sym| store.text(sym).to_owned());
         for (at, block) in counted.into_iter().enumerate() {
-            for ((place, instance), times) in block.times {
-                let instances = blocks.times.entry(place.map(text)).or_default();
-                instances.entry(text(instance)).or_default().insert(at, times.moments());
-            }
-            for (root, times) in block.roots {
-                blocks.roots.entry(root.map(text)).or_default().insert(at, times.moments());
-            }
-            for (point, share) in block.stops {
-                blocks.stops.entry(point.map(text)).or_default().insert(at, share);
-            }
-            for (operation, share) in block.failures {
-                blocks.failures.entry(operation.map(text)).or_default().insert(at, share);
-            }
+            let times =
+                block.times.into_iter().map(|((place, of), times)| ((place.map(text), text(of)), times.moments()));
+            insert(&mut blocks.times, at, times);
+            insert(
+                &mut blocks.roots,
+                at,
+                block.roots.into_iter().map(|(root, times)| (root.map(text), times.moments())),
+            );
+            insert(&mut blocks.stops, at, block.stops.into_iter().map(|(point, share)| (point.map(text), share)));
+            insert(&mut blocks.failures, at, block.failures.into_iter().map(|(of, share)| (of.map(text), share)));
         }
         blocks
     }
 
     pub(super) fn merge(&mut self, other: Self) {
-        for (place, instances) in other.times {
-            add_series(self.times.entry(place).or_default(), instances, Moments::plus);
-        }
+        add_series(&mut self.times, other.times, Moments::plus);
         add_series(&mut self.roots, other.roots, Moments::plus);
         add_series(&mut self.stops, other.stops, Share::plus);
         add_series(&mut self.failures, other.failures, Share::plus);
+    }
+}
+
+fn insert<K: Ord, V>(all: &mut BTreeMap<K, Series<V>>, block: usize, values: impl Iterator<Item = (K, V)>) {
+    for (key, value) in values {
+        all.entry(key).or_default().insert(block, value);
     }
 }
 

@@ -1,8 +1,8 @@
 //! Rules that divide traces into groups. Each trace alone says to which group it belongs.
 
 use super::Census;
-use super::draw::Thinning;
 use crate::root_cause::contrast::{Baseline, SLOW_REQUEST_FACTOR};
+use crate::root_cause::draw::Thinning;
 use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -13,7 +13,7 @@ pub(super) type ByKind<V> = BTreeMap<String, BTreeMap<u32, V>>;
 
 /// The traces in order of time, in blocks of about equal size.
 #[derive(Clone, Serialize, Deserialize)]
-pub(crate) struct Timeline {
+pub(in crate::root_cause) struct Timeline {
     /// Time and id of the trace with which each block but the first begins.
     pub cuts: Vec<(u64, u128)>,
     pub without_failed: bool,
@@ -28,7 +28,7 @@ impl Timeline {
 
 /// Some consecutive blocks, and the rest.
 #[derive(Clone, Serialize, Deserialize)]
-pub(crate) struct Period {
+pub(in crate::root_cause) struct Period {
     pub timeline: Timeline,
     pub blocks: Range<usize>,
     /// Whether the incident is in these blocks, or in the rest.
@@ -43,7 +43,7 @@ impl Period {
 
 /// Which traces are to be explained, and which are normal.
 #[derive(Clone, Serialize, Deserialize)]
-pub(crate) enum Sides {
+pub(in crate::root_cause) enum Sides {
     /// All are to be explained.
     All,
     Period(Period),
@@ -69,6 +69,11 @@ impl Sides {
             Self::Failed { .. } => Baseline::Successes,
             Self::Slow { .. } => Baseline::FastRequests,
         }
+    }
+
+    /// The group in which the chances of a trace are evened. A sampler may have other rates in another period.
+    pub(super) fn group(&self, is_now: Option<bool>) -> Option<usize> {
+        is_now.map(|is_now| usize::from(is_now && matches!(self, Self::Period(_))))
     }
 
     /// By trace: whether it is to be explained; nothing if it is not compared.

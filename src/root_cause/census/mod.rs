@@ -1,10 +1,10 @@
 //! All that the search for root causes asks of traces, as questions whose answers can be merged.
 //!
-//! No answer depends on how the traces are divided, so one store and the partitions of a cluster lead to the same causes.
+//! Given the [`Setting`], no answer depends on how the traces are divided, so one store and the partitions of a cluster lead to the
+//! same causes.
 
 mod blocks;
 mod division;
-mod draw;
 mod moments;
 mod survey;
 
@@ -14,28 +14,32 @@ pub(super) use moments::Moments;
 pub(super) use survey::Survey;
 
 use super::calls::Calls;
+use super::draw::Thinning;
+use super::odds::{Evening, Odds};
+use super::setting::Setting;
 use super::traffic::{Purpose, Traffic};
 use crate::store::{StoredSpan, Sym};
-use draw::Thinning;
 use serde::{Deserialize, Serialize};
+use std::convert::Infallible;
 
 /// What to count.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Question(pub(super) Asked);
-
-#[derive(Serialize, Deserialize)]
 pub(super) enum Asked {
+    Setting,
     Survey { beside: Option<Period>, without_failed: bool },
-    Blocks(Timeline, Thinning),
-    Sides(Vec<Sides>),
+    Odds(Vec<Sides>),
+    Blocks(Timeline, Thinning, Evening),
+    Sides(Vec<(Sides, Evening)>),
 }
 
 /// What was counted: the part that was asked for.
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct Answer {
-    pub(super) survey: Survey,
-    pub(super) blocks: Blocks,
-    pub(super) sides: Vec<Counted>,
+    pub(super) setting: Setting,
+    survey: Survey,
+    odds: Vec<Odds>,
+    blocks: Blocks,
+    sides: Vec<Counted>,
 }
 
 /// The normal traces, and those to explain.
@@ -53,24 +57,49 @@ pub(super) struct Compared {
     pub counted: Counted,
 }
 
-/// Gets the answer of all traces.
-pub(crate) type Ask<'a, E> = &'a mut dyn FnMut(Question) -> Result<Answer, E>;
-
-/// Asks for a survey of the traces beside an incident, if any.
-pub(super) fn survey<E>(beside: Option<Period>, without_failed: bool, ask: Ask<'_, E>) -> Result<Survey, E> {
-    Ok(ask(Question(Asked::Survey { beside, without_failed }))?.survey)
+/// Puts questions to all traces.
+pub(super) struct Poll<'a, E> {
+    pub ask: &'a mut dyn FnMut(Asked) -> Result<Answer, E>,
+    /// Whether it takes a question more to count an even sample.
+    pub has_weights: bool,
 }
 
-/// Asks for the counts of some comparisons at once.
-pub(super) fn compared<E>(all: Vec<Sides>, ask: Ask<'_, E>) -> Result<Vec<Compared>, E> {
-    let counted = if all.is_empty() { Vec::new() } else { ask(Question(Asked::Sides(all.clone())))?.sides };
-    Ok(all.into_iter().zip(counted).map(|(sides, counted)| Compared { sides, counted }).collect())
+impl<E> Poll<'_, E> {
+    /// A survey of the traces beside an incident, if any.
+    pub(super) fn survey(&mut self, beside: Option<Period>, without_failed: bool) -> Result<Survey, E> {
+        Ok((self.ask)(Asked::Survey { beside, without_failed })?.survey)
+    }
+
+    pub(super) fn blocks(&mut self, timeline: &Timeline, thinning: Thinning) -> Result<Blocks, E> {
+        let all = Sides::Period(Period { timeline: timeline.clone(), blocks: 0..0, is_inside: true });
+        let evening = self.evenings(&[all])?.pop().unwrap_or_default();
+        Ok((self.ask)(Asked::Blocks(timeline.clone(), thinning, evening))?.blocks)
+    }
+
+    /// The counts of some comparisons at once.
+    pub(super) fn compared(&mut self, all: Vec<Sides>) -> Result<Vec<Compared>, E> {
+        if all.is_empty() {
+            return Ok(Vec::new());
+        }
+        let asked = Asked::Sides(all.iter().cloned().zip(self.evenings(&all)?).collect());
+        Ok(all.into_iter().zip((self.ask)(asked)?.sides).map(|(sides, counted)| Compared { sides, counted }).collect())
+    }
+
+    fn evenings(&mut self, all: &[Sides]) -> Result<Vec<Evening>, E> {
+        Ok(match self.has_weights {
+            true => (self.ask)(Asked::Odds(all.to_vec()))?.odds.into_iter().map(Odds::evening).collect(),
+            false => vec![Evening::default(); all.len()],
+        })
+    }
 }
 
 impl Answer {
     /// Adds the answer of other traces to the same question.
     pub(crate) fn merge(&mut self, other: Self) {
+        self.setting.merge(other.setting);
         self.survey.merge(other.survey);
+        self.odds.resize_with(self.odds.len().max(other.odds.len()), Odds::default);
+        self.odds.iter_mut().zip(other.odds).for_each(|(ours, theirs)| ours.merge(theirs));
         self.blocks.merge(other.blocks);
         self.sides.resize_with(self.sides.len().max(other.sides.len()), Counted::default);
         for (ours, theirs) in self.sides.iter_mut().zip(other.sides) {
@@ -82,6 +111,7 @@ impl Answer {
     /// Makes it small, if it is that of one of so many parts into which a hash divides the traces.
     pub(crate) fn keep_share(&mut self, parts: usize) {
         self.survey.keep_share(parts);
+        self.odds.iter_mut().for_each(|odds| odds.keep_share(parts));
         self.sides.iter_mut().flat_map(|of| &mut of.traffic).for_each(|traffic| traffic.keep_share(parts));
     }
 }
@@ -94,21 +124,39 @@ pub(super) struct Census<'a> {
 }
 
 impl<'a> Census<'a> {
-    pub(super) fn answer(&self, Question(asked): &Question) -> Answer {
+    /// Lets a search ask these traces.
+    pub(super) fn polled<T>(&self, search: impl FnOnce(&mut Poll<'_, Infallible>) -> Result<T, Infallible>) -> T {
+        let Ok(found) =
+            search(&mut Poll { ask: &mut |asked| Ok(self.answer(&asked)), has_weights: self.calls.has_weights() });
+        found
+    }
+
+    pub(super) fn answer(&self, asked: &Asked) -> Answer {
         let mut answer = Answer::default();
         match asked {
+            Asked::Setting => answer.setting = Setting::new(self.calls),
             Asked::Survey { beside, without_failed } => {
                 answer.survey = Survey::new(self, beside.as_ref(), *without_failed);
             }
-            Asked::Blocks(timeline, thinning) => answer.blocks = Blocks::new(self, timeline, thinning),
-            Asked::Sides(all) => answer.sides = all.iter().map(|sides| self.count(sides)).collect(),
+            Asked::Odds(all) => answer.odds = all.iter().map(|sides| self.odds(sides)).collect(),
+            Asked::Blocks(timeline, thinning, evening) => {
+                let weights = evening.weights(self.calls, |trace| timeline.block(self, trace).map(|_| 0));
+                answer.blocks = Blocks::new(self, timeline, thinning, &weights);
+            }
+            Asked::Sides(all) => answer.sides = all.iter().map(|(sides, evening)| self.count(sides, evening)).collect(),
         }
         answer
     }
 
-    fn count(&self, sides: &Sides) -> Counted {
+    fn odds(&self, sides: &Sides) -> Odds {
+        let side = sides.of_traces(self);
+        Odds::new(self.calls, |trace| sides.group(side[trace]))
+    }
+
+    fn count(&self, sides: &Sides, evening: &Evening) -> Counted {
         let calls = self.calls;
         let side = sides.of_traces(self);
+        let weights = evening.weights(calls, |trace| sides.group(side[trace]));
         let sample = if let Sides::Peers(thinning) = sides { thinning.sample(calls) } else { Vec::new() };
         let purpose = match sides {
             Sides::All | Sides::Period(_) => Purpose::Comparison,
@@ -121,7 +169,7 @@ impl<'a> Census<'a> {
                 .into_iter()
                 .for_each(|is_now| requests[usize::from(is_now)] += calls.sampling.weight(root));
         }
-        let traffic = Traffic::<Sym>::count(calls, |trace| side[trace].map(usize::from), purpose);
+        let traffic = Traffic::<Sym>::count(calls, |trace| side[trace].map(usize::from), &weights, purpose);
         Counted { traffic: traffic.map(|side| side.named(calls.store)), requests }
     }
 

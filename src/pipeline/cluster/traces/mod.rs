@@ -1,14 +1,14 @@
 //! Analyzes traces on a cluster.
 //!
-//! The first round divides the spans by trace. In the second, each partition repairs and counts its traces, and sends three kinds
+//! The first round divides the spans by trace. In the second, each partition repairs and counts its traces, and sends two kinds
 //! of traces on to a second shuffle, which has one partition for each kind:
 //!
 //! - *Related* traces must be counted together: they link to each other, or belong to a consensus system or an exact order.
 //! - A uniform *sample* of whole traces gets what can't be merged: changes, critical paths, the timeline, the details of causes.
-//! - *Linked* traces answer the questions for root causes together.
 //!
-//! Unless the sample is everything, each of these questions is then a round of its own. The last round reads the second shuffle.
+//! Unless the sample is everything, the `questions` for root causes follow. The last round reads the second shuffle.
 
+mod questions;
 mod spans;
 mod tasks;
 mod totals;
@@ -19,11 +19,10 @@ use crate::detect::Tallies;
 use crate::outcome::{FullReport, RemarkKind, Report};
 use crate::pipeline::analyze::insert_causes;
 use crate::pipeline::{AnalyzeOptions, Context, Inputs};
-use crate::root_cause::{Answer, Counts, Question};
 use crate::store::repair::{Renaming, store_of_names};
 use crate::units::show_count;
 use serde::{Deserialize, Serialize};
-use tasks::{Agreed, Answered, ByKind, Concluded, Counted, LINKED, RELATED, SAMPLE, Scattered};
+use tasks::{Agreed, Concluded, Counted, RELATED, SAMPLE, Scattered};
 use totals::Totals;
 
 const BY_TRACE: Source = Source::Shuffle(0);
@@ -33,7 +32,8 @@ const BY_KIND: Source = Source::Shuffle(1);
 enum Order {
     Scatter { partitions: usize },
     Count(Agreed),
-    Answer { agreed: Agreed, question: Packed, of_linked: bool },
+    Answer(Agreed, Packed),
+    Merge(Agreed, Packed),
     Conclude(Agreed, Option<Packed>),
 }
 
@@ -43,7 +43,8 @@ pub(super) fn work(options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, 
             splits::read(task, |split, data, blocks| tasks::scatter((split, data), options, partitions, blocks))
         }
         Order::Count(agreed) => tasks::count(&agreed, options, task),
-        Order::Answer { agreed, question, of_linked } => tasks::answer(&agreed, &question.open()?, of_linked, task),
+        Order::Answer(agreed, question) => questions::answer(&agreed, &question.open()?, task),
+        Order::Merge(agreed, question) => questions::merge(&agreed, &question.open()?, task),
         Order::Conclude(agreed, counts) => tasks::conclude(&agreed, counts.as_ref(), options, task),
     }
 }
@@ -76,25 +77,25 @@ pub(crate) fn analyze(
     let mut report = FullReport::from(Report { fail_on: options.fail_on, ..survey.data.report("analyze") });
     let (mut totals, mut normal) = (Totals::default(), Tallies::default());
     if survey.contents.iter().any(|split| split.spans > 0) {
-        let mut sent = vec![0; partitions];
-        survey.contents.iter().flat_map(|split| &split.sent).for_each(|(partition, count)| sent[*partition] += count);
+        let mut sent = [vec![0; partitions], vec![0; partitions]];
+        for split in &survey.contents {
+            split.sent.iter().for_each(|(partition, count)| sent[usize::from(split.is_reference)][*partition] += count);
+        }
         context.begin("counting on the cluster");
-        let mut sent_on = ByKind::default();
+        let mut sent_on = [0; 2];
         let round =
             Round { order: to_json(&Order::Count(agreed.clone()))?, source: BY_TRACE, partitions: sent_on.len() };
         for (partition, counted) in replies::<Counted>(engine, &round, partitions)?.into_iter().enumerate() {
-            verify(partition, sent[partition], counted.received, "spans and links")?;
+            verify(partition, sent[0][partition] + sent[1][partition], counted.received, "spans and links")?;
             sent_on = std::array::from_fn(|to| sent_on[to] + counted.sent[to]);
             totals.merge(counted.totals);
             normal.merge(counted.reference);
         }
         remark(&mut report, (&agreed, sent_on), division, context);
         context.begin("root causes on the cluster");
-        let counts = agreed.is_sampled().then(|| count_for_causes(engine, &agreed, (&sent, sent_on))).transpose()?;
+        let counts = agreed.is_sampled().then(|| questions::count(engine, &agreed, &sent)).transpose()?;
         let round = Round { order: to_json(&Order::Conclude(agreed.clone(), counts))?, source: BY_KIND, partitions: 0 };
-        for (partition, concluded) in
-            replies::<Concluded>(engine, &round, sent_on.len())?.into_iter().enumerate().take(LINKED)
-        {
+        for (partition, concluded) in replies::<Concluded>(engine, &round, sent_on.len())?.into_iter().enumerate() {
             verify(partition, sent_on[partition], concluded.received, "spans")?;
             totals.merge(concluded.totals);
             if partition == SAMPLE {
@@ -112,33 +113,6 @@ pub(crate) fn analyze(
     totals.replace_in(&mut report);
     report.note_losses();
     Ok(report)
-}
-
-/// Puts the questions for root causes to all traces. `sent` is what the partitions of both shuffles must have.
-fn count_for_causes(engine: &mut dyn Engine, agreed: &Agreed, sent: (&[u64], ByKind)) -> Result<Packed, String> {
-    let mut linked = ByKind::default();
-    linked[LINKED] = sent.1[LINKED];
-    let mut ask = |question: Question| {
-        let mut all = <[Answer; 2]>::default();
-        for (of_linked, source, sent) in [(false, BY_TRACE, sent.0), (true, BY_KIND, &linked[..])] {
-            if sent.iter().all(|count| *count == 0) {
-                continue;
-            }
-            let order =
-                to_json(&Order::Answer { agreed: agreed.clone(), question: Packed::new(&question), of_linked })?;
-            let answered = replies::<Answered>(engine, &Round { order, source, partitions: 0 }, sent.len())?;
-            for (partition, Answered { received, answers }) in answered.into_iter().enumerate() {
-                verify(partition, sent[partition], received, "spans and links")?;
-                all.iter_mut().zip(answers.open::<[Answer; 2]>()?).for_each(|(all, part)| all.merge(part));
-            }
-        }
-        Ok::<_, String>(all)
-    };
-    let counts = match agreed.has_reference {
-        true => Counts::with_reference(ask),
-        false => Counts::unaided(&mut |question| ask(question).map(|[_, answer]| answer)),
-    };
-    Ok(Packed::new(&counts?))
 }
 
 fn agree(survey: &Survey<Scattered>, division: Division, partitions: usize) -> Agreed {
@@ -163,7 +137,7 @@ fn agree(survey: &Survey<Scattered>, division: Division, partitions: usize) -> A
 }
 
 /// Says what the last round will not do as the others do.
-fn remark(report: &mut FullReport, (agreed, sent): (&Agreed, ByKind), division: Division, context: &Context) {
+fn remark(report: &mut FullReport, (agreed, sent): (&Agreed, [u64; 2]), division: Division, context: &Context) {
     let sampled = agreed.is_sampled().then(|| {
         let share = agreed.sample_hash as f64 / u64::MAX as f64 * 100.0;
         format!(

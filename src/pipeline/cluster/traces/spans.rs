@@ -53,6 +53,9 @@ struct SentSpan {
 pub(super) struct Block<'a> {
     /// The reference goes into a store of its own.
     is_reference: bool,
+    /// What the partition with this number says to a question about other traces, which are not sent.
+    #[serde(borrow)]
+    answer: Option<(usize, Encoded<'a>)>,
     /// The split in which positions are counted, if not in the whole file.
     split: Option<usize>,
     /// The traces of the partition that spans elsewhere link to, as [`trace_key`]s.
@@ -67,7 +70,11 @@ pub(super) struct Block<'a> {
     spans: Vec<Encoded<'a>>,
 }
 
-impl Block<'_> {
+impl<'a> Block<'a> {
+    pub(super) fn with_answer(is_reference: bool, partition: usize, answer: &'a [u8]) -> Self {
+        Self { is_reference, answer: Some((partition, Encoded(answer))), ..Self::default() }
+    }
+
     pub(super) fn new(is_reference: bool, split: Option<usize>, linked: Vec<u64>) -> Self {
         Self { is_reference, split, linked, ..Self::default() }
     }
@@ -182,10 +189,26 @@ pub(super) struct Received {
 }
 
 impl Received {
+    /// The spans of the traces with certain keys.
+    pub(super) fn spans(&self, is_wanted: impl Fn(u64) -> bool) -> impl Iterator<Item = (Ordinal, StoredSpan<'_>)> {
+        let all = self.ordinals.iter().copied().zip(self.store.iter());
+        all.filter(move |(_, span)| is_wanted(trace_key(span.trace_id())))
+    }
+
     /// Its spans and links, as the sender has counted them.
     pub(super) fn count(&self) -> u64 {
         (self.store.len() + self.linked.len()) as u64
     }
+}
+
+/// The answers in some blocks, each with its partition, in their order.
+pub(super) fn answers(encoded: &[Vec<u8>]) -> Result<Vec<(usize, &[u8])>, String> {
+    let mut answers = Vec::new();
+    for bytes in encoded {
+        answers.extend(from_block::<Block<'_>>(bytes)?.answer.map(|(partition, answer)| (partition, answer.0)));
+    }
+    answers.sort_by_key(|(partition, _)| *partition);
+    Ok(answers)
 }
 
 /// Decodes the blocks of the reference, or the others. `shifts` are by split.

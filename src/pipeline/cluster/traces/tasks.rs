@@ -1,4 +1,4 @@
-//! The tasks of an analysis, in its rounds.
+//! The tasks that scatter, count and conclude an analysis.
 
 use super::spans::{Block, Received, decode, encode, trace_key};
 use super::totals::Totals;
@@ -9,7 +9,7 @@ use crate::outcome::{Analysis, Changes};
 use crate::pipeline::cluster::splits::{Shift, Split};
 use crate::pipeline::cluster::{Output, Packed, Task};
 use crate::pipeline::{AnalyzeOptions, Data, full_analysis};
-use crate::root_cause::{self, Answer, Counts, Question};
+use crate::root_cause::Counts;
 use crate::statistics::mixed;
 use crate::store::repair::{Name, Renaming, telling_names};
 use crate::store::{SpanStore, StoredSpan};
@@ -20,9 +20,6 @@ use std::collections::BTreeSet;
 /// The partitions of the second shuffle.
 pub(super) const RELATED: usize = 0;
 pub(super) const SAMPLE: usize = 1;
-pub(super) const LINKED: usize = 2;
-/// A number for each of them.
-pub(super) type ByKind = [u64; 3];
 
 /// What the driver knows of a split.
 #[derive(Serialize, Deserialize)]
@@ -56,7 +53,7 @@ impl Agreed {
         self.sample_hash < u64::MAX
     }
 
-    fn renaming(&self, is_reference: bool) -> &Renaming {
+    pub(super) fn renaming(&self, is_reference: bool) -> &Renaming {
         if is_reference { &self.reference_renaming } else { &self.renaming }
     }
 }
@@ -66,18 +63,10 @@ impl Agreed {
 pub(super) struct Counted {
     /// Spans and links.
     pub received: u64,
-    /// Spans.
-    pub sent: ByKind,
+    /// Spans, by partition of the second shuffle.
+    pub sent: [u64; 2],
     pub totals: Totals,
     pub reference: Tallies,
-}
-
-/// What a task says to a question.
-#[derive(Serialize, Deserialize)]
-pub(super) struct Answered {
-    pub received: u64,
-    /// The answers of the reference, and of the other traces.
-    pub answers: Packed,
 }
 
 /// What a task of the last round says.
@@ -134,40 +123,30 @@ pub(super) fn scatter(
 #[derive(Default)]
 struct SentOn {
     blocks: Vec<(usize, Vec<u8>)>,
-    spans: ByKind,
+    /// By partition.
+    spans: [u64; 2],
 }
 
 impl SentOn {
     fn send(&mut self, to: usize, is_reference: bool, from: &Received, is_sent: impl Fn(u64) -> bool) {
-        let all = from.ordinals.iter().copied().zip(from.store.iter());
-        let spans: Vec<_> = all.filter(|(_, span)| is_sent(trace_key(span.trace_id()))).collect();
+        let spans: Vec<_> = from.spans(is_sent).collect();
         self.spans[to] += spans.len() as u64;
         self.blocks.push((to, encode(Block::new(is_reference, None, Vec::new()), &from.store, spans.into_iter())));
     }
 
-    /// Sends the sample and, unless that is everything, the traces that must answer questions together.
     fn sample(&mut self, from: &Received, is_reference: bool, agreed: &Agreed) {
         // Another hash than that of the partition.
         self.send(SAMPLE, is_reference, from, |trace| mixed(!trace) <= agreed.sample_hash);
-        if agreed.is_sampled() {
-            let linked = with_links(from);
-            self.send(LINKED, is_reference, from, |trace| linked.contains(&trace));
-        }
     }
 }
 
-/// A link within a trace counts too: it begins a request, and those of one trace are not spread over the partitions.
-fn with_links(read: &Received) -> HashSet<u64> {
-    related_traces(read, |span| span.links().len() > 0)
-}
-
 /// The traces that link to others or are linked to, and those with certain spans.
-fn related_traces(read: &Received, is_related: impl Fn(StoredSpan<'_>) -> bool) -> HashSet<u64> {
+pub(super) fn related_traces(read: &Received, is_related: impl Fn(StoredSpan<'_>) -> bool) -> HashSet<u64> {
     let related = read.store.iter().filter(|span| is_related(*span) || linked_traces(*span).next().is_some());
     related.map(|span| trace_key(span.trace_id())).chain(read.linked.iter().copied()).collect()
 }
 
-fn without(traces: &HashSet<u64>, store: SpanStore) -> SpanStore {
+pub(super) fn without(traces: &HashSet<u64>, store: SpanStore) -> SpanStore {
     let stays: Vec<bool> = store.iter().map(|span| !traces.contains(&trace_key(span.trace_id()))).collect();
     if stays.contains(&false) { store.select(&stays) } else { store }
 }
@@ -193,23 +172,8 @@ pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) 
     task.reply(sent.blocks, &Counted { received, sent: sent.spans, totals, reference })
 }
 
-fn repaired(read: SpanStore, renaming: &Renaming) -> SpanStore {
+pub(super) fn repaired(read: SpanStore, renaming: &Renaming) -> SpanStore {
     read.distinct().0.repaired().with_names(renaming).store.into_owned()
-}
-
-/// Answers a question for the traces of a partition that have no links, or in the second shuffle for those that have.
-pub(super) fn answer(agreed: &Agreed, question: &Question, of_linked: bool, task: &Task<'_>) -> Result<Output, String> {
-    let (mut received, mut answers) = (0, <[Answer; 2]>::default());
-    let blocks = if of_linked && task.number != LINKED { &[] } else { task.blocks };
-    for (answer, is_reference) in answers.iter_mut().zip([true, false]) {
-        let read = decode(blocks, is_reference, &[])?;
-        received += read.count();
-        let store = if of_linked { read.store } else { without(&with_links(&read), read.store) };
-        *answer = root_cause::answer(&repaired(store, agreed.renaming(is_reference)), question);
-        answer.keep_share(if of_linked { 1 } else { agreed.partitions });
-    }
-    task.unless_stopped()?;
-    task.reply(Vec::new(), &Answered { received, answers: Packed::new(&answers) })
 }
 
 /// Counts the related traces together, or analyzes the sample as one machine would. The root causes are those of `counts`, if any.
@@ -219,9 +183,6 @@ pub(super) fn conclude(
     options: &AnalyzeOptions,
     task: &Task<'_>,
 ) -> Result<Output, String> {
-    if task.number == LINKED {
-        return task.reply(Vec::new(), &Concluded::default());
-    }
     let [read, normal] = [false, true].map(|is_reference| decode(task.blocks, is_reference, &[]));
     let (read, normal) = (read?.store, normal?.store);
     let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
@@ -235,7 +196,7 @@ pub(super) fn conclude(
         let data = Data { spans: repaired(read, &agreed.renaming), ..Data::default() };
         concluded.analysis = full_analysis(&data, &options, task.context)?.report.analysis;
         if let Some(counts) = counts.map(Packed::open::<Counts>).transpose()? {
-            counts.compare(&data.spans, &mut concluded.analysis);
+            counts.compare(data.spans, &mut concluded.analysis);
             // Too few traces leave a verdict unknown, but here it is only the sample that has too few.
             let has_enough = counts.fewest_traces() >= Some(Changes::MIN_TRACES);
             concluded.analysis.changes.take_if(|changes| has_enough && changes.has_too_few_traces());
