@@ -6,6 +6,8 @@ use serde::Serialize;
 
 /// A real server lets its log grow to this many bytes at least.
 const LEAST: usize = 1 << 20;
+/// It may keep this many bytes of entries before a snapshot, however small that is.
+const LEAST_TRAIL: usize = 16 << 20;
 /// What an entry costs in memory besides its content.
 const ENTRY: usize = 64;
 
@@ -40,6 +42,17 @@ impl Compaction {
     /// Whether a snapshot is due, this many entries after the last one.
     pub(crate) fn is_due(&self, entries: u64) -> bool {
         entries >= self.entries || self.log > self.state.max(LEAST)
+    }
+
+    /// How many of the entries before a snapshot, the newest first, are worth keeping for a server that lags. In a real process,
+    /// another snapshot costs less than entries that are larger than the state.
+    pub(crate) fn trail<'a, T: Serialize + 'a>(&self, entries: impl Iterator<Item = &'a T>) -> u64 {
+        let mut bytes = 0;
+        let fits = |entry: &&T| {
+            bytes += if self.weighs { ENTRY + size(entry) } else { 0 };
+            bytes <= self.state.max(LEAST_TRAIL)
+        };
+        entries.take_while(fits).count() as u64
     }
 
     /// This state has replaced the log.

@@ -58,7 +58,8 @@ impl<S: StateMachine> Server<S> {
                 }
             }
         }
-        needed.max(index.saturating_sub(LONGEST_TRAIL))
+        let wanted = (needed.max(index.saturating_sub(LONGEST_TRAIL)) + 1..=index).rev();
+        index - self.options.compaction.trail(wanted.map_while(|index| self.log.get(index)))
     }
 
     /// Replaces everything on disk by the snapshot, the vote and the entries after the snapshot.

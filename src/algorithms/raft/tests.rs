@@ -35,11 +35,15 @@ struct Ours {
 
 impl Ours {
     fn new() -> Self {
+        Self::with_options(&[("snapshot-after", "1000000")])
+    }
+
+    fn with_options(options: &[(&str, &str)]) -> Self {
         let setup = |me: usize| Setup {
             me: NodeId(me as u16),
             cluster: Cluster::new(NODES as u16, 0),
             mutant: None,
-            options: vec![("snapshot-after".to_owned(), "1000000".to_owned())],
+            options: options.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect(),
         };
         let mut ours = Self {
             servers: (0..NODES).map(|me| Server::new(&setup(me))).collect(),
@@ -272,4 +276,27 @@ fn another_raft_commits_the_same() {
         all += ours.committed.iter().map(Vec::len).sum::<usize>();
     }
     assert!(all > 10_000, "only {all} commits were compared");
+}
+
+#[test]
+fn a_real_leader_keeps_a_bounded_log_for_a_follower_that_is_down() {
+    let options =
+        [(Setup::HOME, "0"), ("most-uncommitted", "16777216"), ("most-waiting", "16777216"), ("piece", "262144")];
+    let (mut ours, up) = (Ours::with_options(&options), [0, 1, 2, 3]);
+    ours.campaign(0);
+    ours.flush(&up);
+    for sequence in 1..=60 {
+        let request = Request::Write(("k".to_owned(), Write::Put(Datum::Text("x".repeat(1 << 20)))));
+        ours.step(0, NodeInput::Message { from: NodeId(1000), message: Message::Ask(Ask { sequence, request }) });
+        ours.flush(&up);
+    }
+    let log = &ours.servers[0].log;
+    assert_eq!(ours.committed(0).len(), 60);
+    assert!(log.last().0 - log.base().0 < 20, "{:?}", log.base());
+    for _ in 0..5 {
+        ours.elapsed += 1_000_000_000;
+        ours.heartbeat(0);
+        ours.flush(&[0, 1, 2, 3, 4]);
+    }
+    assert_eq!(ours.servers[4].applied, ours.servers[0].applied);
 }
