@@ -9,7 +9,7 @@ use super::{
 use crate::algorithms::common::{Ask, Reply, Request, Result, bytes_of, text_of};
 use crate::node::{MILLISECOND, NodeId, NodeInput, Process, Response, Setup, Timer};
 use causet_checkers::history::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// After this time without progress, the client repeats its requests, maybe to other servers.
 const AGAIN: u64 = 150 * MILLISECOND;
@@ -33,6 +33,8 @@ pub struct Client {
     /// Numbers the requests to the master.
     sequence: u64,
     last_chunk: u64,
+    /// In a real process: the servers that have not stored a chunk in time, and none since. Writes don't wait for them.
+    silent: BTreeSet<NodeId>,
     task: Option<Task>,
 }
 
@@ -100,6 +102,7 @@ impl Client {
             master: setup.home(),
             sequence: setup.last_number(),
             last_chunk: setup.last_number(),
+            silent: BTreeSet::new(),
             task: None,
         }
     }
@@ -283,17 +286,20 @@ impl Client {
         let new = new.collect();
         let mut servers: Vec<NodeId> = self.setup.cluster.members().collect();
         out.random().shuffle(&mut servers);
+        servers.sort_by_key(|server| self.silent.contains(server));
         self.enter(Stage::Storing(Upload { base, kept, new, servers, asked: self.copies }), out);
         self.commit(self.copies, out);
     }
 
     fn stored(&mut self, id: ChunkId, server: NodeId, out: &mut Out<'_>) {
+        self.silent.remove(&server);
         let Some(Task { stage: Stage::Storing(upload), .. }) = &mut self.task else { return };
         let chunk = upload.new.iter_mut().map(|(chunk, ..)| chunk).find(|chunk| chunk.id == id);
         if let Some(chunk) = chunk.filter(|chunk| !chunk.servers.contains(&server)) {
             chunk.servers.push(server);
+            let answering = upload.servers.len() - self.silent.len();
             self.progressed(out);
-            self.commit(self.copies, out);
+            self.commit(answering.clamp(fewest(self.copies), self.copies), out);
         }
     }
 
@@ -340,6 +346,10 @@ impl Client {
             }
             Stage::Reading { .. } => self.open(out),
             Stage::Storing(upload) => {
+                let lacks = |server: &&NodeId| upload.new.iter().any(|(chunk, ..)| !chunk.servers.contains(server));
+                if self.setup.is_served() {
+                    self.silent.extend(upload.servers[..upload.asked].iter().filter(lacks));
+                }
                 upload.asked = (upload.asked + 1).min(upload.servers.len());
                 if !self.commit(fewest(self.copies), out) {
                     self.send(out);
@@ -382,5 +392,39 @@ impl Process for Client {
 
     fn message_name(message: &Message) -> &'static str {
         Server::message_name(message)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::node::{Barrier, ClientOperation, Cluster, Effect, Effects, Hand, Random, SpanToken};
+
+    /// Whether the client asks the master to commit.
+    fn commits(client: &mut Client, input: NodeInput<Message, Record>) -> bool {
+        let (random, next_barrier) = (&mut Random::new(1), &mut Barrier(0));
+        let mut out =
+            Effects::new(Hand { now: 0, elapsed: 0, uncertainty: 0, span: SpanToken(0), random, next_barrier });
+        client.step(input, &mut out);
+        out.into_list().iter().any(|effect| matches!(effect, Effect::Send { message: Message::Names(_), .. }))
+    }
+
+    #[test]
+    fn a_real_client_waits_for_a_silent_server_only_once() {
+        let options = vec![(Setup::HOME.to_owned(), "0".to_owned())];
+        let client = &mut Client::new(&Setup { me: NodeId(3), cluster: Cluster::new(3, 1), mutant: None, options });
+        let stored = |client: &mut Client, server: u16| {
+            let message = Message::Stored { id: ChunkId(3, client.last_chunk) };
+            commits(client, NodeInput::Message { from: NodeId(server), message })
+        };
+        let put = |client: &mut Client| {
+            commits(client, NodeInput::Invoke(ClientOperation::new("put", Some(Value::str("f")), Value::str("x"))));
+            [stored(client, 0), stored(client, 1)]
+        };
+        assert_eq!(put(client), [false, false]);
+        assert!(commits(client, NodeInput::Timer(TIMER)));
+        assert_eq!(put(client), [false, true]);
+        stored(client, 2);
+        assert_eq!(put(client), [false, false]);
     }
 }
