@@ -5,7 +5,7 @@ use foldhash::{HashMap, HashSet};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An operation that calls more servers sends webhooks, or crawls the web: they are data, not parts of the system.
-const SERVERS: usize = 20;
+pub(super) const SERVERS: usize = 20;
 
 /// The attributes with URLs in a store, and the symbols of their servers.
 #[derive(Clone, Debug, Default)]
@@ -47,13 +47,29 @@ impl SpanStore {
         Urls::index(self, symbol);
     }
 
+    /// Service and name of the operations with too many servers.
+    pub(super) fn scattered(&self) -> BTreeSet<[String; 2]> {
+        self.urls
+            .scattered
+            .iter()
+            .map(|(service, name)| [*service, *name].map(|sym| self.text(sym).to_owned()))
+            .collect()
+    }
+
+    /// Takes operations to have too many servers, although this store may have only a few of them.
+    pub(super) fn scatter(&mut self, operations: &BTreeSet<[String; 2]>) {
+        let names: Vec<&str> = operations.iter().flatten().map(String::as_str).collect();
+        let symbols = self.strings.intern_all(&names);
+        self.urls.scattered.extend(symbols.chunks_exact(2).map(|names| (names[0], names[1])));
+    }
+
     /// Host and port of the URL that a client span requests.
     pub fn url_server(&self, span: StoredSpan<'_>) -> Option<Sym> {
         let server = *self.urls.servers.get(self.url_server_text(span)?)?;
         (!self.urls.scattered.contains(&(span.service(), span.name()))).then_some(server)
     }
 
-    fn url_server_text(&self, span: StoredSpan<'_>) -> Option<&str> {
+    pub(super) fn url_server_text(&self, span: StoredSpan<'_>) -> Option<&str> {
         let mut keys = self.urls.keys.iter().filter(|_| span.kind() == SpanKind::Client);
         let Any::Str(url) = keys.find_map(|key| span.attribute(*key))? else { return None };
         server(self.text(url))

@@ -334,6 +334,18 @@ def test_a_callee_is_blamed_although_few_partitions_have_seen_it_answer(tmp_path
     assert same_causes(write(tmp_path / "t.jsonl", rows), partitions=24)[0]["service"] == "pay"
 
 
+def test_the_servers_of_webhooks_are_no_suspects_although_each_partition_has_few(tmp_path: Path) -> None:
+    def hooks(name: str, first: int, failing: int) -> Path:
+        def hook(at: int) -> Json:
+            url = [{"key": "url.full", "value": {"stringValue": f"https://c{at % 25}.example.com/hook"}}]
+            return span("api", at, 100 * at, kind=3, attributes=url, status={"code": 2 * (at % 7 < failing)})
+
+        return write(tmp_path / name, [hook(at) for at in range(first, first + 400)])
+
+    causes = same_causes(hooks("now.jsonl", 1000, 2), "--reference", hooks("normal.jsonl", 1, 0), partitions=24)
+    assert [cause["service"] for cause in causes] == ["api"]
+
+
 @pytest.mark.parametrize("reference", [[], ["--reference", TESTDATA / "normal"]])
 def test_a_partial_sample_passes_a_gate(reference: list[object]) -> None:
     calm = split("analyze", TESTDATA / "normal", *reference, "--fail-on=high", "--sample=100")

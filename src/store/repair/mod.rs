@@ -58,6 +58,9 @@ impl Repaired<'_> {
     pub(crate) fn with_names(mut self, renaming: &Renaming) -> Self {
         self.apply(Defect::IdInName, |store| names::apply_templates(store, &renaming.templates));
         self.apply(Defect::SameServiceName, |store| names::qualify_services(store, &renaming.services));
+        if !renaming.scattered.is_empty() {
+            self.store.to_mut().scatter(&renaming.scattered);
+        }
         self
     }
 }

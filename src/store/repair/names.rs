@@ -1,5 +1,6 @@
 //! Repairs of the names of spans and services.
 
+use crate::store::urls::SERVERS;
 use crate::store::{Any, NewSpan, Resource, SpanStore, StoreBuilder, Sym};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
@@ -40,6 +41,8 @@ pub(crate) struct Renaming {
     pub(super) templates: BTreeSet<String>,
     /// The services that are told apart by their namespace.
     pub(super) services: BTreeSet<String>,
+    /// Service and name of operations whose URLs name no peers, because other stores have many more of them.
+    pub(super) scattered: BTreeSet<[String; 2]>,
 }
 
 impl Renaming {
@@ -49,7 +52,13 @@ impl Renaming {
             namespaces.entry(store.text(of.service)).or_default().extend(namespace(store, of));
         }
         let services = namespaces.into_iter().filter(|(_, namespaces)| namespaces.len() > 1);
-        Self { templates: name_templates(stores), services: services.map(|(name, _)| name.to_owned()).collect() }
+        let services = services.map(|(name, _)| name.to_owned()).collect();
+        Self { templates: name_templates(stores), services, scattered: BTreeSet::new() }
+    }
+
+    /// For the parts of some traces, given the [`store_of_names`] of all parts.
+    pub(crate) fn for_parts(self, names: &SpanStore) -> Self {
+        Self { scattered: names.repaired().with_names(&self).store.scattered(), ..self }
     }
 
     /// Follows a reference that is already counted, given its services and operations: what is rewritten there is rewritten,
@@ -76,32 +85,46 @@ fn namespace<'a>(store: &'a SpanStore, resource: &Resource) -> Option<&'a str> {
     }
 }
 
-/// A service, its namespace, and the name of one of its spans.
-pub(crate) type Name = [String; 3];
+/// A service, its namespace, the name of one of its spans, and the server in its URL, if any.
+pub(crate) type Name = [String; 4];
 
 /// Enough names of a store to decide a [`Renaming`], also together with those of other stores.
 pub(crate) fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
-    let used: BTreeSet<_> = store.iter().map(|span| (span.resource_id(), span.name())).collect();
-    let mut by_template: BTreeMap<_, BTreeSet<(usize, &str)>> = BTreeMap::new();
-    for (resource, name) in used {
+    let server = |span| store.url_server_text(span).unwrap_or_default();
+    let used: BTreeSet<_> = store.iter().map(|span| (span.resource_id(), span.name(), server(span))).collect();
+    let mut by_template: BTreeMap<_, BTreeMap<(usize, &str), BTreeSet<&str>>> = BTreeMap::new();
+    for (resource, name, server) in used {
         let (of, name) = (&store.resources[resource.index()], store.text(name));
         let (template, id_length) = without_ids(name).unwrap_or((name.to_owned(), 0));
         let key = (store.text(of.service), namespace(store, of).unwrap_or_default(), template);
-        by_template.entry(key).or_default().insert((id_length, name));
+        by_template.entry(key).or_default().entry((id_length, name)).or_default().insert(server);
     }
-    let longest = by_template.iter().flat_map(|((service, namespace, _), names)| {
-        names.iter().rev().take(min_names(0)).map(|(_, name)| [*service, *namespace, *name].map(str::to_owned))
-    });
-    longest.collect()
+    // One more than allowed, and the empty one.
+    let enough = SERVERS + 2;
+    let mut telling = BTreeSet::new();
+    for ((service, namespace, _), names) in &by_template {
+        let calls = |most_names: usize, most_servers: usize| {
+            let longest = names.iter().rev().take(most_names);
+            longest.flat_map(move |((_, name), servers)| servers.iter().take(most_servers).map(move |to| (*to, *name)))
+        };
+        // The names may all become the template.
+        let of_template: BTreeMap<&str, &str> = calls(usize::MAX, usize::MAX).collect();
+        let calls = calls(min_names(0), enough).chain(of_template.into_iter().take(enough));
+        telling.extend(calls.map(|(server, name)| [*service, *namespace, name, server].map(str::to_owned)));
+    }
+    telling
 }
 
 /// A store with a span for each name.
 pub(crate) fn store_of_names<'a>(names: impl Iterator<Item = &'a Name>) -> SpanStore {
+    const CLIENT: i32 = 3;
     let mut builder = StoreBuilder::new();
-    for (id, [service, namespace, name]) in (1..).zip(names.collect::<BTreeSet<_>>()) {
+    for (id, [service, namespace, name, server]) in (1..).zip(names.collect::<BTreeSet<_>>()) {
         let resource = builder.resource_of(&[("service.name", service), ("service.namespace", namespace)]);
         let name = builder.string(name);
-        builder.span(NewSpan { trace_id: 1, id, name, resource, ..NewSpan::default() });
+        let url = (builder.string("url.full"), Any::Str(builder.string(&format!("http://{server}"))));
+        let attributes = builder.rows(&[url]);
+        builder.span(NewSpan { trace_id: 1, id, name, resource, kind: CLIENT, attributes, ..NewSpan::default() });
     }
     builder.finish()
 }

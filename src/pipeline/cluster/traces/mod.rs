@@ -119,14 +119,14 @@ fn agree(survey: &Survey<Scattered>, division: Division, partitions: usize) -> A
     let side = |is_reference: bool| survey.contents.iter().filter(move |split| split.is_reference == is_reference);
     let [names, normal] =
         [false, true].map(|is_reference| store_of_names(side(is_reference).flat_map(|split| &split.names)));
-    let reference_renaming = Renaming::of(&[&normal]);
+    let reference_renaming = Renaming::of(&[&normal]).for_parts(&normal);
     let normal = normal.repaired().with_names(&reference_renaming).store;
     let operations: Vec<[&str; 2]> = normal.iter().map(|span| [span.service_text(), span.name_text()]).collect();
     // Both sides have the same share, so that their rates can be compared.
     let spans = survey.contents.iter().map(|split| u128::from(split.spans)).sum::<u128>().max(1);
     Agreed {
         shifts: survey.shifts.clone(),
-        renaming: Renaming::of(&[&names]).like(operations.iter().copied()),
+        renaming: Renaming::of(&[&names]).like(operations.iter().copied()).for_parts(&names),
         reference_renaming,
         has_reference: side(true).any(|split| split.spans > 0),
         has_exact_order: side(false).any(|split| split.has_exact_order),
