@@ -14,6 +14,9 @@ pub struct ReadOptions {
     pub mapping: HistoryMapping,
     /// Whether all histories are parts of one, such as a file for each client.
     pub merges: bool,
+    /// Whether histories are read for a model of the user's: the name of an operation implies nothing about its values, and
+    /// the other fields of its records are kept.
+    pub(crate) is_literal: bool,
 }
 
 /// Limits far above ordinary inputs, so that a hostile or broken file is refused before it takes all memory or hours.

@@ -65,6 +65,7 @@ fn by_time(parts: &[Part<'_>]) -> (History, Option<String>) {
         builder.set_position(
             file.filter(|_| position.input().is_none()).map_or(position, |file| position.in_input(file)).to_bits(),
         );
+        builder.set_fields(history.fields(index).clone());
         let completion = match operation.status {
             Status::Ok => Completion::Ok(operation.output.clone()),
             Status::Fail => Completion::Fail,

@@ -122,6 +122,8 @@ pub struct HistoryBuilder {
     tangled: bool,
     /// The current position of the reader.
     position: Option<u64>,
+    /// The other fields of the record that is added next.
+    fields: Option<Value>,
     /// The index of the function `txn`, and the steps of its calls.
     transactions: Option<(u32, Box<StepsBuilder>)>,
 }
@@ -245,6 +247,7 @@ impl HistoryBuilder {
         let (ret, time) = self.tick(time);
         assert!(ret > self.history.all[index].call, "events are numbered in their order");
         self.open[process_id] = None;
+        self.add_fields(index);
         self.history.pending -= usize::from(completion != Completion::Info);
         match completion {
             Completion::Ok(output) => {
@@ -285,6 +288,27 @@ impl HistoryBuilder {
         self.history.pending += usize::from(operation.status == Status::Info);
         self.history.times.push(times);
         self.history.all.push(operation);
+        self.add_fields(self.history.all.len() - 1);
+    }
+
+    /// Gives the next event or operation the other fields of its record, a map. An operation has those of its call and of
+    /// its return; if both have a field, the return's value counts.
+    pub fn set_fields(&mut self, fields: Value) {
+        self.fields = Some(fields);
+    }
+
+    #[inline]
+    fn add_fields(&mut self, index: usize) {
+        let Some(Value::Map(added)) = self.fields.take() else { return };
+        if added.is_empty() {
+            return;
+        }
+        let all = &mut self.history.fields;
+        all.resize(all.len().max(index + 1), Value::Nil);
+        all[index] = match &all[index] {
+            Value::Map(known) => Value::map(known.iter().chain(added.iter()).cloned()),
+            _ => Value::Map(added),
+        };
     }
 
     /// Sets the position in the input of the operations that follow, until the next call: a line, a byte offset or any
@@ -363,6 +387,10 @@ impl HistoryBuilder {
             failed_last(&mut history.all, &is_failed);
             failed_last(&mut history.times, &is_failed);
             failed_last(&mut history.positions, &is_failed);
+            if !history.fields.is_empty() {
+                history.fields.resize(is_failed.len(), Value::Nil);
+                failed_last(&mut history.fields, &is_failed);
+            }
         }
         history.plain = !self.tangled;
         assert!(history.failed + history.pending <= history.all.len(), "no operation has two outcomes");

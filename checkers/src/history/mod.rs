@@ -67,6 +67,8 @@ pub struct History {
     processes: Names,
     times: Vec<(i64, i64)>,
     positions: Vec<u64>,
+    /// May be shorter than `all`.
+    fields: Vec<Value>,
     failed: usize,
     initial: Option<Value>,
     begins_late: bool,
@@ -212,6 +214,12 @@ impl History {
     /// on the reader ([`HistoryBuilder::set_position`]).
     pub fn position(&self, index: usize) -> Option<u64> {
         self.positions.get(index).copied().filter(|&position| position != NOWHERE)
+    }
+
+    /// The other fields of an operation's record, as a map; [`Value::Nil`] if the reader kept none
+    /// ([`HistoryBuilder::set_fields`]).
+    pub fn fields(&self, index: usize) -> &Value {
+        self.fields.get(index).unwrap_or(&Value::Nil)
     }
 
     /// The number of operations, without the failed ones.

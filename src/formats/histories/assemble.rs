@@ -2,7 +2,7 @@
 //!
 //! Events and complete operations go to separate builders, because the type of a mixed file is known only at the end.
 
-use super::events::{Calls, Kind, same_transaction, take_late_input, unless_repeated};
+use super::events::{Calls, Kind, literal_output, other_fields, same_transaction, take_late_input, unless_repeated};
 use super::jsonl_line::Says;
 use super::mapper::Mapper;
 use crate::formats::input::lines::At;
@@ -21,7 +21,8 @@ pub(in crate::formats) struct Assembly {
 impl Assembly {
     /// `sample` has the first records.
     pub(in crate::formats) fn new(source: &Source, sample: &[Value], keys: KeyMode) -> Self {
-        Self { mapper: Mapper::new(source, sample, keys), tables: Tables::default(), has_rows: false }
+        let tables = Tables { is_literal: source.options().is_literal, ..Tables::default() };
+        Self { mapper: Mapper::new(source, sample, keys), tables, has_rows: false }
     }
 
     pub(in crate::formats) fn of_rows(self) -> Self {
@@ -30,6 +31,13 @@ impl Assembly {
 
     /// Adds a record, or the reason why there is none.
     pub(in crate::formats) fn record(&mut self, at: At, record: Result<&Value, String>) {
+        if self.tables.is_literal
+            && let Ok(Value::Map(pairs)) = &record
+        {
+            let fields = other_fields(pairs);
+            self.tables.events.builder.set_fields(fields.clone());
+            self.tables.operations.builder.set_fields(fields);
+        }
         let says = record.and_then(|record| self.mapper.says(record));
         self.tables.take(at, says);
     }
@@ -97,6 +105,7 @@ struct Tables {
     calls: Calls,
     damaged: Losses,
     nemesis: u64,
+    is_literal: bool,
 }
 
 impl Tables {
@@ -141,12 +150,14 @@ impl Tables {
             return Ok(());
         }
         self.calls.check_key(process, key.as_ref().filter(|key| !key.is_nil()))?;
-        take_late_input(builder, process, function, kind, &value);
+        if !self.is_literal {
+            take_late_input(builder, process, function, kind, &value);
+        }
         let completion = match kind {
             Kind::Ok => {
                 let input = builder.open_input(process);
                 input.map_or(Ok(()), |input| same_transaction(function, input, &value))?;
-                Completion::Ok(unless_repeated(function, value, input))
+                Completion::Ok(if self.is_literal { literal_output } else { unless_repeated }(function, value, input))
             }
             Kind::Fail => Completion::Fail,
             _ => Completion::Info,

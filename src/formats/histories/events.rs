@@ -4,7 +4,7 @@
 //! it, usually the first. Every event that can't become part of the history is reported with its position.
 
 use crate::formats::input::lines::At;
-use crate::formats::{KeyMode, Reading};
+use crate::formats::{KeyMode, Reading, Source};
 use causet_checkers::history::{Complete, Completion, HistoryBuilder, Malformed, Value};
 use foldhash::{HashMap, HashMapExt};
 use std::borrow::Cow;
@@ -43,6 +43,8 @@ pub(super) struct Event {
     pub(super) key: Option<Value>,
     pub(super) value: Value,
     pub(super) time: Option<i64>,
+    /// The other fields, if the history is read literally.
+    pub(super) fields: Value,
 }
 
 /// Builds a history from events; they must be pushed in history order.
@@ -59,19 +61,26 @@ pub(super) struct Events {
     functions: Vec<Option<Arc<str>>>,
     /// The clients with a keyword as their name that have a pending call.
     keyword_calls: BTreeSet<Arc<str>>,
+    is_literal: bool,
 }
 
 const MAX_FUNCTIONS: usize = 16;
 
 impl Events {
-    pub(super) fn new(mode: KeyMode) -> Self {
+    pub(super) fn new(mode: KeyMode, source: &Source) -> Self {
         let tuples = match mode {
             KeyMode::Auto => None,
             KeyMode::Tuple => Some(true),
             KeyMode::None => Some(false),
         };
         let (held, calls, messages, functions, keyword_calls) = Default::default();
-        Self { tuples, invoked: false, held, calls, messages, functions, keyword_calls }
+        let is_literal = source.options().is_literal;
+        Self { tuples, invoked: false, held, calls, messages, functions, keyword_calls, is_literal }
+    }
+
+    /// The fields of a record that are to be kept beside its operation.
+    pub(super) fn kept_fields(&self, record: &[(Value, Value)]) -> Value {
+        if self.is_literal { other_fields(record) } else { Value::Nil }
     }
 
     pub(super) fn push(&mut self, mut event: Event, into: &mut Reading) {
@@ -162,7 +171,8 @@ impl Events {
 
     fn take(&mut self, event: Event, history: &mut HistoryBuilder) -> Result<(), String> {
         history.set_position(event.at.position());
-        let Event { at: _, kind, process, function, key, value, time } = event;
+        let Event { at: _, kind, process, function, key, value, time, fields } = event;
+        history.set_fields(fields);
         let called = (kind != Kind::Invoke).then(|| self.calls.function(&process)).flatten();
         // A completion without a value does not show that it ends a transaction.
         let renamed = called.as_deref() == Some("txn") && matches!(function.as_deref(), Some("read" | "write"));
@@ -182,14 +192,14 @@ impl Events {
             return Ok(());
         }
         let is_split = kind == Kind::Ok || self.tuples != Some(true);
-        if is_split {
+        if is_split && !self.is_literal {
             take_late_input(history, &process, &function, kind, &value);
         }
         let completion = match kind {
             Kind::Ok => {
                 let input = history.open_input(&process);
                 input.map_or(Ok(()), |input| same_transaction(&function, input, &value))?;
-                Completion::Ok(output(&function, value, input))
+                Completion::Ok(if self.is_literal { literal_output } else { output }(&function, value, input))
             }
             Kind::Fail => Completion::Fail,
             _ => Completion::Info,
@@ -277,6 +287,23 @@ pub(super) fn unless_repeated(function: &str, value: Value, input: Option<&Value
         (_, Value::Bool(_)) | ("append", Value::Int(_) | Value::BigInt(_)) | ("acquire" | "release", _)
     );
     if may_answer || Some(&value) != input { value } else { output(function, value, input) }
+}
+
+/// The output of a completion for a model of the user's: an `add 3` may well return 3. Only a `cas` that returns its own
+/// input has certainly just repeated it.
+pub(super) fn literal_output(function: &str, value: Value, input: Option<&Value>) -> Value {
+    if function == "cas" && Some(&value) == input { Value::Bool(true) } else { value }
+}
+
+/// The fields of a record without those that every operation has, and without the colons of keywords in their names.
+pub(super) fn other_fields(record: &[(Value, Value)]) -> Value {
+    const OWN: [&str; 11] =
+        ["process", "f", "type", "status", "key", "input", "output", "value", "call", "return", "time"];
+    Value::map(record.iter().filter_map(|(name, value)| match name.as_str().map(|name| name.trim_start_matches(':')) {
+        Some(own) if OWN.contains(&own) && !matches!(value, Value::Map(_)) => None,
+        Some(name) => Some((Value::str(name), value.clone())),
+        None => Some((name.clone(), value.clone())),
+    }))
 }
 
 /// Jepsen's completions repeat the input if the operation has no output.

@@ -26,11 +26,14 @@ pub(super) fn read_operations(
     check: impl Fn(Event) -> Result<Event, String>,
     into: &mut Reading,
 ) -> io::Result<()> {
-    let mut events = Events::new(mode);
+    let mut events = Events::new(mode, source);
     let mut forms = Forms::new(source);
     while let Some((at, found)) = forms.next()? {
         let event = match found {
-            Found::Map(pairs) => Fields::of(pairs).and_then(|fields| fields.event(at)),
+            Found::Map(pairs) => {
+                let others = events.kept_fields(&pairs);
+                Fields::of(pairs).and_then(|fields| fields.event(at, others))
+            }
             Found::Bad(reason) => Err(reason.into_owned()),
         };
         events.add(at, event.and_then(|event| event.map(&check).transpose()), into);
@@ -114,7 +117,7 @@ impl Fields {
     }
 
     /// The event; `None` for events of the nemesis.
-    pub(super) fn event(self, at: At) -> Result<Option<Event>, String> {
+    pub(super) fn event(self, at: At, others: Value) -> Result<Option<Event>, String> {
         let kind = self.kind()?;
         let Some(process) = process_name(self.process.unwrap_or_default())? else { return Ok(None) };
         if process.starts_with(':') && self.function.as_ref().is_none_or(|name| name.as_str().is_none()) {
@@ -126,7 +129,7 @@ impl Fields {
         };
         let time = self.time.and_then(|time| time.as_int());
         let value = self.value.unwrap_or_default();
-        Ok(Some(Event { at, kind, process, function, key: self.key, value, time }))
+        Ok(Some(Event { at, kind, process, function, key: self.key, value, time, fields: others }))
     }
 }
 

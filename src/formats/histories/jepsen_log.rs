@@ -28,7 +28,7 @@ fn recognises(head: &[u8]) -> bool {
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let mut events = Events::new(into.key_mode);
+    let mut events = Events::new(into.key_mode, source);
     let mut keywords = Strings::default();
     let mut lines = Lines::new(source);
     let (mut may_continue, mut printed) = (false, Depth::default());
@@ -228,7 +228,7 @@ impl Columns<'_> {
         if Columns::of(rest).is_some_and(|columns| columns.is_operation()) {
             return Err(fail("two operations on one line".into()));
         }
-        let event = Event { at, kind: self.kind, process, function, key: None, value, time: None };
+        let event = Event { at, kind: self.kind, process, function, key: None, value, time: None, fields: Value::Nil };
         Ok((Some(event), !rest.trim_ascii().is_empty()))
     }
 }

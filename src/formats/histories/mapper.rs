@@ -19,6 +19,7 @@ pub(super) struct Mapper {
     /// Whether values are `[key, value]`.
     pub(super) has_tuples: bool,
     merges: bool,
+    is_literal: bool,
     /// The calls that have not returned, by their id or else their process.
     calls: HashMap<Value, Call>,
     /// By process: which of its lanes have a pending call. Calls with ids may overlap, and each lane is a process.
@@ -110,14 +111,25 @@ impl Mapper {
         let has_tuples = keys == KeyMode::Tuple || keys == KeyMode::Auto && shows_tuples(&inferred.mapping, sample);
         let unused = Unused::new(&inferred.mapping, &options.mapping);
         let (calls, lanes) = Default::default();
-        let merges = options.merges;
+        let (merges, is_literal) = (options.merges, options.is_literal);
         let clock = Clock::new(&inferred.mapping, &options.mapping, sample);
-        Self { inferred, has_tuples, merges, calls, lanes, clock, doubtful: None, reads_empty_text: false, unused }
+        Self {
+            inferred,
+            has_tuples,
+            merges,
+            is_literal,
+            calls,
+            lanes,
+            clock,
+            doubtful: None,
+            reads_empty_text: false,
+            unused,
+        }
     }
 
     /// Whether lines with causet's own names need no mapping.
     pub(super) fn is_own(&self) -> bool {
-        self.inferred.is_own
+        self.inferred.is_own && !self.is_literal
     }
 
     pub(super) fn says(&mut self, record: &Value) -> Result<Says<'static>, String> {
@@ -139,7 +151,7 @@ impl Mapper {
             ..Fields::default()
         };
         self.values(record, &name, &mut fields)?;
-        if outcome.is_none() && kind != Some(Kind::Invoke) {
+        if outcome.is_none() && kind != Some(Kind::Invoke) && !self.is_literal {
             self.outcome_in_output(&mut fields);
         }
         self.clock.read(&self.inferred.mapping, record, &mut fields)?;
@@ -313,7 +325,7 @@ impl Mapper {
             }) => {}
             None => return Err("expected `input` and `output` in a complete operation, not `value` beside them".into()),
         }
-        if *has_structs {
+        if *has_structs && !self.is_literal {
             let (is_call, is_return) = (fields.kind == Some(Kind::Invoke), fields.kind == Some(Kind::Ok));
             let output = fields.output.as_ref().or(fields.value.as_ref().filter(|_| is_return));
             self.reads_empty_text |= is_read && output.and_then(Value::as_str) == Some("");
