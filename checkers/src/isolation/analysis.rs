@@ -4,7 +4,7 @@ use super::arrange::contradiction;
 use super::chains::{self, Rule};
 use super::cycles::{Cycles, Map, Shape};
 use super::dependencies::{SEEN, SESSION, UNSURE, WR, WW};
-use super::findings::{Cycle, Finding, Link, Relation};
+use super::findings::{Cycle, Finding, Link, Oddity, Relation};
 use super::levels::{Anomaly, LEVELS, Level, LevelScope};
 use super::past::Past;
 use super::repeated::{self, Repeats};
@@ -83,9 +83,12 @@ impl<'h> IsolationAnalysis<'h> {
             Judgement::Disordered(core) => Verdict::Violated(vec![self.explain(level, core, budget)]),
             Judgement::Unknown(cause) => {
                 let holds = |guess: &Self| matches!(guess.decide(level, &mut budget.meter()), Judgement::Holds);
-                match cause.kind == CauseKind::Unsupported && self.guesses().iter().any(holds) {
-                    true => Verdict::Holds(Witness { engine: ENGINE, ..Witness::default() }),
-                    false => self.by_cases(level, budget).unwrap_or(Verdict::Unknown(cause)),
+                match cause.kind {
+                    CauseKind::Unsupported if self.guesses().iter().any(holds) => {
+                        Verdict::Holds(Witness { engine: ENGINE, ..Witness::default() })
+                    }
+                    CauseKind::Unsupported => self.by_cases(level, budget).unwrap_or(Verdict::Unknown(cause)),
+                    _ => Verdict::Unknown(cause),
                 }
             }
         }
@@ -94,9 +97,11 @@ impl<'h> IsolationAnalysis<'h> {
     /// The verdict of all ways to tell repeated values apart, if few of them need to be judged.
     fn by_cases(&self, level: &Level, budget: &Budget) -> Option<Verdict> {
         let made = &self.transactions;
-        made.unsure.as_ref()?;
         // Lists that contradict each other may also disagree about which element is whose.
-        let is_incompatible = made.findings.iter().any(|found| found.oddity.anomaly() == Anomaly::IncompatibleOrder);
+        let is_incompatible = made.findings.iter().any(|found| match found.oddity {
+            Oddity::Internal { key, .. } => made.keys[key as usize].list,
+            oddity => oddity.anomaly() == Anomaly::IncompatibleOrder,
+        });
         let repeats = Repeats::new(made.history, made.start)?;
         let mut meter = budget.meter();
         let judge = |history: &History| {
@@ -127,7 +132,7 @@ impl<'h> IsolationAnalysis<'h> {
 
     fn guesses(&self) -> &[Self] {
         self.guesses.get_or_init(|| {
-            let guesses = [Guess::Latest, Guess::Settled].into_iter().filter(|_| self.transactions.is_ambiguous);
+            let guesses = Guess::ALL.into_iter().filter(|_| self.transactions.is_ambiguous);
             let made = guesses.map(|guess| Transactions::new(self.transactions.history, self.initial, Some(guess)));
             made.flatten().map(Self::of).collect()
         })
@@ -148,10 +153,8 @@ impl<'h> IsolationAnalysis<'h> {
         if let Some(worst) = forbidden.min_by_key(|found| (found.oddity.anomaly(), found.transaction)) {
             return Judgement::Odd(*worst);
         }
-        if !level.forbids.has(Anomaly::G1c)
-            && let Some(cycle) = self.transactions.dirty_writes()
-        {
-            return Judgement::Circular(cycle);
+        if !level.forbids.has(Anomaly::G1c) {
+            return self.transactions.dirty_writes();
         }
         let found = self.is_ordered(level, meter).and_then(|is_ordered| match is_ordered {
             true => Ok(None),

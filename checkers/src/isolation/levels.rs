@@ -288,7 +288,8 @@ pub static LEVELS: &[Level] = &[
         "read-uncommitted",
         (READ_UNCOMMITTED, LevelScope::Plain),
         "the writes of all transactions can be put in one order",
-        "Adya's PL-1. Registers show the order of their writes only where a transaction reads and writes the same key.",
+        "Adya's PL-1. A read may return any value that was written, but shows the order of writes. Registers show \
+         it only where a transaction reads and writes the same key.",
     ),
 ];
 

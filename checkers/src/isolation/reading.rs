@@ -35,14 +35,23 @@ impl<'h> Transactions<'h> {
             reading.made.reads.close();
             reading.made.updates.close();
         }
+        // These come last, so that the other reads decide what the initial value is.
+        for (reader, step) in std::mem::take(&mut reading.internal) {
+            reading.register(reader, &step);
+        }
         read_lists(&mut reading);
         Ok(reading.made)
     }
 }
 
 /// Why reads of a value do not show whose write they returned.
-fn ambiguity(key: &Value, value: &Value) -> String {
+pub(super) fn ambiguity(key: &Value, value: &Value) -> String {
     format!("{value} was written to {key} more than once, which makes its reads ambiguous")
+}
+
+/// Why a read of a value is neither right nor wrong.
+pub(super) fn unwritten(key: &Value, value: &Value) -> String {
+    format!("{value} was read from {key}, but no transaction wrote it, and the history states no initial value")
 }
 
 /// A read of a list, without the elements that the reader itself had appended.
@@ -71,6 +80,8 @@ struct Reading<'h> {
     start: u32,
     ids: VersionIds,
     lists: Vec<ListRead<'h>>,
+    /// Reads of registers that did not return the reader's own write, with their readers.
+    internal: Vec<(u32, Step)>,
     /// By version of a list: what its writer appended just before it. Those at the end may be missing.
     before: Vec<u32>,
     /// By key.
@@ -121,6 +132,7 @@ impl<'h> Reading<'h> {
             start,
             ids: VersionIds::new(steps.values.len() + 1),
             lists: Vec::new(),
+            internal: Vec::new(),
             before: Vec::new(),
             guess,
             twins: HashMap::with_hasher(HASHER),
@@ -206,7 +218,14 @@ impl<'h> Reading<'h> {
             let own = if last.writer == writer { last.written } else { NONE };
             let version = match self.made.keys[step.key as usize].list {
                 true => self.list(transaction, step, own)?,
-                false => self.register(transaction, step, own),
+                false if own == NONE => self.register(transaction, step),
+                false => {
+                    if self.made.version(own).value != step.value {
+                        self.note(Oddity::Internal { key: step.key, value: step.value, own }, transaction);
+                        self.internal.push((transaction, *step));
+                    }
+                    None
+                }
             };
             if let Some(version) = version {
                 self.read(transaction, step.key, version);
@@ -248,18 +267,9 @@ impl<'h> Reading<'h> {
         })
     }
 
-    /// The version that a read of a register returned, unless it was the reader's own.
-    fn register(&mut self, reader: u32, step: &Step, own: u32) -> Option<u32> {
+    /// The version that a read of a register returned.
+    fn register(&mut self, reader: u32, step: &Step) -> Option<u32> {
         let Step { key, value, .. } = *step;
-        if own != NONE {
-            if self.made.version(own).value != value {
-                self.note(Oddity::Internal { key, value, own }, reader);
-                let read = self.ids.find(&self.made.versions, key, value);
-                let read = read.filter(|&read| !self.made.version(read).ambiguous && !self.twins.contains_key(&read));
-                self.made.overwritten.extend(read.map(|read| (own, read)));
-            }
-            return None;
-        }
         let Key { initial, is_known, is_written, .. } = self.made.keys[key as usize];
         let version = self.find(key, value).map(|version| self.guessed(reader, version));
         if let Some(version) = version.filter(|&version| version != initial) {
@@ -282,36 +292,15 @@ impl<'h> Reading<'h> {
 
     /// The version that a transaction probably read, among all with the same value.
     fn guessed(&self, reader: u32, version: u32) -> u32 {
-        let Some(twins) = self.twins.get(&version) else { return version };
-        let span = self.made.span(reader);
-        let call = |&&version: &&u32| match self.made.version(version).writer {
-            NONE => Some(i64::MIN),
-            writer if writer == reader => None,
-            writer => {
-                let other = self.made.span(writer);
-                let is_likely = match self.guess {
-                    Some(Guess::Settled) => other.ret < span.call,
-                    _ => other.call <= span.ret,
-                };
-                is_likely.then_some(other.call)
-            }
-        };
-        let all = || std::iter::once(&version).chain(twins);
-        let likely = all().filter(|version| call(version).is_some()).max_by_key(call);
-        // Whichever comes first in the file must not matter: it was not the reader's own.
-        let other = || all().find(|&&version| self.made.version(version).writer != reader);
-        likely.or_else(other).copied().unwrap_or(version)
+        let (Some(guess), Some(twins)) = (self.guess, self.twins.get(&version)) else { return version };
+        self.made.guessed(guess, reader, std::iter::once(version).chain(twins.iter().copied())).unwrap_or(version)
     }
 
     /// A value that no transaction wrote may be the initial one or corrupt: without a violation, the verdict is unknown.
     fn assume_initial(&mut self, key: u32, value: u32) {
-        let why = || {
-            let (name, value) = (self.made.keys[key as usize].name, self.steps.value(value));
-            format!(
-                "{value} was read from {name}, but no transaction wrote it, and the history states no initial value"
-            )
-        };
-        self.made.unsure.get_or_insert_with(why);
+        let name = self.made.keys[key as usize].name;
+        self.made.assumed_initial.get_or_insert((key, value));
+        self.made.unsure.get_or_insert_with(|| unwritten(name, &self.steps.value(value)));
     }
 
     /// The version before the reader's own appends.

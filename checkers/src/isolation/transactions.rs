@@ -12,7 +12,8 @@
 //! - The **initial version** precedes all writes. For a list it is empty, or has the elements that no transaction
 //!   appended. For a register it is the value given by the history or the caller, or else the first value that was read
 //!   but never written. Such an assumption can lead to a violation, but never to "holds".
-//! - A read after the transaction's own writes of a key must return them, and says nothing about other transactions.
+//! - A read after the transaction's own writes of a key must return them. Only read uncommitted allows other results,
+//!   and so has rules of its own: [`super::dirty_writes`].
 
 use super::findings::Finding;
 use crate::history::{History, OPEN, Value};
@@ -39,6 +40,10 @@ pub(super) enum Guess {
     Latest,
     /// The last one that had returned when the reader was called.
     Settled,
+}
+
+impl Guess {
+    pub(super) const ALL: [Self; 2] = [Self::Latest, Self::Settled];
 }
 
 /// The state of a key after one write.
@@ -139,8 +144,6 @@ pub(super) struct Transactions<'h> {
     pub(super) written: Vec<(u32, u32)>,
     /// By transaction: the versions that it read and then replaced.
     pub(super) updates: PackedLists<u32>,
-    /// Versions of registers that their own writer found replaced, each with the version that it read instead.
-    pub(super) overwritten: Vec<(u32, u32)>,
     pub(super) versions: Vec<Version>,
     pub(super) keys: Vec<Key<'h>>,
     /// By key: the versions in the order that reads of the list show, and the transaction that read the longest list.
@@ -154,6 +157,8 @@ pub(super) struct Transactions<'h> {
     pub(super) findings: Vec<Finding>,
     /// Why no level can be proven to hold, even if no anomaly was found.
     pub(super) unsure: Option<String>,
+    /// The key and value of a read that only an unstated initial value explains.
+    pub(super) assumed_initial: Option<(u32, u32)>,
     /// Whether a register's value was read that several transactions wrote.
     pub(super) is_ambiguous: bool,
 }
@@ -169,7 +174,6 @@ impl<'h> Transactions<'h> {
             reads: PackedLists::default(),
             written: Vec::new(),
             updates: PackedLists::default(),
-            overwritten: Vec::new(),
             versions: Vec::new(),
             keys: Vec::new(),
             trunks: PackedLists::default(),
@@ -178,6 +182,7 @@ impl<'h> Transactions<'h> {
             assumed: Vec::new(),
             findings: Vec::new(),
             unsure: None,
+            assumed_initial: None,
             is_ambiguous: false,
         }
     }
@@ -198,6 +203,29 @@ impl<'h> Transactions<'h> {
             return a.ret < b.call;
         }
         a.ret != OPEN && a.ret - self.history.slack(a.session) <= b.call && (a.call, first) < (b.call, second)
+    }
+
+    /// The version that a transaction probably read, among some with the same value; never its own.
+    pub(super) fn guessed(
+        &self,
+        guess: Guess,
+        reader: u32,
+        versions: impl Iterator<Item = u32> + Clone,
+    ) -> Option<u32> {
+        let span = self.span(reader);
+        let call = |&version: &u32| match self.version(version).writer {
+            NONE => Some(i64::MIN),
+            writer => {
+                let other = self.span(writer);
+                let is_likely = match guess {
+                    Guess::Settled => other.ret < span.call,
+                    Guess::Latest => other.call <= span.ret,
+                };
+                is_likely.then_some(other.call)
+            }
+        };
+        let mut others = versions.filter(|&version| self.version(version).writer != reader);
+        others.clone().filter(|version| call(version).is_some()).max_by_key(call).or_else(|| others.next())
     }
 
     /// The versions that a transaction wrote, in program order.

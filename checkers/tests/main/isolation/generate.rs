@@ -67,6 +67,28 @@ pub fn random(random: &mut Random, shape: Shape) -> Vec<Txn> {
     txns
 }
 
+/// Damages some reads: an element is moved, lost or repeated, or becomes one that another step or nobody wrote.
+pub fn garble(txns: &mut [Txn], random: &mut Random, lists: bool) {
+    let all: Vec<Step> = txns.iter().flat_map(|txn| txn.steps.clone()).collect();
+    for step in txns.iter_mut().flat_map(|txn| &mut txn.steps) {
+        let Step::Read(key, seen) = step else { continue };
+        let written: Vec<i64> = all.iter().filter_map(|step| own_write(step, *key)).collect();
+        if written.is_empty() || !random.chance(30) {
+            continue;
+        }
+        let value = if random.chance(10) { 999 } else { written[random.below(written.len())] };
+        if random.chance(85) {
+            seen.retain(|other| lists && *other != value);
+        }
+        if random.chance(80) {
+            seen.insert(random.below(seen.len() + 1), value);
+        }
+        if !lists {
+            seen.truncate(1);
+        }
+    }
+}
+
 fn own_write(step: &Step, key: usize) -> Option<i64> {
     match step {
         Step::Write(other, value) | Step::Append(other, value) if *other == key => Some(*value),

@@ -5,6 +5,7 @@ mod axioms;
 mod generate;
 mod oracle;
 mod random;
+mod uncommitted;
 
 use causet_checkers::isolation::{IsolationAnalysis, LEVELS};
 pub use generate::{Shape, history, random};

@@ -87,6 +87,9 @@ impl Txn {
 
 /// Whether a history satisfies a level.
 pub fn holds(history: &[Txn], level: &Level) -> bool {
+    if level.id == "read-uncommitted" {
+        return super::uncommitted::holds(history);
+    }
     let infos: Vec<usize> = (0..history.len()).filter(|&i| history[i].end == End::Info).collect();
     (0..1 << infos.len()).any(|chosen: u32| {
         let happened = |&i: &usize| match history[i].end {
@@ -103,7 +106,7 @@ pub fn holds(history: &[Txn], level: &Level) -> bool {
 }
 
 /// Tries every order that agrees with the scope.
-fn orders(txns: &[&Txn], scope: LevelScope, order: &mut Vec<usize>, allows: &dyn Fn(&[usize]) -> bool) -> bool {
+pub fn orders(txns: &[&Txn], scope: LevelScope, order: &mut Vec<usize>, allows: &dyn Fn(&[usize]) -> bool) -> bool {
     if order.len() == txns.len() {
         return allows(order);
     }
@@ -183,9 +186,6 @@ fn allows(txns: &[&Txn], order: &[usize], level: &Level) -> bool {
         let mut state = State::new();
         return txns.iter().all(|txn| txn.run(&mut state));
     }
-    if base == "read-uncommitted" {
-        return (0..9).all(|key| is_in_order(&txns, key) && is_replaced_in_order(&txns, key));
-    }
     let Some(sources) = sources(&txns) else { return false };
     let own = |a: usize, b: usize| a < b && txns[a].precedes(txns[b], level.scope);
     let read = |a: usize, b: usize| sources.iter().any(|source| source.reader == b && source.writer == Some(a));
@@ -218,38 +218,6 @@ fn allows(txns: &[&Txn], order: &[usize], level: &Level) -> bool {
         }
         other => panic!("no definition of {other}"),
     }
-}
-
-fn appended(step: &Step, key: usize) -> Option<i64> {
-    match step {
-        Step::Append(other, value) if *other == key => Some(*value),
-        _ => None,
-    }
-}
-
-/// Whether the elements of a list, according to the longest read, were appended in the order of the transactions.
-fn is_in_order(txns: &[&Txn], key: usize) -> bool {
-    // If several reads are longest, the first one counts.
-    let mut longest: (&[i64], (i64, usize)) = (&[], (i64::MAX, 0));
-    let by = |value: i64| txns.iter().position(|txn| txn.steps.contains(&Step::Append(key, value)));
-    for txn in txns.iter().filter(|txn| txn.end == End::Ok) {
-        for (at, step) in txn.steps.iter().enumerate() {
-            let Step::Read(other, seen) = step else { continue };
-            let own: Vec<i64> = txn.steps[..at].iter().filter_map(|step| appended(step, key)).collect();
-            // Without the reader's own appends, the read shows no order.
-            let Some(others) = seen.strip_suffix(&own[..]) else { continue };
-            let found = (others, (txn.call, txn.session));
-            let better = found.0.len() > longest.0.len() || found.0.len() == longest.0.len() && found.1 < longest.1;
-            if *other == key && better {
-                longest = found;
-            }
-        }
-    }
-    // A transaction whose last append is missing in the longest read came later.
-    let own = |step: &&Step| matches!(step, Step::Append(other, _) if *other == key);
-    let lacking = |step: &Step| matches!(step, Step::Append(_, value) if !longest.0.contains(value));
-    let later = txns.iter().position(|txn| txn.steps.iter().rfind(own).is_some_and(lacking));
-    longest.0.iter().filter_map(|&value| by(value)).chain(later).is_sorted()
 }
 
 /// Whether a read is the last one of its key before the transaction writes the key.
@@ -315,26 +283,4 @@ fn sources(txns: &[&Txn]) -> Option<Vec<Source>> {
         }
     }
     Some(sources)
-}
-
-/// Whether the writes of a register that a transaction read just before its first write of it come earlier, and those that
-/// it read afterwards come later.
-fn is_replaced_in_order(txns: &[&Txn], key: usize) -> bool {
-    let writer = |seen: &[i64]| {
-        txns.iter().position(|txn| {
-            txn.end == End::Ok && seen.iter().any(|&value| txn.steps.contains(&Step::Write(key, value)))
-        })
-    };
-    txns.iter().enumerate().filter(|(_, txn)| txn.end == End::Ok).all(|(at, txn)| {
-        let Some(own) = txn.steps.iter().position(|step| matches!(step, Step::Write(other, _) if *other == key)) else {
-            return true;
-        };
-        let source = |step: &Step| match step {
-            Step::Read(other, seen) if *other == key => Some(writer(seen)),
-            _ => None,
-        };
-        let mut before = txn.steps[..own].iter().rev().filter_map(source).filter(|writer| *writer != Some(at));
-        before.next().flatten().is_none_or(|writer| writer < at)
-            && txn.steps[own..].iter().filter_map(source).flatten().all(|writer| writer >= at)
-    })
 }

@@ -1,7 +1,7 @@
 //! Random histories: every verdict equals that of the oracle, and stronger levels imply weaker ones.
 
 use super::axioms::{self, MOST};
-use super::generate::{Shape, history, random};
+use super::generate::{Shape, garble, history, random};
 use super::oracle::{End, State, Step, Txn, holds};
 use crate::agree::cases;
 use crate::generate::Random;
@@ -10,13 +10,19 @@ use causet_checkers::history::Value;
 use causet_checkers::isolation::{IsolationAnalysis, LEVELS};
 use causet_checkers::verdict::Verdict;
 
-fn agree(shape: Shape) {
-    let seeds = 0..cases() as u64 / 5;
+fn agree(shape: Shape, is_garbled: bool) {
+    let seeds = 0..cases() as u64 / if is_garbled { 10 } else { 5 };
     let mut counts = vec![[0; 2]; LEVELS.len()];
     for seed in seeds {
-        let txns = random(&mut Random(seed), shape);
+        let mut source = Random(seed);
+        let mut txns = random(&mut source, shape);
+        if is_garbled {
+            garble(&mut txns, &mut source, shape.lists);
+        }
         let history = history(&txns, |_| shape.lists);
-        let analysis = IsolationAnalysis::new(&history, None).unwrap();
+        // Otherwise, a value that nobody wrote may be the initial one.
+        let initial = is_garbled.then_some(&Value::Nil);
+        let analysis = IsolationAnalysis::new(&history, initial).unwrap();
         for (level, counts) in LEVELS.iter().zip(&mut counts) {
             let verdict = analysis.judge(level, &Budget::default());
             let expected = match verdict {
@@ -34,7 +40,7 @@ fn agree(shape: Shape) {
     }
     // Both verdicts must occur; otherwise the agreement means little.
     for (level, counts) in LEVELS.iter().zip(counts) {
-        let registers_show_no_order = level.id == "read-uncommitted" && !shape.lists;
+        let registers_show_no_order = level.id == "read-uncommitted" && !shape.lists && !is_garbled;
         let enough = cases() / 1000;
         assert!(counts[1] > enough && (counts[0] > enough || registers_show_no_order), "{}: {counts:?}", level.id);
     }
@@ -42,12 +48,19 @@ fn agree(shape: Shape) {
 
 #[test]
 fn lists_are_judged_as_by_enumeration() {
-    agree(Shape { txns: 4, steps: 3, keys: 2, lists: true });
+    agree(Shape { txns: 4, steps: 3, keys: 2, lists: true }, false);
 }
 
 #[test]
 fn registers_are_judged_as_by_enumeration() {
-    agree(Shape { txns: 4, steps: 3, keys: 2, lists: false });
+    agree(Shape { txns: 4, steps: 3, keys: 2, lists: false }, false);
+}
+
+#[test]
+fn garbled_reads_are_judged_as_by_enumeration() {
+    for lists in [true, false] {
+        agree(Shape { txns: 3, steps: 5, keys: 2, lists }, true);
+    }
 }
 
 /// What makes a history harder to judge than those above.
@@ -154,10 +167,10 @@ fn agree_in_trouble(shape: Shape, seeds: std::ops::Range<u64>, kind: Trouble) {
             let verdict = analysis.judge(level, &Budget::default());
             let right = match &verdict {
                 Verdict::Holds(_) => expected,
-                // Dirty reads do not matter to this level, but the axioms have no place for them.
                 Verdict::Violated(_) => !expected,
                 Verdict::Unknown(_) => kind.values.is_some(),
             };
+            // The axioms have no place for dirty reads; `uncommitted` has the oracle of this level.
             let right = right || level.id == "read-uncommitted" && matches!(verdict, Verdict::Holds(_));
             counts[["holds", "violated", "unknown"].iter().position(|id| *id == verdict.id()).unwrap()] += 1;
             let shown: String = txns.iter().map(|txn| format!("{txn}\n")).collect();
