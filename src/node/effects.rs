@@ -34,6 +34,11 @@ pub trait Process: Send + 'static {
     fn roles(&self) -> Vec<String> {
         Vec::new()
     }
+
+    /// The server that this one takes for the leader, if the system has one leader. It may be this one.
+    fn known_leader(&self) -> Option<NodeId> {
+        None
+    }
 }
 
 /// An input of a node.

@@ -25,6 +25,11 @@ pub trait AnyNode: Send {
     /// See [`Process::roles`].
     fn roles(&self) -> Vec<String>;
 
+    /// See [`Process::known_leader`].
+    fn known_leader(&self) -> Option<NodeId> {
+        None
+    }
+
     /// See [`Process::write_state`].
     fn write_state(&self, to: &mut dyn Write) -> Option<fmt::Result>;
 
@@ -105,6 +110,10 @@ impl<P: Process> AnyNode for P {
 
     fn roles(&self) -> Vec<String> {
         Process::roles(self)
+    }
+
+    fn known_leader(&self) -> Option<NodeId> {
+        Process::known_leader(self)
     }
 
     fn write_state(&self, to: &mut dyn Write) -> Option<fmt::Result> {

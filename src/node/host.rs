@@ -328,6 +328,12 @@ impl<'a> Host<'a> {
         self.events
     }
 
+    /// The process of a node that runs.
+    #[cfg(feature = "serve")]
+    pub(crate) fn process(&self, node: NodeId) -> Option<&dyn AnyNode> {
+        self.nodes[node.index()].process.as_deref()
+    }
+
     /// The running servers that have a role.
     pub fn with_role(&self, role: &str) -> Vec<NodeId> {
         let has = |node: &NodeId| {

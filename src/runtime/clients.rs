@@ -1,8 +1,9 @@
 //! The connections of clients. Each has a client of the system to itself, and its commands take effect in their order.
 
 use super::ServeOptions;
-use super::engine::{Call, Input};
+use super::engine::{Call, Input, Standing};
 use super::options::Layout;
+use super::replies::{Outbox, ReplyBudget};
 use super::resp::{self, Frame};
 use super::secret::Secret;
 use crate::node::{ClientOperation, Response, SystemInfo};
@@ -11,6 +12,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::tcp::ReadHalf;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::time::{sleep, timeout};
@@ -22,7 +24,10 @@ const LARGEST_FILE: usize = 64 << 20;
 const SMALL: usize = 16 << 10;
 /// How many connections may hold more than a small request at a time.
 const MOST_LARGE: usize = 8;
-/// The time for giving the secret, for sending the rest of a large request, and for taking a reply.
+/// How many reads of values, or of files, may be in progress. Their results take memory before they are replies.
+const MAX_READS: usize = 128;
+const MAX_FILE_READS: usize = 8;
+/// The time for giving the secret, and for sending the rest of a large request.
 const PATIENCE: Duration = Duration::from_secs(30);
 
 /// A client that only closes its side after a command, as `nc` does, gets a reply that takes no longer than this.
@@ -39,6 +44,10 @@ pub(super) struct Gateway {
     /// The slots without a connection. The last one is used first, so that servers see few different clients.
     free: Mutex<Vec<u16>>,
     large: Semaphore,
+    reads: Semaphore,
+    /// For the connections that collect a large reply from several reads.
+    pub(super) collecting: Semaphore,
+    replies: ReplyBudget,
     /// By the hash of a key: lets the commands that read and then write it take turns.
     pub(super) turns: [tokio::sync::Mutex<()>; 256],
     inbox: mpsc::Sender<Input>,
@@ -60,6 +69,9 @@ impl Gateway {
             password: options.secret.as_ref().map(|secret| (key.clone(), key.sign(secret))),
             free: Mutex::new((0..layout.each).rev().collect()),
             large: Semaphore::new(MOST_LARGE),
+            reads: Semaphore::new(if about.entry.id == "filestore" { MAX_FILE_READS } else { MAX_READS }),
+            collecting: Semaphore::new(MOST_LARGE),
+            replies: ReplyBudget::default(),
             turns: std::array::from_fn(|_| tokio::sync::Mutex::new(())),
             inbox,
         }
@@ -67,6 +79,13 @@ impl Gateway {
 
     fn free(&self) -> MutexGuard<'_, Vec<u16>> {
         self.free.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The roles of this server, and its leader; `None` if it is stopping.
+    pub(super) async fn standing(&self) -> Option<Standing> {
+        let (reply, standing) = oneshot::channel();
+        self.inbox.send(Input::Standing(reply)).await.ok()?;
+        standing.await.ok()
     }
 
     /// Whether this is the secret; `None` if there is none.
@@ -130,6 +149,34 @@ impl Drop for Session {
 impl Session {
     async fn talk(&mut self, mut stream: TcpStream) -> Option<()> {
         stream.set_nodelay(true).ok()?;
+        let gateway = self.gateway.clone();
+        let (mut reading, writing) = stream.split();
+        let outbox = gateway.replies.outbox(self.slot, writing);
+        let serve = async {
+            self.serve(&mut reading, &outbox).await;
+            outbox.close();
+            // A client that is still sending its pipeline must get to the point where it reads.
+            let _ = tokio::io::copy(&mut reading, &mut tokio::io::sink()).await;
+            std::future::pending().await
+        };
+        tokio::select! {
+            biased;
+            delivered = outbox.deliver() => delivered?,
+            () = serve => {}
+        }
+        drop(outbox);
+        // What the client still sends would reset the connection before it has read why.
+        stream.shutdown().await.ok()?;
+        let mut discarded = vec![0; SMALL];
+        let until = tokio::time::Instant::now() + PATIENCE;
+        while timeout(Duration::from_secs(1), stream.read(&mut discarded)).await.ok()?.ok()? > 0 {
+            (tokio::time::Instant::now() < until).then_some(())?;
+        }
+        Some(())
+    }
+
+    /// Performs commands until the connection ends.
+    async fn serve(&mut self, stream: &mut ReadHalf<'_>, outbox: &Outbox<'_>) -> Option<()> {
         let (gateway, mut input, mut output) = (self.gateway.clone(), Vec::new(), Vec::new());
         let (mut large, mut until) = (None, tokio::time::Instant::now() + PATIENCE);
         while !self.ends {
@@ -147,7 +194,7 @@ impl Session {
             } else {
                 tokio::time::timeout_at(until, read).await.ok()?
             };
-            read.ok().filter(|length| *length > 0)?;
+            read.ok().filter(|length| *length > 0 && outbox.is_open())?;
             let mut used = 0;
             while !self.ends {
                 let most = if self.is_admitted { 2 * gateway.largest + SMALL } else { SMALL };
@@ -162,7 +209,7 @@ impl Session {
                         tokio::select! {
                         biased;
                         replied = self.command(name, arguments) => replied.unwrap_or_else(Frame::Error),
-                        () = abandoned(&stream), if !name.eq_ignore_ascii_case(b"MAPREDUCE") => return None,
+                        () = abandoned(stream), if !name.eq_ignore_ascii_case(b"MAPREDUCE") => return None,
                         }
                     }
                     Err(why) => {
@@ -171,21 +218,22 @@ impl Session {
                     }
                 };
                 reply.write(self.version, &mut output);
-                if output.len() > 4 * SMALL {
-                    send(&mut stream, &mut output).await?;
+                drop(reply);
+                if output.len() > SMALL {
+                    outbox.send(std::mem::take(&mut output)).await?;
                 }
             }
             input.drain(..used);
-            send(&mut stream, &mut output).await?;
+            outbox.send(std::mem::take(&mut output)).await?;
         }
-        // What the client still sends would reset the connection before it has read why.
-        stream.shutdown().await.ok()?;
-        timeout(Duration::from_secs(1), tokio::io::copy(&mut stream, &mut tokio::io::sink())).await.ok().map(drop)
+        Some(())
     }
 
     /// Has the system's client perform an operation; `None` if it has no such operation.
     pub(super) async fn submit(&mut self, mut operation: ClientOperation) -> Option<Response> {
         operation.level = self.level.map(Into::into);
+        let is_read = matches!(&*operation.function, "get" | "read");
+        let _permit = if is_read { self.gateway.reads.acquire().await.ok() } else { None };
         let (reply, response) = oneshot::channel();
         let call =
             Call { slot: self.slot, is_new: std::mem::take(&mut self.is_new), operation, parent: self.parent, reply };
@@ -198,19 +246,10 @@ impl Session {
 
 /// Returns when a client has closed its connection while a command takes long. Otherwise the commands of clients that
 /// time out and connect again would pile up, and keep each other from ending.
-async fn abandoned(stream: &TcpStream) {
+async fn abandoned(stream: &mut ReadHalf<'_>) {
     sleep(ABANDONED).await;
     let mut byte = [0];
     if stream.peek(&mut byte).await.is_ok_and(|length| length > 0) {
         std::future::pending::<()>().await;
     }
-}
-
-async fn send(stream: &mut TcpStream, output: &mut Vec<u8>) -> Option<()> {
-    for part in output.chunks(1 << 20) {
-        timeout(PATIENCE, stream.write_all(part)).await.ok()?.ok()?;
-    }
-    output.clear();
-    output.shrink_to(8 * SMALL);
-    Some(())
 }

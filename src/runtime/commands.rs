@@ -15,6 +15,10 @@ const OK: Frame = Frame::Status("OK");
 const FAILED: &str = "FAILED the operation did not take effect";
 const UNKNOWN: &str = "UNKNOWN the operation may or may not take effect";
 const NO_TRANSACTIONS: &str = "ERR there are no transactions: all commands from MULTI to EXEC or DISCARD are refused";
+const NO_INTEGER: &str = "ERR value is not an integer or out of range";
+/// The most bytes in the values that one `MGET` returns, and how many of them it may collect without waiting for its turn.
+const MAX_COLLECTED_BYTES: usize = 16 << 20;
+const FEW_BYTES: usize = 16 << 10;
 const LONGEST_KEY: usize = 4096;
 /// How often a command that reads and then writes begins again because another was faster.
 const MOST_CONFLICTS: usize = 1000;
@@ -26,12 +30,17 @@ const USAGE: &[&str] = &[
     "AUTH [user] secret",
     "SELECT 0",
     "GET key",
+    "MGET key…",
     "SET key value [NX | IFEQ old]",
     "SETNX key value",
     "DEL key…",
     "EXISTS key…",
     "STRLEN key",
     "APPEND key value",
+    "INCR key",
+    "DECR key",
+    "INCRBY key amount",
+    "DECRBY key amount",
     "CAS key old new",
     "LEVEL level",
     "CALL function [key [input]]",
@@ -50,6 +59,12 @@ fn bytes(value: &Value) -> Option<Vec<u8>> {
         Value::Str(text) => Some(bytes_of(text).unwrap_or(text.as_bytes().into()).into_owned()),
         other => Some(json_text(other).into_bytes()),
     }
+}
+
+/// As in Redis, a number has only one spelling: no `+`, no spaces, no leading zeros.
+fn integer(word: &[u8]) -> Result<i64, String> {
+    let number = std::str::from_utf8(word).ok().and_then(|text| text.parse::<i64>().ok());
+    number.filter(|number| number.to_string().as_bytes() == word).ok_or_else(|| NO_INTEGER.to_owned())
 }
 
 fn shown(word: &[u8]) -> String {
@@ -102,10 +117,14 @@ impl Session {
                 return self.parent.map(|_| OK).ok_or_else(|| "ERR expected a W3C traceparent".to_owned());
             }
             ("CALL", [function, rest @ ..]) if rest.len() <= 2 => self.call(function, rest).await,
+            ("MEMBERS", names) => self.members(names).await,
             ("MAPREDUCE", [input, output]) => self.map_reduce(input, output).await,
-            ("GET" | "SET" | "SETNX" | "DEL" | "EXISTS" | "STRLEN" | "APPEND" | "CAS", _) => {
-                self.of_keys(&name, &arguments).await
-            }
+            ("INFO", _) => Ok(self.info().await),
+            (
+                "GET" | "MGET" | "SET" | "SETNX" | "DEL" | "EXISTS" | "STRLEN" | "APPEND" | "CAS" | "INCR" | "DECR"
+                | "INCRBY" | "DECRBY",
+                _,
+            ) => self.of_keys(&name, &arguments).await,
             _ => self.of_connection(&name, &arguments),
         };
         self.parent = None;
@@ -151,9 +170,19 @@ impl Session {
         Ok(Frame::Map(pairs.map(|(name, value)| (Frame::text(name), value)).into()))
     }
 
+    async fn info(&self) -> Frame {
+        let (version, system, me) = (env!("CARGO_PKG_VERSION"), self.gateway.about.entry.id, self.gateway.layout.me);
+        let mut text = format!("# Server\r\ncauset_version:{version}\r\nsystem:{system}\r\nid:n{me}\r\nloading:0\r\n");
+        if let Some(standing) = self.gateway.standing().await {
+            text += &format!("\r\n# Replication\r\nroles:{}\r\n", standing.roles.join(","));
+            text.extend(standing.leader.map(|leader| format!("leader:n{leader}\r\n")));
+        }
+        Frame::text(&text)
+    }
+
     /// The commands without an operation.
     fn of_connection(&mut self, name: &str, arguments: &[&[u8]]) -> Replied {
-        let (about, layout) = (self.gateway.about, self.gateway.layout);
+        let about = self.gateway.about;
         let is = |word: &[u8], known: &str| word.eq_ignore_ascii_case(known.as_bytes());
         Ok(match (name, arguments) {
             ("PING", []) => Frame::Status("PONG"),
@@ -164,13 +193,6 @@ impl Session {
                 let known = [("save", ""), ("appendonly", "yes"), ("appendfsync", "always")].into_iter();
                 let asked = known.filter(|(known, _)| names.iter().any(|name| is(name, known)));
                 Frame::Map(asked.map(|(name, value)| (Frame::text(name), Frame::text(value))).collect())
-            }
-            ("INFO", _) => {
-                let (version, system) = (env!("CARGO_PKG_VERSION"), about.entry.id);
-                Frame::text(&format!(
-                    "# Server\r\ncauset_version:{version}\r\nsystem:{system}\r\nid:n{}\r\nloading:0\r\n",
-                    layout.me
-                ))
             }
             ("LEVEL", [level]) => {
                 let mut levels: Vec<&str> = about.promises.iter().filter_map(|promise| promise.level).collect();
@@ -197,7 +219,7 @@ impl Session {
         };
         let operation = ClientOperation::new(shown(function), Some(json(0)?).filter(|key| !key.is_nil()), json(1)?);
         if operation.function == "members" || operation.function == "transfer" && operation.input.as_int().is_some() {
-            return Err("ERR the servers of a cluster can't be changed".to_owned());
+            return Err("ERR CALL can't change the servers of a cluster; in raft, MEMBERS can".to_owned());
         }
         if operation.input.as_str().is_some_and(|text| text.starts_with('\0')) && operation.function == "count" {
             return Err("ERR the text begins with a zero byte".to_owned());
@@ -263,12 +285,51 @@ impl Session {
         Ok(bytes(&self.update(key, longer).await?.1).map_or(0, |new| new.len() as i64))
     }
 
+    /// Returns the new number.
+    async fn increment(&mut self, key: &[u8], amount: i64) -> Replied {
+        if !self.has_cas() {
+            let system = self.gateway.about.entry.id;
+            return Err(format!("ERR {system} can't compare and set, so it can't increment atomically"));
+        }
+        let number = |value: &Value| bytes(value).map_or(Ok(0), |digits| integer(&digits));
+        let add = |old: &Value| match number(old)?.checked_add(amount) {
+            Some(sum) => Ok(Value::str(&sum.to_string())),
+            None => Err("ERR increment or decrement would overflow".to_owned()),
+        };
+        number(&self.update(key, add).await?.1).map(Frame::Int)
+    }
+
+    /// Reads one key after the other.
+    async fn get_all(&mut self, keys: &[&[u8]]) -> Replied {
+        let gateway = self.gateway.clone();
+        let (mut values, mut collected, mut turn) = (Vec::new(), 0, None);
+        for key in keys {
+            let mut found = bytes(&self.on("get", key, Value::Nil).await?);
+            if turn.is_none() && collected + found.as_ref().map_or(0, Vec::len) > FEW_BYTES {
+                turn = gateway.collecting.try_acquire().ok();
+                if turn.is_none() {
+                    // Any number of connections may wait here, so they must not hold a large value.
+                    drop(found);
+                    turn = gateway.collecting.acquire().await.ok();
+                    found = bytes(&self.on("get", key, Value::Nil).await?);
+                }
+            }
+            collected += found.as_ref().map_or(0, Vec::len);
+            if collected > MAX_COLLECTED_BYTES {
+                return Err(format!("ERR the values have more than {MAX_COLLECTED_BYTES} bytes; ask for fewer keys"));
+            }
+            values.push(found.map_or(Frame::Nil, Frame::Bytes));
+        }
+        Ok(Frame::List(values))
+    }
+
     async fn of_keys(&mut self, name: &str, arguments: &[&[u8]]) -> Replied {
         let (about, largest) = (self.gateway.about, self.gateway.largest);
         if about.promises.first().is_none_or(|promise| promise.model != "kv") {
             return Err(format!("ERR {} is no key-value store: use CALL", about.entry.id));
         }
-        if arguments.first().is_some_and(|key| key.len() > LONGEST_KEY)
+        let keys = if matches!(name, "MGET" | "DEL" | "EXISTS") { arguments.len() } else { 1 };
+        if arguments.iter().take(keys).any(|key| key.len() > LONGEST_KEY)
             || arguments.iter().any(|word| word.len() > largest)
         {
             return Err(format!("ERR a key has at most {LONGEST_KEY} bytes, and a value {largest}"));
@@ -276,6 +337,13 @@ impl Session {
         let done = |is_set: bool| if is_set { OK } else { Frame::Nil };
         Ok(match (name, arguments) {
             ("GET", [key]) => bytes(&self.on("get", key, Value::Nil).await?).map_or(Frame::Nil, Frame::Bytes),
+            ("MGET", [_, ..]) => self.get_all(arguments).await?,
+            ("INCR", [key]) => self.increment(key, 1).await?,
+            ("DECR", [key]) => self.increment(key, -1).await?,
+            ("INCRBY", [key, amount]) => self.increment(key, integer(amount)?).await?,
+            ("DECRBY", [key, amount]) => {
+                self.increment(key, integer(amount)?.checked_neg().ok_or("ERR decrement would overflow")?).await?
+            }
             ("STRLEN", [key]) => {
                 Frame::Int(bytes(&self.on("get", key, Value::Nil).await?).map_or(0, |of| of.len() as i64))
             }

@@ -23,6 +23,44 @@ fn count(line: &[u8], mark: u8) -> Result<usize, String> {
     number.ok_or_else(|| format!("expected `{}` and a length", char::from(mark)))
 }
 
+/// The words of a line, quoted as in Redis: a quote may begin inside a word, and ends it.
+fn inline_words(line: &[u8]) -> Option<Vec<Vec<u8>>> {
+    let mut words = Vec::new();
+    let mut rest = line.trim_ascii_start();
+    while !rest.is_empty() {
+        let plain = rest.iter().take_while(|byte| !byte.is_ascii_whitespace() && !b"\"'".contains(byte)).count();
+        let mut word = rest[..plain].to_vec();
+        rest = match &rest[plain..] {
+            [quote @ (b'"' | b'\''), inside @ ..] => unquote(*quote, inside, &mut word)?,
+            after => after,
+        };
+        rest.first().is_none_or(u8::is_ascii_whitespace).then_some(())?;
+        words.push(word);
+        rest = rest.trim_ascii_start();
+    }
+    Some(words)
+}
+
+/// Appends the bytes up to the closing quote to a word, and returns those after it.
+fn unquote<'a>(quote: u8, mut rest: &'a [u8], word: &mut Vec<u8>) -> Option<&'a [u8]> {
+    let digit = |byte: &u8| char::from(*byte).to_digit(16).map(|digit| digit as u8);
+    loop {
+        let (byte, length) = match (quote, rest) {
+            (b'"', [b'\\', b'x', high, low, ..]) if high.is_ascii_hexdigit() && low.is_ascii_hexdigit() => {
+                (digit(high)? * 16 + digit(low)?, 4)
+            }
+            (b'"', [b'\\', escaped, ..]) => {
+                (b"nrtba".iter().position(|name| name == escaped).map_or(*escaped, |at| b"\n\r\t\x08\x07"[at]), 2)
+            }
+            (b'\'', [b'\\', b'\'', ..]) => (b'\'', 2),
+            (_, [first, after @ ..]) if *first == quote => return Some(after),
+            _ => (*rest.first()?, 1),
+        };
+        word.push(byte);
+        rest = &rest[length..];
+    }
+}
+
 /// The request at the start of these bytes; `None` if it has not arrived completely. It is a list of strings, or a line of
 /// words as one types it.
 ///
@@ -31,8 +69,7 @@ fn count(line: &[u8], mark: u8) -> Result<usize, String> {
 pub(super) fn request(bytes: &[u8], most: usize) -> Result<Option<Parsed>, String> {
     let Some((first, mut at)) = line(bytes, 0)? else { return Ok(None) };
     if !first.starts_with(b"*") {
-        let words = first.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty());
-        return Ok(Some((words.map(<[u8]>::to_vec).collect(), at)));
+        return Ok(Some((inline_words(first).ok_or("unbalanced quotes in request")?, at)));
     }
     let number = count(first, b'*')?;
     if number > MOST_WORDS {

@@ -318,6 +318,10 @@ impl Process for Server {
         message.name()
     }
 
+    fn known_leader(&self) -> Option<NodeId> {
+        self.raft.leader()
+    }
+
     fn roles(&self) -> Vec<String> {
         self.raft.roles()
     }

@@ -196,6 +196,10 @@ impl Process for Server {
         }
     }
 
+    fn known_leader(&self) -> Option<NodeId> {
+        self.names.leader()
+    }
+
     fn roles(&self) -> Vec<String> {
         self.names.roles().iter().map(|_| "master".to_owned()).collect()
     }

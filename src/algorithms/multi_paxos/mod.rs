@@ -296,6 +296,10 @@ impl<S: StateMachine> Process for Server<S> {
         message.name()
     }
 
+    fn known_leader(&self) -> Option<NodeId> {
+        self.leader
+    }
+
     fn roles(&self) -> Vec<String> {
         matches!(self.role, Role::Leader(_)).then(|| common::LEADER.0.to_owned()).into_iter().collect()
     }

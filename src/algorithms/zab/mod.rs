@@ -329,6 +329,14 @@ impl<S: StateMachine> Process for Server<S> {
         common::ClientMessage::name(message)
     }
 
+    fn known_leader(&self) -> Option<NodeId> {
+        match &self.phase {
+            Phase::Looking(_) => None,
+            Phase::Following(following) => Some(following.leader),
+            Phase::Leading(_) => Some(self.setup.me),
+        }
+    }
+
     fn roles(&self) -> Vec<String> {
         matches!(self.phase, Phase::Leading(_)).then(|| common::LEADER.0.to_owned()).into_iter().collect()
     }

@@ -22,6 +22,14 @@ fn any_server_of_a_key_value_system_takes_any_command() {
             ("GET a", "5"),
             ("DEL a b", ":1"),
             ("EXISTS a", ":0"),
+            ("INCR n", ":1"),
+            ("INCRBY n 41", ":42"),
+            ("DECRBY n 50", ":-8"),
+            ("DECR n", ":-9"),
+            ("MGET n a n", "-9 $-1 -9"),
+            ("DECRBY n 9223372036854775807", "-ERR increment or decrement would overflow"),
+            ("SET n 07", "+OK"),
+            ("INCR n", "-ERR value is not an integer or out of range"),
             ("SET a 1 EX 5", "-ERR wrong arguments: expected SET key value [NX | IFEQ old]"),
             ("CALL put \"a\" [1]", &invalid),
             ("FLUSHALL", "-ERR unknown command 'FLUSHALL'"),
@@ -32,6 +40,14 @@ fn any_server_of_a_key_value_system_takes_any_command() {
         let all: Vec<u8> = (0..=255).collect();
         assert_eq!(clients[0].ask(&[b"SET", &all, &all]), b"+OK");
         assert_eq!(clients[1].ask(&[b"GET", &all]), all);
+        // The servers may be between two leaders.
+        let names_a_leader = |_| {
+            let _ = clients[0].say("GET a");
+            let infos: Vec<String> = clients.iter_mut().map(|client| client.say("INFO")).collect();
+            let Some(leader) = infos.iter().position(|info| info.contains("roles:leader\r\n")) else { return false };
+            infos.iter().all(|info| info.contains(&format!("leader:n{}\r\n", leader + 1)))
+        };
+        assert_eq!((0..100).any(names_a_leader), system != "chain", "{system}");
     }
 }
 
@@ -43,6 +59,69 @@ fn pipelined_commands_take_effect_in_their_order() {
     for length in 1..=50 {
         assert_eq!(client.reply(), format!(":{length}").as_bytes());
     }
+}
+
+#[test]
+fn increments_at_all_servers_are_atomic_or_refused() {
+    let servers = cluster("raft", &folder("increments"), &[]);
+    let count = |server: &Server| {
+        let mut client = server.connect().ready();
+        move || (0..20).map(|_| client.say("INCR n")).collect::<Vec<_>>()
+    };
+    let mut replies: Vec<String> = std::thread::scope(|scope| {
+        let threads: Vec<_> = servers.iter().map(|server| scope.spawn(count(server))).collect();
+        threads.into_iter().flat_map(|thread| thread.join().unwrap()).collect()
+    });
+    replies.sort_by_key(|reply| (reply.len(), reply.clone()));
+    assert_eq!(replies, (1..=60).map(|number| format!(":{number}")).collect::<Vec<_>>());
+    for system in ["kv", "filestore"] {
+        let server = Server::start(&mut serve(system, &folder(&format!("increments-{system}")), &[]));
+        assert!(server.connect().say("INCR n").ends_with("can't increment atomically"));
+    }
+}
+
+/// The replies are those of Redis 7.0.
+#[test]
+fn inline_commands_have_quotes() {
+    let server = Server::start(&mut serve("raft", &folder("inline"), &[]));
+    let unbalanced = "-ERR Protocol error: unbalanced quotes in request";
+    for (word, expected) in [
+        (r#""a b""#, "a b"),
+        (r#"a"\x41\xg\n\"\\'"  "#, "aAxg\n\"\\'"),
+        (r#"'a\n"\''"#, "a\\n\"'"),
+        (r#""a"b"#, unbalanced),
+        (r#""a\""#, unbalanced),
+        ("it's", unbalanced),
+    ] {
+        let mut client = server.connect();
+        client.0.get_mut().write_all(format!("ECHO {word}\r\n").as_bytes()).unwrap();
+        assert_eq!(String::from_utf8(client.reply()).unwrap(), expected, "{word}");
+    }
+}
+
+/// Each direction has more bytes than the buffers of the sockets hold.
+#[test]
+fn a_client_may_send_a_whole_pipeline_before_it_reads() {
+    let server = Server::start(&mut serve("raft", &folder("long-pipeline"), &[]));
+    let mut client = server.connect();
+    client.0.get_ref().set_write_timeout(Some(Duration::from_secs(60))).unwrap();
+    (0..=255).for_each(|byte| client.send(&[b"ECHO", &vec![byte; 200_000]]));
+    assert!((0..=255).all(|byte| client.reply() == vec![byte; 200_000]));
+}
+
+#[test]
+fn a_client_that_does_not_read_gets_an_error_and_the_others_go_on() {
+    let server = Server::start(&mut serve("raft", &folder("unread"), &[]));
+    let (mut greedy, mut other, value) = (server.connect(), server.connect().ready(), vec![b'x'; 1 << 20]);
+    assert_eq!(other.ask(&[b"SET", b"k", &value]), b"+OK");
+    assert!(other.say(&format!("MGET{}", " k".repeat(17))).ends_with("ask for fewer keys"));
+    for _ in 0..400 {
+        greedy.send(&[b"ECHO", &value]);
+    }
+    assert!(other.ask(&[b"GET", b"k"]) == value);
+    let error = std::iter::repeat_with(|| greedy.reply()).find(|reply| *reply != value).unwrap();
+    assert!(error.starts_with(b"-UNKNOWN too many unread replies"));
+    assert_eq!(greedy.reply(), b"");
 }
 
 #[test]
