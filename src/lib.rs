@@ -87,6 +87,9 @@ pub mod compare;
 pub mod config;
 mod deprecated;
 pub mod detect;
+#[cfg(any(feature = "collect", feature = "serve"))]
+mod durable;
+pub mod external;
 pub mod extract;
 pub mod formats;
 pub mod gate;

@@ -47,7 +47,7 @@ mod suggest;
 pub mod verdict;
 
 pub use budget::Shrink;
-pub use query::{ClockBounds, Clocks, HappensBefore, Prepared, Query, QueryError, Replay};
+pub use query::{ClockBounds, Clocks, CustomModel, HappensBefore, Prepared, Query, QueryError, Replay};
 pub use suggest::{no_such, suggest};
 pub use verdict::Outcome;
 

@@ -14,7 +14,9 @@ mod exit;
 mod harmless;
 mod ids;
 mod limits;
+mod model;
 mod output;
+mod passwords;
 mod progress;
 mod rows;
 #[cfg(feature = "collect")]
@@ -27,9 +29,12 @@ use std::process::ExitCode;
 
 /// Runs the program with the arguments of the process.
 pub fn main() -> ExitCode {
-    let matches = Cli::command().get_matches();
-    let cli = match Cli::from_arg_matches(&matches) {
+    let cli = match Cli::command().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => cli,
+        Err(error) if error.use_stderr() && passwords::are_given() => {
+            output::note(error.to_string().trim_end());
+            return ExitCode::from(exit::USAGE);
+        }
         Err(error) => error.exit(),
     };
     if let Some(threads) = cli.global.threads {

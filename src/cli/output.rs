@@ -25,13 +25,13 @@ pub(super) fn choose_color(color: Color) {
     }
 }
 
-/// A text as it is printed: without colors if they are not wanted, and without workflow commands.
+/// A text as it is printed: without colors if they are not wanted, and without passwords and workflow commands.
 fn printed(text: &str, syntax: Syntax, color: anstream::ColorChoice) -> String {
     let text = match color {
         anstream::ColorChoice::Never => anstream::adapter::strip_str(text).to_string(),
         _ => text.to_owned(),
     };
-    report::inert(&text, syntax).into_owned()
+    report::inert(&super::passwords::hidden(text), syntax).into_owned()
 }
 
 /// Writes to standard output and returns the exit code: an error if the text could not be written, success if the
@@ -65,8 +65,12 @@ pub(super) fn complain(text: &str) {
     use std::fmt::Write as _;
     let red = anstyle::AnsiColor::Red.on_default().bold();
     let mut line = String::new();
-    let mut text = text.to_owned();
-    report::tame(&mut text);
+    // Indented lines, such as those of a traceback, stay lines.
+    let mut lines: Vec<String> = text.split("\n    ").map(str::to_owned).collect();
+    for line in &mut lines {
+        report::tame(line);
+    }
+    let text = lines.join("\n  | ");
     let _ = write!(line, "{red}error{red:#}: {text}");
     note(&line);
 }
@@ -217,6 +221,7 @@ impl Destinations {
             };
             let mut text = renderer.render_full(report, &look);
             let summary = renderer.summary.map(|summary| report::inert(&summary(report), Syntax::Text).into_owned());
+            let summary = summary.map(super::passwords::hidden);
             let summary = summary.map_or(Ok(()), |summary| put_summary(&summary, &mut text));
             let mut failures: Vec<String> = summary.err().into_iter().collect();
             if let Some(path) = path {

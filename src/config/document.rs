@@ -1,17 +1,24 @@
 //! What happens to the document before it is deserialized as a [`Config`].
 //!
 //! `Config` and [`Check`](super::Check) can't get another field without breaking programs that construct them, so later keys
-//! are taken out first: `[history]`, and `at-least` and `merge` of a `[[check]]`. Words are put in lower case.
+//! are taken out first: `[history]`, and [`LaterCheckKeys`]. Words are put in lower case.
 
 use super::Config;
+use crate::external::ModelProgram;
 use crate::formats::HistoryMapping;
-use serde::Deserialize;
+use crate::units::Duration;
+use serde::{Deserialize, Serialize};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue, Deserializer, Error, ValueDeserializer};
 
 /// The later keys of the file and of a check, each after a key that only that table has.
-pub(super) const LATER_KEYS: [(&str, &str); 3] =
-    [("extract", "history"), ("property", "at-least"), ("property", "merge")];
+pub(super) const LATER_KEYS: [(&str, &str); 5] = [
+    ("extract", "history"),
+    ("property", "at-least"),
+    ("property", "merge"),
+    ("property", "model-command"),
+    ("property", "model-timeout"),
+];
 
 /// The keys whose values are words of a fixed list, by their section.
 const WORDS: [(&str, &[&str]); 6] = [
@@ -26,8 +33,21 @@ const WORDS: [(&str, &[&str]); 6] = [
 pub(super) struct Document {
     pub(super) config: Config,
     pub(super) history: HistoryMapping,
-    /// By check: whether its inputs are one history.
-    pub(super) merges: Vec<bool>,
+    /// By check.
+    pub(super) later: Vec<LaterCheckKeys>,
+}
+
+/// The keys of a `[[check]]` that [`Check`](super::Check) has no field for.
+#[derive(Clone, Debug, Default, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) struct LaterCheckKeys {
+    /// It becomes part of `property`.
+    #[serde(skip)]
+    at_least: Option<Spanned<String>>,
+    /// Whether the inputs are one history.
+    pub merge: Option<bool>,
+    pub model_command: Option<Spanned<String>>,
+    pub model_timeout: Option<Spanned<Duration>>,
 }
 
 pub(super) fn parse(text: &str) -> Result<Document, Error> {
@@ -36,9 +56,14 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
         document.get_mut().get_mut(section).into_iter().for_each(|section| lower(section.get_mut(), keys, false));
     }
     let history = document.get_mut().remove("history").map(value).transpose()?.unwrap_or_default();
-    let later = |check: &mut DeValue<'_>| -> Result<(Option<Spanned<String>>, Option<bool>), Error> {
-        let DeValue::Table(check) = check else { return Ok((None, None)) };
-        Ok((check.remove("at-least").map(value).transpose()?, check.remove("merge").map(value).transpose()?))
+    let later = |check: &mut DeValue<'_>| -> Result<LaterCheckKeys, Error> {
+        let DeValue::Table(check) = check else { return Ok(LaterCheckKeys::default()) };
+        Ok(LaterCheckKeys {
+            at_least: check.remove("at-least").map(value).transpose()?,
+            merge: check.remove("merge").map(value).transpose()?,
+            model_command: check.remove("model-command").map(value).transpose()?,
+            model_timeout: check.remove("model-timeout").map(value).transpose()?,
+        })
     };
     let later: Vec<_> = match document.get_mut().get_mut("check").map(Spanned::get_mut) {
         Some(DeValue::Array(checks)) => {
@@ -50,14 +75,14 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
     let mut config = Config::deserialize(Deserializer::from(document))?;
     // `at-least` means the same as one more entry of `property`.
     for (check, level) in
-        config.checks.iter_mut().zip(&later).filter_map(|(check, (level, _))| Some((check, level.clone()?)))
+        config.checks.iter_mut().zip(&later).filter_map(|(check, later)| Some((check, later.at_least.clone()?)))
     {
         if check.property.is_empty() {
             check.property.push(Spanned::new(level.span(), "strongest".to_owned()));
         }
         check.property.push(level);
     }
-    Ok(Document { config, history, merges: later.iter().map(|(_, merges)| merges.unwrap_or_default()).collect() })
+    Ok(Document { config, history, later })
 }
 
 fn value<'t, T: Deserialize<'t>>(value: Spanned<DeValue<'t>>) -> Result<T, Error> {
@@ -67,7 +92,7 @@ fn value<'t, T: Deserialize<'t>>(value: Spanned<DeValue<'t>>) -> Result<T, Error
 /// Puts the values of these keys in lower case, at any depth but in the tables whose keys are the user's.
 fn lower(value: &mut DeValue<'_>, keys: &[&str], is_word: bool) {
     match value {
-        DeValue::String(text) if is_word => *text = text.trim().to_lowercase().into(),
+        DeValue::String(text) if is_word && !ModelProgram::is_python(text) => *text = text.trim().to_lowercase().into(),
         DeValue::Array(items) => items.iter_mut().for_each(|item| lower(item.get_mut(), keys, is_word)),
         DeValue::Table(table) => {
             for (key, value) in table

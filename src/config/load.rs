@@ -1,7 +1,8 @@
 //! Finds and reads causet.toml, and gives the position of each error.
 
 use super::Config;
-use super::document::{self, Document, LATER_KEYS};
+use super::document::{self, Document, LATER_KEYS, LaterCheckKeys};
+use crate::external::ModelProgram;
 use crate::formats::{HistoryMapping, Source};
 use crate::outcome::InputError;
 use std::io::Read;
@@ -22,7 +23,8 @@ pub struct Loaded {
     pub config: Config,
     /// `[history]`.
     pub history: HistoryMapping,
-    merges: Vec<bool>,
+    /// By check.
+    pub(crate) later: Vec<LaterCheckKeys>,
 }
 
 /// The file in this folder or the nearest folder above it, with a relative path (`../causet.toml`).
@@ -56,7 +58,7 @@ pub fn parse(path: &Path, text: String) -> Result<Loaded, InputError> {
     let text = if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text };
     let loaded = Loaded { path: path.to_owned(), text, ..Loaded::default() };
     match document::parse(&loaded.text) {
-        Ok(Document { config, history, merges }) => Ok(Loaded { config, history, merges, ..loaded }),
+        Ok(Document { config, history, later }) => Ok(Loaded { config, history, later, ..loaded }),
         Err(error) => {
             let span = error.span().unwrap_or(0..0);
             let at = loaded.text.get(span.start..).unwrap_or_default();
@@ -124,7 +126,21 @@ fn explain(message: &str, at: &str) -> String {
 impl Loaded {
     /// Whether the inputs of the `[[check]]` with this index are one history.
     pub fn merges(&self, check: usize) -> bool {
-        self.merges.get(check) == Some(&true)
+        self.later.get(check).is_some_and(|later| later.merge == Some(true))
+    }
+
+    /// The program that is the model of the `[[check]]` with this index, if it has one.
+    pub(crate) fn program(&self, check: usize) -> Option<ModelProgram> {
+        let (later, model) = (self.later.get(check), self.config.checks.get(check)?.model.as_ref());
+        let mut program = match later.and_then(|later| later.model_command.as_ref()) {
+            Some(command) => ModelProgram::command(command.as_ref(), self.folder()),
+            None => ModelProgram::python(
+                self.folder().join(model.map(Spanned::as_ref).filter(|model| ModelProgram::is_python(model))?),
+            ),
+        };
+        let timeout = later.and_then(|later| later.model_timeout.as_ref());
+        program.timeout = timeout.map_or(program.timeout, |timeout| timeout.as_ref().value);
+        Some(program)
     }
 
     /// The folder that inputs are relative to; empty if it is the working folder.

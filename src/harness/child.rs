@@ -21,6 +21,7 @@ pub struct ChildProcess {
 
 #[derive(Clone, Copy)]
 enum GroupSignal {
+    Interrupt,
     Kill,
     Stop,
     Continue,
@@ -74,6 +75,19 @@ impl ChildProcess {
         signal(self.guardian.id(), GroupSignal::Stop)
     }
 
+    /// Sends SIGINT to the process and its descendants.
+    pub(crate) fn interrupt(&self) -> io::Result<()> {
+        signal(self.guardian.id(), GroupSignal::Interrupt)
+    }
+
+    /// Kills the process and its descendants, without waiting for them.
+    pub(crate) fn kill(&mut self) {
+        // The guardian has not been waited for, so no other group can have its id.
+        let _ = signal(self.guardian.id(), GroupSignal::Kill);
+        // The child may have left the group.
+        let _ = self.child.kill();
+    }
+
     /// Lets them continue.
     ///
     /// # Errors
@@ -85,10 +99,7 @@ impl ChildProcess {
 
 impl Drop for ChildProcess {
     fn drop(&mut self) {
-        // The guardian has not been waited for, so no other group can have its id.
-        let _ = signal(self.guardian.id(), GroupSignal::Kill);
-        // The child may have left the group.
-        let _ = self.child.kill();
+        self.kill();
         let _ = self.child.wait();
         let _ = self.guardian.wait();
     }
@@ -104,6 +115,7 @@ fn signal(leader: u32, signal: GroupSignal) -> io::Result<()> {
     use nix::sys::signal::{Signal, kill, killpg};
     let leader = nix::unistd::Pid::from_raw(leader as i32);
     Ok(match signal {
+        GroupSignal::Interrupt => killpg(leader, Signal::SIGINT),
         GroupSignal::Kill => killpg(leader, Signal::SIGKILL),
         GroupSignal::Continue => killpg(leader, Signal::SIGCONT),
         // The guardian must stay awake.

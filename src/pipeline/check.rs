@@ -2,6 +2,7 @@
 
 use super::clocks::KnownOrder;
 use super::merge::{SingleClients, runs_backwards};
+use super::own_model::ADVICE;
 use super::read::read_streams;
 use super::suggest::{renamed, suggestion};
 use super::why::{Checked, Surroundings};
@@ -9,6 +10,7 @@ use super::workload::Workload;
 use super::{Context, Data, Done, Inputs, Limits, OperationOrder, faults};
 use crate::causal::{place, span_ref};
 use crate::config::FailOn;
+use crate::external::{ModelProgram, ModelSession};
 use crate::extract::Rule;
 use crate::formats::input;
 use crate::outcome::{
@@ -21,7 +23,7 @@ use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
 use causet_checkers::properties::{self, Standing, overall};
 use causet_checkers::verdict::Verdict;
-use causet_checkers::{Clocks, Outcome, Prepared, Query, QueryError, Shrink, prepare};
+use causet_checkers::{Clocks, Outcome, Prepared, Query, QueryError, Shrink, models, prepare};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -103,6 +105,8 @@ pub struct CheckRequest {
     pub always_explains: bool,
     /// Further files, folders and globs whose traces may explain a violation. They are read only if there is one.
     pub traces: Vec<String>,
+    /// See [`CheckRequest::with_program`].
+    pub(crate) program: Option<ModelProgram>,
 }
 
 impl From<CheckOptions> for CheckRequest {
@@ -127,6 +131,7 @@ impl CheckRequest {
                 known_as: &named(&|path| known_as(&self.options.folder, path)),
                 lost: data.traces.iter().find_map(InputAccount::lost),
                 surroundings: Surroundings { is_always: self.always_explains, ..Surroundings::default() },
+                program: self.program.as_ref(),
                 ..Source::default()
             };
             let recorded = match &data.traces[..] {
@@ -138,7 +143,8 @@ impl CheckRequest {
                     None
                 }
             };
-            let traces = Source { start_is_known: recorded.is_some(), ..traces };
+            let run = recorded.as_ref().and_then(|_| super::trial::run_of(&data.traces[0].path));
+            let traces = Source { start_is_known: recorded.is_some(), run, ..traces };
             recorded.as_ref().unwrap_or(self).options.spans(&data.spans, traces, context, &mut report);
         }
         if context.stopped().is_none() {
@@ -173,6 +179,7 @@ impl CheckRequest {
         context: &Context,
         mut done: impl FnMut(FullReport),
     ) {
+        let context = &self.reading(context);
         let mut clients = SingleClients::default();
         let mut request = self.clone();
         request.traces.extend(super::why::files_with_traces(places));
@@ -200,12 +207,17 @@ impl CheckRequest {
             report.remark(&input.path, *kind, [text.clone()]);
         }
         report.remark(&input.path, RemarkKind::Warning, runs_backwards(history).then(|| RUNS_BACKWARDS.to_owned()));
-        let (renamed, assumption) = renamed(history, self.options.model.as_deref()).unzip();
+        let is_built_in = self.program.is_none();
+        let (renamed, assumption) =
+            is_built_in.then(|| renamed(history, self.options.model.as_deref())).flatten().unzip();
         let history = renamed.as_ref().unwrap_or(history);
         report.remark(&input.path, RemarkKind::Assumption, assumption);
         let recorded = self.of_recorded_run(&input.path, report);
         let request = recorded.as_ref().unwrap_or(self);
-        let workload = Workload::of(history, data.origins.get(&input.path), &request.options, request.follows_workload);
+        let workload = match is_built_in {
+            true => Workload::of(history, data.origins.get(&input.path), &request.options, request.follows_workload),
+            false => Workload::default(),
+        };
         let mut options = request.options.clone();
         options.model = options.model.or(workload.model);
         if !workload.properties.is_empty() {
@@ -219,6 +231,7 @@ impl CheckRequest {
             files: data.spans.inputs(),
             spans: None,
             lost: input.lost(),
+            run: super::trial::run_of(&input.path),
             surroundings: Surroundings {
                 file: Some((Path::new(&input.path), &input.format)),
                 run: data.origins.get(&input.path).map(|origin| &origin.run),
@@ -226,6 +239,7 @@ impl CheckRequest {
                 paths: &self.traces,
                 is_always: self.always_explains,
             },
+            program: self.program.as_ref(),
             model_options: &workload.options,
             start_is_known: workload.start_is_known || recorded.is_some(),
         };
@@ -244,8 +258,12 @@ pub(super) struct Source<'a> {
     pub spans: Option<&'a SpanStore>,
     /// Why operations may be missing, if so.
     pub lost: Option<String>,
+    /// The run of real processes that has recorded it.
+    pub run: Option<crate::harness::RunManifest>,
     /// Where to look for an explanation of a violation.
     pub surroundings: Surroundings<'a>,
+    /// The model, if it is in another process.
+    pub program: Option<&'a ModelProgram>,
     /// Options of the model that the input implies. Unlike those of the user, they are not part of fingerprints.
     pub model_options: &'a [(String, Value)],
     /// Whether the model's initial state is the one that the input began with.
@@ -277,6 +295,26 @@ impl CheckOptions {
         report: &mut FullReport,
     ) {
         let context = context.within(Limits { timeout: self.timeout, ..Limits::default() });
+        match source.program {
+            Some(program) => self.with_own_model(program, (history, source), &context, report),
+            None => self.with_model(None, history, source, &context, report),
+        }
+    }
+
+    pub(super) fn circumstances<'a>(&'a self, source: &Source<'a>) -> Circumstances<'a> {
+        let Source { input, known_as, .. } = *source;
+        Circumstances { check: &self.name, input, known_as, options: &self.model_options, ..Circumstances::default() }
+    }
+
+    /// Checks each property against a built-in model, or against the one of a session.
+    pub(super) fn with_model(
+        &self,
+        session: Option<&ModelSession>,
+        history: &History,
+        source: &Source<'_>,
+        context: &Context,
+        report: &mut FullReport,
+    ) {
         let lost = source
             .lost
             .as_ref()
@@ -287,7 +325,10 @@ impl CheckOptions {
             false => self.order.of(history, source.spans).map_err(|missing| Unknown::new("missing-data", missing)),
         };
         let cause = context.stopped().or(lost).or(order.as_ref().err().cloned());
-        let unchecked = |property: &str| match &cause {
+        let is_cut_short = source.run.as_ref().is_some_and(|run| run.lacks_final_reads());
+        let cause_of =
+            |property: &str| cause.clone().or(super::trial::without_final_reads(property).filter(|_| is_cut_short));
+        let unchecked = |property: &str| match cause_of(property) {
             Some(_) => Some(Answer::Unknown),
             None => has_nothing_for(history, property).then_some(Answer::Empty),
         };
@@ -298,27 +339,23 @@ impl CheckOptions {
             start_is_known: source.start_is_known,
             shrink: self.shrink,
             fail_fast: self.fail_fast,
-            budget: self.budget(&context),
+            budget: self.budget(session, context),
             ..Query::default()
         };
         let order = order.unwrap_or(KnownOrder::Times(Clocks::Exact));
         let (mut prepared, first_result) = (None, report.results.len());
         for property in self.property_ids() {
-            let about = Circumstances {
-                check: &self.name,
-                input: source.input,
-                known_as: source.known_as,
-                options: &self.model_options,
-                property,
-                ..Circumstances::default()
-            };
+            let about = Circumstances { property, ..self.circumstances(source) };
             let results = match unchecked(property) {
-                Some(answer) => Ok(vec![CheckResult::unchecked(history, answer, cause.clone(), &about)]),
+                Some(answer) => Ok(vec![CheckResult::unchecked(history, answer, cause_of(property), &about)]),
                 None => prepared
-                    .get_or_insert_with(|| prepare(history, &query))
+                    .get_or_insert_with(|| match session {
+                        Some(session) => Ok(session.model().prepare(history, &query)),
+                        None => prepare(history, &query),
+                    })
                     .as_ref()
                     .map_err(Clone::clone)
-                    .and_then(|prepared| judge(history, (prepared, &query, &order), &about, source, &context)),
+                    .and_then(|prepared| judge(history, (prepared, &query, &order), &about, source, context)),
             };
             match results {
                 Ok(results) => self.add(results, report),
@@ -336,21 +373,26 @@ impl CheckOptions {
         let has_other_order = !matches!(order, KnownOrder::Times(Clocks::Exact));
         let how = CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order };
         let checked = Checked { history, carrier: source.spans, how, first_result };
-        source.surroundings.explain(&checked, &self.rules, &context, report);
+        match session {
+            Some(session) if !session.confirm() => return,
+            Some(_) => source.surroundings.decline(&checked, report),
+            None => source.surroundings.explain(&checked, &self.rules, context, report),
+        }
         context.exhibit_check(&checked, &source.surroundings, prepared.and_then(Result::ok).as_ref(), report);
     }
 
-    fn budget(&self, context: &Context) -> Budget {
+    fn budget(&self, session: Option<&ModelSession>, context: &Context) -> Budget {
         let bytes = self.bytes.or(context.limits().memory);
-        Budget { stop: context.stop().clone(), bytes, steps: self.steps, stages: stages(context) }
+        let stop = session.map_or_else(|| context.stop().clone(), ModelSession::stop);
+        Budget { stop, bytes, steps: self.steps, stages: stages(context) }
     }
 
     /// The ids of the properties, which the user may have given by their names in other tools.
-    fn property_ids(&self) -> impl Iterator<Item = &str> {
+    pub(super) fn property_ids(&self) -> impl Iterator<Item = &str> {
         self.properties.iter().map(|name| properties::find(name).map_or(name.as_str(), |property| property.id))
     }
 
-    fn add(&self, results: Vec<CheckResult>, report: &mut Report) {
+    pub(super) fn add(&self, results: Vec<CheckResult>, report: &mut Report) {
         // A level that is required has a result of its own, so `strongest` need not explain it too.
         let is_repeated = |result: &CheckResult| !result.counts && self.property_ids().any(|id| id == result.property);
         report
@@ -412,14 +454,15 @@ fn judge(
     // A level that is hard to decide must not hide the others.
     let steps = Some(query.budget.steps.unwrap_or(LEVEL_STEPS));
     let query = &Query { budget: Budget { steps, ..query.budget.clone() }, ..query.clone() };
-    let prepared = &prepare(history, query)?;
+    let prepared = &prepared.again(history, query)?;
     if let KnownOrder::Times(clocks) = order {
         clocks.fit(history)?;
     }
     let check = |level| order.check(prepared, level).expect("levels are properties");
     let levels = prepared.levels_by(check);
     let verdict = overall(&levels);
-    let about = Circumstances { elapsed_ms: since(begin), model: prepared.model(), ..about.clone() };
+    let model = &source.model_name(prepared.model());
+    let about = Circumstances { elapsed_ms: since(begin), model, ..about.clone() };
     let mut results = vec![CheckResult {
         levels: levels.iter().map(level_answer).collect(),
         counterexamples: Vec::new(),
@@ -472,9 +515,10 @@ fn result_of(
     source: &Source<'_>,
     elapsed_ms: f64,
 ) -> CheckResult {
+    let model = &source.model_name(outcome.model);
     let about = Circumstances {
         elapsed_ms,
-        model: outcome.model,
+        model,
         partitions: outcome.partitions as u64,
         undecided: &outcome.unknown,
         ..about.clone()
@@ -495,18 +539,27 @@ fn result_of(
         }
     }
     if let Some(cause) = result.cause.as_mut().filter(|cause| cause.kind == "unsupported")
-        && let Some(suggestion) = suggestion(history, Some(outcome.model))
+        && let Some(entry) = models::find(outcome.model)
+        && history.functions().iter().any(|name| entry.functions.iter().all(|known| known.name != name))
     {
-        cause.detail = suggestion;
+        let detail = suggestion(history, Some(outcome.model)).unwrap_or_else(|| cause.detail.clone());
+        cause.detail = format!("{detail}; {ADVICE}");
     }
     result
 }
 
 /// If no model knows the operations, they may only have other names.
 fn explain(error: &QueryError, history: &History) -> String {
-    let is_unknown = matches!(error, QueryError::AmbiguousModel { candidates, .. } if candidates.is_empty());
-    let suggestion = if is_unknown { suggestion(history, None) } else { None };
-    suggestion.unwrap_or_else(|| error.to_string())
+    match error {
+        QueryError::AmbiguousModel { candidates, .. } if candidates.is_empty() => {
+            format!("{}; {ADVICE}", suggestion(history, None).unwrap_or_else(|| error.to_string()))
+        }
+        // The name is from the folder of a run.
+        QueryError::UnknownModel { name, .. } if ModelProgram::is_name(name) => {
+            format!("the model `{name}` is a program, which runs only if --model or --model-command names it")
+        }
+        _ => error.to_string(),
+    }
 }
 
 /// An absolute path, made without access to the file system.

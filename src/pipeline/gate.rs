@@ -3,7 +3,7 @@
 use super::check::{Source, absolute, known_as};
 use super::plan::{Plan, beside, key_mode};
 use super::read::read_places;
-use super::{Context, Data, Inputs, faults};
+use super::{CheckRequest, Context, Data, Inputs, faults};
 use crate::causal::CausalGraph;
 use crate::config::Incomplete;
 use crate::detect::{self, View};
@@ -154,7 +154,7 @@ impl Run<'_> {
             }));
             let traces =
                 config.traces.inputs.iter().map(|input| beside(plan.loaded.folder(), input.as_ref())).collect();
-            let request = super::CheckRequest { traces, ..request.clone() };
+            let request = CheckRequest { traces, ..request.clone() };
             let report = &mut self.report;
             let before = report.results.len() + report.errors.len();
             request.check_places(&places, &how, context, |part| report.append(part));
@@ -221,26 +221,24 @@ impl Run<'_> {
         }
         let checks = &self.plan.loaded.config.checks;
         let merges = (0..checks.len()).any(|at| self.plan.loaded.merges(at));
-        let data =
-            read_places(&places, self.inputs, &self.context.clone().with_reading(|reading| reading.merges = merges));
-        self.read(&data);
+        let context = self.context.clone().with_reading(|reading| reading.merges = merges);
         let any_has_inputs = checks.iter().any(|check| !check.inputs.is_empty());
-        let none = History::default();
-        let mut histories = data.histories.iter().peekable();
-        let mut found = false;
-        let is_history = |input: &InputAccount| input.spans == 0 && input.state == InputState::Read;
-        for (at, input) in data.inputs.iter().enumerate().filter(|(_, input)| is_history(input)) {
-            found = true;
-            let history = histories.next_if(|(of, _)| *of == at).map(|(_, history)| history);
-            if data.merged.is_some() && history.is_none() {
-                continue;
-            }
-            let (history, input) = (history.unwrap_or(&none), data.merged.as_ref().unwrap_or(input));
-            for (check, request) in self.plan.requests() {
-                if !check.inputs.is_empty() || !any_has_inputs {
-                    request.history(history, input, &data, self.context, &mut self.report);
-                }
-            }
+        let requests = self.plan.requests().filter(|(check, _)| !check.inputs.is_empty() || !any_has_inputs);
+        // Histories are read in another way for a model of the user's.
+        let (own, built_in): (Vec<_>, Vec<_>) =
+            requests.map(|(_, request)| request).partition(|request| request.program.is_some());
+        let mut groups = [built_in, own].into_iter().filter(|requests| !requests.is_empty());
+        let first = groups.next().unwrap_or_default();
+        let inputs = self.inputs;
+        let read = |requests: &[CheckRequest]| {
+            let context = requests.first().map_or_else(|| context.clone(), |request| request.reading(&context));
+            read_places(&places, inputs, &context)
+        };
+        let data = read(&first);
+        self.read(&data);
+        let found = self.histories(&data, &first);
+        for requests in groups {
+            self.histories(&read(&requests), &requests);
         }
         if checks.is_empty() {
             self.unchecked_histories(&data, "this history is not checked; add a [[check]] to the configuration");
@@ -250,6 +248,22 @@ impl Run<'_> {
             self.gap(Answer::Empty, "command line".to_owned(), message);
         }
         data
+    }
+
+    /// Checks each history of the data, and returns whether there was one.
+    fn histories(&mut self, data: &Data, requests: &[CheckRequest]) -> bool {
+        let none = History::default();
+        let mut histories = data.histories.iter().peekable();
+        let is_history = |input: &InputAccount| input.spans == 0 && input.state == InputState::Read;
+        for (at, input) in data.inputs.iter().enumerate().filter(|(_, input)| is_history(input)) {
+            let history = histories.next_if(|(of, _)| *of == at).map(|(_, history)| history);
+            if data.merged.is_some() && history.is_none() {
+                continue;
+            }
+            let (history, input) = (history.unwrap_or(&none), data.merged.as_ref().unwrap_or(input));
+            requests.iter().for_each(|request| request.history(history, input, data, self.context, &mut self.report));
+        }
+        data.inputs.iter().any(is_history)
     }
 
     /// Judges the traces: operations, findings and expectations, without known and suppressed problems.
@@ -291,10 +305,11 @@ impl Run<'_> {
             _ => sources.join(", "),
         };
         let known_as = self.traces_are_known_as();
-        for (_, options) in config.checks.iter().zip(&self.plan.checks).filter(|(check, _)| check.inputs.is_empty()) {
+        for (_, request) in self.plan.requests().filter(|(check, _)| check.inputs.is_empty()) {
             let lost = data.traces.iter().find_map(InputAccount::lost);
             let source = Source { input: &input, known_as: &known_as, lost, ..Source::default() };
-            options.spans(&data.spans, source, self.context, &mut self.report);
+            let source = Source { program: request.program.as_ref(), ..source };
+            request.options.spans(&data.spans, source, self.context, &mut self.report);
         }
     }
 

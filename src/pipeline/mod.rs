@@ -27,6 +27,7 @@ mod memory;
 mod merge;
 mod order;
 mod output_file;
+mod own_model;
 mod plan;
 mod query;
 mod read;

@@ -84,11 +84,12 @@ impl Plan {
 
     /// Each `[[check]]` with what it asks for.
     pub(super) fn requests(&self) -> impl Iterator<Item = (&Check, CheckRequest)> {
-        self.loaded.config.checks.iter().zip(&self.checks).map(|(check, options)| {
+        self.loaded.config.checks.iter().zip(&self.checks).enumerate().map(|(at, (check, options))| {
             // A program may have changed the options after they were read.
             let follows_workload =
                 check.property.is_empty() && options.properties == CheckOptions::default().properties;
-            (check, CheckRequest { follows_workload, ..options.clone().into() })
+            let request = CheckRequest { follows_workload, ..options.clone().into() };
+            (check, self.loaded.program(at).into_iter().fold(request, CheckRequest::with_program))
         })
     }
 
@@ -170,7 +171,9 @@ fn checks(loaded: &Loaded, rules: &Arc<Vec<Rule>>, errors: &mut Vec<InputError>)
         let before = errors.len();
         let models = || models::all().iter().map(|model| model.id);
         let properties = || properties::all().iter().map(|property| property.id);
-        let unknown = check.model.iter().filter(|model| models::find(model.as_ref()).is_none());
+        let program = loaded.program(at);
+        errors.extend(program_error(loaded, at));
+        let unknown = check.model.iter().filter(|model| program.is_none() && models::find(model.as_ref()).is_none());
         errors.extend(unknown.map(|id| loaded.error(&id.span(), no_such("model", id.as_ref(), models()))));
         let unknown = check.property.iter().filter(|property| properties::find(property.as_ref()).is_none());
         errors.extend(unknown.map(|id| loaded.error(&id.span(), no_such("property", id.as_ref(), properties()))));
@@ -181,7 +184,9 @@ fn checks(loaded: &Loaded, rules: &Arc<Vec<Rule>>, errors: &mut Vec<InputError>)
                 format!("two checks have the name {:?}; the baseline could not tell them apart", options.name);
             errors.push(loaded.error(&span, message));
         }
-        if let (None, Some((option, value))) = (&check.model, check.model_option.first_key_value()) {
+        if program.is_some() {
+            // Only the program knows its options.
+        } else if let (None, Some((option, value))) = (&check.model, check.model_option.first_key_value()) {
             let message = format!("`model-option` needs `model`: which model has `{option}`?");
             errors.push(loaded.error(&value.span(), message));
         } else if errors.len() == before
@@ -193,6 +198,19 @@ fn checks(loaded: &Loaded, rules: &Arc<Vec<Rule>>, errors: &mut Vec<InputError>)
         all.push(options);
     }
     all
+}
+
+/// What is wrong with the keys of a check that name a program.
+fn program_error(loaded: &Loaded, at: usize) -> Option<InputError> {
+    let (model, later) = (loaded.config.checks[at].model.as_ref(), loaded.later.get(at)?);
+    let Some(program) = loaded.program(at) else {
+        let message = "`model-timeout` is for a model in Python, or for `model-command`";
+        return Some(loaded.error(&later.model_timeout.as_ref()?.span(), message));
+    };
+    match (model, later.model_command.as_ref()) {
+        (Some(_), Some(command)) => Some(loaded.error(&command.span(), "give `model` or `model-command`, not both")),
+        (model, command) => Some(loaded.error(&model.or(command)?.span(), program.validate().err()?)),
+    }
 }
 
 fn options(check: &Check, at: usize, loaded: &Loaded, rules: &Arc<Vec<Rule>>) -> CheckOptions {

@@ -36,12 +36,26 @@ pub struct ClusterTest {
     pub workload: String,
     /// The guarantee to check.
     pub guarantee: Guarantee,
+    /// The check of [`Guarantee::Properties`], if it has more than a model and properties.
+    pub(crate) request: Option<CheckRequest>,
 }
 
 impl ClusterTest {
     /// A test as `causet run` makes it.
     pub fn new(trial: TrialPlan, workload: &str, guarantee: Guarantee) -> Self {
-        Self { command: "run", trial, workload: workload.to_owned(), guarantee }
+        Self { command: "run", trial, workload: workload.to_owned(), guarantee, request: None }
+    }
+
+    /// The same test with this check instead of its guarantee. The request must name its model.
+    #[must_use]
+    pub fn checked_by(self, request: CheckRequest) -> Self {
+        let (model, properties) =
+            (request.options.model.clone().unwrap_or_default(), request.options.properties.clone());
+        Self { guarantee: Guarantee::Properties { model, properties }, request: Some(request), ..self }
+    }
+
+    fn request(&self, model: &str, properties: &[String]) -> CheckRequest {
+        self.request.clone().unwrap_or_else(|| options(model, properties).into())
     }
 
     /// Starts the cluster, runs clients and faults, stops it, and writes the files.
@@ -58,7 +72,9 @@ impl ClusterTest {
         manifest.workload.clone_from(&self.workload);
         match &self.guarantee {
             Guarantee::Properties { model, properties } => {
-                options(model, properties).validate()?;
+                let request = self.request(model, properties);
+                request.validate()?;
+                request.program.iter().try_for_each(|program| request.options.try_out(program, context).map(drop))?;
                 manifest.model = Some(model.clone());
                 manifest.properties.clone_from(properties);
             }
@@ -80,12 +96,12 @@ impl ClusterTest {
 
     /// Checks a run against the guarantee.
     pub fn check(&self, run: Conducted, context: &Context) -> FullReport {
-        let Conducted { performed, summary, failures, gap } = run;
+        let Conducted { performed, summary, failures, gap, has_final_reads, claim: _claim } = run;
         let history = self.trial.out.join(HISTORY_FILE).display().to_string();
         let mut report = match &self.guarantee {
             _ if performed.is_empty() || context.stopped().is_some() => Report::new(self.command).into(),
             Guarantee::Properties { model, properties } => {
-                CheckRequest::from(options(model, properties)).check_each(&Inputs::new([&history]), context, |_| {})
+                self.request(model, properties).check_each(&Inputs::new([&history]), context, |_| {})
             }
             Guarantee::System(system, options) => {
                 context.begin("checking");
@@ -96,6 +112,13 @@ impl ClusterTest {
                 results.retain(|result| result.property != "invariants");
                 for result in &mut results {
                     result.input.clone_from(&history);
+                    if let Some(cause) = without_final_reads(&result.property).filter(|_| !has_final_reads) {
+                        result.answer = Answer::Unknown;
+                        result.cause = Some(cause);
+                        result.counterexamples.clear();
+                        result.fingerprint.clear();
+                        result.measures.clear();
+                    }
                     for example in &mut result.counterexamples {
                         example.note_faults(&summary.faults, |of| Some((of.call_ns?, of.return_ns)));
                     }
@@ -114,6 +137,9 @@ impl ClusterTest {
         report.cause = report.cause.take().or(context.stopped().filter(|_| report.results.is_empty())).or(gap);
         let error = |message| InputError { path: summary.system.clone(), position: None, message };
         report.errors.extend(failures.into_iter().map(error));
+        let is_sequential = self.trial.clients == 1 && report.answer() == Some(Answer::Holds);
+        let warning = "with one client no operations overlap, so this says nothing about concurrency";
+        report.remark(&history, RemarkKind::Warning, is_sequential.then(|| warning.to_owned()));
         report.run = Some(summary);
         report
     }
@@ -143,6 +169,17 @@ pub(super) fn note_recorded_run(file: &str, input: &str, report: &mut FullReport
     let run = run.map_err(|error| report.remark(input, RemarkKind::Warning, [format!("not used: {error}")])).ok()?;
     report.cause = report.cause.take().or_else(|| run.inconclusive.clone());
     Some(run)
+}
+
+/// The run that has written this file, if its manifest can be read.
+pub(super) fn run_of(file: &str) -> Option<RunManifest> {
+    RunManifest::beside(Path::new(file))?.ok()
+}
+
+/// Why a property has no verdict in a run that ended early, if it takes the last read of a process for the final state.
+pub(super) fn without_final_reads(property: &str) -> Option<Unknown> {
+    matches!(property, "durable" | "eventual")
+        .then(|| Unknown::new("missing-data", "the run ended before its final reads"))
 }
 
 fn options(model: &str, properties: &[String]) -> CheckOptions {

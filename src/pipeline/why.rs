@@ -50,6 +50,15 @@ pub(super) struct Checked<'a> {
 }
 
 impl Surroundings<'_> {
+    /// An explanation rests on what reads and writes mean, which a model of the user's does not say.
+    pub(super) fn decline(&self, checked: &Checked<'_>, report: &mut FullReport) {
+        let violated = report.results[checked.first_result..].iter().find(|result| !result.counterexamples.is_empty());
+        if let Some(input) = violated.filter(|_| self.is_always).map(|result| result.input.clone()) {
+            let text = "mechanisms are named only for built-in models; the counterexample is all that is known";
+            report.remark(&input, RemarkKind::Warning, [text.to_owned()]);
+        }
+    }
+
     pub(super) fn explain(&self, checked: &Checked<'_>, rules: &[Rule], context: &Context, report: &mut FullReport) {
         let results = &report.results[checked.first_result..];
         let Some(input) =

@@ -9,6 +9,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("registry", &["checkers::no_such", "checkers::suggest"]),
     ("statistics", &[]),
     ("units", &[]),
+    ("durable", &[]),
     ("trace_context", &[]),
     ("store", &["trace_context", "checkers::order"]),
     (
@@ -103,9 +104,21 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
     ("maelstrom", &["registry", "trace_context", "node", "formats", "harness", "checkers::history"]),
     ("probe", &["registry", "node", "harness", "checkers::history"]),
-    ("runtime", &["trace_context", "node", "algorithms", "sim", "formats", "store", "checkers::history"]),
-    ("served", &["node", "formats", "harness", "runtime", "checkers::history"]),
-    ("config", &["registry", "units", "formats", "outcome"]),
+    ("runtime", &["durable", "trace_context", "node", "algorithms", "sim", "formats", "store", "checkers::history"]),
+    ("served", &["node", "formats", "harness", "runtime", "checkers::budget", "checkers::history"]),
+    (
+        "external",
+        &[
+            "units",
+            "formats",
+            "harness",
+            "checkers::budget",
+            "checkers::history",
+            "checkers::models",
+            "checkers::verdict",
+        ],
+    ),
+    ("config", &["registry", "units", "formats", "external", "outcome"]),
     (
         "gate",
         &[

@@ -69,16 +69,20 @@ impl<M: Model> AnyModel for M {
     }
 
     fn footprint(&self, history: &History, index: u32) -> Result<Option<Vec<Access>>, Unsupported> {
-        self.parse(&call(history, index)).map(|op| self.accesses(&op))
+        self.parse_recorded(history, index).map(|op| self.accesses(&op))
     }
 
     fn moved(&self, history: &History, index: u32) -> Option<(Value, bool)> {
-        self.parse(&call(history, index)).ok().and_then(|op| Model::moved(self, &op))
+        self.parse_recorded(history, index).ok().and_then(|op| Model::moved(self, &op))
     }
 
     fn footprints(&self, history: &History, indices: &[u32]) -> Result<Vec<Option<Vec<Access>>>, Refused> {
-        let parse = |&index: &u32| self.parse(&call(history, index)).map_err(|refusal| (index, refusal));
+        let parse = |&index: &u32| self.parse_recorded(history, index).map_err(|refusal| (index, refusal));
         Ok(self.all_accesses(&indices.iter().map(parse).collect::<Result<Vec<M::Op>, Refused>>()?))
+    }
+
+    fn only_reads(&self, history: &History, index: u32) -> Result<bool, Unsupported> {
+        self.parse_recorded(history, index).map(|op| self.is_pure(&op))
     }
 
     fn is_read(&self, call: &Call<'_>) -> Result<bool, Unsupported> {

@@ -5,7 +5,7 @@
 //! if there are clocks within the bounds for which it holds, which [`Search`] looks for. Otherwise the verdict is
 //! unknown: the orders that are left may need a clock that is fast at one operation and slow at another.
 
-use super::{Prepared, Query, QueryError, prepare};
+use super::{Prepared, Query, QueryError};
 use crate::history::{History, OPEN};
 use crate::properties::{self, PropertyEntry, TimeUse, implies};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
@@ -84,7 +84,7 @@ impl Prepared<'_> {
         }
         let again = |history: &History| {
             let query = Query { model: Some(self.model()), ..self.query.clone() };
-            prepare(history, &query).and_then(|prepared| prepared.check(property))
+            self.again(history, &query).and_then(|prepared| prepared.check(property))
         };
         if *clocks == Clocks::Auto {
             let violated = |nanos| again(&self.history.with_uncertain_clocks(nanos)).ok().filter(is_violated);

@@ -6,7 +6,7 @@
 //! causal without exception. Otherwise, the next intervals lack one of the orders that are not.
 
 use super::clocks::{explained, is_violated};
-use super::{Prepared, Query, QueryError, prepare};
+use super::{Prepared, Query, QueryError};
 use crate::history::{History, OPEN};
 use crate::order::Digraph;
 use crate::properties::{self, TimeUse};
@@ -156,7 +156,7 @@ impl Prepared<'_> {
         }
         let again = |history: &History| {
             let query = Query { model: Some(self.model()), ..self.query.clone() };
-            prepare(history, &query).and_then(|prepared| prepared.check(property)).ok()
+            self.again(history, &query).and_then(|prepared| prepared.check(property)).ok()
         };
         let left = (WORK / self.history.len().max(1)).clamp(4, TRIALS);
         let mut search = Search { history: self.history, order, left, undecided: None };

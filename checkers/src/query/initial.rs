@@ -145,6 +145,7 @@ impl Prepared<'_> {
             entry: self.entry,
             options: self.options.clone(),
             model: build(self.entry, Options(&self.options)).expect("these options were accepted"),
+            custom: None,
             objects: at.map(|at| self.objects[at].clone()).into_iter().collect(),
             recorded: Default::default(),
             transactions: Default::default(),

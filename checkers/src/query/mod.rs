@@ -6,17 +6,21 @@
 //! ([`lattice`]).
 
 mod clocks;
+mod custom;
 mod happens_before;
 mod infer;
 mod initial;
 mod lattice;
 mod recorded;
 mod replay;
+mod results;
 mod rounds;
+mod shapes;
 mod transactions;
 mod warnings;
 
 pub use clocks::{ClockBounds, Clocks};
+pub use custom::CustomModel;
 pub use happens_before::HappensBefore;
 pub use replay::Replay;
 
@@ -178,6 +182,8 @@ pub struct Prepared<'a> {
     /// The options of the query, and those that follow from the history.
     options: Vec<(String, Value)>,
     model: Box<dyn AnyModel>,
+    /// The model, if it is not in the registry.
+    custom: Option<CustomModel>,
     objects: Vec<Object>,
     recorded: Recorded,
     /// Shared by all isolation levels; computed when the first of them is checked.
@@ -207,7 +213,7 @@ pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<
     let recorded = Recorded::new(history, entry, &mut options, &mut objects);
     let model = build(entry, Options(&options))?;
     let (transactions, trials) = Default::default();
-    Ok(Prepared { history, query, entry, options, model, objects, recorded, transactions, trials })
+    Ok(Prepared { history, query, entry, options, model, custom: None, objects, recorded, transactions, trials })
 }
 
 impl Prepared<'_> {
@@ -365,7 +371,10 @@ pub fn assert_linearizable<M: Model>(history: &History, model: &M) {
 
 fn build(entry: &'static ModelEntry, options: Options<'_>) -> Result<Box<dyn AnyModel>, QueryError> {
     let known = || entry.options.iter().map(|option| option.name);
-    if let Some((name, _)) = options.0.iter().find(|(name, _)| known().all(|known| known != name)) {
+    // Any model may meet results that it has no rule for.
+    let is_general = |name: &str, value: &Value| name == models::RESULTS.name && value.as_str() == Some("unchecked");
+    let is_unknown = |(name, value): &&(String, Value)| known().all(|known| known != name) && !is_general(name, value);
+    if let Some((name, _)) = options.0.iter().find(is_unknown) {
         return Err(QueryError::UnknownOption { model: entry.id, name: name.clone(), known: known().collect() });
     }
     (entry.build)(&options).map_err(|(name, expected)| QueryError::BadOption { model: entry.id, name, expected })

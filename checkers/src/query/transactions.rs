@@ -13,7 +13,8 @@ use crate::verdict::{Cause, CauseKind, Verdict};
 
 impl Prepared<'_> {
     pub(super) fn has_transactions(&self) -> bool {
-        self.history.functions().iter().any(|name| name == "txn")
+        // What a `txn` of a custom model does is up to that model.
+        self.custom.is_none() && self.history.functions().iter().any(|name| name == "txn")
     }
 
     /// The verdict of the isolation engine; `None` if the question is not one for it.

@@ -7,7 +7,7 @@ pub use space::Transitions;
 pub(crate) use space::{Next, Refused, call, prepare};
 pub(crate) use weight::weight;
 
-use crate::history::Value;
+use crate::history::{History, Value};
 use std::fmt;
 use std::hash::Hash;
 
@@ -122,6 +122,15 @@ pub trait Model: Send + Sync + 'static {
     /// # Errors
     /// [`Unsupported`], if the model has no rule for the operation; the whole verdict is then unknown.
     fn parse(&self, call: &Call<'_>) -> Result<Self::Op, Unsupported>;
+
+    /// Parses the operation at an index of a history, for a model that needs more of it than a [`Call`] has: its key, its
+    /// times or its other fields. Checks of a whole history use this method.
+    ///
+    /// # Errors
+    /// As [`Model::parse`].
+    fn parse_recorded(&self, history: &History, index: u32) -> Result<Self::Op, Unsupported> {
+        self.parse(&call(history, index))
+    }
 
     /// The state before all operations.
     fn initial(&self) -> Self::State;

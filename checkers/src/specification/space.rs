@@ -30,7 +30,7 @@ pub(crate) fn prepare<'m, M: Model>(
         if let Some(kind) = stop.raised() {
             return Err((index, Unsupported(kind.id().into())));
         }
-        let parsed = interned.model.parse(&call(history, index)).map_err(|refusal| (index, refusal))?;
+        let parsed = interned.model.parse_recorded(history, index).map_err(|refusal| (index, refusal))?;
         classes.push(intern(&mut interned.ops, &mut interned.op_ids, parsed));
     }
     assert_eq!(classes.len(), indices.len(), "every operation has a class");

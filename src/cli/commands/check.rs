@@ -3,13 +3,13 @@
 use crate::cli::args::{self, Global};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
+use crate::cli::model::ModelArguments;
 use crate::config::{KeyOption, Loaded};
-use crate::formats::{HistoryMapping, json_value};
+use crate::formats::HistoryMapping;
 use crate::gate::rules;
 use crate::outcome::{InputError, Report};
 use crate::pipeline::{self, CheckOptions, CheckRequest, Context, Inputs, OperationOrder, clocks_within};
 use crate::units::ClockDifference;
-use causet_checkers::history::Value;
 use causet_checkers::{Clocks, Shrink};
 use clap::ValueEnum;
 use std::sync::Arc;
@@ -19,16 +19,13 @@ use std::sync::Arc;
   causet check history.edn
   causet check store/latest
   causet check histories/ --model cas-register
+  causet check history.jsonl --model lease.py
   causet check history.jsonl --model register --model-option initial=0 --report json | jq .verdict")]
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     pub(super) inputs: args::Inputs,
-    /// Data type of the objects (see `causet list models`) [default: inferred from the operations]
-    #[arg(long, value_name = "ID", value_parser = Ids::Of(&["models"]), hide_possible_values = true)]
-    model: Option<String>,
-    /// Option of the model, such as initial=0; the value is JSON; repeatable
-    #[arg(long, value_name = "NAME=VALUE")]
-    model_option: Vec<String>,
+    #[command(flatten)]
+    pub(super) model: ModelArguments,
     /// Consistency property (see `causet list properties`); repeatable [default: linearizable; for the folder of a
     /// Jepsen or Maelstrom run, what its workload promises]
     #[arg(long, alias = "consistency-models", value_name = "ID", value_delimiter = ',', value_parser = Ids::Of(&["properties"]), hide_possible_values = true)]
@@ -126,8 +123,6 @@ impl Arguments {
                 if matches!(self.order, Some(OrderArgument::Time)) { mapping.ordered_by_time() } else { mapping };
         });
         let options = CheckOptions {
-            model: self.model.clone(),
-            model_options: self.model_option.iter().map(|text| option(text)).collect::<Result<_, String>>()?,
             properties: properties(self),
             shrink: match self.shrink {
                 ShrinkArgument::Off => Shrink::Off,
@@ -143,9 +138,13 @@ impl Arguments {
             rules: Arc::new(rules),
             ..CheckOptions::default()
         };
-        options.validate()?;
         let follows_workload = self.property.is_empty() && self.at_least.is_none();
-        Ok(Ok((inputs, CheckRequest { follows_workload, ..options.into() }, context)))
+        let request = self.model.apply(CheckRequest { follows_workload, ..options.into() }, &self.reporting)?;
+        if self.model.model_command.as_deref() == Some("-") && inputs.paths.iter().any(|path| path == "-") {
+            return Err("standard input can't be both the history and the model".to_owned());
+        }
+        let context = request.reading(&context);
+        Ok(Ok((inputs, request, context)))
     }
 }
 
@@ -163,10 +162,4 @@ fn clocks(text: &str) -> Result<OperationOrder, String> {
         "auto" => Clocks::Auto,
         bounds => clocks_within(&ClockDifference::try_from(bounds.to_owned())?),
     }))
-}
-
-fn option(text: &str) -> Result<(String, Value), String> {
-    let expected = || format!("--model-option {text}: expected NAME=VALUE, such as initial=0");
-    let (name, value) = text.split_once('=').ok_or_else(expected)?;
-    Ok((name.to_owned(), json_value(value).unwrap_or_else(|| Value::str(value))))
 }

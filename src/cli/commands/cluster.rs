@@ -6,6 +6,7 @@ use super::{analyze, check};
 use crate::cli::args::{Cli, Command, Configuration, Global};
 use crate::cli::engine::{DRIVER, EngineProcess, read_message, write_message};
 use crate::cli::{exit, limits, rows};
+use crate::external::ModelProgram;
 use crate::formats::KeyMode;
 use crate::outcome::{Extent, Report};
 use crate::pipeline::Inputs;
@@ -142,7 +143,8 @@ fn run_task(verb: Verb, header: &Header, task: &Task<'_>) -> Result<Output, Stri
     };
     match verb {
         Verb::Check(mut args) => {
-            enter(&args.inputs.inputs)?;
+            let python = args.model.model.iter().filter(|model| ModelProgram::is_python(model));
+            enter(&args.inputs.inputs.iter().chain(python).cloned().collect::<Vec<_>>())?;
             args.configuration = configuration;
             let first = |errors: Vec<_>| errors.first().map(ToString::to_string).unwrap_or_default();
             let (inputs, request, context) = args.request(task.context)?.map_err(first)?;

@@ -9,6 +9,7 @@ use crate::collect::{
 };
 use crate::config::Loaded;
 use crate::detect::Settings;
+use crate::external::ModelProgram;
 use crate::gate::rules;
 use crate::outcome::InputError;
 use crate::pipeline::{CheckOptions, Plan};
@@ -323,6 +324,17 @@ fn questions(args: &Arguments, loaded: Option<&Loaded>) -> Result<(Vec<CheckOpti
     let plan = plan.map_err(lines)?;
     let thresholds = plan.as_ref().map(|plan| plan.thresholds.clone()).unwrap_or_default();
     let Judging { check: properties, model, .. } = &args.live;
+    let is_live_program =
+        |loaded: &Loaded, at: usize| loaded.config.checks[at].inputs.is_empty() && loaded.program(at).is_some();
+    let has_program = |loaded: &Loaded| (0..loaded.config.checks.len()).any(|at| is_live_program(loaded, at));
+    if model.as_deref().is_some_and(ModelProgram::is_python) || properties.is_empty() && loaded.is_some_and(has_program)
+    {
+        return Err(
+            "the live check begins in the middle of a history, so it has only the built-in models; collect with \
+                    --store, and check the store with `causet check STORE --model FILE.py` or `causet gate`"
+                .to_owned(),
+        );
+    }
     if !properties.is_empty() {
         let rules = loaded.map(rules::rules).transpose().map_err(lines)?.unwrap_or_default();
         let (properties, model, rules) = (properties.clone(), model.clone(), Arc::new(rules));

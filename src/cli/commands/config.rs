@@ -50,8 +50,10 @@ fn with_later_keys(text: &str, loaded: &Loaded) -> String {
     const CHECK: &str = "[[check]]\n";
     let mut parts = text.split(CHECK);
     let first = parts.next().unwrap_or_default().to_owned();
-    let check =
-        |(at, rest): (usize, &str)| format!("{CHECK}{}{rest}", if loaded.merges(at) { "merge = true\n" } else { "" });
+    let check = |(at, rest): (usize, &str)| {
+        let later = loaded.later.get(at).and_then(|later| toml::to_string(later).ok()).unwrap_or_default();
+        format!("{CHECK}{later}{rest}")
+    };
     let history =
         Some(loaded.history.to_toml()).filter(|section| !section.is_empty()).map(|section| format!("\n{section}"));
     std::iter::once(first).chain(parts.enumerate().map(check)).chain(history).collect()

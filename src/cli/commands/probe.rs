@@ -66,7 +66,8 @@ fn probe(args: &Arguments, context: &Context) -> Result<FullReport, String> {
     let trial = args.trial.trial(&database.name(), RATE);
     let history = trial.out.join(HISTORY_FILE).display().to_string();
     let guarantee = args.trial.guarantee(workload, &[promise]);
-    let test = ClusterTest { command: "probe", ..ClusterTest::new(trial, workload.id, guarantee) };
+    let test =
+        args.trial.with_model(ClusterTest { command: "probe", ..ClusterTest::new(trial, workload.id, guarantee) })?;
     let source = workload.source(args.trial.keys, database.reads_lag())?;
     context.note(&format!("the data is in {}, which is removed in the end", database.namespace()));
     let mut report = super::trial::perform(&test, &mut database, source, context)?;

@@ -38,7 +38,7 @@ pub(in crate::cli) struct Arguments {
     /// Number of servers [default: 3]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
     nodes: Option<u16>,
-    /// Faults to inject: crash, pause, partition, delay; all; none [default: none]
+    /// Faults to inject: crash, pause, partition, delay; all of these; membership (raft); none [default: none]
     #[arg(long, value_name = "IDS")]
     faults: Option<String>,
     /// Allow faults that the system does not tolerate
@@ -65,6 +65,7 @@ pub(in crate::cli) struct Arguments {
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     limits::report("run", &args.trial.reporting, global, |context, _| match &args.system {
+        Some(id) if id.contains("://") => Err("SYSTEM is a URL; `causet probe` tests a running database".to_owned()),
         #[cfg(feature = "serve")]
         Some(id) => system(id, args, context),
         #[cfg(not(feature = "serve"))]
@@ -77,6 +78,9 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 #[cfg(feature = "serve")]
 fn faults_of(about: &crate::node::SystemInfo, args: &Arguments) -> Result<Vec<Disruption>, String> {
     let mut faults = Disruption::parse_list(args.faults.as_deref().unwrap_or("none"))?;
+    if faults.contains(&Disruption::Membership) && about.entry.id != "raft" {
+        return Err("of the real servers, only those of raft can change their members".to_owned());
+    }
     let is_allowed = |fault: &Disruption| args.beyond || about.tolerates.contains(&fault.id());
     if args.faults.as_deref() == Some("all") {
         faults.retain(is_allowed);
@@ -92,6 +96,7 @@ fn faults_of(about: &crate::node::SystemInfo, args: &Arguments) -> Result<Vec<Di
 #[cfg(feature = "serve")]
 fn system(id: &str, args: &Arguments, context: &Context) -> Result<FullReport, String> {
     use crate::lab::files::{mutant_of, workload_of};
+    use crate::outcome::{Answer, RemarkKind};
     use crate::pipeline::Guarantee;
     let system = super::serve::system(id)?;
     let about = system.about();
@@ -100,7 +105,11 @@ fn system(id: &str, args: &Arguments, context: &Context) -> Result<FullReport, S
     }
     let workload = workload_of(system, args.workload.as_deref().unwrap_or(about.workloads[0].id))?;
     let program = std::env::current_exe().map_err(|error| format!("can't find this program: {error}"))?;
-    let mut cluster = crate::served::ServedCluster::new(program, about, args.nodes.unwrap_or(3).into());
+    let (faults, members) = (faults_of(about, args)?, usize::from(args.nodes.unwrap_or(3)));
+    // A spare server joins with an empty folder.
+    let has_spare = faults.contains(&Disruption::Membership);
+    let mut cluster = crate::served::ServedCluster::new(program, about, members + usize::from(has_spare));
+    cluster.initial_members = has_spare.then_some(members);
     cluster.options = super::serve::system_options(about, &args.option)?;
     cluster.mutant = args.mutant.as_deref().map(|id| mutant_of(system, id)).transpose()?;
     let guarantee = match (&args.trial.property[..], about.promises(&cluster.options)) {
@@ -115,12 +124,15 @@ fn system(id: &str, args: &Arguments, context: &Context) -> Result<FullReport, S
             Guarantee::Properties { model: first.model.to_owned(), properties: properties.to_vec() }
         }
     };
-    let trial = TrialPlan {
-        faults: faults_of(about, args)?,
-        ..args.trial.trial_with_readers(id, SYSTEM_RATE, cluster.nodes().len())
-    };
+    let trial = TrialPlan { faults, ..args.trial.trial_with_readers(id, SYSTEM_RATE, cluster.nodes().len()) };
     let source = workloads::SystemWorkload::new(about, *workload, args.trial.keys.unwrap_or(5));
-    trial::perform(&ClusterTest::new(trial, workload.id, guarantee), &mut cluster, Box::new(source), context)
+    let test = args.trial.with_model(ClusterTest::new(trial, workload.id, guarantee))?;
+    let mut report = trial::perform(&test, &mut cluster, Box::new(source), context)?;
+    if let Some(mutant) = cluster.mutant.filter(|_| matches!(report.answer(), Some(Answer::Holds | Answer::Unknown))) {
+        let history = test.trial.out.join(crate::harness::HISTORY_FILE).display().to_string();
+        report.remark(&history, RemarkKind::Warning, [crate::lab::known_bug::missed_bug_hint(id, mutant)]);
+    }
+    Ok(report)
 }
 
 fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {
@@ -140,5 +152,5 @@ fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {
     let trial =
         TrialPlan { faults, ..args.trial.trial_with_readers(&cluster.name(), PROGRAM_RATE, cluster.nodes().len()) };
     let test = ClusterTest::new(trial, workload.id, args.trial.guarantee(workload, workload.properties));
-    trial::perform(&test, &mut cluster, workload.source(args.trial.keys, true)?, context)
+    trial::perform(&args.trial.with_model(test)?, &mut cluster, workload.source(args.trial.keys, true)?, context)
 }

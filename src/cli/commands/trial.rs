@@ -3,10 +3,11 @@
 use crate::cli::args::Reporting;
 use crate::cli::ids::Ids;
 use crate::cli::limits;
+use crate::cli::model::ModelArguments;
 use crate::harness::workloads::StandardWorkload;
 use crate::harness::{ClusterUnderTest, OperationSource, TrialPlan};
 use crate::outcome::{Answer, FullReport};
-use crate::pipeline::{ClusterTest, Context, Guarantee};
+use crate::pipeline::{CheckOptions, ClusterTest, Context, Guarantee};
 use crate::units::duration;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -19,6 +20,8 @@ pub(in crate::cli) struct TrialArguments {
     /// repeatable
     #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = Ids::Of(&["properties"]), hide_possible_values = true)]
     pub property: Vec<String>,
+    #[command(flatten)]
+    model: ModelArguments,
     /// Number of clients [default: 5, and for run one more for each node]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1000))]
     clients: Option<u16>,
@@ -77,11 +80,12 @@ impl TrialArguments {
         }
     }
 
-    /// The same with a client at each of these nodes that only reads, as far as half of the clients suffice.
+    /// The same with a client at each of these nodes that only reads, as far as half of the clients suffice and two
+    /// remain whose writes can overlap.
     pub(super) fn trial_with_readers(&self, name: &str, rate: u32, nodes: usize) -> TrialPlan {
         let trial = self.trial(name, rate);
         let (clients, readers) = match self.clients {
-            Some(_) => (trial.clients, nodes.min(trial.clients / 2)),
+            Some(_) => (trial.clients, nodes.min(trial.clients / 2).min(trial.clients.saturating_sub(2))),
             None => (trial.clients + nodes, nodes),
         };
         TrialPlan { clients, readers, ..trial }
@@ -92,6 +96,24 @@ impl TrialArguments {
         let promised = || promised.iter().map(|&property| property.to_owned()).collect();
         let properties = if self.property.is_empty() { promised() } else { self.property.clone() };
         Guarantee::Properties { model: workload.model.to_owned(), properties }
+    }
+
+    /// The test with the model of `--model`, if there is one. What a system promises is about its own model, so another one
+    /// is checked for linearizability unless `--property` says otherwise.
+    pub(super) fn with_model(&self, test: ClusterTest) -> Result<ClusterTest, String> {
+        if !self.model.is_given() {
+            return Ok(test);
+        }
+        let mut options = CheckOptions::default();
+        match &test.guarantee {
+            Guarantee::Properties { model, properties } if !self.property.is_empty() || !self.model.names_model() => {
+                options.model = Some(model.clone());
+                options.properties.clone_from(properties);
+            }
+            _ if !self.model.names_model() => return Err("the options of a model need --model".to_owned()),
+            _ => {}
+        }
+        Ok(test.checked_by(self.model.apply(options.into(), &self.reporting)?))
     }
 }
 
@@ -106,8 +128,9 @@ pub(super) fn perform(
     limits::end_with_sigterm(context).and_then(|()| limits::end_with_sighup(context))?;
     let run = limits::to_its_end(|| test.record(cluster, source, context))?;
     let mut report = test.check(run, context);
+    let is_own_model = test.request.as_ref().is_some_and(|request| request.program.is_some());
     // Of a database, the traces have only the clients' side.
-    if test.command == "run" && report.answer() == Some(Answer::Violated) {
+    if test.command == "run" && !is_own_model && report.answer() == Some(Answer::Violated) {
         report.next.push(format!("causet why {}", super::analyze::quoted(&test.trial.out.to_string_lossy())));
     }
     Ok(report)

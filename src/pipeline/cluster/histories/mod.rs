@@ -32,7 +32,7 @@ pub(super) fn work(request: &CheckRequest, task: &Task<'_>) -> Result<Output, St
             let merges = task.context.reading().merges;
             splits::read(task, |split, data, blocks| scatter::scatter(split, data, partitions, merges, blocks))
         }
-        Order::Check(plans) => task.reply(Vec::new(), &partition::check(&request.options, &plans, task)?),
+        Order::Check(plans) => task.reply(Vec::new(), &partition::check(request, &plans, task)?),
     }
 }
 
@@ -47,6 +47,7 @@ pub(crate) fn check(
     context: &Context,
 ) -> Result<FullReport, String> {
     plan::refuse_options(&request.options)?;
+    plan::refuse_program(request, context)?;
     let mut splits = Splits::default();
     splits.add(inputs, false, division, context)?;
     let partitions = splits.partitions(division);
@@ -56,6 +57,9 @@ pub(crate) fn check(
     let (mut results, mut attempts) = (Vec::new(), Vec::new());
     for (Planned { plan, sent }, parts) in planned.iter().zip(run(engine, &planned)?) {
         report.errors.extend(parts.iter().find_map(|part| part.errors.first().cloned()));
+        if parts.iter().any(|part| !part.errors.is_empty()) {
+            continue;
+        }
         remarks(&parts).into_iter().for_each(|remark| report.remark(&remark.input, remark.kind, [remark.text]));
         let start =
             models::find(&plan.model).and_then(|model| model.options.iter().find(|option| option.guess.is_some()));

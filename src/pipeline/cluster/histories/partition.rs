@@ -8,7 +8,7 @@ use crate::pipeline::check::Source;
 use crate::pipeline::cluster::splits::Shift;
 use crate::pipeline::cluster::{Task, from_block};
 use crate::pipeline::suggest::renamed;
-use crate::pipeline::{CheckOptions, Context};
+use crate::pipeline::{CheckOptions, CheckRequest, Context};
 use crate::store::ReadPosition;
 use causet_checkers::history::{History, Value};
 use causet_checkers::{Query, prepare};
@@ -58,7 +58,7 @@ pub(super) struct Checked {
     pub errors: Vec<InputError>,
 }
 
-pub(super) fn check(options: &CheckOptions, plans: &[Plan], task: &Task<'_>) -> Result<Vec<Checked>, String> {
+pub(super) fn check(request: &CheckRequest, plans: &[Plan], task: &Task<'_>) -> Result<Vec<Checked>, String> {
     let mut blocks: BTreeMap<PartId, &[u8]> = BTreeMap::new();
     for bytes in task.blocks {
         // The id is the first field.
@@ -66,7 +66,7 @@ pub(super) fn check(options: &CheckOptions, plans: &[Plan], task: &Task<'_>) -> 
             return Err(format!("the cluster repeated data: partition {} received a block twice", task.number));
         }
     }
-    plans.iter().map(|plan| Gathered::new(plan, &blocks)?.check(plan, options, task.context)).collect()
+    plans.iter().map(|plan| Gathered::new(plan, &blocks)?.check(plan, request, task.context)).collect()
 }
 
 /// The operations of one history in this partition.
@@ -105,7 +105,8 @@ impl Gathered {
         Ok(all)
     }
 
-    fn check(&self, plan: &Plan, options: &CheckOptions, context: &Context) -> Result<Checked, String> {
+    fn check(&self, plan: &Plan, request: &CheckRequest, context: &Context) -> Result<Checked, String> {
+        let (options, program) = (&request.options, request.program.as_ref());
         if self.rows.is_empty() {
             return Ok(Checked::default());
         }
@@ -124,13 +125,16 @@ impl Gathered {
             known_as: &plan.known_as,
             model_options: &guess,
             start_is_known: true,
+            program,
             ..Source::default()
         };
         let mut report = FullReport::default();
         options.each_property(&history, &source, context, &mut report);
+        // The position of an error of the model is that of a row here.
+        report.errors.iter_mut().for_each(|error| error.position = None);
         let mut results = Vec::new();
         for mut result in report.report.results {
-            let first = result.counterexamples.first().filter(|_| plan.guess.is_none());
+            let first = result.counterexamples.first().filter(|_| plan.guess.is_none() && program.is_none());
             let guesses = first.map(|first| self.initial_values(plan, &options, first)).transpose()?;
             result.counterexamples.iter_mut().for_each(|example| self.relocate(example, &history));
             results.push((result, guesses.unwrap_or_default()));

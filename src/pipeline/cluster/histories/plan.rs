@@ -61,6 +61,17 @@ pub(super) fn refuse_options(options: &CheckOptions) -> Result<(), String> {
     }
 }
 
+/// Refuses a model of the user's that the executors can't start, or whose parts are not the keys.
+pub(super) fn refuse_program(request: &CheckRequest, context: &Context) -> Result<(), String> {
+    match &request.program {
+        Some(program) if program.is_parent() => Err(refusal("the model is on standard input and output")),
+        Some(program) if request.options.try_out(program, context)? => {
+            Err(refusal(&format!("{} has its own `partition`", program.described())))
+        }
+        _ => Ok(()),
+    }
+}
+
 fn refusal(reason: &str) -> String {
     format!("{reason}, so this can't be checked in parts; `causet check` does it on one machine")
 }
@@ -154,11 +165,15 @@ impl Whole<'_> {
         if self.pieces.iter().any(|piece| piece.outline.is_of_run) || request.of_recorded_run(input, report).is_some() {
             return Err(refusal("the history of a test run is checked as a whole for what its workload promises"));
         }
-        if specimens.functions().find("txn").is_some() {
+        if request.program.is_none() && specimens.functions().find("txn").is_some() {
             return Err(refusal("transactions tie keys together"));
         }
         let runs_backwards = !self.is_merged && self.pieces.iter().any(|piece| piece.outline.runs_backwards);
         report.remark(input, RemarkKind::Warning, runs_backwards.then(|| RUNS_BACKWARDS.to_owned()));
+        let (known_as, lost) = (known_as(&options.folder, input), self.account.lost().filter(|_| !options.lenient));
+        if let Some(program) = request.program.as_ref().filter(|_| lost.is_none() && !specimens.is_empty()) {
+            return Ok(Some(self.planned(known_as, program.name(), options.properties, specimens)));
+        }
         let (renamed, assumption) = renamed(specimens, options.model.as_deref()).unzip();
         let specimens = renamed.as_ref().unwrap_or(specimens);
         let workload = Workload::of(specimens, None, &options, request.follows_workload);
@@ -168,7 +183,6 @@ impl Whole<'_> {
         }
         let query = Query { model: options.model.as_deref(), options: &options.model_options, ..Query::default() };
         let model = prepare(specimens, &query).ok().and_then(|prepared| models::find(prepared.model()));
-        let (known_as, lost) = (known_as(&options.folder, input), self.account.lost().filter(|_| !options.lenient));
         let Some(model) = model.filter(|_| lost.is_none() && !specimens.is_empty()) else {
             // The answer needs no search, so it is that for the specimens.
             let first = report.results.len();
@@ -189,17 +203,21 @@ impl Whole<'_> {
         refuse_unstated_results(specimens, model, &options)?;
         refuse_ambiguous_false(specimens, model, &options)?;
         refuse_ambiguous_null(specimens, model)?;
-        Ok(Some(Plan {
-            input: input.clone(),
+        Ok(Some(self.planned(known_as, model.id.to_owned(), options.properties, specimens)))
+    }
+
+    fn planned(&self, known_as: String, model: String, properties: Vec<String>, specimens: &History) -> Plan {
+        Plan {
+            input: self.account.path.clone(),
             known_as,
-            model: model.id.to_owned(),
-            properties: options.properties,
+            model,
+            properties,
             initial: specimens.initial().map(Into::into),
             guess: None,
             is_merged: self.is_merged,
             shared_processes: self.shared_processes(),
             parts: self.parts(),
-        }))
+        }
     }
 
     /// Each client may count its processes from 0, or not name them at all.

@@ -70,6 +70,7 @@ pub(super) struct Row {
     pub key: SentValue,
     pub input: SentValue,
     pub ending: Ending,
+    pub fields: SentValue,
     pub call: i64,
     pub ret: i64,
     /// The recorded times, unless they are `call` and `ret`.
@@ -101,6 +102,7 @@ impl Row {
                 Status::Fail => Ending::Fail,
                 Status::Info => Ending::Info,
             },
+            fields: history.fields(at).into(),
             call,
             ret,
             times: if times == Some((call, ret)) { Times::Same } else { Times::OfEvents(times) },
@@ -137,6 +139,7 @@ pub(super) fn history(rows: &[Row], initial: Option<&SentValue>) -> Result<Histo
             let (key, input, completion) = (row.key.value(), row.input.value(), row.completion());
             let (process, function, call, ret) = (&*row.process, &*row.function, row.call, Some(row.ret));
             builder.set_position(number);
+            builder.set_fields(row.fields.value());
             builder.operation(Complete { process, function, key, input, call, ret, completion })
         })
     } else {
@@ -147,6 +150,7 @@ pub(super) fn history(rows: &[Row], initial: Option<&SentValue>) -> Result<Histo
         crate::statistics::sorted(rows.iter().enumerate().flat_map(both)).into_iter().try_for_each(|(_, is_end, at)| {
             let (row, times) = (&rows[at], rows[at].time_ns());
             builder.set_position(at as u64);
+            builder.set_fields(row.fields.value());
             match is_end {
                 false => builder.invoke(
                     &row.process,

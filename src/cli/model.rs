@@ -1,0 +1,80 @@
+//! The options that choose a model: a built-in one, or a program.
+
+use super::args::Reporting;
+use super::ids::Ids;
+use crate::external::ModelProgram;
+use crate::formats::json_value;
+use crate::pipeline::CheckRequest;
+use crate::units::duration;
+use causet_checkers::history::Value;
+use std::time::Duration;
+
+#[derive(Clone, Debug, clap::Args)]
+pub(in crate::cli) struct ModelArguments {
+    /// Data type of the objects (see `causet list models`), or a Python file with your own `initial()` and
+    /// `step(state, op)` [default: inferred from the operations]
+    #[arg(long, value_name = "ID|FILE.py", value_parser = Ids::Of(&["models"]), hide_possible_values = true)]
+    pub model: Option<String>,
+    /// Shell command of a model that speaks the model protocol; `-` if it is on standard input and output
+    #[arg(long, value_name = "COMMAND", conflicts_with = "model")]
+    pub model_command: Option<String>,
+    /// Option of the model, such as initial=0; the value is JSON; repeatable
+    #[arg(long, value_name = "NAME=VALUE")]
+    model_option: Vec<String>,
+    /// How long a model of your own may take for one answer [default: 10s]
+    #[arg(long, value_name = "DURATION", value_parser = duration)]
+    model_timeout: Option<Duration>,
+}
+
+impl ModelArguments {
+    pub(in crate::cli) fn names_model(&self) -> bool {
+        self.model.is_some() || self.model_command.is_some()
+    }
+
+    /// Whether any of these options is given.
+    pub(in crate::cli) fn is_given(&self) -> bool {
+        self.names_model() || !self.model_option.is_empty() || self.model_timeout.is_some()
+    }
+
+    /// The request with the model and its options. Without a model here, that of the request stays.
+    pub(in crate::cli) fn apply(
+        &self,
+        mut request: CheckRequest,
+        reporting: &Reporting,
+    ) -> Result<CheckRequest, String> {
+        request.options.model_options = self.model_option.iter().map(|text| option(text)).collect::<Result<_, _>>()?;
+        let mut program = match (self.model.as_deref(), self.model_command.as_deref()) {
+            (Some(path), _) if ModelProgram::is_python(path) => ModelProgram::python(path),
+            (_, Some("-")) if reporting.uses_standard_output() => {
+                return Err("--model-command - needs standard output; write each report to a file, such as \
+                            --report json=report.json"
+                    .to_owned());
+            }
+            (_, Some("-")) => ModelProgram::parent(),
+            (_, Some(command)) => ModelProgram::command(command, ""),
+            _ if self.model_timeout.is_some() => {
+                return Err("--model-timeout is for --model FILE.py and --model-command".to_owned());
+            }
+            (id, None) => {
+                request.options.model = id.map(str::to_owned).or(request.options.model);
+                return request.validate().map(|()| request);
+            }
+        };
+        program.timeout = self.model_timeout.unwrap_or(program.timeout);
+        let request = request.with_program(program);
+        request.validate().map(|()| request)
+    }
+}
+
+impl Reporting {
+    fn uses_standard_output(&self) -> bool {
+        let has_path = |report: &String| report.split_once('=').is_some_and(|(_, path)| path != "-");
+        self.report.is_empty() || !self.report.iter().all(has_path)
+    }
+}
+
+fn option(text: &str) -> Result<(String, Value), String> {
+    let expected = || format!("--model-option {text}: expected NAME=VALUE, such as initial=0");
+    let (name, value) = text.split_once('=').ok_or_else(expected)?;
+    Ok((name.to_owned(), json_value(value).unwrap_or_else(|| Value::str(value))))
+}
