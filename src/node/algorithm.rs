@@ -238,6 +238,8 @@ impl Setup {
     pub(crate) const HOME: &'static str = "@home";
     /// The option that a real process sets for a client; see [`Setup::last_number`].
     pub(crate) const LAST_NUMBER: &'static str = "@last-number";
+    /// The option that a real process sets for a server; see [`Setup::has_lost_disk`].
+    pub(crate) const LOST_DISK: &'static str = "@lost-disk";
 
     fn reserved(&self, name: &str) -> Option<u64> {
         self.options.iter().find(|(known, _)| known == name)?.1.parse().ok()
@@ -251,6 +253,11 @@ impl Setup {
     /// Whether the node runs in a real process: it then does nothing that only serves to provoke bugs.
     pub fn is_served(&self) -> bool {
         self.home().is_some()
+    }
+
+    /// Whether the server's disk replaces one that was lost, so that an empty log does not mean that it is new.
+    pub(crate) fn has_lost_disk(&self) -> bool {
+        self.reserved(Self::LOST_DISK).is_some()
     }
 
     /// A client numbers its requests from above this number. Real clients take turns with an id, and servers would take

@@ -2,17 +2,20 @@
 
 use super::disk::{Done, Folder, Job};
 use super::export::Exporter;
+use super::handshake::Handshake;
 use super::options::Layout;
 use super::peers::Link;
 use super::surroundings::{Surroundings, wall_clock};
 use super::tasks::Workshop;
 use super::tracer::Tracer;
 use super::{ServeOptions, Tell, secret};
+use crate::algorithms::raft;
 use crate::node::host::{ClockReading, DiskContents, Environment, Host, HostInput, Parcel, Stepped};
 use crate::node::record::Recording;
 use crate::node::{ClientOperation, MILLISECOND, NodeId, Response, Setup, System};
 use crate::trace_context::TraceParent;
 use std::cmp::Reverse;
+use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, oneshot};
@@ -23,13 +26,20 @@ const MOST_UNWRITTEN: usize = 64 << 20;
 const TURN: usize = 256;
 /// The longest sleep.
 const NAP: u64 = 100 * MILLISECOND;
-/// 1 January 2024 in microseconds since 1970. The numbers of requests count microseconds from there.
-const FIRST_NUMBER: u64 = 1_704_067_200_000_000;
 
 /// What sockets bring.
 pub(super) enum Input {
     Parcels(Vec<Parcel>),
     Call(Call),
+    Standing(oneshot::Sender<Standing>),
+}
+
+/// The present roles of the server, and the leader that it knows.
+pub(super) struct Standing {
+    pub(super) roles: Vec<String>,
+    pub(super) leader: Option<NodeId>,
+    /// The voters in its latest configuration, if the system is Raft.
+    pub(super) members: Option<Vec<NodeId>>,
 }
 
 /// An operation for a client of this process, which has no other.
@@ -48,25 +58,27 @@ pub(super) struct Engine<'a> {
     host: Host<'a>,
     env: Surroundings,
     last_number: u64,
-    disk: (std::sync::mpsc::Sender<Vec<Job>>, JoinHandle<()>),
+    disk: (Arc<std::sync::mpsc::Sender<Vec<Job>>>, JoinHandle<()>),
     done: mpsc::UnboundedReceiver<Done>,
 }
 
 impl<'a> Engine<'a> {
-    /// Opens the data of a server. Returns what it starts with.
+    /// Takes over the folder of a server, and lets the handshakes succeed. Returns what the server starts with.
     pub(super) fn new(
         system: &'a dyn System,
         options: &ServeOptions,
         layout: Layout,
+        mut folder: Folder,
+        handshake: &Handshake,
         links: Vec<Option<Link>>,
         tell: &Tell,
     ) -> Result<(Self, DiskContents), String> {
-        let (about, setup) = (system.about(), options.setup(layout));
+        let (about, mut setup) = (system.about(), options.setup(layout));
+        if folder.index().label.is_rebuilt {
+            setup.options.push((Setup::LOST_DISK.to_owned(), "1".to_owned()));
+        }
         let fail = |error: std::io::Error| format!("{}: {error}", options.data.display());
-        let owner = format!("n{} of {} servers of {}", layout.me, layout.servers, about.entry.id);
-        let mut folder =
-            Folder::open(&options.data, &owner, (wall_clock() / 1000).saturating_sub(FIRST_NUMBER)).map_err(fail)?;
-        let (life, (log, blobs)) = (folder.life().clone(), folder.contents().map_err(fail)?);
+        let (life, (log, blobs)) = (folder.index().life.clone(), folder.contents().map_err(fail)?);
         let exporter = Exporter::start(options, about.entry.id, layout, life.incarnation, tell)?;
         let tracer = exporter.map(|exporter| Tracer::new(system, &setup, options.sample, &life, exporter));
         let ((report, done), (jobs, to_do)) = (mpsc::unbounded_channel(), std::sync::mpsc::channel());
@@ -91,11 +103,14 @@ impl<'a> Engine<'a> {
             halted: None,
             tell: tell.clone(),
         };
+        let jobs = Arc::new(jobs);
+        handshake.admit(&folder, Arc::downgrade(&jobs));
         let writer = std::thread::spawn(move || folder.work(&to_do, &|done| drop(report.send(done))));
         let mut host = Host::new(system, setup, secret::random_number(), Recording::History);
         host.ignore_invariants();
         let found = DiskContents { durable: log.len(), log, blobs, ..DiskContents::default() };
-        Ok((Self { host, env, last_number: life.last_number, disk: (jobs, writer), done }, found))
+        let last_number = life.last_number + layout.number_offset();
+        Ok((Self { host, env, last_number, disk: (jobs, writer), done }, found))
     }
 
     /// Runs until it is to stop or the server halts; then finishes the writes and exports the spans.
@@ -149,6 +164,13 @@ impl<'a> Engine<'a> {
                 match input {
                     Input::Parcels(parcels) => parcels.into_iter().try_for_each(|parcel| self.deliver(parcel))?,
                     Input::Call(call) => self.call(call)?,
+                    Input::Standing(reply) => {
+                        if let Some(server) = self.host.process(self.env.layout.me) {
+                            let members = server.process().downcast_ref::<raft::Server>().map(raft::Server::members);
+                            let _ =
+                                reply.send(Standing { roles: server.roles(), leader: server.known_leader(), members });
+                        }
+                    }
                 }
             }
         }

@@ -3,7 +3,8 @@
 //! A process has one server of the system, and one client of the system for each connection that it accepts; so any
 //! process takes any request, and the system's own client finds the leader and retries. One thread steps all these nodes
 //! (`engine`, with `surroundings` as their environment) and serves the sockets (`peers`, `clients`). One thread owns the
-//! disk (`disk`, `wal`), and one exports spans (`tracer`, `export`).
+//! disk (`disk`, `index`, `wal`), and one exports spans (`tracer`, `export`). `startup`, `handshake` and `roster` keep a
+//! server out of the cluster whose folder is the wrong one or has lost data.
 
 #![expect(clippy::disallowed_methods, reason = "this is where the algorithms get real clocks and threads")]
 
@@ -12,11 +13,19 @@ mod commands;
 mod disk;
 mod engine;
 mod export;
+#[doc(hidden)]
+pub mod fuzzing;
+mod handshake;
+mod index;
 mod jobs;
+mod members;
 mod options;
 mod peers;
+mod replies;
 pub(crate) mod resp;
+mod roster;
 mod secret;
+mod startup;
 mod surroundings;
 mod tasks;
 mod tracer;
@@ -28,8 +37,9 @@ pub use tasks::{MapReduceProgram, ShellProgram, WordCount};
 use crate::node::System;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::net::TcpListener;
-use tokio::sync::mpsc;
+use tokio::sync::{Semaphore, mpsc};
 
 /// What a server has to say while it runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,6 +63,8 @@ type Tell = Arc<dyn Fn(ServerNews) + Send + Sync>;
 
 /// How many requests and groups of messages may wait for the engine before their senders have to.
 const INBOX: usize = 256;
+/// How long a server waits at its start for the servers that neither respond nor refuse the connection.
+const FIRST_HANDSHAKES: Duration = Duration::from_millis(300);
 
 /// Runs one server of a system until `stop` returns true, which is asked ten times a second.
 ///
@@ -72,13 +84,21 @@ pub fn serve(
     let result = threads.block_on(async {
         let (for_servers, servers) = listen(&options.cluster[layout.me.index()], options).await?;
         let (for_clients, clients) = listen(&options.listen, options).await?;
-        let identity = options.identity(system.about());
-        let (inbox, inputs) = mpsc::channel(INBOX);
-        let links = peers::connect(for_servers, options, layout, &identity, &inbox, &tell);
-        let (engine, found) = engine::Engine::new(system, options, layout, links, &tell)?;
-        tokio::spawn(clients::accept(for_clients, clients::Gateway::new(system.about(), options, layout, inbox)));
-        tell(ServerNews::Ready { clients, servers });
-        engine.run(found, inputs, stop).await
+        let (about, tried, (inbox, inputs)) = (system.about(), Arc::new(Semaphore::new(0)), mpsc::channel(INBOX));
+        let handshake = Arc::new(handshake::Handshake::new(about, options, layout));
+        let links = peers::connect(for_servers, options, layout, &handshake, &tried, &inbox, &tell);
+        let Some(folder) = startup::open_folder(about, options, layout, &handshake, stop, &tell).await? else {
+            return Ok(());
+        };
+        let (engine, found) = engine::Engine::new(system, options, layout, folder, &handshake, links, &tell)?;
+        // A server with the wrong folder should find that out before it serves a client.
+        let _ = tokio::time::timeout(FIRST_HANDSHAKES, tried.acquire_many(u32::from(layout.servers) - 1)).await;
+        if handshake.expulsion().is_none() {
+            tokio::spawn(clients::accept(for_clients, clients::Gateway::new(system.about(), options, layout, inbox)));
+            tell(ServerNews::Ready { clients, servers });
+        }
+        engine.run(found, inputs, &|| stop() || handshake.expulsion().is_some()).await?;
+        handshake.expulsion().map_or(Ok(()), |why| Err(format!("{}: {why}", options.data.display())))
     });
     threads.shutdown_background();
     result

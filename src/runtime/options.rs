@@ -1,5 +1,6 @@
 //! The settings of a server, and the ids of the nodes that follow from them.
 
+use super::disk::Claim;
 use super::{MapReduceProgram, WordCount};
 use crate::node::{Cluster, Mutant, NodeId, Setup, SystemInfo};
 use std::path::PathBuf;
@@ -20,6 +21,13 @@ const DEFAULTS: &[(&str, &str)] = &[
     ("chunk", "262144"),
     ("split", "100000"),
 ];
+
+/// By system, the options that decide where data is or which servers have it. A folder keeps their values.
+const LAYOUT_OPTIONS: &[(&str, &[&str])] =
+    &[("kv", &["replicas", "reads", "writes", "virtual-nodes"]), ("spanner", &["shards"]), ("mapreduce", &["reduces"])];
+
+/// The systems whose servers can be rebuilt: all that they can't restore otherwise is in Raft's log.
+const REBUILDABLE: &[&str] = &["raft", "cache", "filestore", "spanner"];
 
 const MOST_SERVERS: usize = 64;
 const MOST_CLIENTS: usize = 4096;
@@ -48,6 +56,11 @@ pub struct ServeOptions {
     pub index: usize,
     /// Where `n1`, `n2`, … listen for each other, as `HOST:PORT`.
     pub cluster: Vec<String>,
+    /// For Raft: how many servers of `cluster`, from the first one, were its members at the beginning. The others can be
+    /// added while it runs. `None`: all.
+    pub initial_members: Option<usize>,
+    /// Whether an empty folder replaces one that was lost, and gets its data from the other servers.
+    pub rebuild: bool,
     /// The folder with this server's data.
     pub data: PathBuf,
     /// Where it listens for clients.
@@ -76,6 +89,8 @@ impl ServeOptions {
         Self {
             index,
             cluster,
+            initial_members: None,
+            rebuild: false,
             data,
             listen: "127.0.0.1:6379".to_owned(),
             options: Vec::new(),
@@ -115,8 +130,55 @@ impl ServeOptions {
             return Err(format!("{} is not a folder", files.display()));
         }
         self.options.iter().try_for_each(|(name, value)| about.check_option(name, value))?;
+        if self.initial_members.is_some() && about.entry.id != "raft" {
+            return Err("--initial-members: only raft can change its members".to_owned());
+        }
+        let members = self.initial_members.unwrap_or(servers);
+        if !(1..=servers).contains(&members) {
+            return Err(format!("--initial-members {members}: expected 1 to {servers}, the size of --cluster"));
+        }
+        if self.rebuild && !self.can_rebuild(about) {
+            return Err(format!(
+                "--rebuild needs three or more servers of {}, or a worker of mapreduce",
+                REBUILDABLE.join(", ")
+            ));
+        }
         let each = MOST_CLIENTS.min(60_000 / servers);
-        Ok(Layout { me: NodeId(self.index as u16), servers: servers as u16, each: each as u16 })
+        Ok(Layout {
+            me: NodeId(self.index as u16),
+            servers: servers as u16,
+            members: members as u16,
+            each: each as u16,
+        })
+    }
+
+    /// The other servers must be able to elect a leader without this one.
+    fn can_rebuild(&self, about: &SystemInfo) -> bool {
+        // The workers of MapReduce store nothing.
+        let is_worker = about.entry.id == "mapreduce" && self.index > 0;
+        (REBUILDABLE.contains(&about.entry.id) || is_worker) && self.cluster.len() >= 3
+    }
+
+    /// What an operator can do about a folder that has lost data.
+    pub(super) fn remedy(&self, about: &SystemInfo) -> &'static str {
+        match self.cluster.len() {
+            1 => "restore the folder from a backup, or use an empty one",
+            _ if self.can_rebuild(about) => "start with --rebuild and an empty folder, which the other servers fill",
+            _ => "this server can't return without its data, and the others continue without it",
+        }
+    }
+
+    /// What the folder must agree with.
+    pub(super) fn claim(&self, about: &SystemInfo, layout: Layout) -> Claim {
+        let (system, setup) = (about.entry.id, self.setup(layout));
+        let names = LAYOUT_OPTIONS.iter().filter(|(id, _)| *id == system).flat_map(|(_, names)| *names);
+        Claim {
+            me: layout.me,
+            owner: format!("n{} of {} servers of {system}", layout.me, layout.members),
+            layout: names.map(|name| ((*name).to_owned(), setup.number(about, name).to_string())).collect(),
+            servers: layout.servers,
+            remedy: self.remedy(about),
+        }
     }
 
     /// The configuration of the nodes. Options that a system lacks reach the protocols inside it.
@@ -135,7 +197,9 @@ impl ServeOptions {
         chosen.retain(|name, value| defaults.get(&**name) != Some(&&**value));
         let options: String = chosen.iter().map(|(name, value)| format!(", {name}={value}")).collect();
         let bug = self.mutant.map(|mutant| format!(", known bug {}", mutant.id)).unwrap_or_default();
-        format!("{} with {} servers{options}{bug}", about.entry.id, self.cluster.len())
+        let members = self.initial_members.filter(|members| *members != self.cluster.len());
+        let members = members.map(|members| format!(", {members} initial members")).unwrap_or_default();
+        format!("{} with {} servers{members}{options}{bug}", about.entry.id, self.cluster.len())
     }
 }
 
@@ -145,13 +209,21 @@ impl ServeOptions {
 pub(super) struct Layout {
     pub(super) me: NodeId,
     pub(super) servers: u16,
+    /// The number of initial members.
+    pub(super) members: u16,
     /// The number of clients in each process.
     pub(super) each: u16,
 }
 
 impl Layout {
     pub(super) fn cluster(self) -> Cluster {
-        Cluster::new(self.servers, self.servers * self.each)
+        Cluster { members: self.members, ..Cluster::new(self.servers, self.servers * self.each) }
+    }
+
+    /// Added to the numbers of requests. When the list of servers grows, the ids of clients move to other processes, whose
+    /// numbers must be above all earlier ones. A step is 35 years of microseconds.
+    pub(super) fn number_offset(self) -> u64 {
+        u64::from(self.servers - self.members) << 50
     }
 
     /// The id of a client in this process. Processes take turns, so that few clients have small ids.

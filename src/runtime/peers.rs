@@ -1,16 +1,15 @@
 //! The connections between servers: one for each direction, opened by the sender, and again whenever it breaks.
 //!
-//! Both sides first send a greeting with a challenge, and then prove that they know the secret. After that, a message is
-//! its sender and receiver (u16), the lengths of its context and its frame (u32), and these two. Messages are lost while
-//! there is no connection or too much waits for it: all systems expect that of a network.
+//! After the [handshake](super::handshake), a message is its sender and receiver (u16), the lengths of its context and its
+//! frame (u32), and these two. Messages are lost while there is no connection or too much waits for it: all systems expect
+//! that of a network.
 
 use super::engine::Input;
+use super::handshake::{Handshake, refused};
 use super::options::Layout;
-use super::secret::{Secret, random_bytes};
 use super::{ServeOptions, ServerNews, Tell};
 use crate::node::host::Parcel;
-use crate::node::{Bytes, NodeId, codec};
-use serde::{Deserialize, Serialize};
+use crate::node::{Bytes, NodeId};
 use std::io;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
@@ -21,13 +20,10 @@ use tokio::sync::{Semaphore, mpsc};
 use tokio::task::AbortHandle;
 use tokio::time::{sleep, timeout};
 
-/// Messages have no version of their own, so only equal programs talk to each other.
-const PROGRAM: &str = concat!("causet ", env!("CARGO_PKG_VERSION"));
 const HEADER: usize = 12;
 const LARGEST_MESSAGE: usize = 256 << 20;
 /// While this many bytes wait for a connection, further messages are lost.
 const MOST_WAITING: usize = 128 << 20;
-const LARGEST_GREETING: u16 = 4096;
 /// How many connections may be in their greeting at a time, and for how long.
 const MOST_STRANGERS: usize = 128;
 const GREETING: Duration = Duration::from_secs(2);
@@ -36,18 +32,9 @@ const RECONNECT: Duration = Duration::from_millis(20);
 const STUCK: Duration = Duration::from_secs(10);
 const READ: usize = 64 << 10;
 
-#[derive(Serialize, Deserialize)]
-struct Greeting {
-    program: String,
-    cluster: String,
-    from: NodeId,
-    challenge: [u8; 16],
-}
-
 struct Shared {
     layout: Layout,
-    identity: String,
-    secret: Secret,
+    handshake: Arc<Handshake>,
     tell: Tell,
     /// The last warnings, so that they are not repeated with each attempt.
     warned: Mutex<Vec<String>>,
@@ -86,19 +73,20 @@ impl Link {
     }
 }
 
-/// Accepts the other servers and connects to them. Returns the links by server; this one has none.
+/// Accepts the other servers and connects to them. Returns the links by server; this one has none. `tried` gets a
+/// permit when the first attempt to reach a server has ended.
 pub(super) fn connect(
     listener: TcpListener,
     options: &ServeOptions,
     layout: Layout,
-    identity: &str,
+    handshake: &Arc<Handshake>,
+    tried: &Arc<Semaphore>,
     inbox: &mpsc::Sender<Input>,
     tell: &Tell,
 ) -> Vec<Option<Link>> {
     let shared = Arc::new(Shared {
         layout,
-        identity: identity.to_owned(),
-        secret: Secret::new(options.secret.as_deref()),
+        handshake: handshake.clone(),
         tell: tell.clone(),
         warned: Mutex::default(),
         readers: Mutex::new(vec![None; options.cluster.len()]),
@@ -107,53 +95,23 @@ pub(super) fn connect(
     let link = |(peer, address): (NodeId, &String)| {
         (peer != layout.me).then(|| {
             let (waiting, (writer, buffers)) = (Arc::new(AtomicUsize::new(0)), mpsc::unbounded_channel());
-            tokio::spawn(keep_writing(shared.clone(), (peer, address.clone()), buffers, waiting.clone()));
+            tokio::spawn(keep_writing(
+                shared.clone(),
+                (peer, address.clone()),
+                buffers,
+                waiting.clone(),
+                tried.clone(),
+            ));
             Link { buffer: Vec::new(), waiting, writer }
         })
     };
     layout.cluster().servers().zip(&options.cluster).map(link).collect()
 }
 
-fn refused(why: impl Into<String>) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, why.into())
-}
-
-/// Sends some bytes, and receives those of the other side.
-async fn exchange(stream: &mut TcpStream, ours: &[u8]) -> io::Result<Vec<u8>> {
-    stream.write_all(&[&(ours.len() as u16).to_le_bytes(), ours].concat()).await?;
-    let length = stream.read_u16_le().await?;
-    if length > LARGEST_GREETING {
-        return Err(refused("it is no server of causet"));
-    }
-    let mut theirs = vec![0; length.into()];
-    stream.read_exact(&mut theirs).await?;
-    Ok(theirs)
-}
-
 impl Shared {
-    /// Finds out which server is at the other end.
-    async fn greet(&self, stream: &mut TcpStream, calls: bool) -> io::Result<NodeId> {
+    async fn greet(&self, stream: &mut TcpStream, callee: Option<NodeId>) -> io::Result<NodeId> {
         stream.set_nodelay(true)?;
-        let (program, cluster) = (PROGRAM.to_owned(), self.identity.clone());
-        let ours = codec::encode(&Greeting { program, cluster, from: self.layout.me, challenge: random_bytes() });
-        let theirs = exchange(stream, &ours).await?;
-        let (other, _) = codec::decode::<Greeting>(&theirs).map_err(|_| refused("it is no server of causet"))?;
-        // The side is part of the proof, so that one's own proof is of no use to the other side.
-        let proof = exchange(stream, &self.secret.sign(&[&[u8::from(calls)], &ours[..], &theirs].concat())).await?;
-        if !self.secret.has_signed(&[&[u8::from(!calls)], &theirs[..], &ours].concat(), &proof) {
-            return Err(refused("it has another secret"));
-        }
-        if (&*other.program, &other.cluster) != (PROGRAM, &self.identity) {
-            let (program, cluster) = (other.program.escape_debug(), other.cluster.escape_debug());
-            return Err(refused(format!(
-                "it runs {cluster} ({program}), and this server {} ({PROGRAM})",
-                self.identity
-            )));
-        }
-        if other.from == self.layout.me || other.from.0 >= self.layout.servers {
-            return Err(refused("it has the id of this server, or none of the cluster"));
-        }
-        Ok(other.from)
+        self.handshake.perform(stream, callee).await
     }
 
     /// Warns of what trying again does not mend. A connection that breaks is nothing special.
@@ -176,7 +134,7 @@ async fn accept(listener: TcpListener, shared: Arc<Shared>, inbox: mpsc::Sender<
         };
         let (shared, inbox) = (shared.clone(), inbox.clone());
         tokio::spawn(async move {
-            let peer = match timeout(GREETING, shared.greet(&mut stream, false)).await {
+            let peer = match timeout(GREETING, shared.greet(&mut stream, None)).await {
                 Ok(Ok(peer)) => peer,
                 Ok(Err(error)) => return shared.warn(&format!("refused a connection from {}", address.ip()), &error),
                 Err(_) => return,
@@ -197,7 +155,7 @@ async fn accept(listener: TcpListener, shared: Arc<Shared>, inbox: mpsc::Sender<
 }
 
 /// The message at the start of these bytes, and its length; `None` if it has not arrived completely.
-fn parcel(bytes: &[u8], peer: NodeId, layout: Layout) -> io::Result<Option<(Parcel, usize)>> {
+pub(super) fn parcel(bytes: &[u8], peer: NodeId, layout: Layout) -> io::Result<Option<(Parcel, usize)>> {
     let Some(&[f0, f1, t0, t1, c0, c1, c2, c3, l0, l1, l2, l3]) = bytes.first_chunk::<HEADER>() else {
         return Ok(None);
     };
@@ -240,17 +198,19 @@ async fn keep_writing(
     (peer, address): (NodeId, String),
     mut buffers: mpsc::UnboundedReceiver<Vec<u8>>,
     waiting: Arc<AtomicUsize>,
+    tried: Arc<Semaphore>,
 ) {
-    let mut pause = RECONNECT;
+    let (mut pause, mut tried) = (RECONNECT, Some(tried));
     while !buffers.is_closed() {
         let connected = timeout(GREETING, async {
             let mut stream = TcpStream::connect(&address).await?;
-            match shared.greet(&mut stream, true).await? {
-                found if found == peer => Ok(stream),
-                found => Err(refused(format!("it is n{found}"))),
-            }
-        });
-        match connected.await {
+            shared.greet(&mut stream, Some(peer)).await.map(|_| stream)
+        })
+        .await;
+        if let Some(tried) = tried.take() {
+            tried.add_permits(1);
+        }
+        match connected {
             Ok(Ok(stream)) => {
                 pause = RECONNECT;
                 write(stream, &mut buffers, &waiting).await;

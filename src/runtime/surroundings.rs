@@ -8,6 +8,7 @@ use super::tasks::Workshop;
 use super::tracer::Tracer;
 use super::{ServerNews, Tell};
 use crate::algorithms::mapreduce::external::Order;
+use crate::algorithms::raft::REBUILT;
 use crate::node::host::{ClockReading, Environment, HALT, NewWrite, Parcel, SpanUse};
 use crate::node::record::{Incarnation, note_text};
 use crate::node::{Field, NodeId, Note, Response, SpanToken, Timer};
@@ -96,7 +97,7 @@ impl Environment for Surroundings {
         }
         if let (HALT, [(_, Field::Word(why))]) = (note.name, &note.fields[..]) {
             self.halted = Some(why);
-        } else if self.milestones.contains(&note.name) {
+        } else if self.milestones.contains(&note.name) || note.name == REBUILT {
             (self.tell)(ServerNews::Milestone(note_text(self.layout.cluster(), note)));
         }
     }

@@ -7,8 +7,8 @@
 //! A complete recording has every event, as that of the simulator. A sampled one has only the spans of some traces with
 //! their notes, and its clocks count these spans.
 
-use super::disk::Life;
 use super::export::Exporter;
+use super::index::Life;
 use super::secret::random_number;
 use super::surroundings::wall_clock;
 use crate::node::envelope::{self, MessageContext};
@@ -58,7 +58,7 @@ pub(super) struct Span {
 }
 
 /// What a message carries: the id of its send, the number of messages before it in the trace, and the rest.
-fn context_of(parcel: &Parcel) -> Option<(u64, u8, MessageContext)> {
+pub(super) fn context_of(parcel: &Parcel) -> Option<(u64, u8, MessageContext)> {
     let (event, rest) = parcel.context.split_first_chunk()?;
     let (hops, rest) = rest.split_first()?;
     Some((u64::from_le_bytes(*event), *hops, MessageContext::decode(rest, "").ok()?))

@@ -4,93 +4,80 @@
 //! its content (u64), the CRC-32C of the content, and the CRC-32C of these two, its position and the salt; all numbers
 //! are little endian. Zeros follow the last batch, so that a write seldom changes the size of the file.
 //!
-//! Once the file is installed, a batch is durable before the next one is written. So a damaged batch is a torn write if it is
-//! the last one, and lost data if an intact header follows it.
+//! Once the file is installed, a batch is durable before the next one is written. So a damaged batch may be a torn write if
+//! it is the last one, and is lost data if an intact header follows it.
 
+use crate::durable::sync_folder;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 
-const MAGIC: &[u8; 10] = b"causet-wal";
-const VERSION: u16 = 1;
+pub(super) const MAGIC: &[u8] = b"causet-wal";
+/// Version 1 has the same batches, and fewer kinds of [changes](super::index::Change) in them.
+const VERSION: u16 = 2;
 const START: u64 = 16;
 const HEADER: usize = 16;
 /// The file grows in steps of this size.
 const STEP: u64 = 256 << 10;
 
-/// An open file.
-pub(super) struct Wal {
-    file: File,
+/// What reading a file has found.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Scan {
     salt: u32,
-    /// The end of the last batch, and of the zeros after it.
-    end: u64,
     size: u64,
+    /// The end of the last intact batch.
+    pub(super) end: u64,
+    /// The bytes after it, without the zeros at their end.
+    pub(super) torn: u64,
+    /// Whether data that was durable is missing after `end`.
+    pub(super) has_lost_data: bool,
 }
 
 fn invalid(text: String) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, text)
 }
 
-/// Makes the names in a folder durable.
-pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
-    if cfg!(unix) { File::open(folder)?.sync_all() } else { Ok(()) }
+fn seal(salt: u32, at: u64, header: &[u8]) -> [u8; 4] {
+    crc32c::crc32c_append(crc32c::crc32c_append(salt, &at.to_le_bytes()), &header[..12]).to_le_bytes()
 }
 
-impl Wal {
-    /// Begins a file that counts once it is [installed](Self::install).
-    pub(super) fn create(path: &Path) -> io::Result<Self> {
-        let mut file = OpenOptions::new().read(true).write(true).create(true).truncate(true).open(path)?;
-        let salt = super::secret::random_number() as u32;
-        file.write_all(&[&MAGIC[..], &VERSION.to_le_bytes(), &salt.to_le_bytes()].concat())?;
-        Ok(Self { file, salt, end: START, size: START })
-    }
-
-    /// Puts a new file in the place of another, atomically.
-    pub(super) fn install(&mut self, from: &Path, to: &Path) -> io::Result<()> {
-        self.append(&[])?;
-        self.file.sync_all()?;
-        fs::rename(from, to)?;
-        sync_folder(to.parent().unwrap_or(to))
-    }
-
-    /// Opens a file, passes on each batch with the position of its content, and cuts off a torn one.
-    pub(super) fn open(path: &Path, mut each: impl FnMut(u64, &[u8]) -> io::Result<()>) -> io::Result<Self> {
-        let mut file = OpenOptions::new().read(true).write(true).open(path)?;
-        let mut start = [0; START as usize];
-        if file.read_exact(&mut start).is_err() || !start.starts_with(MAGIC) {
-            return Err(invalid("it is not the log of a server".to_owned()));
+impl Scan {
+    /// Reads a file without changing it, and passes on each batch with the position of its content.
+    pub(super) fn of(
+        mut file: impl Read + Seek,
+        mut each: impl FnMut(u64, &[u8]) -> io::Result<()>,
+    ) -> io::Result<Self> {
+        let size = file.seek(SeekFrom::End(0))?;
+        file.rewind()?;
+        let (mut reader, mut start) = (BufReader::new(file), [0; START as usize]);
+        if size < START || reader.read_exact(&mut start).map(|()| !start.starts_with(MAGIC))? {
+            return Err(invalid("it is not the log of a server, or its beginning is destroyed".to_owned()));
         }
         let version = u16::from_le_bytes([start[10], start[11]]);
-        if version != VERSION {
-            return Err(invalid(format!("its format has version {version}, and this program reads version {VERSION}")));
+        if !(1..=VERSION).contains(&version) {
+            return Err(invalid(format!("its format has version {version}, and this program reads 1 to {VERSION}")));
         }
-        let (salt, size) = (u32::from_le_bytes([start[12], start[13], start[14], start[15]]), file.metadata()?.len());
-        let mut wal = Self { file, salt, end: START, size };
-        let (mut reader, mut content) = (BufReader::new(wal.file.try_clone()?), Vec::new());
-        while wal.read_batch(&mut reader, &mut content)? {
-            each(wal.end + HEADER as u64, &content)?;
-            wal.end += (HEADER + content.len()) as u64;
+        let salt = u32::from_le_bytes([start[12], start[13], start[14], start[15]]);
+        let (mut scan, mut content) = (Self { salt, size, end: START, torn: 0, has_lost_data: false }, Vec::new());
+        while scan.read_batch(&mut reader, &mut content)? {
+            each(scan.end + HEADER as u64, &content)?;
+            scan.end += (HEADER + content.len()) as u64;
         }
+        content.clear();
+        reader.seek(SeekFrom::Start(scan.end))?;
+        reader.read_to_end(&mut content)?;
+        scan.torn = content.iter().rposition(|byte| *byte != 0).map_or(0, |last| last as u64 + 1);
+        let mut later = (scan.end..scan.end + scan.torn).zip(content.windows(HEADER)).skip(1);
         // The first batch was durable before the file got its name.
-        if wal.end == START || wal.has_later_batch()? {
-            return Err(invalid(format!("it is damaged at byte {}, and data that was durable is lost", wal.end)));
-        }
-        // What was read may still be only in the cache of the operating system.
-        wal.file.set_len(wal.end)?;
-        wal.file.sync_all()?;
-        wal.size = wal.end;
-        Ok(wal)
-    }
-
-    fn seal(&self, at: u64, header: &[u8]) -> [u8; 4] {
-        crc32c::crc32c_append(crc32c::crc32c_append(self.salt, &at.to_le_bytes()), &header[..12]).to_le_bytes()
+        scan.has_lost_data = scan.end == START || later.any(|(at, header)| scan.length(at, header).is_some());
+        Ok(scan)
     }
 
     /// The length of the batch with this header at this position, if the header is intact.
     fn length(&self, at: u64, header: &[u8]) -> Option<u64> {
         let length = u64::from_le_bytes(*header.first_chunk()?);
         let is_blank = header.iter().all(|byte| *byte == 0);
-        (length <= self.size && !is_blank && header[12..] == self.seal(at, header)).then_some(length)
+        (length <= self.size && !is_blank && header[12..] == seal(self.salt, at, header)).then_some(length)
     }
 
     fn read_batch(&self, from: &mut impl Read, content: &mut Vec<u8>) -> io::Result<bool> {
@@ -102,10 +89,41 @@ impl Wal {
         from.read_exact(content)?;
         Ok(header[8..12] == crc32c::crc32c(content).to_le_bytes())
     }
+}
 
-    fn has_later_batch(&mut self) -> io::Result<bool> {
-        let rest = self.read(self.end, self.size - self.end)?;
-        Ok((self.end..).zip(rest.windows(HEADER)).skip(1).any(|(at, header)| self.length(at, header).is_some()))
+/// An open file.
+pub(super) struct Wal {
+    file: File,
+    salt: u32,
+    /// The end of the last batch, and of the zeros after it.
+    end: u64,
+    size: u64,
+}
+
+impl Wal {
+    /// Begins a file that counts once it is [installed](Self::install).
+    pub(super) fn create(path: &Path) -> io::Result<Self> {
+        let mut file = OpenOptions::new().read(true).write(true).create_new(true).open(path)?;
+        let salt = super::secret::random_number() as u32;
+        file.write_all(&[MAGIC, &VERSION.to_le_bytes(), &salt.to_le_bytes()].concat())?;
+        Ok(Self { file, salt, end: START, size: START })
+    }
+
+    /// Puts a new file in the place of another, atomically.
+    pub(super) fn install(&mut self, from: &Path, to: &Path) -> io::Result<()> {
+        self.append(&[])?;
+        self.file.sync_all()?;
+        fs::rename(from, to)?;
+        sync_folder(to.parent().unwrap_or(to))
+    }
+
+    /// Continues a file after its last intact batch.
+    pub(super) fn resume(path: &Path, Scan { salt, end, .. }: Scan) -> io::Result<Self> {
+        let file = OpenOptions::new().read(true).write(true).open(path)?;
+        file.set_len(end)?;
+        // What was read may still be only in the cache of the operating system.
+        file.sync_all()?;
+        Ok(Self { file, salt, end, size: end })
     }
 
     /// Writes a batch, and returns the position of its content. It is durable after [`Self::sync`].
@@ -113,7 +131,7 @@ impl Wal {
         let mut batch = Vec::with_capacity(HEADER + content.len());
         batch.extend((content.len() as u64).to_le_bytes());
         batch.extend(crc32c::crc32c(content).to_le_bytes());
-        batch.extend(self.seal(self.end, &batch));
+        batch.extend(seal(self.salt, self.end, &batch));
         batch.extend(content);
         let end = self.end + batch.len() as u64;
         if end > self.size {

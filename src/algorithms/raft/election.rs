@@ -63,7 +63,9 @@ impl<S: StateMachine> Server<S> {
     /// The election restriction: the candidate's last entry has a higher term, or the same term and no lower index.
     fn is_up_to_date(&self, (index, term): (Index, Term)) -> bool {
         let (my_index, my_term) = self.log.last();
-        (term, index) >= (my_term, my_index) || self.setup.has(&mutants::NO_UP_TO_DATE_CHECK)
+        // A server that is being rebuilt does not know what its last entry was.
+        self.rebuild.is_none()
+            && ((term, index) >= (my_term, my_index) || self.setup.has(&mutants::NO_UP_TO_DATE_CHECK))
     }
 
     /// The server has not heard from a leader. Pre-vote asks whether an election could be won, so that a server that is
@@ -73,6 +75,9 @@ impl<S: StateMachine> Server<S> {
             return;
         }
         self.await_election(out);
+        if self.rebuild.is_some() {
+            return self.ask_for_terms(out);
+        }
         // A server that an uncommitted entry removes may have to be elected to commit that entry (T§4.2.2).
         let (index, _) = self.log.config();
         let settled = index <= self.commit;
@@ -186,7 +191,7 @@ impl<S: StateMachine> Server<S> {
 
     /// The leader requests that this server takes over.
     pub(super) fn timeout_now(&mut self, out: &mut Out<'_, S>) {
-        if matches!(self.role, Role::Follower) && self.config().contains(self.me()) {
+        if matches!(self.role, Role::Follower) && self.config().contains(self.me()) && self.rebuild.is_none() {
             self.campaign(true, out);
         }
     }

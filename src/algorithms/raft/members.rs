@@ -21,6 +21,8 @@ pub struct Change {
     to: BTreeSet<NodeId>,
     /// The new servers are catching up as learners.
     learning: bool,
+    /// The last round of heartbeats before the request.
+    round: u64,
 }
 
 /// A leadership transfer in progress.
@@ -33,6 +35,12 @@ pub struct Transfer {
 }
 
 impl<S: StateMachine> Server<S> {
+    /// The voters in the latest configuration that this server has; during a change, the old and the new ones.
+    #[cfg(feature = "serve")]
+    pub(crate) fn members(&self) -> Vec<NodeId> {
+        self.log.config().1.members().collect()
+    }
+
     pub(super) fn change_members(&mut self, waiting: Waiting, members: Vec<NodeId>, out: &mut Out<'_, S>) {
         let to: BTreeSet<NodeId> = members.into_iter().collect();
         let (index, config) = self.log.config();
@@ -51,7 +59,7 @@ impl<S: StateMachine> Server<S> {
             return answer(waiting, Result::Busy, out);
         }
         let to = if self.options.joint { to } else { one_step(&config.voters, &to) };
-        leader.change = Some(Change { waiting, to, learning: true });
+        leader.change = Some(Change { waiting, to, learning: true, round: leader.round });
         self.follow_members();
         self.send_all(out);
         self.go_on_with_change(out);
@@ -74,12 +82,20 @@ impl<S: StateMachine> Server<S> {
     /// Starts the change as soon as the new servers have nearly caught up. Otherwise nothing could be committed until
     /// they have.
     pub(super) fn go_on_with_change(&mut self, out: &mut Out<'_, S>) {
-        let last = self.log.last().0;
-        let old = self.log.config().1.voters.clone();
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(change) = leader.change.as_mut().filter(|change| change.learning) else { return };
+        let (last, old) = (self.log.last().0, self.log.config().1.voters.clone());
         let close = |node: &NodeId| leader.progress.get(node).is_some_and(|of| of.matched + CLOSE >= last);
         if !change.to.difference(&old).all(|node| *node == self.setup.me || close(node)) {
+            return;
+        }
+        // An operator may name servers that are down, and a cluster can't leave a configuration that has no quorum.
+        let answers = |node: NodeId| {
+            node == self.setup.me || leader.progress.get(&node).is_some_and(|of| of.round > change.round)
+        };
+        let is_reachable =
+            || change.to.difference(&old).all(|node| answers(*node)) && Quorum::new(change.to.clone()).reached(answers);
+        if self.setup.is_served() && !is_reachable() {
             return;
         }
         change.learning = false;

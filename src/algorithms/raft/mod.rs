@@ -4,7 +4,8 @@
 //! (2014), cited as §, and Ongaro's thesis "Consensus: Bridging Theory and Practice" (2014), cited as T§.
 //! Modules: `election` (§5.2, §5.4.1, pre-vote T§9.6, stickiness T§4.2.3), `replication` (§5.3, the commit rule of
 //! §5.4.2), `apply` (the state machine, sessions T§6.3), `reads` (T§6.4), `snapshots` (§7), `members` (§6, T§4,
-//! leadership transfer T§3.10), `group` (Raft inside the nodes of another system). Parts that other systems share are in `common`.
+//! leadership transfer T§3.10), `rebuild` (after the loss of a disk), `group` (Raft inside the nodes of another system).
+//! Parts that other systems share are in `common`.
 //!
 //! Deviations: servers that join catch up as learners before the configuration changes, without the rounds of T§4.2.1;
 //! a leader sends entries before they are on its own disk, and counts itself only when they are (T§10.2.1); a leader
@@ -21,6 +22,7 @@ mod members;
 mod message;
 mod mutants;
 mod reads;
+mod rebuild;
 mod replication;
 mod snapshots;
 #[cfg(test)]
@@ -41,6 +43,9 @@ use serde::{Deserialize, Serialize};
 use snapshots::Snapshot;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Write};
+
+/// The note of a server that has lost its disk, and votes again.
+pub(crate) const REBUILT: &str = "rebuilt";
 
 /// An entry of the log.
 pub type Entry<S = Kv> = common::LogEntry<Payload<S>>;
@@ -100,6 +105,7 @@ pub struct Server<S: StateMachine = Kv> {
     voted_for: Option<NodeId>,
     /// The barrier that makes both durable.
     vote_saved: Barrier,
+    rebuild: Option<rebuild::Rebuild>,
     log: Log<S>,
     snapshot: Snapshot<S>,
     commit: Index,
@@ -199,6 +205,7 @@ impl<S: StateMachine> Server<S> {
             term: 0,
             voted_for: None,
             vote_saved: Barrier(0),
+            rebuild: None,
             log: Log::new((0, 0), config.clone()),
             snapshot: Snapshot { index: 0, term: 0, config, store: Store::default() },
             commit: 0,
@@ -236,7 +243,7 @@ impl<S: StateMachine> Server<S> {
 
     /// Persists the term and the vote.
     fn save_vote(&mut self, out: &mut Out<'_, S>) {
-        let voted_for = self.voted_for.filter(|_| !self.setup.has(&mutants::VOTE_NOT_PERSISTED));
+        let voted_for = self.stored_vote().filter(|_| !self.setup.has(&mutants::VOTE_NOT_PERSISTED));
         self.vote_saved = out.persist(vec![Record::Vote { term: self.term, voted_for }]);
     }
 
@@ -273,6 +280,7 @@ impl<S: StateMachine> Server<S> {
             return out.halt("the log has entries of a later term than it knows");
         }
         self.log.recovered();
+        self.resume_rebuild(out);
         (self.step.started, self.step.restored) = (true, true);
         self.step.appended_from = Some(self.log.base().0 + 1);
         self.heard = out.elapsed();
@@ -280,6 +288,9 @@ impl<S: StateMachine> Server<S> {
     }
 
     fn message(&mut self, from: NodeId, message: Message<S>, out: &mut Out<'_, S>) {
+        if self.intercept(from, &message, out) {
+            return;
+        }
         if self.setup.has(&mutants::ANY_MESSAGE_RESETS_TIMER) {
             self.await_election(out);
         }
@@ -318,6 +329,7 @@ impl<S: StateMachine> Server<S> {
             Message::TimeoutNow { .. } => self.timeout_now(out),
             Message::Reply(_) => {}
         }
+        self.finish_rebuild(out);
     }
 
     /// A message of a later term: the server adopts the term. Returns whether to process the message.
@@ -412,6 +424,10 @@ impl<S: StateMachine> Process for Server<S> {
 
     fn message_name(message: &Message<S>) -> &'static str {
         message.name()
+    }
+
+    fn known_leader(&self) -> Option<NodeId> {
+        self.leader
     }
 
     fn roles(&self) -> Vec<String> {

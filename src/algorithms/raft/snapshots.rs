@@ -67,7 +67,7 @@ impl<S: StateMachine> Server<S> {
         self.options.compaction.done(&self.snapshot);
         let barrier = out.rewrite(vec![
             Record::Snapshot(Box::new(self.snapshot.clone())),
-            Record::Vote { term: self.term, voted_for: self.voted_for },
+            Record::Vote { term: self.term, voted_for: self.stored_vote() },
             Record::Entries(self.log.from(self.snapshot.index + 1, usize::MAX)),
         ]);
         self.log.written(barrier);

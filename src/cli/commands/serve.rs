@@ -31,6 +31,12 @@ pub(in crate::cli) struct Arguments {
     /// Where the servers n1, n2, … listen for each other [default: this server alone]
     #[arg(long, value_name = "ID=HOST:PORT", value_delimiter = ',', requires = "id")]
     cluster: Vec<String>,
+    /// For raft: only n1 to nN are members at first, and the command MEMBERS adds others [default: all of --cluster]
+    #[arg(long, value_name = "N", requires = "cluster")]
+    initial_members: Option<usize>,
+    /// If the folder is empty, it replaces a lost one: get the data from the other servers
+    #[arg(long, requires = "cluster")]
+    rebuild: bool,
     /// Folder for the data of this server
     #[arg(long, value_name = "FOLDER")]
     data: PathBuf,
@@ -123,6 +129,8 @@ fn options(args: &Arguments, system: &dyn System) -> Result<ServeOptions, String
         let index = (0..options.cluster.len()).find(|index| format!("n{}", index + 1) == *id);
         options.index = index.ok_or_else(|| format!("--id {id}: it is not in --cluster"))?;
     }
+    options.initial_members = args.initial_members;
+    options.rebuild = args.rebuild;
     options.options = system_options(system.about(), &args.option)?;
     if let Some(path) = &args.secret_file {
         let secret = std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;

@@ -3,19 +3,22 @@
 //! Only its own files are ever changed or deleted. A file is its own if a checksummed stamp in it has the time in its name.
 //! Exports, copies under other names, symbolic links and files of version 0 have no such stamp.
 
+use crate::durable::{self, EndMark, LogPosition, open_regular, sync_folder};
 use crate::formats::traces::otlp::segment;
 use crate::formats::traces::otlp::segment::{Fault, FileKind, Records, Stamp, StoreName, too_new};
 use crate::formats::traces::parquet;
 use crate::pipeline::Context;
 use std::collections::BTreeSet;
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, Read, Write};
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 /// A Parquet file until it is complete.
 pub(super) const ARCHIVING: &str = ".archiving";
 /// A segment until its first record is on the disk, or a test of whether there is space.
 pub(super) const CREATING: &str = ".causet-creating";
+/// How much of the open segment was written; its `file` is the time of the segment, or 0 if none is open.
+const END_MARK: &str = ".causet-end";
 
 /// The files in a store at the start.
 #[derive(Default)]
@@ -84,9 +87,23 @@ impl Inventory {
     }
 }
 
-fn open_regular(path: &Path) -> Option<File> {
-    // Opening a pipe would wait for its other end.
-    fs::symlink_metadata(path).ok()?.is_file().then(|| File::open(path).ok())?
+/// Reports if the segment that was open has become shorter than it was acknowledged to be, and returns the mark for the next
+/// ones; `None` if a file of somebody else has its name. Unlike a server, a collector continues: nothing relies on its past.
+pub(super) fn take_end_mark(folder: &Path, context: &Context) -> Option<EndMark> {
+    let path = folder.join(END_MARK);
+    if let Some(LogPosition { file, length, .. }) = EndMark::read(&path).filter(|mark| mark.file != 0) {
+        let name = StoreName { time: file as i64, kind: FileKind::Segment };
+        let segment = folder.join(name.file_name());
+        let found = fs::metadata(&segment).map_or(0, |about| about.len());
+        let is_elsewhere = [FileKind::Damaged, FileKind::Parquet].iter().any(|kind| is_taken(folder, name.with(*kind)));
+        if found < length && !is_elsewhere {
+            let segment = segment.display();
+            context.warn(&format!("{segment}: {found} of its {length} bytes are left, so acknowledged spans are lost"));
+        }
+    }
+    let is_own = fs::symlink_metadata(&path).is_err() || durable::is_leftover(&path, &[EndMark::MAGIC]);
+    let mut mark = is_own.then(|| EndMark::open(&path).ok())??;
+    mark.set(LogPosition::default()).is_ok().then_some(mark)
 }
 
 fn stamp(folder: &Path, name: StoreName) -> Option<Stamp> {
@@ -110,9 +127,7 @@ pub(super) fn is_taken(folder: &Path, name: StoreName) -> bool {
 
 /// Whether a file under a temporary name begins as those of the collector do, as far as it was written.
 fn is_leftover(path: &Path) -> bool {
-    let mut head = Vec::new();
-    let is_read = open_regular(path).is_some_and(|file| file.take(4).read_to_end(&mut head).is_ok());
-    is_read && [b"PAR1", b"\x89cau", &[0; 4]].iter().any(|magic| magic.starts_with(&head))
+    durable::is_leftover(path, &[b"PAR1", b"\x89cau"])
 }
 
 /// A file under a temporary name. It is removed unless it is published, so that a failed write takes no space.
@@ -129,7 +144,7 @@ impl Temporary {
             if is_leftover(&path) {
                 fs::remove_file(&path)?;
             }
-            match OpenOptions::new().append(true).create_new(true).open(&path) {
+            match OpenOptions::new().write(true).create_new(true).open(&path) {
                 Err(error) if error.kind() == io::ErrorKind::AlreadyExists => path.as_mut_os_string().push("~"),
                 file => return Ok(Self { file: file?, path: Some(path) }),
             }
@@ -145,7 +160,7 @@ impl Temporary {
             fs::rename(path, target)?;
         }
         self.path = None;
-        File::open(target.parent().unwrap_or(Path::new(".")))?.sync_all()?;
+        sync_folder(target.parent().unwrap_or(Path::new(".")))?;
         Ok(file)
     }
 }

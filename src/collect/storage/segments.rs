@@ -7,12 +7,13 @@ use super::archive::Archive;
 use super::inventory::{self, CREATING, Inventory, Temporary};
 use crate::collect::counters::Counters;
 use crate::collect::receive::protocol::{Failure, Refusal};
+use crate::durable::{EndMark, LogPosition, lock_folder};
 use crate::formats::traces::otlp::segment::{FileKind, HEADER, StoreName, append_record};
 use crate::pipeline::Context;
 use hyper::body::Bytes;
 use jiff::Timestamp;
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write};
+use std::fs::{self, File};
+use std::io::{self, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -111,22 +112,11 @@ impl Segments {
         let options = &StoreOptions { segment_bytes, ..options.clone() };
         let folder = &options.folder;
         let fail = |error: io::Error| format!("{}: {error}", folder.display());
-        if !folder.is_dir() {
-            fs::create_dir_all(folder).map_err(fail)?;
-            // Makes the name of the folder durable. Some file systems can't.
-            let _ = fs::canonicalize(folder).and_then(|path| File::open(path.parent().unwrap_or(&path))?.sync_all());
-        }
-        let lock = OpenOptions::new().append(true).create(true).open(folder.join(".lock")).map_err(fail)?;
-        // Commands that read the folder hold the lock for a moment.
-        let is_free = (0..10).any(|attempt| {
-            std::thread::sleep(Duration::from_millis(5 * attempt));
-            lock.try_lock().is_ok()
-        });
-        if !is_free {
-            return Err(format!("{}: another `causet collect` stores spans in this folder", folder.display()));
-        }
+        let is_used = || format!("{}: another `causet collect` stores spans in this folder", folder.display());
+        let lock = lock_folder(folder, ".lock").map_err(fail)?.ok_or_else(is_used)?;
         let mut inventory = Inventory::of(folder)?;
         inventory.recover(folder, context);
+        let mark = inventory::take_end_mark(folder, context);
         let (sender, tasks) = channel();
         let is_failing = Arc::new(AtomicBool::new(false));
         let mut writer = Writer {
@@ -135,6 +125,7 @@ impl Segments {
             context: context.clone(),
             archive: Archive::start(options, inventory, counters, context),
             current: None,
+            mark,
             is_failing: Arc::clone(&is_failing),
             failed_bytes: 0,
             unwritten: Vec::new(),
@@ -198,6 +189,7 @@ struct Writer {
     context: Context,
     archive: Archive,
     current: Option<Segment>,
+    mark: Option<EndMark>,
     is_failing: Arc<AtomicBool>,
     /// The size of the last write if it failed, otherwise 0.
     failed_bytes: usize,
@@ -251,7 +243,16 @@ impl Writer {
         if let Some(segment) = self.current.take() {
             // The archive can read what the operating system has; a failure here loses no more than `os` promises.
             let _ = segment.file.sync_data();
+            self.set_mark();
             self.archive.add(segment.name);
+        }
+    }
+
+    /// Records the length of the open segment. It only serves a warning, so a failure refuses no spans.
+    fn set_mark(&mut self) {
+        let end = |segment: &Segment| LogPosition { owner: 0, file: segment.name.time as u64, length: segment.length };
+        if let Some(mark) = &mut self.mark {
+            let _ = mark.set(self.current.as_ref().map(end).unwrap_or_default());
         }
     }
 
@@ -322,11 +323,12 @@ impl Writer {
             segment.length += bytes.len() as u64;
             Counters::add(&self.counters.stored_bytes, bytes.len() as u64);
             self.current = Some(segment);
+            self.set_mark();
             return Ok(());
         }
         // Part of the batch may be in the file. Without it, the next record follows the last complete one.
-        match segment.file.set_len(segment.length) {
-            Ok(()) => self.current = Some(segment),
+        match segment.file.set_len(segment.length).and_then(|()| segment.file.seek(SeekFrom::End(0))) {
+            Ok(_) => self.current = Some(segment),
             Err(_) => self.archive.add(segment.name),
         }
         written
@@ -341,6 +343,7 @@ impl Writer {
             // A limit on the size of files depends on the position. The gap takes no space.
             let segment = self.current.as_ref().filter(|_| self.failed_bytes > 0);
             probe.file.set_len(segment.map_or(0, |segment| segment.length))?;
+            probe.file.seek(SeekFrom::End(0))?;
             probe.file.write_all(&vec![0; self.failed_bytes.clamp(MIN_PROBE_BYTES, BATCH)])
         });
         let result = written.map_err(|error| format!("can't store spans: {error}"));

@@ -1,0 +1,169 @@
+//! Folders across restarts, copies of the log, and seeded damage.
+
+use super::*;
+use crate::node::{Part, Random};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::path::Path;
+
+fn empty_folder(name: &str) -> PathBuf {
+    let path = std::env::temp_dir().join(format!("causet-{name}-{}", std::process::id()));
+    let _ = fs::remove_dir_all(&path);
+    path
+}
+
+fn open(path: &Path) -> Folder {
+    Folder::open(path, &Claim::default(), 0, &drop).unwrap()
+}
+
+fn persist(folder: &mut Folder, data: DiskWrite) {
+    folder.write(&[NewWrite { barrier: Barrier(0), persist: 0, data, stamp: None }], None).unwrap();
+}
+
+fn blob(name: &str, byte: Option<u8>) -> DiskWrite {
+    DiskWrite::Blob { name: name.to_owned(), bytes: byte.map(|byte| vec![byte; LARGE]) }
+}
+
+#[test]
+fn a_file_whose_number_was_freed_before_survives_a_restart() {
+    let path = empty_folder("blobs");
+    for data in [blob("a", Some(1)), blob("a", None), blob("b", Some(2))] {
+        persist(&mut open(&path), data);
+    }
+    assert_eq!(open(&path).load("b"), Some(vec![2; LARGE]));
+    fs::remove_dir_all(path).unwrap();
+}
+
+#[test]
+fn only_unused_files_with_the_id_of_the_folder_are_deleted() {
+    let path = empty_folder("orphans");
+    let folder = open(&path);
+    let own = folder.path_of(BlobFile { number: 7, checksum: Some(0) });
+    let others = [path.join("blobs/2024"), path.join("blobs/0123456789abcdef-7"), own.with_extension("bak")];
+    others.iter().chain([&own]).for_each(|file| fs::write(file, "data").unwrap());
+    drop(folder);
+    drop(open(&path));
+    assert!(!own.exists() && others.iter().all(|file| file.exists()));
+    fs::remove_dir_all(path).unwrap();
+}
+
+#[test]
+fn a_log_that_is_copied_in_many_batches_keeps_everything() {
+    let path = empty_folder("copy");
+    let mut folder = open(&path);
+    let (mut batch, mut logs) = (Vec::new(), [Vec::new(), Vec::new()]);
+    for number in 0..250 {
+        let (bytes, log) = ([number; 2000], number % 2);
+        put(&mut batch, &Change::Log { log: log.into(), replace: false, length: 2000 }, &bytes);
+        logs[usize::from(log)].extend(bytes);
+        put(&mut batch, &Change::Blob { name: &number.to_string(), length: 2000 }, &bytes);
+        put(&mut batch, &Change::Blob { name: "outdated", length: 15_000 }, &[number; 15_000]);
+    }
+    let snapshot: Vec<u8> = (0..200_000u32).map(|at| (at % 251) as u8).collect();
+    put(&mut batch, &Change::Log { log: 0, replace: false, length: 200_000 }, &snapshot);
+    logs[0].extend(snapshot);
+    folder.commit(&batch).unwrap();
+    let identity = (folder.index.roster.clone(), folder.index.starts.clone());
+    folder.compact().unwrap();
+    assert!(folder.wal.len() < 1_300_000 && folder.index.logs[&0].len() > 2);
+    assert_eq!((folder.index.roster.clone(), folder.index.starts.clone()), identity);
+    let is_whole = |mut folder: Folder| {
+        folder.contents().unwrap().0 == logs.concat()
+            && (0..250).all(|number| folder.load(&number.to_string()) == Some(vec![number; 2000]))
+    };
+    assert!(is_whole(folder) && is_whole(open(&path)));
+    fs::remove_dir_all(path).unwrap();
+}
+
+#[test]
+fn numbers_of_requests_never_go_back() {
+    let (path, minute) = (empty_folder("numbers"), 60_000_000);
+    let start = |now: u64| Folder::open(&path, &Claim::default(), now, &drop).unwrap().index.life.last_number;
+    let [_, second, third] = [1000, 1001, 1121].map(|minutes| start(minutes * minute));
+    assert!(third >= second + 120 * minute && start(0) > third);
+    fs::remove_dir_all(path).unwrap();
+}
+
+type Files = BTreeMap<PathBuf, Vec<u8>>;
+
+fn files(path: &Path) -> Files {
+    let entries = [path.to_owned(), path.join(BLOBS)].into_iter().flat_map(|folder| fs::read_dir(folder).unwrap());
+    let paths = entries.map(|entry| entry.unwrap().path()).filter(|file| file.is_file() && !file.ends_with("lock"));
+    paths.map(|file| (file.clone(), fs::read(file).unwrap())).collect()
+}
+
+/// Fills a new folder as a server that is then killed. Returns its files at several moments, the last one last.
+fn filled(path: &Path) -> Vec<Files> {
+    let _ = fs::remove_dir_all(path);
+    let (mut folder, mut moments) = (open(path), Vec::new());
+    for round in 0..4 {
+        persist(&mut folder, blob(&round.to_string(), Some(round)));
+        let frames = vec![vec![round; 300].into()];
+        persist(&mut folder, DiskWrite::Log { log: Part::OWN, frames, replace: false });
+        if round == 1 {
+            folder.rewrite().unwrap();
+        }
+        // Without the zeros at the end of the log, most damage hits data.
+        let mut now = files(path);
+        now.entry(path.join(LOG)).and_modify(|log| log.truncate(folder.wal.len() as usize + 64));
+        moments.push(now);
+    }
+    moments
+}
+
+/// Cuts, zeroes, flips, removes, or swaps a file: with another file, or with the same file of another time or folder.
+fn damaged(intact: &Files, others: &[Files], random: &mut Random) -> Files {
+    let (mut files, names): (Files, Vec<&PathBuf>) = (intact.clone(), intact.keys().collect());
+    let log = names.iter().find(|name| name.ends_with(LOG)).filter(|_| random.chance(0.6));
+    let name = *log.or(random.pick(&names)).unwrap();
+    let bytes = files.get_mut(name).unwrap();
+    let at = random.below(bytes.len() as u64) as usize;
+    match random.below(7) {
+        0 => bytes.truncate(at),
+        1 => bytes[at..].fill(0),
+        2 => bytes[at..].iter_mut().take(512).for_each(|byte| *byte = 0),
+        3 => bytes[at] ^= 1 << random.below(8),
+        4 => drop(files.remove(name)),
+        5 => {
+            let other = *random.pick(&names).unwrap();
+            bytes.clone_from(&intact[other]);
+            files.insert(other.clone(), intact[name].clone());
+        }
+        _ => *bytes = random.pick(others).unwrap().get(name).cloned().unwrap_or_default(),
+    }
+    files
+}
+
+#[test]
+fn a_damaged_folder_is_refused_unchanged_or_has_all_frames_and_no_wrong_blob() {
+    let path = empty_folder("damage");
+    let mut others = [filled(&path), filled(&path)].concat();
+    let intact = others.pop().unwrap();
+    let frames: Vec<u8> = (0..4).flat_map(|round| [round; 300]).collect();
+    let (mut refused, mut opened) = (0, 0);
+    for seed in 0..400 {
+        let before = damaged(&intact, &others, &mut Random::new(seed));
+        fs::remove_dir_all(&path).unwrap();
+        fs::create_dir_all(path.join(BLOBS)).unwrap();
+        before.iter().for_each(|(file, bytes)| fs::write(file, bytes).unwrap());
+        let warnings = RefCell::new(Vec::new());
+        let Ok(mut folder) = Folder::open(&path, &Claim::default(), 0, &|text| warnings.borrow_mut().push(text)) else {
+            assert!(files(&path) == before, "seed {seed}: a refused folder was changed");
+            assert!([LOG, MARK].map(|name| path.join(name)).iter().any(|file| before.get(file) != intact.get(file)));
+            refused += 1;
+            continue;
+        };
+        assert!(folder.contents().unwrap().0 == frames, "seed {seed}: a silent loss");
+        for round in 0..4 {
+            let expected = Some(vec![round; LARGE]);
+            let Place::File(file) = folder.index.blobs[&round.to_string()] else { panic!("seed {seed}") };
+            let is_spared = before.get(&folder.path_of(file)) == expected.as_ref();
+            assert!(folder.load(&round.to_string()) == expected.filter(|_| is_spared), "seed {seed}");
+        }
+        assert!(before.keys().all(|file| file.exists()), "seed {seed}: a file was deleted");
+        assert!(before.len() == intact.len() || !warnings.borrow().is_empty(), "seed {seed}: a silent removal");
+        opened += 1;
+    }
+    assert!(refused > 100 && opened > 100, "{refused} {opened}");
+    fs::remove_dir_all(path).unwrap();
+}
