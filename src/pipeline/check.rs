@@ -231,6 +231,7 @@ impl CheckRequest {
             files: data.spans.inputs(),
             spans: None,
             lost: input.lost(),
+            unread: data.unread_in(&input.path),
             run: super::trial::run_of(&input.path),
             surroundings: Surroundings {
                 file: Some((Path::new(&input.path), &input.format)),
@@ -260,6 +261,8 @@ pub(super) struct Source<'a> {
     pub lost: Option<String>,
     /// The run of real processes that has recorded it.
     pub run: Option<crate::harness::RunManifest>,
+    /// A field that was not understood and may change the verdict, with its position and what settles it.
+    pub unread: Option<String>,
     /// Where to look for an explanation of a violation.
     pub surroundings: Surroundings<'a>,
     /// The model, if it is in another process.
@@ -324,7 +327,9 @@ impl CheckOptions {
             true => Ok(KnownOrder::Times(Clocks::Exact)),
             false => self.order.of(history, source.spans).map_err(|missing| Unknown::new("missing-data", missing)),
         };
-        let cause = context.stopped().or(lost).or(order.as_ref().err().cloned());
+        // A model of the user's may ask for the fields.
+        let unread = source.unread.clone().filter(|_| session.is_none()).map(|it| Unknown::new("missing-data", it));
+        let cause = context.stopped().or(lost).or(unread).or(order.as_ref().err().cloned());
         let is_cut_short = source.run.as_ref().is_some_and(|run| run.lacks_final_reads());
         let cause_of =
             |property: &str| cause.clone().or(super::trial::without_final_reads(property).filter(|_| is_cut_short));
@@ -449,7 +454,9 @@ fn judge(
     let since = |begin: Duration| context.now().saturating_sub(begin).as_secs_f64() * 1e3;
     if about.property != STRONGEST {
         let outcome = order.check(prepared, about.property)?;
-        return Ok(vec![result_of(history, &outcome, about, source, since(begin))]);
+        let mut result = result_of(history, &outcome, about, source, since(begin));
+        source.locate_doubt(&mut result, history, prepared);
+        return Ok(vec![result]);
     }
     // A level that is hard to decide must not hide the others.
     let steps = Some(query.budget.steps.unwrap_or(LEVEL_STEPS));
@@ -469,6 +476,7 @@ fn judge(
         ..CheckResult::new(history, &verdict, &about)
     }];
     unless_silent(&mut results[0]);
+    source.locate_doubt(&mut results[0], history, prepared);
     for level in levels.iter().filter(|level| level.is_limit && level.holds == Some(false)) {
         let Some(outcome) = &level.outcome else { continue };
         let about = Circumstances { property: level.level, ..about.clone() };

@@ -121,6 +121,9 @@ impl Data {
         doubt.into_iter().for_each(|doubt| whole.skipped.push("the whole history", doubt));
         self.errors.iter().for_each(|error| whole.skipped.push(&error.path, &error.message));
         self.notes.iter_mut().for_each(|(input, ..)| input.clone_from(&whole.path));
+        for (input, unread) in &mut self.unread {
+            unread.position = format!("{}, {}", std::mem::replace(input, whole.path.clone()), unread.position);
+        }
         self.traces.retain(|traces| traces.spans > 0);
         (self.histories, self.merged) = (vec![(first, history)], Some(whole));
     }

@@ -39,6 +39,7 @@ mod small;
 mod suggest;
 mod trial;
 mod why;
+mod unread;
 mod workload;
 
 pub use analyze::{AnalyzeOptions, analyze};

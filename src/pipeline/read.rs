@@ -54,6 +54,8 @@ pub struct Data {
     pub(super) origins: BTreeMap<String, Origin>,
     /// What the readers of histories assumed and warn about, each with the path of its input.
     pub(crate) notes: Vec<(String, RemarkKind, String)>,
+    /// For the path of a history: a field that was not understood, and that may change the verdict.
+    pub(super) unread: Vec<(String, Skip)>,
     /// The account of the only history, if it was merged from several.
     pub(super) merged: Option<InputAccount>,
 }
@@ -64,13 +66,20 @@ impl Data {
         Report { inputs: self.inputs.clone(), errors: self.errors.clone(), ..Report::new(command) }
     }
 
+    /// Why no verdict on a history is certain, if it has a field that was not understood. Jepsen's checkers read no such field.
+    pub(super) fn unread_in(&self, path: &str) -> Option<String> {
+        let (_, Skip { position, reason }) = self.unread.iter().find(|(input, _)| input == path)?;
+        (!self.origins.contains_key(path)).then(|| format!("{position}: {reason}"))
+    }
+
     /// Adds an input of a known format.
-    fn add(&mut self, place: &InputPlace, Loaded { account, history, run, notes }: Loaded, context: &Context) {
+    fn add(&mut self, place: &InputPlace, Loaded { account, history, run, notes, unread }: Loaded, context: &Context) {
         let path = &account.path;
         if let Some(history) = history {
             let origin = run.map(|run| Origin { run, is_whole_run: true }).or_else(|| origin(place));
             self.origins.extend(origin.map(|origin| (path.clone(), origin)));
             self.notes.extend(notes.into_iter().map(|(kind, text)| (path.clone(), kind, text)));
+            self.unread.extend(unread.map(|unread| (path.clone(), unread)));
             self.histories.push((self.inputs.len(), history));
         } else {
             notes.into_iter().for_each(|(_, text)| context.note(&format!("{path}: {text}")));

@@ -4,16 +4,23 @@ use causet_checkers::history::History;
 use causet_checkers::models::{self, ModelEntry};
 
 /// Names of the same operation in different libraries.
-const SYNONYMS: [&[&str]; 9] = [
+const SYNONYMS: [&[&str]; 16] = [
     &["get", "read", "load", "fetch", "lookup"],
     &["put", "write", "set", "store", "save", "update"],
     &["delete", "remove", "del", "unset"],
     &["cas", "compare-and-set", "compare-and-swap", "swap"],
     &["enqueue", "push", "offer", "send", "produce"],
     &["dequeue", "pop", "poll", "receive", "consume"],
-    &["acquire", "lock"],
-    &["release", "unlock"],
+    &["acquire", "lock", "try-lock", "try-acquire", "acquire-lease", "grant"],
+    &["release", "unlock", "release-lease", "revoke"],
     &["add", "increment", "inc", "incr"],
+    &["put-if-absent", "set-if-absent", "insert-if-absent", "put-if-not-exists", "try-add"],
+    &["load-or-store", "compute-if-absent", "get-or-put", "get-or-set", "get-or-add", "get-or-insert"],
+    &["swap", "get-and-set", "get-set", "get-and-put", "exchange"],
+    &["load-and-delete", "get-and-delete", "get-del", "get-and-remove"],
+    &["compare-and-delete", "compare-and-remove"],
+    &["contains", "contains-key", "exists"],
+    &["renew", "renew-lease", "keep-alive", "refresh", "extend"],
 ];
 
 /// A suggestion for operations that the model (or, without one, every model) does not know; `None` if their names are
@@ -28,11 +35,16 @@ pub(super) fn suggestion(history: &History, model: Option<&str>) -> Option<Strin
 }
 
 fn best_model(functions: &[&str], model: Option<&str>) -> Option<&'static ModelEntry> {
-    let candidates = models::all().iter().filter(|entry| model.is_none_or(|model| model == entry.id));
+    // `versioned-kv` has the names of several models, and only values tell it from those.
+    let is_candidate = |entry: &&&ModelEntry| model.map_or(entry.id != "versioned-kv", |model| model == entry.id);
+    let candidates = models::all().iter().filter(is_candidate);
     // Choose the model that knows most of the operations.
     let known = |entry: &&&ModelEntry| functions.iter().filter(|name| has(entry, name)).count();
     let fits = |entry: &&&ModelEntry| functions.iter().all(|name| meant(entry, name).is_some());
-    candidates.filter(fits).rev().max_by_key(known).copied()
+    let is_certain = |entry: &ModelEntry| {
+        functions.iter().map(|name| spelled(name)).all(|name| !DOUBTFUL.contains(&&*name) || has(entry, &name))
+    };
+    candidates.filter(fits).rev().max_by_key(|entry| (known(entry), is_certain(entry))).copied()
 }
 
 /// Names that mean something else in some libraries: `swap` may be unconditional, and `inc` has no input.
@@ -48,7 +60,8 @@ pub(super) fn renamed(history: &History, model: Option<&str>) -> Option<(History
     // Only the model says whether `offer` and `poll` are those of a queue or of a stack.
     let is_of_collection = |meant: &str| SYNONYMS[4..6].iter().any(|names| names.contains(&meant));
     let is_doubtful = |(name, meant): &(&str, &str)| {
-        *meant != spelled(name) && (DOUBTFUL.contains(&&*spelled(name)) || model.is_none() && is_of_collection(meant))
+        meant.replace('-', "") != spelled(name).replace('-', "")
+            && (DOUBTFUL.contains(&&*spelled(name)) || model.is_none() && is_of_collection(meant))
     };
     if changes.is_empty() || changes.iter().any(is_doubtful) {
         return None;
@@ -80,7 +93,9 @@ where
         return Some(name);
     }
     let name = spelled(name);
+    // `SETNX` and `putifabsent` do not show where their words end.
+    let is_same = |other: &&str| other.replace('-', "") == name.replace('-', "");
     let synonym =
-        || SYNONYMS.iter().find(|names| names.contains(&&*name))?.iter().copied().find(|other| has(entry, other));
-    entry.functions.iter().map(|function| function.name).find(|own| *own == name).or_else(synonym)
+        || SYNONYMS.iter().find(|names| names.iter().any(is_same))?.iter().copied().find(|other| has(entry, other));
+    entry.functions.iter().map(|function| function.name).find(is_same).or_else(synonym)
 }

@@ -85,3 +85,8 @@ fn traces_with_defects_and_faults() {
 fn files_as_tools_write_them() {
     run("input");
 }
+
+#[test]
+fn conditions_versions_and_results() {
+    run("semantics");
+}

@@ -5,7 +5,7 @@
 //! cas-register. Unknown outcome: a change happened or not. Pure: `get`, and a `cas` that returned false.
 
 use super::cas_register::{Op as Plain, one_value_methods};
-use super::results::{RESULTS, with_results};
+use super::results::{DELETES, RESULTS, with_results};
 use super::start::first_read;
 use super::values::{bad_input, cas, saw, unknown_function};
 use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported};
@@ -68,7 +68,7 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
     summary: "a key-value store with independent keys: get, put, append, delete, cas",
     documentation: "`get` returns the key's value, or null if the key is absent; `put` replaces it; `append` \
         appends text to it (an absent key counts as empty text, any other value as its text); `delete` removes the \
-        key; `cas [old, new]` works as in cas-register. The option `initial` sets the value that `get` returns for an \
+        key, and may return whether it found it; `cas [old, new]` works as in cas-register. The option `initial` sets the value that `get` returns for an \
         absent key; Porcupine's kv histories need `initial=\"\"`. Changes with an unknown outcome may have happened or \
         not. Reads and failed cas are pure.",
     example: Example {
@@ -92,12 +92,13 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
     options: &[
         OptionDoc { name: "initial", summary: "the value of an absent key", default: "null", guess: Some(first_read) },
         RESULTS,
+        DELETES,
     ],
     per_key: true,
     family: "kv",
     build: |options| {
         let model = Kv { initial: options.value("initial") };
-        with_results(options, model.clone(), model)
+        super::map::for_kv(options)?.map_or_else(|| with_results(options, model.clone(), model), Ok)
     },
 };
 
@@ -127,7 +128,7 @@ impl Model for Kv {
     }
 }
 
-fn appended(state: &Value, tail: &Value) -> Value {
+pub(super) fn appended(state: &Value, tail: &Value) -> Value {
     let tail = tail.as_str().unwrap_or_default();
     let mut text = match state {
         Value::Nil => String::with_capacity(tail.len()),

@@ -15,13 +15,17 @@ mod counter;
 mod echo;
 mod entry;
 mod erased;
+pub(crate) mod etcd;
 mod fenced_lock;
 mod fifo_queue;
 mod kafka;
 mod kv;
+mod lease;
 mod list_append;
+mod map;
 mod multi_register;
 mod mutex;
+mod names;
 pub(crate) mod prefixes;
 mod priority_queue;
 mod register;
@@ -33,6 +37,7 @@ mod start;
 mod unique_ids;
 mod unordered_queue;
 mod values;
+mod versioned;
 mod word_count;
 
 pub use crate::specification::{Access, Call, Model, Transitions, Unsupported};
@@ -46,22 +51,29 @@ pub(crate) use counter::returned_sum;
 pub use entry::{BadOption, Example, FunctionDoc, ModelEntry, OptionDoc, Options};
 pub use erased::AnyModel;
 use erased::erase;
+pub use etcd::Etcd;
 pub use fenced_lock::FencedLock;
 pub use fifo_queue::FifoQueue;
 pub(crate) use kafka::{Kafka, LogStep, log_key, log_steps};
 pub use kv::Kv;
+pub use lease::Lease;
 pub use list_append::ListAppend;
+pub use map::ConcurrentMap;
+pub(crate) use map::{flagged, truth};
 pub use multi_register::MultiRegister;
 pub use mutex::{Mutex, MutexKind};
+pub(crate) use names::{is_acknowledgment, is_http_status, looks_like_error};
 pub use priority_queue::PriorityQueue;
 pub use register::Register;
-pub(crate) use results::{RESULTS, is_stated, may_refuse};
+pub(crate) use results::{DELETES, RESULTS, is_stated, may_refuse};
 pub use semaphore::Semaphore;
 pub use set::Set;
 pub use stack::Stack;
 pub use start::Guess;
 pub use unique_ids::UniqueIds;
 pub(crate) use unordered_queue::UnorderedQueue;
+pub(crate) use versioned::VersionSurvey;
+pub use versioned::VersionedKv;
 pub use word_count::WordCount;
 
 /// The registry of all models.
@@ -73,6 +85,8 @@ pub fn all() -> &'static [&'static ModelEntry] {
         &multi_register::ENTRY,
         &list_append::ENTRY,
         &kv::ENTRY,
+        &versioned::ENTRY,
+        &map::ENTRY,
         &counter::ENTRY,
         &counter::PN_ENTRY,
         &set::ENTRY,
@@ -87,9 +101,11 @@ pub fn all() -> &'static [&'static ModelEntry] {
         &mutex::REENTRANT_ENTRY,
         &fenced_lock::ENTRY,
         &semaphore::ENTRY,
+        &lease::ENTRY,
         &unique_ids::ENTRY,
         &append_log::ENTRY,
         &kafka::ENTRY,
+        &etcd::ENTRY,
         &bank::ENTRY,
         &word_count::ENTRY,
         &echo::ENTRY,

@@ -7,14 +7,22 @@ use crate::history::{History, Value};
 
 pub(crate) const RESULTS: OptionDoc = OptionDoc {
     name: "results",
-    summary: "what a write or addition returns: the `previous` value, the `new` one, or something to be `ignored`",
+    summary: "what a write or addition returns: the `previous` value, the `new` one, or something to be `ignored`; \
+              `unchecked` is `auto`, but results that no rule fits cause only a warning",
+    default: "auto",
+    guess: None,
+};
+
+pub(crate) const DELETES: OptionDoc = OptionDoc {
+    name: "deletes",
+    summary: "what a delete returns: whether it `found` the key, the `previous` value, or something to be `ignored`",
     default: "auto",
     guess: None,
 };
 
 /// Whether the options say what changes return.
 pub(crate) fn is_stated(options: &[(String, Value)]) -> bool {
-    Options(options).get(RESULTS.name).is_some_and(|given| given.as_str() != Some("auto"))
+    Options(options).get(RESULTS.name).is_some_and(|given| !matches!(given.as_str(), Some("auto" | "unchecked")))
 }
 
 /// Whether a change that returned `false` was refused. Where booleans are written, `false` is a value like any other.
@@ -41,10 +49,10 @@ pub(super) fn with_results<M: Model, G: Model>(
     general: G,
 ) -> Result<Box<dyn AnyModel>, BadOption> {
     let returned = match options.get(RESULTS.name).map(Value::as_str) {
-        None | Some(Some("auto" | "ignored")) => return Ok(erase(plain)),
+        None | Some(Some("auto" | "ignored" | "unchecked")) => return Ok(erase(plain)),
         Some(Some("previous")) => Returned::Previous,
         Some(Some("new")) => Returned::New,
-        Some(_) => return Err((RESULTS.name, "auto, previous, new or ignored")),
+        Some(_) => return Err((RESULTS.name, "auto, previous, new, ignored or unchecked")),
     };
     Ok(erase(WithResults { model: general, returned }))
 }

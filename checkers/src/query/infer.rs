@@ -3,7 +3,7 @@
 use super::{QueryError, build};
 use crate::budget::Stop;
 use crate::history::History;
-use crate::models::{self, Kafka, ModelEntry, Options};
+use crate::models::{self, ConcurrentMap, Kafka, Lease, ModelEntry, Options, VersionSurvey};
 use std::ops::Range;
 
 /// The only model that supports all functions and values of the history. If several models of one family do (they agree
@@ -15,6 +15,7 @@ pub(super) fn model(history: &History, options: Options<'_>, stop: &Stop) -> Res
             && (entry.id != "kafka" || Kafka::recognizes(history))
     };
     let mut candidates: Vec<&'static ModelEntry> = models::all().iter().copied().filter(|entry| knows(entry)).collect();
+    with_own_shapes(&mut candidates, history);
     // Failed operations show the model as well: the only appends of a history may have been aborted.
     let happened = history.len() as u32;
     for indices in [0..happened, happened..happened + history.failed() as u32] {
@@ -33,6 +34,22 @@ pub(super) fn model(history: &History, options: Options<'_>, stop: &Stop) -> Res
             candidates: candidates.iter().map(|entry| entry.id).collect(),
         }),
     }
+}
+
+/// Some models have the functions of simpler ones. Each is the only candidate if the values show it, and otherwise none.
+fn with_own_shapes(candidates: &mut Vec<&'static ModelEntry>, history: &History) {
+    let is_shown = |entry: &ModelEntry| match entry.id {
+        "versioned-kv" => Some(VersionSurvey::recognizes(history)),
+        "map" => Some(ConcurrentMap::recognizes(history)),
+        // Tokens alone may be those of a lock.
+        "lease" => Lease::recognizes(history).map_or(Some(false), |is_certain| is_certain.then_some(true)),
+        _ => None,
+    };
+    let shown: Vec<Option<bool>> = candidates.iter().map(|entry| is_shown(entry)).collect();
+    let wanted = shown.contains(&Some(true)).then_some(true);
+    let mut shown = shown.into_iter();
+    candidates.retain(|_| shown.next() == Some(wanted));
+    candidates.truncate(if wanted.is_some() { 1 } else { usize::MAX });
 }
 
 /// Keeps the candidates that support the values of these operations, unless none does.

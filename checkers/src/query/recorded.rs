@@ -1,37 +1,26 @@
 //! What a recording says beyond what its model needs, and what it leaves open.
 //!
 //! - A change that returned `false`, although its model has no result for it, was refused: it did not happen.
-//! - A write may return the previous value or the stored one, and an addition the previous sum or the new one. Which of
-//!   them it is follows from the values, but never with certainty; so a violation that depends on it is unknown until the
-//!   model option `results` states it.
+//! - Other results of changes need a reading ([`super::results`]), and reads the shape of writes ([`shapes`]).
 //! - If clients record a value only when the call returns, a call that never returned wrote an unknown value.
 //! - A `drain` is a loop of dequeues. The model takes it for one step, which is only right if nothing ran beside it.
 
-use super::{Prepared, Query, prepare};
+use super::results::{Doubt, Readings, Trial, Unread};
+use super::{Prepared, Query, prepare, shapes};
 use crate::budget::Budget;
-use crate::explain::{brief, words};
 use crate::history::{History, Operation, Status, Value};
-use crate::intern::HASHER;
-use crate::models::{self, ModelEntry, Options, is_stated};
+use crate::models::{self, ModelEntry, Options, is_acknowledgment};
 use crate::properties::{self, Object, invariants};
 use crate::verdict::{Cause, CauseKind, Outcome, Verdict};
-use foldhash::fast::FixedState;
-use hashbrown::HashSet;
-
-const RESULTS: &str = models::RESULTS.name;
+use std::sync::OnceLock;
 
 #[derive(Default)]
 pub(super) struct Recorded {
     /// Changes that were refused.
     pub(super) refused: Vec<u32>,
-    /// For each function whose results the model does not check, the first operation with one.
-    pub(super) unchecked: Vec<u32>,
-    /// Whether writes are taken to have stored what they returned, rather than what they were called with.
-    pub(super) stores_results: bool,
-    /// Whether the results of changes are checked like those of reads.
-    pub(super) checks_results: bool,
-    /// The values of the option `results` that the results suggest, with an operation that has such a result.
-    readings: Option<(&'static [&'static str], u32)>,
+    pub(super) readings: Readings,
+    /// Computed for the first violation.
+    mismatch: OnceLock<Option<Doubt>>,
     /// By key, in ascending order: why a violation may be none.
     doubts: Vec<(Value, String)>,
     /// The same for violations that depend on the order of operations.
@@ -42,7 +31,7 @@ impl Recorded {
     /// Removes the operations that had no known effect from the objects, and adds the options that results imply.
     pub(super) fn new(
         history: &History,
-        entry: &ModelEntry,
+        entry: &'static ModelEntry,
         options: &mut Vec<(String, Value)>,
         objects: &mut [Object],
     ) -> Self {
@@ -69,126 +58,27 @@ impl Recorded {
             }
         }
         blank.retain(|&index| !writes_null[history.operation(index).function as usize]);
-        let doubt = recorded.interpret(history, entry, options, &answered);
+        recorded.readings = Readings::new(history, entry, options, &answered);
+        let stores_results = recorded.readings.stores_results;
         let is_void = |index: &u32| recorded.refused.binary_search(index).is_ok() || blank.binary_search(index).is_ok();
-        let is_plain = recorded.refused.is_empty() && blank.is_empty() && !recorded.stores_results && doubt.is_none();
+        let is_plain = recorded.refused.is_empty() && blank.is_empty() && !stores_results;
         let drain = history.functions().find("drain");
         for (key, indices) in objects.iter_mut().filter(|_| !is_plain || drain.is_some()) {
             let is_opaque = |index: &&u32| {
                 let op = history.operation(**index);
-                blank.binary_search(index).is_ok()
-                    || (recorded.stores_results && op.status == Status::Info && is_change(op))
+                blank.binary_search(index).is_ok() || (stores_results && op.status == Status::Info && is_change(op))
             };
             let opaque = indices.iter().find(is_opaque).map(|&index| {
                 let (function, process) = (history.function(index as usize), history.process(index as usize));
                 format!("`{function}` of process {process} never returned, so its value is not recorded")
             });
-            recorded.doubts.extend(doubt.clone().or(opaque).map(|doubt| (key.clone(), doubt)));
+            recorded.doubts.extend(opaque.map(|doubt| (key.clone(), doubt)));
             let concurrent = drain.and_then(|drain| concurrent_drain(history, indices, drain));
             recorded.order_doubts.extend(concurrent.map(|doubt| (key.clone(), doubt)));
             indices.retain(|index| !is_void(index));
         }
         recorded
     }
-
-    /// Decides what the results of changes are; `answered` are the changes that have one. Returns why no violation is
-    /// certain, if so.
-    fn interpret(
-        &mut self,
-        history: &History,
-        entry: &ModelEntry,
-        options: &mut Vec<(String, Value)>,
-        answered: &[u32],
-    ) -> Option<String> {
-        let (is_stated, mut doubt) = (is_stated(options), None);
-        let has_reading = |index: &u32| {
-            entry.has_option(RESULTS) && matches!(history.function(*index as usize), "write" | "put" | "add")
-        };
-        let (writes, mut unchecked): (Vec<u32>, Vec<u32>) = answered.iter().copied().partition(has_reading);
-        if !is_stated && let Some(&first) = writes.first() {
-            match reading(history, &writes) {
-                Reading::MaybeStored => {
-                    doubt = Some(format!(
-                        "`{}`: reads return what writes returned; if that is what they stored, state it with the model option \
-                         `{RESULTS}=new`, or set `{RESULTS}=ignored`",
-                        words(history, first)
-                    ));
-                }
-                Reading::Stored => {
-                    self.stores_results = true;
-                    options.push((RESULTS.into(), "new".into()));
-                }
-                Reading::Maybe(readings) => self.readings = Some((readings, first)),
-                Reading::Other => unchecked.push(first),
-            }
-        }
-        let is_ignored = Options(options).get(RESULTS) == Some(&"ignored".into());
-        self.checks_results = self.readings.is_some() || (is_stated && !is_ignored);
-        unchecked.sort_by_key(|&index| history.operation(index).function);
-        unchecked.dedup_by_key(|index| history.operation(*index).function);
-        self.unchecked = unchecked;
-        doubt
-    }
-}
-
-/// Whether a result only says that the operation succeeded.
-fn is_acknowledgment(output: &Value) -> bool {
-    match output {
-        Value::Nil | Value::Bool(true) => true,
-        Value::Str(text) => text.trim_start_matches(':').eq_ignore_ascii_case("ok"),
-        _ => false,
-    }
-}
-
-/// What the results of writes or additions look like.
-enum Reading {
-    /// The stored values: the calls had none, or each result has the input as a part, and reads return them.
-    Stored,
-    /// Reads return them, and not the inputs, but they have nothing of the inputs.
-    MaybeStored,
-    /// One of these values of the option `results`.
-    Maybe(&'static [&'static str]),
-    /// Something else, such as revision numbers, or the number of changed rows.
-    Other,
-}
-
-fn reading(history: &History, writes: &[u32]) -> Reading {
-    let ops = || writes.iter().map(|&index| history.operation(index));
-    let first = history.operation(writes[0]);
-    let alike = || history.operations().iter().filter(|op| op.function == first.function);
-    let mut returned = alike().filter(|op| op.status == Status::Ok);
-    if writes.len() > 2 && returned.all(|op| op.output == first.output) {
-        return Reading::Other;
-    }
-    if history.functions().get(first.function) == "add" {
-        return if first.output.as_int().is_some() { Reading::Maybe(&["new", "previous"]) } else { Reading::Other };
-    }
-    let inputs = values(alike().map(|op| (&op.key, &op.input)));
-    let written = ops().filter(|op| inputs.contains(&(&op.key, &op.output))).count();
-    // The first result on each key may be a value from before the recording.
-    if 2 * written >= writes.len() {
-        return Reading::Maybe(&["previous"]);
-    }
-    let is_read = |op: &&Operation| matches!(history.functions().get(op.function), "read" | "get");
-    let seen = values(history.operations().iter().filter(is_read).map(|op| (&op.key, &op.output)));
-    let was_read = |op: &Operation, value: &Value| !value.is_nil() && seen.contains(&(&op.key, value));
-    let are_read = ops().any(|op| was_read(op, &op.output)) && !ops().any(|op| was_read(op, &op.input));
-    let has_input = |op: &Operation| match &op.output {
-        Value::List(parts) => parts.contains(&op.input),
-        Value::Map(fields) => fields.iter().any(|(_, part)| *part == op.input),
-        _ => false,
-    };
-    match written {
-        0 if ops().all(|op| op.input.is_nil()) || (are_read && ops().all(has_input)) => Reading::Stored,
-        0 if are_read => Reading::MaybeStored,
-        _ => Reading::Other,
-    }
-}
-
-fn values<'h>(pairs: impl Iterator<Item = (&'h Value, &'h Value)>) -> HashSet<(&'h Value, &'h Value), FixedState> {
-    let mut set = HashSet::with_hasher(HASHER);
-    set.extend(pairs);
-    set
 }
 
 /// Says which drain ran beside another operation, if any did.
@@ -211,40 +101,88 @@ fn concurrent_drain(history: &History, indices: &[u32], drain: u32) -> Option<St
 impl Prepared<'_> {
     /// The outcome with everything that the recording says, given the one without the results of changes.
     pub(super) fn as_recorded(&self, outcome: Outcome, budget: &Budget) -> Outcome {
+        let readings = &self.recorded.readings;
+        let is_violated = |outcome: &Outcome| matches!(outcome.verdict, Verdict::Violated(_));
+        let excuse = readings.unread.iter().find(|unread| unread.may_excuse).map(|unread| &unread.doubt);
+        if is_violated(&outcome)
+            && let Some(doubt) = excuse.or_else(|| self.mismatch())
+        {
+            let keys = outcome.violated.clone();
+            return outcome.excusing(&keys, &doubt.detail);
+        }
         let mut outcome = outcome.doubting(&self.recorded.doubts);
         if !outcome.is_by_invariants() {
             outcome = outcome.doubting(&self.recorded.order_doubts);
         }
-        let (Verdict::Holds(_), Some((readings, example))) = (&outcome.verdict, self.recorded.readings) else {
+        if !matches!(outcome.verdict, Verdict::Holds(_)) {
             return outcome;
-        };
-        let with = |reading: &&str| {
-            let options = [self.query.options, &[(RESULTS.to_owned(), Value::str(reading))]].concat();
-            let query = Query { model: Some(self.entry.id), options: &options, ..self.query.clone() };
+        }
+        match (readings.unread.iter().find(|unread| unread.may_hide), &readings.trial) {
+            (Some(Unread { doubt, .. }), _) => {
+                outcome.undecided(doubt, vec![self.history.operation(doubt.example).key.clone()])
+            }
+            (None, Some(trial)) => self.tried(trial, outcome, budget),
+            (None, None) => outcome,
+        }
+    }
+
+    /// The outcome under a stricter reading, given one that holds.
+    fn tried(&self, trial: &Trial, outcome: Outcome, budget: &Budget) -> Outcome {
+        let with = |value: &&str| {
+            let entry = models::find(trial.model)?;
+            let kept =
+                self.query.options.iter().filter(|option| entry.id == self.entry.id || entry.has_option(&option.0));
+            let options: Vec<_> = kept.cloned().chain([(trial.option.to_owned(), Value::str(value))]).collect();
+            let query = Query { model: Some(entry.id), options: &options, ..self.query.clone() };
             Some(prepare(self.history, &query).ok()?.decide(properties::find(outcome.property)?, budget))
         };
-        let others: Vec<Outcome> = readings.iter().filter_map(with).collect();
+        let others: Vec<Outcome> = trial.values.iter().filter_map(with).collect();
         let undecided = others.iter().filter(|other| !matches!(other.verdict, Verdict::Violated(_)));
         match undecided.min_by_key(|other| matches!(other.verdict, Verdict::Unknown(_))) {
             // The property is not about such results.
-            Some(Outcome { verdict: Verdict::Unknown(Cause { kind: CauseKind::Unsupported, .. }), .. }) => {
-                return outcome;
+            Some(Outcome { verdict: Verdict::Unknown(Cause { kind: CauseKind::Unsupported, .. }), .. })
+                if outcome.property != "linearizable" =>
+            {
+                outcome
             }
-            Some(other) => return other.clone(),
-            None => {}
+            Some(other) => Outcome { model: outcome.model, ..other.clone() },
+            None => outcome
+                .undecided(&trial.doubt, others.into_iter().next().map(|other| other.violated).unwrap_or_default()),
         }
-        let (reading, result) = (readings[0], brief(&self.history.operation(example).output));
-        let detail = format!(
-            "`{}`: if {result} is the {reading} value, the history is violated; state it with the model option \
-             `{RESULTS}={reading}`, or set `{RESULTS}=ignored`",
-            words(self.history, example),
-        );
-        let unknown = others.into_iter().next().map(|other| other.violated).unwrap_or_default();
-        Outcome { verdict: Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail }), unknown, ..outcome }
+    }
+
+    /// Why a violation may be due to the way in which reads are recorded.
+    fn mismatch(&self) -> Option<&Doubt> {
+        let readings = &self.recorded.readings;
+        let find = || {
+            let stores_results = readings.stores_results || readings.checks_results;
+            let initial = Options(&self.options).value("initial");
+            (!readings.is_tolerant).then(|| shapes::mismatch(self.history, self.entry.id, &initial, stores_results))?
+        };
+        self.recorded.mismatch.get_or_init(find).as_ref()
+    }
+
+    /// The operation that the detail of an unknown verdict is about, if it is about a result that the model does not read.
+    pub fn doubted_operation(&self, detail: &str) -> Option<u32> {
+        let readings = &self.recorded.readings;
+        let doubts =
+            readings.unread.iter().map(|unread| &unread.doubt).chain(readings.trial.iter().map(|trial| &trial.doubt));
+        let mut doubts = doubts.chain(self.recorded.mismatch.get().into_iter().flatten());
+        doubts.find(|doubt| doubt.detail == detail).map(|doubt| doubt.example)
+    }
+
+    /// Why no property holds for certain, if the history has results that the model does not read.
+    pub fn unread_results(&self) -> Option<&str> {
+        self.recorded.readings.unread.iter().find(|unread| unread.may_hide).map(|unread| &*unread.doubt.detail)
     }
 }
 
 impl Outcome {
+    fn undecided(self, doubt: &Doubt, unknown: Vec<Value>) -> Self {
+        let cause = Cause { kind: CauseKind::MissingData, detail: doubt.detail.clone() };
+        Self { verdict: Verdict::Unknown(cause), unknown, ..self }
+    }
+
     /// Whether invariants alone show the violation, if there is one.
     pub(super) fn is_by_invariants(&self) -> bool {
         matches!(&self.verdict, Verdict::Violated(found) if found.iter().all(|one| one.engine == invariants::ENGINE))

@@ -19,7 +19,8 @@ impl Prepared<'_> {
                 "all calls and returns have the same time, so no operation precedes one of another process".to_owned(),
             );
         }
-        for &index in &self.recorded.unchecked {
+        // Otherwise the verdict says so.
+        for &index in self.recorded.readings.unchecked.iter().filter(|_| self.unread_results().is_none()) {
             let (function, model) = (history.function(index as usize), self.entry.id);
             warnings.push(format!(
                 "the model {model} does not check the results of `{function}`, as in `{}`",
@@ -38,7 +39,7 @@ impl Prepared<'_> {
             format!("a change that returned false did not happen, as in `{example}` ({count} in all)")
         });
         let stored = "a write stored the value that it returned, not the one that it was called with";
-        refused.into_iter().chain(self.recorded.stores_results.then(|| stored.to_owned())).collect()
+        refused.into_iter().chain(self.recorded.readings.stores_results.then(|| stored.to_owned())).collect()
     }
 
     /// Whether changes returned, but no operation that shows the state.
@@ -56,7 +57,7 @@ impl Prepared<'_> {
         // Locks are tested by the order of their changes alone.
         let has_reads = self.entry.functions.iter().any(|function| function.has_result());
         let mut returned = (0..).zip(history.operations()).filter(|(_, op)| op.status == Status::Ok).peekable();
-        has_reads && !self.recorded.checks_results && returned.peek().is_some() && !returned.any(observes)
+        has_reads && !self.recorded.readings.checks_results && returned.peek().is_some() && !returned.any(observes)
     }
 
     fn has_one_time(&self) -> bool {

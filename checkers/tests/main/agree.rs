@@ -82,7 +82,7 @@ fn judge_counterexample<M: Model>(name: &str, model: &M, history: &History, seed
 }
 
 /// Random histories of one model, some of which hold and some of which do not.
-fn agree<M: Model>(name: &str, share: usize, model: &M, domain: &dyn Fn(usize, usize) -> Vec<Use>) {
+pub fn agree<M: Model>(name: &str, share: usize, model: &M, domain: &dyn Fn(usize, usize) -> Vec<Use>) {
     let (mut held, count) = (0, cases() / share);
     for seed in 0..count as u64 {
         let mut random = Random(seed.wrapping_mul(0x5851_F42D_4C95_7F2D) ^ name.len() as u64);

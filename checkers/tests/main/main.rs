@@ -2,6 +2,7 @@
 
 mod agree;
 mod clocks;
+mod etcd;
 mod exact;
 mod explanations;
 mod generate;
@@ -19,5 +20,6 @@ mod registers;
 mod registry;
 mod sessions;
 mod start;
+mod stores;
 mod stream;
 mod weak;

@@ -123,7 +123,10 @@ fn results_of_writes_count() {
     );
     let revisions = [ok("put", "a", 17), ok("put", "b", 18), ok("get", NIL, "b")];
     assert_eq!(verdict("kv", &revisions), "holds");
-    assert!(warnings("kv", &revisions)[0].contains("does not check the results of `put`"));
+    assert_eq!(verdict("kv", &[ok("put", "a", 18), ok("put", "b", 17), ok("get", NIL, "b")]), "unknown");
+    let stored = [ok("put", "a", "STORED"), ok("put", "b", "STORED"), ok("get", NIL, "b")];
+    assert_eq!(verdict("kv", &stored), "holds");
+    assert!(warnings("kv", &stored)[0].contains("does not check the results of `put`"));
     assert_eq!(warnings("kv", &[ok("put", "a", "OK"), ok("get", NIL, "a")]), [""; 0]);
 }
 

@@ -38,7 +38,7 @@ impl Assembly {
             self.tables.events.builder.set_fields(fields.clone());
             self.tables.operations.builder.set_fields(fields);
         }
-        let says = record.and_then(|record| self.mapper.says(record));
+        let says = record.and_then(|record| self.mapper.says(at, record));
         self.tables.take(at, says);
     }
 
@@ -60,7 +60,7 @@ impl Assembly {
         }
         let own = std::mem::replace(&mut into.skipped, earlier);
         into.skipped.append(own);
-        self.mapper.finish(source, into);
+        self.mapper.finish(self.has_rows, source, into);
     }
 }
 

@@ -56,11 +56,14 @@ struct Cells<'a> {
     are_times: HashMap<String, bool>,
     /// How each value with a fraction was first written.
     spellings: HashMap<Value, String>,
+    /// By column: how each number was first written, if with an exponent.
+    exponents: HashMap<String, HashMap<Value, Option<String>>>,
 }
 
 impl<'a> Cells<'a> {
     fn new(header: &'a Header, mapping: &'a HistoryMapping) -> Self {
-        Self { header, mapping, are_times: HashMap::default(), spellings: HashMap::default() }
+        let (are_times, spellings, exponents) = Default::default();
+        Self { header, mapping, are_times, spellings, exponents }
     }
 
     fn row(&mut self, row: &Value) -> Result<Value, String> {
@@ -73,30 +76,44 @@ impl<'a> Cells<'a> {
         fields(row).map(cell).collect::<Result<_, String>>().map(Value::Map)
     }
 
-    /// `1.10` and `1.1` are one number, or two versions.
+    /// `1.10` and `1.1` are one number, or two versions; `1e3` and `1000` one number, or two ids.
     fn cell(&mut self, column: &str, text: &str) -> Result<Value, String> {
         let value = self.header.typed(text)?;
-        let fractions = self.mapping.fractions;
-        let has_fraction = match &value {
-            Value::Float(number) => number.get().is_finite(),
-            Value::Int(_) => text.contains(['.', ',']),
-            _ => false,
-        };
-        if !has_fraction || *self.are_times.entry(column.to_owned()).or_insert_with(|| is_time(column, self.mapping)) {
+        let is_number = matches!(&value, Value::Float(number) if number.get().is_finite()) || value.as_int().is_some();
+        if !is_number || self.has_times(column) {
             return Ok(value);
         }
-        match fractions {
-            Some(Fractions::Text) => Ok(Value::str(text)),
-            Some(Fractions::Numbers) => Ok(value),
-            // Only a number has an exponent.
-            None if text.contains(['e', 'E']) => Ok(value),
-            None => match self.spellings.entry(value.clone()).or_insert_with(|| text.to_owned()) {
-                first if first == text => Ok(value),
-                first => Err(format!(
-                    "{first} and {text} are one number or two texts; set `fractions` in [history] to numbers or text"
-                )),
-            },
+        let has_exponent = text.contains(['e', 'E']);
+        let has_fraction = value.as_int().is_none() || text.contains(['.', ',']);
+        let first = match self.mapping.fractions {
+            Some(Fractions::Text) if has_fraction || has_exponent => return Ok(Value::str(text)),
+            Some(_) => return Ok(value),
+            None => self.other_exponent(column, &value, has_exponent.then_some(text)).or_else(|| {
+                let first = (has_fraction && !has_exponent).then(|| self.spellings.entry(value.clone()))?;
+                Some(first.or_insert_with(|| text.to_owned()).clone()).filter(|first| first != text)
+            }),
+        };
+        match first {
+            None => Ok(value),
+            Some(first) => Err(format!(
+                "{first} and {text} are one number or two texts; set `fractions` in [history] to numbers or text"
+            )),
         }
+    }
+
+    fn has_times(&mut self, column: &str) -> bool {
+        let known = self.are_times.get(column).copied();
+        known.unwrap_or_else(|| *self.are_times.entry(column.to_owned()).or_insert(is_time(column, self.mapping)))
+    }
+
+    /// An earlier spelling of a number in its column, if only one of the two has an exponent or they have different ones. A
+    /// program formats each column in one way.
+    fn other_exponent(&mut self, column: &str, value: &Value, exponent: Option<&str>) -> Option<String> {
+        if !self.exponents.contains_key(column) {
+            self.exponents.insert(column.to_owned(), HashMap::default());
+        }
+        let first = self.exponents.get_mut(column)?.entry(value.clone()).or_insert_with(|| exponent.map(str::to_owned));
+        (first.as_deref() != exponent).then(|| first.clone().unwrap_or_else(|| value.to_string()))
     }
 }
 

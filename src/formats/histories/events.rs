@@ -309,6 +309,8 @@ pub(super) fn other_fields(record: &[(Value, Value)]) -> Value {
 /// Jepsen's completions repeat the input if the operation has no output.
 fn output(function: &str, value: Value, input: Option<&Value>) -> Value {
     match function {
+        // Jepsen's etcd test calls `[nil [old new]]`, and fills in the version.
+        "cas" if input.and_then(Value::as_pair).zip(value.as_pair()).is_some_and(is_versioned) => value,
         "cas" => Value::Bool(value.as_bool().unwrap_or(true)),
         "write" | "broadcast" | "add" | "append" | "put" | "remove" | "delete" | "enqueue" | "push" | "insert"
         | "transfer" | "acquire" | "release"
@@ -318,6 +320,10 @@ fn output(function: &str, value: Value, input: Option<&Value>) -> Value {
         }
         _ => value,
     }
+}
+
+fn is_versioned((call, completion): ((&Value, &Value), (&Value, &Value))) -> bool {
+    call.0.is_nil() && completion.0.as_int().is_some() && call.1 == completion.1 && call.1.as_pair().is_some()
 }
 
 fn may_be_tuple(event: &Event) -> bool {

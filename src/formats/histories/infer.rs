@@ -231,6 +231,8 @@ pub(super) fn infer(given: &HistoryMapping, records: &[Value]) -> Inferred {
     let mut mapping = if is_other { HistoryMapping::default() } else { given.clone() };
     let is_given = HistoryMapping { order: None, ..mapping.clone() } != HistoryMapping::default();
     let mut sample = Sample { records, taken: mapping.paths().chain(&mapping.ignore).cloned().collect() };
+    // The field of the results may also have the outcomes of changes.
+    sample.taken.extend(mapping.roles.keys().filter(|path| !is_among(path, OUTPUT) && !is_among(path, VALUE)).cloned());
     let (mut assumptions, mut warnings) = (Vec::new(), Vec::new());
     let (before, had_key) = (sample.taken.len(), mapping.key.is_some());
     structure_and_times(&mut sample, &mut mapping);
@@ -391,14 +393,12 @@ fn values(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) -> bool {
 
 /// The conventions of Porcupine's key-value model, which most of its users copy.
 fn porcupine(sample: &Sample<'_>, mapping: &mut HistoryMapping, assumptions: &mut Vec<String>) {
-    if let Some(kind) = mapping
-        .kind
-        .as_ref()
-        .filter(|kind| mapping.words.is_empty() && sample.values(kind).all(|value| value.as_bool().is_some()))
-    {
+    if let Some(kind) = mapping.kind.as_ref().filter(|kind| {
+        !mapping.words.contains_key(&Meaning::Invoke) && sample.values(kind).all(|value| value.as_bool().is_some())
+    }) {
         assumptions.push(format!("`{kind}` is false for a call and true for a return, as in Porcupine's events"));
         let words = [(Meaning::Invoke, "false"), (Meaning::Return, "true")];
-        mapping.words = words.map(|(meaning, word)| (meaning, OneOrMore::One(word.to_owned()))).into();
+        mapping.words.extend(words.map(|(meaning, word)| (meaning, OneOrMore::One(word.to_owned()))));
     }
     let Some(function) = mapping.f.as_ref().filter(|_| mapping.key.is_some() && mapping.operations.is_empty()) else {
         return;

@@ -5,9 +5,12 @@ use super::events::{Kind, brief, is_observation, without_results};
 use super::infer::{self, Inferred};
 use super::jsonl_line::{Fields, Says};
 use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
+use super::roles::{DELETES, Evidence, Refusal, Roles};
 use super::unused::{Unused, has_no_result};
-use crate::formats::syntax::names::{field, fields, word};
+use crate::formats::input::lines::At;
+use crate::formats::syntax::names::{field, fields, plain_name, word};
 use crate::formats::{KeyMode, Reading, Source};
+use crate::outcome::Skip;
 use causet_checkers::history::Value;
 use foldhash::HashMap;
 
@@ -28,6 +31,7 @@ pub(super) struct Mapper {
     /// The first word of an unknown outcome that the recorder may mean as a failure.
     doubtful: Option<String>,
     reads_empty_text: bool,
+    roles: Roles,
     pub(super) unused: Unused,
 }
 
@@ -112,6 +116,8 @@ impl Mapper {
         let unused = Unused::new(&inferred.mapping, &options.mapping);
         let (calls, lanes) = Default::default();
         let (merges, is_literal) = (options.merges, options.is_literal);
+        let evidence = (!is_literal && !has_tuples).then(|| Evidence::of(&inferred.mapping, sample));
+        let roles = Roles::new(&inferred.mapping, evidence);
         let clock = Clock::new(&inferred.mapping, &options.mapping, sample);
         Self {
             inferred,
@@ -123,6 +129,7 @@ impl Mapper {
             clock,
             doubtful: None,
             reads_empty_text: false,
+            roles,
             unused,
         }
     }
@@ -132,7 +139,7 @@ impl Mapper {
         self.inferred.is_own && !self.is_literal
     }
 
-    pub(super) fn says(&mut self, record: &Value) -> Result<Says<'static>, String> {
+    pub(super) fn says(&mut self, at_record: At, record: &Value) -> Result<Says<'static>, String> {
         let mapping = &self.inferred.mapping;
         let process = text(record, mapping.process.as_ref(), "process")?;
         if matches!(process.as_deref(), Some("nemesis" | ":nemesis")) {
@@ -141,7 +148,12 @@ impl Mapper {
         let name = text(record, mapping.f.as_ref(), "f")?;
         let is_complete = at(record, mapping.call.as_ref(), "call").is_some();
         let kind = self.kind(record, is_complete)?;
-        let outcome = if kind == Some(Meaning::Invoke) { None } else { self.outcome(record, kind)? };
+        let refusal = self.refusal(record, kind);
+        let outcome = match refusal {
+            _ if kind == Some(Meaning::Invoke) => None,
+            Some(_) => Some(Kind::Ok),
+            None => self.outcome(record, kind)?,
+        };
         let (process, name) = self.pair(record, kind, process, name)?;
         let kind = kind.map(|kind| if kind == Meaning::Invoke { Kind::Invoke } else { outcome.unwrap_or(Kind::Ok) });
         let mut fields = Fields {
@@ -151,11 +163,18 @@ impl Mapper {
             ..Fields::default()
         };
         self.values(record, &name, &mut fields)?;
+        let (mapping, mut leftovers) = (&self.inferred.mapping, self.unused.leftovers(record));
+        // An error beside a status that says `ok`.
+        let error = mapping.error.as_ref().and_then(|path| Some((path.clone(), field(record, path)?)));
+        leftovers.extend(
+            error.filter(|(_, error)| outcome == Some(Kind::Ok) && refusal.is_none() && is_error(mapping, error)),
+        );
+        self.roles.apply((mapping, record), refusal, &mut leftovers, &mut fields)?;
         if outcome.is_none() && kind != Some(Kind::Invoke) && !self.is_literal {
             self.outcome_in_output(&mut fields);
         }
         self.clock.read(&self.inferred.mapping, record, &mut fields)?;
-        self.unused.note(record, &fields)?;
+        self.unused.note(at_record, &leftovers, &fields)?;
         let says = fields.says()?;
         if self.has_tuples { says.with_tuples() } else { Ok(says) }
     }
@@ -176,6 +195,16 @@ impl Mapper {
                 format!("expected invoke, ok, fail or info as `type`, found {word}; [history.words] adds other words")
             }),
         }
+    }
+
+    /// The refusal that the status or the error names, if the models know what it shows.
+    fn refusal(&self, record: &Value, kind: Option<Meaning>) -> Option<Refusal> {
+        let mapping = &self.inferred.mapping;
+        let paths = [&mapping.status, &mapping.error].into_iter().flatten();
+        let words =
+            paths.filter_map(|path| field(record, path)?.as_str()).filter(|word| mapping.own_meaning(word).is_none());
+        let has_returned = matches!(kind, None | Some(Meaning::Return | Meaning::Ok));
+        words.filter(|_| has_returned && !self.is_literal).find_map(Refusal::of)
     }
 
     /// How an operation ended, if the record says so.
@@ -329,6 +358,10 @@ impl Mapper {
             let (is_call, is_return) = (fields.kind == Some(Kind::Invoke), fields.kind == Some(Kind::Ok));
             let output = fields.output.as_ref().or(fields.value.as_ref().filter(|_| is_return));
             self.reads_empty_text |= is_read && output.and_then(Value::as_str) == Some("");
+            if own_input.is_none() && DELETES.contains(&&*plain_name(function)) {
+                fields.input.take_if(|value| is_zero(value));
+                fields.value.take_if(|value| is_call && is_zero(value));
+            }
             let (unset, is_own) =
                 if is_read { (&mut fields.input, own_input) } else { (&mut fields.output, own_output) };
             let event = Some(&mut fields.value).filter(|_| if is_read { is_call } else { is_return });
@@ -342,8 +375,8 @@ impl Mapper {
     }
 
     /// Says what was assumed, and which fields were not understood.
-    pub(super) fn finish(self, source: &mut Source, into: &mut Reading) {
-        let Inferred { assumptions, warnings, .. } = self.inferred;
+    pub(super) fn finish(self, has_rows: bool, source: &mut Source, into: &mut Reading) {
+        let Inferred { mapping, assumptions, warnings, .. } = self.inferred;
         assumptions.into_iter().for_each(|text| source.assume(text));
         warnings.into_iter().for_each(|text| source.warn(text));
         if let Some(what) = self.doubtful {
@@ -351,11 +384,19 @@ impl Mapper {
                 "an operation with {what} may have happened; list the words for certain failures in [history.words]"
             ));
         }
-        if self.reads_empty_text {
+        self.roles.assumption().into_iter().for_each(|text| source.assume(text));
+        if self.reads_empty_text && !self.roles.shows_absence {
             into.history.set_initial(Value::str(""));
         }
         self.clock.report(into);
-        self.unused.report(source, into);
+        let key = mapping.key.as_ref().map_or(&[][..], OneOrMore::all);
+        let doubt = self.unused.suspects.doubt(key);
+        // A model of the user's may read the field.
+        self.unused.report(doubt.is_none() || self.is_literal, source, into);
+        if let Some((at, reason)) = doubt {
+            let position = if has_rows { format!("row {}", at.line) } else { at.to_string() };
+            source.unread = Some(Skip { position, reason });
+        }
     }
 }
 

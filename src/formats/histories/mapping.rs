@@ -37,6 +37,9 @@ pub struct HistoryMapping {
     /// Fields that do not matter for the verdict.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) ignore: Vec<String>,
+    /// By path: fields beside the input and the output.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) roles: BTreeMap<String, Role>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) words: BTreeMap<Meaning, OneOrMore>,
     /// By the name that the recorder gives an operation.
@@ -65,6 +68,50 @@ pub(super) enum DecimalMark {
 pub(super) enum Fractions {
     Numbers,
     Text,
+}
+
+/// What a field says of its operation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Role {
+    IfVersion,
+    IfAbsent,
+    Token,
+    Unknown,
+    Outcome,
+    Applied,
+    Refused,
+    Found,
+    Version,
+}
+
+impl Role {
+    /// In the order in which they are applied: conditions, outcomes, results.
+    pub(super) const ALL: [Self; 9] = [
+        Self::IfVersion,
+        Self::IfAbsent,
+        Self::Token,
+        Self::Unknown,
+        Self::Outcome,
+        Self::Applied,
+        Self::Refused,
+        Self::Found,
+        Self::Version,
+    ];
+
+    pub(super) fn meaning(self) -> &'static str {
+        match self {
+            Self::IfVersion => "the version that a change expects",
+            Self::IfAbsent => "whether a change expects the key to be absent",
+            Self::Token => "the fencing token",
+            Self::Unknown => "whether the outcome is unknown",
+            Self::Outcome => "the outcome",
+            Self::Applied => "whether a change took effect",
+            Self::Refused => "whether a change was refused",
+            Self::Found => "whether the key was there",
+            Self::Version => "the version that was returned",
+        }
+    }
 }
 
 /// What a word in `type` or `status` says.
@@ -129,6 +176,7 @@ const WORDS: [(Meaning, &[&str]); 5] = [
             "timeout",
             "timedout",
             "indeterminate",
+            "errmaybe",
             "pending",
             "crashed",
             "cancelled",
@@ -175,6 +223,14 @@ impl HistoryMapping {
     pub(crate) fn describes(&self, record: &Value) -> bool {
         let mut named = [&self.process, &self.f, &self.kind, &self.call].into_iter().flatten().peekable();
         named.peek().is_some() && named.all(|path| field(record, path).is_some())
+    }
+
+    /// The model's name for an operation.
+    pub(super) fn function<'a>(&'a self, name: &'a str) -> &'a str {
+        match self.operations.get(name) {
+            Some(OperationMapping::Name(f) | OperationMapping::Fields { f, .. }) => f,
+            None => name,
+        }
     }
 
     /// What a word means. A `*` in a word of the mapping stands for any text, and exact words come first.

@@ -6,6 +6,7 @@ mod clock;
 pub(super) mod cobra;
 pub(super) mod csv;
 pub(super) mod dbcop;
+pub(super) mod etcd;
 mod events;
 mod infer;
 pub(super) mod jepsen_edn;
@@ -18,6 +19,8 @@ pub(super) mod mapping;
 pub(super) mod plume;
 pub(super) mod porcupine_kv;
 mod propose;
+mod roles;
+mod suspects;
 #[cfg(test)]
 mod testing;
 mod untimed;

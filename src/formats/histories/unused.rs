@@ -4,9 +4,13 @@ use super::events::{Kind, is_observation};
 use super::infer::{INPUT, OUTPUT, RETURN, VALUE, is_among};
 use super::jsonl_line::{Fields, Says};
 use super::mapping::HistoryMapping;
+use super::roles::Leftovers;
+use super::suspects::Suspects;
+use crate::formats::input::lines::At;
 use crate::formats::syntax::names::{field, fields, plain_name};
 use crate::formats::{Reading, Source};
-use causet_checkers::history::{Completion, Value};
+use causet_checkers::history::{Complete, Completion, Value};
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 /// Fields that describe the recording, not the operation.
@@ -108,6 +112,7 @@ pub(super) struct Unused {
     /// The paths of the configuration that no record has had.
     unseen: Vec<String>,
     names: BTreeSet<String>,
+    pub(super) suspects: Suspects,
     /// The first values of a field `id` in calls.
     ids: BTreeSet<Value>,
     has_key: bool,
@@ -131,22 +136,30 @@ impl Unused {
         let unseen = configured
             .paths()
             .filter(|path| !is_rare(path) && mapping.paths().any(|used| used == *path))
+            .chain(mapping.roles.keys())
             .cloned()
             .collect();
         let (has_key, has_status) = (mapping.key.is_some(), mapping.status.is_some() || mapping.kind.is_some());
         let (reads, writes) = ((false, mapping.output.is_some()), (false, mapping.input.is_some()));
-        Self { known, words, unseen, names: BTreeSet::new(), ids: BTreeSet::new(), has_key, has_status, reads, writes }
+        let (names, ids, suspects) = Default::default();
+        Self { known, words, unseen, names, suspects, ids, has_key, has_status, reads, writes }
     }
 
-    /// Notes the fields of a record. One that was probably meant as a missing field is an error: without its return, an
-    /// operation would be concurrent with everything after it, and without its output, a read would have returned null.
-    pub(super) fn note(&mut self, record: &Value, found: &Fields<'_>) -> Result<(), String> {
+    /// The fields of a record that the mapping does not name.
+    pub(super) fn leftovers<'r>(&mut self, record: &'r Value) -> Leftovers<'r> {
         self.unseen.retain(|path| field(record, path).is_none());
         let at = |paths: &[String]| paths.iter().filter_map(|path| field(record, path)).collect::<Vec<&Value>>();
         let mut used = at(&self.known);
         used.extend(at(&self.words).into_iter().filter(|word| !matches!(word, Value::Map(_))));
-        let mut names = Vec::new();
-        collect(record, "", 0, &used, &mut names);
+        let mut leftovers = Vec::new();
+        collect(record, "", 0, &used, &mut leftovers);
+        leftovers
+    }
+
+    /// Notes the unread fields of a record. One that was probably meant as a missing field is an error: without its return, an
+    /// operation would be concurrent with everything after it, and without its output, a read would have returned null.
+    pub(super) fn note(&mut self, at: At, leftovers: &Leftovers<'_>, found: &Fields<'_>) -> Result<(), String> {
+        let names = || leftovers.iter().map(|(name, _)| name);
         let function = found.function.as_deref().unwrap_or_default();
         let has_input = matches!(found.kind, None | Some(Kind::Invoke));
         let has_output = matches!(found.kind.or(found.status), None | Some(Kind::Ok));
@@ -157,7 +170,7 @@ impl Unused {
         for (lacks, known) in
             [(lacks_return, RETURN), (lacks_output, OUTPUT), (lacks_input, INPUT), (lacks_input || lacks_output, VALUE)]
         {
-            if let Some(name) = names.iter().find(|name| lacks && is_among(name, known)) {
+            if let Some(name) = names().find(|name| lacks && is_among(name, known)) {
                 return Err(format!(
                     "expected `{}`, found `{name}`; [history] in causet.toml says what a field means",
                     known[0]
@@ -169,20 +182,34 @@ impl Unused {
         self.writes = (self.writes.0 || lacks_input, self.writes.1 || has_input && is_write && !lacks_input);
         self.has_key |= found.key.is_some();
         // An id that several operations have is that of their object.
-        if let Some(name) = names.iter().find(|name| has_input && !self.has_key && plain_name(name) == "id")
+        if let Some((name, id)) =
+            leftovers.iter().find(|(name, _)| has_input && !self.has_key && plain_name(name) == "id")
             && self.ids.len() < MAX_IDS
-            && field(record, name).is_some_and(|id| !self.ids.insert(id.clone()))
+            && !self.ids.insert((*id).clone())
         {
             self.names.insert(name.clone());
         }
         let room = MAX_NAMES.saturating_sub(self.names.len());
-        self.names.extend(names.into_iter().filter(|name| !HARMLESS.contains(&&*plain_name(name))).take(room));
+        self.names.extend(names().filter(|name| !HARMLESS.contains(&&*plain_name(name))).take(room).cloned());
+        // The details of an operation that failed or timed out change nothing.
+        if has_output || found.kind == Some(Kind::Invoke) {
+            self.suspects.note(at, (function, !has_input), found.key.as_ref(), leftovers);
+        }
         Ok(())
     }
 
     /// Notes a record that has only causet's own fields.
     #[inline]
     pub(super) fn note_own(&mut self, says: &Says<'_>) {
+        match says {
+            Says::Event { function, kind: kind @ (Kind::Invoke | Kind::Ok), .. } => {
+                self.suspects.count((function, *kind == Kind::Ok));
+            }
+            Says::Operation { function, complete: Complete { completion: Completion::Ok(_), .. }, .. } => {
+                self.suspects.count((function, false));
+            }
+            _ => {}
+        }
         if self.reads.1 && self.writes.1 {
             return;
         }
@@ -200,7 +227,8 @@ impl Unused {
         }
     }
 
-    pub(super) fn report(self, source: &mut Source, into: &mut Reading) {
+    /// `warns`: whether to name the fields that may matter.
+    pub(super) fn report(self, warns: bool, source: &mut Source, into: &mut Reading) {
         let listed = |names: Vec<&String>| names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
         const ADVICE: &str = "name or `ignore` it in [history]; `causet init --from FILE` proposes that section";
         if !self.unseen.is_empty() && !into.history.is_empty() {
@@ -222,7 +250,7 @@ impl Unused {
                     format!("no {missing}, and {} is not understood; {ADVICE}", listed(self.names.iter().collect()));
                 into.skipped.push("the whole history", reason);
             }
-            None if self.names.iter().any(|name| matters(&name)) => {
+            None if warns && self.names.iter().any(|name| matters(&name)) => {
                 let names = listed(self.names.iter().filter(matters).collect());
                 source.warn(format!("a field that is not understood may change the verdict: {names}; {ADVICE}"));
             }
@@ -231,15 +259,29 @@ impl Unused {
     }
 }
 
-/// Adds the paths of all values in a record that are not empty and not among the used ones.
-fn collect(record: &Value, path: &str, depth: usize, used: &[&Value], names: &mut Vec<String>) {
-    for (name, value) in fields(record).filter(|(_, value)| !used.iter().any(|known| std::ptr::eq(*known, *value))) {
+/// Adds all values in a record that are not empty and not among the used ones.
+fn collect<'r>(record: &'r Value, path: &str, depth: usize, used: &[&Value], leftovers: &mut Leftovers<'r>) {
+    let items =
+        record.as_list().unwrap_or_default().iter().enumerate().map(|(at, item)| (Cow::Owned(at.to_string()), item));
+    let parts = fields(record).map(|(name, value)| (Cow::Borrowed(name), value)).chain(items);
+    for (name, value) in parts.filter(|(_, value)| !is_used(value, used, 0)) {
         match value {
             Value::Nil => {}
             Value::Str(text) if text.is_empty() => {}
-            Value::Map(_) if depth == 0 && HARMLESS.contains(&&*plain_name(name)) => {}
-            Value::Map(_) if depth < MAX_DEPTH => collect(value, &format!("{path}{name}."), depth + 1, used, names),
-            _ => names.push(format!("{path}{name}")),
+            Value::Map(_) if depth == 0 && HARMLESS.contains(&&*plain_name(&name)) => {}
+            // A list is one value, unless a path leads into it.
+            Value::List(_) if !is_used(value, used, MAX_DEPTH) => leftovers.push((format!("{path}{name}"), value)),
+            Value::Map(_) | Value::List(_) if depth < MAX_DEPTH => {
+                collect(value, &format!("{path}{name}."), depth + 1, used, leftovers);
+            }
+            _ => leftovers.push((format!("{path}{name}"), value)),
         }
     }
+}
+
+/// Whether a value, or a part of it down to some depth, is among the used ones.
+fn is_used(value: &Value, used: &[&Value], depth: usize) -> bool {
+    let mut parts = fields(value).map(|(_, part)| part).chain(value.as_list().unwrap_or_default());
+    used.iter().any(|known| std::ptr::eq(*known, value))
+        || depth > 0 && parts.any(|part| is_used(part, used, depth - 1))
 }

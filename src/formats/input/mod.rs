@@ -4,6 +4,7 @@ pub(crate) mod again;
 mod archive;
 pub(super) mod blocks;
 mod compression;
+mod etcd_report;
 mod filter;
 mod guard;
 mod ignore;
@@ -19,7 +20,7 @@ pub(super) mod source;
 pub(super) mod unknown;
 pub(super) mod window;
 
-use super::histories::cobra;
+use super::histories::{cobra, etcd};
 use super::traces::otlp::segment;
 use super::traces::otlp::segment::{FileKind, StoreName};
 use super::{Format, HEAD, Layout, ReadOptions, Reading, Source};
@@ -104,6 +105,8 @@ pub struct RotatedStream {
     before: Option<PathBuf>,
     /// Files that were already read with the first one, as one history.
     joined: Vec<PathBuf>,
+    /// Whether the stream is a report of etcd's tests, which was read with its first file.
+    is_report: bool,
 }
 
 /// The files at the beginning of `places` that continue a rotated stream, without empty files.
@@ -154,6 +157,12 @@ pub(crate) struct Loading<'a> {
     pub(crate) options: &'a Arc<ReadOptions>,
 }
 
+impl Loading<'_> {
+    fn may_be(&self, format: &Format) -> bool {
+        self.format.is_none_or(|given| given.entry.id == format.entry.id)
+    }
+}
+
 /// What was read from a file, apart from its spans.
 #[derive(Default)]
 pub(crate) struct Loaded {
@@ -163,6 +172,8 @@ pub(crate) struct Loaded {
     pub(crate) run: Option<JepsenRun>,
     /// What the reader assumed, and what it warns about.
     pub(crate) notes: Vec<(RemarkKind, String)>,
+    /// See [`Source::unread`].
+    pub(crate) unread: Option<crate::outcome::Skip>,
 }
 
 impl From<InputAccount> for Loaded {
@@ -218,10 +229,19 @@ fn open_place(
     }
     let (path, is_named) = match place {
         InputPlace::Ignored { rule, .. } => return ignored(rule),
-        InputPlace::File { path, .. } if stream.joined.contains(path) => return Ok(Opened::Nothing),
+        InputPlace::File { path, .. } if stream.is_report || stream.joined.contains(path) => {
+            return Ok(Opened::Nothing);
+        }
         InputPlace::File { path, named, .. } => (Some(path), *named),
         InputPlace::Stdin | InputPlace::Memory { .. } => (None, true),
     };
+    if let Some(first) = path.filter(|_| how.may_be(&etcd::FORMAT))
+        && let Some(folder) = etcd_report::of_file(first)
+    {
+        let files: Vec<&Path> = std::iter::once(first).chain(rest).map(|path| &**path).collect();
+        stream.is_report = true;
+        return Ok(Opened::File(Box::new(etcd_report::load(&folder, &files, (how.options, watch), reading))));
+    }
     if let Some(missing) = path.and_then(|path| rotation::missing(&stream.before.replace(path.clone())?, path)) {
         lose(&missing, reading);
     }
@@ -316,7 +336,7 @@ fn load_source(
     account(&mut input, format, source, spans, reading);
     match source.refusal() {
         Some(limit) => Err(fail(Some(format!("byte {}", source.offset())), limit.clone())),
-        None => Ok(Loaded { account: input, notes: source.take_notes(), ..Loaded::default() }),
+        None => Ok(Loaded { account: input, notes: source.take_notes(), unread: source.unread.take(), ..Loaded::default() }),
     }
 }
 

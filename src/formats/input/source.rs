@@ -10,7 +10,7 @@ use super::filter::LineFilter;
 use super::guard::{Meter, Metered, Runs};
 use super::lines::At;
 use crate::formats::ReadOptions;
-use crate::outcome::RemarkKind;
+use crate::outcome::{RemarkKind, Skip};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::{Path, PathBuf};
@@ -42,6 +42,8 @@ pub struct Source {
     /// The limit that ended the input.
     refusal: Option<String>,
     notes: Vec<(RemarkKind, String)>,
+    /// A field that the reader did not understand, and that may change the verdict.
+    pub(crate) unread: Option<Skip>,
     /// The bytes that a file had when it was opened: log rotation may cut it while it is read.
     size: u64,
     /// Whether the first bytes were already checked for UTF-16.
@@ -262,6 +264,7 @@ impl Source {
             filter: None,
             refusal: None,
             notes: Vec::new(),
+            unread: None,
             size: 0,
             is_decoded: true,
             watch: None,

@@ -21,8 +21,18 @@ pub(crate) fn fields(record: &Value) -> impl Iterator<Item = (&str, &Value)> + C
     pairs.iter().filter_map(|(name, value)| Some((name.as_str()?, value)))
 }
 
-/// The value at a path such as `Input.Key`, in which `*` is any name. A column of a table may have the whole path as its name.
+/// The value at a path such as `Input.Key`, in which `*` is any name or item, and a number an item of a list (-1 is the
+/// last). A column of a table may have the whole path as its name.
 pub(crate) fn field<'v>(record: &'v Value, path: &str) -> Option<&'v Value> {
+    if let Value::List(items) = record {
+        let (first, rest) = path.split_once('.').map_or((path, None), |(first, rest)| (first, Some(rest)));
+        let within = |item: &'v Value| rest.map_or(Some(item), |rest| field(item, rest));
+        return match first.parse::<isize>() {
+            Ok(at @ 0..) => within(items.get(at.unsigned_abs())?),
+            Ok(at) => within(items.get(items.len().checked_sub(at.unsigned_abs())?)?),
+            Err(_) => items.iter().filter(|_| first == "*").find_map(within),
+        };
+    }
     let exact = |path: &str| fields(record).find(|(name, _)| *name == path);
     let named = |path: &str| exact(path).or_else(|| fields(record).find(|(name, _)| same_name(name, path)));
     match path.split_once('.') {

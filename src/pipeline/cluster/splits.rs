@@ -7,7 +7,7 @@ use super::{Division, Engine, Output, Round, Source, Task, from_json, replies, t
 use crate::formats::input::{self, InputPlace};
 use crate::formats::traces::otlp::segment::StoreName;
 use crate::formats::{self, HEAD, HistoryMapping};
-use crate::outcome::{InputAccount, InputError, InputState, RemarkKind};
+use crate::outcome::{InputAccount, InputError, InputState, RemarkKind, Skip};
 use crate::pipeline::read::{read_places, unreadable};
 use crate::pipeline::{Context, Data, Done, Inputs, Progress};
 use crate::store::{PositionUnit, ReadPosition};
@@ -55,6 +55,7 @@ struct SplitReply<T> {
     inputs: Vec<InputAccount>,
     errors: Vec<InputError>,
     remarks: Vec<(String, RemarkKind, String)>,
+    unread: Vec<(String, Skip)>,
     notes: Vec<String>,
     lines: u64,
     /// For the lines, without those of earlier ranges.
@@ -199,6 +200,9 @@ impl Splits {
             }
             survey.data.errors.extend(reply.errors);
             survey.data.notes.extend(reply.remarks);
+            let shifted =
+                |(path, unread): (String, Skip)| (path, Skip { position: shift.text(&unread.position), ..unread });
+            survey.data.unread.extend(reply.unread.into_iter().map(shifted));
             reply.notes.into_iter().filter(|note| notes.insert(note.clone())).for_each(|note| context.note(&note));
             survey.contents.push(reply.content);
             survey.shifts.push(shift);
@@ -269,8 +273,8 @@ pub(super) fn read<T: Serialize>(
         task.unless_stopped()?;
         let content = scatter(&split, &mut data, &mut blocks);
         let notes = std::mem::take(&mut *notes.0.lock().expect("nothing panics with the lock"));
-        let Data { inputs, errors, notes: remarks, .. } = data;
-        replies.push(SplitReply { inputs, errors, remarks, notes, lines, shift, content });
+        let Data { inputs, errors, notes: remarks, unread, .. } = data;
+        replies.push(SplitReply { inputs, errors, remarks, unread, notes, lines, shift, content });
     }
     task.reply(blocks, &replies)
 }

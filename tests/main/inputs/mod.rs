@@ -5,6 +5,7 @@ mod exporters;
 mod limits;
 mod logs;
 mod recorders;
+mod unread;
 
 use causet::formats::by_id;
 use causet::pipeline::{Context, Data, read_bytes};

@@ -27,6 +27,8 @@ pub(super) struct Plan {
     pub properties: Vec<String>,
     /// As the input states it.
     pub initial: Option<SentValue>,
+    /// Whether deletes return whether they found the key.
+    pub deletes_find: bool,
     /// A model option with a guess of the initial value.
     pub guess: Option<(String, SentValue)>,
     /// Whether the parts are different files that are ordered by their times.
@@ -117,8 +119,9 @@ impl Gathered {
             steps: plan.guess.as_ref().map(|_| GUESS_STEPS).or(options.steps),
             ..options.clone()
         };
-        let guess: Vec<(String, Value)> =
+        let mut guess: Vec<(String, Value)> =
             plan.guess.iter().map(|(name, value)| (name.clone(), value.value())).collect();
+        guess.extend(plan.deletes_find.then(|| ("deletes".to_owned(), "found".into())));
         // The driver tries other initial values, on all partitions.
         let source = Source {
             input: &plan.input,

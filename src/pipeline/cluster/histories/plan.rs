@@ -125,7 +125,7 @@ pub(super) fn plan(
         for (_, kind, text) in data.notes.iter().filter(|(path, ..)| *path == account.path) {
             report.remark(&account.path, *kind, [text.clone()]);
         }
-        let whole = Whole { account, pieces, is_merged: data.merged.is_some() };
+        let whole = Whole { account, pieces, unread: data.unread_in(&account.path), is_merged: data.merged.is_some() };
         if let Some(plan) =
             whole.plan(request, specimens, context, &mut report).map_err(|why| format!("{}: {why}", account.path))?
         {
@@ -146,6 +146,7 @@ pub(super) fn plan(
 struct Whole<'a> {
     account: &'a InputAccount,
     pieces: &'a [Piece],
+    unread: Option<String>,
     is_merged: bool,
 }
 
@@ -182,13 +183,20 @@ impl Whole<'_> {
             options.properties = workload.properties;
         }
         let query = Query { model: options.model.as_deref(), options: &options.model_options, ..Query::default() };
-        let model = prepare(specimens, &query).ok().and_then(|prepared| models::find(prepared.model()));
-        let Some(model) = model.filter(|_| lost.is_none() && !specimens.is_empty()) else {
+        let prepared = prepare(specimens, &query).ok();
+        let model = prepared.as_ref().and_then(|prepared| models::find(prepared.model()));
+        refuse_unstated_versions(model.filter(|_| lost.is_none() && self.unread.is_none()), &options)?;
+        // A partition may see only results that look like acknowledgments.
+        let unread = self.unread.clone().or_else(|| Some(prepared?.unread_results()?.to_owned()));
+        if let Some(model) = model.filter(|_| lost.is_none() && self.unread.is_none()) {
+            refuse_unstated_results(specimens, model, &options)?;
+        }
+        let Some(model) = model.filter(|_| lost.is_none() && unread.is_none() && !specimens.is_empty()) else {
             // The answer needs no search, so it is that for the specimens.
             let first = report.results.len();
             options.each_property(
                 specimens,
-                &Source { input, known_as: &known_as, lost, ..Source::default() },
+                &Source { input, known_as: &known_as, lost, unread, ..Source::default() },
                 context,
                 report,
             );
@@ -200,10 +208,10 @@ impl Whole<'_> {
         };
         options.model = Some(model.id.to_owned());
         refuse_options(&options)?;
-        refuse_unstated_results(specimens, model, &options)?;
         refuse_ambiguous_false(specimens, model, &options)?;
         refuse_ambiguous_null(specimens, model)?;
-        Ok(Some(self.planned(known_as, model.id.to_owned(), options.properties, specimens)))
+        let deletes_find = deletes_find(specimens, model, &options)?;
+        Ok(Some(Plan { deletes_find, ..self.planned(known_as, model.id.to_owned(), options.properties, specimens) }))
     }
 
     fn planned(&self, known_as: String, model: String, properties: Vec<String>, specimens: &History) -> Plan {
@@ -213,6 +221,7 @@ impl Whole<'_> {
             model,
             properties,
             initial: specimens.initial().map(Into::into),
+            deletes_find: false,
             guess: None,
             is_merged: self.is_merged,
             shared_processes: self.shared_processes(),
@@ -266,8 +275,40 @@ impl Whole<'_> {
     }
 }
 
-fn states_results(options: &CheckOptions) -> bool {
-    options.model_options.iter().any(|(name, value)| name == "results" && value.as_str() != Some("auto"))
+fn states(options: &CheckOptions, option: &str) -> bool {
+    options
+        .model_options
+        .iter()
+        .any(|(name, value)| name == option && !matches!(value.as_str(), Some("auto" | "unchecked")))
+}
+
+/// The kind of versions is inferred from all keys.
+fn refuse_unstated_versions(model: Option<&ModelEntry>, options: &CheckOptions) -> Result<(), String> {
+    if model.is_none_or(|model| model.id != "versioned-kv") || options.model.is_some() && states(options, "versions") {
+        return Ok(());
+    }
+    Err("the history has versions, and their kind can't be inferred in parts; state it with --model versioned-kv and \
+         --model-option versions=counted, versions=increasing or versions=opaque"
+        .to_owned())
+}
+
+/// Whether deletes certainly say whether they found the key: one of them, on any key, returned false.
+fn deletes_find(specimens: &History, model: &ModelEntry, options: &CheckOptions) -> Result<bool, String> {
+    if states(options, "deletes") || model.options.iter().all(|option| option.name != "deletes") {
+        return Ok(false);
+    }
+    let deletes = specimens.operations().iter().filter(|op| specimens.functions().get(op.function) == "delete");
+    let mut outputs = deletes.map(|op| &op.output).filter(|output| !output.is_nil());
+    let is_plain = |output: &&Value| {
+        output.as_bool().is_some() || output.as_str().is_some_and(|text| text.eq_ignore_ascii_case("ok"))
+    };
+    match outputs.clone().find(|output| !is_plain(output)) {
+        None => Ok(outputs.any(|output| *output == Value::Bool(false))),
+        Some(output) => Err(format!(
+            "`delete` returns values such as {output}, and what they mean can't be inferred in parts; state it with \
+             --model-option deletes=found, deletes=previous or deletes=ignored"
+        )),
+    }
 }
 
 fn has_boolean_input(specimens: &History) -> bool {
@@ -276,7 +317,7 @@ fn has_boolean_input(specimens: &History) -> bool {
 
 /// A change that returned `false` was refused, unless any key has a boolean input. A partition sees only its own keys.
 fn refuse_ambiguous_false(specimens: &History, model: &ModelEntry, options: &CheckOptions) -> Result<(), String> {
-    if states_results(options) || !has_boolean_input(specimens) {
+    if states(options, "results") || !has_boolean_input(specimens) {
         return Ok(());
     }
     for operation in specimens.operations() {
@@ -316,7 +357,7 @@ fn refuse_ambiguous_null(specimens: &History, model: &ModelEntry) -> Result<(), 
 
 /// What the results of writes mean is inferred from all of them, and partitions could disagree.
 fn refuse_unstated_results(specimens: &History, model: &ModelEntry, options: &CheckOptions) -> Result<(), String> {
-    if states_results(options) || model.options.iter().all(|option| option.name != "results") {
+    if states(options, "results") || model.options.iter().all(|option| option.name != "results") {
         return Ok(());
     }
     let has_booleans = has_boolean_input(specimens);

@@ -112,6 +112,7 @@ fn divide(history: &History, split: &Split, partitions: usize) -> (Vec<Vec<Row>>
     };
     let mut rows: Vec<Vec<Row>> = vec![Vec::new(); partitions];
     let (mut keys, mut shapes) = (HashMap::<&Value, (usize, u64)>::default(), HashSet::default());
+    let mut first_outputs = HashMap::<u32, &Value>::default();
     let mut own = history.by_call().filter(is_own).peekable();
     while let Some(at) = own.next() {
         let operation = history.operation(at as u32);
@@ -120,7 +121,10 @@ fn divide(history: &History, split: &Split, partitions: usize) -> (Vec<Vec<Row>>
         *count += 1;
         outline.pending += u64::from(operation.status == Status::Info);
         let depth = if shapes.len() < MAX_SPECIMENS { 2 } else { 0 };
-        let is_new = shapes.len() < 2 * MAX_SPECIMENS && shapes.insert(shape(operation, &row, depth));
+        // A result that never changes is only an acknowledgment.
+        let differs = operation.status == Status::Ok
+            && *first_outputs.entry(operation.function).or_insert(&operation.output) != &operation.output;
+        let is_new = shapes.len() < 2 * MAX_SPECIMENS && shapes.insert((shape(operation, &row, depth), differs));
         if is_new || outline.specimens.len() < FIRST_SPECIMENS || own.peek().is_none() {
             outline.specimens.push(row.clone());
         }
@@ -141,6 +145,7 @@ fn shape(operation: &Operation, row: &Row, depth: u32) -> u64 {
             Value::Bool(value) => value.hash(hasher),
             Value::Int(number) => number.signum().hash(hasher),
             Value::Str(text) => text.trim_start_matches(':').eq_ignore_ascii_case("ok").hash(hasher),
+            Value::Map(pairs) if depth > 0 => pairs.iter().take(3).for_each(|(name, _)| name.as_str().hash(hasher)),
             Value::List(items) if depth > 0 => items.iter().take(3).for_each(|item| add(item, depth - 1, hasher)),
             _ => {}
         }

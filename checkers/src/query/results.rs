@@ -1,0 +1,389 @@
+//! What the results of changes are, where the model has no rule for them or several.
+//!
+//! A reading of the results is certain, possible or missing. A certain one becomes an option of the model. A possible one is a
+//! [`Trial`]: a history that holds with it holds, and one that only it violates is unknown. Without a reading, the results may be
+//! outcomes or evidence, so no verdict rests on them being ignored ([`Unread`]).
+
+use crate::explain::{brief, words};
+use crate::history::{History, Operation, Status, Value};
+use crate::intern::HASHER;
+use crate::models::{
+    self, ConcurrentMap, ModelEntry, Options, VersionSurvey, flagged, is_acknowledgment, is_http_status, is_stated,
+    looks_like_error, truth,
+};
+use foldhash::fast::FixedState;
+use hashbrown::HashSet;
+
+const RESULTS: &str = models::RESULTS.name;
+const DELETES: &str = models::DELETES.name;
+const UNCHECKED: &str = "the model option `results=unchecked`";
+
+/// Why a verdict is unknown and what settles it, with the operation that shows it.
+#[derive(Clone)]
+pub(super) struct Doubt {
+    pub(super) example: u32,
+    pub(super) detail: String,
+}
+
+impl Doubt {
+    pub(super) fn new(history: &History, example: u32, text: &str) -> Self {
+        Self { example, detail: format!("`{}`: {text}", words(history, example)) }
+    }
+}
+
+/// A stricter reading that the data suggests: a model, and the values of one of its options, any of which will do.
+pub(super) struct Trial {
+    pub(super) model: &'static str,
+    pub(super) option: &'static str,
+    pub(super) values: &'static [&'static str],
+    pub(super) doubt: Doubt,
+}
+
+/// Something that the model does not read, although it may matter.
+pub(super) struct Unread {
+    pub(super) doubt: Doubt,
+    /// Whether it may explain a violation, and whether it may hide one.
+    pub(super) may_excuse: bool,
+    pub(super) may_hide: bool,
+}
+
+#[derive(Default)]
+pub(super) struct Readings {
+    /// For each function whose results the model does not check, the first operation with one.
+    pub(super) unchecked: Vec<u32>,
+    /// Whether writes are taken to have stored what they returned, rather than what they were called with.
+    pub(super) stores_results: bool,
+    /// Whether the results of changes are checked like those of reads.
+    pub(super) checks_results: bool,
+    /// The first one; its check finds the others.
+    pub(super) trial: Option<Trial>,
+    pub(super) unread: Vec<Unread>,
+    /// Whether the user accepts results that no rule checks.
+    pub(super) is_tolerant: bool,
+}
+
+/// A history with its model and the options, to which the certain readings are added.
+struct Inquiry<'a> {
+    history: &'a History,
+    entry: &'static ModelEntry,
+    options: &'a mut Vec<(String, Value)>,
+    found: Readings,
+}
+
+impl Readings {
+    /// `answered` are the changes that have a result, although the model's function has none.
+    pub(super) fn new(
+        history: &History,
+        entry: &'static ModelEntry,
+        options: &mut Vec<(String, Value)>,
+        answered: &[u32],
+    ) -> Self {
+        let has = |value: &str| options.iter().any(|option| option.0 == RESULTS && option.1.as_str() == Some(value));
+        let (is_tolerant, is_ignored) = (has("unchecked"), has("ignored"));
+        let found = Self { is_tolerant, checks_results: is_stated(options) && !is_ignored, ..Self::default() };
+        let mut inquiry = Inquiry { history, entry, options, found };
+        let has_reading = |index: &u32| {
+            entry.has_option(RESULTS) && matches!(history.function(*index as usize), "write" | "put" | "add")
+        };
+        let (writes, mut unchecked): (Vec<u32>, Vec<u32>) = answered.iter().copied().partition(has_reading);
+        if !writes.is_empty() && !is_stated(inquiry.options) {
+            unchecked.extend(inquiry.writes(&writes));
+        }
+        if entry.has_option(DELETES) {
+            unchecked.retain(|index| history.function(*index as usize) != "delete");
+            unchecked.extend(inquiry.deletes());
+        }
+        unchecked.sort_by_key(|&index| history.operation(index).function);
+        unchecked.dedup_by_key(|index| history.operation(*index).function);
+        unchecked.iter().filter(|_| !is_tolerant && !is_ignored).for_each(|&index| inquiry.unchecked(index));
+        match entry.id {
+            "versioned-kv" => inquiry.versions(),
+            "map" => inquiry.guarded_puts(),
+            "lease" => inquiry.fencing(),
+            _ => {}
+        }
+        inquiry.other_model();
+        Self { unchecked, ..inquiry.found }
+    }
+}
+
+impl<'a> Inquiry<'a> {
+    /// The operations of a function that returned.
+    fn returned(&self, name: &str) -> impl Iterator<Item = (u32, &'a Operation)> + Clone + use<'a> {
+        let function = self.history.functions().find(name);
+        let all = function.map_or(&[][..], |_| self.history.operations());
+        (0..).zip(all).filter(move |(_, op)| Some(op.function) == function && op.status == Status::Ok)
+    }
+
+    fn is_open(&self, option: &str) -> bool {
+        Options(self.options).get(option).is_none_or(|value| value.as_str() == Some("auto"))
+    }
+
+    fn state(&mut self, option: &str, value: &str) {
+        self.options.push((option.to_owned(), value.into()));
+    }
+
+    /// `meaning` is what the first of `values` says, and `otherwise` the value that does not check it.
+    fn try_option(&mut self, example: u32, meaning: &str, (option, values, otherwise): Choice) {
+        let text = format!(
+            "if {meaning}, the history is violated; state it with the model option `{option}={}`, or set \
+             `{option}={otherwise}`",
+            values[0]
+        );
+        let doubt = Doubt::new(self.history, example, &text);
+        self.found.trial.get_or_insert(Trial { model: self.entry.id, option, values, doubt });
+    }
+
+    fn excuse(&mut self, example: u32, text: &str) {
+        let doubt = Doubt::new(self.history, example, text);
+        self.found.unread.push(Unread { doubt, may_excuse: true, may_hide: false });
+    }
+
+    /// Reads the results of writes or additions. Returns one of them if they stay unchecked.
+    fn writes(&mut self, writes: &[u32]) -> Option<u32> {
+        let (first, result) = (writes[0], brief(&self.history.operation(writes[0]).output));
+        match reading(self.history, writes) {
+            Reading::MaybeStored => self.excuse(
+                first,
+                "reads return what writes returned; if that is what they stored, state it with the model option \
+                 `results=new`, or set `results=ignored`",
+            ),
+            Reading::Stored => {
+                self.found.stores_results = true;
+                self.state(RESULTS, "new");
+            }
+            Reading::Maybe(values) => {
+                self.found.checks_results = true;
+                match self.entry.id {
+                    "map" => self.state(RESULTS, values[0]),
+                    _ => self.try_option(
+                        first,
+                        &format!("{result} is the {} value", values[0]),
+                        (RESULTS, values, "ignored"),
+                    ),
+                }
+            }
+            Reading::Other if !self.found.is_tolerant && self.may_be_revisions(writes) => {
+                let text = format!(
+                    "if {result} is the new version of the key, the history is violated; state it with `--model versioned-kv`, \
+                     or set the model option `results=ignored`"
+                );
+                let doubt = Doubt::new(self.history, first, &text);
+                self.found.trial =
+                    Some(Trial { model: "versioned-kv", option: "versions", values: &["increasing"], doubt });
+            }
+            Reading::Other => return Some(first),
+        }
+        None
+    }
+
+    /// Whether writes return numbers that `versioned-kv` can check, and nothing else needs another model.
+    fn may_be_revisions(&self, writes: &[u32]) -> bool {
+        let name = self.history.function(writes[0] as usize);
+        let is_plain = |name| matches!(name, "get" | "put" | "read" | "write" | "cas" | "delete");
+        self.history.functions().iter().all(is_plain)
+            && self.returned(name).all(|(_, op)| op.output.as_int().is_some_and(|revision| revision > 0))
+            && self.returned("delete").all(|(_, op)| op.output.is_nil() || op.output.as_int() > Some(1))
+            && writes.len() > 1
+            && are_ids(self.returned(name).map(|(_, op)| op))
+    }
+
+    /// Reads the results of deletes. Returns one of them if they stay unchecked.
+    fn deletes(&mut self) -> Option<u32> {
+        let is_map = self.entry.id == "map";
+        let has_result = move |op: &Operation| {
+            (op.output == Value::Bool(true) || !is_acknowledgment(&op.output)) && (op.input.is_nil() || !is_map)
+        };
+        let answered = self.returned("delete").filter(move |(_, op)| has_result(op));
+        let (first, _) = answered.clone().next().filter(|_| self.is_open(DELETES))?;
+        let outputs = || answered.clone().map(|(_, op)| &op.output);
+        let puts = || self.returned("put").chain(self.returned("put-if-absent")).chain(self.returned("swap"));
+        let is_flag = |output: &Value| truth(output).or_else(|| Some(flagged(output)?.1));
+        // Counts can't be told from values that are 0 or 1, except that an absent key has no value.
+        let may_be_values = outputs().all(|output| output.as_int().is_some())
+            && (self.returned("delete").any(|(_, op)| op.output.is_nil())
+                || outputs().any(|output| output.as_int() == Some(0))
+                    && puts().any(|(_, op)| op.input == Value::Int(0))
+                || puts().next().is_some() && puts().all(|(_, op)| truth(&op.input).is_some()));
+        if outputs().all(|output| is_flag(output).is_some()) {
+            let has = |flag: bool| outputs().any(|output| is_flag(output) == Some(flag));
+            // `true` alone may be an acknowledgment, and a field that is always false may never have been set.
+            let is_certain = outputs().any(|output| *output == Value::Bool(false)) || has(true) && has(false);
+            if is_certain && !may_be_values {
+                self.found.checks_results = true;
+                self.state(DELETES, "found");
+                return None;
+            }
+            let values: &[&str] = if may_be_values { &["found", "previous"] } else { &["found"] };
+            self.state(DELETES, "ignored");
+            self.try_option(first, "that says whether the key was there", (DELETES, values, "ignored"));
+            return None;
+        }
+        let written = values(self.history.operations().iter().map(|op| (&op.key, &op.input)));
+        let known = answered.clone().filter(|(_, op)| written.contains(&(&op.key, &op.output))).count();
+        let is_previous = 2 * known >= answered.clone().count();
+        self.state(DELETES, if is_previous && is_map { "previous" } else { "ignored" });
+        if is_previous && !is_map {
+            self.try_option(first, "that is the previous value", (DELETES, &["previous"], "ignored"));
+        }
+        let is_tried = self.found.trial.as_ref().is_some_and(|trial| trial.model == "versioned-kv");
+        Some(first).filter(|_| !is_previous && !is_tried)
+    }
+
+    /// Doubts the verdict unless the results of an operation's function only ever acknowledge it.
+    fn unchecked(&mut self, first: u32) {
+        let (name, model) = (self.history.function(first as usize), self.entry.id);
+        let all = self.returned(name);
+        let result = &self.history.operation(first).output;
+        let is_success = |output: &Value| is_http_status(output) && !looks_like_error(output);
+        let is_same = |output: &Value| output == result || is_success(output) && is_success(result);
+        let error = all.clone().find(|(_, op)| looks_like_error(&op.output) && op.output != Value::Bool(false));
+        if error.is_none() && all.clone().all(|(_, op)| is_same(&op.output) || op.output == Value::Bool(false)) {
+            return;
+        }
+        let may_excuse = !are_ids(all.map(|(_, op)| op));
+        let outcomes = "If they are outcomes, `roles.output = \"outcome\"` and `words` in [history] say so; if";
+        let text = format!(
+            "the model {model} does not check the results of `{name}`. {} they do not matter, set {UNCHECKED}",
+            if may_excuse { outcomes } else { "A model of your own can; if" }
+        );
+        let doubt = Doubt::new(self.history, error.map_or(first, |(index, _)| index), &text);
+        self.found.unread.push(Unread { doubt, may_excuse, may_hide: true });
+    }
+
+    fn versions(&mut self) {
+        let survey = VersionSurvey::of(self.history, Options(self.options));
+        for (option, value) in survey.options {
+            self.options.extend(self.is_open(option).then(|| (option.to_owned(), value)));
+        }
+        if let Some(example) = survey.may_count {
+            self.try_option(
+                example,
+                "each change adds 1 to the version of its key",
+                ("versions", &["counted"], "increasing"),
+            );
+        }
+        if let Some(example) = survey.foreign {
+            let text = "that is the revision of a change of another key. If reads return the revision of the whole store, set \
+                        the model option `versions=ignored`; if they return that of their key, `versions=increasing`";
+            self.excuse(example, text);
+        }
+        if let Some(example) = survey.unconfirmed {
+            let text = "no read or condition names such a result. If it is the new version, set the model option `versions` to \
+                        `counted`, `increasing` or `opaque`; if it is an outcome, `roles.output = \"outcome\"` and `words` in \
+                        [history] say so";
+            let doubt = Doubt::new(self.history, example, text);
+            self.found.unread.push(Unread { doubt, may_excuse: true, may_hide: true });
+        }
+    }
+
+    /// A `put-if-absent` that never says that it found nothing may follow another convention.
+    fn guarded_puts(&mut self) {
+        let mut all = self.returned("put-if-absent");
+        let is_value =
+            |output: &Value| !is_acknowledgment(output) && output.as_bool().is_none() && flagged(output).is_none();
+        if all.clone().all(|(_, op)| is_value(&op.output))
+            && let Some((first, _)) = all.next().filter(|_| !self.found.is_tolerant)
+        {
+            let text = format!(
+                "no `put-if-absent` returned null. If it returns the value that is there afterwards, or 0 and 1, name it \
+                 `load-or-store` or `setnx` in [history.operations]; if it returns the previous value, set {UNCHECKED}"
+            );
+            self.excuse(first, &text);
+        }
+    }
+
+    fn fencing(&mut self) {
+        if let Some((first, _)) = self.returned("write").next().filter(|_| self.is_open("fencing")) {
+            self.try_option(first, "only the current lease may write", ("fencing", &["holder"], "highest"));
+        }
+    }
+
+    /// Doubts the verdict of a model of plain values if the history has versions or flags in them.
+    fn other_model(&mut self) {
+        if self.found.is_tolerant || self.found.stores_results || !self.entry.has_option(RESULTS) {
+            return;
+        }
+        let (what, model) = match self.entry.id {
+            "register" | "cas-register" | "kv" | "map" if VersionSurvey::recognizes(self.history) => {
+                ("versions", "versioned-kv")
+            }
+            "kv" if ConcurrentMap::recognizes(self.history) => ("flags or conditions", "map"),
+            _ => return,
+        };
+        let is_nested = |value: &Value| matches!(value, Value::List(_) | Value::Map(_));
+        let example = self.history.operations().iter().position(|op| is_nested(&op.input) || is_nested(&op.output));
+        let text =
+            format!("the model {} does not know {what}; use `--model {model}`, or set {UNCHECKED}", self.entry.id);
+        let doubt = Doubt::new(self.history, example.unwrap_or(0) as u32, &text);
+        self.found.trial = None;
+        self.found.unread.insert(0, Unread { doubt, may_excuse: true, may_hide: true });
+    }
+}
+
+/// An option, the values to try, and the value that checks nothing.
+type Choice = (&'static str, &'static [&'static str], &'static str);
+
+/// Whether results are numbers or tags that differ for each key, so that they are not outcomes.
+fn are_ids<'h>(mut ops: impl Iterator<Item = &'h Operation>) -> bool {
+    let mut seen = HashSet::with_hasher(HASHER);
+    ops.all(|op| {
+        let is_id = match &op.output {
+            Value::Int(number) => *number > 0 && !is_http_status(&op.output) || *number > 0 && seen.len() > 20,
+            Value::Str(text) => text.contains(|letter: char| letter.is_ascii_digit()) && !looks_like_error(&op.output),
+            output => *output == Value::Bool(false),
+        };
+        is_id && (op.output == Value::Bool(false) || seen.insert((&op.key, &op.output)))
+    })
+}
+
+/// What the results of writes or additions look like.
+enum Reading {
+    /// The stored values: the calls had none, or each result has the input as a part, and reads return them.
+    Stored,
+    /// Reads return them, and not the inputs, but they have nothing of the inputs.
+    MaybeStored,
+    /// One of these values of the option `results`.
+    Maybe(&'static [&'static str]),
+    /// Something else, such as revision numbers, or the number of changed rows.
+    Other,
+}
+
+fn reading(history: &History, writes: &[u32]) -> Reading {
+    let ops = || writes.iter().map(|&index| history.operation(index));
+    let first = history.operation(writes[0]);
+    let alike = || history.operations().iter().filter(|op| op.function == first.function);
+    let mut returned = alike().filter(|op| op.status == Status::Ok);
+    if writes.len() > 2 && returned.all(|op| op.output == first.output) {
+        return Reading::Other;
+    }
+    if history.functions().get(first.function) == "add" {
+        return if first.output.as_int().is_some() { Reading::Maybe(&["new", "previous"]) } else { Reading::Other };
+    }
+    let inputs = values(alike().map(|op| (&op.key, &op.input)));
+    let written = ops().filter(|op| inputs.contains(&(&op.key, &op.output))).count();
+    // The first result on each key may be a value from before the recording.
+    if 2 * written >= writes.len() {
+        return Reading::Maybe(&["previous"]);
+    }
+    let is_read = |op: &&Operation| matches!(history.functions().get(op.function), "read" | "get");
+    let seen = values(history.operations().iter().filter(is_read).map(|op| (&op.key, &op.output)));
+    let was_read = |op: &Operation, value: &Value| !value.is_nil() && seen.contains(&(&op.key, value));
+    let are_read = ops().any(|op| was_read(op, &op.output)) && !ops().any(|op| was_read(op, &op.input));
+    let has_input = |op: &Operation| match &op.output {
+        Value::List(parts) => parts.contains(&op.input),
+        Value::Map(fields) => fields.iter().any(|(_, part)| *part == op.input),
+        _ => false,
+    };
+    match written {
+        0 if ops().all(|op| op.input.is_nil()) || (are_read && ops().all(has_input)) => Reading::Stored,
+        0 if are_read => Reading::MaybeStored,
+        _ => Reading::Other,
+    }
+}
+
+fn values<'h>(pairs: impl Iterator<Item = (&'h Value, &'h Value)>) -> HashSet<(&'h Value, &'h Value), FixedState> {
+    let mut set = HashSet::with_hasher(HASHER);
+    set.extend(pairs);
+    set
+}

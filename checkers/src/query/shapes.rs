@@ -1,0 +1,74 @@
+//! Reads that never have the shape of a write. A store that returns only values of another type has hardly lost every write:
+//! the recorder has wrapped or converted them.
+
+use super::results::Doubt;
+use crate::history::{History, Operation, Status, Value};
+use crate::models::flagged;
+use std::collections::BTreeSet;
+
+const READS: [&str; 5] = ["read", "get", "dequeue", "pop", "delete-min"];
+/// The models whose reads return what changes were called with.
+const MODELS: [&str; 8] =
+    ["register", "cas-register", "kv", "map", "fifo-queue", "unordered-queue", "stack", "priority-queue"];
+
+/// The type of a value, with the names of its fields.
+fn shape(value: &Value) -> (&'static str, Vec<&Value>) {
+    match value {
+        Value::Map(pairs) => ("a map", pairs.iter().map(|(name, _)| name).collect()),
+        Value::List(_) => ("a list", Vec::new()),
+        Value::Str(_) => ("text", Vec::new()),
+        Value::Bool(_) => ("a boolean", Vec::new()),
+        _ => ("a number", Vec::new()),
+    }
+}
+
+/// The path to a part of a value that is one of the written values.
+fn path_to_written(value: &Value, written: &BTreeSet<&Value>) -> Option<String> {
+    let step = |name: String, part: &Value| {
+        Some(format!(".{name}{}", if written.contains(part) { String::new() } else { path_to_written(part, written)? }))
+    };
+    match value {
+        Value::Map(pairs) => pairs.iter().find_map(|(name, part)| step(name.as_str()?.to_owned(), part)),
+        Value::List(parts) => parts.iter().enumerate().find_map(|(at, part)| step(at.to_string(), part)),
+        _ => None,
+    }
+}
+
+/// Says so if no read of a model of plain values has the shape of any write, or of the initial value.
+pub(super) fn mismatch(history: &History, model: &str, initial: &Value, checks_results: bool) -> Option<Doubt> {
+    let name = |op: &Operation| history.functions().get(op.function);
+    if !MODELS.contains(&model) {
+        return None;
+    }
+    let changes = history.operations().iter().chain(history.failures()).filter(|op| !READS.contains(&name(op)));
+    let mut written = BTreeSet::new();
+    for op in changes {
+        written.insert(op.input.as_pair().filter(|_| name(op) == "cas").map_or(&op.input, |(_, new)| new));
+        written.extend(checks_results.then_some(&op.output));
+    }
+    written.remove(&Value::Nil);
+    let shapes: BTreeSet<_> = written.iter().map(|value| shape(value)).collect();
+    let is_read = |op: &Operation| READS.contains(&name(op)) && op.status == Status::Ok;
+    let reads = || {
+        (0..).zip(history.operations()).filter(|(_, op)| is_read(op) && !op.output.is_nil() && op.output != *initial)
+    };
+    if reads().any(|(_, op)| shapes.contains(&shape(&op.output)) || model == "map" && flagged(&op.output).is_some()) {
+        return None;
+    }
+    let part = reads().find_map(|(index, op)| Some((index, path_to_written(&op.output, &written)?)));
+    let (example, write) = (part.as_ref().map(|part| part.0).or(reads().next().map(|read| read.0))?, written.first()?);
+    let function = history.function(example as usize);
+    let advice = match part {
+        Some((_, path)) => format!(
+            "`operations.{function} = {{ f = \"{function}\", output = \"output{path}\" }}` in [history] takes the value out of \
+             the field `output`"
+        ),
+        None => "Record both in the same way".to_owned(),
+    };
+    let text = format!(
+        "no read returns a value of the shape that writes have, such as {}. {advice}; if the store did return that, set the \
+         model option `results=unchecked`",
+        crate::explain::brief(write)
+    );
+    Some(Doubt::new(history, example, &text))
+}

@@ -1,0 +1,442 @@
+//! Fields beside the input and the output that state a condition, a version or an outcome. They become part of the operation,
+//! in the shapes that the models know. `roles` in [history] names them; usual names need no entry.
+
+use super::events::{Kind, brief, is_observation};
+use super::jsonl_line::Fields;
+use super::mapping::{HistoryMapping, Meaning, Role};
+use crate::formats::syntax::names::{field, fields, plain_name, word};
+use causet_checkers::history::Value;
+use foldhash::HashMap;
+use std::collections::{BTreeMap, BTreeSet};
+
+const CONDITIONS: &[&str] = &[
+    "ifmatch",
+    "ifversion",
+    "ifrevision",
+    "ifetag",
+    "ifgenerationmatch",
+    "expectedversion",
+    "expectversion",
+    "expectedrevision",
+    "expectedrev",
+    "expectedetag",
+];
+const VERSIONS: &[&str] =
+    &["version", "revision", "rev", "etag", "newversion", "modrevision", "modifyindex", "resourceversion"];
+const GETS: &[&str] = &["read", "get", "load", "fetch", "lookup"];
+pub(super) const DELETES: &[&str] = &["delete", "remove", "del"];
+/// Changes whose result is what the key had.
+const EXCHANGES: &[&str] = &["swap", "loadorstore", "loadanddelete", "putifabsent", "getandset", "getanddelete"];
+/// Operations whose result is whether they took effect.
+const ATTEMPTS: &[&str] =
+    &["cas", "compareandswap", "compareandset", "compareanddelete", "putifabsent", "setnx", "replace"];
+
+/// What a store says when it refuses an operation for a reason that its state shows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Refusal {
+    Mismatch,
+    NoKey,
+}
+
+impl Refusal {
+    pub(super) fn of(word: &str) -> Option<Self> {
+        match &*plain_name(word) {
+            "errversion" | "versionmismatch" | "preconditionfailed" | "badversion" => Some(Self::Mismatch),
+            "errnokey" | "nosuchkey" => Some(Self::NoKey),
+            _ => None,
+        }
+    }
+}
+
+/// The fields of a record that nothing has read, by their paths.
+pub(super) type Leftovers<'r> = Vec<(String, &'r Value)>;
+
+/// What the first records show.
+#[derive(Default)]
+pub(super) struct Evidence {
+    /// The names of the versions beside the input and the output that are results.
+    result_versions: Vec<&'static str>,
+    /// Whether the versions in structs are in use.
+    has_struct_versions: bool,
+    has_leases: bool,
+    /// `versioned-kv` has no `append`.
+    has_appends: bool,
+}
+
+pub(super) struct Roles {
+    /// `None` if only the roles of the mapping count.
+    evidence: Option<Evidence>,
+    /// The path of the struct that has the name of the operation, with its dot.
+    request: Option<String>,
+    /// By process: the value of its pending call, if that was wrapped.
+    wrapped: HashMap<String, Value>,
+    /// Whether a role has said that a read found nothing, so that an empty text is a value.
+    pub(super) shows_absence: bool,
+    /// The roles that were inferred and used.
+    inferred: BTreeMap<String, Role>,
+}
+
+/// One record while its roles are applied.
+struct Operation {
+    function: String,
+    has_call: bool,
+    has_return: bool,
+    input: Option<Value>,
+    output: Option<Value>,
+    /// Whether its input has a condition or a token.
+    is_guarded: bool,
+    is_refused: bool,
+    has_version: bool,
+    outcome: Option<Kind>,
+}
+
+fn last_name(path: &str) -> String {
+    plain_name(path.rsplit('.').next().unwrap_or(path))
+}
+
+/// The model tells by this name whether versions may be counted, or need not even grow.
+fn version_name(path: &str, role: Role) -> &'static str {
+    let name = last_name(path);
+    let names = match () {
+        () if name.contains("etag") || name == "ifmatch" => ["etag", "if-match"],
+        () if name.contains("version") && !name.contains("resource") => ["version", "if-version"],
+        () => ["revision", "if-revision"],
+    };
+    names[usize::from(role == Role::IfVersion)]
+}
+
+fn expected(role: Role) -> &'static str {
+    if role == Role::Outcome { "one of the outcomes in [history.words]" } else { "true or false" }
+}
+
+fn is_unset(value: &Value) -> bool {
+    matches!(value, Value::Nil | Value::Int(0)) || value.as_str() == Some("")
+}
+
+fn record_of(parts: [(&str, Option<Value>); 2]) -> Value {
+    Value::map(parts.into_iter().filter_map(|(name, part)| Some((Value::str(name), part?))))
+}
+
+fn truth(value: &Value) -> Option<bool> {
+    value.as_bool().or_else(|| [false, true].get(usize::try_from(value.as_int()?).ok()?).copied())
+}
+
+fn is_put(function: &str) -> bool {
+    ["put", "write", "set", "store", "save", "update"].iter().any(|name| function.contains(name))
+        && !EXCHANGES.contains(&function)
+        && !ATTEMPTS.contains(&function)
+}
+
+fn is_acquire(function: &str) -> bool {
+    function.contains("acquire") || matches!(function, "lock" | "trylock" | "grant")
+}
+
+impl Evidence {
+    pub(super) fn of(mapping: &HistoryMapping, sample: &[Value]) -> Self {
+        let name = |record: &Value| {
+            let name = word(field(record, mapping.f.as_deref().unwrap_or("f"))?)?;
+            Some(plain_name(mapping.function(&name)))
+        };
+        let names: BTreeSet<String> = sample.iter().filter_map(name).collect();
+        let is_get = |record: &&Value| name(record).is_some_and(|name| GETS.contains(&&*name));
+        let set = |record: &Value, name: &str| field(record, name).filter(|value| !is_unset(value)).cloned();
+        let conditions: BTreeSet<Value> =
+            sample.iter().flat_map(|record| CONDITIONS.iter().filter_map(move |name| set(record, name))).collect();
+        let is_result = |version: &&str| {
+            let versioned = |record: &Value| {
+                let paths = [&mapping.input, &mapping.output, &mapping.value].into_iter().flatten();
+                let mut values = paths.flat_map(|paths| paths.all()).filter_map(|path| field(record, path));
+                let version = set(record, version)?;
+                Some((values.find(|value| !value.is_nil()).cloned(), version))
+            };
+            let read: BTreeSet<_> = sample.iter().filter(is_get).filter_map(versioned).collect();
+            let written: BTreeSet<_> = sample.iter().filter(|record| !is_get(record)).filter_map(versioned).collect();
+            let versions: BTreeSet<&Value> = read.iter().chain(&written).map(|(_, version)| version).collect();
+            // That of a program or a schema is constant, or has dots.
+            let is_of_data =
+                versions.len() > 1 && versions.iter().all(|it| it.as_str().is_none_or(|text| !text.contains('.')));
+            // In a change, it may also be the version that was expected.
+            let is_read_back = !read.is_empty() && 2 * read.intersection(&written).count() > read.len();
+            versions.iter().any(|version| conditions.contains(*version))
+                && (is_of_data || read.len() + written.len() == 1)
+                || is_of_data && (written.is_empty() || is_read_back)
+        };
+        let mut nested: Vec<(String, &Value)> = Vec::new();
+        for (name, value) in sample.iter().flat_map(fields) {
+            nested.extend(
+                fields(value)
+                    .chain(name.contains('.').then_some((name, value)))
+                    .map(|(name, value)| (last_name(name), value)),
+            );
+        }
+        let versions: BTreeSet<&Value> =
+            nested.iter().filter(|(name, _)| VERSIONS.contains(&&**name)).map(|(_, value)| *value).collect();
+        Self {
+            result_versions: VERSIONS.iter().copied().filter(is_result).collect(),
+            has_struct_versions: versions.len() > 1 || nested.iter().any(|(name, _)| name == "err"),
+            has_leases: names.iter().any(|name| is_acquire(name)),
+            has_appends: names.contains("append"),
+        }
+    }
+}
+
+impl Roles {
+    pub(super) fn new(mapping: &HistoryMapping, evidence: Option<Evidence>) -> Self {
+        let request = mapping.f.as_ref().and_then(|path| Some(format!("{}.", path.rsplit_once('.')?.0)));
+        Self { evidence, request, wrapped: HashMap::default(), shows_absence: false, inferred: BTreeMap::new() }
+    }
+
+    /// The role that a field has by its name, in this operation.
+    fn usual(&self, path: &str, value: &Value, op: &Operation) -> Option<Role> {
+        let evidence = self.evidence.as_ref()?;
+        let (name, function) = (&*last_name(path), &*op.function);
+        let is_nested = path.contains('.');
+        // Porcupine's events have the request and the response in one field.
+        let is_request = self.request.as_ref().is_some_and(|root| path.starts_with(root)) && op.has_call;
+        let is_change = is_put(function) || DELETES.contains(&function) || function == "cas";
+        let has_versions = (is_change || GETS.contains(&function)) && !evidence.has_appends && !evidence.has_leases;
+        let is_flag = value.as_bool().is_some() && op.has_return && !is_request;
+        Some(match name {
+            _ if has_versions && is_change && CONDITIONS.contains(&name) => Role::IfVersion,
+            _ if has_versions && is_nested && evidence.has_struct_versions && VERSIONS.contains(&name) => {
+                if is_request { Role::IfVersion } else { Role::Version }
+            }
+            _ if has_versions && !is_nested && op.has_return && evidence.result_versions.contains(&name) => {
+                Role::Version
+            }
+            "ifabsent" | "ifnotexists" if has_versions && value.as_bool().is_some() => Role::IfAbsent,
+            "ifnonematch" if has_versions && is_change && value.as_str() == Some("*") => Role::IfAbsent,
+            "token" | "fence" | "fencingtoken" | "fencetoken" if evidence.has_leases && value.as_int().is_some() => {
+                Role::Token
+            }
+            "unknown" | "timedout" | "indeterminate" if is_flag => Role::Unknown,
+            "found" | "exists" | "loaded" if is_flag && !is_put(function) && !(op.is_guarded && is_nested) => {
+                Role::Found
+            }
+            "ok" if is_flag && is_nested && matches!(function, "load" | "loadanddelete") => Role::Found,
+            "ok" | "applied" | "swapped" | "succeeded" | "success" | "stored" | "inserted" | "deleted" | "acquired"
+                if is_flag
+                    && (op.is_guarded
+                        || ATTEMPTS.contains(&function)
+                        || evidence.has_leases && is_acquire(function)) =>
+            {
+                Role::Applied
+            }
+            "err" | "error" if is_nested && op.has_return && !is_request => Role::Outcome,
+            _ => return None,
+        })
+    }
+
+    /// The roles that were inferred, in words.
+    pub(super) fn assumption(&self) -> Option<String> {
+        let said: Vec<String> =
+            self.inferred.iter().map(|(path, role)| format!("`{path}` is {}", role.meaning())).collect();
+        (!said.is_empty()).then(|| format!("{}; `roles` or `ignore` in [history] changes that", said.join(", ")))
+    }
+
+    /// Makes the fields that have a role part of the operation, and removes them from `leftovers`.
+    pub(super) fn apply(
+        &mut self,
+        (mapping, record): (&HistoryMapping, &Value),
+        refusal: Option<Refusal>,
+        leftovers: &mut Leftovers<'_>,
+        fields: &mut Fields<'static>,
+    ) -> Result<(), String> {
+        if leftovers.is_empty() && refusal.is_none() && mapping.roles.is_empty() && self.wrapped.is_empty() {
+            return Ok(());
+        }
+        let process = fields.process.as_deref().unwrap_or_default().to_owned();
+        let pending = self.wrapped.remove(&process).filter(|_| fields.kind.is_some_and(|kind| kind != Kind::Invoke));
+        let mut op = Operation::of(fields, pending);
+        let (input, output) = (op.input.clone(), op.output.clone());
+        let stated = mapping.roles.iter().filter_map(|(path, role)| Some((*role, (&**path, field(record, path)?))));
+        let stated: Vec<(Role, (&str, &Value))> = stated.filter(|(_, (_, value))| !value.is_nil()).collect();
+        leftovers.retain(|(_, value)| !stated.iter().any(|(_, (_, own))| std::ptr::eq(*own, *value)));
+        // A role may depend on those before it: `ok` is the result only of a change with a condition.
+        for role in Role::ALL {
+            for &(_, (path, value)) in stated.iter().filter(|(own, _)| *own == role) {
+                if !op.take(role, (path, value), (mapping, true)) {
+                    return Err(format!("expected {} as `{path}`, found {}", expected(role), brief(value)));
+                }
+            }
+            leftovers.retain(|(path, value)| {
+                let is_taken =
+                    self.usual(path, value, &op) == Some(role) && op.take(role, (path, value), (mapping, false));
+                if is_taken && !self.inferred.contains_key(path) {
+                    self.inferred.insert(path.clone(), role);
+                }
+                !is_taken
+            });
+        }
+        refusal.into_iter().for_each(|refusal| op.refuse(refusal));
+        self.shows_absence |= op.output != output && op.output == Some(Value::Nil) && is_observation(&op.function);
+        if op.input != input {
+            self.wrapped.extend((fields.kind == Some(Kind::Invoke)).then(|| (process, input.unwrap_or_default())));
+            (fields.input, fields.value) = (op.input, None);
+        }
+        // `put_if_match` is a `put` now. A return that lacks the condition has the name of its call.
+        if op.is_guarded && is_put(&op.function) && !matches!(&*op.function, "put" | "write") {
+            fields.function = Some("put".into());
+        }
+        if op.has_return && (op.output != output || op.is_guarded) {
+            (fields.output, fields.value) = (op.output, None);
+        }
+        if let Some(outcome) = op.outcome.filter(|_| op.has_return) {
+            *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(outcome);
+        }
+        Ok(())
+    }
+}
+
+impl Operation {
+    /// `pending` is the value that the call of a return had before it was wrapped.
+    fn of(fields: &Fields<'_>, pending: Option<Value>) -> Self {
+        let has_call = matches!(fields.kind, None | Some(Kind::Invoke));
+        let has_return = matches!(fields.kind.or(fields.status), None | Some(Kind::Ok));
+        let either = |own: &Option<Value>| fields.value.clone().or_else(|| own.clone());
+        Self {
+            function: plain_name(fields.function.as_deref().unwrap_or_default()),
+            has_call,
+            has_return,
+            input: either(&fields.input).filter(|_| has_call),
+            // A return may repeat the value of its call.
+            output: either(&fields.output).filter(|output| has_return && Some(output) != pending.as_ref()),
+            is_guarded: pending.is_some(),
+            is_refused: false,
+            has_version: false,
+            outcome: None,
+        }
+    }
+
+    fn guard(&mut self, name: &str, condition: &Value) {
+        let value = self.input.take().filter(|_| !DELETES.contains(&&*self.function));
+        (self.input, self.is_guarded) = (Some(record_of([(name, Some(condition.clone())), ("value", value)])), true);
+    }
+
+    fn refuse(&mut self, refusal: Refusal) {
+        let function = &*self.function;
+        self.is_refused = true;
+        match refusal {
+            Refusal::NoKey if GETS.contains(&function) => self.output = Some(Value::Nil),
+            Refusal::NoKey if self.is_guarded => {
+                self.output = Some(record_of([("found", Some(false.into())), ("", None)]))
+            }
+            Refusal::NoKey if DELETES.contains(&function) => self.output = Some(false.into()),
+            _ if self.is_guarded || ATTEMPTS.contains(&function) => self.output = Some(false.into()),
+            _ => self.outcome = Some(Kind::Fail),
+        }
+    }
+
+    /// Applies a role. Returns false if the value does not fit it, so that the field is still unread.
+    fn take(
+        &mut self,
+        role: Role,
+        (path, value): (&str, &Value),
+        (mapping, is_stated): (&HistoryMapping, bool),
+    ) -> bool {
+        let name = version_name(path, role);
+        let is_read = is_observation(&self.function);
+        let flag = truth(value);
+        match role {
+            Role::IfVersion | Role::IfAbsent if is_read => return is_stated || is_unset(value),
+            // A return may repeat the condition of its call.
+            Role::IfVersion | Role::IfAbsent if !self.has_call => {
+                return is_stated || self.is_guarded || !self.has_return || is_unset(value) || flag == Some(false);
+            }
+            Role::IfVersion if value.as_str() == Some("") => {}
+            // The models know one condition and one version.
+            Role::IfVersion | Role::IfAbsent if self.is_guarded => return is_unset(value) || flag == Some(false),
+            Role::IfVersion => self.guard(name, value),
+            Role::IfAbsent if flag == Some(false) || is_unset(value) => {}
+            Role::IfAbsent => self.guard("if-revision", &Value::Int(0)),
+            Role::Token if is_acquire(&self.function) => {
+                if self.has_return && !is_unset(value) && self.output != Some(false.into()) {
+                    self.output = Some(value.clone());
+                }
+            }
+            Role::Token if is_read || !self.has_call => {}
+            Role::Token if is_put(&self.function) => self.guard("token", value),
+            Role::Token => (self.input, self.is_guarded) = (Some(value.clone()), true),
+            _ if !self.has_return => {}
+            Role::Unknown | Role::Applied | Role::Refused | Role::Found if flag.is_none() => return false,
+            Role::Unknown => self.outcome = self.outcome.or((flag == Some(true)).then_some(Kind::Info)),
+            Role::Outcome => return self.take_outcome(value, (mapping, is_stated)),
+            Role::Applied | Role::Refused if is_read => {}
+            Role::Applied | Role::Refused => self.take_applied(flag == Some(role == Role::Applied)),
+            _ if self.is_refused => {}
+            Role::Found => return self.take_found(flag == Some(true)) || is_stated,
+            Role::Version if self.has_version => return is_unset(value),
+            Role::Version if is_read && self.output.as_ref().is_none_or(Value::is_nil) => {}
+            Role::Version if is_read && is_unset(value) && self.output.as_ref().is_some_and(is_unset) => {
+                self.output = Some(Value::Nil);
+            }
+            Role::Version if is_read => {
+                self.output = Some(record_of([("value", self.output.take()), (name, Some(value.clone()))]));
+            }
+            Role::Version if is_unset(value) || self.output == Some(false.into()) => {}
+            Role::Version => self.output = Some(record_of([(name, Some(value.clone())), ("", None)])),
+        }
+        self.has_version |= role == Role::Version;
+        true
+    }
+
+    fn take_applied(&mut self, is_applied: bool) {
+        let has_result = self.is_guarded || ATTEMPTS.contains(&&*self.function) || is_acquire(&self.function);
+        match is_applied {
+            false if has_result => (self.output, self.is_refused) = (Some(false.into()), true),
+            false => self.outcome = Some(Kind::Fail),
+            true if has_result && self.output.as_ref().is_none_or(is_unset) => self.output = Some(true.into()),
+            true => {}
+        }
+    }
+
+    fn take_found(&mut self, is_found: bool) -> bool {
+        let (function, found) = (&*self.function, Some(Value::Bool(is_found)));
+        if is_observation(function) {
+            // A key that is there has a value.
+            let is_consistent = !is_found || self.output.as_ref().is_some_and(|output| !output.is_nil());
+            let has_value = self.output.as_ref().is_some_and(|output| !is_unset(output));
+            self.output = self.output.take().filter(|_| is_found).or(Some(Value::Nil));
+            return is_consistent && (is_found || !has_value);
+        }
+        match function {
+            "contains" | "containskey" | "exists" => self.output = found,
+            _ if EXCHANGES.contains(&function) || DELETES.contains(&function) => {
+                let value = self.output.take().filter(|value| is_found && !value.is_nil() && value.as_bool().is_none());
+                self.output = Some(record_of([("value", value), ("found", found)]));
+            }
+            _ => return !is_found,
+        }
+        true
+    }
+
+    fn take_outcome(&mut self, value: &Value, (mapping, is_stated): (&HistoryMapping, bool)) -> bool {
+        // The field may be the output, which is an outcome only in a change.
+        if self.output.as_ref() == Some(value) {
+            if is_observation(&self.function) {
+                return true;
+            }
+            self.output = None;
+        }
+        let Some(word) = word(value) else { return is_unset(value) };
+        let refusal = Refusal::of(&word).or(match value {
+            Value::Int(412) => Some(Refusal::Mismatch),
+            Value::Int(404) => Some(Refusal::NoKey),
+            _ => None,
+        });
+        let is_timeout = ["timeout", "timed out", "deadline"].iter().any(|part| word.to_lowercase().contains(part));
+        match (mapping.own_meaning(&word), refusal) {
+            (None, Some(refusal)) => self.refuse(refusal),
+            (None, None) if is_unset(value) || matches!(value, Value::Int(200..300)) => {}
+            (None, None) if !is_stated && *value == Value::Bool(false) => {}
+            (None, None) if !is_stated && *value == Value::Bool(true) => return false,
+            (own, _) => match own.or_else(|| mapping.meaning(&word)).or(is_timeout.then_some(Meaning::Info)) {
+                Some(Meaning::Ok | Meaning::Return) => {}
+                Some(Meaning::Fail) => self.outcome = Some(Kind::Fail),
+                Some(Meaning::Info) => self.outcome = Some(Kind::Info),
+                _ => return false,
+            },
+        }
+        true
+    }
+}
