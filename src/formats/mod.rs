@@ -36,6 +36,7 @@ pub static ALL: &[Format] = &[
     histories::jepsen_edn::FORMAT,
     histories::plume::FORMAT,
     histories::awdit::FORMAT,
+    histories::etcd::FORMAT,
     histories::jepsen_json::FORMAT,
     histories::dbcop::FORMAT,
     histories::cobra::FORMAT,

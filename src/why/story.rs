@@ -16,6 +16,7 @@ use super::rules::Ruling;
 use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::{FaultWindow, Mechanism, Why, WhyBasis, WhyStep};
 use crate::units::{counted, show_duration};
+use causet_checkers::explain::etcd_words;
 use causet_checkers::history::Status;
 
 /// The maximum length of a value in a step, in characters.
@@ -146,6 +147,9 @@ impl Teller<'_> {
     fn label(&self, id: OperationId) -> String {
         let (operation, mut text) =
             (self.clues.history.operation(id as u32), self.clues.history.function(id).to_owned());
+        if let Some(words) = etcd_words(&text, &operation.input, operation.status, &operation.output) {
+            return words;
+        }
         if !(operation.input.is_nil() || operation.input.as_list().is_some() && operation.output.as_list().is_some()) {
             text += &format!(" {}", short(&operation.input));
         }

@@ -102,6 +102,13 @@ fn inputs() -> Vec<(&'static str, Vec<u8>)> {
                 let txn = |at| [record(b'S', &[at]), record(b'W', &[at, 0, at]), record(b'C', &[at])].concat();
                 (1..20_000).flat_map(txn).collect()
             }
+            "etcd-report" => {
+                let grant = r#""Input":{"Type":"leaseGrant","LeaseGrant":{}},"Output":{"LeaseGrant":{},"Revision":1}"#;
+                (1..9_000)
+                    .map(|at| format!("{{{grant},\"Call\":{at},\"Return\":{at}}}\n"))
+                    .collect::<String>()
+                    .into_bytes()
+            }
             "history-csv" => {
                 let rows = (1..20_000).map(|at| format!("a,write,{at},{at},{at}\n"));
                 format!("process,f,input,call,return\n{}", rows.collect::<String>()).into_bytes()

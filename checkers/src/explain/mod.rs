@@ -3,10 +3,12 @@
 //! The explanation itself is data, in [`crate::verdict::Counterexample`]; the engines in
 //! [`crate::properties::linearizability`] create it.
 
+pub(crate) mod etcd;
 mod timeline;
 
 #[doc(hidden)]
 pub use crate::query::assert_linearizable;
+pub use etcd::etcd_words;
 pub use timeline::{Style, timeline};
 
 use crate::history::{History, Status, Value};
@@ -18,6 +20,12 @@ use std::fmt::Write;
 pub fn words(history: &History, index: u32) -> String {
     let op = history.operation(index);
     let name = history.function(index as usize);
+    if let Some(words) = etcd_words(name, &op.input, op.status, &op.output) {
+        return words;
+    }
+    if let Some(description) = description(name, &op.input) {
+        return description.to_owned();
+    }
     let mut words = String::with_capacity(name.len() + 32);
     words.push_str(name);
     let mut add =
@@ -34,6 +42,13 @@ pub fn words(history: &History, index: u32) -> String {
         Status::Ok => {}
     }
     words
+}
+
+/// The words of an operation whose values only its model knows: the function is `(described)`, and the input is a list that
+/// begins with the text.
+#[doc(hidden)]
+pub fn description<'v>(function: &str, input: &'v Value) -> Option<&'v str> {
+    input.as_list().filter(|_| function == "(described)")?.first()?.as_str()
 }
 
 /// A value as text, in which a long list or map has only its first and last items.

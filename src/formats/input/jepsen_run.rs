@@ -29,7 +29,7 @@ const FRESSIAN_TRUE: u8 = 0xf5;
 const HEAD_BYTES: usize = 64 * 1024;
 
 /// The name of a file without the suffix of its compression.
-fn plain_name(path: &Path) -> &str {
+pub(super) fn plain_name(path: &Path) -> &str {
     let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     COMPRESSED.iter().find_map(|suffix| name.strip_suffix(suffix)).unwrap_or(name)
 }

@@ -1,11 +1,13 @@
 //! Loads the members of an archive as if they were the files of a folder.
 //!
 //! A tar archive tells its names only one by one. So every member is read, and the rules that depend on the other files of a
-//! folder, for Jepsen runs and rotated logs, are applied at the end.
+//! folder, for Jepsen runs, etcd's reports and rotated logs, are applied at the end.
 
 use super::archive::Members;
+use super::etcd_report::{self, Clients};
 use super::jepsen_run::{self, JepsenRun, RunFiles};
 use super::{HIDDEN, Loaded, Loading, Naming, load_source, rotation};
+use crate::formats::histories::etcd;
 use crate::formats::{Reading, Source};
 use crate::outcome::{EMPTY_FOLDER, InputAccount, InputError, InputState};
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,6 +27,10 @@ struct Unpacking<'a> {
     errors: Vec<InputError>,
     /// By path: the words of the files in which a Jepsen run states its options.
     settings: BTreeMap<PathBuf, Vec<String>>,
+    /// By folder: the reports of etcd's tests.
+    reports: BTreeMap<PathBuf, Clients>,
+    /// The number of members that went into those.
+    clients: usize,
 }
 
 /// Loads an archive of this name.
@@ -36,8 +42,11 @@ pub(super) fn load(
     reading: &mut Reading,
 ) -> (Vec<Loaded>, Vec<InputError>) {
     let watch = Arc::new(Mutex::new(model.take_watch()));
-    let mut all = Unpacking { how, model, watch, loaded: Vec::new(), errors: Vec::new(), settings: BTreeMap::new() };
-    if let Err(message) = all.archive(name, members, 1, reading) {
+    let (loaded, errors, settings, reports) = Default::default();
+    let mut all = Unpacking { how, model, watch, loaded, errors, settings, reports, clients: 0 };
+    let unpacked = all.archive(name, members, 1, reading);
+    etcd_report::add_all(std::mem::take(&mut all.reports), (&mut all.loaded, &all.errors), reading);
+    if let Err(message) = unpacked {
         // A checksum at the end of a compressed stream does not say which member is damaged.
         for loaded in all.loaded.iter_mut().filter(|loaded| loaded.account.operations > 0) {
             loaded.account.skipped.push("the whole archive", &message);
@@ -57,7 +66,7 @@ impl Unpacking<'_> {
         for member in members {
             let member = member?;
             let most = self.model.options().limits.members;
-            if (self.loaded.len() + self.errors.len()) as u64 >= most {
+            if (self.loaded.len() + self.errors.len() + self.clients) as u64 >= most {
                 return Err(format!(
                     "the archive has more than {most} members; --input-limit members=N raises the limit"
                 ));
@@ -97,9 +106,17 @@ impl Unpacking<'_> {
             .any(is_hidden)
             .then_some(HIDDEN)
             .or_else(|| folders.find_map(|at| self.how.ignore.rule(at, false)))
+            .or_else(|| etcd_report::is_server_data(Path::new(path)).then_some(etcd_report::RULE))
     }
 
     fn file(&mut self, path: &str, source: &mut Source, reading: &mut Reading) {
+        if let Some(folder) = etcd_report::folder_of(Path::new(path))
+            && self.how.may_be(&etcd::FORMAT)
+            && (self.reports.contains_key(&folder) || Clients::fits(source))
+        {
+            self.clients += 1;
+            return self.reports.entry(folder).or_default().read(Path::new(path), source, reading);
+        }
         if jepsen_run::has_settings(Path::new(path)) {
             self.settings.extend(jepsen_run::words(source).map(|words| (PathBuf::from(path), words)));
         }

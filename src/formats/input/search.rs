@@ -2,7 +2,7 @@
 
 use super::ignore::{HIDDEN, IgnoreRules, RECORDED_RUN, is_of_recorded_run};
 use super::jepsen_run::{self, RunFiles};
-use super::{InputPlace, rotation};
+use super::{InputPlace, etcd_report, rotation};
 use crate::formats::histories::cobra;
 use crate::formats::traces::otlp::segment::is_converted;
 use crate::outcome::{EMPTY_FOLDER, EMPTY_RUN, InputError};
@@ -56,7 +56,7 @@ pub fn expand(
     };
     let ignored = ignored.into_iter().map(|(path, rule)| InputPlace::Ignored { path, rule });
     let found = rotation::in_order(&files).into_iter().map(place).collect();
-    (cobra::join_sessions(found).into_iter().chain(ignored).collect(), errors)
+    (etcd_report::join(cobra::join_sessions(found)).into_iter().chain(ignored).collect(), errors)
 }
 
 /// Whether a file is a segment in the store of `causet collect`, by its name.
@@ -122,12 +122,15 @@ impl Search<'_> {
             if run.is_some_and(|run| run.history().is_none()) {
                 self.ignored.push((folder, EMPTY_RUN.to_owned()));
             }
+            let is_report = knows_runs && etcd_report::is_report(&entries);
             for path in entries.iter().cloned() {
+                let is_of_report = is_report && !etcd_report::is_input(&path) || etcd_report::is_stray(&path);
                 let is_of_run = run.is_some_and(|run| !run.is_input(&path)) || jepsen_run::is_dead_link(&path);
                 let is_hidden = path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"."));
                 match path.metadata() {
                     _ if is_hidden => self.ignored.push((path, HIDDEN.to_owned())),
                     _ if is_of_run => self.ignored.push((path, jepsen_run::RULE.to_owned())),
+                    _ if is_of_report => self.ignored.push((path, etcd_report::RULE.to_owned())),
                     _ if is_of_recorded_run(&path) => self.ignored.push((path, RECORDED_RUN.to_owned())),
                     Ok(about) if about.is_dir() => match self.ignore.rule(&path, false) {
                         Some(rule) => self.ignored.push((path, rule.to_owned())),

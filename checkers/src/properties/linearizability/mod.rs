@@ -6,6 +6,7 @@
 //! separately.
 
 mod because;
+mod etcd;
 mod fast;
 mod obstacles;
 mod split;
@@ -24,7 +25,7 @@ pub use verify::verify;
 use super::{Decide, Object, PropertyEntry, Subject, TimeUse};
 use crate::budget::{Budget, CheckStage, Meter, Shrink};
 use crate::history::{History, OPEN, Value};
-use crate::models::{Transitions, prefixes};
+use crate::models::{Etcd, Transitions, prefixes};
 use crate::search::problem::{self, Problem, Ties};
 use crate::search::{Answer, Failure, Stopped, minimise, race, ties};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
@@ -99,6 +100,10 @@ impl Partition<'_> {
         let mut meter = budget.meter();
         if let Err(kind) = meter.step(0).and_then(|()| meter.hold(BYTES * self.indices.len() as u64)) {
             return Verdict::Unknown(self.interrupted(&meter, kind));
+        }
+        // With uncertain clocks, the order of a process is not that of its intervals, which only the general engines know.
+        if engine == Engine::Auto && self.model.as_any().is::<Etcd>() && !self.history.has_slack() {
+            return etcd::decide(self.history, self.indices, budget);
         }
         if engine == Engine::Auto
             && let Some(verdict) = self.decide_fast(budget)
