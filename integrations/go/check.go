@@ -1,6 +1,7 @@
 package causet
 
 import (
+	"causet/internal/command"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,69 +17,82 @@ type TestingT interface {
 	Fatalf(format string, args ...any)
 }
 
-// AssertHolds ends the test with the error of [Recorder.Check], if there is one.
+// AssertHolds ends the test with the error of [Recorder.Check], if there is one. It logs the warnings of a history
+// that holds.
 func (r *Recorder) AssertHolds(t TestingT, flags ...string) {
 	t.Helper()
-	if err := r.Check(flags...); err != nil {
+	warnings, err := r.check(flags)
+	if err != nil {
 		t.Fatalf("%v", err)
+	} else if log, ok := t.(interface{ Logf(string, ...any) }); ok && warnings != "" {
+		log.Logf("%s", warnings)
+	} else {
+		fmt.Fprint(os.Stderr, warnings)
 	}
 }
 
-// Check runs `causet check` with these flags, such as "--model", "kv", on the history so far. The command is
-// $CAUSET_BIN, or else causet on the PATH; it reads no causet.toml.
+// Check runs `causet check` with these flags, such as "--model", "kv" or "--model", "lease.py", on the history so far.
+// The command is $CAUSET_BIN, or else causet on the PATH; it reads no causet.toml.
 //
 // The result is nil only if the verdict is holds and the history tested something. Otherwise the error has the report
-// with the counterexample, and names the file of the history, which is kept.
+// with the counterexample or the model's traceback, and names the file of the history, which is kept. The warnings of a
+// history that holds go to standard error.
 func (r *Recorder) Check(flags ...string) error {
+	warnings, err := r.check(flags)
+	fmt.Fprint(os.Stderr, warnings)
+	return err
+}
+
+func (r *Recorder) check(flags []string) (warnings string, err error) {
 	folder, err := os.MkdirTemp("", "causet-")
 	if err != nil {
-		return err
+		return "", err
 	}
 	history, report := filepath.Join(folder, "history.jsonl"), filepath.Join(folder, "report.json")
 	if err := r.WriteFile(history); err != nil {
 		os.RemoveAll(folder)
-		return err
-	}
-	program := os.Getenv("CAUSET_BIN")
-	if program == "" {
-		program = "causet"
+		return "", err
 	}
 	arguments := []string{"check", history, "--no-config", "--color=never", "--report=text", "--report=json=" + report}
-	text, err := exec.Command(program, append(arguments, flags...)...).CombinedOutput()
+	text, err := exec.Command(command.Name(), append(arguments, flags...)...).CombinedOutput()
 	if exit := new(exec.ExitError); err != nil && !errors.As(err, &exit) {
 		os.RemoveAll(folder)
-		return fmt.Errorf("can't run causet; install it, or set CAUSET_BIN to its path: %w", err)
+		return "", command.CannotRun(err)
 	}
-	if objection := judge(report); objection != nil {
+	warnings, objection := judge(report)
+	if objection != nil {
 		err = objection
 	}
 	if err != nil {
-		return fmt.Errorf("%w; the history is in %s\n%s", err, history, text)
+		return "", fmt.Errorf("%w; the history is in %s\n%s", err, history, text)
 	}
 	os.RemoveAll(folder)
-	return nil
+	return warnings, nil
 }
 
-// judge reads the verdict from a JSON report, since flags can change the exit code.
-func judge(path string) error {
+// judge reads the verdict and the warnings from a JSON report, since flags can change the exit code.
+func judge(path string) (warnings string, err error) {
 	var report struct {
 		Verdict string
-		Remarks []struct{ Text string }
+		Remarks []struct{ Kind, Text string }
 	}
 	text, err := os.ReadFile(path)
 	if err == nil {
 		err = json.Unmarshal(text, &report)
 	}
 	if err != nil {
-		return fmt.Errorf("causet gave no result: %w", err)
+		return "", fmt.Errorf("causet gave no result: %w", err)
 	}
 	if report.Verdict != "holds" {
-		return fmt.Errorf("expected the verdict holds, got %s", report.Verdict)
+		return "", fmt.Errorf("expected the verdict holds, got %s", report.Verdict)
 	}
 	for _, remark := range report.Remarks {
 		if strings.HasSuffix(remark.Text, "nothing was tested") {
-			return errors.New(remark.Text)
+			return "", errors.New(remark.Text)
+		}
+		if remark.Kind == "warning" {
+			warnings += "causet: warning: " + remark.Text + "\n"
 		}
 	}
-	return nil
+	return warnings, nil
 }

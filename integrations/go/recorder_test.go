@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"math"
 	"math/big"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
@@ -220,4 +222,41 @@ func TestOnlyAVerdictOnSomethingPasses(t *testing.T) {
 	expect(t, recorder, "--no-such-flag", "--no-such-flag")
 	t.Setenv("CAUSET_BIN", t.TempDir()+"/missing")
 	expect(t, recorder, "can't run causet")
+}
+
+// log is a test that only collects what it is told.
+type log struct{ failures, notes string }
+
+func (l *log) Helper()                           {}
+func (l *log) Fatalf(format string, args ...any) { l.failures += fmt.Sprintf(format, args...) }
+func (l *log) Logf(format string, args ...any)   { l.notes += fmt.Sprintf(format, args...) }
+
+func TestAHistoryThatHoldsShowsItsWarnings(t *testing.T) {
+	recorder, seen := NewRecorder(), new(log)
+	ann := recorder.Client("ann")
+	ann.Invoke("add", nil, 1).OK(nil)
+	ann.Invoke("read", nil, nil).OK([]int{1})
+	ann.Invoke("add", nil, 2).OK(nil)
+	recorder.AssertHolds(seen, "--model", "set", "--property", "durable")
+	if seen.failures != "" || !strings.Contains(seen.notes, "warning: no read was called after 1 of") {
+		t.Errorf("%+v", seen)
+	}
+}
+
+func TestAModelOfTheUserDecidesAndItsErrorFailsTheTest(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	model := filepath.Join(t.TempDir(), "tickets.py")
+	source := "def initial(): return 0\ndef step(state, op): return [state + 1] if 6 // op.output and op.output > state else []\n"
+	if err := os.WriteFile(model, []byte(source), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for second, want := range map[int]string{2: "", 1: "got violated", 0: `tickets.py", line 2, in step`} {
+		recorder, seen := NewRecorder(), new(log)
+		recorder.Client("ann").Invoke("take", nil, nil).OK(1)
+		recorder.Client("ann").Invoke("take", nil, nil).OK(second)
+		recorder.AssertHolds(seen, "--model", model)
+		if (seen.failures == "") != (want == "") || !strings.Contains(seen.failures, want) {
+			t.Errorf("got %q, want %q", seen.failures, want)
+		}
+	}
 }

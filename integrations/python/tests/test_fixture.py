@@ -81,3 +81,78 @@ def test_a_history_is_checked_unless_the_test_did_it(tmp_path: Path) -> None:
         ["test_skipped", "SKIPPED"],
         ["test_without_the_fixture", "PASSED"],
     ], output
+
+
+WARNED = """
+import pytest
+
+@pytest.mark.causet(model="set", property="durable")
+def test_added_after_the_last_read(causet_recorder):
+    for function, input, output in [("add", 1, None), ("read", None, [1]), ("add", 2, None)]:
+        with causet_recorder.client("ann").call(function, input=input) as call:
+            call.ok(output)
+"""
+
+TICKETS = """
+def initial():
+    return 0
+
+def step(state, op):
+    return [state + 1] if 6 // op.output and op.output == state + 1 else []
+"""
+
+# The same model as a program. An operation's id is its index in `outputs`.
+TICKETS_PROGRAM = """
+import json, sys
+
+for request in map(json.loads, sys.stdin):
+    if request["type"] == "start":
+        outputs, reply = [], {"version": 1, "initial": 0}
+    elif request["type"] == "operations":
+        outputs += [op["output"] for op in request["operations"]]
+        reply = {"operations": [{} for _ in request["operations"]]}
+    elif request["type"] == "steps":
+        reply = {"states": [[state + 1] if outputs[op] == state + 1 else [] for state, op in request["steps"]]}
+    else:
+        reply = {"text": str(request["state"])}
+    print(json.dumps(reply), flush=True)
+"""
+
+OWN_MODELS = """
+import sys
+from pathlib import Path
+import pytest
+
+MODEL = Path(__file__).with_name("my tickets.py")
+WAYS = [{"model": MODEL}, {"model": str(MODEL)}, {"model_command": [sys.executable, MODEL.with_name("my program.py")]}]
+
+@pytest.mark.parametrize("way", [pytest.param(at, marks=pytest.mark.causet(**way)) for at, way in enumerate(WAYS)])
+@pytest.mark.parametrize("second", [2, 1])
+def test_tickets(causet_recorder, way, second):
+    for ticket in (1, second):
+        with causet_recorder.client("ann").call("take") as call:
+            call.ok(ticket)
+
+@pytest.mark.causet(model=MODEL)
+def test_error(causet_recorder):
+    test_tickets(causet_recorder, 0, 0)
+"""
+
+
+def test_a_test_that_passes_shows_the_warnings(tmp_path: Path) -> None:
+    (tmp_path / "test_warned.py").write_text(WARNED)
+    done = run_pytest(tmp_path / "test_warned.py", tmp_path)
+    assert (done.returncode, " 1 passed, 1 warning in " in done.stdout) == (0, True), done.stdout
+    assert "CausetWarning" in done.stdout
+    assert "no read was called after 1 of the acknowledged additions" in done.stdout
+
+
+def test_a_model_of_the_user_decides_and_its_error_fails_the_test(tmp_path: Path) -> None:
+    for name, text in [("my tickets.py", TICKETS), ("my program.py", TICKETS_PROGRAM), ("test_own.py", OWN_MODELS)]:
+        (tmp_path / name).write_text(text)
+    output = run_pytest(tmp_path / "test_own.py", tmp_path).stdout
+    results = [line.split("::")[1].split()[1] for line in output.splitlines() if line.endswith("%]")]
+    assert results == 3 * ["PASSED"] + 4 * ["FAILED"], output
+    assert output.count("\nexpected the verdict holds, got violated") == 3, output
+    for part in ['my tickets.py", line 6, in step', "ZeroDivisionError"]:
+        assert part in output

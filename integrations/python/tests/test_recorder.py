@@ -161,6 +161,8 @@ class Point:
 )
 def test_values_are_compared_exactly(written: object, read: object, verdict: str) -> None:
     recorder = causet.Recorder()
+    # Otherwise, a read of another type than all writes would make the verdict unknown.
+    done(recorder.client("ann"), "put", read)
     done(recorder.client("ann"), "put", written)
     done(recorder.client("bob"), "get", output=read)
     assert recorder.check(model="kv").verdict == verdict

@@ -8,6 +8,7 @@ from causet._command import CausetError, analyze, check, executable
 from causet._recorder import Call, Client, Recorder
 from causet._report import (
     Cause,
+    CausetWarning,
     CheckResult,
     Counterexample,
     Finding,
@@ -28,6 +29,7 @@ __all__ = [
     "Call",
     "Cause",
     "CausetError",
+    "CausetWarning",
     "CheckResult",
     "Client",
     "Counterexample",

@@ -3,6 +3,7 @@
 import importlib.metadata
 import json
 import os
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -19,7 +20,7 @@ _EXIT_CODES_WITH_A_RESULT = (0, 1, 3, 4)
 
 
 class CausetError(Exception):
-    """The command is missing, or gave no result: an input is unreadable, or an option is wrong."""
+    """The command is missing, or gave no result: an input is unreadable, an option is wrong, or a model failed."""
 
 
 def executable() -> str:
@@ -43,7 +44,8 @@ def executable() -> str:
 
 def check(
     *inputs: StrPath,
-    model: str | None = None,
+    model: StrPath | None = None,
+    model_command: str | Sequence[StrPath] | None = None,
     property: str | Sequence[str] = (),
     model_options: Mapping[str, object] | None = None,
     timeout: float | None = None,
@@ -52,10 +54,17 @@ def check(
 ) -> Report:
     """Checks histories in files or folders, as `causet check` does.
 
+    `model` is the id of a built-in model, or the path of a Python file with one. `model_command` is a program that is
+    the model instead, as a command line or a list of its words.
+
     By default the model is inferred and the property is `linearizable`. After `timeout` seconds, unfinished results are
     unknown. A `causet.toml` is read only if `config` names it. `args` are further flags of the command.
     """
-    flags = [] if model is None else [f"--model={model}"]
+    flags = [] if model is None else [f"--model={os.fspath(model)}"]
+    if model_command is not None:
+        if not isinstance(model_command, str):
+            model_command = shlex.join(os.fspath(word) for word in model_command)
+        flags.append(f"--model-command={model_command}")
     flags += [f"--property={name}" for name in ([property] if isinstance(property, str) else property)]
     flags += [f"--model-option={name}={encode(value)}" for name, value in (model_options or {}).items()]
     return _run("check", inputs, [*flags, *args], timeout, config)
@@ -99,4 +108,5 @@ def _run(
             raise CausetError(f"can't run {command[0]}: {error}") from error
         if done.returncode in _EXIT_CODES_WITH_A_RESULT and path.exists():
             return parse(json.loads(path.read_bytes()), done.stdout + done.stderr, done.returncode)
-    raise CausetError(f"causet {verb} gave no result (exit code {done.returncode}): {done.stderr.strip()}")
+    output = (done.stdout + done.stderr).strip()
+    raise CausetError(f"causet {verb} gave no result (exit code {done.returncode}): {output}")

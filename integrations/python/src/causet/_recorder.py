@@ -75,7 +75,8 @@ class Recorder:
     def check(
         self,
         *,
-        model: str | None = None,
+        model: StrPath | None = None,
+        model_command: str | Sequence[StrPath] | None = None,
         property: str | Sequence[str] = (),
         model_options: Mapping[str, object] | None = None,
         timeout: float | None = None,
@@ -85,12 +86,21 @@ class Recorder:
         """Checks the history so far, with the options of `causet.check`. With `path`, the history is kept there."""
         with self._file(path) as file:
             self.write(file)
-            return check(file, model=model, property=property, model_options=model_options, timeout=timeout, args=args)
+            return check(
+                file,
+                model=model,
+                model_command=model_command,
+                property=property,
+                model_options=model_options,
+                timeout=timeout,
+                args=args,
+            )
 
     def assert_holds(
         self,
         *,
-        model: str | None = None,
+        model: StrPath | None = None,
+        model_command: str | Sequence[StrPath] | None = None,
         property: str | Sequence[str] = (),
         model_options: Mapping[str, object] | None = None,
         timeout: float | None = None,
@@ -101,7 +111,13 @@ class Recorder:
         __tracebackhide__ = True
         last_ns = self._last_ns
         report = self.check(
-            model=model, property=property, model_options=model_options, timeout=timeout, args=args, path=path
+            model=model,
+            model_command=model_command,
+            property=property,
+            model_options=model_options,
+            timeout=timeout,
+            args=args,
+            path=path,
         )
         self._asserted_ns = last_ns
         report.assert_holds()

@@ -4,12 +4,17 @@ import dataclasses
 import functools
 import types
 import typing
+import warnings
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
 Verdict = Literal["holds", "violated", "unknown", "empty", "error"]
 Severity = Literal["low", "medium", "high", "critical"]
+
+
+class CausetWarning(UserWarning):
+    """A history holds, but that may say less than it seems to."""
 
 
 @dataclass(frozen=True)
@@ -176,13 +181,19 @@ class Report:
         raise TypeError("a report is neither true nor false; call assert_holds(), or compare its verdict")
 
     def assert_holds(self) -> None:
-        """Raises `AssertionError` with the report unless the verdict is `holds` and each history tested something."""
+        """Raises `AssertionError` with the report unless the verdict is `holds` and each history tested something.
+
+        If it passes, each warning of the report is issued as a `CausetWarning`.
+        """
         __tracebackhide__ = True
         if self.verdict != "holds":
             raise AssertionError(f"expected the verdict holds, got {self.verdict}:\n{self.text}")
         for remark in self.remarks:
             if remark.text.endswith("nothing was tested"):
                 raise AssertionError(f"{remark.input}: {remark.text}")
+        for remark in self.remarks:
+            if remark.kind == "warning":
+                warnings.warn(f"{remark.input}: {remark.text}", CausetWarning, stacklevel=2)
 
 
 def parse(document: Mapping[str, Any], text: str, exit_code: int) -> Report:

@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 
+from causet._command import CausetError
 from causet._recorder import Recorder
 
 _RECORDING = pytest.StashKey[tuple[Recorder, Path]]()
@@ -37,5 +38,5 @@ def pytest_runtest_call(item: pytest.Item) -> None:
     arguments, options = (marker.args, marker.kwargs) if marker else ((), {})
     try:
         recorder.assert_holds(*arguments, **{"path": path, **options})
-    except AssertionError as error:
+    except (AssertionError, CausetError) as error:
         raise pytest.fail.Exception(str(error), pytrace=False) from None
