@@ -89,7 +89,20 @@ def report(error: BaseException) -> str:
         return str(error)
     *place, message = traceback.format_exception_only(type(error), error)
     stack = traceback.format_list(own_frames(traceback.extract_tb(error.__traceback__))) + place
-    return with_traceback("it was here:" if isinstance(error, KeyboardInterrupt) else message.strip(), stack)
+    return with_traceback("" if isinstance(error, KeyboardInterrupt) else message.strip(), stack).lstrip()
+
+
+# Their instances may be hashable although they can change.
+mutable_dataclasses: set[type] = set()
+
+
+def is_immutable(state: Any) -> bool:
+    """Whether a state that was frozen before can't be changed in place."""
+    try:
+        hash(state)
+    except TypeError:
+        return False
+    return not mutable_dataclasses
 
 
 def freeze(value: Any) -> Hashable:
@@ -97,17 +110,21 @@ def freeze(value: Any) -> Hashable:
     kind = type(value)
     if kind in ATOMS:
         return value  # type: ignore[no-any-return]
+    if isinstance(value, (int, float, str)):
+        # NaN is not equal to itself.
+        return kind, value if value == value else None
     if isinstance(value, (tuple, list, collections.deque)):
         return (kind, *value) if ATOMS.issuperset(map(type, value)) else (kind, *map(freeze, value))
     if isinstance(value, dict):
-        pairs = zip(map(freeze, value), map(freeze, value.values()))
+        is_flat = ATOMS.issuperset(map(type, value)) and ATOMS.issuperset(map(type, value.values()))
+        pairs = value.items() if is_flat else [(freeze(key), freeze(item)) for key, item in value.items()]
         return kind, tuple(pairs) if isinstance(value, collections.OrderedDict) else frozenset(pairs)
     if isinstance(value, (set, frozenset)):
         return kind, frozenset(value if ATOMS.issuperset(map(type, value)) else map(freeze, value))
     if hasattr(kind, "__dataclass_fields__"):
+        if not kind.__dataclass_params__.frozen:
+            mutable_dataclasses.add(kind)
         return kind, *[freeze(getattr(value, name, None)) for name in kind.__dataclass_fields__]
-    if isinstance(value, (int, float, str)):
-        return kind, value if value == value else None
     # Enums, fractions, decimals and dates. An instance of any other class could change unnoticed.
     if any(base.__module__ in ("enum", "fractions", "decimal", "datetime", "uuid") for base in kind.__mro__):
         return kind, value
@@ -142,7 +159,8 @@ class Runner:
 
     def forget(self) -> None:
         self.states: list[Any] = []
-        self.frozen_states: list[Hashable] = []
+        # By state: its frozen copy, if it could be changed in place.
+        self.frozen_states: list[Hashable | None] = []
         self.numbers: dict[Hashable, int] = {}
         self.operations: list[Operation] = []
         # By operation: its lists and dicts, and their frozen copy.
@@ -155,7 +173,7 @@ class Runner:
         number = self.numbers.setdefault(frozen, len(self.states))
         if number == len(self.states):
             self.states.append(state)
-            self.frozen_states.append(frozen)
+            self.frozen_states.append(None if is_immutable(state) else frozen)
         return number
 
     def on_start(self, request: Json) -> Json:
@@ -209,12 +227,15 @@ class Runner:
             if type(states) is not list or states is state:
                 states = as_list(states, state)
         finally:
-            self.check_unchanged(number, operation)
+            if self.frozen_states[number] or self.mutable_parts[operation]:
+                self.check_unchanged(number, operation)
+        if not states:
+            return []
         return [number if next_state is state else self.number(next_state) for next_state in states]
 
     def check_unchanged(self, number: int, operation: int) -> None:
         state, parts = self.states[number], self.mutable_parts[operation]
-        if type(state) not in ATOMS and freeze(state) != self.frozen_states[number]:
+        if self.frozen_states[number] and freeze(state) != self.frozen_states[number]:
             raise ModelError(f"{self.place()} changed its state in place, to {state!r:.200}; return a changed copy")
         if parts and freeze(parts[0]) != parts[1]:
             raise ModelError(f"{self.place()} changed a value of its operation in place; change a copy")

@@ -379,7 +379,7 @@ impl CheckOptions {
         let how = CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order };
         let checked = Checked { history, carrier: source.spans, how, first_result };
         match session {
-            Some(session) if !session.confirm() => return,
+            Some(session) if !session.confirm() || source.unread_by(session.needs).is_some() => return,
             Some(_) => source.surroundings.decline(&checked, report),
             None => source.surroundings.explain(&checked, &self.rules, context, report),
         }

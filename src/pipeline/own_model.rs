@@ -45,6 +45,12 @@ impl Source<'_> {
     pub(super) fn model_name(&self, id: &str) -> String {
         self.program.map_or_else(|| id.to_owned(), ModelProgram::name)
     }
+
+    /// The field that may change the verdict, unless the model has asked for the fields, and so answers for them.
+    pub(super) fn unread_by(&self, needs: Needs) -> Option<Unknown> {
+        let unread = self.unread.as_ref().filter(|_| !needs.fields)?;
+        Some(Unknown::new("missing-data", format!("{unread}; or let the model read it from `op.fields`")))
+    }
 }
 
 impl CheckOptions {
@@ -82,7 +88,10 @@ impl CheckOptions {
             }
         });
         let cause = match checked {
-            Ok(part) => return report.append(part),
+            Ok(part) => match source.unread_by(needs) {
+                None => return report.append(part),
+                unread => unread,
+            },
             Err(Failure::Stopped) => context.stopped(),
             Err(Failure::Memory(limit)) => Some(Unknown::new(
                 "memory",
@@ -100,7 +109,7 @@ impl CheckOptions {
             }
         };
         let unknown = |property| {
-            let about = Circumstances { property, ..self.circumstances(source) };
+            let about = Circumstances { property, model: &program.name(), ..self.circumstances(source) };
             CheckResult::unchecked(history, Answer::Unknown, cause.clone(), &about)
         };
         self.add(self.property_ids().map(unknown).collect(), report);

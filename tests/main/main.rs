@@ -12,6 +12,7 @@ mod conventions;
 mod critical_paths;
 mod data;
 mod docs;
+mod etcd;
 mod false_passes;
 mod field;
 mod fuzzing;
@@ -27,6 +28,8 @@ mod licenses;
 mod looking;
 mod losing;
 mod mixes;
+#[cfg(unix)]
+mod own_models;
 mod page;
 mod pipeline;
 #[cfg(unix)]

@@ -117,6 +117,25 @@ def test_false_is_a_refusal_only_if_no_key_has_booleans(tmp_path: Path) -> None:
     assert "`enqueue` returns false" in error(split("check", path))
 
 
+def test_an_unread_field_or_result_in_any_range_makes_the_verdict_unknown(tmp_path: Path) -> None:
+    puts = [step(at, "put", f"k{at}", input=at) for at in range(900)]
+    path = write(tmp_path / "field.jsonl", [*puts, step(900, "put", "k0", input=7, applied=False)])
+    [ours], [theirs] = (run("check", path)["results"] for run in (split, embedded))
+    assert (ours["verdict"], ours["cause"]) == ("unknown", theirs["cause"])
+    assert "line 901" in str(ours["cause"])
+    # The results of each key alone are constant.
+    pushes = [step(at, "push", f"k{at}", input=at, output="done" if at < 900 else "full") for at in range(901)]
+    [result] = split("check", write(tmp_path / "result.jsonl", pushes), "--model=stack")["results"]
+    assert result["verdict"] == "unknown"
+    assert "results=unchecked" in str(result["cause"])
+
+
+def test_a_delete_that_returned_false_on_one_key_counts_for_all(tmp_path: Path) -> None:
+    deletes = [step(at, "delete", f"k{at}", output=at > 0) for at in range(12)]
+    [result] = same_check(write(tmp_path / "h.jsonl", deletes))["results"]
+    assert (result["verdict"], len(result["counterexamples"])) == ("violated", 11)
+
+
 def test_a_boolean_is_noticed_among_values_of_many_shapes(tmp_path: Path) -> None:
     items: list[object] = [None, True, False, -1, 0, 1, 0.5, "ok", "a", [], {}]
     values = [[a, b, c] for a in items for b in items for c in items]
@@ -379,3 +398,27 @@ def test_the_command_explains_itself() -> None:
     assert (run().returncode, run("gate").returncode, run("check", "h", "--conf=x").returncode) == (2, 2, 2)
     assert "--master" in run("--help").stdout
     assert "--partitions" in run("check", "--help").stdout
+
+
+REGISTER = """
+def initial():
+    return None
+
+def step(value, op):
+    assert op.fields["region"] == "north", op.fields
+    if op.function == "put":
+        return [op.input]
+    return [value] if op.unknown or op.output == value else []
+"""
+
+
+def test_each_partition_runs_a_model_of_the_users(tmp_path: Path) -> None:
+    rows = [row | {"region": "north"} for row in operations(600, 12, stale=2)]
+    history, model = write(tmp_path / "history.jsonl", rows), tmp_path / "register.py"
+    model.write_text(REGISTER)
+    [result] = same_check(history, "--model", model)["results"]
+    assert (result["model"], len(result["counterexamples"])) == ("register.py", 2)
+    write(history, [*rows, step(9000, "get", "k5", output=0, region="south")])
+    assert "AssertionError: {'region': 'south'}" in error(split("check", history, "--model", model))
+    model.write_text(f"{REGISTER}def partition(op): return None")
+    assert "has its own `partition`" in error(split("check", history, "--model", model))

@@ -6,6 +6,8 @@
 mod databases;
 mod nodes;
 #[cfg(feature = "probe")]
+mod reach;
+#[cfg(feature = "probe")]
 mod servers;
 
 use serde_json::Value;
@@ -50,7 +52,7 @@ fn verdicts(report: &Value) -> Vec<String> {
 }
 
 #[track_caller]
-fn until(what: &str, mut is_done: impl FnMut() -> bool) {
+pub(crate) fn until(what: &str, mut is_done: impl FnMut() -> bool) {
     let begin = Instant::now();
     while !is_done() {
         assert!(begin.elapsed() < Duration::from_secs(120), "gave up waiting until {what}");

@@ -6,6 +6,7 @@ import os
 import shlex
 import shutil
 import subprocess
+import sys
 import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -102,7 +103,14 @@ def _run(
         command += ["--report=text", f"--report=json={path}", "--", *(os.fspath(input) for input in inputs)]
         try:
             done = subprocess.run(
-                command, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace", check=False
+                command,
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                encoding="utf-8",
+                errors="replace",
+                check=False,
+                # A model gets the packages of the test that names it.
+                env={"CAUSET_PYTHON": sys.executable, **os.environ},
             )
         except OSError as error:
             raise CausetError(f"can't run {command[0]}: {error}") from error

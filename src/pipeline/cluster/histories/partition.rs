@@ -25,6 +25,8 @@ pub(super) struct Plan {
     pub known_as: String,
     pub model: String,
     pub properties: Vec<String>,
+    /// A field that was not understood, unless a model of the user's asks for it.
+    pub unread: Option<String>,
     /// As the input states it.
     pub initial: Option<SentValue>,
     /// Whether deletes return whether they found the key.
@@ -129,6 +131,7 @@ impl Gathered {
             model_options: &guess,
             start_is_known: true,
             program,
+            unread: plan.unread.clone(),
             ..Source::default()
         };
         let mut report = FullReport::default();

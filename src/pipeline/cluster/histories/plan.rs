@@ -220,6 +220,7 @@ impl Whole<'_> {
             known_as,
             model,
             properties,
+            unread: self.unread.clone(),
             initial: specimens.initial().map(Into::into),
             deletes_find: false,
             guess: None,

@@ -1,0 +1,286 @@
+//! Models in other processes: their verdicts, their mistakes, and when they may run.
+
+use serde_json::{Value, json};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+const TICKETS: &str = "def initial():\n    return 0\n
+def step(state, op):\n    return [state + 1] if op.unknown or op.output == state else []\n";
+
+/// Leaves a file behind if it is ever run.
+const TELLTALE: &str = "open(__file__ + '.ran', 'w')\ndef initial(): return 0\ndef step(state, op): return [state]\n";
+
+fn folder(name: &str, files: &[(&str, &str)]) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("own-models").join(name);
+    let _ = fs::remove_dir_all(&folder);
+    for (name, text) in files {
+        fs::create_dir_all(folder.join(name).parent().unwrap()).unwrap();
+        fs::write(folder.join(name), text).unwrap();
+    }
+    folder
+}
+
+/// Operations of one process, one after the other.
+fn in_sequence(operations: impl IntoIterator<Item = Value>) -> String {
+    let line = |(at, fields): (usize, Value)| {
+        let mut record = json!({"process": "a", "f": "take", "call": 10 * at, "return": 10 * at + 5});
+        record.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+        format!("{record}\n")
+    };
+    operations.into_iter().enumerate().map(line).collect()
+}
+
+fn tickets(outputs: &[i64]) -> String {
+    in_sequence(outputs.iter().map(|output| json!({"output": output})))
+}
+
+fn run(folder: &Path, arguments: &[&str]) -> (i32, Value) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+    let output = command.current_dir(folder).args(arguments).args(["--report", "json"]).output().unwrap();
+    let report = serde_json::from_slice(&output.stdout);
+    (output.status.code().unwrap(), report.unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&output.stderr))))
+}
+
+fn check(name: &str, model: &str, history: &str, options: &[&str]) -> (i32, Value) {
+    let folder = folder(name, &[("model.py", model), ("h", history)]);
+    run(&folder, &[&["check", "h", "--model", "model.py"], options].concat())
+}
+
+fn error_of((code, report): (i32, Value)) -> String {
+    assert_eq!((code, &report["results"]), (2, &json!([])), "{report}");
+    let error = &report["errors"][0];
+    format!("{}: {}", error["position"].as_str().unwrap_or_default(), error["message"].as_str().unwrap())
+}
+
+#[test]
+fn verdicts_are_those_of_an_enumeration_of_all_orders() {
+    let oracle = Command::new("python3")
+        .args(["-B", "testdata/models/enumerate.py", env!("CARGO_BIN_EXE_causet")])
+        .arg(folder("enumeration", &[("empty", "")]))
+        .arg((1000 / crate::stride()).to_string())
+        .output()
+        .unwrap();
+    let [out, errors] = [&oracle.stdout, &oracle.stderr].map(|bytes| String::from_utf8_lossy(bytes));
+    assert!(oracle.status.success(), "{out}{errors}");
+}
+
+#[test]
+fn a_mistake_of_the_model_is_an_error_with_its_operation() {
+    let cases = [
+        ("raises", "return {}[op.output]", &["KeyError: 1", "model.py\", line 5, in step", "return {}[op.output]"][..]),
+        ("prints", "print('hello')", &["it printed 'hello'", "line 5, in step"]),
+        ("catches", "\n        try: print('hello')\n        except BaseException: pass", &["it printed 'hello'"]),
+        ("exits", "sys.exit(0)", &["SystemExit", "line 5, in step"]),
+        ("dies", "os._exit(7)", &["ended without an answer", "status: 7"]),
+        ("crashes", "os.abort()", &["SIGABRT"]),
+        ("hangs", "\n        while True: pass", &["did not answer within 2s", "line 6, in step"]),
+        ("is-deaf", "signal.signal(2, signal.SIG_IGN); time.sleep(600)", &["did not answer within 2s"]),
+        ("mutates", "state.append(1)", &["changed its state in place", "model.py, line 4"]),
+        ("mutates-input", "op.input.append(1)", &["changed a value of its operation"]),
+        ("varies", "return [[next(calls)]]", &["answered one step in two ways"]),
+        ("returns-none", "return None", &["returned None", "expected a list"]),
+        ("returns-its-state", "return state", &["expected a list"]),
+        ("returns-a-pair", "return True, state", &["returned (True, [])", "expected a list"]),
+        ("has-an-object", "return [object()]", &["a state has a `object`"]),
+        ("misspells", "op.ouptut", &["no `ouptut`"]),
+    ];
+    let history = in_sequence([json!({"output": 0}), json!({"input": [], "output": 1, "key": null})]);
+    for (name, mistake, expected) in cases {
+        let model = format!(
+            "import itertools, os, signal, sys, time\ncalls = itertools.count()\ndef initial(): return []\n\
+             def step(state, op):\n    if op.output == 1: {mistake}\n    return [state]\n"
+        );
+        let timeout: &[&str] = if expected[0].contains("within") { &["--model-timeout", "2s"] } else { &[] };
+        let error = error_of(check(name, &model, &history, timeout));
+        for part in ["line 2: at `take [] → 1` of process a, the model model.py"].iter().chain(expected) {
+            assert!(error.contains(part), "{name}: {part:?} is not in: {error}");
+        }
+    }
+    for (name, model, expected) in [
+        ("syntax", "def initial(:\n".to_owned(), "SyntaxError"),
+        ("incomplete", "def initial(): return 0\n".to_owned(), "no function `step(state, op)`"),
+        ("lies", format!("{TICKETS}def read_only(op): return True\n"), "only reads, but it leads from 0 to 1"),
+    ] {
+        let error = error_of(check(name, &model, &tickets(&[0, 1]), &[]));
+        assert!(error.contains(expected), "{name}: {error}");
+    }
+    let error = error_of(check("option", TICKETS, &tickets(&[0]), &["--model-option", "size=3"]));
+    assert!(error.contains("unexpected keyword argument 'size'"), "{error}");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn limits_end_a_model_and_what_it_started() {
+    let model = "import os, subprocess, time\ndef initial(): return 0\ndef step(state, op):
+    child = subprocess.Popen(['sleep', '600'])
+    with open('pids', 'w') as file: file.write(f'{os.getpid()} {child.pid}')
+    ballast = b'x' * (op.output << 20)
+    time.sleep(600)\n";
+    for (mebibytes, limit, kind) in [(0, "--timeout=4s", "timeout"), (400, "--max-memory=300MiB", "memory")] {
+        let folder = folder(kind, &[("model.py", model), ("h", &tickets(&[mebibytes]))]);
+        let (code, report) = run(&folder, &["check", "h", "--model", "model.py", "--model-timeout=1h", limit]);
+        assert_eq!(code, 3, "{report}");
+        assert!(report["results"][0]["cause"]["kind"] == kind || report["cause"]["kind"] == kind, "{report}");
+        for pid in fs::read_to_string(folder.join("pids")).unwrap().split(' ') {
+            crate::processes::until("the process has ended", || {
+                fs::read_to_string(format!("/proc/{pid}/stat")).map_or(true, |stat| stat.contains(") Z "))
+            });
+        }
+    }
+}
+
+#[test]
+fn a_model_sees_the_record_as_it_is() {
+    let model = |condition: &str| {
+        format!("def initial(): return 0\ndef step(state, op):\n    assert {condition}, op\n    return [state]\n")
+    };
+    let events = r#"{"process":7,"type":"invoke","f":"add","value":3,"time":5,"ttl":1,"node":"n1"}
+{"process":7,"type":"ok","f":"add","value":3,"time":9,"node":"n2"}"#;
+    let edn = "{:process 7 :type :invoke :f :add :value 3 :time 5 :ttl 1 :node \"n1\"}
+{:process 7 :type :ok :f :add :value 3 :time 9 :node \"n2\"}";
+    let all = "(op.function, op.input, op.output, op.process, op.call_time, op.return_time, op.fields) == \
+        ('add', 3, 3, '7', 5, 9, {'ttl': 1, 'node': 'n2'})";
+    let porcupine = r#"{"ClientId":0,"Input":{"Op":"Set","Key":"k","Value":1,"Version":2},"Call":0,"Output":{"Value":0},"Return":1}"#;
+    let zero = "(op.function, op.key, op.output, op.fields['Input']['Version']) == ('Set', 'k', 0, 2)";
+    for (name, history, condition) in [("events", events, all), ("edn", edn, all), ("porcupine", porcupine, zero)] {
+        let (code, report) = check(name, &model(condition), history, &[]);
+        assert_eq!(code, 0, "{name}: {report}");
+    }
+}
+
+#[test]
+fn a_condition_that_the_model_never_reads_leaves_the_verdict_unknown() {
+    let history = in_sequence([0, 1, 1].map(|version| json!({"f": "put", "input": 5, "if_version": version})));
+    let model =
+        |condition| format!("def initial(): return 0\ndef step(n, op): return [n + 1] if {condition} else []\n");
+    let (code, report) = check("unread", &model("True"), &history, &[]);
+    let detail = report["results"][0]["cause"]["detail"].as_str().unwrap_or_default();
+    assert!(code == 3 && detail.contains("`if_version`") && detail.contains("op.fields"), "{report}");
+    assert_eq!(check("unread", &model("op.fields['if_version'] == n"), &history, &[]).0, 1);
+    assert_eq!(check("unread", &model("op.fields['if_version'] <= n"), &history, &[]).0, 0);
+}
+
+#[test]
+fn operations_that_timed_out_alike_are_one_for_the_search() {
+    let lost = (0..60).map(|at| json!({"process": at, "status": "info", "return": null, "node": at}));
+    let history = in_sequence(lost.chain([json!({"output": 61})]));
+    assert_eq!(check("alike", TICKETS, &history, &[]).0, 1);
+    assert_eq!(check("alike", TICKETS, &history.replace(":61", ":60"), &[]).0, 0);
+}
+
+#[test]
+fn keys_are_split_unless_the_model_says_otherwise() {
+    let history = in_sequence([json!({"key": "x", "output": 0}), json!({"key": "y", "output": 0})]);
+    let (code, report) = check("keys", TICKETS, &history, &[]);
+    let result = &report["results"][0];
+    assert_eq!((code, &result["partitions"], &result["model"]), (0, &json!(2), &json!("model.py")));
+    assert_eq!(check("keys", &format!("{TICKETS}def partition(op): return None\n"), &history, &[]).0, 1);
+}
+
+#[test]
+fn other_properties_and_uncertain_clocks_use_the_same_model() {
+    let history = in_sequence([json!({"output": 1}), json!({"process": "b", "output": 0})]);
+    for (options, code) in [
+        (&[][..], 1),
+        (&["--property", "sequential"], 0),
+        (&["--at-least", "sequential"], 0),
+        (&["--property", "causal"], 0),
+        (&["--clock-uncertainty", "1ms"], 0),
+        (&["--clock-uncertainty", "1ns"], 1),
+        (&["--property", "regular"], 3),
+    ] {
+        assert_eq!(check("properties", TICKETS, &history, options).0, code, "{options:?}");
+    }
+}
+
+#[test]
+fn the_page_has_the_states_of_the_model() {
+    let model = format!("{TICKETS}def describe(state): return f'ticket {{state}} is next'\n");
+    let folder = folder("page", &[("model.py", &model), ("h", &tickets(&[0, 1, 2, 2]))]);
+    assert_eq!(run(&folder, &["check", "h", "--model", "model.py", "--report", "html=page.html"]).0, 1);
+    assert!(fs::read_to_string(folder.join("page.html")).unwrap().contains("ticket 3 is next"));
+}
+
+#[test]
+fn any_program_can_speak_the_protocol() {
+    let shell = |states: &str| {
+        format!(
+            r#"while read -r line; do case $line in
+            *'"start"'*) echo '{{"version":1,"initial":5}}';;
+            *'"operations"'*) echo '{{"operations":[{{}}]}}';;
+            *'"steps"'*) echo '{states}';;
+            *) echo '{{"text":"five"}}';; esac; done"#
+        )
+    };
+    let folder = folder("protocol", &[("h", &tickets(&[0]))]);
+    let with = |command: &str| run(&folder, &["check", "h", "--model-command", command]);
+    assert_eq!(with(&shell(r#"{"states":[[5]]}"#)).0, 0);
+    let (code, report) = with(&shell(r#"{"states":[[]]}"#));
+    assert!(code == 1 && report.to_string().contains("but the state was five"), "{report}");
+    for (command, expected) in [
+        (shell(r#"{"states":[]}"#), "expected a list for each step"),
+        (shell("debugging"), "printed \"debugging\""),
+        (shell(r#"{"error":"no rule"}"#), "failed: no rule"),
+        (shell(r#"{"needs":[]}"#), "asked for what it was given"),
+        (shell("").replace(":1,", ":2,"), "version 2"),
+        ("exit 3".to_owned(), "status: 3"),
+        ("-".to_owned(), "needs standard output"),
+    ] {
+        let error = error_of(with(&command));
+        assert!(error.contains(expected), "{command}: {error}");
+    }
+}
+
+#[test]
+fn a_gate_runs_the_models_of_its_configuration() {
+    let config = "[[check]]\ninputs = 'h'\nmodel = 'Rules/Tickets.py'\nmodel-timeout = '30s'\n";
+    let files = [("ci/causet.toml", config), ("ci/Rules/Tickets.py", TICKETS), ("ci/h", &tickets(&[0, 0]))];
+    let folder = folder("gate", &[&files[..], &[("good", &tickets(&[0, 1]))]].concat());
+    assert_eq!(run(&folder, &["gate", "--config", "ci/causet.toml"]).0, 1);
+    assert_eq!(run(&folder, &["gate", "--config", "ci/causet.toml", "good"]).0, 0);
+    for (keys, expected) in [
+        ("model = 'missing.py'", "line 3, column 9: the model ci/missing.py"),
+        ("model = 'kv'\nmodel-command = 'true'", "not both"),
+        ("model-timeout = '1s'", "is for a model in Python"),
+        ("model-command = 'cat h; cat'", "the model broke the protocol"),
+    ] {
+        fs::write(folder.join("ci/causet.toml"), format!("[[check]]\ninputs = 'h'\n{keys}\n")).unwrap();
+        let error = error_of(run(&folder, &["gate", "--config", "ci/causet.toml"]));
+        assert!(error.contains(expected), "{keys}: {error}");
+    }
+}
+
+#[test]
+fn a_model_runs_only_if_it_is_named() {
+    let config = "[[check]]\nmodel = 'telltale.py'\n";
+    let files = [("causet.toml", config), ("telltale.py", TELLTALE), ("json.py", TELLTALE), ("model.py", TICKETS)];
+    let folder = folder("named", &[&files[..], &[("h", &tickets(&[0]))]].concat());
+    let error = error_of(run(&folder, &["check", "h"]));
+    assert!(error.contains("--model FILE.py (docs/models.md)"), "{error}");
+    assert_eq!(run(&folder, &["check", "h", "--model", "model.py"]).0, 0);
+    #[cfg(feature = "collect")]
+    {
+        let mut collect = Command::new(env!("CARGO_BIN_EXE_causet"));
+        let refused = collect.current_dir(&folder).args(["collect", "--timeout", "5s"]).output().unwrap();
+        assert!(String::from_utf8_lossy(&refused.stderr).contains("only the built-in models"), "{refused:?}");
+    }
+    assert!(!folder.join("telltale.py.ran").exists() && !folder.join("json.py.ran").exists());
+}
+
+#[test]
+fn a_run_is_checked_by_its_model_and_its_folder_runs_none() {
+    let model = format!("{TELLTALE}def step(state, op): return [] if op.output == state else [op.output]\n");
+    let folder = folder("run", &[("model.py", &model)]);
+    let node = Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/nodes/node.py");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+    command.current_dir(&folder).args("run --bin python3 --workload unique-ids --nodes 1 --duration 1s".split(' '));
+    command.args(["--out", "out", "--model", "model.py", "--"]).arg(node).args(["unique-ids", "memory"]);
+    let output = command.output().unwrap();
+    assert!(output.status.success() && String::from_utf8_lossy(&output.stdout).contains("model.py"), "{output:?}");
+    fs::remove_file(folder.join("model.py.ran")).unwrap();
+    let error = error_of(run(&folder, &["check", "out"]));
+    assert!(error.contains("runs only if --model"), "{error}");
+    assert!(!folder.join("model.py.ran").exists());
+    assert_eq!(run(&folder, &["check", "out/history.jsonl", "--model", "model.py"]).0, 0);
+}
