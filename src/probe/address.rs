@@ -17,7 +17,7 @@ const SCHEMES: [(&str, Product); 8] = [
     ("etcd", Product::Etcd),
     ("etcds", Product::Etcd),
 ];
-const PARAMETERS: [&str; 4] = ["sslmode", "sslrootcert", "sslcert", "sslkey"];
+const PARAMETERS: [&str; 5] = ["sslmode", "sslrootcert", "sslcert", "sslkey", "master"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Product {
@@ -51,6 +51,8 @@ pub(super) struct Certificates {
     pub roots: Option<Vec<u8>>,
     /// The client's certificate and its key.
     pub identity: Option<(Vec<u8>, Vec<u8>)>,
+    /// Whether the URL says `sslmode=verify-full`.
+    pub is_verify_full: bool,
 }
 
 /// Where a server is, and how to log in. It is displayed as `HOST:PORT`.
@@ -62,7 +64,9 @@ pub struct DatabaseUrl {
     pub(super) user: Option<String>,
     pub(super) password: Option<String>,
     pub(super) database: Option<String>,
-    /// `None`: no TLS. With TLS, the server's certificate and name are always verified.
+    /// The name under which a Sentinel knows the primary.
+    pub(super) master: Option<String>,
+    /// `None`: no TLS. With TLS, the server's certificate is always verified.
     pub(super) tls: Option<Certificates>,
 }
 
@@ -99,15 +103,33 @@ impl DatabaseUrl {
         }
         let is_local = host == "localhost" || host.parse().is_ok_and(|address: IpAddr| address.is_loopback());
         let tls = certificates(&url, matches!(scheme, "rediss" | "etcds"), product.is_sql() && !is_local)?;
+        let master = url.query_pairs().find(|pair| pair.0 == "master").map(|pair| pair.1.into_owned());
+        if master.is_some() && product != Product::Redis {
+            return Err("the URL parameter `master` is for a Sentinel of Redis".to_owned());
+        }
+        let mut user = decoded(url.username());
+        let mut password =
+            url.password().and_then(decoded).or(password.filter(|text| !text.is_empty()).map(str::to_owned));
+        // As for redis-cli, a login without a colon is a password. Beside `password`, it can only be a user.
+        if product == Product::Redis && password.is_none() && !text.contains(":@") {
+            password = user.take();
+        }
         Ok(Self {
             product,
             port: url.port().unwrap_or(product.default_port()),
             host,
-            user: decoded(url.username()),
-            password: url.password().and_then(decoded).or(password.filter(|text| !text.is_empty()).map(str::to_owned)),
+            user,
+            password,
             database,
+            master,
             tls,
         })
+    }
+
+    /// Another server with the same login.
+    pub(super) fn at(&self, host: &str, port: u16) -> Self {
+        let host = if host.is_empty() { &self.host } else { host };
+        Self { host: host.to_owned(), port, ..self.clone() }
     }
 
     /// A message of a server or a library, without the password, should it quote that.
@@ -130,8 +152,10 @@ fn certificates(url: &Url, is_required: bool, is_default: bool) -> Result<Option
         (Some(certificate), Some(key)) => Some((certificate, key)),
         _ => return Err("sslcert and sslkey belong together".to_owned()),
     };
-    let certificates = Certificates { roots: read("sslrootcert")?, identity };
-    let is_required = is_required || certificates.roots.is_some() || certificates.identity.is_some();
+    let is_required = is_required || parameter("sslrootcert").is_some() || identity.is_some();
+    let roots = if parameter("sslrootcert").as_deref() == Some("system") { None } else { read("sslrootcert")? };
+    let is_verify_full = parameter("sslmode").as_deref() == Some("verify-full");
+    let certificates = Certificates { roots, identity, is_verify_full };
     match parameter("sslmode").as_deref() {
         None => Ok((is_required || is_default).then_some(certificates)),
         Some("require" | "verify-ca" | "verify-full") => Ok(Some(certificates)),

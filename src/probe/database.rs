@@ -1,13 +1,13 @@
 //! The servers of one database as a cluster under test: which server a client uses, and the data's life.
 
 use super::address::Product;
-use super::session::{Deadline, READ_ONLY, Request, Session, SessionSettings, message};
-use super::{DatabaseUrl, IsolationSetting, etcd, mysql, postgres, promises, redis, transport};
+use super::session::{Deadline, READ_ONLY, Referral, Request, Session, SessionSettings, message};
+use super::{DatabaseUrl, IsolationSetting, etcd, mysql, postgres, promises, redis, tls};
 use crate::harness::workloads::{self, StandardWorkload};
 use crate::harness::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings, lock};
 use crate::registry::no_such;
 use causet_checkers::history::Value;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, RandomState};
 use std::path::PathBuf;
 use std::sync::Mutex;
@@ -21,6 +21,18 @@ const MIN_CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// A replica that answers this many reads without any data does not replicate. Stale reads alone violate nothing there.
 const MAX_EMPTY_REPLICA_READS: u64 = 20;
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
+/// How many servers may refer a client to another one.
+const MAX_REFERRALS: usize = 4;
+/// How many prefixes are tried to find one that a given shard of a cluster has.
+const MAX_PREFIXES: usize = 2000;
+
+/// What the attempts to connect have shown about a server.
+enum Contact {
+    Unreachable(String),
+    /// It is a replica, or refers clients to another server.
+    Standby,
+    Serving,
+}
 
 /// The servers of one database. Clients spread over those that take writes, and turn to the next if theirs fails.
 pub struct ProbedDatabase {
@@ -35,6 +47,7 @@ pub struct ProbedDatabase {
     leftovers: Vec<String>,
     /// The number of reads that the replica has answered; `None` once one of them has found data.
     empty_replica_reads: Mutex<Option<u64>>,
+    contacts: Mutex<BTreeMap<usize, Contact>>,
 }
 
 impl ProbedDatabase {
@@ -55,15 +68,13 @@ impl ProbedDatabase {
         if servers.iter().any(|server| server.product != product) {
             return Err("all URLs must be servers of one database".to_owned());
         }
-        servers.iter().flat_map(|server| &server.tls).try_for_each(|tls| transport::configuration(tls).map(drop))?;
+        servers.iter().flat_map(|server| &server.tls).try_for_each(|files| tls::configuration(files).map(drop))?;
         let levels = promises::levels(product);
         if let Some(level) = level.filter(|level| !levels.contains(level)) {
             let ids: Vec<&str> = levels.iter().map(|level| level.id()).collect();
             return Err(format!("{} has no level {}, only {}", product.id(), level.id(), ids.join(", ")));
         }
-        // The standard library seeds this from the operating system.
-        let namespace = format!("causet_{:016x}", RandomState::new().hash_one(std::process::id()));
-        let settings = SessionSettings { namespace, level: levels[0], is_replica: false };
+        let settings = SessionSettings { namespace: random_namespace(), level: levels[0], is_replica: false };
         let (connect_timeout, written_keys) = (timeout.max(MIN_CONNECT_TIMEOUT), Mutex::default());
         let mut database = Self {
             servers,
@@ -75,7 +86,11 @@ impl ProbedDatabase {
             may_have_data: false,
             leftovers: Vec::new(),
             empty_replica_reads: Mutex::new(Some(0)),
+            contacts: Mutex::default(),
         };
+        if product == Product::Redis {
+            database.locate_keys();
+        }
         let (node, mut session) = database.writer(0, SETUP_TIMEOUT)?;
         database.settings.level = match level {
             Some(level) => level,
@@ -127,9 +142,8 @@ impl ProbedDatabase {
         format!("{}: {}", self.servers[node], self.servers[node].scrubbed(error))
     }
 
-    fn session(&self, node: usize, deadline: Deadline) -> Result<Box<dyn Session>, String> {
-        let url = &self.servers[node];
-        let settings = SessionSettings { is_replica: node == self.writers(), ..self.settings.clone() };
+    fn session(&self, url: &DatabaseUrl, is_replica: bool, deadline: Deadline) -> Result<Box<dyn Session>, String> {
+        let settings = SessionSettings { is_replica, ..self.settings.clone() };
         Ok(match self.product {
             Product::Postgres => Box::new(postgres::connect(url, settings, deadline)?),
             Product::Mysql => Box::new(mysql::connect(url, settings, deadline)?),
@@ -142,11 +156,66 @@ impl ProbedDatabase {
         self.servers.len() - usize::from(self.has_replica)
     }
 
-    fn writable(&self, node: usize, timeout: Duration) -> Result<Box<dyn Session>, String> {
+    /// In a cluster, chooses keys that the replica's shard has, or else the first URL's, so that the user knows which
+    /// servers to disturb. Adds the server to which that URL refers. Errors show when the clients connect.
+    fn locate_keys(&mut self) {
+        let anchor = if self.has_replica { self.writers() } else { 0 };
+        let deadline = Deadline::after(SETUP_TIMEOUT);
+        for _ in 0..MAX_PREFIXES {
+            let session = self.session(&self.servers[anchor], true, deadline);
+            let Ok(Ok(Some(Referral::Shard(_)))) = session.map(|mut session| session.referral(deadline)) else { break };
+            self.settings.namespace = random_namespace();
+        }
+        if let Ok((url, _)) = self.follow(0, deadline)
+            && self.node_at(&url).is_none()
+        {
+            self.servers.insert(self.writers(), url);
+        }
+    }
+
+    fn node_at(&self, url: &DatabaseUrl) -> Option<usize> {
+        self.servers.iter().position(|server| (&server.host, server.port) == (&url.host, url.port))
+    }
+
+    /// Connects to a server, or to the one to which it refers its clients.
+    fn follow(&self, node: usize, deadline: Deadline) -> Result<(DatabaseUrl, Box<dyn Session>), String> {
+        let mut url = self.servers[node].clone();
+        for referrals in 0..=MAX_REFERRALS {
+            let there =
+                |error: &str| if referrals == 0 { error.to_owned() } else { format!("it refers to {url}: {error}") };
+            let mut session = self.session(&url, false, deadline).map_err(|error| there(&error))?;
+            match session.referral(deadline).map_err(|error| there(message(&error)))? {
+                None => return Ok((url, session)),
+                Some(Referral::Shard(other) | Referral::Primary(other)) => url = other,
+            }
+            self.note(node, Contact::Standby);
+        }
+        Err(format!("the servers refer to each other more than {MAX_REFERRALS} times"))
+    }
+
+    /// A server that has answered once was reached, and one that has been a standby may well have no operations.
+    fn note(&self, node: usize, contact: Contact) {
+        let mut contacts = lock(&self.contacts);
+        match (contacts.get(&node), &contact) {
+            (None | Some(Contact::Unreachable(_)), _) | (_, Contact::Standby) => drop(contacts.insert(node, contact)),
+            _ => {}
+        }
+    }
+
+    /// Operations at a server without a URL count for the server that has referred to it.
+    fn writable(&self, node: usize, timeout: Duration) -> Result<NodeSession, String> {
         let deadline = Deadline::after(timeout);
-        let mut session = self.session(node, deadline).map_err(|error| self.at(node, &error))?;
-        session.require_writable(deadline).map_err(|error| self.at(node, message(&error)))?;
-        Ok(session)
+        let found = self.follow(node, deadline).and_then(|(url, mut session)| {
+            session.require_writable(deadline).map_err(|error| message(&error).to_owned())?;
+            let is_referred = (&url.host, url.port) != (&self.servers[node].host, self.servers[node].port);
+            Ok((self.node_at(&url).filter(|_| is_referred).unwrap_or(node), session))
+        });
+        match &found {
+            Ok((serving, _)) => self.note(*serving, Contact::Serving),
+            Err(error) if is_of_standby(error) => self.note(node, Contact::Standby),
+            Err(error) => self.note(node, Contact::Unreachable(self.at(node, error))),
+        }
+        found.map_err(|error| self.at(node, &error))
     }
 
     /// The first server from this one on that takes writes.
@@ -154,7 +223,7 @@ impl ProbedDatabase {
         let mut errors = Vec::new();
         for node in (0..self.writers()).map(|offset| (first + offset) % self.writers()) {
             match self.writable(node, timeout) {
-                Ok(session) => return Ok((node, session)),
+                Ok(found) => return Ok(found),
                 Err(error) => errors.push(error),
             }
         }
@@ -164,8 +233,16 @@ impl ProbedDatabase {
 
     fn reader(&self, timeout: Duration) -> Result<Option<NodeSession>, String> {
         let node = self.writers();
-        let connect = || self.session(node, Deadline::after(timeout)).map_err(|error| self.at(node, &error));
-        self.has_replica.then(|| Ok((node, connect()?))).transpose()
+        let connect = || {
+            let deadline = Deadline::after(timeout);
+            let mut session = self.session(&self.servers[node], true, deadline)?;
+            match session.referral(deadline).map_err(|error| message(&error).to_owned())? {
+                None => Ok((node, session)),
+                Some(Referral::Shard(other)) => Err(format!("it does not have the keys; {other} has them")),
+                Some(Referral::Primary(_)) => Err("this is a Sentinel; --read-from needs a replica".to_owned()),
+            }
+        };
+        self.has_replica.then(connect).transpose().map_err(|error| self.at(node, &error))
     }
 
     /// Removes the data at each server that takes writes: after a failover, two may have it. Fails if none has removed
@@ -173,7 +250,7 @@ impl ProbedDatabase {
     fn remove(&self) -> Result<Vec<String>, String> {
         let remove = |node: usize| -> Result<(), String> {
             let deadline = Deadline::after(self.connect_timeout);
-            let mut session = self.session(node, deadline)?;
+            let (_, mut session) = self.follow(node, deadline)?;
             let removed = (session.require_writable(deadline))
                 .and_then(|()| session.remove(&lock(&self.written_keys), Deadline::after(SETUP_TIMEOUT)));
             removed.map_err(|error| message(&error).to_owned())
@@ -184,12 +261,20 @@ impl ProbedDatabase {
             return Err(errors.iter().map(|(node, error)| self.at(*node, error)).collect::<Vec<_>>().join("; "));
         }
         // Replicas, the other shards of a Redis cluster and the members of etcd have no copy of their own.
-        let follows = |error: &str| {
-            self.product == Product::Etcd || [READ_ONLY, "READONLY", "MOVED"].iter().any(|text| error.starts_with(text))
-        };
+        let follows = |error: &str| self.product == Product::Etcd || is_of_standby(error);
         let others = errors.iter().filter(|(_, error)| !follows(error));
         Ok(others.map(|(node, error)| format!("{} may remain at {}", self.data(), self.at(*node, error))).collect())
     }
+}
+
+/// The standard library seeds this from the operating system.
+fn random_namespace() -> String {
+    format!("causet_{:016x}", RandomState::new().hash_one(std::process::id()))
+}
+
+/// Whether a server refuses a write because that is for another server.
+fn is_of_standby(error: &str) -> bool {
+    [READ_ONLY, "READONLY", "MOVED"].iter().any(|text| error.starts_with(text))
 }
 
 type NodeSession = (usize, Box<dyn Session>);
@@ -204,6 +289,13 @@ impl ClusterUnderTest for ProbedDatabase {
     }
 
     fn start(&mut self, _surroundings: &Surroundings) -> Result<(), String> {
+        // With few clients, no other attempt may ever tell that a server is unreachable.
+        std::thread::scope(|scope| {
+            let database = &*self;
+            for node in 0..database.writers() {
+                scope.spawn(move || drop(database.writable(node, SETUP_TIMEOUT)));
+            }
+        });
         let (node, mut session) = self.writer(0, SETUP_TIMEOUT)?;
         self.may_have_data = true;
         session.create(Deadline::after(SETUP_TIMEOUT)).map_err(|error| self.at(node, message(&error)))
@@ -212,6 +304,14 @@ impl ClusterUnderTest for ProbedDatabase {
     fn connect(&self, client: usize) -> Result<Box<dyn ClientConnection + '_>, String> {
         let writer = self.writer(client, self.connect_timeout)?;
         Ok(Box::new(Client { database: self, writer, reader: self.reader(self.connect_timeout)? }))
+    }
+
+    fn contact(&self, node: usize) -> Option<Result<(), String>> {
+        match lock(&self.contacts).get(&node)? {
+            Contact::Unreachable(error) => Some(Err(error.clone())),
+            Contact::Standby => Some(Ok(())),
+            Contact::Serving => None,
+        }
     }
 
     fn reads_lag(&self) -> bool {

@@ -21,6 +21,7 @@ use serde_json::{Value as Json, json};
 use std::collections::{BTreeMap, BTreeSet};
 
 const MAX_RESPONSE_BYTES: usize = 16 << 20;
+const MAX_REASON_BYTES: usize = 250;
 /// The gRPC codes INVALID_ARGUMENT, PERMISSION_DENIED and UNAUTHENTICATED. RESOURCE_EXHAUSTED is not here: the write that
 /// exceeds the quota is applied.
 const REJECTIONS: [u64; 3] = [3, 7, 16];
@@ -58,6 +59,15 @@ pub(super) fn connect(url: &DatabaseUrl, settings: SessionSettings, deadline: De
     Ok(session)
 }
 
+/// What etcd refuses before its gateway, such as a client certificate with a common name, it explains in plain text.
+fn plain_error(status: hyper::StatusCode, body: &[u8]) -> String {
+    let start = String::from_utf8_lossy(&body[..body.len().min(MAX_REASON_BYTES)]);
+    match start.split_whitespace().collect::<Vec<_>>().join(" ") {
+        reason if reason.is_empty() => format!("HTTP status {status}, without a response of etcd"),
+        reason => format!("{reason} (HTTP status {})", status.as_u16()),
+    }
+}
+
 fn encode(text: &str) -> String {
     BASE64_STANDARD.encode(text)
 }
@@ -91,13 +101,13 @@ impl EtcdSession {
             let body = Limited::new(response.into_body(), MAX_RESPONSE_BYTES).collect().await;
             Ok::<_, CallError>((status, body.map_err(|error| CallError::Unknown(error.to_string()))?.to_bytes()))
         };
-        let (status, body) = self.driver.run(deadline, exchange).ok_or_else(timed_out)??;
-        let body: Json = serde_json::from_slice(&body).unwrap_or_default();
+        let (status, bytes) = self.driver.run(deadline, exchange).ok_or_else(timed_out)??;
+        let body: Json = serde_json::from_slice(&bytes).unwrap_or_default();
         if status.is_success() && body["header"].is_object() {
             return Ok(body);
         }
         let text = body["message"].as_str().or(body["error"].as_str());
-        let text = text.map_or_else(|| format!("HTTP status {status}, without a response of etcd"), str::to_owned);
+        let text = text.map_or_else(|| plain_error(status, &bytes), str::to_owned);
         Err(match body["code"].as_u64() {
             // A new session gets a new token.
             Some(code) if REJECTIONS.contains(&code) => CallError::Disconnected(text),

@@ -14,8 +14,10 @@ mod mysql;
 mod postgres;
 mod promises;
 mod redis;
+mod redis_link;
 mod session;
 mod sql;
+mod tls;
 mod transport;
 
 pub use address::DatabaseUrl;

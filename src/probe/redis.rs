@@ -1,27 +1,25 @@
-//! Redis and Valkey. Errors: "Transactions" and the error reference in the documentation of Redis.
+//! Redis and Valkey: alone, as a cluster, or behind Sentinels. Sources: "Transactions", "Redis cluster specification",
+//! "Sentinel client spec" and the error reference in the documentation of Redis.
 
 use super::address::DatabaseUrl;
-use super::session::{COUNTER_KEY, Deadline, ListStep, Request, Session, SessionSettings, message, number, timed_out};
+use super::redis_link::{RedisLink, UNKNOWN_COMMAND, classify};
+use super::session::{COUNTER_KEY, Deadline, ListStep, Referral, Request, Session, SessionSettings, message, number};
 use crate::harness::CallError;
 use causet_checkers::history::Value;
-use redis::{
-    Client, ClientTlsConfig, Cmd, Connection, ConnectionAddr, IntoConnectionInfo, RedisConnectionInfo, RedisError,
-    TlsCertificates, Value as Reply, cmd,
-};
-use std::collections::BTreeSet;
+use redis::{Cmd, Value as Reply, cmd};
+use std::collections::{BTreeMap, BTreeSet};
 
-/// Errors with which the server rejects a command before it runs it.
-const REJECTIONS: [&str; 8] = ["BUSY", "EXECABORT", "LOADING", "MISCONF", "NOPERM", "NOREPLICAS", "OOM", "TRYAGAIN"];
-/// The same, but another server may accept it.
-const WRONG_SERVER: [&str; 6] = ["ASK", "CLUSTERDOWN", "MASTERDOWN", "MOVED", "NOAUTH", "READONLY"];
 /// `SET` must stay the last call: the error of a later one could look like a rejection, although the write has happened.
 const COMPARE_AND_SET: &str =
     "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) return 1 end return 0";
 const KEYS_PER_DELETION: usize = 500;
 
 pub(super) struct RedisSession {
-    connection: Connection,
+    link: RedisLink,
+    url: DatabaseUrl,
     namespace: String,
+    /// While the slot migrates: the address that `ASK` has named, and the connection to it.
+    importing: Option<(String, RedisLink)>,
 }
 
 pub(super) fn connect(
@@ -29,48 +27,19 @@ pub(super) fn connect(
     settings: SessionSettings,
     deadline: Deadline,
 ) -> Result<RedisSession, String> {
-    let database = url.database.as_ref().and_then(|number| number.parse().ok()).unwrap_or(0);
-    let mut login = RedisConnectionInfo::default().set_db(database).set_skip_set_lib_name();
-    if let Some(user) = &url.user {
-        login = login.set_username(user);
+    let mut link = RedisLink::open(url, deadline)?;
+    if settings.is_replica {
+        // A replica in a cluster redirects reads without this. Other servers refuse it, and don't need it.
+        link.exchange(&cmd("READONLY"), deadline).map_err(|error| message(&error).to_owned())?;
     }
-    if let Some(password) = &url.password {
-        login = login.set_password(password);
-    }
-    let (host, port) = (url.host.clone(), url.port);
-    let address = match url.tls {
-        Some(_) => ConnectionAddr::TcpTls { host, port, insecure: false, tls_params: None },
-        None => ConnectionAddr::Tcp(host, port),
-    };
-    let connect = || {
-        let info = address.into_connection_info()?.set_redis_settings(login);
-        let client = match url.tls.clone() {
-            None => Client::open(info)?,
-            Some(tls) => {
-                let client_tls =
-                    tls.identity.map(|(client_cert, client_key)| ClientTlsConfig { client_cert, client_key });
-                Client::build_with_tls(info, TlsCertificates { client_tls, root_cert: tls.roots })?
-            }
-        };
-        client.get_connection_with_timeout(deadline.left())
-    };
-    Ok(RedisSession {
-        connection: connect().map_err(|error| message(&classify(&error)).to_owned())?,
-        namespace: settings.namespace,
-    })
+    Ok(RedisSession { link, url: url.clone(), namespace: settings.namespace, importing: None })
 }
 
-fn classify(error: &RedisError) -> CallError {
-    let text = match error.code() {
-        Some(code) => format!("{code} {}", error.detail().unwrap_or_default()),
-        None => error.to_string(),
-    };
-    match error.code() {
-        Some(code) if REJECTIONS.contains(&code) => CallError::Failed(text),
-        Some(code) if WRONG_SERVER.contains(&code) => CallError::Disconnected(text),
-        _ if error.is_timeout() => timed_out(),
-        _ => CallError::Unknown(text),
-    }
+/// The server in an error `CODE SLOT HOST:PORT`.
+fn redirection(error: &CallError, code: &str, from: &DatabaseUrl) -> Option<DatabaseUrl> {
+    let [found, _, address] = message(error).split(' ').collect::<Vec<_>>()[..] else { return None };
+    let (host, port) = address.rsplit_once(':').filter(|_| found == code)?;
+    Some(from.at(host, port.parse().ok()?))
 }
 
 fn value(reply: &Reply) -> Value {
@@ -87,38 +56,66 @@ impl RedisSession {
         format!("{{{}}}:{key}", self.namespace)
     }
 
-    fn ask(&mut self, command: &Cmd, deadline: Deadline) -> Result<Reply, CallError> {
-        let mut ask = || {
-            self.connection.set_write_timeout(Some(deadline.left()))?;
-            self.connection.set_read_timeout(Some(deadline.left()))?;
-            self.connection.send_packed_command(&command.get_packed_command())?;
-            self.connection.recv_response()
+    /// Does something at this server, or at the one that `ASK` names. That error means that nothing was done.
+    fn following_ask<T>(
+        &mut self,
+        deadline: Deadline,
+        work: impl Fn(&mut RedisLink) -> Result<T, CallError>,
+    ) -> Result<T, CallError> {
+        let result = work(&mut self.link);
+        let Some(target) = result.as_ref().err().and_then(|error| redirection(error, "ASK", &self.url)) else {
+            return result;
         };
-        match ask().map_err(|error| classify(&error))? {
-            Reply::ServerError(error) => Err(classify(&error.into())),
-            reply => Ok(reply),
-        }
+        let unsent = |error: CallError| CallError::Disconnected(message(&error).to_owned());
+        // A transaction may be open. Otherwise this is refused, which does no harm.
+        self.link.exchange(&cmd("DISCARD"), deadline).map_err(unsent)?;
+        let link = match self.importing.take().filter(|(address, _)| *address == target.to_string()) {
+            Some((_, link)) => link,
+            None => RedisLink::open(&target, deadline).map_err(CallError::Disconnected)?,
+        };
+        let (_, link) = self.importing.insert((target.to_string(), link));
+        link.ask(&cmd("ASKING"), deadline).map_err(unsent)?;
+        work(link)
     }
 
-    /// Each command waits for its reply: if `MULTI` were rejected, those after it would run on their own.
+    fn ask(&mut self, command: &Cmd, deadline: Deadline) -> Result<Reply, CallError> {
+        self.following_ask(deadline, |link| link.ask(command, deadline))
+    }
+
+    /// The primary that this server watches, if it is a Sentinel.
+    fn watched_primary(&mut self, deadline: Deadline) -> Result<DatabaseUrl, CallError> {
+        let refuse = |problem: String| CallError::Disconnected(format!("this is a Sentinel, and {problem}"));
+        let masters = self.link.ask(cmd("SENTINEL").arg("MASTERS"), deadline)?;
+        let masters: Vec<BTreeMap<String, String>> = redis::from_redis_value(masters).unwrap_or_default();
+        let names: Vec<&str> = masters.iter().filter_map(|master| Some(&**master.get("name")?)).collect();
+        let name = match (self.url.master.as_deref(), &names[..]) {
+            (Some(name), _) if names.contains(&name) => name,
+            (None, [only]) => only,
+            (_, []) => return Err(refuse("it watches no primary".to_owned())),
+            _ => return Err(refuse(format!("it watches {}; choose one with `?master=NAME`", names.join(", ")))),
+        };
+        let address = self.link.ask(cmd("SENTINEL").arg("GET-MASTER-ADDR-BY-NAME").arg(name), deadline)?;
+        let (host, port): (String, u16) =
+            redis::from_redis_value(address).map_err(|_| refuse(format!("it has no address of {name}")))?;
+        Ok(self.url.at(&host, port))
+    }
+
     fn transaction(&mut self, steps: &[ListStep], deadline: Deadline) -> Result<Value, CallError> {
         let mut commands = vec![cmd("MULTI")];
         commands.extend(steps.iter().map(|step| match step.appended {
             Some(value) => cmd("RPUSH").arg(self.key(step.key)).arg(value).clone(),
             None => cmd("LRANGE").arg(self.key(step.key)).arg(0).arg(-1).clone(),
         }));
-        for command in &commands {
-            // Closing the connection discards what is queued.
-            self.ask(command, deadline).map_err(|error| match error {
-                CallError::Failed(text) => CallError::Disconnected(text),
-                error => error,
-            })?;
-        }
+        commands.push(cmd("EXEC"));
+        // Each command waits for its reply: if `MULTI` were rejected, those after it would run on their own.
+        let send =
+            |link: &mut RedisLink| commands.iter().try_fold(Reply::Nil, |_, command| link.ask(command, deadline));
         // Redis has no rollback: after an error inside EXEC, the other commands have run.
         let unexpected = |reply: &Reply| CallError::Unknown(format!("EXEC returned {reply:?}"));
-        let replies = match self.ask(&cmd("EXEC"), deadline) {
+        let replies = match self.following_ask(deadline, send) {
             Ok(Reply::Array(replies)) if replies.len() == steps.len() => replies,
             Ok(other) => return Err(unexpected(&other)),
+            // Closing the connection discards what is queued.
             Err(CallError::Failed(text)) => return Err(CallError::Disconnected(text)),
             Err(error) => return Err(error),
         };
@@ -132,6 +129,18 @@ impl RedisSession {
 }
 
 impl Session for RedisSession {
+    /// Reads a key that no workload uses. Other errors are left to the operations.
+    fn referral(&mut self, deadline: Deadline) -> Result<Option<Referral>, CallError> {
+        let read = cmd("GET").arg(self.key(-1)).clone();
+        let Reply::ServerError(error) = self.link.exchange(&read, deadline)? else { return Ok(None) };
+        match classify(&error.into()) {
+            error if message(&error).starts_with(UNKNOWN_COMMAND) => {
+                Ok(Some(Referral::Primary(self.watched_primary(deadline)?)))
+            }
+            error => Ok(redirection(&error, "MOVED", &self.url).map(Referral::Shard)),
+        }
+    }
+
     /// Deletes a key that no workload uses. `ROLE` would need more rights.
     fn require_writable(&mut self, deadline: Deadline) -> Result<(), CallError> {
         self.ask(cmd("DEL").arg(self.key(-1)), deadline).map(drop)

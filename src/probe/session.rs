@@ -1,6 +1,6 @@
 //! What all kinds of servers are asked to do.
 
-use super::IsolationSetting;
+use super::{DatabaseUrl, IsolationSetting};
 use crate::harness::CallError;
 use crate::node::ClientOperation;
 use causet_checkers::history::Value;
@@ -22,11 +22,24 @@ pub(super) struct SessionSettings {
     pub is_replica: bool,
 }
 
+/// Where a server sends its clients.
+pub(super) enum Referral {
+    /// To the shard that has the keys of this run, which other keys may not need.
+    Shard(DatabaseUrl),
+    /// To the primary, since it has no data at all.
+    Primary(DatabaseUrl),
+}
+
 /// A connection to a server. After an error other than [`CallError::Failed`], it is not used again.
 pub(super) trait Session {
     /// The server's default isolation level.
     fn default_level(&mut self, _deadline: Deadline) -> Result<IsolationSetting, CallError> {
         Ok(IsolationSetting::Linearizable)
+    }
+
+    /// The server to use instead of this one, if it names one.
+    fn referral(&mut self, _deadline: Deadline) -> Result<Option<Referral>, CallError> {
+        Ok(None)
     }
 
     /// Fails if the server is a replica.

@@ -1,14 +1,13 @@
 //! TCP and TLS for the asynchronous clients, and the runtime in which a session drives its client.
 
-use super::address::{Certificates, DatabaseUrl};
+use super::address::DatabaseUrl;
 use super::session::Deadline;
-use std::sync::{Arc, OnceLock};
+use super::tls::configuration;
+use std::sync::Arc;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
-use tokio_rustls::rustls::pki_types::pem::PemObject;
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
-use tokio_rustls::rustls::{ClientConfig, RootCertStore};
+use tokio_rustls::rustls::pki_types::ServerName;
 
 /// A connection with or without TLS.
 pub(super) trait Duplex: AsyncRead + AsyncWrite + Unpin + Send {}
@@ -52,34 +51,4 @@ pub(super) async fn secure(stream: TcpStream, url: &DatabaseUrl) -> Result<Box<d
     let name = ServerName::try_from(url.host.clone()).map_err(|error| error.to_string())?;
     let stream = TlsConnector::from(Arc::new(configuration(certificates)?)).connect(name, stream).await;
     Ok(Box::new(stream.map_err(|error| format!("TLS: {error}"))?))
-}
-
-/// The issuers that the operating system trusts.
-pub(super) fn system_roots() -> &'static [CertificateDer<'static>] {
-    static ROOTS: OnceLock<Vec<CertificateDer<'static>>> = OnceLock::new();
-    ROOTS.get_or_init(|| {
-        let mut certificates = rustls_native_certs::load_native_certs().certs;
-        certificates.retain(|certificate| RootCertStore::empty().add(certificate.clone()).is_ok());
-        certificates
-    })
-}
-
-fn chain(pem: &[u8], parameter: &str) -> Result<Vec<CertificateDer<'static>>, String> {
-    let certificates: Option<Vec<_>> = CertificateDer::pem_slice_iter(pem).map(Result::ok).collect();
-    certificates
-        .filter(|all| !all.is_empty())
-        .ok_or_else(|| format!("{parameter}: expected certificates in PEM format"))
-}
-
-/// Also tells whether the files of a URL are usable.
-pub(super) fn configuration(certificates: &Certificates) -> Result<ClientConfig, String> {
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(match &certificates.roots {
-        Some(pem) => chain(pem, "sslrootcert")?,
-        None => system_roots().to_vec(),
-    });
-    let builder = ClientConfig::builder().with_root_certificates(roots);
-    let Some((certificate, key)) = &certificates.identity else { return Ok(builder.with_no_client_auth()) };
-    let key = PrivateKeyDer::from_pem_slice(key).map_err(|_| "sslkey: expected a private key in PEM format")?;
-    builder.with_client_auth_cert(chain(certificate, "sslcert")?, key).map_err(|error| format!("sslkey: {error}"))
 }
