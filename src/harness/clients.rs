@@ -11,7 +11,6 @@ use crate::trace_context::TraceParent;
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 /// The pause after a connection was refused or lost, so that a server that is down does not fill the history.
@@ -20,6 +19,19 @@ const RECONNECT_PAUSE: Duration = Duration::from_millis(50);
 const MAX_DRAWS: usize = 200;
 /// The longest error message that is kept, in characters.
 const MAX_ERROR_LENGTH: usize = 300;
+/// Of this many periods in which each client calls about once, one has all its calls at its start.
+const PERIODS_PER_BURST: u128 = 3;
+const OVERTIME_POLL: Duration = Duration::from_millis(5);
+
+/// Which clients work after the duration of a run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Overtime {
+    Undecided,
+    All,
+    /// What has not succeeded so far may have failed under the load, so one client tries it alone.
+    One,
+    Over,
+}
 
 /// An operation, and why it has no output.
 pub(super) struct Recorded {
@@ -59,18 +71,32 @@ impl<'a> Client<'a> {
         loop {
             // Random gaps let the clients overlap in changing ways. A client that was held up does not catch up.
             due = (due + mean_gap.mul_f64(2.0 * self.random.unit())).max(clock.elapsed());
-            if !clock.sleep_until(due.min(end), stop) || due >= end && !clock.sleep_until(due, &self.stage.overtime) {
+            if !clock.sleep_until(if due < end { in_bursts(due, mean_gap) } else { end }, stop) {
                 return;
             }
-            // What has not succeeded so far may have failed under the load, so one client tries it alone.
-            let is_alone = due >= end && self.stage.is_healed.load(Ordering::Relaxed);
-            if is_alone && self.index > 0 {
+            let overtime = if due < end { Overtime::All } else { self.await_overtime(in_bursts(due, mean_gap)) };
+            if overtime == Overtime::Over {
                 return;
             }
             if self.connect() {
-                let operation = if is_alone { self.unproven_operation() } else { Some(self.next_operation()) };
-                let Some(operation) = operation else { return };
+                let unproven = if overtime == Overtime::One { self.unproven_operation() } else { None };
+                let operation = unproven.unwrap_or_else(|| self.next_operation());
                 self.perform(operation);
+            }
+        }
+    }
+
+    /// Waits until this time has come and this client is to work, or until the overtime is over.
+    fn await_overtime(&self, due: Duration) -> Overtime {
+        let Stage { clock, stop, overtime, .. } = self.stage;
+        loop {
+            let (now, overtime) = (clock.elapsed(), *lock(overtime));
+            let is_wanted = overtime == Overtime::All || overtime == Overtime::One && self.index == 0;
+            if overtime == Overtime::Over || is_wanted && now >= due {
+                return overtime;
+            }
+            if !clock.sleep_until(if is_wanted { due.min(now + OVERTIME_POLL) } else { now + OVERTIME_POLL }, stop) {
+                return Overtime::Over;
             }
         }
     }
@@ -238,6 +264,12 @@ impl<'a> Client<'a> {
             });
         }
     }
+}
+
+/// When to make a call that is due at this time. Random calls to a fast server would hardly ever overlap.
+fn in_bursts(due: Duration, period: Duration) -> Duration {
+    let into_burst = due.as_nanos().checked_rem(period.as_nanos() * PERIODS_PER_BURST);
+    into_burst.filter(|ns| *ns < period.as_nanos()).map_or(due, |ns| due - Duration::from_nanos(ns as u64))
 }
 
 fn shortened(error: &str) -> String {

@@ -51,6 +51,12 @@ pub trait ClusterUnderTest: Sync {
         Ok(())
     }
 
+    /// What is known about a server apart from the operations: `Ok` if it has answered but has no part in them, as a
+    /// standby does; an error if no connection to it has ever worked.
+    fn contact(&self, _node: usize) -> Option<Result<(), String>> {
+        None
+    }
+
     /// Whether the cluster's own spans carry the operations, so that the harness must write none.
     fn traces_operations(&self) -> bool {
         false
@@ -95,6 +101,11 @@ pub trait ClusterUnderTest: Sync {
     /// Drops all messages between these servers and the others. An empty list ends that.
     fn partition(&self, _side: &[usize]) -> Result<(), String> {
         Err(format!("{} can't be partitioned", self.name()))
+    }
+
+    /// Makes all servers but these the members of the cluster, and returns when that is complete.
+    fn exclude(&self, _nodes: &[usize]) -> Result<(), String> {
+        Err(format!("the members of {} can't be changed", self.name()))
     }
 
     /// Delays each message between one of these servers and another server by up to `longest`. An empty list ends that.

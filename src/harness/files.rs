@@ -6,7 +6,7 @@ use crate::node::Response;
 use crate::outcome::{FaultWindow, Unknown};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use std::fs::{self, File};
+use std::fs::{self, File, TryLockError};
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
@@ -15,6 +15,7 @@ pub const HISTORY_FILE: &str = "history.jsonl";
 pub(super) const TRACES_FILE: &str = "traces.otlp.jsonl";
 pub(crate) const MANIFEST_FILE: &str = "faults.json";
 const NODES_FOLDER: &str = "nodes";
+const LOCK_FILE: &str = ".lock";
 
 /// `faults.json`: what was tested, what it should guarantee, and when faults were active.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,9 +39,25 @@ pub struct RunManifest {
     pub faults: Vec<FaultWindow>,
     /// Why the run is inconclusive even if its history is correct: an error, a limit, or something that did not happen.
     pub inconclusive: Option<Unknown>,
+    /// Whether it has come to the end of its final reads; `None` in the files of older releases.
+    #[serde(default)]
+    pub has_final_reads: Option<bool>,
+    /// Whether the spans of the operations are from the servers, which may lose them, and not from the clients.
+    #[serde(default)]
+    pub servers_trace_operations: bool,
 }
 
 impl RunManifest {
+    /// Whether the run ended before its final reads. Then the last read of a client may be from a replica that lags.
+    pub(crate) fn lacks_final_reads(&self) -> bool {
+        let ended_early = |cause: &Unknown| {
+            ["the run was stopped", "the run failed", "the run did not reach"]
+                .iter()
+                .any(|how| cause.detail.starts_with(how))
+        };
+        !self.has_final_reads.unwrap_or_else(|| !self.inconclusive.as_ref().is_some_and(ended_early))
+    }
+
     /// The manifest of the run whose history or traces this file has; `None` if it belongs to no run.
     pub fn beside(file: &Path) -> Option<Result<Self, String>> {
         let name = file.file_name()?.to_str()?;
@@ -59,18 +76,39 @@ impl RunManifest {
     }
 }
 
-/// Creates the folder of a run, or empties that of an earlier one. Returns the folder for the nodes.
-pub(super) fn prepare(folder: &Path, manifest: &RunManifest) -> io::Result<PathBuf> {
-    let nodes = folder.join(NODES_FOLDER);
+/// Creates the folder of a run, and keeps other runs out of it until the returned file is closed.
+pub(super) fn claim(folder: &Path) -> io::Result<File> {
+    let path = folder.join(LOCK_FILE);
+    if !path.exists() {
+        require_own(folder)?;
+    }
+    fs::create_dir_all(folder)?;
+    let lock = File::options().write(true).create(true).truncate(false).open(path)?;
+    match lock.try_lock() {
+        Err(TryLockError::WouldBlock) => {
+            Err(io::Error::other("another run is using it; choose another folder with --out"))
+        }
+        Err(TryLockError::Error(error)) if error.kind() != io::ErrorKind::Unsupported => Err(error),
+        _ => Ok(lock),
+    }
+}
+
+fn require_own(folder: &Path) -> io::Result<()> {
     let is_earlier_run = RunManifest::read(&folder.join(MANIFEST_FILE)).is_ok();
     let names = [NODES_FOLDER, HISTORY_FILE, TRACES_FILE, MANIFEST_FILE];
     if let Some(name) = names.into_iter().find(|name| !is_earlier_run && folder.join(name).exists()) {
         return Err(io::Error::other(format!("`{name}` is not from an earlier run; choose another folder with --out")));
     }
+    Ok(())
+}
+
+/// Empties a claimed folder of the files of an earlier run. Returns the folder for the nodes.
+pub(super) fn prepare(folder: &Path, manifest: &RunManifest) -> io::Result<PathBuf> {
+    require_own(folder)?;
+    let nodes = folder.join(NODES_FOLDER);
     if nodes.exists() {
         fs::remove_dir_all(&nodes)?;
     }
-    fs::create_dir_all(folder)?;
     manifest.write(folder)?;
     fs::write(folder.join(HISTORY_FILE), "")?;
     fs::create_dir(&nodes)?;

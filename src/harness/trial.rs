@@ -1,7 +1,9 @@
 //! One run from start to end: operations and faults, recovery, final reads, files.
 
-use super::clients::{Client, Recorded};
+use super::clients::{Client, Overtime, Recorded};
+use super::coverage::plans_enough;
 use super::files::{self, HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
+use super::logs::LogRotation;
 use super::nemesis::{self, Disruption};
 use super::workloads::only_reads;
 use super::{ChildProcess, ClusterUnderTest, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, lock};
@@ -12,8 +14,7 @@ use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, RwLock};
+use std::sync::{Arc, Mutex, OnceLock, RwLock};
 use std::thread::ScopedJoinHandle;
 use std::time::Duration;
 
@@ -81,6 +82,10 @@ pub struct Conducted {
     pub failures: Vec<String>,
     /// Why the run proves less than was asked for, even if its history is correct.
     pub gap: Option<String>,
+    /// Whether the run has come to the end of its final reads.
+    pub has_final_reads: bool,
+    /// Keeps other runs out of the folder until the files are checked.
+    pub(crate) claim: Arc<std::fs::File>,
 }
 
 /// What the threads of a run share.
@@ -94,10 +99,13 @@ pub(super) struct Stage<'a> {
     pub traces: Arc<TraceFile>,
     /// Raised by a failure, or if the caller cancels.
     pub stop: Stop,
-    /// Raised when the clients need not work beyond the duration of the run.
-    pub overtime: Stop,
-    /// Whether the duration is over, and all faults have ended.
-    pub is_healed: AtomicBool,
+    /// When the clients began.
+    pub begin: Duration,
+    pub overtime: Mutex<Overtime>,
+    /// Held by the fault that goes on beyond the duration. Two at once might leave no majority.
+    pub prolonged_fault: Mutex<()>,
+    /// The number of operations before the final reads, once these begin.
+    pub before_final_reads: OnceLock<usize>,
     pub source: Mutex<Box<dyn OperationSource>>,
     /// A read of the write that was acknowledged last.
     pub latest_read: Mutex<Option<ClientOperation>>,
@@ -133,7 +141,11 @@ pub fn conduct(
     manifest.epoch_ns = clock.epoch_ns() as i64;
     // This stays if the process is killed.
     manifest.inconclusive = Some(Unknown::new("missing-data", "the run did not reach its end"));
+    manifest.has_final_reads = Some(false);
+    manifest.servers_trace_operations = cluster.traces_operations();
+    let claim = Arc::new(files::claim(&trial.out).map_err(in_folder)?);
     let folder = files::prepare(&trial.out, &manifest).map_err(in_folder)?;
+    let _rotation = LogRotation::start(folder.clone());
     let traces = Arc::new(TraceFile::create(&trial.out.join(TRACES_FILE), clock).map_err(in_folder)?);
     progress("starting", Duration::ZERO);
     let surroundings = Surroundings { folder, clock, traces, seed: trial.seed, stop: cancel.clone() };
@@ -143,10 +155,11 @@ pub fn conduct(
     }
     let stage = Stage::new(cluster, source, trial, &surroundings);
     let left_by_command = stage.play(cancel, progress);
+    let has_final_reads = stage.stop.raised().is_none();
+    let (coverage, gap) = (stage.with_evidence(|evidence| evidence.coverage()), stage.gap());
     let mut operations = std::mem::take(&mut *lock(&stage.operations));
     operations.sort_by_key(|recorded| recorded.performed.call_ns);
-    let mut summary = stage.summary(&manifest, &operations);
-    let gap = stage.gap(&operations);
+    let mut summary = LiveRun { coverage, ..stage.summary(&manifest, &operations) };
     let mut failures: Vec<String> = lock(&stage.failure).take().into_iter().collect();
     let stopped = stage.stop.raised().map(|kind| Unknown::new(kind.id(), "the run was stopped early"));
     drop(stage);
@@ -156,6 +169,7 @@ pub fn conduct(
     manifest.faults.clone_from(&summary.faults);
     let written = files::write_history(&trial.out, &operations, &nodes).and(surroundings.traces.finish(&span_files));
     if written.is_ok() {
+        manifest.has_final_reads = Some(has_final_reads);
         let failed = failures.first().map(|error| Unknown::new("missing-data", format!("the run failed: {error}")));
         manifest.inconclusive = failed.or(stopped).or_else(|| Some(Unknown::new("missing-data", gap.clone()?)));
     }
@@ -163,7 +177,7 @@ pub fn conduct(
     summary.files =
         [HISTORY_FILE, TRACES_FILE, MANIFEST_FILE].map(|name| trial.out.join(name).display().to_string()).into();
     let performed = operations.into_iter().map(|recorded| recorded.performed).collect();
-    Ok(Conducted { performed, summary, failures, gap })
+    Ok(Conducted { performed, summary, failures, gap, has_final_reads, claim })
 }
 
 impl<'a> Stage<'a> {
@@ -182,8 +196,10 @@ impl<'a> Stage<'a> {
             clock: surroundings.clock,
             traces: surroundings.traces.clone(),
             stop: Stop::new(),
-            overtime: Stop::new(),
-            is_healed: AtomicBool::new(false),
+            begin: surroundings.clock.elapsed(),
+            overtime: Mutex::new(if trial.faults.is_empty() { Overtime::Undecided } else { Overtime::All }),
+            prolonged_fault: Mutex::default(),
+            before_final_reads: OnceLock::new(),
             converges: source.converges(),
             source: Mutex::new(source),
             latest_read: Mutex::default(),
@@ -203,14 +219,10 @@ impl<'a> Stage<'a> {
 
     /// Runs the threads of the faults and the clients. Returns what the user's command has left running.
     fn play(&self, cancel: &Stop, progress: &dyn Fn(&str, Duration)) -> Option<ChildProcess> {
-        let begin = self.clock.elapsed();
-        let end = begin + self.trial.duration;
+        let (begin, end) = (self.begin, self.begin + self.trial.duration);
         // Every node of a cluster that converges needs a client that reads it in the end.
         let threads = if self.converges { self.trial.clients.max(self.nodes.len()) } else { self.trial.clients };
         let (gate, mut started) = (RwLock::new(()), None);
-        if self.trial.faults.is_empty() {
-            self.overtime.raise(CauseKind::Cancelled);
-        }
         std::thread::scope(|scope| {
             let closed = gate.write();
             let mut faults = Vec::new();
@@ -249,13 +261,11 @@ impl<'a> Stage<'a> {
             let have_worked = || worked.try_recv() == Err(std::sync::mpsc::TryRecvError::Disconnected);
             let is_past = |time| self.clock.elapsed() >= time || self.stop.raised().is_some();
             wait("running", &|| have_ended(&faults) && is_past(end));
-            self.is_healed.store(true, Ordering::Relaxed);
-            // Faults may have kept a kind of operation from ever succeeding.
             let recovered = self.clock.elapsed() + self.trial.settle;
-            let is_futile = || self.overtime.raised().is_none() && futile(&lock(&self.operations)).is_some();
-            wait("recovering", &|| is_past(recovered) || !is_futile());
-            self.overtime.raise(CauseKind::Cancelled);
+            wait("recovering", &|| is_past(recovered) || !self.extend());
+            *lock(&self.overtime) = Overtime::Over;
             wait("running", &have_worked);
+            self.before_final_reads.get_or_init(|| lock(&self.operations).len());
             let settled = self.clock.elapsed() + if self.converges { self.trial.settle } else { Duration::ZERO };
             wait("waiting for replicas", &|| is_past(settled));
             drop(closed);
@@ -263,6 +273,18 @@ impl<'a> Stage<'a> {
         });
         self.watch(cancel);
         started
+    }
+
+    /// Lets the clients go on if faults or a slow machine have left the run with too little. Returns whether they do.
+    fn extend(&self) -> bool {
+        let may_go_on = !self.trial.faults.is_empty() || plans_enough(self.trial);
+        let goes_on = may_go_on && self.shortfall().is_some_and(|shortfall| shortfall.is_curable);
+        if goes_on {
+            let has_failed = lock(&self.operations).iter().any(|of| of.error.is_some());
+            let is_alone = has_failed && self.with_evidence(|evidence| evidence.is_futile());
+            *lock(&self.overtime) = if is_alone { Overtime::One } else { Overtime::All };
+        }
+        goes_on
     }
 
     fn watch(&self, cancel: &Stop) {
@@ -285,14 +307,9 @@ impl<'a> Stage<'a> {
         }
     }
 
-    fn gap(&self, operations: &[Recorded]) -> Option<String> {
-        let windows = lock(&self.windows);
-        let command = self.trial.fault_command.as_ref().map(|_| nemesis::COMMAND);
-        let mut requested = self.trial.faults.iter().map(|fault| fault.id()).chain(command);
-        let idle = requested.find(|id| windows.iter().all(|window| window.kind != *id));
-        futile(operations)
-            .or_else(|| lock(&self.unanswered_read).take())
-            .or_else(|| idle.map(|id| format!("the run ended before the fault {id} had its turn")))
+    fn gap(&self) -> Option<String> {
+        let futile = futile(&lock(&self.operations));
+        futile.or_else(|| lock(&self.unanswered_read).take()).or_else(|| Some(self.shortfall()?.text))
     }
 
     fn summary(&self, manifest: &RunManifest, operations: &[Recorded]) -> LiveRun {
@@ -328,7 +345,7 @@ impl<'a> Stage<'a> {
             p99_ns: quantile(&latencies, 0.99),
             errors,
             faults: lock(&self.windows).clone(),
-            files: Vec::new(),
+            ..LiveRun::default()
         }
     }
 }

@@ -12,6 +12,8 @@ pub mod incidents;
 mod judge;
 pub mod locate;
 mod mutants;
+#[cfg(feature = "serve")]
+pub(crate) mod known_bug;
 mod script;
 mod search;
 mod shrink;

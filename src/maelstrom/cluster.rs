@@ -339,7 +339,8 @@ impl ClientConnection for Client<'_> {
         let response = response.recv_timeout(call.timeout);
         let mut router = cluster.router();
         router.awaited.remove(&awaited);
-        let Ok((response, sent)) = response else { return Err(CallError::Unknown("timeout".to_owned())) };
+        let hint = if router.misaddressed.remove(&self.name) { "; a reply lacked a valid `in_reply_to`" } else { "" };
+        let Ok((response, sent)) = response else { return Err(CallError::Unknown(format!("timeout{hint}"))) };
         call.events.push(router.tracer.receive_event(&response, &sent));
         call.events.push(router.tracer.event(&self.name, "complete"));
         drop(router);

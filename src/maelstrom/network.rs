@@ -5,7 +5,7 @@ use super::services::{self, Services};
 use super::tracing::{MessageTracer, Sent};
 use crate::harness::{RunClock, Surroundings};
 use crate::node::Random;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::Sender;
@@ -33,6 +33,8 @@ pub(super) struct MessageRouter {
     /// By client and id of the request.
     pub awaited: BTreeMap<(String, i64), ResponseSender>,
     pub last_request: i64,
+    /// The clients that were sent a message without `in_reply_to` during their present request.
+    pub misaddressed: BTreeSet<String>,
     pub cut_off: Vec<usize>,
     pub delayed: (Vec<usize>, Duration),
     /// The first thing that a node did wrong.
@@ -59,6 +61,7 @@ impl MessageRouter {
             nodes,
             awaited: BTreeMap::new(),
             last_request: 0,
+            misaddressed: BTreeSet::new(),
             cut_off: Vec::new(),
             delayed: (Vec::new(), Duration::ZERO),
             failure: None,
@@ -135,6 +138,8 @@ impl MessageRouter {
             if let Some(client) = self.awaited.remove(&(message.dest.clone(), id)) {
                 let _ = client.send((message, sent));
             }
+        } else if self.awaited.keys().any(|(client, _)| *client == message.dest) {
+            self.misaddressed.insert(message.dest);
         } else if let Some(sender) = self.node(&sent.process).filter(|_| message.id().is_some()) {
             self.enqueue(sender, message.reply(error_body(1, "there is no such node")).line);
         }

@@ -318,11 +318,8 @@ impl CheckOptions {
         context: &Context,
         report: &mut FullReport,
     ) {
-        let lost = source
-            .lost
-            .as_ref()
-            .filter(|_| !self.lenient)
-            .map(|lost| Unknown::new("missing-data", format!("{lost}; `lenient` checks the rest")));
+        let lost = source.lost.as_ref().filter(|_| !self.lenient);
+        let lost = lost.map(|lost| Unknown::new("missing-data", format!("{lost}; `lenient` checks the rest")));
         let order = match history.is_empty() {
             true => Ok(KnownOrder::Times(Clocks::Exact)),
             false => self.order.of(history, source.spans).map_err(|missing| Unknown::new("missing-data", missing)),
@@ -330,9 +327,7 @@ impl CheckOptions {
         // A model of the user's may ask for the fields.
         let unread = source.unread.clone().filter(|_| session.is_none()).map(|it| Unknown::new("missing-data", it));
         let cause = context.stopped().or(lost).or(unread).or(order.as_ref().err().cloned());
-        let is_cut_short = source.run.as_ref().is_some_and(|run| run.lacks_final_reads());
-        let cause_of =
-            |property: &str| cause.clone().or(super::trial::without_final_reads(property).filter(|_| is_cut_short));
+        let cause_of = |property: &str| cause.clone().or(super::trial::undecidable(source.run.as_ref(), property));
         let unchecked = |property: &str| match cause_of(property) {
             Some(_) => Some(Answer::Unknown),
             None => has_nothing_for(history, property).then_some(Answer::Empty),

@@ -27,7 +27,10 @@ impl CheckOptions {
         let refused = extraction.refused.first().map(|(span, reason)| format!("{}: {reason}", id(*span)));
         let lost = source.lost.or(refused).or_else(|| extraction.blind.first().cloned());
         let idle = || Some(format!("no span matches {}, which is not `optional`", extraction.idle.as_ref()?));
-        let lost = lost.or_else(|| missing_parent(spans).or_else(idle).filter(|_| !history.is_empty()));
+        // A node that crashes loses its last spans, but the clients of a run have recorded every operation.
+        let may_lack_operations = source.run.as_ref().is_none_or(|run| run.servers_trace_operations);
+        let orphan = || may_lack_operations.then(|| missing_parent(spans)).flatten();
+        let lost = lost.or_else(|| orphan().or_else(idle).filter(|_| !history.is_empty()));
         let source = Source { spans: Some(spans), lost, ..source };
         let first = report.results.len();
         self.each_property(&history, &source, context, report);

@@ -134,6 +134,10 @@ impl ClusterTest {
         report.cause = report.cause.take().filter(|_| context.stopped().is_some());
         let is_clean = failures.is_empty() && report.answer() != Some(Answer::Violated);
         let gap = gap.filter(|_| is_clean).map(|gap| Unknown::new("missing-data", gap));
+        for result in report.results.iter_mut().filter(|result| gap.is_some() && result.answer == Answer::Holds) {
+            result.answer = Answer::Unknown;
+            result.cause = Some(Unknown::new("missing-data", "no violation, but the run has tested too little"));
+        }
         report.cause = report.cause.take().or(context.stopped().filter(|_| report.results.is_empty())).or(gap);
         let error = |message| InputError { path: summary.system.clone(), position: None, message };
         report.errors.extend(failures.into_iter().map(error));
@@ -176,8 +180,13 @@ pub(super) fn run_of(file: &str) -> Option<RunManifest> {
     RunManifest::beside(Path::new(file))?.ok()
 }
 
+/// Why the files of a run can't decide a property.
+pub(super) fn undecidable(run: Option<&RunManifest>, property: &str) -> Option<Unknown> {
+    without_final_reads(property).filter(|_| run.is_some_and(RunManifest::lacks_final_reads))
+}
+
 /// Why a property has no verdict in a run that ended early, if it takes the last read of a process for the final state.
-pub(super) fn without_final_reads(property: &str) -> Option<Unknown> {
+fn without_final_reads(property: &str) -> Option<Unknown> {
     matches!(property, "durable" | "eventual")
         .then(|| Unknown::new("missing-data", "the run ended before its final reads"))
 }

@@ -68,7 +68,7 @@ fn probe(args: &Arguments, context: &Context) -> Result<FullReport, String> {
     let guarantee = args.trial.guarantee(workload, &[promise]);
     let test =
         args.trial.with_model(ClusterTest { command: "probe", ..ClusterTest::new(trial, workload.id, guarantee) })?;
-    let source = workload.source(args.trial.keys, database.reads_lag())?;
+    let source = workload.source(args.trial.keys_of(workload), database.reads_lag())?;
     context.note(&format!("the data is in {}, which is removed in the end", database.namespace()));
     let mut report = super::trial::perform(&test, &mut database, source, context)?;
     let replica = if args.read_from.is_some() { " with reads from a replica" } else { "" };

@@ -152,5 +152,10 @@ fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {
     let trial =
         TrialPlan { faults, ..args.trial.trial_with_readers(&cluster.name(), PROGRAM_RATE, cluster.nodes().len()) };
     let test = ClusterTest::new(trial, workload.id, args.trial.guarantee(workload, workload.properties));
-    trial::perform(&args.trial.with_model(test)?, &mut cluster, workload.source(args.trial.keys, true)?, context)
+    trial::perform(
+        &args.trial.with_model(test)?,
+        &mut cluster,
+        workload.source(args.trial.keys_of(workload), true)?,
+        context,
+    )
 }

@@ -91,6 +91,11 @@ impl TrialArguments {
         TrialPlan { clients, readers, ..trial }
     }
 
+    /// The number of keys. By default there are no more than clients, which would seldom meet at a key.
+    pub(super) fn keys_of(&self, workload: &StandardWorkload) -> Option<u64> {
+        self.keys.or(self.clients.map(u64::from).filter(|clients| *clients < workload.keys))
+    }
+
     /// The properties of `--property`, or else the promised ones.
     pub(super) fn guarantee(&self, workload: &StandardWorkload, promised: &[&str]) -> Guarantee {
         let promised = || promised.iter().map(|&property| property.to_owned()).collect();

@@ -1,7 +1,7 @@
-//! The head of the report on a test of real processes: operations, errors and faults.
+//! The head of the report on a test of real processes: operations, errors, faults, and what was covered.
 
 use super::{DIM, HEAD, shortened};
-use crate::outcome::LiveRun;
+use crate::outcome::{LiveRun, RunCoverage};
 use crate::report::Look;
 use crate::report::numbers::{count, counted, duration};
 use std::collections::BTreeMap;
@@ -26,5 +26,26 @@ pub(super) fn text(out: &mut String, run: &LiveRun, look: &Look) {
     let mut faults: BTreeMap<&str, u64> = BTreeMap::new();
     run.faults.iter().for_each(|fault| *faults.entry(&fault.kind).or_default() += 1);
     let faults: Vec<String> = faults.iter().map(|(kind, times)| format!("{times} × {kind}")).collect();
-    put!(out, "faults: {}\n", if faults.is_empty() { "none".to_owned() } else { faults.join(", ") });
+    put!(out, "faults: {}", if faults.is_empty() { "none".to_owned() } else { faults.join(", ") });
+    put!(out, "covered: {}\n", covered(&run.coverage).join("\n  "));
+}
+
+fn covered(coverage: &RunCoverage) -> Vec<String> {
+    let idle: Vec<&str> = coverage.servers.iter().filter(|server| server.ok == 0).map(|server| &*server.name).collect();
+    let all = coverage.servers.len();
+    let mut lines = vec![format!(
+        "{} at {} of {}; {} overlapped with another, {} with a write",
+        counted(coverage.ok, "successful operation"),
+        all - idle.len(),
+        counted(all as u64, "server"),
+        count(coverage.overlapping),
+        counted(coverage.overlapping_writes, "write"),
+    )];
+    if !idle.is_empty() && idle.len() < all {
+        lines.push(format!("none at {}", idle.join(", ")));
+    }
+    let faults: Vec<String> = coverage.faults.iter().map(|of| format!("{} during {}", count(of.ok), of.kind)).collect();
+    lines.extend((!faults.is_empty()).then(|| faults.join(", ")));
+    lines.extend((coverage.stalled_ns > 0).then(|| format!("none for {} in total", duration(coverage.stalled_ns))));
+    lines
 }

@@ -171,6 +171,76 @@ fn a_run_without_a_write_is_inconclusive_and_so_are_its_files() {
 }
 
 #[test]
+fn two_clients_both_write() {
+    let out = folder("two-clients");
+    let report = finish(&mut node(&out, "lin-kv", "memory", "--nodes 1 --clients 2 --duration 1s --op-timeout 20s"), 0);
+    assert!(report["run"]["coverage"]["overlapping"].as_u64() >= Some(5), "{report}");
+    let history = json_lines(&out.join("history.jsonl"));
+    // A client that only reads still draws other operations until the first write has returned.
+    let writes = |client: &str| history.iter().filter(|of| of["process"] == client && of["f"] != "read").count();
+    assert!(writes("c1") > 2 && writes("c2") > 2);
+}
+
+#[test]
+fn a_fault_under_which_nothing_succeeds_has_tested_nothing() {
+    // A request passes all three nodes before it gets its reply.
+    let script = r#"
+import json, sys
+def send(to: str, **body: object) -> None: print(json.dumps({"src": me, "dest": to, "body": body}), flush=True)
+for line in sys.stdin:
+    message = json.loads(line)
+    me, sender, body = message["dest"], message["src"], message["body"]
+    if body["type"] == "init": send(sender, type="init_ok", in_reply_to=body["msg_id"]); continue
+    path = body.get("path", [sender])
+    if len(path) < 4: send(f"n{int(me[1]) % 3 + 1}", **{**body, "path": path + [me]})
+    else: send(path[0], type="echo_ok", echo=body["echo"], in_reply_to=body["msg_id"])
+"#;
+    let options = "--bin python3 --workload echo --faults partition --duration 1s --settle 300ms --op-timeout 500ms";
+    let report = finish(causet("run", &folder("ring"), options).args(["--", "-c", script]), 3);
+    assert!(report["cause"]["detail"].as_str().unwrap().contains("while the fault partition was active"), "{report}");
+}
+
+#[test]
+fn a_stopped_run_has_no_final_reads_and_its_folder_is_locked_until_then() {
+    let out = folder("locked");
+    let first = node(&out, "broadcast", "memory", "--nodes 2 --duration 200ms --settle 10m").spawn().unwrap();
+    until("the first run has its nodes", || out.join("nodes/n2.log").exists());
+    let second = finish(&mut node(&out, "lin-kv", "memory", ""), 2);
+    assert!(second["errors"].to_string().contains("another run is using it"), "{second}");
+    signal("INT", first.id());
+    first.wait_with_output().unwrap();
+    // A read that lacks an element, as that of a replica that lags does.
+    let lagging = r#"{"process":"c1","f":"broadcast","input":1,"call":1,"return":2,"status":"ok"}
+{"process":"c2","f":"read","output":[],"call":3,"return":4,"status":"ok"}"#;
+    fs::write(out.join("history.jsonl"), lagging).unwrap();
+    assert_eq!(verdicts(&read_again("check", &out.join("history.jsonl"), 3)), ["durable unknown", "eventual unknown"]);
+}
+
+#[test]
+fn a_log_is_bounded_and_a_reply_without_an_id_is_named() {
+    let out = folder("talkative");
+    let reply = r#"echo '{"src":"n1","dest":"c1","body":{"type":"read_ok"}}'"#;
+    let script = format!("yes | head -c 30000000 >&2; {INIT}; while read -r line; do {reply}; done");
+    let report = finish(&mut shell(&out, &script, "--clients 1 --duration 100ms --op-timeout 500ms --settle 1ms"), 3);
+    assert!(report["run"]["errors"].to_string().contains("in_reply_to"), "{report}");
+    let size = |name: &str| fs::metadata(out.join("nodes").join(name)).unwrap().len();
+    assert!(size("n1.log") <= 8 << 20 && size("n1.log.1") == 8 << 20);
+}
+
+#[test]
+fn no_verb_echoes_a_password() {
+    let urls = ["postgres://app:s3cr\"/@t@127.0.0.1/x", "redis://s3cr@127.0.0.1", "mysql://127.0.0.1/x?password=s3cr"];
+    let verbs =
+        ["run", "run raft --faults", "run raft --nodes", "check", "analyze --report json", "simulate", "explain", ""];
+    for (url, verb) in urls.iter().flat_map(|url| verbs.map(|verb| (url, verb))) {
+        let output =
+            Command::new(env!("CARGO_BIN_EXE_causet")).args(verb.split_whitespace()).arg(url).output().unwrap();
+        let printed = [&output.stdout[..], &output.stderr].map(String::from_utf8_lossy).concat();
+        assert!(output.status.code() == Some(2) && !printed.contains("s3cr"), "{verb}: {printed}");
+    }
+}
+
+#[test]
 fn files_that_no_run_has_written_are_kept() {
     let out = folder("foreign");
     fs::create_dir(out.join("nodes")).unwrap();

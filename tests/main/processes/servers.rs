@@ -40,7 +40,7 @@ fn program(server: &str, name: &str) -> Option<PathBuf> {
     None
 }
 
-fn free_port() -> u16 {
+pub(super) fn free_port() -> u16 {
     TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
 }
 
@@ -147,18 +147,27 @@ pub(super) struct Redis {
 
 impl Redis {
     pub(super) fn start(name: &str, primary: Option<&Self>) -> Option<Self> {
+        let replica = primary.map(|primary| format!("--replicaof 127.0.0.1 {}", primary.server.port));
+        let redis = Self::with(name, &replica.unwrap_or_default())?;
+        let ready = if primary.is_some() { "master_link_status:up" } else { "role:master" };
+        until("Redis is ready", || redis.ask("info replication").is_some_and(|info| info.contains(ready)));
+        Some(redis)
+    }
+
+    /// A server with further options, which replace the usual ones.
+    pub(super) fn with(name: &str, further: &str) -> Option<Self> {
         let mut command = Command::new(program("redis", "redis-server")?);
         let (home, port, tls_port) = (folder(name), free_port(), free_port());
+        // A Sentinel needs a file to write its state to.
+        fs::write(home.join("redis.conf"), "").unwrap();
+        command.arg(home.join("redis.conf"));
         let options = format!("--bind 127.0.0.1 --port {port} --tls-port {tls_port} --repl-diskless-sync-delay 0");
         command.current_dir(&home).args(options.split(' ')).args(["--save", ""]);
         command.args(["--tls-cert-file", &certificate("server.pem"), "--tls-key-file", &certificate("server.key")]);
         command.args(["--tls-ca-cert-file", &certificate("issuer.pem")]);
-        if let Some(primary) = primary {
-            command.args(["--replicaof", "127.0.0.1", &primary.server.port.to_string()]);
-        }
+        command.args(further.split_whitespace());
         let redis = Self { server: start(&mut command, port, &home.join("log")), tls_port };
-        let ready = if primary.is_some() { "master_link_status:up" } else { "role:master" };
-        until("Redis answers", || redis.ask("info replication").is_some_and(|info| info.contains(ready)));
+        until("Redis answers", || redis.ask("ping").is_some());
         Some(redis)
     }
 

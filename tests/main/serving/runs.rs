@@ -31,6 +31,18 @@ fn systems_keep_their_promises_under_tolerated_faults() {
 }
 
 #[test]
+fn raft_keeps_its_promise_while_servers_leave_and_join() {
+    let faults =
+        if crate::stride() == 1 { "membership,crash,partition --duration 30s" } else { "membership --duration 2s" };
+    let (code, report) = run("members", &format!("raft --workload append --faults {faults} --rate 50 --op-timeout 3s"));
+    assert_eq!(code, Some(0), "{report}");
+    assert!(report["run"]["faults"].as_array().unwrap().iter().any(|fault| fault["kind"] == "membership"));
+    let history = Path::new(report["results"][0]["input"].as_str().unwrap());
+    let log = |node| std::fs::read_to_string(history.with_file_name(format!("nodes/n{node}.log"))).unwrap();
+    assert!((1..=4).any(|node| log(node).contains("members voters=4 stage=new")));
+}
+
+#[test]
 fn a_known_bug_is_caught() {
     let (code, report) = run("bug", "raft --mutant follower-read --workload append --duration 4s --keys 1 --rate 100");
     assert_eq!(code, Some(1), "{report}");
@@ -48,6 +60,15 @@ fn a_run_goes_on_until_each_fault_has_had_its_turn_and_operations_succeed() {
     let (code, report) = run("short", "raft --faults all --duration 1ms --settle 1m --op-timeout 20s");
     assert_eq!(code, Some(0), "{report}");
     assert_eq!(report["run"]["faults"].as_array().unwrap().len(), 4);
+    // The crash has cost the traces their last spans, but no operation.
+    let out = Path::new(report["results"][0]["input"].as_str().unwrap()).parent().unwrap();
+    assert_eq!(causet().arg("check").arg(out).output().unwrap().status.code(), Some(0));
+}
+
+#[test]
+fn a_known_bug_that_does_not_show_gets_a_hint() {
+    let (_, report) = run("hint", "raft --mutant local-read --duration 1ms");
+    assert!(report["remarks"].to_string().contains("did not show; try `--faults delay,partition`"), "{report}");
 }
 
 #[test]

@@ -1,0 +1,52 @@
+//! Keeps the passwords of URLs on the command line out of everything that is printed, whichever verb got them.
+
+use std::sync::LazyLock;
+
+/// Each password with the characters around it, and what is shown instead.
+static REPLACEMENTS: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
+    let mut found: Vec<_> =
+        std::env::args_os().flat_map(|argument| replacements(&argument.to_string_lossy())).collect();
+    // One password may be a part of another.
+    found.sort_by_key(|(secret, _)| std::cmp::Reverse(secret.len()));
+    found
+});
+
+pub(super) fn are_given() -> bool {
+    !REPLACEMENTS.is_empty()
+}
+
+pub(super) fn hidden(text: String) -> String {
+    REPLACEMENTS.iter().fold(text, |text, (secret, shown)| text.replace(secret, shown))
+}
+
+fn replacements(argument: &str) -> Vec<(String, String)> {
+    let mut secrets = Vec::new();
+    for (at, _) in argument.match_indices("://") {
+        // A URL in a shell command ends at a space. One that is the whole argument may have spaces in its password.
+        let rest = &argument[at + 3..];
+        let is_in_command = argument[..at].contains(char::is_whitespace);
+        let url = if is_in_command { rest.split(char::is_whitespace).next().unwrap_or(rest) } else { rest };
+        let login = url.rsplit_once('@').map(|(login, _)| login);
+        match login.map(|login| login.split_once(':').ok_or(login)) {
+            Some(Ok((_, password))) => secrets.push((":", password, "@")),
+            Some(Err(password)) if ["redis", "rediss"].iter().any(|scheme| argument[..at].ends_with(scheme)) => {
+                secrets.push(("/", password, "@"));
+            }
+            _ => {}
+        }
+        let parameters = url.split(['?', '&']).skip(1).filter_map(|parameter| parameter.split_once("password="));
+        secrets.extend(parameters.map(|(_, password)| ("password=", password, "")));
+    }
+    secrets.retain(|(_, password, _)| !password.is_empty());
+    let forms = secrets.into_iter().flat_map(|(before, password, after)| {
+        spellings(password).map(|password| (format!("{before}{password}{after}"), format!("{before}***{after}")))
+    });
+    forms.collect()
+}
+
+/// A text as it is, in a string of JSON, and in XML.
+fn spellings(text: &str) -> [String; 3] {
+    let json = serde_json::Value::from(text).to_string();
+    let xml = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;");
+    [text.to_owned(), json[1..json.len() - 1].to_owned(), xml]
+}
