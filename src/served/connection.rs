@@ -25,7 +25,7 @@ impl Connection {
     }
 
     /// Sends commands together. Returns the text of the last reply, or of the first error.
-    fn exchange(&mut self, commands: &[Vec<&str>], timeout: Duration) -> io::Result<Result<String, String>> {
+    pub(super) fn exchange(&mut self, commands: &[Vec<&str>], timeout: Duration) -> io::Result<Result<String, String>> {
         let mut request = Vec::new();
         for words in commands {
             Frame::List(words.iter().map(|word| Frame::text(word)).collect()).write(2, &mut request);

@@ -10,6 +10,7 @@ mod proxy;
 
 use crate::harness::{ChildProcess, ClientConnection, ClusterUnderTest, Surroundings, lock};
 use crate::node::{Mutant, SystemInfo};
+use causet_checkers::budget::Stop;
 use connection::Connection;
 use proxy::Network;
 use std::fs::{self, OpenOptions};
@@ -18,13 +19,15 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::{Mutex, mpsc};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// How long a server may take to start.
 const STARTING: Duration = Duration::from_secs(30);
 /// The time for the first election before clients begin, and for the last spans before the servers are killed.
 const WARMING: Duration = Duration::from_millis(400);
 const COOLING: Duration = Duration::from_millis(100);
+/// How long a change of the members may take, which may have to outlast a partition.
+const CHANGING: Duration = Duration::from_secs(120);
 
 /// A server that runs.
 struct Running {
@@ -39,6 +42,9 @@ pub struct ServedCluster {
     pub options: Vec<(String, String)>,
     /// A known bug to enable.
     pub mutant: Option<&'static Mutant>,
+    /// For Raft: how many of the servers are members at first. `None`: all.
+    pub initial_members: Option<usize>,
+    stop: Stop,
     program: PathBuf,
     about: &'static SystemInfo,
     folder: PathBuf,
@@ -54,6 +60,8 @@ impl ServedCluster {
         Self {
             options: Vec::new(),
             mutant: None,
+            initial_members: None,
+            stop: Stop::default(),
             program,
             about,
             folder: PathBuf::new(),
@@ -106,6 +114,7 @@ impl ServedCluster {
         command.args(["--clock-uncertainty", "1ms", "--threads", "1", "--data"]).arg(self.folder.join(&id));
         command.arg("--traces").arg(&spans).args(self.mutant.iter().flat_map(|mutant| ["--mutant", mutant.id]));
         command.args(self.options.iter().map(|(name, value)| format!("--option={name}={value}")));
+        command.args(self.initial_members.map(|members| format!("--initial-members={members}")));
         let log = OpenOptions::new().create(true).append(true).open(self.log(node))?;
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log);
         files.push(spans);
@@ -130,6 +139,7 @@ impl ClusterUnderTest for ServedCluster {
 
     fn start(&mut self, surroundings: &Surroundings) -> Result<(), String> {
         self.folder.clone_from(&surroundings.folder);
+        self.stop = surroundings.stop.clone();
         let network = Network::start(self.servers.len(), surroundings.seed);
         self.network = Some(network.map_err(|error| format!("can't start the proxies: {error}"))?);
         (0..self.servers.len()).try_for_each(|node| self.restart(node))?;
@@ -209,6 +219,26 @@ impl ClusterUnderTest for ServedCluster {
 
     fn partition(&self, side: &[usize]) -> Result<(), String> {
         self.network().map(|network| network.conditions.send_modify(|now| now.side = side.to_vec()))
+    }
+
+    fn exclude(&self, nodes: &[usize]) -> Result<(), String> {
+        let (names, deadline) = (self.nodes(), Instant::now() + CHANGING);
+        let members = (0..names.len()).filter(|node| !nodes.contains(node));
+        let command: Vec<&str> = ["MEMBERS"].into_iter().chain(members.clone().map(|node| &*names[node])).collect();
+        for node in members.cycle().take_while(|_| self.stop.raised().is_none()) {
+            let address = lock(&self.servers[node]).as_ref().map(|server| server.clients);
+            let connection =
+                address.ok_or(io::ErrorKind::NotConnected.into()).and_then(|to| Connection::open(to, node, None));
+            match connection.and_then(|mut to| to.exchange(std::slice::from_ref(&command), STARTING)) {
+                Ok(Ok(_)) => break,
+                Ok(Err(reply)) if reply.starts_with("ERR") => return Err(reply),
+                _ if Instant::now() > deadline => {
+                    return Err(format!("`{}` did not complete within {CHANGING:?}", command.join(" ")));
+                }
+                _ => std::thread::sleep(COOLING),
+            }
+        }
+        Ok(())
     }
 
     fn delay(&self, nodes: &[usize], longest: Duration) -> Result<(), String> {
