@@ -34,6 +34,14 @@ pub fn examine(parser: &str, bytes: &[u8]) {
                 notes.expect("memory can be read").presume_servers(Vec::new());
             }
         }
+        #[cfg(feature = "serve")]
+        "resp" => causet::runtime::fuzzing::requests(bytes),
+        #[cfg(feature = "serve")]
+        "server-frames" => _ = causet::runtime::fuzzing::frames(bytes),
+        #[cfg(feature = "serve")]
+        "server-log" => causet::runtime::fuzzing::log(bytes),
+        #[cfg(not(feature = "serve"))]
+        "resp" | "server-frames" | "server-log" => {}
         "request" => {
             for wire in [Wire::Json, Wire::Protobuf] {
                 drop(count_items(bytes, wire, Signal::Logs));
