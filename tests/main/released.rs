@@ -12,6 +12,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 const RELEASE: &str = "testdata/released/ad4881a";
+/// Its files have the spans of the first release's `traces.jsonl`. `serving/folders.rs` opens the folders of its servers.
+const LATER_RELEASE: &str = "testdata/released/94338fa";
 
 /// Names every public path, field, variant and signature of the release. The test is that this compiles.
 #[allow(
@@ -41,6 +43,11 @@ fn promised(name: &str) -> String {
 
 /// A copy of the stored files, since a collector and a simulation write beside them.
 fn stored_files(test: &str) -> PathBuf {
+    stored_by(&[RELEASE], test)
+}
+
+/// The files of several releases in one folder. The store is that of the last one.
+fn stored_by(releases: &[&str], test: &str) -> PathBuf {
     fn copy(from: &Path, to: &Path) {
         fs::create_dir_all(to).unwrap();
         for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
@@ -53,7 +60,10 @@ fn stored_files(test: &str) -> PathBuf {
     }
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("released-{test}"));
     let _ = fs::remove_dir_all(&folder);
-    copy(&Path::new(RELEASE).join("stored"), &folder);
+    for release in releases {
+        let _ = fs::remove_dir_all(folder.join("store"));
+        copy(&Path::new(release).join("stored"), &folder);
+    }
     folder
 }
 
@@ -98,12 +108,12 @@ fn spans(folder: &Path, input: &str) -> Vec<String> {
     spans
 }
 
-/// The collector received `traces.jsonl` twice, with trace ids that begin with 1 and with 2.
-fn assert_store_is_whole(folder: &Path) {
+/// The collector received `traces.jsonl` twice, with trace ids that begin with these digits.
+fn assert_store_is_whole(folder: &Path, [first, second]: [char; 2]) {
     let original = spans(folder, "traces.jsonl");
     let sent =
         |digit| original.iter().map(move |span| span.replace("\"traceId\":\"0", &format!("\"traceId\":\"{digit}")));
-    let mut expected: Vec<String> = sent(1).chain(sent(2)).collect();
+    let mut expected: Vec<String> = sent(first).chain(sent(second)).collect();
     expected.sort();
     assert_eq!(expected.len(), 16);
     assert_eq!(spans(folder, "store"), expected);
@@ -111,24 +121,40 @@ fn assert_store_is_whole(folder: &Path) {
 
 #[test]
 fn the_store_has_all_its_spans() {
-    assert_store_is_whole(&stored_files("store"));
+    assert_store_is_whole(&stored_files("store"), ['1', '2']);
 }
 
 #[cfg(all(unix, feature = "collect"))]
 #[test]
 fn a_collector_that_starts_on_the_store_keeps_all_its_spans() {
+    collect_on(&stored_files("collector"), ['1', '2']);
+    collect_on(&stored_by(&[RELEASE, LATER_RELEASE], "later-collector"), ['0', 'f']);
+}
+
+#[cfg(all(unix, feature = "collect"))]
+fn collect_on(folder: &Path, digits: [char; 2]) {
     use std::io::{BufRead, BufReader};
 
-    let folder = stored_files("collector");
     let ports = "--listen grpc=127.0.0.1:0 --listen http=127.0.0.1:0 --listen page=127.0.0.1:0";
-    let mut command = causet(&folder, &format!("collect --no-config --store store {ports}"));
+    let mut command = causet(folder, &format!("collect --no-config --store store {ports}"));
     let mut collector = command.stderr(std::process::Stdio::piped()).spawn().unwrap();
     let mut notes = BufReader::new(collector.stderr.take().unwrap()).lines().map(Result::unwrap);
     let has_started = notes.any(|line| line.contains("storing traces"));
     Command::new("kill").args(["-TERM", &collector.id().to_string()]).status().unwrap();
     let notes: Vec<String> = notes.collect();
     assert_eq!((collector.wait().unwrap().code(), has_started), (Some(0), true), "{notes:?}");
-    assert_store_is_whole(&folder);
+    assert_store_is_whole(folder, digits);
+}
+
+#[test]
+fn the_files_of_the_later_release_open_whole() {
+    let folder = stored_by(&[RELEASE, LATER_RELEASE], "later");
+    assert_store_is_whole(&folder, ['0', 'f']);
+    assert_eq!(spans(&folder, "traces.parquet"), spans(&folder, "traces.jsonl"));
+    stdout(&folder, "check run", 0);
+    let text = fs::read_to_string(folder.join("report.json")).unwrap();
+    let report: causet::outcome::FullReport = serde_json::from_str(&text).unwrap();
+    assert_none_lost(fields(&parse(&text), "").difference(&fields(&serde_json::to_value(report).unwrap(), "")));
 }
 
 #[test]

@@ -39,8 +39,10 @@ impl Claim {
     /// Refuses the data of another server, or data that these options would look for in other places.
     fn check(&self, Index { life, label, .. }: &Index) -> io::Result<()> {
         if life.owner != self.owner {
-            let is_larger = self.servers > label.servers && life.owner.ends_with(" raft");
-            let hint = if is_larger { "; a cluster that grows needs --initial-members" } else { "" };
+            let is_of_this_raft =
+                |owner: &str| owner.starts_with(&format!("n{} ", self.me)) && owner.ends_with(" raft");
+            let has_grown = is_of_this_raft(&life.owner) && is_of_this_raft(&self.owner);
+            let hint = if has_grown { "; --initial-members must be the first size of the cluster" } else { "" };
             return refusal(format!("it has the data of {}, not of {}{hint}", life.owner, self.owner));
         }
         if self.servers < label.servers {

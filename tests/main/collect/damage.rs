@@ -185,6 +185,24 @@ fn without_checksums_a_damaged_length_or_beginning_costs_only_its_record() {
 }
 
 #[test]
+fn a_segment_that_was_cut_between_records_zeroed_or_removed_is_reported_once() {
+    let source = folder("shorter-source");
+    let segment = Segment::collected("shorter-source");
+    let mark = fs::read(source.join(".causet-end")).unwrap();
+    let (whole, end) = (&segment.bytes, segment.records[4].0.end);
+    let zeroed = [&whole[..end], &vec![0; whole.len() - end]].concat();
+    for bytes in [Some(&whole[..]), Some(&whole[..end]), Some(&zeroed[..]), Some(&[][..]), None] {
+        let store = segment.store("shorter", bytes.unwrap_or_default());
+        if bytes.is_none() {
+            fs::remove_file(store.join(&segment.name)).unwrap();
+        }
+        fs::write(store.join(".causet-end"), &mark).unwrap();
+        let is_reported = || Collector::start(&store, &[]).stop().contains("acknowledged spans are lost");
+        assert_eq!((is_reported(), is_reported()), (bytes != Some(&whole[..]), false));
+    }
+}
+
+#[test]
 fn a_damaged_segment_is_kept_and_reported() {
     for segment in [Segment::unversioned(), Segment::collected("aside-source")] {
         let mut bytes = segment.bytes.clone();
@@ -275,7 +293,7 @@ fn files_of_others_are_never_changed_or_deleted() {
             fs::write(store.join(format!("{stem}.{extension}")), bytes).unwrap();
         }
     }
-    let hidden = [".lock", ".archiving"].map(|name| store.join(name));
+    let hidden = [".lock", ".archiving", ".causet-end"].map(|name| store.join(name));
     hidden.iter().for_each(|path| fs::write(path, "notes").unwrap());
     age(&store);
     let mut others = contents(&store);

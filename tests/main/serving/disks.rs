@@ -51,7 +51,7 @@ fn a_full_disk_halts_the_server_and_loses_nothing() {
     let (code, said) = server.ended();
     assert!(code == Some(2) && said.contains("n1 halts: can't write to") && acknowledged > 10, "{acknowledged} {said}");
     // As if the disk had filled up while the log was copied.
-    std::fs::write(data.join("log.new"), &value).unwrap();
+    std::fs::write(data.join("log.new"), format!("causet-wal{value}")).unwrap();
     let server = Server::start(&mut serve("raft", &data, &[]));
     assert!(!data.join("log.new").exists());
     let mut client = server.connect().ready();

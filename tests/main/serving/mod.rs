@@ -1,10 +1,14 @@
 //! `causet serve` as its users see it: processes on loopback, and a client of RESP.
 
+mod amnesia;
 mod commands;
 mod disks;
 mod files;
+mod folders;
+mod members;
 mod runs;
 mod spans;
+mod team;
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -72,10 +76,12 @@ impl Server {
         (self.child.wait().unwrap().code(), said)
     }
 
-    fn terminate(self) {
+    /// Returns what it said.
+    fn terminate(self) -> String {
         assert!(Command::new("kill").arg(self.child.id().to_string()).status().unwrap().success());
         let (code, said) = self.ended();
         assert_eq!(code, Some(0), "{said}");
+        said
     }
 }
 

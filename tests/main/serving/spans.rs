@@ -16,7 +16,7 @@ fn traced(name: &str, arguments: &[&str]) -> Vec<PathBuf> {
         assert_eq!(clients[0].say("TRACEPARENT 00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"), "+OK");
     }
     assert_eq!(clients[0].say("GET k"), "49");
-    servers.into_iter().for_each(Server::terminate);
+    servers.into_iter().for_each(|server| drop(server.terminate()));
     ["n1", "n2", "n3"].map(|id| data.join(format!("{id}.jsonl"))).into()
 }
 

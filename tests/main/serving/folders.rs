@@ -1,0 +1,172 @@
+//! An operator's mistakes with folders, rebuilding a server from the others, and the folders of a release.
+
+use super::team::{Team, copy_folder};
+use super::*;
+use std::fs;
+
+#[track_caller]
+fn assert_refused(command: &mut Command, why: &str) {
+    let said = refusal(command);
+    assert!(said.contains(why), "{said}");
+}
+
+#[test]
+fn the_folder_of_another_cluster_is_refused() {
+    let mut other = Team::with_value("raft", "other-cluster", "theirs");
+    // With the longer log, it would win an election.
+    (0..20).for_each(|_| assert_eq!(other.client(3).say("SET key theirs"), "+OK"));
+    (1..=3).for_each(|server| other.kill(server));
+    let mut team = Team::with_value("raft", "own-cluster", "ours");
+    (1..=3).for_each(|server| team.kill(server));
+    copy_folder(&other.folder(3), &team.folder(3));
+    // One stranger stops neither itself nor the other.
+    [3, 1].into_iter().for_each(|server| team.start(server, &[]));
+    team.await_line(1, "the folder of n3 belongs to another cluster");
+    team.kill(3);
+    team.start(2, &[]);
+    assert_refused(&mut team.command(3, &[]), "it belongs to another cluster than n1 and n2");
+    (1..=2).for_each(|server| assert_eq!(team.client(server).say("GET key"), "ours"));
+}
+
+#[test]
+fn an_old_copy_of_a_folder_is_refused() {
+    let mut team = Team::with_value("raft", "old-copy", "old");
+    team.kill(3);
+    copy_folder(&team.folder(3), &team.data.join("backup"));
+    team.start(3, &[]);
+    assert_eq!(team.client(3).say("SET key new"), "+OK");
+    team.kill(3);
+    copy_folder(&team.data.join("backup"), &team.folder(3));
+    // Starting again does not make it newer.
+    (0..3).for_each(|_| assert_refused(&mut team.command(3, &[]), "it is an old copy"));
+}
+
+#[test]
+fn options_that_decide_where_data_is_can_not_change() {
+    for (system, first, second) in [("kv", "replicas=2", "replicas=1"), ("spanner", "shards=2", "shards=3")] {
+        let data = folder(&format!("layout-{system}"));
+        Server::start(&mut serve(system, &data, &["--option", first])).terminate();
+        assert_refused(&mut serve(system, &data, &["--option", second]), &format!("start with --option {first}"));
+        Server::start(&mut serve(system, &data, &["--option", first])).terminate();
+    }
+}
+
+#[test]
+fn a_log_that_lost_its_end_is_refused() {
+    let data = folder("short");
+    let server = Server::start(&mut serve("raft", &data, &[]));
+    let mut client = server.connect().ready();
+    (0..20).for_each(|key| assert_eq!(client.say(&format!("SET {key} value-{key}")), "+OK"));
+    server.terminate();
+    let log = fs::read(data.join("log")).unwrap();
+    let half = log.windows(8).position(|bytes| bytes == b"value-10").unwrap();
+    for damaged in [log[..half].to_vec(), [&log[..half], &vec![0; log.len() - half]].concat()] {
+        fs::write(data.join("log"), &damaged).unwrap();
+        assert_refused(&mut serve("raft", &data, &[]), "data that was durable is lost");
+        assert!(fs::read(data.join("log")).unwrap() == damaged);
+    }
+    // The way to accept the loss.
+    fs::remove_file(data.join("log.end")).unwrap();
+    let server = Server::start(&mut serve("raft", &data, &[]));
+    assert_eq!(server.connect().ready().say("EXISTS 9 10"), ":1");
+    let said = server.terminate();
+    assert!(said.contains("log.end is missing") && said.contains("log: cut off"), "{said}");
+}
+
+#[test]
+fn files_of_others_and_chunks_without_their_log_stay() {
+    for name in ["blobs/2024", "log.new", "log.end", "log"] {
+        let data = folder("foreign");
+        fs::create_dir_all(data.join(name).parent().unwrap()).unwrap();
+        ["lock", name].iter().for_each(|name| fs::write(data.join(name), "notes").unwrap());
+        refusal(&mut serve("filestore", &data, &[]));
+        assert!(["lock", name].iter().all(|name| fs::read(data.join(name)).unwrap() == b"notes"), "{name}");
+    }
+    let data = folder("no-log");
+    let server = Server::start(&mut serve("filestore", &data, &[]));
+    assert_eq!(server.connect().ready().say(&format!("SET file {}", "x".repeat(20_000))), "+OK");
+    drop(server);
+    ["log", "log.end"].iter().for_each(|name| fs::remove_file(data.join(name)).unwrap());
+    assert_refused(&mut serve("filestore", &data, &[]), "it has blobs but no log");
+    assert_eq!(fs::read_dir(data.join("blobs")).unwrap().count(), 1);
+}
+
+/// Each server loses its folder in turn, so that in the end all data has come from rebuilt servers.
+#[test]
+fn lost_servers_are_refused_until_they_are_rebuilt() {
+    for system in ["raft", "cache", "spanner"] {
+        let mut team = Team::new(system, &format!("rebuild-{system}"));
+        (1..=3).for_each(|server| team.start(server, &[]));
+        let (write, read, expected) = match system {
+            "spanner" => (r#"CALL txn null [["append","x",#]]"#, r#"CALL txn null [["r","x",null]]"#, "[0,1,2,3]"),
+            _ => ("APPEND x #", "GET x", "0123"),
+        };
+        let write = |team: &Team, server: usize, value: usize| {
+            let mut client = team.connect(server);
+            assert!((0..20).any(|_| !client.say(read).starts_with('-')));
+            let reply = client.say(&write.replace('#', &value.to_string()));
+            assert!(!reply.starts_with('-'), "{system}: {reply}");
+        };
+        // After a restart, the numbers of its requests are ahead of the clock, and the other servers remember them.
+        team.kill(1);
+        team.start(1, &[]);
+        write(&team, 1, 0);
+        for server in 1..=3 {
+            team.kill(server);
+            fs::remove_dir_all(team.folder(server)).unwrap();
+            assert_refused(&mut team.command(server, &[]), "start with --rebuild");
+            team.start(server, &["--rebuild"]);
+            team.await_line(server, "rebuilt");
+            write(&team, server, server);
+        }
+        let reply = team.connect(1).say(read);
+        assert!(reply.contains(expected), "{system}: {reply}");
+    }
+}
+
+#[test]
+fn a_rebuilt_server_of_the_file_store_gets_its_chunks_again() {
+    let mut team = Team::with_value("filestore", "rebuild-filestore", &"x".repeat(20_000));
+    team.kill(2);
+    fs::remove_dir_all(team.folder(2)).unwrap();
+    team.start(2, &["--rebuild"]);
+    let has_chunk = || fs::read_dir(team.folder(2).join("blobs")).unwrap().count() == 1;
+    assert!((0..3000).any(|_| {
+        std::thread::sleep(Duration::from_millis(20));
+        has_chunk()
+    }));
+    assert_eq!(team.client(2).say("STRLEN key"), ":20000");
+}
+
+#[test]
+fn a_system_that_can_not_be_rebuilt_says_so() {
+    assert_refused(&mut Team::new("zab", "rebuild-zab").command(1, &["--rebuild"]), "--rebuild needs");
+}
+
+#[test]
+fn the_folders_of_release_94338fa_open_whole() {
+    let large: String = (1..=4000).map(|number| format!("{number}\n")).collect();
+    for system in ["raft", "kv", "filestore"] {
+        let mut team = Team::new(system, &format!("released-{system}"));
+        let archive = fs::File::open("testdata/released/94338fa/stored/serve.tar.gz").unwrap();
+        tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
+        team.data = team.data.join("serve").join(system);
+        let mut values: Vec<(&str, &[u8])> = vec![("greeting", b"hello"), ("changed", b"new"), ("deleted", b"$-1")];
+        values.extend([("empty", &b""[..]), ("binary", b"\0\xff\r\n")]);
+        values.extend((system != "kv").then_some(("appended", &b"abcd"[..])));
+        values.extend((system == "raft").then_some(("padding", &b"done"[..])));
+        values.extend((system == "filestore").then_some(("large", large.as_bytes())));
+        // The first start converts the log.
+        for written in ["first", "second"] {
+            (1..=3).for_each(|server| team.start(server, &[]));
+            for mut client in (1..=3).map(|server| team.client(server)) {
+                for (key, value) in &values {
+                    assert!(client.ask(&[b"GET", key.as_bytes()]) == *value, "{system}: {key}");
+                }
+            }
+            assert_eq!(team.client(1).say(&format!("SET {written} {written}")), "+OK");
+            values.push((written, written.as_bytes()));
+            (1..=3).for_each(|server| team.kill(server));
+        }
+    }
+}
