@@ -4,6 +4,7 @@
 //! result does not need the history.
 
 use super::{Answer, FaultDuring, OperationValue, Place, Unknown, fingerprint};
+use causet_checkers::explain::{description, etcd_words};
 use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::verdict::{self, Verdict};
 use schemars::JsonSchema;
@@ -161,6 +162,19 @@ pub struct ViolatingOperation {
     /// Position in the input, if it is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<Place>,
+}
+
+impl ViolatingOperation {
+    /// The operation as text, if its model has better words than its function and values.
+    pub(crate) fn own_words(&self) -> Option<String> {
+        let status = match self.status {
+            OperationStatus::Ok => Status::Ok,
+            OperationStatus::Info => Status::Info,
+            OperationStatus::Fail => Status::Fail,
+        };
+        let described = description(&self.function, &self.input).map(str::to_owned);
+        described.or_else(|| etcd_words(&self.function, &self.input, status, &self.output))
+    }
 }
 
 /// The outcome of an operation.

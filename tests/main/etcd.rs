@@ -108,7 +108,7 @@ fn a_stale_read_is_shown_in_words_with_its_file() {
         &folder,
         &["run"],
         1,
-        &[says, r#"`put lamp=\"off\" → rev 3` of process 30"#, "run/client-10/operations.json:1"],
+        &[says, r#"`put lamp=\"off\" → rev 3` of process 30"#, r#""input":"run/client-10/operations.json""#],
     );
 }
 

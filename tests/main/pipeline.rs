@@ -58,6 +58,11 @@ fn writes(line: fn(usize, &str) -> String) -> Vec<u8> {
     (0..10_000).flat_map(|value| ["invoke", "ok"].map(|kind| line(value, kind))).collect::<String>().into_bytes()
 }
 
+fn lease_grant(time: i32) -> Vec<u8> {
+    let grant = r#""Input":{"Type":"leaseGrant","LeaseGrant":{}},"Output":{"LeaseGrant":{},"Revision":1}"#;
+    format!("{{{grant},\"Call\":{time},\"Return\":{time}}}\n").into_bytes()
+}
+
 /// An input for each format that can be read, large enough to be read in several pieces.
 fn inputs() -> Vec<(&'static str, Vec<u8>)> {
     let rides = pipeline::read(&Inputs::new(["testdata/normal/rides.jsonl.zst"]), &Context::default());
@@ -102,13 +107,7 @@ fn inputs() -> Vec<(&'static str, Vec<u8>)> {
                 let txn = |at| [record(b'S', &[at]), record(b'W', &[at, 0, at]), record(b'C', &[at])].concat();
                 (1..20_000).flat_map(txn).collect()
             }
-            "etcd-report" => {
-                let grant = r#""Input":{"Type":"leaseGrant","LeaseGrant":{}},"Output":{"LeaseGrant":{},"Revision":1}"#;
-                (1..9_000)
-                    .map(|at| format!("{{{grant},\"Call\":{at},\"Return\":{at}}}\n"))
-                    .collect::<String>()
-                    .into_bytes()
-            }
+            "etcd-report" => (1..9_000).flat_map(lease_grant).collect(),
             "history-csv" => {
                 let rows = (1..20_000).map(|at| format!("a,write,{at},{at},{at}\n"));
                 format!("process,f,input,call,return\n{}", rows.collect::<String>()).into_bytes()

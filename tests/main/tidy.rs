@@ -24,7 +24,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "checkers::verdict",
         ],
     ),
-    ("outcome", &["statistics", "checkers::history", "checkers::verdict"]),
+    ("outcome", &["statistics", "checkers::explain", "checkers::history", "checkers::verdict"]),
     (
         "formats",
         &[
@@ -56,6 +56,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "outcome",
             "checkers::budget",
             "checkers::check",
+            "checkers::explain",
             "checkers::history",
             "checkers::models",
             "checkers::verdict",

@@ -5,8 +5,6 @@
 
 use crate::outcome::{OperationStatus, ViolatingOperation};
 use crate::report::markup::shorten;
-use causet_checkers::explain::etcd_words;
-use causet_checkers::history::Status;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The width without a terminal. Names and labels are not shortened then, but bars need not be as long as they can be.
@@ -53,15 +51,7 @@ pub(crate) fn timeline(operations: &[ViolatingOperation], mark: Option<u64>, wid
 
 /// The label of a bar.
 pub(crate) fn label(operation: &ViolatingOperation) -> String {
-    if let Some(description) = causet_checkers::explain::description(&operation.function, &operation.input) {
-        return shorten(description, 40);
-    }
-    let status = match operation.status {
-        OperationStatus::Ok => Status::Ok,
-        OperationStatus::Info => Status::Info,
-        OperationStatus::Fail => Status::Fail,
-    };
-    if let Some(words) = etcd_words(&operation.function, &operation.input, status, &operation.output) {
+    if let Some(words) = operation.own_words() {
         return shorten(&words, 60);
     }
     let mut text = operation.function.clone();

@@ -149,6 +149,14 @@ pub(super) fn missed_write(all: &Operations<'_>, evidence: &Evidence<'_>) -> Opt
     Some(of_unchanged(all, unchanged, revision).and(all, Some(witness), &format!("{verb} that change")))
 }
 
+/// What a store that starts empty rules out before the search begins, and the last revision that it can reach then.
+pub(super) fn of_start(search: &Search<'_>) -> Option<(i64, Finding)> {
+    if let Some((revision, claim)) = search.evidence.unwritten() {
+        return Some((revision.saturating_sub(1), of_claim(search, claim, revision)));
+    }
+    Some((1, of_conflict(search, search.evidence.conflict(&search.store)?, None)))
+}
+
 /// Why no operation can be next.
 pub(super) fn of_dead_end(search: &mut Search<'_>) -> Finding {
     let (all, revision) = (search.all, search.store.revision());
@@ -242,7 +250,7 @@ fn of_writer(search: &mut Search<'_>, writer: usize) -> Option<Finding> {
     }
 }
 
-pub(super) fn of_claim(search: &Search<'_>, claim: &Claim<'_>, revision: i64) -> Finding {
+fn of_claim(search: &Search<'_>, claim: &Claim<'_>, revision: i64) -> Finding {
     let (all, key) = (search.all, key_words(claim.key));
     let put = claim.value.map_or_else(|| format!("a put of {key}"), |value| change_words(claim.key, Some(value)));
     let (kind, but) = match search.evidence.writers(claim) {
@@ -258,7 +266,7 @@ pub(super) fn of_claim(search: &Search<'_>, claim: &Claim<'_>, revision: i64) ->
 }
 
 /// The last revision of the store, which `writer` made, contradicts a response.
-pub(super) fn of_conflict(search: &Search<'_>, conflict: Conflict<'_>, writer: Option<usize>) -> Finding {
+fn of_conflict(search: &Search<'_>, conflict: Conflict<'_>, writer: Option<usize>) -> Finding {
     let (all, store, revision) = (search.all, &search.store, search.store.revision());
     let finding = match conflict {
         Conflict::Claim(claim) => of_claim(search, &claim, revision),

@@ -57,11 +57,18 @@ pub(super) fn decide(history: &History, indices: &[u32], budget: &Budget) -> Ver
     if let Some(finding) = diagnosis::missed_write(&all, &evidence) {
         return violated(finding);
     }
+    let mut run = |repeats| {
+        let search = Search::new(&all, &evidence, repeats);
+        match diagnosis::of_start(&search) {
+            Some((reached, finding)) => Answer::None { reached, finding },
+            None => search.run(&mut meter, diagnosis::of_dead_end),
+        }
+    };
     // If a request with an unknown outcome may take effect again and again, the search need not remember which of them it has
     // used, so it does not try their combinations. That allows more orders, so a violation is real.
-    let mut answer = Search::new(&all, &evidence, true).run(&mut meter);
+    let mut answer = run(true);
     if matches!(&answer, Answer::Order(order) if has_repetition(order)) {
-        answer = Search::new(&all, &evidence, false).run(&mut meter);
+        answer = run(false);
     }
     match answer {
         Answer::Order(order) => {

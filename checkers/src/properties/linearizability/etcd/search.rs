@@ -12,7 +12,6 @@
 //! revisions, and two paths that lead to the same keys with the same operations are one.
 
 use super::Operations;
-use super::diagnosis::{self, Finding};
 use super::evidence::{Conflict, Evidence};
 use crate::budget::Meter;
 use crate::models::etcd::{Effect, Live, Request, Response, Store, Undo};
@@ -23,12 +22,12 @@ use std::ops::Bound::{Excluded, Unbounded};
 /// The memory of a key in a remembered state.
 const BYTES_PER_KEY: usize = 128;
 
-pub(super) enum Answer {
+pub(super) enum Answer<F> {
     Order(Vec<usize>),
     /// No order gets beyond the revision `reached`; the finding says what stops one that gets furthest.
     None {
         reached: i64,
-        finding: Finding,
+        finding: F,
     },
     Stopped {
         reached: i64,
@@ -88,14 +87,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    pub(super) fn run(mut self, meter: &mut Meter<'_>) -> Answer {
-        if let Some((revision, claim)) = self.evidence.unwritten() {
-            let reached = revision.saturating_sub(1);
-            return Answer::None { reached, finding: diagnosis::of_claim(&self, claim, revision) };
-        }
-        if let Some(conflict) = self.evidence.conflict(&self.store) {
-            return Answer::None { reached: 1, finding: diagnosis::of_conflict(&self, conflict, None) };
-        }
+    /// The empty store must agree with the evidence. `diagnose` looks at each dead end that is further than all before it.
+    pub(super) fn run<F>(mut self, meter: &mut Meter<'_>, diagnose: fn(&mut Search<'_>) -> F) -> Answer<F> {
         let (mut choices, mut visited) = (Vec::<Choice>::new(), BTreeSet::<(Vec<u64>, Live)>::new());
         let (mut furthest, mut finding, mut bytes) = ((0, 0), None, 0);
         loop {
@@ -107,7 +100,7 @@ impl<'a> Search<'a> {
             let progress = (self.store.revision(), self.all.ops.len() - self.by_call.len());
             if moves.is_empty() && progress > furthest {
                 furthest = progress;
-                finding = Some(diagnosis::of_dead_end(&mut self));
+                finding = Some(diagnose(&mut self));
             }
             if moves.len() > 1 {
                 if visited.insert((self.used.clone(), self.store.live.clone())) {
