@@ -49,6 +49,7 @@ pub enum Test {
     ReadsOther(Value),
 }
 
+/// What becomes of the key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Effect {
     Keep,

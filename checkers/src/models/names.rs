@@ -53,7 +53,11 @@ pub(crate) fn looks_like_error(output: &Value) -> bool {
     match output {
         Value::Bool(is_done) => !is_done,
         Value::Int(code) => *code < 0 || is_http_status(output) && *code >= 400,
-        Value::Str(text) => WORDS.iter().any(|word| text.to_lowercase().contains(word)),
+        // A long run of letters and digits is a tag, which may have any letters.
+        Value::Str(text) => text.split(|letter: char| !letter.is_alphanumeric()).any(|part| {
+            let is_tag = part.len() > 12 && part.contains(|letter: char| letter.is_ascii_digit());
+            !is_tag && WORDS.iter().any(|word| part.to_lowercase().contains(word))
+        }),
         Value::Map(pairs) => pairs.iter().any(|(_, part)| looks_like_error(part)),
         _ => false,
     }

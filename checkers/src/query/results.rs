@@ -13,6 +13,7 @@ use crate::models::{
 };
 use foldhash::fast::FixedState;
 use hashbrown::HashSet;
+use std::collections::BTreeSet;
 
 const RESULTS: &str = models::RESULTS.name;
 const DELETES: &str = models::DELETES.name;
@@ -142,7 +143,7 @@ impl<'a> Inquiry<'a> {
     /// Reads the results of writes or additions. Returns one of them if they stay unchecked.
     fn writes(&mut self, writes: &[u32]) -> Option<u32> {
         let (first, result) = (writes[0], brief(&self.history.operation(writes[0]).output));
-        match reading(self.history, writes) {
+        match reading(self.history, writes, self.entry.id == "map") {
             Reading::MaybeStored => self.excuse(
                 first,
                 "reads return what writes returned; if that is what they stored, state it with the model option \
@@ -236,16 +237,19 @@ impl<'a> Inquiry<'a> {
         let all = self.returned(name);
         let result = &self.history.operation(first).output;
         let is_success = |output: &Value| is_http_status(output) && !looks_like_error(output);
-        let is_same = |output: &Value| output == result || is_success(output) && is_success(result);
+        // The same position or revision twice is no acknowledgment.
+        let is_number = are_ids(std::iter::once(self.history.operation(first))) && *result != Value::Int(1);
+        let is_constant = !is_number || all.clone().count() == 1;
+        let is_same = |output: &Value| output == result && is_constant || is_success(output) && is_success(result);
         let error = all.clone().find(|(_, op)| looks_like_error(&op.output) && op.output != Value::Bool(false));
         if error.is_none() && all.clone().all(|(_, op)| is_same(&op.output) || op.output == Value::Bool(false)) {
             return;
         }
-        let may_excuse = !are_ids(all.map(|(_, op)| op));
-        let outcomes = "If they are outcomes, `roles.output = \"outcome\"` and `words` in [history] say so; if";
+        let may_excuse = !are_ids(all.clone().map(|(_, op)| op));
+        let advice = outcome_advice(all.map(|(_, op)| &op.output)).filter(|_| may_excuse);
         let text = format!(
-            "the model {model} does not check the results of `{name}`. {} they do not matter, set {UNCHECKED}",
-            if may_excuse { outcomes } else { "A model of your own can; if" }
+            "the model {model} does not check the results of `{name}`. {}; if they do not matter, set {UNCHECKED}",
+            advice.unwrap_or_else(|| "A model of your own can".to_owned())
         );
         let doubt = Doubt::new(self.history, error.map_or(first, |(index, _)| index), &text);
         self.found.unread.push(Unread { doubt, may_excuse, may_hide: true });
@@ -321,6 +325,33 @@ impl<'a> Inquiry<'a> {
     }
 }
 
+/// The settings that make results the outcomes of their changes; `None` if they can't be.
+fn outcome_advice<'h>(outputs: impl Iterator<Item = &'h Value>) -> Option<String> {
+    const MAX_WORDS: usize = 8;
+    let outputs: BTreeSet<&Value> = outputs.filter(|output| !output.is_nil()).collect();
+    let flag = outputs.iter().find_map(|output| match output {
+        Value::Map(pairs) => pairs.iter().find(|(_, part)| part.as_bool().is_some())?.0.as_str(),
+        _ => None,
+    });
+    if flag.is_some() || outputs.iter().all(|output| truth(output).is_some()) {
+        let path = flag.map(|name| format!(".{name}")).unwrap_or_default();
+        return Some(format!(
+            "If they say whether it took effect, set `roles.\"output{path}\" = \"applied\"` in [history]"
+        ));
+    }
+    let word = |output: &&Value| output.as_str().map(str::to_owned).or_else(|| Some(output.as_int()?.to_string()));
+    let listed = |is_error: bool| {
+        outputs.iter().filter(|output| looks_like_error(output) == is_error).filter_map(word).collect::<Vec<_>>()
+    };
+    let (ok, errors) = (listed(false), listed(true));
+    (1..=MAX_WORDS).contains(&(ok.len() + errors.len())).then(|| {
+        format!(
+            "If they are outcomes, set `roles.output = \"outcome\"` and `words = {{ ok = {ok:?}, info = {errors:?} }}` in [history], \
+             with those that certainly had no effect as `fail`"
+        )
+    })
+}
+
 /// An option, the values to try, and the value that checks nothing.
 type Choice = (&'static str, &'static [&'static str], &'static str);
 
@@ -349,7 +380,8 @@ enum Reading {
     Other,
 }
 
-fn reading(history: &History, writes: &[u32]) -> Reading {
+/// In a map, other functions than that of `writes` store their inputs too.
+fn reading(history: &History, writes: &[u32], is_map: bool) -> Reading {
     let ops = || writes.iter().map(|&index| history.operation(index));
     let first = history.operation(writes[0]);
     let alike = || history.operations().iter().filter(|op| op.function == first.function);
@@ -360,7 +392,11 @@ fn reading(history: &History, writes: &[u32]) -> Reading {
     if history.functions().get(first.function) == "add" {
         return if first.output.as_int().is_some() { Reading::Maybe(&["new", "previous"]) } else { Reading::Other };
     }
-    let inputs = values(alike().map(|op| (&op.key, &op.input)));
+    let changes = history.operations().iter().filter(|op| is_map || op.function == first.function);
+    let inputs = values(changes.flat_map(|op| {
+        let new = op.input.as_pair().filter(|_| is_map).map(|(_, new)| new);
+        [&op.input].into_iter().chain(new).map(|value| (&op.key, value))
+    }));
     let written = ops().filter(|op| inputs.contains(&(&op.key, &op.output))).count();
     // The first result on each key may be a value from before the recording.
     if 2 * written >= writes.len() {

@@ -88,6 +88,8 @@ impl<'a> Cells<'a> {
         let first = match self.mapping.fractions {
             Some(Fractions::Text) if has_fraction || has_exponent => return Ok(Value::str(text)),
             Some(_) => return Ok(value),
+            // An id in hexadecimal has no point and no sign.
+            None if has_exponent && text.contains(['.', ',', '+', '-']) => return Ok(value),
             None => self.other_exponent(column, &value, has_exponent.then_some(text)).or_else(|| {
                 let first = (has_fraction && !has_exponent).then(|| self.spellings.entry(value.clone()))?;
                 Some(first.or_insert_with(|| text.to_owned()).clone()).filter(|first| first != text)

@@ -392,7 +392,7 @@ impl Mapper {
         let key = mapping.key.as_ref().map_or(&[][..], OneOrMore::all);
         let doubt = self.unused.suspects.doubt(key);
         // A model of the user's may read the field.
-        self.unused.report(doubt.is_none() || self.is_literal, source, into);
+        self.unused.report(|name| (doubt.is_none() || self.is_literal) && !self.roles.has_inferred(name), source, into);
         if let Some((at, reason)) = doubt {
             let position = if has_rows { format!("row {}", at.line) } else { at.to_string() };
             source.unread = Some(Skip { position, reason });

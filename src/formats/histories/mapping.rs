@@ -75,6 +75,7 @@ pub(super) enum Fractions {
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Role {
     IfVersion,
+    IfValue,
     IfAbsent,
     Token,
     Unknown,
@@ -87,8 +88,9 @@ pub(super) enum Role {
 
 impl Role {
     /// In the order in which they are applied: conditions, outcomes, results.
-    pub(super) const ALL: [Self; 9] = [
+    pub(super) const ALL: [Self; 10] = [
         Self::IfVersion,
+        Self::IfValue,
         Self::IfAbsent,
         Self::Token,
         Self::Unknown,
@@ -102,6 +104,7 @@ impl Role {
     pub(super) fn meaning(self) -> &'static str {
         match self {
             Self::IfVersion => "the version that a change expects",
+            Self::IfValue => "the value that a change expects",
             Self::IfAbsent => "whether a change expects the key to be absent",
             Self::Token => "the fencing token",
             Self::Unknown => "whether the outcome is unknown",

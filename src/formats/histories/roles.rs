@@ -2,6 +2,7 @@
 //! in the shapes that the models know. `roles` in [history] names them; usual names need no entry.
 
 use super::events::{Kind, brief, is_observation};
+use super::infer::{OUTPUT, VALUE, is_among};
 use super::jsonl_line::Fields;
 use super::mapping::{HistoryMapping, Meaning, Role};
 use crate::formats::syntax::names::{field, fields, plain_name, word};
@@ -68,8 +69,8 @@ pub(super) struct Roles {
     evidence: Option<Evidence>,
     /// The path of the struct that has the name of the operation, with its dot.
     request: Option<String>,
-    /// By process: the value of its pending call, if that was wrapped.
-    wrapped: HashMap<String, Value>,
+    /// By process: the value of its pending call, if that was wrapped, and the call's new name.
+    wrapped: HashMap<String, (Value, Option<&'static str>)>,
     /// Whether a role has said that a read found nothing, so that an empty text is a value.
     pub(super) shows_absence: bool,
     /// The roles that were inferred and used.
@@ -79,6 +80,8 @@ pub(super) struct Roles {
 /// One record while its roles are applied.
 struct Operation {
     function: String,
+    /// The name that its condition gives it.
+    name: Option<&'static str>,
     has_call: bool,
     has_return: bool,
     input: Option<Value>,
@@ -106,7 +109,12 @@ fn version_name(path: &str, role: Role) -> &'static str {
 }
 
 fn expected(role: Role) -> &'static str {
-    if role == Role::Outcome { "one of the outcomes in [history.words]" } else { "true or false" }
+    match role {
+        Role::Outcome => "one of the outcomes in [history.words]",
+        Role::IfVersion | Role::IfValue | Role::IfAbsent => "the only condition of the call",
+        Role::Version => "the only version",
+        _ => "true or false",
+    }
 }
 
 fn is_unset(value: &Value) -> bool {
@@ -227,6 +235,11 @@ impl Roles {
         })
     }
 
+    /// Whether a field had a role in some record. In the others, it is then one that a struct leaves unset.
+    pub(super) fn has_inferred(&self, path: &str) -> bool {
+        self.inferred.contains_key(path)
+    }
+
     /// The roles that were inferred, in words.
     pub(super) fn assumption(&self) -> Option<String> {
         let said: Vec<String> =
@@ -271,12 +284,17 @@ impl Roles {
         refusal.into_iter().for_each(|refusal| op.refuse(refusal));
         self.shows_absence |= op.output != output && op.output == Some(Value::Nil) && is_observation(&op.function);
         if op.input != input {
-            self.wrapped.extend((fields.kind == Some(Kind::Invoke)).then(|| (process, input.unwrap_or_default())));
+            self.wrapped
+                .extend((fields.kind == Some(Kind::Invoke)).then(|| (process, (input.unwrap_or_default(), op.name))));
             (fields.input, fields.value) = (op.input, None);
         }
         // `put_if_match` is a `put` now. A return that lacks the condition has the name of its call.
         if op.is_guarded && is_put(&op.function) && !matches!(&*op.function, "put" | "write") {
             fields.function = Some("put".into());
+        }
+        if let Some(name) = op.name {
+            fields.function = Some(name.into());
+            op.output = op.output.filter(|output| !output.is_nil()).or(Some(true.into()));
         }
         if op.has_return && (op.output != output || op.is_guarded) {
             (fields.output, fields.value) = (op.output, None);
@@ -290,12 +308,14 @@ impl Roles {
 
 impl Operation {
     /// `pending` is the value that the call of a return had before it was wrapped.
-    fn of(fields: &Fields<'_>, pending: Option<Value>) -> Self {
+    fn of(fields: &Fields<'_>, pending: Option<(Value, Option<&'static str>)>) -> Self {
+        let (pending, name) = pending.map_or((None, None), |(value, name)| (Some(value), name));
         let has_call = matches!(fields.kind, None | Some(Kind::Invoke));
         let has_return = matches!(fields.kind.or(fields.status), None | Some(Kind::Ok));
         let either = |own: &Option<Value>| fields.value.clone().or_else(|| own.clone());
         Self {
             function: plain_name(fields.function.as_deref().unwrap_or_default()),
+            name,
             has_call,
             has_return,
             input: either(&fields.input).filter(|_| has_call),
@@ -337,16 +357,34 @@ impl Operation {
         let name = version_name(path, role);
         let is_read = is_observation(&self.function);
         let flag = truth(value);
+        // The field may be the output or a part of it, which says only how a change ended.
+        let is_output = |output: &Value| output == value || fields(output).any(|(_, part)| std::ptr::eq(part, value));
+        let is_in_output = path.split('.').next().is_some_and(|root| is_among(root, OUTPUT) || is_among(root, VALUE));
+        if is_stated && is_in_output && self.output.as_ref().is_some_and(is_output) {
+            if is_read && !path.contains('.') {
+                return true;
+            }
+            self.output = self.output.take().filter(|_| is_read);
+        }
         match role {
-            Role::IfVersion | Role::IfAbsent if is_read => return is_stated || is_unset(value),
+            Role::IfVersion | Role::IfValue | Role::IfAbsent if is_read => return is_stated || is_unset(value),
             // A return may repeat the condition of its call.
-            Role::IfVersion | Role::IfAbsent if !self.has_call => {
-                return is_stated || self.is_guarded || !self.has_return || is_unset(value) || flag == Some(false);
+            Role::IfVersion | Role::IfValue | Role::IfAbsent if !self.has_call => {
+                return self.is_guarded || !self.has_return || is_unset(value) || flag == Some(false);
             }
             Role::IfVersion if value.as_str() == Some("") => {}
             // The models know one condition and one version.
-            Role::IfVersion | Role::IfAbsent if self.is_guarded => return is_unset(value) || flag == Some(false),
+            Role::IfVersion | Role::IfValue | Role::IfAbsent if self.is_guarded => {
+                return is_unset(value) || flag == Some(false);
+            }
             Role::IfVersion => self.guard(name, value),
+            Role::IfValue if DELETES.contains(&&*self.function) => {
+                (self.input, self.is_guarded, self.name) = (Some(value.clone()), true, Some("compare-and-delete"));
+            }
+            Role::IfValue => {
+                let pair = Value::list([value.clone(), self.input.take().unwrap_or_default()]);
+                (self.input, self.is_guarded, self.name) = (Some(pair), true, Some("cas"));
+            }
             Role::IfAbsent if flag == Some(false) || is_unset(value) => {}
             Role::IfAbsent => self.guard("if-revision", &Value::Int(0)),
             Role::Token if is_acquire(&self.function) => {
@@ -411,13 +449,6 @@ impl Operation {
     }
 
     fn take_outcome(&mut self, value: &Value, (mapping, is_stated): (&HistoryMapping, bool)) -> bool {
-        // The field may be the output, which is an outcome only in a change.
-        if self.output.as_ref() == Some(value) {
-            if is_observation(&self.function) {
-                return true;
-            }
-            self.output = None;
-        }
         let Some(word) = word(value) else { return is_unset(value) };
         let refusal = Refusal::of(&word).or(match value {
             Value::Int(412) => Some(Refusal::Mismatch),

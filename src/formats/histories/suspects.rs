@@ -16,7 +16,7 @@ const HARMLESS: &str = "id ids uuid index idx seq sequence line n no num number 
     retried redirected redirects hops node nodes host hostname server served endpoint addr address url ip port peer replica \
     replicas leader follower primary coordinator gateway region zone az dc datacenter rack pod container instance machine \
     cluster thread goroutine worker pid client conn connection session user agent sdk driver schema api app protocol build \
-    term time timestamp ts at date clock duration latency elapsed took wait rtt deadline ms us ns s sec secs seconds millis \
+    term time timestamp ts at date clock duration latency elapsed took wait rtt deadline ms us ns t s sec secs seconds millis \
     micros nanos note notes comment description label labels tag tags metadata level logger msg message trace span sampled \
     size bytes len length hash hashes checksum crc run test seed phase cached cache slow warmup auth unnamed cpu mem memory";
 const CONDITIONS: &str = "if unless when expected expect cond condition conditional precondition cas compare match nx xx guard \
@@ -25,32 +25,15 @@ const LIFETIMES: &str = "ttl expire expires expiry expiration";
 const VERSIONS: &str =
     "version ver revision rev etag generation token fence old prev previous overwrite upsert exclusive";
 const SUCCESSES: &str = "ok success succeeded successful applied committed acked ack acknowledged accepted stored written \
-    done swapped acquired granted affected matched modified updated inserted rows";
+    done swapped acquired granted affected matched modified changed updated inserted rows";
 const FAILURES: &str = "err error errno exception fail failed failure rejected refused denied aborted conflict dropped \
     skipped unknown timeout timedout timed indeterminate maybe ambiguous uncertain missing";
-const OUTCOMES: &str =
-    "status code rc result outcome state reason reply response found exists existed loaded present hit deleted";
+const OUTCOMES: &str = "status code rc exit sqlstate result outcome state reason reply response found exists existed loaded present hit deleted";
 const OBJECTS: &str = "db database table keyspace namespace ns bucket collection queue topic stream partition lock account \
-    name path file resource tenant column field slot row";
-/// Parts of the texts of errors.
-const ERRORS: [&str; 16] = [
-    "err",
-    "fail",
-    "conflict",
-    "mismatch",
-    "reject",
-    "refus",
-    "denied",
-    "abort",
-    "timeout",
-    "timed",
-    "unknown",
-    "maybe",
-    "unavailable",
-    "notfound",
-    "not found",
-    "not_found",
-];
+    name path resource tenant column field slot row";
+/// How the words of errors begin.
+const ERRORS: &str = "err fail conflict mismatch reject refus denied abort timeout timed deadline unknown maybe unavailable \
+    exception cancel invalid dropped notfound precondition";
 const MAX_FIELDS: usize = 1000;
 const MAX_FUNCTIONS: usize = 64;
 const MAX_VALUES: usize = 8;
@@ -70,11 +53,10 @@ enum Class {
     Harmless,
 }
 
-/// The words of the last name in a path.
-fn words(path: &str) -> Vec<String> {
-    let name = path.rsplit('.').next().unwrap_or(path);
+/// The words of a name or a text, in lower case.
+fn words(text: &str) -> Vec<String> {
     let mut spaced = String::new();
-    for (before, letter) in " ".chars().chain(name.chars()).zip(name.chars()) {
+    for (before, letter) in " ".chars().chain(text.chars()).zip(text.chars()) {
         spaced.extend((before.is_lowercase() && letter.is_uppercase()).then_some(' '));
         spaced.extend(if letter.is_alphabetic() { letter } else { ' ' }.to_lowercase());
     }
@@ -82,7 +64,7 @@ fn words(path: &str) -> Vec<String> {
 }
 
 fn class(path: &str, value: &Value) -> Class {
-    let words = words(path);
+    let words = words(path.rsplit('.').next().unwrap_or(path));
     let is_in = |list: &str, word: &String| list.split_whitespace().any(|known| known == word);
     let has = |list: &str| words.iter().any(|word| is_in(list, word));
     let ends = |list: &str| words.last().is_some_and(|word| is_in(list, word));
@@ -94,6 +76,7 @@ fn class(path: &str, value: &Value) -> Class {
         }
         () if has("prev previous") && ends("index hash") => Class::Version,
         () if words.len() == 1 && ends(OBJECTS) => Class::Object,
+        () if has("err error exception failure") && ends("msg message description") => Class::Failure,
         () if ends(HARMLESS) && !(ends("count") && has(SUCCESSES)) => Class::Harmless,
         () if ends("timeout") && value.as_bool().is_none() => Class::Harmless,
         () if has(FAILURES) => Class::Failure,
@@ -112,7 +95,21 @@ fn is_zero(value: &Value) -> bool {
 }
 
 fn is_error_text(value: &Value) -> bool {
-    value.as_str().is_some_and(|text| text.len() < 200 && ERRORS.iter().any(|part| text.to_lowercase().contains(part)))
+    let is_error = |word: &String| word == "not" || ERRORS.split_whitespace().any(|start| word.starts_with(start));
+    value.as_str().is_some_and(|text| text.len() < 200 && words(text).iter().any(is_error))
+}
+
+fn is_success_text(value: &Value) -> bool {
+    value.as_str().is_some_and(|text| SUCCESSES.split_whitespace().any(|word| word.eq_ignore_ascii_case(text)))
+}
+
+/// Whether a value may be an id, a counter or a time.
+fn may_be_id(value: &Value) -> bool {
+    match value {
+        Value::Int(number) => *number > 1,
+        Value::Str(text) => text.contains(|letter: char| letter.is_ascii_digit()),
+        other => other.as_bool().is_none(),
+    }
 }
 
 fn is_http_error(value: &Value) -> bool {
@@ -135,6 +132,9 @@ struct Suspect {
     varies: bool,
     splits_keys: bool,
     by_key: HashMap<Value, Value>,
+    /// Whether its values may be ids, and none has occurred twice in a group on one key.
+    is_unique: bool,
+    seen: BTreeSet<(usize, Option<Value>, Value)>,
     is_in_reads: bool,
     is_in_changes: bool,
     has_failure: bool,
@@ -193,7 +193,8 @@ impl Suspects {
                 }
                 Class::Condition => is_set && *value != Value::Bool(false),
                 Class::Other => {
-                    is_error_text(value) && !value.as_str().is_some_and(|text| text.contains(['/', '.', ':']))
+                    // A random id may have any letters.
+                    !may_be_id(value) && is_error_text(value)
                 }
                 _ => false,
             };
@@ -203,6 +204,9 @@ impl Suspects {
             }
             suspect.remarkable = suspect.remarkable.or((differs || is_failure || suspect.splits_keys).then_some(at));
             suspect.varies |= differs;
+            if suspect.is_unique && suspect.seen.len() < MAX_KEYS {
+                suspect.is_unique = may_be_id(value) && suspect.seen.insert((number, key.cloned(), value.clone()));
+            }
             suspect.has_failure |= is_failure;
             suspect.is_in_reads |= is_read && !is_zero(value);
             suspect.is_in_changes |= !is_read && !is_zero(value);
@@ -226,19 +230,26 @@ impl Suspects {
                 Class::Lifetime => suspect.is_in_changes,
                 Class::Version => suspect.values.len() > 1 || is_of_changes && is_partial,
                 Class::Success | Class::Failure | Class::Outcome => suspect.has_failure || suspect.varies,
-                Class::Object => suspect.splits_keys,
+                // Operations have names too.
+                Class::Object => suspect.splits_keys && !(suspect.is_unique && path.eq_ignore_ascii_case("name")),
                 Class::Other => {
-                    let is_notable = are_flags || are_codes || is_of_changes || is_in_operation(path);
+                    let is_id = suspect.is_unique && !is_partial;
+                    let has_success = suspect.values.iter().any(is_success_text);
+                    let is_notable =
+                        are_flags || are_codes || has_success || is_of_changes && !is_id || is_in_operation(path);
                     suspect.has_failure || is_notable && (suspect.varies || is_partial)
                 }
                 Class::Harmless => false,
             }
         };
         let (path, suspect) = self.fields.iter().filter(matters).min_by_key(|(_, suspect)| suspect.class)?;
+        let advice = match suspect.class {
+            Class::Lifetime => "Only a model of your own can check times; in [history], set".to_owned(),
+            _ => format!("In [history], set {}; or", suspect.advice(path, key)),
+        };
         let text = format!(
-            "the field `{path}` is not understood, and may change the verdict. In [history], set {}; or `ignore = [\"{path}\"]` if \
-             it does not matter",
-            suspect.advice(path, key)
+            "the field `{path}` is not understood, and may change the verdict. {advice} `ignore = [\"{path}\"]` if it \
+             does not matter"
         );
         Some((suspect.remarkable.unwrap_or(suspect.first), text))
     }
@@ -252,7 +263,7 @@ fn is_in_operation(path: &str) -> bool {
 
 impl Suspect {
     fn new(class: Class, first: At) -> Self {
-        let (values, groups, by_key) = Default::default();
+        let (values, groups, by_key, seen) = Default::default();
         let (varies, splits_keys, is_in_reads, is_in_changes, has_failure) = Default::default();
         Self {
             class,
@@ -263,6 +274,8 @@ impl Suspect {
             varies,
             splits_keys,
             by_key,
+            is_unique: true,
+            seen,
             is_in_reads,
             is_in_changes,
             has_failure,
@@ -273,12 +286,22 @@ impl Suspect {
         let role = |name: &str| format!("`roles.\"{path}\" = \"{name}\"`");
         let are_flags = self.values.iter().all(|value| value.as_bool().is_some())
             || self.class == Class::Success && self.values.iter().all(|value| matches!(value, Value::Int(0..=1)));
-        let are_outcomes = self.has_failure || self.values.iter().any(is_http_error);
-        let is_vague = ["unknown", "time", "indeterminate", "maybe", "ambiguous", "uncertain", "err"];
+        let are_outcomes = self.has_failure || self.values.iter().any(|it| is_http_error(it) || is_success_text(it));
+        let is_vague = [
+            "unknown",
+            "time",
+            "indeterminate",
+            "maybe",
+            "ambiguous",
+            "uncertain",
+            "err",
+            "deadline",
+            "unavailable",
+            "cancel",
+        ];
         let is_vague = |text: &str| is_vague.iter().any(|part| text.to_lowercase().contains(part));
         match self.class {
             Class::Object => format!("`key = {:?}` if it is part of the key", [&[path.to_owned()][..], key].concat()),
-            Class::Lifetime => "nothing: no built-in model has times, but a model of your own can read it".to_owned(),
             Class::Condition | Class::Version if are_flags => {
                 format!("{} if true means that the key must be absent", role("if-absent"))
             }
@@ -293,12 +316,12 @@ impl Suspect {
                 role("applied")
             ),
             Class::Condition => format!(
-                "{} if a change needs the key to have this version (a change that needs a value is a `cas` in `operations`)",
+                "{} if a change needs the key to have this version, or \"if-value\" if it needs this value",
                 role("if-version")
             ),
             Class::Version | Class::Other if !are_outcomes => format!(
-                "{} if a change needs the key to have this version, \"version\" if it is the version that an operation returned, \
-                 or \"outcome\" if it says how it ended",
+                "{} if a change needs the key to have this version, \"if-value\" if it needs this value, \"version\" if it is \
+                 the version that an operation returned, or \"outcome\" if it says how it ended",
                 role("if-version")
             ),
             _ => {
@@ -311,7 +334,9 @@ impl Suspect {
                 };
                 let is_bad = |value: &Value| is_error_text(value) || is_http_error(value);
                 let is_good = |value: &Value| {
-                    !is_bad(value) && (self.values.iter().any(is_bad) && self.class != Class::Failure || is_zero(value))
+                    let is_other = self.values.iter().any(is_bad) && self.class != Class::Failure;
+                    !is_bad(value)
+                        && (is_other || is_zero(value) || is_success_text(value) || *value == Value::Int(200))
                 };
                 let fail =
                     listed(&|value| !is_good(value) && !is_open(value) && !matches!(value, Value::Int(404 | 412)));

@@ -227,8 +227,8 @@ impl Unused {
         }
     }
 
-    /// `warns`: whether to name the fields that may matter.
-    pub(super) fn report(self, warns: bool, source: &mut Source, into: &mut Reading) {
+    /// `warns`: whether a warning may name a field.
+    pub(super) fn report(self, warns: impl Fn(&str) -> bool, source: &mut Source, into: &mut Reading) {
         let listed = |names: Vec<&String>| names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
         const ADVICE: &str = "name or `ignore` it in [history]; `causet init --from FILE` proposes that section";
         if !self.unseen.is_empty() && !into.history.is_empty() {
@@ -250,8 +250,8 @@ impl Unused {
                     format!("no {missing}, and {} is not understood; {ADVICE}", listed(self.names.iter().collect()));
                 into.skipped.push("the whole history", reason);
             }
-            None if warns && self.names.iter().any(|name| matters(&name)) => {
-                let names = listed(self.names.iter().filter(matters).collect());
+            None if self.names.iter().any(|name| warns(name) && matters(&name)) => {
+                let names = listed(self.names.iter().filter(|name| warns(name) && matters(name)).collect());
                 source.warn(format!("a field that is not understood may change the verdict: {names}; {ADVICE}"));
             }
             None => {}

@@ -40,6 +40,20 @@ fn the_advice_about_a_field_settles_the_verdict() {
         "put 'input':3,'basis':'t1','output':'t3'",
     ];
     settled(&winners, 2, &["roles"], 1);
+    let swaps = [first, "put 'input':2,'expected':1", "put 'input':3,'expected':1"];
+    check("unread-fields", &swaps, PLAIN, 3, &["\"if-value\""]);
+    for (length, code) in [(2, 0), (3, 1)] {
+        check("unread-fields", &swaps[..length], ("roles.expected = \"if-value\"", ""), code, &[]);
+    }
+    settled(&["put 'input':1,'output':{'ok':true}", "put 'input':2,'output':{'ok':false}", read], 2, &["roles"], 0);
+    settled(&["put 'input':1,'output':1", "put 'input':2,'output':0", "get 'output':2"], 2, &["roles"], 1);
+    settled(&["put 'input':1,'output':'done'", "put 'input':2,'output':'ErrBusy'", read], 2, &["roles", "words"], 0);
+    settled(
+        &["put 'input':1,'grpc':'OK'", "put 'input':2,'grpc':'DEADLINE_EXCEEDED'", read],
+        2,
+        &["roles", "words"],
+        0,
+    );
     settled(&["put 'input':1,'nx':true", "put 'input':2,'nx':true"], 1, &["roles"], 1);
     settled(&["put 'input':1,'committed':true", "put 'input':2,'committed':false", read], 2, &["roles"], 0);
     settled(&[first, "put 'input':2,'in_doubt_maybe':true", read], 2, &["roles"], 0);

@@ -38,6 +38,7 @@ pub enum Layout {
     ValueFirst,
 }
 
+/// What a change needs of its key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Condition {
     None,
@@ -47,6 +48,7 @@ pub enum Condition {
     Value(Value),
 }
 
+/// How a change ended.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
     /// With the new version, if it is reported.
