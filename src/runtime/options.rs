@@ -26,9 +26,6 @@ const DEFAULTS: &[(&str, &str)] = &[
 const LAYOUT_OPTIONS: &[(&str, &[&str])] =
     &[("kv", &["replicas", "reads", "writes", "virtual-nodes"]), ("spanner", &["shards"]), ("mapreduce", &["reduces"])];
 
-/// The systems whose servers can be rebuilt: all that they can't restore otherwise is in Raft's log.
-const REBUILDABLE: &[&str] = &["raft", "cache", "filestore", "spanner"];
-
 const MOST_SERVERS: usize = 64;
 const MOST_CLIENTS: usize = 4096;
 const SHORTEST_SECRET: usize = 16;
@@ -138,10 +135,9 @@ impl ServeOptions {
             return Err(format!("--initial-members {members}: expected 1 to {servers}, the size of --cluster"));
         }
         if self.rebuild && !self.can_rebuild(about) {
-            return Err(format!(
-                "--rebuild needs three or more servers of {}, or a worker of mapreduce",
-                REBUILDABLE.join(", ")
-            ));
+            let systems =
+                "raft, cache, filestore, spanner, kv with replicas and writes of at least 2, or mapreduce (not n1)";
+            return Err(format!("--rebuild needs three or more servers of {systems}"));
         }
         let each = MOST_CLIENTS.min(60_000 / servers);
         Ok(Layout {
@@ -152,11 +148,18 @@ impl ServeOptions {
         })
     }
 
-    /// The other servers must be able to elect a leader without this one.
+    /// The other servers must have all acknowledged data, and be able to elect a leader without this one.
     fn can_rebuild(&self, about: &SystemInfo) -> bool {
-        // The workers of MapReduce store nothing.
-        let is_worker = about.entry.id == "mapreduce" && self.index > 0;
-        (REBUILDABLE.contains(&about.entry.id) || is_worker) && self.cluster.len() >= 3
+        let setup = Setup { options: self.options.clone(), ..Setup::default() };
+        let is_replaceable = match about.entry.id {
+            // All that they can't restore otherwise is in Raft's log.
+            "raft" | "cache" | "filestore" | "spanner" => true,
+            "kv" => ["replicas", "writes"].iter().all(|name| setup.number(about, name) >= 2),
+            // Its workers store nothing.
+            "mapreduce" => self.index > 0,
+            _ => false,
+        };
+        is_replaceable && self.cluster.len() >= 3
     }
 
     /// What an operator can do about a folder that has lost data.

@@ -235,11 +235,15 @@ impl Server {
         if !self.same_ring(from, ring, out) || self.members.ready + 1 < ring {
             return;
         }
+        out.send_after(out.last_barrier(), from, Message::Copied { ring, versions: self.data_of(from) });
+    }
+
+    /// All that this server has of the keys of a replica.
+    pub(super) fn data_of(&self, replica: NodeId) -> Vec<(String, Versions)> {
         let keys: BTreeSet<&String> =
             self.replica.data.keys().chain(self.replica.hints.keys().map(|(_, key)| key)).collect();
-        let wanted = keys.into_iter().filter(|key| self.members.homes(key).contains(&from));
-        let versions: Vec<(String, Versions)> = wanted.map(|key| (key.clone(), self.replica.read(key))).collect();
-        out.send_after(out.last_barrier(), from, Message::Copied { ring, versions });
+        let wanted = keys.into_iter().filter(|key| self.members.homes(key).contains(&replica));
+        wanted.map(|key| (key.clone(), self.replica.read(key))).collect()
     }
 
     /// A previous replica has sent its data.

@@ -21,6 +21,7 @@ mod invariants;
 mod level;
 mod members;
 mod mutants;
+mod rebuild;
 mod replica;
 mod ring;
 mod sync;
@@ -186,6 +187,7 @@ pub struct Server {
     setup: Setup,
     members: Members,
     replica: Replica,
+    rebuild: Option<rebuild::Rebuild>,
     jobs: BTreeMap<u64, Job>,
     /// The number of the last job. It starts at a random number, so that responses to an earlier incarnation match none.
     last_job: u64,
@@ -200,6 +202,7 @@ impl Server {
             setup: setup.clone(),
             members: Members::new(setup),
             replica: Replica::new(setup),
+            rebuild: None,
             jobs: BTreeMap::new(),
             last_job: 0,
             turn: 0,
@@ -208,6 +211,9 @@ impl Server {
     }
 
     fn message(&mut self, from: NodeId, message: Message, out: &mut Out<'_>) {
+        if self.intercept(from, &message, out) {
+            return;
+        }
         match message {
             Message::Get { request, key, need, seen } => self.get((from, request), &key, need, seen, out),
             Message::Put { request, key, version, mode } => self.put((from, request), &key, version, mode, out),
@@ -274,6 +280,7 @@ impl Process for Server {
         self.follow_rings(&input, out);
         match input {
             NodeInput::Start(found) => {
+                self.resume_rebuild(&found.records, out);
                 found.records.into_iter().for_each(|record| self.replica.recover(record));
                 self.last_job = out.random().next() >> 16;
                 self.step.push(Event::Started);
@@ -282,6 +289,7 @@ impl Process for Server {
             NodeInput::Message { from, message } => self.message(from, message, out),
             NodeInput::Timer(Timer { name: "again", key, .. }) => self.again(key, out),
             NodeInput::Timer(Timer { name: "sync", .. }) => self.sync(out),
+            NodeInput::Timer(Timer { name: "rebuild", .. }) => self.ask_for_data(out),
             NodeInput::Durable(barrier) => {
                 self.replica.durable(barrier, &mut self.step);
                 self.data_is_durable(barrier, out);

@@ -125,6 +125,19 @@ fn lost_servers_are_refused_until_they_are_rebuilt() {
 }
 
 #[test]
+fn all_servers_of_kv_are_rebuilt_in_turn() {
+    let mut team = Team::with_value("kv", "rebuild-kv", "value");
+    for server in 1..=3 {
+        team.kill(server);
+        fs::remove_dir_all(team.folder(server)).unwrap();
+        team.start(server, &["--rebuild"]);
+        team.await_line(server, "rebuilt keys=1");
+        assert_eq!(team.client(server).say("GET key"), "value");
+    }
+    assert_refused(&mut Team::new("kv", "one-copy").command(1, &["--rebuild", "--option=writes=1"]), "--rebuild needs");
+}
+
+#[test]
 fn a_rebuilt_server_of_the_file_store_gets_its_chunks_again() {
     let mut team = Team::with_value("filestore", "rebuild-filestore", &"x".repeat(20_000));
     team.kill(2);
