@@ -153,8 +153,9 @@ fn the_files_of_the_later_release_open_whole() {
     assert_eq!(spans(&folder, "traces.parquet"), spans(&folder, "traces.jsonl"));
     stdout(&folder, "check run", 0);
     let text = fs::read_to_string(folder.join("report.json")).unwrap();
-    let report: causet::outcome::FullReport = serde_json::from_str(&text).unwrap();
-    assert_none_lost(fields(&parse(&text), "").difference(&fields(&serde_json::to_value(report).unwrap(), "")));
+    serde_json::from_str::<causet::outcome::FullReport>(&text).unwrap();
+    let written = parse(&stdout(&folder, "check history.jsonl --report json", 1));
+    assert_none_lost(fields(&parse(&text), "").difference(&fields(&written, "")));
 }
 
 #[test]
