@@ -13,6 +13,7 @@ import causet
 from causet import spark
 
 ENGINE = Path(__file__).with_name("serial_engine.py")
+UNCHECKED = "--model-option=results=unchecked"
 INCIDENT = TESTDATA / "rides/locked-table.jsonl.zst"
 
 
@@ -113,8 +114,9 @@ def test_false_is_a_refusal_only_if_no_key_has_booleans(tmp_path: Path) -> None:
     rows = [step(1, "enqueue", "jobs", input=1, output=False), step(2, "dequeue", "jobs", output=None)]
     assert same_check(write(tmp_path / "h.jsonl", rows))["verdict"] == "holds"
     path = write(tmp_path / "h.jsonl", [step(0, "enqueue", "flags", input=True), *rows])
-    assert embedded("check", path)["verdict"] == "violated"
-    assert "`enqueue` returns false" in error(split("check", path))
+    assert [run("check", path)["verdict"] for run in (embedded, split)] == ["unknown", "unknown"]
+    assert embedded("check", path, UNCHECKED)["verdict"] == "violated"
+    assert "`enqueue` returns false" in error(split("check", path, UNCHECKED))
 
 
 def test_an_unread_field_or_result_in_any_range_makes_the_verdict_unknown(tmp_path: Path) -> None:
@@ -143,7 +145,7 @@ def test_a_boolean_is_noticed_among_values_of_many_shapes(tmp_path: Path) -> Non
     path = write(tmp_path / "h.jsonl", [*rows, step(len(rows), "enqueue", "jobs", input=1, output=False)])
     engine = [f"--engine={word}" for word in [sys.executable, ENGINE]]
     command = [causet.executable(), "cluster", *engine, "check", path, "--model=fifo-queue", "--partitions=3"]
-    assert "`enqueue` returns false" in error(report(command))
+    assert "`enqueue` returns false" in error(report([*command, UNCHECKED]))
 
 
 def test_a_pending_write_of_null_is_refused_if_null_is_written(tmp_path: Path) -> None:
