@@ -40,12 +40,16 @@ def main() -> None:
         for name, (history, code) in ROWS.items():
             if options.only not in name:
                 continue
-            commands = [setup.causet("check", setup.file(history), "--model", m) for m in ("kv", "plain.py", "marked.py")]
+            commands = [
+                setup.causet("check", setup.file(history), "--model", m) for m in ("kv", "plain.py", "marked.py")
+            ]
             runs = [measure(command, LIMIT_SECONDS, setup.scratch) for command in commands]
             for run in runs:
                 if run.code not in (code, None):
                     sys.exit(f"{run.command}: exit code {run.code}\n{run.errors}")
-            cells = ["undecided" if run.code is None else f"{run.cpu:.2f} s ({run.cpu / runs[0].cpu:.0f}x)" for run in runs]
+            cells = [
+                "undecided" if run.code is None else f"{run.cpu:.2f} s ({run.cpu / runs[0].cpu:.0f}x)" for run in runs
+            ]
             print(f"| {name} | {' | '.join(cells)} |", flush=True)
 
 

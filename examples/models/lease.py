@@ -1,4 +1,4 @@
-"""A lease that may expire at any time. Each grant has a larger fencing token, and storage refuses the tokens before it."""
+"""A lease that may expire at any time. Each grant has a larger fencing token; storage refuses earlier ones."""
 
 
 def initial():

@@ -1,4 +1,7 @@
-"""Speaks Causet's model protocol (docs/models.md) for the Python file that is its argument. It needs only the standard library."""
+"""Speaks Causet's model protocol (docs/models.md) for the Python file that is its argument.
+
+It needs only the standard library, of Python 3.8 or later.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,8 @@ import signal
 import sys
 import time
 import types
-from typing import Any, Callable, Hashable, Iterator, NoReturn
+from collections.abc import Callable, Iterator
+from typing import Any, NoReturn
 
 VERSION = 1
 # A reply ends early after this time, so that a batch of slow steps is not taken for a hang.
@@ -21,6 +25,8 @@ ON_DEMAND = {"process": "process", "call_time": "time", "return_time": "time", "
 ATOMS = frozenset({int, str, bytes, type(None)})
 
 Json = Any
+# A hashable copy of a value.
+Frozen = object
 
 
 class ModelError(Exception):
@@ -105,11 +111,11 @@ def is_immutable(state: Any) -> bool:
     return not mutable_dataclasses
 
 
-def freeze(value: Any) -> Hashable:
+def freeze(value: Any) -> Frozen:
     """A hashable copy. Two copies are equal if the values are equal and have the same types: `True` is not 1."""
     kind = type(value)
     if kind in ATOMS:
-        return value  # type: ignore[no-any-return]
+        return value
     if isinstance(value, (int, float, str)):
         # NaN is not equal to itself.
         return kind, value if value == value else None
@@ -160,11 +166,11 @@ class Runner:
     def forget(self) -> None:
         self.states: list[Any] = []
         # By state: its frozen copy, if it could be changed in place.
-        self.frozen_states: list[Hashable | None] = []
-        self.numbers: dict[Hashable, int] = {}
+        self.frozen_states: list[Frozen | None] = []
+        self.numbers: dict[Frozen, int] = {}
         self.operations: list[Operation] = []
         # By operation: its lists and dicts, and their frozen copy.
-        self.mutable_parts: list[tuple[list[Json], Hashable] | None] = []
+        self.mutable_parts: list[tuple[list[Json], Frozen] | None] = []
         # The operation that the model works on.
         self.current: int | None = None
 
@@ -263,13 +269,13 @@ def as_list(states: Any, state: Any) -> list[Any]:
     """The result of `step` as a list, unless it looks like one state or like Porcupine's pair of a flag and a state."""
     is_pair = isinstance(states, tuple) and len(states) == 2 and isinstance(states[0], bool)
     is_collection = isinstance(states, (list, tuple, set, frozenset)) and type(states) is not type(state)
-    if isinstance(states, Iterator) or (states is not state and (states == () or is_collection and not is_pair)):
+    if isinstance(states, Iterator) or (states is not state and (states == () or (is_collection and not is_pair))):
         return list(states)
     raise ModelError(f"`step` returned {states!r:.200}; expected a list of the next states, [] if there is none")
 
 
 def main() -> None:
-    # The protocol gets its own descriptors, which neither the model nor the programs that it starts can use by accident.
+    # The protocol gets its own descriptors, which the model and the programs that it starts can't use by accident.
     requests, replies = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     os.dup2(2, 1)
