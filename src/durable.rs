@@ -15,7 +15,6 @@ pub(crate) fn sync_folder(folder: &Path) -> io::Result<()> {
 
 /// Creates a folder if it is missing, and locks a file in it until the result is dropped; `None` if another process has
 /// the lock. The content of the file is never changed.
-#[expect(clippy::disallowed_methods, reason = "it waits for another process")]
 pub(crate) fn lock_folder(folder: &Path, name: &str) -> io::Result<Option<File>> {
     if !folder.is_dir() {
         fs::create_dir_all(folder)?;
