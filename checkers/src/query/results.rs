@@ -360,7 +360,7 @@ fn are_ids<'h>(mut ops: impl Iterator<Item = &'h Operation>) -> bool {
     let mut seen = HashSet::with_hasher(HASHER);
     ops.all(|op| {
         let is_id = match &op.output {
-            Value::Int(number) => *number > 0 && !is_http_status(&op.output) || *number > 0 && seen.len() > 20,
+            Value::Int(number) => *number > 0 && (!is_http_status(&op.output) || seen.len() > 20),
             Value::Str(text) => text.contains(|letter: char| letter.is_ascii_digit()) && !looks_like_error(&op.output),
             output => *output == Value::Bool(false),
         };

@@ -339,7 +339,7 @@ impl Operation {
         match refusal {
             Refusal::NoKey if GETS.contains(&function) => self.output = Some(Value::Nil),
             Refusal::NoKey if self.is_guarded => {
-                self.output = Some(record_of([("found", Some(false.into())), ("", None)]))
+                self.output = Some(record_of([("found", Some(false.into())), ("", None)]));
             }
             Refusal::NoKey if DELETES.contains(&function) => self.output = Some(false.into()),
             _ if self.is_guarded || ATTEMPTS.contains(&function) => self.output = Some(false.into()),
