@@ -157,7 +157,7 @@ impl Session {
             outbox.close();
             // A client that is still sending its pipeline must get to the point where it reads.
             let _ = tokio::io::copy(&mut reading, &mut tokio::io::sink()).await;
-            std::future::pending().await
+            std::future::pending::<()>().await;
         };
         tokio::select! {
             biased;
