@@ -1,38 +1,29 @@
 //! Checks histories, or the operations in traces: one verdict for each input and property.
 
+use super::check_results::{STRONGEST, explain, has_nothing_for, judge};
 use super::clocks::KnownOrder;
 use super::merge::{SingleClients, runs_backwards};
-use super::own_model::ADVICE;
 use super::read::read_streams;
-use super::suggest::{renamed, suggestion};
+use super::suggest::renamed;
 use super::why::{Checked, Surroundings};
 use super::workload::Workload;
 use super::{Context, Data, Done, Inputs, Limits, OperationOrder, faults};
-use crate::causal::{place, span_ref};
 use crate::config::FailOn;
 use crate::external::{ModelProgram, ModelSession};
 use crate::extract::Rule;
 use crate::formats::input;
 use crate::outcome::{
-    Answer, CheckResult, Circumstances, FullReport, InputAccount, InputError, LevelAnswer, Measured, RemarkKind,
-    Report, Unknown, path_from,
+    Answer, CheckResult, Circumstances, FullReport, InputAccount, InputError, RemarkKind, Report, Unknown, path_from,
 };
-use crate::store::{ReadPosition, SpanStore};
+use crate::store::SpanStore;
 use crate::why::CheckedAs;
 use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
-use causet_checkers::properties::{self, Standing, overall};
-use causet_checkers::verdict::Verdict;
-use causet_checkers::{Clocks, Outcome, Prepared, Query, QueryError, Shrink, models, prepare};
+use causet_checkers::properties;
+use causet_checkers::{Clocks, Query, Shrink, prepare};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
-
-/// The property whose result lists all levels.
-const STRONGEST: &str = "strongest";
-
-/// Steps of the search for each level, unless there is another limit: a few seconds.
-const LEVEL_STEPS: u64 = 30_000_000;
 
 pub(super) const RUNS_BACKWARDS: &str =
     "times run backwards, but the lines are the order of the events; if logs were concatenated, use --order time";
@@ -318,8 +309,7 @@ impl CheckOptions {
         context: &Context,
         report: &mut FullReport,
     ) {
-        let lost = source.lost.as_ref().filter(|_| !self.lenient);
-        let lost = lost.map(|lost| Unknown::new("missing-data", format!("{lost}; `lenient` checks the rest")));
+        let lost = source.lost_data().filter(|_| !self.lenient);
         let order = match history.is_empty() {
             true => Ok(KnownOrder::Times(Clocks::Exact)),
             false => self.order.of(history, source.spans).map_err(|missing| Unknown::new("missing-data", missing)),
@@ -332,7 +322,8 @@ impl CheckOptions {
             Some(_) => Some(Answer::Unknown),
             None => has_nothing_for(history, property).then_some(Answer::Empty),
         };
-        let options = [source.model_options, &self.model_options].concat();
+        let of_run = Vec::from_iter(source.run.as_ref().map(|_| crate::lab::unchecked_results()));
+        let options = [&of_run, source.model_options, &self.model_options].concat();
         let query = Query {
             model: self.model.as_deref(),
             options: &options,
@@ -417,15 +408,6 @@ impl CheckOptions {
     }
 }
 
-impl KnownOrder {
-    fn check(&self, prepared: &Prepared<'_>, property: &str) -> Result<Outcome, QueryError> {
-        match self {
-            Self::Times(clocks) => prepared.check_with_clocks(property, clocks),
-            Self::Causal(order) => prepared.check_in_order(property, order),
-        }
-    }
-}
-
 /// Reports the stages of a check as progress.
 fn stages(context: &Context) -> Stages {
     let context = context.clone();
@@ -435,134 +417,6 @@ fn stages(context: &Context) -> Stages {
             CheckStage::Minimizing => "minimizing counterexamples",
         });
     })
-}
-
-/// The result for a property; for `strongest`, also those for the weakest levels that are violated.
-fn judge(
-    history: &History,
-    (prepared, query, order): (&Prepared<'_>, &Query<'_>, &KnownOrder),
-    about: &Circumstances<'_>,
-    source: &Source<'_>,
-    context: &Context,
-) -> Result<Vec<CheckResult>, QueryError> {
-    let begin = context.now();
-    let since = |begin: Duration| context.now().saturating_sub(begin).as_secs_f64() * 1e3;
-    if about.property != STRONGEST {
-        let outcome = order.check(prepared, about.property)?;
-        let mut result = result_of(history, &outcome, about, source, since(begin));
-        source.locate_doubt(&mut result, history, prepared);
-        return Ok(vec![result]);
-    }
-    // A level that is hard to decide must not hide the others.
-    let steps = Some(query.budget.steps.unwrap_or(LEVEL_STEPS));
-    let query = &Query { budget: Budget { steps, ..query.budget.clone() }, ..query.clone() };
-    let prepared = &prepared.again(history, query)?;
-    if let KnownOrder::Times(clocks) = order {
-        clocks.fit(history)?;
-    }
-    let check = |level| order.check(prepared, level).expect("levels are properties");
-    let levels = prepared.levels_by(check);
-    let verdict = overall(&levels);
-    let model = &source.model_name(prepared.model());
-    let about = Circumstances { elapsed_ms: since(begin), model, ..about.clone() };
-    let mut results = vec![CheckResult {
-        levels: levels.iter().map(level_answer).collect(),
-        counterexamples: Vec::new(),
-        ..CheckResult::new(history, &verdict, &about)
-    }];
-    unless_silent(&mut results[0]);
-    source.locate_doubt(&mut results[0], history, prepared);
-    for level in levels.iter().filter(|level| level.is_limit && level.holds == Some(false)) {
-        let Some(outcome) = &level.outcome else { continue };
-        let about = Circumstances { property: level.level, ..about.clone() };
-        // The question was which levels hold, not whether this one does.
-        results.push(CheckResult { counts: false, ..result_of(history, outcome, &about, source, 0.0) });
-    }
-    Ok(results)
-}
-
-fn level_answer(standing: &Standing) -> LevelAnswer {
-    LevelAnswer {
-        level: standing.level.to_owned(),
-        answer: match standing.holds {
-            None => Answer::Unknown,
-            Some(true) => Answer::Holds,
-            Some(false) => Answer::Violated,
-        },
-        is_limit: standing.is_limit,
-        weaker: standing.weaker.iter().map(|&level| level.to_owned()).collect(),
-        measures: match standing.outcome.as_ref().map(|outcome| &outcome.verdict) {
-            Some(Verdict::Holds(witness)) => witness.measures.iter().map(Measured::from).collect(),
-            _ => Vec::new(),
-        },
-    }
-}
-
-/// Whether a history has no operation that a property is about. Availability is also about those that failed.
-fn has_nothing_for(history: &History, property: &str) -> bool {
-    history.is_empty() && (history.failed() == 0 || !matches!(property, "available" | "totally-available"))
-}
-
-/// Without a single response, nothing could be wrong, and nothing was checked.
-fn unless_silent(result: &mut CheckResult) {
-    if result.answer == Answer::Holds && result.pending == result.operations {
-        result.answer = Answer::Empty;
-        result.levels.clear();
-    }
-}
-
-fn result_of(
-    history: &History,
-    outcome: &Outcome,
-    about: &Circumstances<'_>,
-    source: &Source<'_>,
-    elapsed_ms: f64,
-) -> CheckResult {
-    let model = &source.model_name(outcome.model);
-    let about = Circumstances {
-        elapsed_ms,
-        model,
-        partitions: outcome.partitions as u64,
-        undecided: &outcome.unknown,
-        ..about.clone()
-    };
-    let mut result = CheckResult::new(history, &outcome.verdict, &about);
-    unless_silent(&mut result);
-    for operation in result.counterexamples.iter_mut().flat_map(|example| &mut example.operations) {
-        let Some(position) = history.position(operation.index as usize) else { continue };
-        if let Some(spans) = source.spans {
-            let span = span_ref(spans, position as usize);
-            (operation.span_id, operation.place) = (Some(span.span_id), span.place);
-            continue;
-        }
-        let position = ReadPosition::from_bits(position);
-        if let Some((unit, number)) = position.get() {
-            let file = position.input().and_then(|at| source.files.get(at));
-            operation.place = Some(place(file.map_or(source.input, |file| file), unit, number));
-        }
-    }
-    if let Some(cause) = result.cause.as_mut().filter(|cause| cause.kind == "unsupported")
-        && let Some(entry) = models::find(outcome.model)
-        && history.functions().iter().any(|name| entry.functions.iter().all(|known| known.name != name))
-    {
-        let detail = suggestion(history, Some(outcome.model)).unwrap_or_else(|| cause.detail.clone());
-        cause.detail = format!("{detail}; {ADVICE}");
-    }
-    result
-}
-
-/// If no model knows the operations, they may only have other names.
-fn explain(error: &QueryError, history: &History) -> String {
-    match error {
-        QueryError::AmbiguousModel { candidates, .. } if candidates.is_empty() => {
-            format!("{}; {ADVICE}", suggestion(history, None).unwrap_or_else(|| error.to_string()))
-        }
-        // The name is from the folder of a run.
-        QueryError::UnknownModel { name, .. } if ModelProgram::is_name(name) => {
-            format!("the model `{name}` is a program, which runs only if --model or --model-command names it")
-        }
-        _ => error.to_string(),
-    }
 }
 
 /// An absolute path, made without access to the file system.
