@@ -55,6 +55,11 @@ impl ModelArguments {
             _ if self.model_timeout.is_some() => {
                 return Err("--model-timeout is for --model FILE.py and --model-command".to_owned());
             }
+            (Some(path), None) if path.contains(['.', '/']) => {
+                return Err(format!(
+                    "--model {path}: expected an id or a Python file; for other programs, use --model-command"
+                ));
+            }
             (id, None) => {
                 request.options.model = id.map(str::to_owned).or(request.options.model);
                 return request.validate().map(|()| request);

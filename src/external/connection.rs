@@ -11,7 +11,7 @@ use crate::harness::ChildProcess;
 use crate::units::show_size;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::io::{self, BufRead, BufReader, PipeReader, Read, Write};
 use std::process::Stdio;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
@@ -193,19 +193,18 @@ fn within_grace<T>(mut poll: impl FnMut() -> Option<T>) -> Option<T> {
     }
 }
 
-/// Passes on the first lines of standard error, and returns the last ones.
+/// Passes on the first lines of standard error, each once because steps are repeated, and returns the last ones.
 fn forward(errors: PipeReader, log: &dyn Fn(&str)) -> VecDeque<String> {
     let (mut errors, mut last) = (BufReader::new(errors), VecDeque::new());
-    for count in 0.. {
+    let mut shown = BTreeSet::new();
+    loop {
         let mut bytes = Vec::new();
         if errors.by_ref().take(MAX_LINE_BYTES).read_until(b'\n', &mut bytes).unwrap_or(0) == 0 {
             break;
         }
         let line = String::from_utf8_lossy(&bytes).trim_end().to_owned();
-        match count {
-            ..MAX_FORWARDED_LINES => log(&line),
-            MAX_FORWARDED_LINES => log("further lines are not shown"),
-            _ => {}
+        if shown.len() <= MAX_FORWARDED_LINES && shown.insert(line.clone()) {
+            log(if shown.len() > MAX_FORWARDED_LINES { "further lines are not shown" } else { &line });
         }
         last.push_back(line);
         last.drain(..last.len().saturating_sub(MAX_QUOTED_LINES));

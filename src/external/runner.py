@@ -230,7 +230,7 @@ class Runner:
         state = self.states[number]
         try:
             states = self.model.step(state, self.operations[operation])
-            if type(states) is not list or states is state:
+            if type(states) is not list or states is state or len(states) == 2:
                 states = as_list(states, state)
         finally:
             if self.frozen_states[number] or self.mutable_parts[operation]:
@@ -267,9 +267,11 @@ class Runner:
 
 def as_list(states: Any, state: Any) -> list[Any]:
     """The result of `step` as a list, unless it looks like one state or like Porcupine's pair of a flag and a state."""
-    is_pair = isinstance(states, tuple) and len(states) == 2 and isinstance(states[0], bool)
-    is_collection = isinstance(states, (list, tuple, set, frozenset)) and type(states) is not type(state)
-    if isinstance(states, Iterator) or (states is not state and (states == () or (is_collection and not is_pair))):
+    is_sequence = isinstance(states, (list, tuple))
+    is_pair = is_sequence and len(states) == 2 and type(states[0]) is bool and type(states[1]) is not bool
+    is_collection = is_sequence or isinstance(states, (set, frozenset, Iterator))
+    may_be_state = states is state or (type(states) is type(state) and type(states) is not list and states != ())
+    if is_collection and not is_pair and not may_be_state:
         return list(states)
     raise ModelError(f"`step` returned {states!r:.200}; expected a list of the next states, [] if there is none")
 

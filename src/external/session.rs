@@ -9,7 +9,7 @@ use super::protocol::{self, Needs, Reply, SeenOperation, VERSION};
 use crate::formats::json_value;
 use causet_checkers::CustomModel;
 use causet_checkers::budget::Stop;
-use causet_checkers::history::{History, OPEN, Value};
+use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::models::{Call, Model, Unsupported};
 use causet_checkers::verdict::CauseKind;
 use foldhash::HashMap;
@@ -268,6 +268,17 @@ impl ModelSession {
     /// Whether the model splits histories in its own way, and not by key.
     pub(crate) fn has_partitions(&self) -> bool {
         self.operations.partitions.is_some()
+    }
+
+    /// An operation with an unknown outcome, if the model was asked about some and allowed none of them.
+    pub(crate) fn refused_unknown(&self, history: &History) -> Option<u32> {
+        let unknown = (0..).zip(history.operations()).filter(|(_, operation)| operation.status == Status::Info);
+        let unknown: HashMap<u32, u32> =
+            unknown.map(|(index, _)| (self.operations.ids[index as usize], index)).collect();
+        let exchange = lock(&self.exchange);
+        let asked = || exchange.steps.iter().filter(|(_, id)| unknown.contains_key(id));
+        let is_refused = asked().all(|&step| exchange.cached(step).is_some_and(<[u32]>::is_empty));
+        asked().map(|(_, id)| unknown[id]).min().filter(|_| is_refused)
     }
 
     /// The flag for searches with this model: a limit raises it, and so does a failure.

@@ -116,6 +116,12 @@ fn part(of: &Performed, promise: &Promise, promises: &[Promise]) -> Counts {
     }
 }
 
+/// The model option for a workload, whose promise does not cover results that its model has no rule for, such as the length
+/// that an `append` returns.
+pub(crate) fn unchecked_results() -> (String, Value) {
+    ("results".to_owned(), "unchecked".into())
+}
+
 /// With `whole_clients`, a client remains one process after operations of unknown outcome, which then stand alone. This is
 /// for `eventual`, which compares the last read of each process: that of a process that has ended says nothing.
 fn build<'a>(
@@ -221,6 +227,7 @@ fn judge_history(
         let budget = Budget { steps: Some(MOST_STEPS), bytes: Some(MOST_BYTES), ..Budget::default() };
         let query = Query {
             model: Some(promise.model),
+            options: &[unchecked_results()],
             property: promise.property,
             shrink,
             budget,

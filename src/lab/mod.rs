@@ -24,6 +24,7 @@ mod witness;
 pub use crate::deprecated::lab::*;
 pub use experiment::{AimedFaults, Chosen, Experiment, FaultChoice, FaultStyle, active_time, fault_choice};
 pub use explore::{Exploration, Explored, explore};
+pub(crate) use judge::unchecked_results;
 pub use judge::{JudgedBy, Judgement, history, judge, judged_history};
 pub use mutants::{Row, kill};
 pub use script::{Played, Script, play};

@@ -309,7 +309,7 @@ impl CheckOptions {
         context: &Context,
         report: &mut FullReport,
     ) {
-        let lost = source.lost_data().filter(|_| !self.lenient);
+        let lost = source.lost.as_ref().filter(|_| !self.lenient).map(|lost| lost_data(lost));
         let order = match history.is_empty() {
             true => Ok(KnownOrder::Times(Clocks::Exact)),
             false => self.order.of(history, source.spans).map_err(|missing| Unknown::new("missing-data", missing)),
@@ -429,4 +429,8 @@ pub(super) fn absolute(path: &Path) -> PathBuf {
 /// The name of an input in fingerprints.
 pub(super) fn known_as(folder: &Path, input: &str) -> String {
     if input == "-" { input.to_owned() } else { path_from(folder, &absolute(Path::new(input))) }
+}
+
+fn lost_data(lost: &str) -> Unknown {
+    Unknown::new("missing-data", format!("{lost}; `lenient` checks the rest"))
 }

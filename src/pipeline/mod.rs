@@ -12,6 +12,7 @@
 mod analyze;
 mod baseline;
 mod check;
+mod check_results;
 mod check_spans;
 mod clocks;
 pub(crate) mod cluster;

@@ -4,7 +4,7 @@ use super::check::{CheckOptions, Source};
 use super::{CheckRequest, Context};
 use crate::causal::span_ref;
 use crate::external::{Failure, ModelProcess, ModelProgram, ModelSession, Needs, Supervision};
-use crate::outcome::{Answer, CheckResult, Circumstances, FullReport, InputError, Unknown};
+use crate::outcome::{Answer, CheckResult, Circumstances, FullReport, InputError, RemarkKind, Unknown};
 use crate::store::ReadPosition;
 use causet_checkers::budget::Budget;
 use causet_checkers::explain::words;
@@ -124,6 +124,12 @@ impl CheckOptions {
     ) -> Result<FullReport, Failure> {
         let mut part = FullReport::default();
         self.with_model(Some(session), history, source, context, &mut part);
+        let is_violated = part.results.iter().any(|result| result.answer == Answer::Violated);
+        let hint = is_violated.then(|| session.refused_unknown(history)).flatten().map(|index| {
+            let example = words(history, index);
+            format!("the model allowed no operation that timed out, such as `{example}`; does it test `op.unknown`?")
+        });
+        part.remark(source.input, RemarkKind::Warning, hint);
         session.failure().map_or(Ok(part), Err)
     }
 

@@ -99,7 +99,7 @@ impl Workload {
         // A bank test begins with balances of its own choice.
         let mut workload = Self { model: Some(model.to_owned()), start_is_known: model != "bank", ..Self::default() };
         // Jepsen's checkers pass over the results that their workload does not define.
-        workload.options.push(("results".into(), "unchecked".into()));
+        workload.options.push(crate::lab::unchecked_results());
         let is_given = |name: &str| given.model_options.iter().any(|option| option.0 == name);
         if matches!(model, "register" | "cas-register" | "kv" | "multi-register")
             && !is_given("initial")

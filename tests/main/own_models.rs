@@ -82,6 +82,7 @@ fn a_mistake_of_the_model_is_an_error_with_its_operation() {
         ("returns-none", "return None", &["returned None", "expected a list"]),
         ("returns-its-state", "return state", &["expected a list"]),
         ("returns-a-pair", "return True, state", &["returned (True, [])", "expected a list"]),
+        ("lists-a-pair", "return [True, state]", &["returned [True, []]", "expected a list"]),
         ("has-an-object", "return [object()]", &["a state has a `object`"]),
         ("misspells", "op.ouptut", &["no `ouptut`"]),
     ];
@@ -140,10 +141,17 @@ fn a_model_sees_the_record_as_it_is() {
     let edn = "{:process 7 :type :invoke :f :add :value 3 :time 5 :ttl 1 :node \"n1\"}
 {:process 7 :type :ok :f :add :value 3 :time 9 :node \"n2\"}";
     let all = "(op.function, op.input, op.output, op.process, op.call_time, op.return_time, op.fields) == \
-        ('add', 3, 3, '7', 5, 9, {'ttl': 1, 'node': 'n2'})";
+        ('add', 3, 3, '7', 5, 9, {'ttl': 1, 'node': 'n1', 'return': {'node': 'n2'}})";
     let porcupine = r#"{"ClientId":0,"Input":{"Op":"Set","Key":"k","Value":1,"Version":2},"Call":0,"Output":{"Value":0},"Return":1}"#;
     let zero = "(op.function, op.key, op.output, op.fields['Input']['Version']) == ('Set', 'k', 0, 2)";
-    for (name, history, condition) in [("events", events, all), ("edn", edn, all), ("porcupine", porcupine, zero)] {
+    let value = in_sequence([json!({"f": "balance", "value": 5})]);
+    let cases = [
+        ("events", events, all),
+        ("edn", edn, all),
+        ("porcupine", porcupine, zero),
+        ("value", &value, "op.output == 5"),
+    ];
+    for (name, history, condition) in cases {
         let (code, report) = check(name, &model(condition), history, &[]);
         assert_eq!(code, 0, "{name}: {report}");
     }
@@ -159,6 +167,23 @@ fn a_condition_that_the_model_never_reads_leaves_the_verdict_unknown() {
     assert!(code == 3 && detail.contains("`if_version`") && detail.contains("op.fields"), "{report}");
     assert_eq!(check("unread", &model("op.fields['if_version'] == n"), &history, &[]).0, 1);
     assert_eq!(check("unread", &model("op.fields['if_version'] <= n"), &history, &[]).0, 0);
+}
+
+#[test]
+fn a_refusal_is_an_answer_for_the_model_to_judge() {
+    let history = in_sequence([json!({"f": "put", "input": 1}), json!({"f": "get", "error": "ErrNoKey"})]);
+    let model = |condition| format!("def initial(): return 0\ndef step(n, op): return [1] if {condition} else []\n");
+    assert_eq!(check("refusal", &model("True"), &history, &[]).0, 3);
+    assert_eq!(check("refusal", &model("n == 0 or 'error' not in op.fields"), &history, &[]).0, 1);
+}
+
+#[test]
+fn a_model_that_forgets_unknown_outcomes_gets_a_hint() {
+    let history = in_sequence([json!({"process": "b", "status": "info"}), json!({"output": 1})]);
+    let (code, report) = check("forgets", &TICKETS.replace("op.unknown or", ""), &history, &[]);
+    assert!(code == 1 && report["remarks"].to_string().contains("op.unknown"), "{report}");
+    let (code, report) = check("forgets", TICKETS, &history.replace("\"output\":1", "\"output\":2"), &[]);
+    assert!(code == 1 && !report.to_string().contains("op.unknown"), "{report}");
 }
 
 #[test]

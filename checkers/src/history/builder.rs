@@ -247,7 +247,7 @@ impl HistoryBuilder {
         let (ret, time) = self.tick(time);
         assert!(ret > self.history.all[index].call, "events are numbered in their order");
         self.open[process_id] = None;
-        self.add_fields(index);
+        self.add_fields(index, true);
         self.history.pending -= usize::from(completion != Completion::Info);
         match completion {
             Completion::Ok(output) => {
@@ -288,27 +288,26 @@ impl HistoryBuilder {
         self.history.pending += usize::from(operation.status == Status::Info);
         self.history.times.push(times);
         self.history.all.push(operation);
-        self.add_fields(self.history.all.len() - 1);
+        self.add_fields(self.history.all.len() - 1, false);
     }
 
     /// Gives the next event or operation the other fields of its record, a map. An operation has those of its call and of
-    /// its return; if both have a field, the return's value counts.
+    /// its return. If both have a field, the call's value counts, so those of the return are also in the field `return`.
     pub fn set_fields(&mut self, fields: Value) {
         self.fields = Some(fields);
     }
 
     #[inline]
-    fn add_fields(&mut self, index: usize) {
+    fn add_fields(&mut self, index: usize, is_return: bool) {
         let Some(Value::Map(added)) = self.fields.take() else { return };
         if added.is_empty() {
             return;
         }
         let all = &mut self.history.fields;
         all.resize(all.len().max(index + 1), Value::Nil);
-        all[index] = match &all[index] {
-            Value::Map(known) => Value::map(known.iter().chain(added.iter()).cloned()),
-            _ => Value::Map(added),
-        };
+        let of_call = if let Value::Map(known) = &all[index] { &known[..] } else { &[] };
+        let of_return = is_return.then(|| ("return".into(), Value::Map(added.clone())));
+        all[index] = Value::map(added.iter().chain(of_call).cloned().chain(of_return));
     }
 
     /// Sets the position in the input of the operations that follow, until the next call: a line, a byte offset or any

@@ -297,8 +297,7 @@ pub(super) fn literal_output(function: &str, value: Value, input: Option<&Value>
 
 /// The fields of a record without those that every operation has, and without the colons of keywords in their names.
 pub(super) fn other_fields(record: &[(Value, Value)]) -> Value {
-    const OWN: [&str; 11] =
-        ["process", "f", "type", "status", "key", "input", "output", "value", "call", "return", "time"];
+    const OWN: [&str; 10] = ["process", "f", "type", "key", "input", "output", "value", "call", "return", "time"];
     Value::map(record.iter().filter_map(|(name, value)| match name.as_str().map(|name| name.trim_start_matches(':')) {
         Some(own) if OWN.contains(&own) && !matches!(value, Value::Map(_)) => None,
         Some(name) => Some((Value::str(name), value.clone())),

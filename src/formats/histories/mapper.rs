@@ -169,7 +169,12 @@ impl Mapper {
         leftovers.extend(
             error.filter(|(_, error)| outcome == Some(Kind::Ok) && refusal.is_none() && is_error(mapping, error)),
         );
-        self.roles.apply((mapping, record), refusal, &mut leftovers, &mut fields)?;
+        // A refusal is an answer that a model of the user's must find among the fields.
+        if self.is_literal && refusal.is_some() {
+            let paths = [&mapping.error, &mapping.status].into_iter().flatten();
+            leftovers.extend(paths.filter_map(|path| Some((path.clone(), field(record, path)?))));
+        }
+        self.roles.apply((mapping, record), refusal.filter(|_| !self.is_literal), &mut leftovers, &mut fields)?;
         if outcome.is_none() && kind != Some(Kind::Invoke) && !self.is_literal {
             self.outcome_in_output(&mut fields);
         }
@@ -204,7 +209,7 @@ impl Mapper {
         let words =
             paths.filter_map(|path| field(record, path)?.as_str()).filter(|word| mapping.own_meaning(word).is_none());
         let has_returned = matches!(kind, None | Some(Meaning::Return | Meaning::Ok));
-        words.filter(|_| has_returned && !self.is_literal).find_map(Refusal::of)
+        words.filter(|_| has_returned).find_map(Refusal::of)
     }
 
     /// How an operation ended, if the record says so.
@@ -348,6 +353,11 @@ impl Mapper {
                 fields.output = value;
             }
             None if is_read && fields.output.is_none() => fields.output = value,
+            // Only the model knows which of the two it is.
+            None if self.is_literal && fields.input.is_none() && fields.output.is_none() => {
+                fields.input.clone_from(&value);
+                fields.output = value;
+            }
             None if !is_read && fields.input.is_none() => fields.input = value,
             None if value.as_ref().is_some_and(|value| {
                 value.is_nil() || [&fields.input, &fields.output].contains(&&Some(value.clone()))

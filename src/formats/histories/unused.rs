@@ -252,7 +252,14 @@ impl Unused {
             }
             None if self.names.iter().any(|name| warns(name) && matters(&name)) => {
                 let names = listed(self.names.iter().filter(|name| warns(name) && matters(name)).collect());
-                source.warn(format!("a field that is not understood may change the verdict: {names}; {ADVICE}"));
+                match source.options().is_literal {
+                    true => {
+                        source.assume(format!("the model checks what matters of {names}, which are in `op.fields`"))
+                    }
+                    false => {
+                        source.warn(format!("a field that is not understood may change the verdict: {names}; {ADVICE}"))
+                    }
+                }
             }
             None => {}
         }

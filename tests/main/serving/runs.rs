@@ -43,6 +43,14 @@ fn raft_keeps_its_promise_while_servers_leave_and_join() {
 }
 
 #[test]
+fn the_lengths_that_appends_return_leave_a_run_decided() {
+    let (code, report) = run("lengths", "filestore --workload appends --duration 1s --settle 1m --op-timeout 20s");
+    assert_eq!(code, Some(0), "{report}");
+    let history = report["results"][0]["input"].as_str().unwrap();
+    assert_eq!(causet().args(["check", history]).output().unwrap().status.code(), Some(0));
+}
+
+#[test]
 fn a_known_bug_is_caught() {
     let (code, report) = run("bug", "raft --mutant follower-read --workload append --duration 4s --keys 1 --rate 100");
     assert_eq!(code, Some(1), "{report}");

@@ -150,7 +150,7 @@ pub(super) fn history(rows: &[Row], initial: Option<&SentValue>) -> Result<Histo
         crate::statistics::sorted(rows.iter().enumerate().flat_map(both)).into_iter().try_for_each(|(_, is_end, at)| {
             let (row, times) = (&rows[at], rows[at].time_ns());
             builder.set_position(at as u64);
-            builder.set_fields(row.fields.value());
+            builder.set_fields(if is_end { Value::Nil } else { row.fields.value() });
             match is_end {
                 false => builder.invoke(
                     &row.process,
