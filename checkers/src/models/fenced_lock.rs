@@ -9,6 +9,9 @@
 use super::values::{int_input, int_output, unknown_function};
 use super::{Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported, erase};
 
+/// The token of a `release` that names none. No `acquire` can return it, since it is not larger than any number.
+const ANY_TOKEN: i64 = i64::MIN;
+
 /// A lock with tokens.
 #[derive(Clone, Copy, Debug)]
 pub struct FencedLock {
@@ -42,8 +45,9 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
     id: "fenced-lock",
     summary: "a lock with fencing tokens: acquire, release",
     documentation: "`acquire` succeeds when the lock is free and returns an integer token that is larger than all \
-        earlier tokens. `release token` succeeds when the lock is held with that token. An operation with an unknown \
-        outcome may have happened or not. The unknown token of an `acquire` may be any larger number.",
+        earlier tokens. `release token` succeeds when the lock is held with that token, or with any if it names none. An \
+        operation with an unknown outcome may have happened or not. The unknown token of an `acquire` may be any \
+        larger number.",
     example: Example {
         history: r#"{"process":"a","f":"acquire","output":7,"call":0,"return":1,"status":"ok"}
 {"process":"a","f":"release","input":7,"call":2,"return":3,"status":"ok"}
@@ -69,6 +73,7 @@ impl Model for FencedLock {
     fn parse(&self, call: &Call<'_>) -> Result<Op, Unsupported> {
         match call.function {
             "acquire" => int_output(call).map(Op::Acquire),
+            "release" if call.input.is_nil() => Ok(Op::Release(ANY_TOKEN)),
             "release" => int_input(call).map(Op::Release),
             _ => Err(unknown_function(call, "acquire, release")),
         }
@@ -82,6 +87,7 @@ impl Model for FencedLock {
         match (op, held) {
             (Op::Acquire(None), Held::Free) => next.push((Held::Unseen, last)),
             (Op::Acquire(Some(token)), Held::Free) if *token > last => next.push((Held::Under(*token), *token)),
+            (Op::Release(ANY_TOKEN), Held::Under(_) | Held::Unseen) => next.push((Held::Free, last)),
             (Op::Release(token), Held::Under(holder)) if *token == holder => next.push((Held::Free, last)),
             (Op::Release(token), Held::Unseen) if *token > last => next.push((Held::Free, *token)),
             _ => {}
@@ -91,6 +97,7 @@ impl Model for FencedLock {
     fn after(&self, op: &Op) -> Option<Vec<Self::State>> {
         match *op {
             Op::Acquire(token) => token.map(|token| vec![(Held::Under(token), token)]),
+            Op::Release(ANY_TOKEN) => None,
             Op::Release(token) => Some(vec![(Held::Free, token)]),
         }
     }

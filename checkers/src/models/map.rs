@@ -4,7 +4,7 @@
 //! happened or not. Pure: `get`, `contains`, and a change whose result says that its condition did not hold.
 
 use super::kv::appended;
-use super::names::{APPLIED, FOUND, VALUE, is_acknowledgment, is_zero, parts};
+use super::names::{APPLIED, FOUND, VALUE, is_acknowledgment, is_among, is_zero, parts};
 use super::results::{DELETES, RESULTS, with_results};
 use super::start::first_read;
 use super::values::{bad_input, bad_output, cas, left, saw, unknown_function};
@@ -78,8 +78,8 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
         also be `loaded`, `exists` or `ok`. `put-if-absent` returns what was there, or whether it stored. `load-or-store` \
         returns the value that is there afterwards, and its flag says whether it was there before. `replace value` and \
         `compare-and-delete` change only a key that is there; `replace [old, new]` is `cas`, and `delete value` is \
-        `compare-and-delete`. Changes with an unknown outcome may have happened or not. Reads, and changes whose condition \
-        did not hold, are pure.",
+        `compare-and-delete`. `setnx` may also return \"OK\" or null. Changes with an unknown outcome may have \
+        happened or not. Reads, and changes whose condition did not hold, are pure.",
     example: Example {
         history: r#"{"process":"a","f":"put-if-absent","key":"x","input":4,"output":true,"call":0,"return":3,"status":"ok"}
 {"process":"b","f":"put-if-absent","key":"x","input":5,"output":true,"call":1,"return":4,"status":"ok"}
@@ -155,6 +155,26 @@ pub(crate) fn truth(output: &Value) -> Option<bool> {
     }
 }
 
+/// Whether the result of a delete says that the key was there: a flag, a count or a word, alone or beside acknowledgments.
+pub(crate) fn was_there(output: &Value) -> Option<bool> {
+    const COUNTS: &[&str] =
+        &["deleted", "removed", "deletedcount", "count", "n", "rows", "rowcount", "rowsaffected", "affectedrows"];
+    match output {
+        Value::Str(word) if is_among(word, &["deleted", "removed"]) => Some(true),
+        Value::Str(word) if is_among(word, &["notfound", "nosuchkey", "errnokey"]) => Some(false),
+        Value::Map(pairs) => truth(output).or_else(|| {
+            let said = |(name, part): &(Value, Value)| match part {
+                Value::Str(_) => was_there(part),
+                _ => truth(part).filter(|_| name.as_str().is_some_and(|name| is_among(name, COUNTS))),
+            };
+            let mut telling = pairs.iter().filter(|pair| said(pair).is_some() || !is_acknowledgment(&pair.1));
+            let (only, None) = (telling.next()?, telling.next()) else { return None };
+            said(only)
+        }),
+        _ => truth(output),
+    }
+}
+
 fn presence(is_there: bool) -> Test {
     if is_there { Test::Present } else { Test::Absent }
 }
@@ -220,7 +240,9 @@ impl ConcurrentMap {
         let Some(output) = call.output else { return Ok(Op { test: Test::Any, guard, effect }) };
         let stored = |is_stored: bool| presence(is_stored == needs_key);
         let test = match (call.function, output) {
-            ("setnx", _) => stored(truth(output).ok_or_else(|| bad_output(call, "0, 1, true or false"))?),
+            // As `SET NX` of Redis.
+            ("setnx", Value::Nil | Value::Str(_)) if is_acknowledgment(output) => stored(!output.is_nil()),
+            ("setnx", _) => stored(truth(output).ok_or_else(|| bad_output(call, "0, 1, true, false, OK or null"))?),
             (_, Value::Bool(_)) if call.input.as_bool().is_some() => {
                 return Err(bad_output(call, "`[value, found]` where values are booleans"));
             }
@@ -254,7 +276,7 @@ impl ConcurrentMap {
         let test = match (call.output, self.deletes) {
             (None, _) | (_, Deletes::Ignored) => Test::Any,
             (Some(output), Deletes::Previous) => self.before(output),
-            (Some(output), Deletes::Found) => match truth(output) {
+            (Some(output), Deletes::Found) => match was_there(output) {
                 Some(is_found) => presence(is_found),
                 None if flagged(output).is_some() => self.before(output),
                 None if is_acknowledgment(output) => Test::Any,

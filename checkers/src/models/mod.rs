@@ -51,15 +51,18 @@ pub(crate) use counter::returned_sum;
 pub use entry::{BadOption, Example, FunctionDoc, ModelEntry, OptionDoc, Options};
 pub use erased::AnyModel;
 use erased::erase;
+#[doc(hidden)]
 pub use etcd::Etcd;
 pub use fenced_lock::FencedLock;
 pub use fifo_queue::FifoQueue;
 pub(crate) use kafka::{Kafka, LogStep, log_key, log_steps};
 pub use kv::Kv;
+#[doc(hidden)]
 pub use lease::Lease;
 pub use list_append::ListAppend;
+#[doc(hidden)]
 pub use map::ConcurrentMap;
-pub(crate) use map::{flagged, truth};
+pub(crate) use map::{flagged, truth, was_there};
 pub use multi_register::MultiRegister;
 pub use mutex::{Mutex, MutexKind};
 pub(crate) use names::{is_acknowledgment, is_http_status, looks_like_error};
@@ -73,6 +76,7 @@ pub use start::Guess;
 pub use unique_ids::UniqueIds;
 pub(crate) use unordered_queue::UnorderedQueue;
 pub(crate) use versioned::VersionSurvey;
+#[doc(hidden)]
 pub use versioned::VersionedKv;
 pub use word_count::WordCount;
 

@@ -9,7 +9,7 @@ use crate::history::{History, Operation, Status, Value};
 use crate::intern::HASHER;
 use crate::models::{
     self, ConcurrentMap, ModelEntry, Options, VersionSurvey, flagged, is_acknowledgment, is_http_status, is_stated,
-    looks_like_error, truth,
+    looks_like_error, truth, was_there,
 };
 use foldhash::fast::FixedState;
 use hashbrown::HashSet;
@@ -90,7 +90,7 @@ impl Readings {
         if !writes.is_empty() && !is_stated(inquiry.options) {
             unchecked.extend(inquiry.writes(&writes));
         }
-        if entry.has_option(DELETES) {
+        if entry.has_option(DELETES) && entry.id != "versioned-kv" {
             unchecked.retain(|index| history.function(*index as usize) != "delete");
             unchecked.extend(inquiry.deletes());
         }
@@ -99,7 +99,10 @@ impl Readings {
         unchecked.iter().filter(|_| !is_tolerant && !is_ignored).for_each(|&index| inquiry.unchecked(index));
         match entry.id {
             "versioned-kv" => inquiry.versions(),
-            "map" => inquiry.guarded_puts(),
+            "map" => {
+                inquiry.ambiguous_values();
+                inquiry.guarded_puts();
+            }
             "lease" => inquiry.fencing(),
             _ => {}
         }
@@ -133,6 +136,12 @@ impl<'a> Inquiry<'a> {
         );
         let doubt = Doubt::new(self.history, example, &text);
         self.found.trial.get_or_insert(Trial { model: self.entry.id, option, values, doubt });
+    }
+
+    /// Doubts any verdict.
+    fn doubt(&mut self, example: u32, text: &str) {
+        let doubt = Doubt::new(self.history, example, text);
+        self.found.unread.push(Unread { doubt, may_excuse: true, may_hide: true });
     }
 
     fn excuse(&mut self, example: u32, text: &str) {
@@ -199,7 +208,7 @@ impl<'a> Inquiry<'a> {
         let (first, _) = answered.clone().next().filter(|_| self.is_open(DELETES))?;
         let outputs = || answered.clone().map(|(_, op)| &op.output);
         let puts = || self.returned("put").chain(self.returned("put-if-absent")).chain(self.returned("swap"));
-        let is_flag = |output: &Value| truth(output).or_else(|| Some(flagged(output)?.1));
+        let is_flag = |output: &Value| was_there(output).or_else(|| Some(flagged(output)?.1));
         // Counts can't be told from values that are 0 or 1, except that an absent key has no value.
         let may_be_values = outputs().all(|output| output.as_int().is_some())
             && (self.returned("delete").any(|(_, op)| op.output.is_nil())
@@ -240,7 +249,8 @@ impl<'a> Inquiry<'a> {
         // The same position or revision twice is no acknowledgment.
         let is_number = are_ids(std::iter::once(self.history.operation(first))) && *result != Value::Int(1);
         let is_constant = !is_number || all.clone().count() == 1;
-        let is_same = |output: &Value| output == result && is_constant || is_success(output) && is_success(result);
+        let is_same =
+            |output: &Value| says_the_same(output, result) && is_constant || is_success(output) && is_success(result);
         let error = all.clone().find(|(_, op)| looks_like_error(&op.output) && op.output != Value::Bool(false));
         if error.is_none() && all.clone().all(|(_, op)| is_same(&op.output) || op.output == Value::Bool(false)) {
             return;
@@ -260,6 +270,13 @@ impl<'a> Inquiry<'a> {
         for (option, value) in survey.options {
             self.options.extend(self.is_open(option).then(|| (option.to_owned(), value)));
         }
+        // `true` alone may be an acknowledgment.
+        let deletes = self.returned("delete").filter(|(_, op)| op.input.is_nil());
+        let first = |flag: bool| deletes.clone().find(|(_, op)| op.output == Value::Bool(flag));
+        if let (Some((example, _)), None, true) = (first(true), first(false), self.is_open(DELETES)) {
+            self.state(DELETES, "ignored");
+            self.try_option(example, "that says whether the key was there", (DELETES, &["found"], "ignored"));
+        }
         if let Some(example) = survey.may_count {
             self.try_option(
                 example,
@@ -276,14 +293,35 @@ impl<'a> Inquiry<'a> {
             let text = "no read or condition names such a result. If it is the new version, set the model option `versions` to \
                         `counted`, `increasing` or `opaque`; if it is an outcome, `roles.output = \"outcome\"` and `words` in \
                         [history] say so";
+            self.doubt(example, text);
+        }
+        if let Some(example) = survey.unanswered.filter(|_| !self.found.is_tolerant) {
+            let text = format!(
+                "other changes return \"OK\". If null says that the condition did not hold, record false instead; if it is an \
+                 acknowledgment, set {UNCHECKED}"
+            );
+            self.doubt(example, &text);
+        }
+        if let Some(example) = survey.unversioned.filter(|_| !self.found.is_tolerant) {
+            let text = "no operation has a version. If a field has it, such as one that never changes, set `roles.FIELD = \
+                        \"version\"` or \"if-version\" in [history]; otherwise set the model option `versions=ignored`";
             let doubt = Doubt::new(self.history, example, text);
-            self.found.unread.push(Unread { doubt, may_excuse: true, may_hide: true });
+            self.found.unread.push(Unread { doubt, may_excuse: false, may_hide: true });
         }
     }
 
-    /// A `put-if-absent` that never says that it found nothing may follow another convention.
+    /// A `put-if-absent` that says "OK", or never says that it found nothing, may follow another convention.
     fn guarded_puts(&mut self) {
         let mut all = self.returned("put-if-absent");
+        if all.clone().any(|(_, op)| op.output.as_str().is_some() && is_acknowledgment(&op.output))
+            && let Some((blank, _)) = all.clone().find(|(_, op)| op.output.is_nil() && !self.found.is_tolerant)
+        {
+            let text = format!(
+                "another `put-if-absent` returned \"OK\". If null says that it did not store, name it `setnx` in \
+                 [history.operations]; if null is the previous value, set {UNCHECKED}"
+            );
+            self.doubt(blank, &text);
+        }
         let is_value =
             |output: &Value| !is_acknowledgment(output) && output.as_bool().is_none() && flagged(output).is_none();
         if all.clone().all(|(_, op)| is_value(&op.output))
@@ -297,7 +335,41 @@ impl<'a> Inquiry<'a> {
         }
     }
 
+    /// A map tells the forms of its operations by their shapes, which fails if the values have such shapes too.
+    fn ambiguous_values(&mut self) {
+        let has = |name| self.history.functions().find(name).is_some();
+        let (has_exchanges, has_guards) = (has("replace") || has("swap"), has("replace") || has("put-if-absent"));
+        let is_ambiguous = |value: &Value| {
+            flagged(value).is_some()
+                || has_exchanges && value.as_pair().is_some()
+                || has_guards && value.as_str().is_some() && is_acknowledgment(value)
+        };
+        let mut stores =
+            ["put", "put-if-absent", "setnx", "load-or-store"].into_iter().flat_map(|name| self.returned(name));
+        if let Some((example, _)) = stores.find(|(_, op)| is_ambiguous(&op.input)) {
+            let text = "the model map can't tell this value from a result with a flag, from `[old, new]` or from an \
+                        acknowledgment; record the values in another form, or write a model of your own (docs/models.md)";
+            let doubt = Doubt::new(self.history, example, text);
+            self.found.unread.push(Unread { doubt, may_excuse: true, may_hide: true });
+        }
+    }
+
     fn fencing(&mut self) {
+        let granted = values(self.returned("acquire").map(|(_, op)| (&op.key, &op.output)));
+        let mut renewals = self.returned("renew").filter(|(_, op)| op.input.as_int().is_some());
+        let are_plain = self.returned("acquire").any(|(_, op)| op.output.as_int().is_some());
+        let is_token = |(_, op): (u32, &Operation)| granted.contains(&(&op.key, &op.input));
+        if are_plain
+            && !self.found.is_tolerant
+            && !renewals.clone().any(is_token)
+            && let Some((first, _)) = renewals.next()
+        {
+            let text = format!(
+                "no `renew` names a token that was granted. If its input is a duration, set `renew = {{ f = \"renew\", \
+                 input = [] }}` in [history.operations]; if it is a token, set {UNCHECKED}"
+            );
+            self.excuse(first, &text);
+        }
         if let Some((first, _)) = self.returned("write").next().filter(|_| self.is_open("fencing")) {
             self.try_option(first, "only the current lease may write", ("fencing", &["holder"], "highest"));
         }
@@ -323,6 +395,31 @@ impl<'a> Inquiry<'a> {
         self.found.trial = None;
         self.found.unread.insert(0, Unread { doubt, may_excuse: true, may_hide: true });
     }
+}
+
+/// Whether two results differ at most in parts that say where and how fast they were made.
+fn says_the_same(one: &Value, other: &Value) -> bool {
+    const CIRCUMSTANCES: [&str; 11] = [
+        "host",
+        "node",
+        "server",
+        "servedby",
+        "endpoint",
+        "took",
+        "latency",
+        "duration",
+        "elapsed",
+        "requestid",
+        "traceid",
+    ];
+    let (Value::Map(one), Value::Map(other)) = (one, other) else { return one == other };
+    let is_telling = |(name, part): &&(Value, Value)| {
+        let name = name.as_str().unwrap_or_default().replace(['_', '-'], "").to_lowercase();
+        let mut rests = CIRCUMSTANCES.iter().filter_map(|start| name.strip_prefix(start));
+        matches!(part, Value::Map(_))
+            || !rests.any(|rest| matches!(rest, "" | "id" | "name" | "s" | "ms" | "us" | "ns"))
+    };
+    one == other || one.iter().filter(is_telling).eq(other.iter().filter(is_telling))
 }
 
 /// The settings that make results the outcomes of their changes; `None` if they can't be.

@@ -2,6 +2,7 @@
 //! [mapper](super::mapper), which also says what is wrong with it.
 
 use super::events::{Kind, brief, same_transaction, split_tuple};
+use super::roles::null_is_answer;
 use super::unused::is_harmless;
 use crate::formats::syntax::strings::Strings;
 use crate::formats::syntax::values::{Bad, Json, is_rounded};
@@ -34,6 +35,11 @@ pub(super) fn parse_line<'a>(mut json: Json<'a>, strings: &mut Strings) -> Optio
     json.end().ok()?;
     let is_mixed = fields.kind.is_some() && fields.status.is_some() || fields.call.is_some() && fields.value.is_some();
     if is_mixed || fields.process.as_deref().is_some_and(|process| process.ends_with("nemesis")) {
+        return None;
+    }
+    // The mapper tells a result that is null from one that is missing.
+    let is_blank = fields.kind != Some(Kind::Invoke) && fields.result().is_none_or(Value::is_nil);
+    if is_blank && fields.function.as_deref().is_some_and(null_is_answer) {
         return None;
     }
     fields.says().ok()
@@ -90,6 +96,12 @@ pub(super) struct Fields<'a> {
 }
 
 impl<'a> Fields<'a> {
+    /// The result in a return or a complete operation.
+    #[inline]
+    pub(super) fn result(&self) -> Option<&Value> {
+        self.value.as_ref().or(self.output.as_ref())
+    }
+
     #[inline(always)]
     fn read(&mut self, name: &str, json: &mut Json<'a>, strings: &mut Strings) -> Result<(), Unusual> {
         let is_repeated = match name {

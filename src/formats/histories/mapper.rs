@@ -108,6 +108,15 @@ fn is_timeout(message: &str) -> bool {
     ["timeout", "timed out", "deadline"].iter().any(|word| message.to_lowercase().contains(word))
 }
 
+/// What a status of HTTP says, if all servers agree on it. After an error of the server, a change may have happened.
+fn meaning_of_code(status: &str) -> Option<Meaning> {
+    match status.parse::<u16>().ok()? {
+        200 | 201 | 204 => Some(Meaning::Ok),
+        408 | 500..600 => Some(Meaning::Info),
+        _ => None,
+    }
+}
+
 impl Mapper {
     pub(super) fn new(source: &Source, sample: &[Value], keys: KeyMode) -> Self {
         let options = source.options();
@@ -180,6 +189,33 @@ impl Mapper {
         }
         self.clock.read(&self.inferred.mapping, record, &mut fields)?;
         self.unused.note(at_record, &leftovers, &fields)?;
+        if !self.is_literal {
+            self.unused.note_answer(at_record, &name, &leftovers, &fields);
+        }
+        let says = fields.says()?;
+        if self.has_tuples { says.with_tuples() } else { Ok(says) }
+    }
+
+    /// Whether the pending call of a process had a role, on which the meaning of its return depends.
+    #[inline]
+    pub(super) fn awaits_return(&self, process: &str) -> bool {
+        self.roles.has_wrapped(process)
+    }
+
+    /// Such a return, if it has only causet's own fields.
+    #[cold]
+    pub(super) fn own_return<'a>(&mut self, says: Says<'a>) -> Result<Says<'a>, String> {
+        let Says::Event { process, function, kind, key, value, time } = says else { return Ok(says) };
+        let mut fields = Fields {
+            process: Some(process.into_owned().into()),
+            function: Some(function.into_owned().into()),
+            kind: Some(kind),
+            key,
+            value: Some(value).filter(|value| !value.is_nil()),
+            time,
+            ..Fields::default()
+        };
+        self.roles.apply((&self.inferred.mapping, &Value::Nil), None, &mut Vec::new(), &mut fields)?;
         let says = fields.says()?;
         if self.has_tuples { says.with_tuples() } else { Ok(says) }
     }
@@ -209,7 +245,9 @@ impl Mapper {
         let words =
             paths.filter_map(|path| field(record, path)?.as_str()).filter(|word| mapping.own_meaning(word).is_none());
         let has_returned = matches!(kind, None | Some(Meaning::Return | Meaning::Ok));
-        words.filter(|_| has_returned).find_map(Refusal::of)
+        let code = || word(field(record, mapping.status.as_ref()?)?).filter(|code| mapping.own_meaning(code).is_none());
+        let refusal = words.filter_map(Refusal::of).chain(code().and_then(|code| Refusal::of_code(&code))).next();
+        refusal.filter(|_| has_returned)
     }
 
     /// How an operation ended, if the record says so.
@@ -226,12 +264,13 @@ impl Mapper {
         let meaning = match (kind.filter(|kind| *kind != Meaning::Return), &status, error) {
             (Some(meaning), ..) if meaning != Meaning::Ok || status.is_none() => Some(meaning),
             (_, Some(word), _) if mapping.words.is_empty() && is_timeout(&message) => {
-                mapping.meaning(word).map(|meaning| if meaning == Meaning::Fail { Meaning::Info } else { meaning })
+                let meaning = mapping.meaning(word).or_else(|| meaning_of_code(word));
+                meaning.map(|meaning| if meaning == Meaning::Fail { Meaning::Info } else { meaning })
             }
             (_, Some(word), _) => {
                 self.doubtful =
                     self.doubtful.take().or_else(|| is_doubtful(word).then(|| format!("the status `{word}`")));
-                mapping.meaning(word)
+                mapping.meaning(word).or_else(|| meaning_of_code(word))
             }
             (_, None, Some(_)) => mapping.own_meaning(&message).or_else(|| {
                 self.doubtful.get_or_insert_with(|| {
@@ -400,7 +439,7 @@ impl Mapper {
         }
         self.clock.report(into);
         let key = mapping.key.as_ref().map_or(&[][..], OneOrMore::all);
-        let doubt = self.unused.suspects.doubt(key);
+        let doubt = self.unused.missing_answer().or_else(|| self.unused.suspects.doubt(key));
         // A model of the user's may read the field.
         self.unused.report(|name| (doubt.is_none() || self.is_literal) && !self.roles.has_inferred(name), source, into);
         if let Some((at, reason)) = doubt {

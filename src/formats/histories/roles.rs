@@ -5,7 +5,8 @@ use super::events::{Kind, brief, is_observation};
 use super::infer::{OUTPUT, VALUE, is_among};
 use super::jsonl_line::Fields;
 use super::mapping::{HistoryMapping, Meaning, Role};
-use crate::formats::syntax::names::{field, fields, plain_name, word};
+use super::suspects::{demands_absence, tells_presence};
+use crate::formats::syntax::names::{field, fields, plain_name, same_name, word};
 use causet_checkers::history::Value;
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,7 +28,8 @@ const VERSIONS: &[&str] =
 const GETS: &[&str] = &["read", "get", "load", "fetch", "lookup"];
 pub(super) const DELETES: &[&str] = &["delete", "remove", "del"];
 /// Changes whose result is what the key had.
-const EXCHANGES: &[&str] = &["swap", "loadorstore", "loadanddelete", "putifabsent", "getandset", "getanddelete"];
+const EXCHANGES: &[&str] =
+    &["swap", "loadorstore", "loadanddelete", "putifabsent", "getandset", "getanddelete", "getset", "getdel"];
 /// Operations whose result is whether they took effect.
 const ATTEMPTS: &[&str] =
     &["cas", "compareandswap", "compareandset", "compareanddelete", "putifabsent", "setnx", "replace"];
@@ -47,6 +49,15 @@ impl Refusal {
             _ => None,
         }
     }
+
+    /// The same for a status of HTTP.
+    pub(super) fn of_code(code: &str) -> Option<Self> {
+        match code {
+            "412" => Some(Self::Mismatch),
+            "404" => Some(Self::NoKey),
+            _ => None,
+        }
+    }
 }
 
 /// The fields of a record that nothing has read, by their paths.
@@ -62,6 +73,17 @@ pub(super) struct Evidence {
     has_leases: bool,
     /// `versioned-kv` has no `append`.
     has_appends: bool,
+    /// Whether there are keys with values: a set has a `remove` too.
+    has_puts: bool,
+    /// Whether puts answer `OK`, so that null is the answer of one that was refused, as in Redis.
+    puts_say_ok: bool,
+}
+
+/// A call that was wrapped: its own value, its new name, and the version that it expects.
+struct Pending {
+    value: Value,
+    name: Option<&'static str>,
+    expected: Option<Value>,
 }
 
 pub(super) struct Roles {
@@ -69,8 +91,8 @@ pub(super) struct Roles {
     evidence: Option<Evidence>,
     /// The path of the struct that has the name of the operation, with its dot.
     request: Option<String>,
-    /// By process: the value of its pending call, if that was wrapped, and the call's new name.
-    wrapped: HashMap<String, (Value, Option<&'static str>)>,
+    /// By process.
+    wrapped: HashMap<String, Pending>,
     /// Whether a role has said that a read found nothing, so that an empty text is a value.
     pub(super) shows_absence: bool,
     /// The roles that were inferred and used.
@@ -82,12 +104,16 @@ struct Operation {
     function: String,
     /// The name that its condition gives it.
     name: Option<&'static str>,
+    /// Whether the record is only a call.
+    is_invocation: bool,
     has_call: bool,
     has_return: bool,
     input: Option<Value>,
     output: Option<Value>,
     /// Whether its input has a condition or a token.
     is_guarded: bool,
+    /// The version that it expects.
+    expected: Option<Value>,
     is_refused: bool,
     has_version: bool,
     outcome: Option<Kind>,
@@ -111,7 +137,8 @@ fn version_name(path: &str, role: Role) -> &'static str {
 fn expected(role: Role) -> &'static str {
     match role {
         Role::Outcome => "one of the outcomes in [history.words]",
-        Role::IfVersion | Role::IfValue | Role::IfAbsent => "the only condition of the call",
+        Role::IfVersion | Role::IfValue => "the only condition of the call",
+        Role::IfAbsent => "the only condition of the call: true, false, or a word such as `NX` or `upsert`",
         Role::Version => "the only version",
         _ => "true or false",
     }
@@ -129,13 +156,25 @@ fn truth(value: &Value) -> Option<bool> {
     value.as_bool().or_else(|| [false, true].get(usize::try_from(value.as_int()?).ok()?).copied())
 }
 
-fn is_put(function: &str) -> bool {
+pub(super) fn is_put(function: &str) -> bool {
     ["put", "write", "set", "store", "save", "update"].iter().any(|name| function.contains(name))
         && !EXCHANGES.contains(&function)
         && !ATTEMPTS.contains(&function)
 }
 
-fn is_acquire(function: &str) -> bool {
+/// Whether null as the result of a change says something about its key.
+#[inline]
+pub(super) fn null_is_answer(function: &str) -> bool {
+    !matches!(function, "put" | "write" | "get" | "read")
+        && EXCHANGES.iter().chain(&["setnx"]).any(|name| same_name(name, function))
+}
+
+/// The word with which a store says that a delete has found its key.
+fn says_deleted(value: &Value) -> bool {
+    value.as_str().is_some_and(|text| same_name(text, "deleted") || same_name(text, "removed"))
+}
+
+pub(super) fn is_acquire(function: &str) -> bool {
     function.contains("acquire") || matches!(function, "lock" | "trylock" | "grant")
 }
 
@@ -167,7 +206,7 @@ impl Evidence {
             let is_read_back = !read.is_empty() && 2 * read.intersection(&written).count() > read.len();
             versions.iter().any(|version| conditions.contains(*version))
                 && (is_of_data || read.len() + written.len() == 1)
-                || is_of_data && (written.is_empty() || is_read_back)
+                || is_of_data && is_read_back
         };
         let mut nested: Vec<(String, &Value)> = Vec::new();
         for (name, value) in sample.iter().flat_map(fields) {
@@ -179,7 +218,16 @@ impl Evidence {
         }
         let versions: BTreeSet<&Value> =
             nested.iter().filter(|(name, _)| VERSIONS.contains(&&**name)).map(|(_, value)| *value).collect();
+        let says_ok = |record: &Value| {
+            let paths = [&mapping.output, &mapping.value].into_iter().flatten().flat_map(|paths| paths.all());
+            let is_call = mapping.kind.as_ref().and_then(|path| mapping.meaning(&word(field(record, path)?)?));
+            is_call != Some(Meaning::Invoke)
+                && name(record).is_some_and(|name| is_put(&name))
+                && paths.take(1).any(|path| field(record, path).and_then(Value::as_str) == Some("OK"))
+        };
         Self {
+            has_puts: names.iter().any(|name| is_put(name) || EXCHANGES.contains(&&**name)),
+            puts_say_ok: sample.iter().any(says_ok),
             result_versions: VERSIONS.iter().copied().filter(is_result).collect(),
             has_struct_versions: versions.len() > 1 || nested.iter().any(|(name, _)| name == "err"),
             has_leases: names.iter().any(|name| is_acquire(name)),
@@ -230,6 +278,16 @@ impl Roles {
             {
                 Role::Applied
             }
+            // The model tries what this means. 0 or false may also say that the delete failed.
+            _ if op.is_plain_delete()
+                && evidence.has_puts
+                && op.has_return
+                && !is_request
+                && op.output.as_ref().is_none_or(Value::is_nil)
+                && (truth(value) == Some(true) && tells_presence(path) || says_deleted(value)) =>
+            {
+                Role::Found
+            }
             "err" | "error" if is_nested && op.has_return && !is_request => Role::Outcome,
             _ => return None,
         })
@@ -238,6 +296,11 @@ impl Roles {
     /// Whether a field had a role in some record. In the others, it is then one that a struct leaves unset.
     pub(super) fn has_inferred(&self, path: &str) -> bool {
         self.inferred.contains_key(path)
+    }
+
+    #[inline]
+    pub(super) fn has_wrapped(&self, process: &str) -> bool {
+        !self.wrapped.is_empty() && self.wrapped.contains_key(process)
     }
 
     /// The roles that were inferred, in words.
@@ -263,10 +326,14 @@ impl Roles {
         let mut op = Operation::of(fields, pending);
         let (input, output) = (op.input.clone(), op.output.clone());
         let stated = mapping.roles.iter().filter_map(|(path, role)| Some((*role, (&**path, field(record, path)?))));
-        let stated: Vec<(Role, (&str, &Value))> = stated.filter(|(_, (_, value))| !value.is_nil()).collect();
+        let stated = stated.filter(|(_, (_, value))| !value.is_nil());
+        let stated: Vec<(Role, (&str, &Value))> =
+            stated.filter_map(|(role, field)| Some((op.role_here(role, field)?, field))).collect();
         leftovers.retain(|(_, value)| !stated.iter().any(|(_, (_, own))| std::ptr::eq(*own, *value)));
         // A role may depend on those before it: `ok` is the result only of a change with a condition.
-        for role in Role::ALL {
+        let has_roles =
+            !stated.is_empty() || leftovers.iter().any(|(path, value)| self.usual(path, value, &op).is_some());
+        for role in Role::ALL.into_iter().filter(|_| has_roles) {
             for &(_, (path, value)) in stated.iter().filter(|(own, _)| *own == role) {
                 if !op.take(role, (path, value), (mapping, true)) {
                     return Err(format!("expected {} as `{path}`, found {}", expected(role), brief(value)));
@@ -282,10 +349,14 @@ impl Roles {
             });
         }
         refusal.into_iter().for_each(|refusal| op.refuse(refusal));
+        let null_refuses = self.evidence.as_ref().is_some_and(|evidence| evidence.puts_say_ok) && is_put(&op.function);
+        if null_refuses && op.is_guarded && op.output == Some(Value::Nil) && output == op.output {
+            op.refuse(Refusal::Mismatch);
+        }
         self.shows_absence |= op.output != output && op.output == Some(Value::Nil) && is_observation(&op.function);
         if op.input != input {
-            self.wrapped
-                .extend((fields.kind == Some(Kind::Invoke)).then(|| (process, (input.unwrap_or_default(), op.name))));
+            let pending = Pending { value: input.unwrap_or_default(), name: op.name, expected: op.expected };
+            self.wrapped.extend((fields.kind == Some(Kind::Invoke)).then_some((process, pending)));
             (fields.input, fields.value) = (op.input, None);
         }
         // `put_if_match` is a `put` now. A return that lacks the condition has the name of its call.
@@ -307,28 +378,47 @@ impl Roles {
 }
 
 impl Operation {
-    /// `pending` is the value that the call of a return had before it was wrapped.
-    fn of(fields: &Fields<'_>, pending: Option<(Value, Option<&'static str>)>) -> Self {
-        let (pending, name) = pending.map_or((None, None), |(value, name)| (Some(value), name));
+    /// `pending` is the call of a return.
+    fn of(fields: &Fields<'_>, pending: Option<Pending>) -> Self {
+        let (pending, name, expected) =
+            pending.map_or((None, None, None), |call| (Some(call.value), call.name, call.expected));
         let has_call = matches!(fields.kind, None | Some(Kind::Invoke));
         let has_return = matches!(fields.kind.or(fields.status), None | Some(Kind::Ok));
         let either = |own: &Option<Value>| fields.value.clone().or_else(|| own.clone());
         Self {
             function: plain_name(fields.function.as_deref().unwrap_or_default()),
             name,
+            is_invocation: fields.kind == Some(Kind::Invoke),
             has_call,
             has_return,
             input: either(&fields.input).filter(|_| has_call),
             // A return may repeat the value of its call.
             output: either(&fields.output).filter(|output| has_return && Some(output) != pending.as_ref()),
             is_guarded: pending.is_some(),
+            expected,
             is_refused: false,
             has_version: false,
             outcome: None,
         }
     }
 
+    fn is_plain_delete(&self) -> bool {
+        DELETES.contains(&&*self.function) && !self.is_guarded
+    }
+
+    /// What a field with a stated role is in this record; `None` if it is still unread. One field may have the expected version
+    /// in calls and the new one in returns.
+    fn role_here(&self, role: Role, (path, value): (&str, &Value)) -> Option<Role> {
+        let is_new = !self.has_call && !is_unset(value) && self.expected.as_ref() != Some(value);
+        match role {
+            Role::Version if self.is_invocation && !is_observation(&self.function) && !is_unset(value) => None,
+            Role::IfVersion if is_new && VERSIONS.contains(&&*last_name(path)) => Some(Role::Version),
+            _ => Some(role),
+        }
+    }
+
     fn guard(&mut self, name: &str, condition: &Value) {
+        self.expected = Some(condition.clone());
         let value = self.input.take().filter(|_| !DELETES.contains(&&*self.function));
         (self.input, self.is_guarded) = (Some(record_of([(name, Some(condition.clone())), ("value", value)])), true);
     }
@@ -356,7 +446,7 @@ impl Operation {
     ) -> bool {
         let name = version_name(path, role);
         let is_read = is_observation(&self.function);
-        let flag = truth(value);
+        let flag = truth(value).or((role == Role::Found && says_deleted(value)).then_some(true));
         // The field may be the output or a part of it, which says only how a change ended.
         let is_output = |output: &Value| output == value || fields(output).any(|(_, part)| std::ptr::eq(part, value));
         let is_in_output = path.split('.').next().is_some_and(|root| is_among(root, OUTPUT) || is_among(root, VALUE));
@@ -385,8 +475,7 @@ impl Operation {
                 let pair = Value::list([value.clone(), self.input.take().unwrap_or_default()]);
                 (self.input, self.is_guarded, self.name) = (Some(pair), true, Some("cas"));
             }
-            Role::IfAbsent if flag == Some(false) || is_unset(value) => {}
-            Role::IfAbsent => self.guard("if-revision", &Value::Int(0)),
+            Role::IfAbsent => return self.take_if_absent(demands_absence(path, value)),
             Role::Token if is_acquire(&self.function) => {
                 if self.has_return && !is_unset(value) && self.output != Some(false.into()) {
                     self.output = Some(value.clone());
@@ -400,7 +489,7 @@ impl Operation {
             Role::Unknown => self.outcome = self.outcome.or((flag == Some(true)).then_some(Kind::Info)),
             Role::Outcome => return self.take_outcome(value, (mapping, is_stated)),
             Role::Applied | Role::Refused if is_read => {}
-            Role::Applied | Role::Refused => self.take_applied(flag == Some(role == Role::Applied)),
+            Role::Applied | Role::Refused => self.take_applied(path, flag == Some(role == Role::Applied)),
             _ if self.is_refused => {}
             Role::Found => return self.take_found(flag == Some(true)) || is_stated,
             Role::Version if self.has_version => return is_unset(value),
@@ -418,7 +507,19 @@ impl Operation {
         true
     }
 
-    fn take_applied(&mut self, is_applied: bool) {
+    fn take_if_absent(&mut self, is_demanded: Option<bool>) -> bool {
+        if is_demanded == Some(true) {
+            self.guard("if-revision", &Value::Int(0));
+        }
+        is_demanded.is_some()
+    }
+
+    fn take_applied(&mut self, path: &str, is_applied: bool) {
+        // A delete affects a row exactly if there is one.
+        if self.is_plain_delete() && (tells_presence(path) || is_among(path, OUTPUT)) {
+            self.take_found(is_applied);
+            return;
+        }
         let has_result = self.is_guarded || ATTEMPTS.contains(&&*self.function) || is_acquire(&self.function);
         match is_applied {
             false if has_result => (self.output, self.is_refused) = (Some(false.into()), true),
@@ -450,11 +551,7 @@ impl Operation {
 
     fn take_outcome(&mut self, value: &Value, (mapping, is_stated): (&HistoryMapping, bool)) -> bool {
         let Some(word) = word(value) else { return is_unset(value) };
-        let refusal = Refusal::of(&word).or(match value {
-            Value::Int(412) => Some(Refusal::Mismatch),
-            Value::Int(404) => Some(Refusal::NoKey),
-            _ => None,
-        });
+        let refusal = Refusal::of(&word).or(Refusal::of_code(&word));
         let is_timeout = ["timeout", "timed out", "deadline"].iter().any(|part| word.to_lowercase().contains(part));
         match (mapping.own_meaning(&word), refusal) {
             (None, Some(refusal)) => self.refuse(refusal),
@@ -462,6 +559,7 @@ impl Operation {
             (None, None) if !is_stated && *value == Value::Bool(false) => {}
             (None, None) if !is_stated && *value == Value::Bool(true) => return false,
             (own, _) => match own.or_else(|| mapping.meaning(&word)).or(is_timeout.then_some(Meaning::Info)) {
+                Some(Meaning::Ok) if self.is_plain_delete() && says_deleted(value) => return self.take_found(true),
                 Some(Meaning::Ok | Meaning::Return) => {}
                 Some(Meaning::Fail) => self.outcome = Some(Kind::Fail),
                 Some(Meaning::Info) => self.outcome = Some(Kind::Info),

@@ -4,14 +4,14 @@ use super::events::{Kind, is_observation};
 use super::infer::{INPUT, OUTPUT, RETURN, VALUE, is_among};
 use super::jsonl_line::{Fields, Says};
 use super::mapping::HistoryMapping;
-use super::roles::Leftovers;
-use super::suspects::Suspects;
+use super::roles::{Leftovers, null_is_answer};
+use super::suspects::{Suspects, may_be_result};
 use crate::formats::input::lines::At;
 use crate::formats::syntax::names::{field, fields, plain_name};
 use crate::formats::{Reading, Source};
 use causet_checkers::history::{Complete, Completion, Value};
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Fields that describe the recording, not the operation.
 const HARMLESS: &[&str] = &[
@@ -104,6 +104,13 @@ pub(super) fn has_no_result(function: &str) -> bool {
     ["write", "put", "set", "append", "enqueue", "push", "insert", "add"].contains(&&*function.to_lowercase())
 }
 
+/// The first record of a change without its result: where it is, the recorder's name for it, and a field that may have the result.
+struct Blank {
+    at: At,
+    name: String,
+    field: Option<String>,
+}
+
 pub(super) struct Unused {
     /// The paths whose whole value is understood.
     known: Vec<String>,
@@ -113,6 +120,8 @@ pub(super) struct Unused {
     unseen: Vec<String>,
     names: BTreeSet<String>,
     pub(super) suspects: Suspects,
+    /// By the changes for which null is an answer; `None` once one of them has had a result.
+    blanks: BTreeMap<String, Option<Blank>>,
     /// The first values of a field `id` in calls.
     ids: BTreeSet<Value>,
     has_key: bool,
@@ -141,8 +150,8 @@ impl Unused {
             .collect();
         let (has_key, has_status) = (mapping.key.is_some(), mapping.status.is_some() || mapping.kind.is_some());
         let (reads, writes) = ((false, mapping.output.is_some()), (false, mapping.input.is_some()));
-        let (names, ids, suspects) = Default::default();
-        Self { known, words, unseen, names, suspects, ids, has_key, has_status, reads, writes }
+        let (names, ids, suspects, blanks) = Default::default();
+        Self { known, words, unseen, names, suspects, blanks, ids, has_key, has_status, reads, writes }
     }
 
     /// The fields of a record that the mapping does not name.
@@ -195,20 +204,68 @@ impl Unused {
         if has_output || found.kind == Some(Kind::Invoke) {
             self.suspects.note(at, (function, !has_input), found.key.as_ref(), leftovers);
         }
+        if let Some(result) = found.result().filter(|_| has_output) {
+            self.suspects.note_result(function, result);
+        }
         Ok(())
+    }
+
+    /// Notes whether a change for which null is an answer has a result. `name` is the recorder's.
+    pub(super) fn note_answer(&mut self, at: At, name: &str, leftovers: &Leftovers<'_>, found: &Fields<'_>) {
+        let Some(function) = found.function.as_deref().filter(|function| null_is_answer(function)) else { return };
+        match (found.kind.or(found.status), found.result()) {
+            (None | Some(Kind::Ok), None) if found.kind.is_some() || found.ret.is_some() => {
+                let first = || Some(Blank { at, name: name.to_owned(), field: None });
+                if let Some(blank) = self.blanks.entry(function.to_owned()).or_insert_with(first) {
+                    let other = || leftovers.iter().find(|(path, value)| may_be_result(path, value));
+                    blank.field = blank.field.take().or_else(|| Some(other()?.0.clone()));
+                }
+            }
+            (None | Some(Kind::Ok), Some(_)) => self.answered(function),
+            // Then the status says whether it stored.
+            (Some(Kind::Fail), _) if plain_name(function) == "putifabsent" => self.answered(function),
+            _ => {}
+        }
+    }
+
+    fn answered(&mut self, function: &str) {
+        match self.blanks.get_mut(function) {
+            Some(blank) => *blank = None,
+            None => self.blanks.extend([(function.to_owned(), None)]),
+        }
+    }
+
+    /// A change whose results were not recorded, and would be taken for null: where it first is, and what settles that.
+    pub(super) fn missing_answer(&self) -> Option<(At, String)> {
+        let (function, Blank { at, name, field }) =
+            self.blanks.iter().find_map(|(function, blank)| Some((function, blank.as_ref()?)))?;
+        let setting = |output: &str| format!("`operations.{name:?} = {{ f = {function:?}, output = {output} }}`");
+        let advice = match field {
+            Some(path) => format!("In [history], set {} if that field has it", setting(&format!("{path:?}"))),
+            None => format!("Record it; or in [history], set {} if all of them returned null", setting("[]")),
+        };
+        Some((*at, format!("no `{name}` has a result. {advice}")))
     }
 
     /// Notes a record that has only causet's own fields.
     #[inline]
     pub(super) fn note_own(&mut self, says: &Says<'_>) {
-        match says {
-            Says::Event { function, kind: kind @ (Kind::Invoke | Kind::Ok), .. } => {
+        let returned = match says {
+            Says::Event { function, kind: kind @ (Kind::Invoke | Kind::Ok), value, .. } => {
                 self.suspects.count((function, *kind == Kind::Ok));
+                (*kind == Kind::Ok).then_some((function, value))
             }
-            Says::Operation { function, complete: Complete { completion: Completion::Ok(_), .. }, .. } => {
+            Says::Operation { function, complete: Complete { completion: Completion::Ok(output), .. }, .. } => {
                 self.suspects.count((function, false));
+                Some((function, output))
             }
-            _ => {}
+            _ => None,
+        };
+        if let Some((function, result)) = returned.filter(|(_, result)| !result.is_nil()) {
+            self.suspects.note_result(function, result);
+            if null_is_answer(function) {
+                self.answered(function);
+            }
         }
         if self.reads.1 && self.writes.1 {
             return;

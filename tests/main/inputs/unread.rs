@@ -13,22 +13,32 @@ fn history(operations: &[&str]) -> String {
     operations.iter().enumerate().map(line).collect::<String>().replace('\'', "\"")
 }
 
-fn check(name: &str, operations: &[&str], (config, options): (&str, &str), code: i32, texts: &[&str]) -> String {
+pub(super) fn check(
+    name: &str,
+    operations: &[&str],
+    (config, options): (&str, &str),
+    code: i32,
+    texts: &[&str],
+) -> String {
     let (history, config) = (history(operations), format!("[history]\n{config}\n"));
     let folder = folder(name, &[("h", history.as_bytes()), ("causet.toml", config.as_bytes())]);
     expect(folder, format!("check h {options}").trim_end(), code, texts)
 }
 
-const PLAIN: (&str, &str) = ("", "");
+pub(super) const PLAIN: (&str, &str) = ("", "");
 
 /// The history is unknown at this line, and has the verdict `code` with the settings that its message quotes.
 fn settled(operations: &[&str], line: u32, settings: &[&str], code: i32) {
-    let said = check("unread-fields", operations, PLAIN, 3, &[&format!("line {line}")]);
+    // Tests run side by side, so each has its own folder.
+    let name = format!("settled-{}", std::thread::current().name().unwrap_or_default().replace(':', "-"));
+    let said = check(&name, operations, PLAIN, 3, &[&format!("line {line}")]);
     let quoted = |start: &&str| {
-        said.split('`').find(|part| part.starts_with(start)).unwrap_or_else(|| panic!("{start}: {said}"))
+        said.split('`')
+            .find(|part| part.starts_with(start) && part.contains('='))
+            .unwrap_or_else(|| panic!("{start}: {said}"))
     };
     let config: Vec<&str> = settings.iter().map(quoted).collect();
-    check("unread-fields", operations, (&config.join("\n"), ""), code, &[]);
+    check(&name, operations, (&config.join("\n"), ""), code, &[]);
 }
 
 #[test]
@@ -76,12 +86,129 @@ fn the_advice_about_a_field_settles_the_verdict() {
 }
 
 #[test]
+fn conditions_and_parts_of_keys_are_seen_in_any_spelling() {
+    for (condition, none) in [
+        ("'overwrite':false", "'overwrite':true"),
+        ("'flags':'NX'", "'flags':''"),
+        ("'mode':'create'", "'mode':'upsert'"),
+    ] {
+        let put = |value: u8, rest: &str| format!("put 'input':{value},{rest}");
+        settled(&[&put(1, condition), &put(2, condition), "get 'output':2"], 1, &["roles"], 1);
+        settled(&[&put(1, condition), &put(2, none), "get 'output':2"], 1, &["roles"], 0);
+    }
+    for name in ["parent_id", "seq_no", "if_seq_no"] {
+        let put = |value: u8| format!("put 'input':'v{value}','{name}':5,'output':{value}");
+        settled(&["put 'input':'v','output':5", &put(6), &put(7)], 2, &["roles"], 1);
+    }
+    for name in ["tenant_id", "docId", "name"] {
+        for (seen, code) in [(1, 0), (2, 1)] {
+            let with = |operation: &str, object: u8| format!("{operation},'{name}':'t{object}'");
+            let read = with(&format!("get 'output':{seen}"), 1);
+            settled(&[&with("put 'input':1", 1), &with("put 'input':2", 2), &read], 2, &["key"], code);
+        }
+    }
+    settled(&["put 'input':1", "put 'input':2,'note':'rejected'", "get 'output':2"], 2, &["roles", "words"], 1);
+    settled(&["put 'input':1", "put 'input':2", "get 'output':1,'as_of':1"], 3, &["ignore"], 1);
+}
+
+#[test]
+fn deletes_are_checked_wherever_their_results_are() {
+    let shapes = [
+        ("'deleted':true", "'deleted':false"),
+        ("'deleted_count':1", "'deleted_count':0"),
+        ("'rows_affected':1", "'rows_affected':0"),
+        ("'output':{'acknowledged':true,'deletedCount':1}", "'output':{'acknowledged':true,'deletedCount':0}"),
+        ("'output':'DELETED'", "'output':'NOT_FOUND'"),
+    ];
+    for (hit, miss) in shapes {
+        let (put, found, missed) = ("put 'input':4", &*format!("delete {hit}"), &*format!("delete {miss}"));
+        check("deletes", &[put, found, put, found], PLAIN, 0, &[]);
+        check("deletes", &[put, found, found], PLAIN, 3, &["`deletes=found`"]);
+        for (operations, code) in [(&[put, found, missed][..], 0), (&[put, found, missed, found], 1)] {
+            if hit.starts_with("'output'") {
+                check("deletes", operations, PLAIN, code, &[]);
+            } else {
+                settled(operations, 3, &["roles"], code);
+            }
+        }
+    }
+    let rows = ["put 'input':4,'rows':1", "delete 'rows':1", "delete 'rows':1"];
+    check("deletes", &rows, ("roles.rows = \"applied\"", ""), 3, &["`deletes=found`"]);
+    let words = ["put 'input':4", "delete 'output':'DELETED'", "delete 'output':'DELETED'"];
+    check("deletes", &words, ("roles.output = \"outcome\"\nwords.ok = \"DELETED\"", ""), 3, &["`deletes=found`"]);
+}
+
+#[test]
+fn a_version_that_never_advances_is_no_constant() {
+    let (first, second) = ("put 'input':'a','version':1", "put 'input':'b','version':1");
+    settled(&[first, second, "get 'output':'b'"], 1, &["roles"], 1);
+    let everywhere = [first, second, "get 'output':'b','version':1"];
+    check("stuck", &everywhere, ("", "--model versioned-kv"), 3, &["no operation has a version"]);
+    check("stuck", &everywhere, ("roles.version = \"version\"", "--model versioned-kv"), 1, &[]);
+}
+
+#[test]
+fn one_field_may_have_the_expected_version_and_the_new_one() {
+    let put = |(expected, new): (u8, u8)| {
+        let event = |kind: &str| format!(r#"{{"process":1,"type":"{kind}","f":"put","key":"x""#);
+        format!(
+            "{},\"value\":\"v{new}\",\"version\":{expected}}}\n{},\"version\":{new}}}\n",
+            event("invoke"),
+            event("ok")
+        )
+    };
+    for (last, role, code) in
+        [((2, 3), "if-version", 0), ((1, 3), "if-version", 1), ((2, 1), "if-version", 1), ((1, 3), "version", 3)]
+    {
+        let (history, config) =
+            ([(0, 1), (1, 2), last].map(put).concat(), format!("[history]\nroles.version = \"{role}\""));
+        let folder = folder("both-versions", &[("h", history.as_bytes()), ("causet.toml", config.as_bytes())]);
+        expect(folder, "check h", code, &[]);
+    }
+}
+
+#[test]
+fn a_missing_result_is_not_null() {
+    let (put, read) = ("put 'input':1", "get 'output':1");
+    settled(&[put, "getAndSet 'input':2,'old_value':1", "get 'output':2"], 2, &["operations"], 0);
+    settled(&[put, "LoadAndDelete 'removed':2"], 2, &["operations"], 1);
+    settled(&["putIfAbsent 'input':1", "putIfAbsent 'input':2", read], 1, &["operations"], 1);
+    check("nulls", &["putIfAbsent 'input':1", "putIfAbsent 'input':2,'output':1", read], PLAIN, 0, &[]);
+    check("nulls", &["putIfAbsent 'input':1", "putIfAbsent 'input':2,'status':'fail'", read], PLAIN, 0, &[]);
+    let redis = ["putIfAbsent 'input':1,'output':'OK'", "putIfAbsent 'input':2,'output':null", read];
+    check("nulls", &redis, PLAIN, 3, &["line 2", "`setnx`"]);
+    check("nulls", &redis, ("operations.putIfAbsent = \"setnx\"", ""), 0, &[]);
+    for (stored, refused) in [("'output':'OK'", "'output':null"), ("'status':201", "'status':412")] {
+        let put = |value: u8, rest: &str| format!("put 'input':{value},'if_absent':true,{rest}");
+        check("nulls", &[&put(1, stored), &put(2, refused), read], PLAIN, 0, &[]);
+        check("nulls", &[&put(2, refused), &put(1, stored), read], PLAIN, 1, &[]);
+    }
+}
+
+#[test]
+fn what_the_model_allows_for_is_no_reason_for_doubt() {
+    let grants = ["acquire 'output':1,'ttl_ms':50", "acquire 'output':2,'ttl_ms':50"];
+    check("allowed", &[grants[0], grants[1], "write 'input':[2,'v'],'output':true"], PLAIN, 0, &[" lease,"]);
+    check("allowed", &grants, ("", "--model fenced-lock"), 3, &["`ttl_ms`"]);
+    let puts = ["put 'input':1,'output':{'host':'a','took':3}", "put 'input':2,'output':{'host':'b','took':4}"];
+    check("allowed", &[puts[0], puts[1], "get 'output':2"], PLAIN, 0, &[]);
+    check("allowed", &[puts[0], puts[1], "get 'output':1"], PLAIN, 1, &[]);
+    check("allowed", &["lock 'fence':5", "unlock", "lock 'fence':6"], PLAIN, 2, &["fenced-lock"]);
+    for (token, code) in [(6, 0), (5, 1)] {
+        let again = format!("lock 'fence':{token}");
+        check("allowed", &["lock 'fence':5", "unlock", &again], ("", "--model fenced-lock"), code, &[]);
+    }
+}
+
+#[test]
 fn fields_that_cannot_matter_keep_the_verdict() {
     let fields = [
         "'host':'n@','request_id':'r@','latency_ms':@,'attempt':@,'leader':true",
         "'dc':'eu-@','shard':@,'server_version':'3.5.@','queued_at':@",
         "'version':2,'db':'main','code':200,'timeout':500@,'unknown':false,'consistency':'quorum'",
         "'meta':{'bytes':@,'served_by':'n@'}",
+        "'scenario':'leader-failure','expect_faults':true,'mode':'create','tenant_id':7",
+        "'parent_id':'s@','seq_no':@,'stream_id':'s@','note':'retried after @ were rejected','overwrite':true",
     ];
     for (fields, (seen, code)) in fields.into_iter().flat_map(|fields| [(fields, (2, 0)), (fields, (1, 1))]) {
         let operations = ["put 'input':1".to_owned(), "put 'input':2".to_owned(), format!("get 'output':{seen}")];

@@ -24,6 +24,8 @@ pub struct VersionedKv {
     layout: Layout,
     /// The option `etags`.
     etags: Value,
+    /// Whether a `delete` without a condition says nothing by returning true.
+    ignores_deletes: bool,
 }
 
 /// How the version after a change follows from the one before it.
@@ -97,6 +99,12 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
             guess: None,
         },
         OptionDoc {
+            name: "deletes",
+            summary: "what true means as the result of a delete without a condition: that it `found` the key, or nothing (`ignored`)",
+            default: "auto",
+            guess: None,
+        },
+        OptionDoc {
             name: "etags",
             summary: "for opaque versions, the list of values that each may stand for",
             default: "those that the history shows",
@@ -127,9 +135,14 @@ impl VersionedKv {
             Some(Some("value-first")) => Layout::ValueFirst,
             Some(_) => return Err(("pairs", "auto, version-first, value-first or none")),
         };
+        let ignores_deletes = match options.get("deletes").map(Value::as_str) {
+            None | Some(Some("auto" | "found")) => false,
+            Some(Some("ignored")) => true,
+            Some(_) => return Err(("deletes", "auto, found or ignored")),
+        };
         match options.value("etags") {
             etags @ (Value::Nil | Value::Map(_)) => {
-                Ok(Self { initial: options.value("initial"), scheme, layout, etags })
+                Ok(Self { initial: options.value("initial"), scheme, layout, etags, ignores_deletes })
             }
             _ => Err(("etags", "a map from versions to lists of values")),
         }
@@ -212,6 +225,9 @@ impl Model for VersionedKv {
     type Op = Op;
 
     fn parse(&self, call: &Call<'_>) -> Result<Op, Unsupported> {
+        let is_flag =
+            call.function == "delete" && call.input.is_nil() && call.output.and_then(Value::as_bool).is_some();
+        let call = &if is_flag && self.ignores_deletes { Call { output: Some(&Value::Nil), ..*call } } else { *call };
         let mut op = self.layout.parse(call)?;
         let (reported, expected) = op.versions();
         match self.scheme {

@@ -5,7 +5,7 @@ use crate::models::names::{
     APPLIED, FOUND, VALUE, is_acknowledgment, is_among, is_zero, looks_like_error, named, parts,
 };
 use crate::models::values::{bad_input, bad_output, unknown_function};
-use crate::models::{Call, Unsupported};
+use crate::models::{Call, Unsupported, was_there};
 
 /// Versions that may count the changes of their key.
 pub(super) const COUNTS: &[&str] = &["version", "ver", "ifversion", "expectedversion", "expectversion"];
@@ -125,12 +125,26 @@ impl Layout {
             return call.output.map(seen).transpose().map(Op::Get);
         }
         let (value, mut condition) = self.change(call)?;
+        let is_plain_delete = value.is_none() && condition == Condition::None;
+        // A number may be a version.
+        let found = call.output.filter(|output| is_plain_delete && matches!(output, Value::Str(_))).and_then(was_there);
+        if let Some(is_found) = found {
+            let outcome = if is_found { Outcome::Applied(None) } else { Outcome::NoKey };
+            return Ok(Op::Change { value, condition: Condition::Present, outcome });
+        }
         let outcome = match call.output {
             None => Outcome::Unknown,
+            Some(Value::Int(0)) if value.is_some() => {
+                return Err(Unsupported(
+                    "0 stands for an absent key, so it is no new version. If versions begin at 0, as in ZooKeeper, record them \
+                     plus 1; if 0 says that the change was refused, record false"
+                        .into(),
+                ));
+            }
             Some(output) if output == call.input && output.as_int().is_none() => Outcome::Applied(None),
             Some(output) => self.outcome(output).ok_or_else(|| bad_output(call, "the new version, true or false"))?,
         };
-        if value.is_none() && condition == Condition::None {
+        if is_plain_delete {
             // It returns whether it found the key.
             let is_found = |output: &Value| *output == Value::Bool(true) || named(output, FOUND).is_some();
             if outcome == Outcome::Refused || call.output.is_some_and(is_found) {

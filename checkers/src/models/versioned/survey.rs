@@ -17,6 +17,10 @@ pub(crate) struct VersionSurvey {
     pub(crate) foreign: Option<u32>,
     /// A change whose plain result may be no version: no other operation names one.
     pub(crate) unconfirmed: Option<u32>,
+    /// A change with a condition that returned null, while others return "OK".
+    pub(crate) unanswered: Option<u32>,
+    /// The second change, if no operation has a version or a condition.
+    pub(crate) unversioned: Option<u32>,
 }
 
 fn with_names<'h>(history: &'h History, names: &[&str]) -> impl Iterator<Item = &'h Operation> + Clone + use<'h> {
@@ -69,7 +73,8 @@ impl VersionSurvey {
         };
         let has_condition = |op: &Operation| named(&op.input, CONDITION).is_some();
         if changes().any(has_condition) {
-            return !changes().any(|op| has_condition(op) && reads().take(100).any(|read| read.output == op.input));
+            let read: BTreeSet<&Value> = reads().take(100).map(|read| &read.output).collect();
+            return !changes().any(|op| has_condition(op) && read.contains(&op.input));
         }
         if layout(history) != Layout::Fields {
             let is_stored = changes().all(|op| op.input.as_list().is_none()) && is_read_as_written(|op| &op.output);
@@ -134,6 +139,8 @@ impl VersionSurvey {
                 .filter(|_| may_count && is_open),
             foreign: (is_open && scheme == "increasing" && !has_conditions).then(|| foreign(&ops)).flatten(),
             unconfirmed: is_open.then(|| unconfirmed(&ops)).flatten(),
+            unanswered: unanswered(&ops),
+            unversioned: (is_open && ops.len() == history.len()).then(|| unversioned(&ops)).flatten(),
         }
     }
 }
@@ -180,6 +187,25 @@ fn foreign(ops: &[Parsed<'_>]) -> Option<u32> {
     }
     let is_foreign = |(_, operation, op): &&Parsed<'_>| matches!(op, Op::Get(Some((value, Some(version)))) if !value.is_nil() && keys.get(version).is_some_and(|key| **key != operation.key));
     ops.iter().find(is_foreign).map(|op| op.0)
+}
+
+fn unanswered(ops: &[Parsed<'_>]) -> Option<u32> {
+    let puts = || ops.iter().filter(|(.., op)| matches!(op, Op::Change { value: Some(_), .. }));
+    puts().find(|(_, operation, _)| operation.output.as_str() == Some("OK"))?;
+    let is_blank = |(_, operation, op): &&Parsed<'_>| {
+        operation.status == Status::Ok
+            && operation.output.is_nil()
+            && !matches!(op, Op::Change { condition: Condition::None, .. })
+    };
+    puts().find(is_blank).map(|op| op.0)
+}
+
+fn unversioned(ops: &[Parsed<'_>]) -> Option<u32> {
+    let is_plain = |(.., op): &Parsed<'_>| {
+        op.versions() == (None, None) && matches!(op, Op::Get(_) | Op::Change { condition: Condition::None, .. })
+    };
+    let mut applied = ops.iter().filter(|(.., op)| matches!(op, Op::Change { outcome: Outcome::Applied(_), .. }));
+    applied.nth(1).filter(|_| ops.iter().all(is_plain)).map(|op| op.0)
 }
 
 fn unconfirmed(ops: &[Parsed<'_>]) -> Option<u32> {
