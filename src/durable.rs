@@ -95,6 +95,7 @@ impl EndMark {
         self.0.write_all(&Self::encode(position))
     }
 
+    #[cfg(feature = "serve")]
     pub(crate) fn sync(&self) -> io::Result<()> {
         self.0.sync_data()
     }

@@ -23,6 +23,9 @@ const LOCK_FILE: &str = ".lock";
 pub struct RunManifest {
     /// The name of the cluster.
     pub system: String,
+    /// The options of an included system, on which its promises may depend.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub options: Vec<(String, String)>,
     /// The id of the workload.
     pub workload: String,
     /// The model of the operations, if they all have the same.

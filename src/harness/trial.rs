@@ -155,7 +155,7 @@ pub fn conduct(
     }
     let stage = Stage::new(cluster, source, trial, &surroundings);
     let left_by_command = stage.play(cancel, progress);
-    let has_final_reads = stage.stop.raised().is_none();
+    let has_final_reads = stage.stop.raised().is_none() && lock(&stage.unanswered_read).is_none();
     let (coverage, gap) = (stage.with_evidence(|evidence| evidence.coverage()), stage.gap());
     let mut operations = std::mem::take(&mut *lock(&stage.operations));
     operations.sort_by_key(|recorded| recorded.performed.call_ns);

@@ -135,8 +135,13 @@ impl CheckRequest {
                 }
             };
             let run = recorded.as_ref().and_then(|_| super::trial::run_of(&data.traces[0].path));
-            let traces = Source { start_is_known: recorded.is_some(), run, ..traces };
-            recorded.as_ref().unwrap_or(self).options.spans(&data.spans, traces, context, &mut report);
+            if self.run_with_levels(run.as_ref()).is_some() {
+                let text = "the levels of a run are checked in its history; give --property to check its traces";
+                report.remark(traces.input, RemarkKind::Assumption, [text.to_owned()]);
+            } else {
+                let traces = Source { start_is_known: recorded.is_some(), run, ..traces };
+                recorded.as_ref().unwrap_or(self).options.spans(&data.spans, traces, context, &mut report);
+            }
         }
         if context.stopped().is_none() {
             faults::note(&mut report, context);
@@ -204,6 +209,11 @@ impl CheckRequest {
         let history = renamed.as_ref().unwrap_or(history);
         report.remark(&input.path, RemarkKind::Assumption, assumption);
         let recorded = self.of_recorded_run(&input.path, report);
+        let run = super::trial::run_of(&input.path);
+        if let Some(run) = self.run_with_levels(run.as_ref()).filter(|_| input.lost().is_none() && !history.is_empty())
+        {
+            return report.append(run.check_file(&input.path, context));
+        }
         let request = recorded.as_ref().unwrap_or(self);
         let workload = match is_built_in {
             true => Workload::of(history, data.origins.get(&input.path), &request.options, request.follows_workload),
@@ -223,7 +233,7 @@ impl CheckRequest {
             spans: None,
             lost: input.lost(),
             unread: data.unread_in(&input.path),
-            run: super::trial::run_of(&input.path),
+            run,
             surroundings: Surroundings {
                 file: Some((Path::new(&input.path), &input.format)),
                 run: data.origins.get(&input.path).map(|origin| &origin.run),

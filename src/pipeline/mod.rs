@@ -30,6 +30,7 @@ mod order;
 mod output_file;
 mod own_model;
 mod plan;
+mod promises;
 mod query;
 mod read;
 mod released;

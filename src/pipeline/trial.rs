@@ -1,12 +1,10 @@
 //! Tests a cluster of real processes, and checks what was recorded.
 
+use super::promises::SystemRun;
 use super::{CheckOptions, CheckRequest, Context, Done, Inputs};
 use crate::harness::{self, ClusterUnderTest, Conducted, HISTORY_FILE, OperationSource, RunManifest, TrialPlan};
-use crate::lab;
 use crate::node::System;
-use crate::node::host::Observed;
 use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report, Unknown};
-use causet_checkers::Shrink;
 use std::path::Path;
 use std::time::Duration;
 
@@ -79,6 +77,7 @@ impl ClusterTest {
                 manifest.properties.clone_from(properties);
             }
             Guarantee::System(system, options) => {
+                manifest.options.clone_from(options);
                 let promises = system.about().promises(options);
                 let model = promises.first().map(|first| first.model);
                 if promises.iter().all(|promise| promise.level.is_none() && Some(promise.model) == model) {
@@ -104,29 +103,8 @@ impl ClusterTest {
                 self.request(model, properties).check_each(&Inputs::new([&history]), context, |_| {})
             }
             Guarantee::System(system, options) => {
-                context.begin("checking");
-                let (broken, options) = (Vec::new(), options.clone());
-                let observed = Observed { options, performed, broken, liveness: None, record: None };
-                let mut results = lab::judge(*system, &observed, Shrink::Auto).results;
-                // Invariants are about the state inside the servers, which nobody has seen.
-                results.retain(|result| result.property != "invariants");
-                for result in &mut results {
-                    result.input.clone_from(&history);
-                    if let Some(cause) = without_final_reads(&result.property).filter(|_| !has_final_reads) {
-                        result.answer = Answer::Unknown;
-                        result.cause = Some(cause);
-                        result.counterexamples.clear();
-                        result.fingerprint.clear();
-                        result.measures.clear();
-                    }
-                    for example in &mut result.counterexamples {
-                        example.note_faults(&summary.faults, |of| Some((of.call_ns?, of.return_ns)));
-                    }
-                }
-                context.exhibit_run(|| super::read(&Inputs::new([&history]), context), &results, &summary.faults);
-                let mut report = Report { results, ..Report::new(self.command) }.into();
-                super::why::explain_recorded_run(*system, &observed, Path::new(&history), context, &mut report);
-                report
+                let run = SystemRun { system: *system, options, faults: &summary.faults, has_final_reads };
+                run.check(performed, &history, context)
             }
         };
         self.command.clone_into(&mut report.command);
@@ -186,7 +164,7 @@ pub(super) fn undecidable(run: Option<&RunManifest>, property: &str) -> Option<U
 }
 
 /// Why a property has no verdict in a run that ended early, if it takes the last read of a process for the final state.
-fn without_final_reads(property: &str) -> Option<Unknown> {
+pub(super) fn without_final_reads(property: &str) -> Option<Unknown> {
     matches!(property, "durable" | "eventual")
         .then(|| Unknown::new("missing-data", "the run ended before its final reads"))
 }

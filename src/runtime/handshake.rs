@@ -179,7 +179,10 @@ impl Handshake {
             known.strangers.insert(peer);
             if known.strangers.len() >= majority(self.layout.servers.into()) {
                 let names: Vec<String> = known.strangers.iter().map(|node| format!("n{node}")).collect();
-                known.expulsion = Some(format!("it belongs to another cluster than {}", names.join(" and ")));
+                // Servers that began with empty folders while this one was down look like another cluster too.
+                let doubt = ", or they have lost their folders and this is the last copy of the data; keep it";
+                let doubt = if conflicts.contains(&me) { "" } else { doubt };
+                known.expulsion = Some(format!("it belongs to another cluster than {}{doubt}", names.join(" and ")));
             }
             return Err(refused(format!("the folder of n{peer} belongs to another cluster than this server's")));
         }
@@ -200,7 +203,7 @@ impl Handshake {
         let (saved, is_saved) = oneshot::channel();
         let roster = {
             let mut known = self.known();
-            known.roster.merge(theirs);
+            known.roster.meet(peer, theirs);
             if known.roster == known.durable {
                 return Ok(());
             }
@@ -209,7 +212,7 @@ impl Handshake {
             known.roster.clone()
         };
         is_saved.await.map_err(io::Error::other)?;
-        self.known().durable.merge(&roster);
+        self.known().durable.update(&roster);
         Ok(())
     }
 }

@@ -77,6 +77,8 @@ pub(super) struct Label {
     pub(super) generation: u64,
     /// The options that decide where data is, with their values.
     pub(super) layout: Vec<(String, String)>,
+    /// Whether the log had version 1, which has no layout, so that it is that of the first start after the upgrade.
+    pub(super) is_converted: bool,
     /// The number of servers, spare ones included.
     pub(super) servers: u16,
     /// Whether the folder replaces a lost one.

@@ -58,6 +58,8 @@ pub struct ServeOptions {
     pub initial_members: Option<usize>,
     /// Whether an empty folder replaces one that was lost, and gets its data from the other servers.
     pub rebuild: bool,
+    /// Whether the options that decide where data is replace those that a folder of an earlier release was upgraded with.
+    pub correct_layout: bool,
     /// The folder with this server's data.
     pub data: PathBuf,
     /// Where it listens for clients.
@@ -88,6 +90,7 @@ impl ServeOptions {
             cluster,
             initial_members: None,
             rebuild: false,
+            correct_layout: false,
             data,
             listen: "127.0.0.1:6379".to_owned(),
             options: Vec::new(),
@@ -167,7 +170,7 @@ impl ServeOptions {
         match self.cluster.len() {
             1 => "restore the folder from a backup, or use an empty one",
             _ if self.can_rebuild(about) => "start with --rebuild and an empty folder, which the other servers fill",
-            _ => "this server can't return without its data, and the others continue without it",
+            _ => "this server can't return without its data",
         }
     }
 
@@ -179,6 +182,7 @@ impl ServeOptions {
             me: layout.me,
             owner: format!("n{} of {} servers of {system}", layout.me, layout.members),
             layout: names.map(|name| ((*name).to_owned(), setup.number(about, name).to_string())).collect(),
+            corrects_layout: self.correct_layout,
             servers: layout.servers,
             remedy: self.remedy(about),
         }

@@ -27,6 +27,10 @@ fn count(line: &[u8], mark: u8) -> Result<usize, String> {
 fn inline_words(line: &[u8]) -> Option<Vec<Vec<u8>>> {
     let mut words = Vec::new();
     let mut rest = line.trim_ascii_start();
+    // The double quotes of `CALL` are those of JSON.
+    if rest.get(..5).is_some_and(|start| start.eq_ignore_ascii_case(b"CALL ")) && !rest.contains(&b'\'') {
+        return Some(rest.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty()).map(<[u8]>::to_vec).collect());
+    }
     while !rest.is_empty() {
         let plain = rest.iter().take_while(|byte| !byte.is_ascii_whitespace() && !b"\"'".contains(byte)).count();
         let mut word = rest[..plain].to_vec();

@@ -234,7 +234,8 @@ impl Tracer {
         if !is_wanted && !self.is_complete() {
             return;
         }
-        let recorded = (self.is_complete() && parent.is_none()).then(|| {
+        // A change of the members is no operation on the data.
+        let recorded = (self.is_complete() && parent.is_none() && operation.function != "members").then(|| {
             let (incarnation, unknown) = (self.lane >> SERVER_BITS, self.unknown.get(&client).unwrap_or(&0));
             let process = format!("c{}.{incarnation}/{unknown}", client.0 - self.servers + 1);
             Box::new((operation.clone(), process, Response::Unknown))

@@ -207,7 +207,8 @@ impl Model for Lease {
             Op::Renew(_, None) => Some(state.clone()),
             Op::Release(claim, Some(true)) => state.held_by(claim).map(|state| state.ended()),
             Op::Renew(claim, Some(false)) | Op::Release(claim, Some(false) | None) => Some(state.refusing(claim)),
-            Op::Write(token, _, Some(false)) => Some(state.refusing(Claim::Token(token))),
+            Op::Write(token, _, Some(false)) if self.needs_holder => Some(state.refusing(Claim::Token(token))),
+            Op::Write(_, _, Some(false)) => Some(state.clone()),
             Op::Write(token, ref value, is_done) => {
                 let allowed = if self.needs_holder { state.held_by(Claim::Token(token)) } else { Some(state.clone()) };
                 let accepted = allowed.filter(|state| token >= state.fence);

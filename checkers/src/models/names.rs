@@ -46,9 +46,9 @@ pub(crate) fn is_acknowledgment(output: &Value) -> bool {
 
 /// Whether a result, or a part of it, reads like an error.
 pub(crate) fn looks_like_error(output: &Value) -> bool {
-    const WORDS: [&str; 14] = [
+    const WORDS: [&str; 13] = [
         "err", "fail", "conflict", "mismatch", "reject", "refus", "denied", "timeout", "timed", "unknown", "maybe",
-        "abort", "not", "exists",
+        "abort", "exists",
     ];
     match output {
         Value::Bool(is_done) => !is_done,
@@ -56,7 +56,9 @@ pub(crate) fn looks_like_error(output: &Value) -> bool {
         // A long run of letters and digits is a tag, which may have any letters.
         Value::Str(text) => text.split(|letter: char| !letter.is_alphanumeric()).any(|part| {
             let is_tag = part.len() > 12 && part.contains(|letter: char| letter.is_ascii_digit());
-            !is_tag && WORDS.iter().any(|word| part.to_lowercase().contains(word))
+            let part = part.to_lowercase();
+            let is_denial = part.contains("not") && !["note", "noth", "noti"].iter().any(|other| part.contains(other));
+            !is_tag && (is_denial || WORDS.iter().any(|word| part.contains(word)))
         }),
         Value::Map(pairs) => pairs.iter().any(|(_, part)| looks_like_error(part)),
         _ => false,

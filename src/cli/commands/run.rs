@@ -136,6 +136,10 @@ fn system(id: &str, args: &Arguments, context: &Context) -> Result<FullReport, S
 }
 
 fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {
+    // The name of the program goes into the files of the run, and a URL may have a password.
+    if args.bin.as_ref().is_some_and(|bin| bin.to_string_lossy().contains("://")) {
+        return Err("--bin: expected a program; for the URL of a database, use `causet probe`".to_owned());
+    }
     let workload = workloads::by_id(args.workload.as_deref().unwrap_or_default())?;
     if args.topology.is_some() && workload.id != "broadcast" {
         return Err("--topology: only the workload broadcast has one".to_owned());

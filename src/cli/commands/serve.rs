@@ -37,6 +37,9 @@ pub(in crate::cli) struct Arguments {
     /// If the folder is empty, it replaces a lost one: get the data from the other servers
     #[arg(long, requires = "cluster")]
     rebuild: bool,
+    /// Accept other shards or replicas for a folder of an earlier release whose first start had the wrong ones
+    #[arg(long)]
+    correct_layout: bool,
     /// Folder for the data of this server
     #[arg(long, value_name = "FOLDER")]
     data: PathBuf,
@@ -131,6 +134,7 @@ fn options(args: &Arguments, system: &dyn System) -> Result<ServeOptions, String
     }
     options.initial_members = args.initial_members;
     options.rebuild = args.rebuild;
+    options.correct_layout = args.correct_layout;
     options.options = system_options(system.about(), &args.option)?;
     if let Some(path) = &args.secret_file {
         let secret = std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;

@@ -46,7 +46,12 @@ impl Assembly {
     #[inline]
     pub(super) fn own_line(&mut self, at: At, says: Says<'_>) {
         self.mapper.unused.note_own(&says);
-        self.tables.take(at, if self.mapper.has_tuples { says.with_tuples() } else { Ok(says) });
+        let says = match says {
+            Says::Event { ref process, .. } if self.mapper.awaits_return(process) => self.mapper.own_return(says),
+            says if self.mapper.has_tuples => says.with_tuples(),
+            says => Ok(says),
+        };
+        self.tables.take(at, says);
     }
 
     pub(in crate::formats) fn finish(self, source: &mut Source, into: &mut Reading) {

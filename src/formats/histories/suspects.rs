@@ -131,7 +131,10 @@ fn class(path: &str, value: &Value) -> Class {
     match () {
         () if words.is_empty() && !path.contains('.') => Class::Harmless,
         () if has(LIFETIMES) => Class::Lifetime,
-        () if has(CONDITIONS) && (words[0] == "if" || !ends(HARMLESS) || ends("index id seq num hash")) => {
+        () if has("read") && ends("only") => Class::Harmless,
+        () if has(CONDITIONS)
+            && (is_in("if expected", &words[0]) || !ends(HARMLESS) || ends("index id seq num hash")) =>
+        {
             Class::Condition
         }
         () if has(PERMISSIONS) => Class::Condition,
@@ -514,4 +517,9 @@ impl Suspect {
             }
         }
     }
+}
+
+/// Whether a field is part of what was asked for, so that it matters also if no response came.
+pub(super) fn is_of_call((path, value): &(String, &Value)) -> bool {
+    matches!(class(path, value), Class::Condition | Class::Lifetime | Class::Object)
 }

@@ -5,7 +5,7 @@ use super::infer::{INPUT, OUTPUT, RETURN, VALUE, is_among};
 use super::jsonl_line::{Fields, Says};
 use super::mapping::HistoryMapping;
 use super::roles::{Leftovers, null_is_answer};
-use super::suspects::{Suspects, may_be_result};
+use super::suspects::{Suspects, is_of_call, may_be_result};
 use crate::formats::input::lines::At;
 use crate::formats::syntax::names::{field, fields, plain_name};
 use crate::formats::{Reading, Source};
@@ -200,9 +200,13 @@ impl Unused {
         }
         let room = MAX_NAMES.saturating_sub(self.names.len());
         self.names.extend(names().filter(|name| !HARMLESS.contains(&&*plain_name(name))).take(room).cloned());
-        // The details of an operation that failed or timed out change nothing.
+        // The details of a failure or a timeout change nothing.
         if has_output || found.kind == Some(Kind::Invoke) {
             self.suspects.note(at, (function, !has_input), found.key.as_ref(), leftovers);
+        } else if found.kind.is_none() && found.status == Some(Kind::Info) {
+            let of_call: Leftovers<'_> = leftovers.iter().filter(|field| is_of_call(field)).cloned().collect();
+            // Not in the group of the complete operations, whose responses have fields that these lack.
+            self.suspects.note(at, (function, true), found.key.as_ref(), &of_call);
         }
         if let Some(result) = found.result().filter(|_| has_output) {
             self.suspects.note_result(function, result);

@@ -130,7 +130,7 @@ impl Folder {
 
     fn remember(&mut self, more: &Roster) -> io::Result<()> {
         let (mut roster, mut batch) = (self.index.roster.clone(), Vec::new());
-        roster.merge(more);
+        roster.update(more);
         if roster == self.index.roster {
             return Ok(());
         }

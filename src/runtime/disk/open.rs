@@ -22,6 +22,8 @@ pub(in crate::runtime) struct Claim {
     pub owner: String,
     /// See [`Label::layout`].
     pub layout: Vec<(String, String)>,
+    /// Whether `layout` replaces one that was only assumed.
+    pub corrects_layout: bool,
     pub servers: u16,
     /// What an operator can do if the data is lost.
     pub remedy: &'static str,
@@ -48,11 +50,17 @@ impl Claim {
         if self.servers < label.servers {
             return refusal(format!("--cluster had {} servers; a removed server stays in that list", label.servers));
         }
-        for (name, stored) in &label.layout {
+        for (name, stored) in label.layout.iter().filter(|_| !(self.corrects_layout && label.is_converted)) {
             if let Some((_, given)) = self.layout.iter().find(|(known, given)| known == name && given != stored) {
+                let (how, correction) = match label.is_converted {
+                    true => {
+                        ("upgraded", format!(", or add --correct-layout if it had {name}={given} before the upgrade"))
+                    }
+                    false => ("written", String::new()),
+                };
                 return refusal(format!(
-                    "its data was written with {name}={stored}, and {name}={given} would miss some of it; \
-                     start with --option {name}={stored}"
+                    "its data was {how} with {name}={stored}, and {name}={given} would miss some of it; \
+                     start with --option {name}={stored}{correction}"
                 ));
             }
         }
@@ -119,6 +127,7 @@ impl Folder {
         let life = if is_new { Life { incarnation: 0, ..life } } else { life };
         if !has_label {
             index.label.folder = random_number() | 1;
+            index.label.is_converted = !is_new;
         }
         let label = Label { layout: claim.layout.clone(), servers: claim.servers, ..index.label.clone() };
         let batch = introduction(claim.me, life, label, index.roster.clone());
@@ -201,7 +210,8 @@ impl Folder {
 /// The batch with which an incarnation begins.
 fn introduction(me: NodeId, life: Life, label: Label, mut roster: Roster) -> Vec<u8> {
     let id = roster.0.get(&me).map_or_else(random_number, |known| known.id);
-    roster.0.insert(me, Member { id, last_number: life.last_number, lead: life.lead, incarnation: life.incarnation });
+    let Life { last_number, lead, incarnation, .. } = life;
+    roster.0.insert(me, Member { id, last_number, lead, incarnation, met_number: 0 });
     let mut batch = Vec::new();
     for change in [Change::Start(life), Change::Label(label), Change::Roster(roster)] {
         put(&mut batch, &change, &[]);

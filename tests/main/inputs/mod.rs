@@ -5,6 +5,7 @@ mod exporters;
 mod limits;
 mod logs;
 mod recorders;
+mod shapes;
 mod unread;
 
 use causet::formats::by_id;

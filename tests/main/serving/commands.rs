@@ -97,6 +97,9 @@ fn inline_commands_have_quotes() {
         client.0.get_mut().write_all(format!("ECHO {word}\r\n").as_bytes()).unwrap();
         assert_eq!(String::from_utf8(client.reply()).unwrap(), expected, "{word}");
     }
+    let mut client = server.connect().ready();
+    client.0.get_mut().write_all(b"CALL put \"k\" \"5\"\r\nCALL get '\"k\"'\r\n").unwrap();
+    assert_eq!([client.reply(), client.reply()][1], b"\"5\"");
 }
 
 /// Each direction has more bytes than the buffers of the sockets hold.

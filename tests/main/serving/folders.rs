@@ -42,11 +42,46 @@ fn an_old_copy_of_a_folder_is_refused() {
 }
 
 #[test]
+fn hearsay_of_an_old_copy_does_not_make_it_the_right_folder() {
+    let mut team = Team::with_value("raft", "hearsay", "old");
+    [2, 3].into_iter().for_each(|server| team.kill(server));
+    copy_folder(&team.folder(3), &team.data.join("backup"));
+    team.start(3, &[]);
+    assert_eq!(team.client(3).say("SET key new"), "+OK");
+    [1, 3].into_iter().for_each(|server| team.kill(server));
+    copy_folder(&team.data.join("backup"), &team.folder(3));
+    // n2 knows no better, and then tells n1 of the copy's start.
+    [2, 3].into_iter().for_each(|server| team.start(server, &[]));
+    team.client(3);
+    team.kill(3);
+    team.start(1, &[]);
+    team.client(1);
+    team.kill(2);
+    assert_refused(&mut team.command(3, &[]), "it is an old copy");
+}
+
+#[test]
+fn a_layout_that_an_upgrade_has_assumed_can_be_corrected() {
+    let mut team = Team::new("kv", "assumed-layout");
+    let archive = fs::File::open("testdata/released/94338fa/stored/serve.tar.gz").unwrap();
+    tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
+    team.data = team.data.join("serve/kv");
+    team.start(1, &["--option", "virtual-nodes=1"]);
+    team.kill(1);
+    assert_refused(&mut team.command(1, &[]), "--correct-layout");
+    (1..=3).for_each(|server| team.start(server, &["--correct-layout"]));
+    assert_eq!(team.client(1).say("GET greeting"), "hello");
+}
+
+#[test]
 fn options_that_decide_where_data_is_can_not_change() {
     for (system, first, second) in [("kv", "replicas=2", "replicas=1"), ("spanner", "shards=2", "shards=3")] {
         let data = folder(&format!("layout-{system}"));
         Server::start(&mut serve(system, &data, &["--option", first])).terminate();
-        assert_refused(&mut serve(system, &data, &["--option", second]), &format!("start with --option {first}"));
+        assert_refused(
+            &mut serve(system, &data, &["--option", second, "--correct-layout"]),
+            &format!("start with --option {first}"),
+        );
         Server::start(&mut serve(system, &data, &["--option", first])).terminate();
     }
 }

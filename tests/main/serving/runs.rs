@@ -40,6 +40,7 @@ fn raft_keeps_its_promise_while_servers_leave_and_join() {
     let history = Path::new(report["results"][0]["input"].as_str().unwrap());
     let log = |node| std::fs::read_to_string(history.with_file_name(format!("nodes/n{node}.log"))).unwrap();
     assert!((1..=4).any(|node| log(node).contains("members voters=4 stage=new")));
+    assert_eq!(causet().arg("check").arg(history.parent().unwrap()).output().unwrap().status.code(), Some(0));
 }
 
 #[test]
@@ -48,6 +49,22 @@ fn the_lengths_that_appends_return_leave_a_run_decided() {
     assert_eq!(code, Some(0), "{report}");
     let history = report["results"][0]["input"].as_str().unwrap();
     assert_eq!(causet().args(["check", history]).output().unwrap().status.code(), Some(0));
+}
+
+#[test]
+fn the_folder_of_a_run_is_checked_level_by_level_again() {
+    for system in ["spanner", "kv"] {
+        let (code, report) =
+            run(&format!("levels-{system}"), &format!("{system} --duration 1s --rate 50 --settle 1m --op-timeout 20s"));
+        let out = Path::new(report["results"][0]["input"].as_str().unwrap()).parent().unwrap();
+        let output = causet().args(["check", "--report", "json"]).arg(out).output().unwrap();
+        let checked = |report: &Value| -> Vec<Value> {
+            let results = report["results"].as_array().unwrap().iter();
+            results.flat_map(|result| ["property", "verdict", "operations"].map(|name| result[name].clone())).collect()
+        };
+        assert_eq!((code, output.status.code()), (Some(0), Some(0)), "{report}");
+        assert_eq!(checked(&serde_json::from_slice(&output.stdout).unwrap()), checked(&report));
+    }
 }
 
 #[test]
