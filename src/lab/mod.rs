@@ -10,10 +10,10 @@ mod explore;
 pub mod files;
 pub mod incidents;
 mod judge;
-pub mod locate;
-mod mutants;
 #[cfg(feature = "serve")]
 pub(crate) mod known_bug;
+pub mod locate;
+mod mutants;
 mod script;
 mod search;
 mod shrink;

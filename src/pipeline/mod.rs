@@ -40,8 +40,8 @@ mod simulate;
 mod small;
 mod suggest;
 mod trial;
-mod why;
 mod unread;
+mod why;
 mod workload;
 
 pub use analyze::{AnalyzeOptions, analyze};

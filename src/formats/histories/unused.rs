@@ -315,10 +315,11 @@ impl Unused {
                 let names = listed(self.names.iter().filter(|name| warns(name) && matters(name)).collect());
                 match source.options().is_literal {
                     true => {
-                        source.assume(format!("the model checks what matters of {names}, which are in `op.fields`"))
+                        source.assume(format!("the model checks what matters of {names}, which are in `op.fields`"));
                     }
                     false => {
-                        source.warn(format!("a field that is not understood may change the verdict: {names}; {ADVICE}"))
+                        source
+                            .warn(format!("a field that is not understood may change the verdict: {names}; {ADVICE}"));
                     }
                 }
             }

@@ -336,7 +336,9 @@ fn load_source(
     account(&mut input, format, source, spans, reading);
     match source.refusal() {
         Some(limit) => Err(fail(Some(format!("byte {}", source.offset())), limit.clone())),
-        None => Ok(Loaded { account: input, notes: source.take_notes(), unread: source.unread.take(), ..Loaded::default() }),
+        None => {
+            Ok(Loaded { account: input, notes: source.take_notes(), unread: source.unread.take(), ..Loaded::default() })
+        }
     }
 }
 

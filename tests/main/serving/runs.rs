@@ -55,7 +55,7 @@ fn the_lengths_that_appends_return_leave_a_run_decided() {
 fn the_folder_of_a_run_is_checked_level_by_level_again() {
     for system in ["spanner", "kv"] {
         let (code, report) =
-            run(&format!("levels-{system}"), &format!("{system} --duration 1s --rate 50 --settle 1m --op-timeout 20s"));
+            run(&format!("levels-{system}"), &format!("{system} --duration 1s --rate 50 --op-timeout 3s"));
         let out = Path::new(report["results"][0]["input"].as_str().unwrap()).parent().unwrap();
         let output = causet().args(["check", "--report", "json"]).arg(out).output().unwrap();
         let checked = |report: &Value| -> Vec<Value> {
