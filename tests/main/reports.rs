@@ -343,7 +343,7 @@ fn a_page_of_hostile_names_stays_a_page() {
             )
         };
         text += &line("null", "write", &format!("\"{evil}{}\"", "x".repeat(5000)), 10);
-        text += &line("7", "read", "null", 20);
+        text += &line("\"7\"", "read", "null", 20);
     }
     std::fs::write(&path, text).unwrap();
     let page = report(&["check", path.to_str().unwrap(), "--model", "register"], "html");

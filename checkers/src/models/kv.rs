@@ -7,7 +7,7 @@
 use super::cas_register::{Op as Plain, one_value_methods};
 use super::results::{DELETES, RESULTS, with_results};
 use super::start::first_read;
-use super::values::{bad_input, cas, saw, unknown_function};
+use super::values::{appended, bad_input, cas, saw, unknown_function};
 use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported};
 use crate::history::Value;
 use foldhash::fast::FixedState;
@@ -126,17 +126,6 @@ impl Model for Kv {
             None => ops.iter().map(|op| self.accesses(op)).collect(),
         }
     }
-}
-
-pub(super) fn appended(state: &Value, tail: &Value) -> Value {
-    let tail = tail.as_str().unwrap_or_default();
-    let mut text = match state {
-        Value::Nil => String::with_capacity(tail.len()),
-        Value::Str(text) => String::from(&**text),
-        other => other.to_string(),
-    };
-    text.push_str(tail);
-    Value::Str(text.into())
 }
 
 /// What each operation of a key read and wrote, with the number of the writing operation as the value. `None` if a value

@@ -3,11 +3,10 @@
 //! Rule: the key is absent or has a value. Each operation sees that, and may change it in the same step. Unknown outcome: it
 //! happened or not. Pure: `get`, `contains`, and a change whose result says that its condition did not hold.
 
-use super::kv::appended;
 use super::names::{APPLIED, FOUND, VALUE, is_acknowledgment, is_among, is_zero, parts};
 use super::results::{DELETES, RESULTS, with_results};
 use super::start::first_read;
-use super::values::{bad_input, bad_output, cas, left, saw, unknown_function};
+use super::values::{appended, bad_input, bad_output, cas, left, saw, unknown_function};
 use super::{
     Access, AnyModel, BadOption, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Options, Unsupported,
 };

@@ -127,3 +127,15 @@ pub fn member(value: &Value, before: Option<bool>, after: bool) -> Vec<Access> {
     let write = Access::Write { place: value.clone(), value: Value::Bool(after) };
     read.into_iter().chain((before != Some(after)).then_some(write)).collect()
 }
+
+/// A value with a text appended to it. Null counts as empty, and any other value as its text.
+pub(super) fn appended(state: &Value, tail: &Value) -> Value {
+    let tail = tail.as_str().unwrap_or_default();
+    let mut text = match state {
+        Value::Nil => String::with_capacity(tail.len()),
+        Value::Str(text) => String::from(&**text),
+        other => other.to_string(),
+    };
+    text.push_str(tail);
+    Value::Str(text.into())
+}

@@ -145,7 +145,7 @@ fn class(path: &str, value: &Value) -> Class {
         () if words.len() == 1 && ends(OBJECTS) => Class::Object,
         () if words.len() == 2 && ends("id uuid") && is_in(OBJECTS, &words[0]) => Class::Object,
         () if has("err error exception failure") && ends("msg message description") => Class::Failure,
-        () if ends("note notes comment msg message") => Class::Note,
+        () if ends("note notes comment comments remark remarks annotation msg message") => Class::Note,
         () if ends("count") && has(REMOVALS) || ends("rowcount removed") => Class::Success,
         () if ends(HARMLESS) && !(ends("count") && has(SUCCESSES)) => Class::Harmless,
         () if ends("timeout") && value.as_bool().is_none() => Class::Harmless,

@@ -52,6 +52,7 @@ fn a_lease_may_be_renewed_for_a_duration_and_after_a_refused_write() {
 fn a_constant_note_is_no_error() {
     let noted = ["put 'input':1,'output':{'status':'ok','note':'nothing'}", "get 'output':1"];
     check("noted", &noted, PLAIN, 0, &[]);
+    check("noted", &["put 'input':1,'remarks':'checked'", "put 'input':2", "get 'output':2"], PLAIN, 0, &[]);
 }
 
 #[test]
