@@ -212,7 +212,7 @@ impl CheckRequest {
         let run = super::trial::run_of(&input.path);
         if let Some(run) = self.run_with_levels(run.as_ref()).filter(|_| input.lost().is_none() && !history.is_empty())
         {
-            return report.append(run.check_file(&input.path, context));
+            return self.levels(&run, &input.path, context, report);
         }
         let request = recorded.as_ref().unwrap_or(self);
         let workload = match is_built_in {

@@ -2,14 +2,14 @@
 
 use super::check::CheckRequest;
 use super::trial::without_final_reads;
-use super::{Context, Inputs};
+use super::{Context, Inputs, OperationOrder};
 use crate::harness::RunManifest;
 use crate::node::host::Observed;
 use crate::node::{ClientOperation, NodeId, Performed, Response, System};
-use crate::outcome::{Answer, FaultWindow, FullReport, Report};
+use crate::outcome::{Answer, FaultWindow, FullReport, RemarkKind, Report};
 use crate::{algorithms, lab};
-use causet_checkers::Shrink;
 use causet_checkers::history::{History, OPEN, Status, Value};
+use causet_checkers::{Clocks, Shrink};
 use std::path::Path;
 
 /// What is known of a run, from the harness or from its files.
@@ -49,7 +49,7 @@ impl SystemRun<'_> {
     }
 
     /// The same for the operations in the file.
-    pub(super) fn check_file(&self, history: &str, context: &Context) -> FullReport {
+    fn check_file(&self, history: &str, context: &Context) -> FullReport {
         // The level of an operation is among its other fields.
         let literal = context.clone().with_reading(|reading| reading.is_literal = true);
         let data = super::read(&Inputs::new([history]), &literal);
@@ -66,6 +66,20 @@ impl CheckRequest {
         let (system, has_final_reads) = (algorithms::by_id(&run.system)?, !run.lacks_final_reads());
         let are_valid = run.options.iter().all(|(name, value)| system.about().check_option(name, value).is_ok());
         are_valid.then_some(SystemRun { system, options: &run.options, faults: &run.faults, has_final_reads })
+    }
+
+    /// Checks the history of such a run. Its results count as those of this request do.
+    pub(super) fn levels(&self, run: &SystemRun<'_>, history: &str, context: &Context, report: &mut FullReport) {
+        let mut part = run.check_file(history, context);
+        let mut results = std::mem::take(&mut part.results);
+        results.iter_mut().for_each(|result| result.check.clone_from(&self.options.name));
+        self.options.add(results, &mut part);
+        let has_options = !self.options.model_options.is_empty()
+            || !matches!(self.options.order, OperationOrder::Times(Clocks::Exact));
+        let unused =
+            "the levels of a run are checked as in that run; options of the model and of clocks need --property";
+        part.remark(history, RemarkKind::Warning, has_options.then(|| unused.to_owned()));
+        report.append(part);
     }
 }
 

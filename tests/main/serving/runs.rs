@@ -64,6 +64,8 @@ fn the_folder_of_a_run_is_checked_level_by_level_again() {
         };
         assert_eq!((code, output.status.code()), (Some(0), Some(0)), "{report}");
         assert_eq!(checked(&serde_json::from_slice(&output.stdout).unwrap()), checked(&report));
+        let output = causet().args(["check", "--clock-uncertainty", "1ms"]).arg(out).output().unwrap();
+        assert!(String::from_utf8_lossy(&output.stdout).contains("need --property"), "{output:?}");
     }
 }
 
