@@ -1,5 +1,5 @@
 //! The manual agrees with the product: its generated parts are current, and its links lead somewhere. `cli.rs` runs its
-//! examples.
+//! examples, and `tutorials.rs` its tutorials.
 //!
 //! A generated part lies between `<!-- SOURCE -->` and `<!-- /SOURCE -->`; [`generate`] has the sources.
 //! `UPDATE=1 cargo test --workspace --test main -- docs::` writes them.
@@ -8,9 +8,10 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-/// The files of `docs/`.
+/// The pages in `docs/`.
 fn manual() -> Vec<PathBuf> {
-    let paths = fs::read_dir("docs").unwrap().map(|entry| entry.unwrap().path());
+    let entries = ["docs", "docs/tutorials"].into_iter().flat_map(|folder| fs::read_dir(folder).unwrap());
+    let paths = entries.map(|entry| entry.unwrap().path());
     paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
 }
 
@@ -50,10 +51,21 @@ fn format_table() -> String {
     table
 }
 
+/// What `causet explain ID` prints below one of its headings.
+fn explained_section(id: &str, heading: &str) -> String {
+    let text = causet(&["explain", id]);
+    let (_, rest) = text.split_once(&format!("\n## {heading}\n")).unwrap_or_else(|| panic!("{id} has no {heading}"));
+    format!("{}\n", rest.split("\n## ").next().unwrap().trim_matches('\n'))
+}
+
 fn generate(source: &str) -> String {
     match source.split_once(' ') {
         Some(("list", "formats")) => format_table(),
         Some(("list", registry)) => registry_table(registry),
+        Some(("explain", section)) => {
+            let (id, heading) = section.split_once(' ').expect("an id and a heading");
+            explained_section(id, heading)
+        }
         Some(("file", path)) => {
             let language = path.rsplit('.').next().unwrap();
             format!("```{language}\n{}```\n", fs::read_to_string(path).unwrap())
@@ -131,7 +143,7 @@ fn the_readme_is_short_and_leads_to_each_page() {
     assert!(readme.lines().count() < 200);
     assert!(readme.contains(&format!("Rust {}", env!("CARGO_PKG_RUST_VERSION"))));
     for path in manual() {
-        let link = format!("](docs/{})", path.file_name().unwrap().display());
+        let link = format!("]({})", path.display().to_string().replace('\\', "/"));
         assert!(readme.contains(&link), "README.md has no link to {}", path.display());
     }
 }
