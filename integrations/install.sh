@@ -24,7 +24,7 @@ checksum() { "${sha256[@]}" | cut -c 1-64; }
 # A version does not identify the source: it stays the same from one release until the next.
 source_digest() (
     cd "$root"
-    find Cargo.toml Cargo.lock src checkers/Cargo.toml checkers/src testdata/algorithms testdata/rides \
+    find Cargo.toml Cargo.lock build.rs src crates checkers/Cargo.toml checkers/src testdata/rides \
         -type f ! -name '.*' -print0 | xargs -0 "${sha256[@]}" | sed 's/ [ *]/ /' | LC_ALL=C sort | checksum
 )
 

@@ -53,70 +53,49 @@
 //!
 //! Models, properties, formats, detectors, faults and reports are registries: one file and one line for each entry.
 
-/// Appends a formatted line to a text, which can't fail.
-macro_rules! put {
-    ($text:expr $(, $($line:tt)*)?) => {{
-        use std::fmt::Write as _;
-        let _ = writeln!($text $(, $($line)*)?);
-    }};
+#[macro_use]
+extern crate causet_report;
+
+/// Defines deprecated aliases: `Old<T> = path::to::New<T>`, with the path from the root of the crate.
+macro_rules! aliases {
+    ($($old:ident $(<$($parameter:tt),+>)? = $module:ident $(:: $segment:ident)+ $(<$($argument:tt),+>)?;)+) => {$(
+        #[doc = concat!("An earlier name of [`crate::", stringify!($module) $(, "::", stringify!($segment))+, "`].")]
+        #[deprecated = concat!("use `causet::", stringify!($module) $(, "::", stringify!($segment))+, "`")]
+        pub type $old $(<$($parameter),+>)? = crate::$module $(:: $segment)+ $(<$($argument),+>)?;
+    )+};
 }
 
-/// Gives an enum a list of its variants, and a word for each one in reports and files.
-macro_rules! words {
-    ($enum:ident: $($variant:ident = $word:literal),+ $(,)?) => {
-        impl $enum {
-            /// All of them, in this order.
-            #[allow(dead_code, reason = "most are only written")]
-            pub const ALL: [Self; [$($word),+].len()] = [$(Self::$variant),+];
-
-            /// The word used in reports and files.
-            pub fn id(self) -> &'static str {
-                match self { $(Self::$variant => $word),+ }
-            }
-        }
-    };
-}
-
-pub mod algorithms;
-pub mod calls;
-pub mod causal;
 pub mod cli;
 #[cfg(feature = "collect")]
 pub mod collect;
-pub mod compare;
 pub mod config;
-mod deprecated;
-pub mod detect;
-#[cfg(any(feature = "collect", feature = "serve"))]
-mod durable;
-pub mod external;
-pub mod extract;
-pub mod formats;
+mod facade;
 pub mod gate;
-pub mod harness;
 pub mod lab;
-pub mod latency;
-pub mod maelstrom;
-pub mod node;
-pub mod outcome;
-pub mod overview;
 pub mod pipeline;
-#[cfg(feature = "probe")]
-pub mod probe;
-pub mod query;
-pub mod registry;
-pub mod report;
-pub mod root_cause;
-#[cfg(feature = "serve")]
-pub mod runtime;
-#[cfg(feature = "serve")]
-pub mod served;
-pub mod sim;
-pub mod statistics;
-pub mod store;
-pub mod trace_context;
-pub mod units;
 pub mod why;
+
+#[cfg(feature = "collect")]
+use causet_formats::durable;
+#[doc(inline)]
+pub use causet_formats::query;
+#[cfg(feature = "probe")]
+#[doc(inline)]
+pub use causet_harness::probe;
+#[cfg(feature = "serve")]
+#[doc(inline)]
+pub use causet_harness::served;
+#[doc(inline)]
+pub use causet_harness::{external, harness, maelstrom};
+#[doc(inline)]
+pub use causet_report::{registry, report, statistics, units};
+#[cfg(feature = "serve")]
+#[doc(inline)]
+pub use causet_systems::runtime;
+use causet_traces::conditions;
+#[doc(inline)]
+pub use causet_traces::{calls, compare, extract, latency, overview, root_cause};
+pub use facade::{algorithms, causal, detect, formats, node, outcome, sim, store, trace_context};
 
 /// The version of petgraph whose graphs this crate returns.
 pub use petgraph;

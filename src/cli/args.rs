@@ -12,6 +12,9 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use std::path::PathBuf;
 use std::time::Duration;
 
+/// The version, and the commit that `build.rs` has found.
+const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("CAUSET_BUILT_FROM"), ")");
+
 /// The template of `causet --help`: a description, first commands to try, then all verbs and options.
 const HELP: &str = "\
 {about-with-newline}
@@ -31,7 +34,7 @@ Examples:
 
 /// Did the distributed system do the right thing, and if not, why?
 #[derive(Debug, Parser)]
-#[command(name = "causet", version, help_template = HELP, after_help = super::exit::HELP)]
+#[command(name = "causet", version = VERSION, help_template = HELP, after_help = super::exit::HELP)]
 #[command(max_term_width = 100)]
 pub(super) struct Cli {
     #[command(flatten)]

@@ -115,7 +115,7 @@ pub(super) fn report<R: Into<FullReport>>(
     let report = within(global, destinations.emergency(&known), |context| {
         let context = if destinations.has_page() { context.with_exhibits() } else { context.clone() };
         let report: FullReport = work(&context, &known)?.into();
-        Ok(FullReport { exhibits: context.take_exhibits(), ..report })
+        Ok(filled!(FullReport { exhibits: context.take_exhibits(), ..report }))
     });
     Ok(match report {
         Ok(report) => destinations.deliver(&report),

@@ -1,5 +1,6 @@
 //! Keeps the passwords of URLs on the command line out of everything that is printed, whichever verb got them.
 
+use causet_checkers::order::Sort;
 use std::sync::LazyLock;
 
 /// Each password with the characters around it, and what is shown instead.
@@ -7,7 +8,7 @@ static REPLACEMENTS: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
     let mut found: Vec<_> =
         std::env::args_os().flat_map(|argument| replacements(&argument.to_string_lossy())).collect();
     // One password may be a part of another.
-    found.sort_by_key(|(secret, _)| std::cmp::Reverse(secret.len()));
+    found.order_by_number(|(secret, _)| std::cmp::Reverse(secret.len()));
     found
 });
 

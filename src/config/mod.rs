@@ -7,7 +7,6 @@ mod document;
 mod lists;
 mod load;
 
-pub use crate::deprecated::config::*;
 #[doc(hidden)]
 pub use crate::units;
 pub use load::{FILE_NAME, Loaded, find, load, parse};
@@ -301,4 +300,13 @@ pub struct Suppress {
     pub reason: Spanned<String>,
     /// The last day on which it applies: a TOML date, or a string with one.
     pub until: Option<Spanned<toml::Value>>,
+}
+
+aliases! {
+    Detector = config::DetectorConfig;
+    Key = config::KeyOption;
+    Kind = config::SpanKindName;
+    Level = outcome::Severity;
+    Rule = config::RuleConfig;
+    Shrink = config::ShrinkOption;
 }

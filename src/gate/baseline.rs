@@ -1,8 +1,6 @@
 //! `causet-baseline.json`: known violations and findings. They are still shown but do not fail the gate, unless their
 //! severity rises.
 
-pub use crate::deprecated::gate_baseline::*;
-
 use crate::outcome::{Difference, Excuse, ExcuseKind, InputError, Issue, Report, Warning, distinct};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -68,4 +66,9 @@ pub fn stale_warnings(path: &str, stale: &[Issue]) -> Vec<Warning> {
         message: format!("{} no longer occurs; `causet baseline prune` removes the entry", entry.show()),
     };
     stale.iter().map(warning).collect()
+}
+
+aliases! {
+    Baseline = gate::baseline::KnownIssues;
+    Entry = outcome::Issue;
 }

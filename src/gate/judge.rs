@@ -1,17 +1,16 @@
 //! Evaluates an expectation: it holds, is violated, is unknown, or had no data, with an explanation and example spans. It is
 //! unknown if it holds only as long as missing spans and spans that have not ended do not matter.
 
-use super::condition::{Condition, Names, condition};
 use super::measure::{self, Measured, Unit};
-use super::syntax::{self, Node, NodeKind, Operator};
 use crate::causal::{CausalGraph, EventId, span_ref};
+use crate::conditions::syntax::{self, Node, NodeKind, Operator};
+use crate::conditions::{Condition, Names, condition};
 use crate::outcome::{Answer, Finding, SpanRef};
 use crate::registry::suggest;
 use crate::store::{SpanStore, StoredSpan};
 use foldhash::{HashSet, HashSetExt};
 
-pub use super::syntax::SyntaxError;
-pub use crate::deprecated::gate_judge::*;
+pub use crate::conditions::syntax::SyntaxError;
 
 /// Maximum number of example spans of a violated expectation.
 const EXEMPLARS: usize = 3;
@@ -107,7 +106,7 @@ fn limit(unit: Unit, operator: Operator, node: &Node) -> Result<f64, SyntaxError
         return Err((node.at, "`~` compares text; compare a number with <, <=, >, >=, == or !=".to_owned()));
     }
     match (unit, &node.kind) {
-        (Unit::Nanos, _) => super::condition::duration(node),
+        (Unit::Nanos, _) => crate::conditions::duration(node),
         (Unit::Share, NodeKind::Number(number, percent)) if percent == "%" => Ok(number / 100.0),
         (Unit::Share, NodeKind::Number(number, none)) if none.is_empty() && *number >= 1.0 => {
             Err((node.at, format!("expected a share below 1, or a percentage; did you mean {number}%?")))
@@ -457,4 +456,9 @@ fn limits_of(node: &Node) -> Vec<Limit> {
         }
         _ => Vec::new(),
     }
+}
+
+aliases! {
+    Expectation = gate::judge::Expression;
+    Wrong = gate::judge::SyntaxError;
 }

@@ -2,15 +2,16 @@
 //!
 //! Spans that are missing or have not ended could change a metric: its range has every value that it could then have.
 
-use super::condition::{Condition, Name, condition};
 use super::judge::{Judge, Subject};
-use super::syntax::{Node, NodeKind, SyntaxError};
 use crate::calls::{Family, Sampling};
+use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
+use crate::conditions::{Condition, Name, condition};
 use crate::outcome::Severity;
 use crate::registry::suggest;
 use crate::statistics::weighted_quantile;
 use crate::store::{SpanStore, StoredSpan};
 use crate::units::{counted, show_limit};
+use causet_checkers::order::Sort;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unit {
@@ -182,7 +183,7 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
     }
     unseen += subject.count_open(each().filter(|span| !span.is_timed()));
     let mut spans: Vec<usize> = spans.into_iter().filter(|&span| store.span(span).is_timed()).collect();
-    spans.sort_by_key(|&span| (std::cmp::Reverse(store.span(span).duration()), span));
+    spans.order_by_number(|&span| (std::cmp::Reverse(store.span(span).duration()), span));
     let weighted = |&span: &usize| (store.span(span).duration(), sampling.weight(store.span(span)));
     let durations: Vec<(u64, f64)> = spans.iter().rev().map(weighted).collect();
     if durations.is_empty() {

@@ -21,7 +21,6 @@ mod sweep;
 pub mod truth;
 mod witness;
 
-pub use crate::deprecated::lab::*;
 pub use experiment::{AimedFaults, Chosen, Experiment, FaultChoice, FaultStyle, active_time, fault_choice};
 pub use explore::{Exploration, Explored, explore};
 pub(crate) use judge::unchecked_results;
@@ -55,4 +54,10 @@ fn attempt(experiment: &Experiment) -> (Run, Judgement) {
     let run = simulate(experiment.system, &experiment.config(recording));
     let judgement = judge(experiment.system, &run.observed, causet_checkers::Shrink::Off);
     (run, judgement)
+}
+
+aliases! {
+    Failure = lab::FailedSeed;
+    Found = lab::SearchResult;
+    Kind = lab::JudgedBy;
 }

@@ -70,7 +70,7 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
     data.note_histories(context);
     let renaming = Renaming::of(&[&data.spans]).like(options.normal.iter().flat_map(Traffic::operations));
     let repaired = data.spans.repaired().with_names(&renaming);
-    report.repairs = repaired.account();
+    report.repairs = super::repair::repairs_of(&repaired);
     let (mut store, mut part) = (repaired.store, Part::default());
     let mut options = Cow::Borrowed(options);
     if !options.filter.is_empty() {

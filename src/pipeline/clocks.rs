@@ -5,6 +5,7 @@ use crate::causal::{CausalGraph, ClockOffsets, EdgeKind, ExactOrder};
 use crate::store::{SpanStore, StoredSpan};
 use crate::units::ClockDifference;
 use causet_checkers::history::{History, OPEN};
+use causet_checkers::order::Sort;
 use causet_checkers::{ClockBounds, Clocks, HappensBefore};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -142,7 +143,7 @@ fn by_own_clock(
     let mut edges = Vec::new();
     for (mut operations, _) in of_process.into_iter().zip(clocks).filter(|(_, clocks)| clocks.len() == 1) {
         let time = |operation: usize| history.operation(operation as u32);
-        operations.sort_by_key(|&operation| time(operation).call);
+        operations.order_by_number(|&operation| time(operation).call);
         let is_later = |pair: &&[usize]| time(pair[0]).call < time(pair[1]).call;
         edges.extend(operations.windows(2).filter(is_later).map(|pair| (ends[pair[0]].0, ends[pair[1]].0)));
         for &operation in &operations {

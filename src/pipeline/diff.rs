@@ -28,7 +28,7 @@ pub(crate) fn full_diff(base: &Data, head: &Data, fail_on: Option<Severity>, con
     context.begin("comparing calls");
     let renaming = Renaming::of(&[&base.spans, &head.spans]);
     let repaired = [base, head].map(|data| data.spans.repaired().with_names(&renaming));
-    report.add_repairs(repaired.iter().flat_map(|side| side.account()));
+    report.add_repairs(repaired.iter().flat_map(super::repair::repairs_of));
     let [base, head] = [&*repaired[0].store, &*repaired[1].store];
     let families = [base, head].map(Family::new);
     let [old, new] =

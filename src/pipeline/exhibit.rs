@@ -13,6 +13,7 @@ use crate::store::{ReadPosition, SpanStore};
 use causet_checkers::budget::Budget;
 use causet_checkers::explain::words;
 use causet_checkers::history::{History, OPEN, Operation, Status, Value};
+use causet_checkers::order::Sort;
 use causet_checkers::{Prepared, Query, prepare};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -138,7 +139,7 @@ impl Context {
         }
         let places: BTreeMap<u32, usize> = shown.operations.iter().map(|op| op.index).zip(0..).collect();
         let mut keys: Vec<(usize, &Value)> = keys.iter().copied().enumerate().collect();
-        keys.sort_by_key(|(_, key)| !violated.contains(key));
+        keys.order_by_number(|(_, key)| !violated.contains(key));
         let mut left = STEPS;
         for (at, key) in keys {
             let budget =
@@ -203,7 +204,7 @@ fn copy<'h>(
     most: usize,
 ) -> (ShownHistory, Vec<&'h Value>) {
     let mut order: Vec<usize> = history.by_call().collect();
-    order.sort_by_key(|at| history.operation(*at as u32).call);
+    order.order_by_number(|at| history.operation(*at as u32).call);
     let total = order.len() as u64;
     let mut keep = nearest_to_marks(&order.iter().map(|at| marked.contains(at)).collect::<Vec<_>>(), most).into_iter();
     order.retain(|_| keep.next() == Some(true));

@@ -9,6 +9,7 @@ use crate::store::repair::{ID_PLACEHOLDER, without_ids};
 use crate::store::{SpanStore, StoredSpan};
 use crate::trace_context::TraceParent;
 use crate::units::duration;
+use causet_checkers::order::Sort;
 use std::collections::BTreeSet;
 use std::str::FromStr;
 
@@ -229,7 +230,7 @@ fn known<'a>(
     // A name that contains the word counts as similar, regardless of its length.
     let contains = |name: &str| name.to_lowercase().contains(&unknown.to_lowercase());
     let mut near: Vec<(bool, f64, &str)> = known.iter().map(|name| (contains(name), likeness(name), *name)).collect();
-    near.sort_by(|a, b| (b.0, b.1).partial_cmp(&(a.0, a.1)).unwrap_or(std::cmp::Ordering::Equal));
+    near.order_by(|a, b| (b.0, b.1).partial_cmp(&(a.0, a.1)).unwrap_or(std::cmp::Ordering::Equal));
     let near: Vec<String> = near.iter().take(3).map(|(_, _, name)| format!("`{}`", name.escape_debug())).collect();
     Err(format!("none of {} spans has the {what} `{unknown}`; similar: {}", store.len(), near.join(", ")))
 }

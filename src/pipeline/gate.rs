@@ -274,7 +274,7 @@ impl Run<'_> {
         context.begin("causal order");
         let graph = CausalGraph::new(store);
         if self.plan.wants_traces() {
-            self.report.repairs = repaired.account();
+            self.report.repairs = super::repair::repairs_of(&repaired);
             context.begin("overview");
             self.report.analysis = overview(store, &graph);
             self.missing(store);

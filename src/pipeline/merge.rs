@@ -6,6 +6,7 @@ use crate::formats::UNNAMED_PROCESS;
 use crate::outcome::{InputAccount, RemarkKind};
 use crate::store::ReadPosition;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Status};
+use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -46,7 +47,7 @@ fn by_time(parts: &[Part<'_>]) -> (History, Option<String>) {
     let operations = parts.iter().flat_map(|part| part.history.by_call().map(move |index| (part, index)));
     let mut operations: Vec<_> =
         operations.filter_map(|(part, index)| Some((part.history.time_ns(index)?, part, index))).collect();
-    operations.sort_by_key(|((call, _), ..)| *call);
+    operations.order_by_number(|((call, _), ..)| *call);
     let untimed = parts.iter().find(|part| !has_times(part.history));
     let mut doubt = untimed.map(|part| format!("{} has events without a time, which can't be merged", part.name));
     doubt = doubt.or_else(|| other_units(parts));

@@ -1,8 +1,8 @@
 //! Selects spans by conditions, groups them, and measures each group.
 
 use super::{Context, Data, Filter};
-use crate::gate::condition::{attribute_keys, is_similar, predicate};
-use crate::gate::syntax::{self, Node, NodeKind, SyntaxError};
+use crate::conditions::syntax::{self, Node, NodeKind, SyntaxError};
+use crate::conditions::{attribute_keys, is_similar, predicate};
 use crate::outcome::{Extent, FilterFlag, FullReport, QueryRow, RemarkKind, Unknown};
 use crate::query::{SpanField, grouped_rows};
 use crate::registry::suggest;
@@ -65,7 +65,7 @@ pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<F
     let (conditions, by) = options.parse()?;
     let repaired = data.spans.repaired();
     let (store, mut report) = (&*repaired.store, FullReport::from(data.report("query")));
-    report.repairs = repaired.account();
+    report.repairs = super::repair::repairs_of(&repaired);
     (report.by, report.rows) = (by.iter().map(SpanField::name).collect(), Some(Vec::new()));
     data.note_histories(context);
     // The counts of a part of the input would look like those of the whole.

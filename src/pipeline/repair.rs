@@ -6,29 +6,28 @@ use crate::outcome::Repair;
 use crate::store::SpanStore;
 use crate::store::repair::{Defect, Repaired};
 
-impl Repaired<'_> {
-    /// The repairs for a report.
-    pub(super) fn account(&self) -> Vec<Repair> {
-        let sampling = Sampling::new(&self.store);
-        let count =
-            |has: &dyn Fn(crate::store::StoredSpan<'_>) -> bool| self.store.iter().filter(|span| has(*span)).count();
-        let others = [
-            (
-                ("negative-duration", "the end is before the start; kept without a duration"),
-                count(&|span| (1..span.start()).contains(&span.end())),
-            ),
-            (
-                ("sampling", "rates and percentiles are weighted by `ot=th`; counts are of recorded spans"),
-                count(&|span| sampling.weight(span) > 1.0),
-            ),
-        ];
-        self.defects
-            .iter()
-            .map(|(defect, spans)| (described(*defect), *spans))
-            .chain(others)
-            .filter_map(repair)
-            .collect()
-    }
+/// The repairs for a report.
+pub(super) fn repairs_of(repaired: &Repaired<'_>) -> Vec<Repair> {
+    let sampling = Sampling::new(&repaired.store);
+    let count =
+        |has: &dyn Fn(crate::store::StoredSpan<'_>) -> bool| repaired.store.iter().filter(|span| has(*span)).count();
+    let others = [
+        (
+            ("negative-duration", "the end is before the start; kept without a duration"),
+            count(&|span| (1..span.start()).contains(&span.end())),
+        ),
+        (
+            ("sampling", "rates and percentiles are weighted by `ot=th`; counts are of recorded spans"),
+            count(&|span| sampling.weight(span) > 1.0),
+        ),
+    ];
+    repaired
+        .defects
+        .iter()
+        .map(|(defect, spans)| (described(*defect), *spans))
+        .chain(others)
+        .filter_map(repair)
+        .collect()
 }
 
 /// The spans whose parent had ended long before. They stay in their trace, but are no calls of that parent.
@@ -40,7 +39,7 @@ pub(super) fn leaked_contexts(store: &SpanStore, family: &Family) -> Option<Repa
 }
 
 fn repair(((id, summary), spans): ((&str, &str), usize)) -> Option<Repair> {
-    (spans > 0).then(|| Repair { id: id.to_owned(), spans: spans as u64, summary: summary.to_owned() })
+    (spans > 0).then(|| filled!(Repair { id: id.to_owned(), spans: spans as u64, summary: summary.to_owned() }))
 }
 
 /// The id of a defect, and what it is and what was done.

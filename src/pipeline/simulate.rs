@@ -16,6 +16,7 @@ use crate::store::{SpanStore, StoreBuilder};
 use crate::units::show_seconds;
 use causet_checkers::Shrink;
 use causet_checkers::history::History;
+use causet_checkers::order::Sort;
 use cpu_time::ProcessTime;
 use std::collections::BTreeMap;
 use std::fs;
@@ -211,7 +212,7 @@ pub fn describe(experiment: &Experiment, run: &Run, judgement: &Judgement) -> Si
         let text = format!("✗ {}: {}", broken.invariant, broken.detail);
         story.push(StoryLine { time_ns: *time, node: cluster.name(*node).to_string(), text, fault: false });
     }
-    story.sort_by_key(|line| line.time_ns);
+    story.order_by_number(|line| line.time_ns);
     Simulation {
         system: experiment.system.about().entry.id.to_owned(),
         seed: experiment.seed,

@@ -95,7 +95,7 @@ impl ClusterTest {
 
     /// Checks a run against the guarantee.
     pub fn check(&self, run: Conducted, context: &Context) -> FullReport {
-        let Conducted { performed, summary, failures, gap, has_final_reads, claim: _claim } = run;
+        let Conducted { performed, summary, failures, gap, has_final_reads, claim: _claim, .. } = run;
         let history = self.trial.out.join(HISTORY_FILE).display().to_string();
         let mut report = match &self.guarantee {
             _ if performed.is_empty() || context.stopped().is_some() => Report::new(self.command).into(),

@@ -18,6 +18,7 @@ use crate::store::SpanStore;
 use crate::why::{CheckedAs, Inquiry, RunRecords};
 use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
+use causet_checkers::order::Sort;
 use std::path::Path;
 
 /// The maximum number of counterexamples of a history that are explained; the earliest ones.
@@ -192,7 +193,7 @@ pub(super) fn operations_of(spans: &SpanStore, rules: &[Rule]) -> History {
 fn explanations(inquiry: &Inquiry<'_>, results: &[CheckResult], how: &CheckedAs<'_>) -> Vec<Why> {
     let mut examples: Vec<(&CheckResult, &Violation)> =
         results.iter().flat_map(|result| result.counterexamples.iter().map(move |example| (result, example))).collect();
-    examples.sort_by_key(|(_, example)| {
+    examples.order_by_number(|(_, example)| {
         example.operations.iter().map(|operation| operation.ret.unwrap_or(operation.call)).max()
     });
     let explain = |(result, example): (&CheckResult, &Violation)| {

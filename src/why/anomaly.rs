@@ -9,6 +9,7 @@ use crate::outcome::Violation;
 use causet_checkers::budget::Budget;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use causet_checkers::models::{self, Call};
+use causet_checkers::order::Sort;
 use causet_checkers::verdict::Verdict;
 use causet_checkers::{Query, Shrink};
 use std::cell::Cell;
@@ -71,7 +72,7 @@ impl Anomaly {
         let (wrong, cut) = probe.first_wrong(violation)?;
         let mut others: Vec<OperationId> = of_example(violation).filter(|other| *other != wrong).collect();
         others.retain(|other| probe.operation(*other).call <= probe.operation(wrong).ret);
-        others.sort_by_key(|other| std::cmp::Reverse(probe.operation(*other).call));
+        others.order_by_number(|other| std::cmp::Reverse(probe.operation(*other).call));
         let is_read = probe.only_reads(wrong);
         let is_transactional = probe.scope.iter().any(|id| touches_several(probe.operation(*id)));
         let mut anomaly = Self { wrong, others, is_read, is_transactional, ..Self::default() };
@@ -100,7 +101,7 @@ impl Anomaly {
             probe.writes().filter(|write| probe.operation(*write).call <= called).collect();
         slow.drain(..slow.len().saturating_sub(10 * MAX_CANDIDATES));
         slow.retain(|write| !writes.contains(write));
-        slow.sort_by_key(|write| {
+        slow.order_by_number(|write| {
             std::cmp::Reverse(probe.operation(*write).ret.saturating_sub(probe.operation(*write).call))
         });
         writes.extend(slow.into_iter().take(MAX_CANDIDATES));
@@ -208,7 +209,7 @@ impl<'a> Probe<'a> {
         if scope.len() > MAX_OPERATIONS || how.has_other_order {
             scope = of_example(violation).collect();
         }
-        scope.sort_by_key(|id| history.operation(*id as u32).call);
+        scope.order_by_number(|id| history.operation(*id as u32).call);
         let budget = Budget { steps: Some(MAX_STEPS), stop: query.budget.stop.clone(), ..Budget::default() };
         let query = Query { shrink: Shrink::Off, fail_fast: true, budget, ..query.clone() };
         let mut probe =
@@ -282,7 +283,7 @@ impl<'a> Probe<'a> {
         let is_earlier = |id: &OperationId| self.has_returned_before(*id, wrong);
         let is_valid = |call: i64| self.is_valid(&Change { moved: Some((wrong, call)), ..base.clone() });
         let mut earlier: Vec<OperationId> = self.scope.iter().copied().filter(is_earlier).collect();
-        earlier.sort_by_key(|id| std::cmp::Reverse(self.operation(*id).ret));
+        earlier.order_by_number(|id| std::cmp::Reverse(self.operation(*id).ret));
         earlier.get(earlier.partition_point(|id| !is_valid(self.operation(*id).ret))).copied()
     }
 

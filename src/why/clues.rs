@@ -5,6 +5,7 @@ use super::disturbances::{Disturbance, Disturbances, Trouble};
 use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
 use super::route::Route;
 use causet_checkers::history::{History, Operation, Status};
+use causet_checkers::order::Sort;
 use std::collections::BTreeSet;
 
 /// The time before a reply in which the traffic shows who leads.
@@ -89,7 +90,7 @@ impl<'c> Clues<'c> {
         let mut ids: Vec<OperationId> = (0..self.history.len())
             .filter(|id| operation(*id).status == Status::Ok && wanted(operation(*id)))
             .collect();
-        ids.sort_by_key(|id| operation(*id).call);
+        ids.order_by_number(|id| operation(*id).call);
         ids.into_iter().filter_map(|id| Route::of(self.history, self.execution, id, false))
     }
 

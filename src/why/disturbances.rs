@@ -7,6 +7,7 @@ use super::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
 use super::go_on;
 use crate::outcome::{FaultWindow, WhyBasis};
 use causet_checkers::budget::Stop;
+use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum time between two messages of one disturbance on different links.
@@ -97,7 +98,7 @@ impl Disturbances {
             let time = execution.time(change.event);
             Disturbance { amount: change.by, ..finder.of_node(Trouble::Clock, change.event, time, Some(time)) }
         }));
-        all.sort_by_key(|disturbance| disturbance.start);
+        all.order_by_number(|disturbance| disturbance.start);
         Some(Self(all))
     }
 }
@@ -261,7 +262,7 @@ impl Finder<'_, '_> {
             links.retain(|link| !link.contains(&node));
             nodes.push(node);
         }
-        nodes.sort_by_key(|node| (!self.execution.is_server(*node), self.execution.name(*node)));
+        nodes.order_by_key(|node| (!self.execution.is_server(*node), self.execution.name(*node)));
         nodes.dedup();
         nodes
     }

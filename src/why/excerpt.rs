@@ -5,6 +5,7 @@ use super::clues::Clues;
 use super::execution::{Act, EventId, Execution, Party};
 use super::rules::Ruling;
 use crate::outcome::{ExcerptEvent, ExcerptMessage, ExcerptNode, FaultWindow, RunExcerpt};
+use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum number of messages of a disturbance, and of those that an operation caused.
@@ -56,7 +57,7 @@ fn diagram(execution: &Execution<'_>, places: &BTreeMap<EventId, u32>, labels: &
     let nodes =
         events().flat_map(|(_, event)| [Some(event.node), event.to.filter(|_| event.act == Act::Send)]).flatten();
     let mut nodes: Vec<Party> = nodes.collect::<BTreeSet<_>>().into_iter().collect();
-    nodes.sort_by_key(|node| (execution.nodes[*node].is_client, execution.name(*node).len(), execution.name(*node)));
+    nodes.order_by_key(|node| (execution.nodes[*node].is_client, execution.name(*node).len(), execution.name(*node)));
     let lane = |node: Party| nodes.iter().position(|known| *known == node).unwrap_or(0) as u32;
     let mut excerpt = RunExcerpt::default();
     for (id, event) in events() {
@@ -74,16 +75,17 @@ fn diagram(execution: &Execution<'_>, places: &BTreeMap<EventId, u32>, labels: &
         };
         let (trace_id, span_id) = execution.span(id).unzip();
         let text = if event.is_presumed { format!("{text} (presumed)") } else { text };
-        excerpt.events.push(ExcerptEvent {
+        excerpt.events.push(filled!(ExcerptEvent {
             node: lane(event.node),
             time_ns: event.time,
             label: text,
             span_id,
             trace_id,
-        });
+        }));
         let Some(to) = event.to.filter(|_| event.act == Act::Send) else { continue };
-        let message =
-            |receive| ExcerptMessage { from: places[&id], to: receive, to_node: lane(to), label: label.clone() };
+        let message = |receive| {
+            filled!(ExcerptMessage { from: places[&id], to: receive, to_node: lane(to), label: label.clone() })
+        };
         excerpt
             .messages
             .extend(execution.receipts(id).filter_map(|receive| places.get(&receive)).map(|at| message(Some(*at))));
@@ -91,9 +93,8 @@ fn diagram(execution: &Execution<'_>, places: &BTreeMap<EventId, u32>, labels: &
         let is_lost = execution.receipts(id).next().is_none() && !execution.nodes[to].is_opaque;
         excerpt.messages.extend(is_lost.then(|| message(None)));
     }
-    let node = |node: &Party| ExcerptNode {
-        name: execution.name(*node).to_owned(),
-        is_client: execution.nodes[*node].is_client,
+    let node = |node: &Party| {
+        filled!(ExcerptNode { name: execution.name(*node).to_owned(), is_client: execution.nodes[*node].is_client })
     };
     excerpt.nodes = nodes.iter().map(node).collect();
     excerpt

@@ -5,6 +5,7 @@ use super::clocks::{self, ClockChange};
 use super::go_on;
 use crate::outcome::WhyBasis;
 use causet_checkers::budget::Stop;
+use causet_checkers::order::Sort;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
@@ -189,7 +190,7 @@ impl<'a> Draft<'a> {
         self.events.iter().enumerate().for_each(|(id, event)| lanes[event.node].push(id));
         for lane in &mut lanes {
             go_on(&self.stop)?;
-            lane.sort_by_cached_key(|id| {
+            lane.order_by_key(|id| {
                 let event = &self.events[*id];
                 (event.incarnation, event.seq, event.time, event.act)
             });
@@ -220,7 +221,7 @@ impl<'a> Draft<'a> {
             let Some(Reverse((time, id))) = ready.pop() else {
                 // The records contradict themselves: the message of the earliest waiting event gets two loose ends.
                 let Some(at) = (0..waiting.len()).min_by_key(|at| self.events[waiting[*at]].time) else {
-                    order.sort_by_key(|id| self.events[*id].time);
+                    order.order_by_number(|id| self.events[*id].time);
                     return Some(order);
                 };
                 let id = waiting.swap_remove(at);

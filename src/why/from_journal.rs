@@ -10,6 +10,7 @@ use crate::formats::journal::JournalEvent;
 use crate::outcome::WhyBasis;
 use causet_checkers::budget::Stop;
 use causet_checkers::history::{History, Status, Value};
+use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
 
 /// The maximum time between a call and its request, beyond that of the first one.
@@ -68,7 +69,7 @@ fn match_requests(
     requests.retain(|(entry, _)| history.functions().find(&entry.kind).is_some());
     let time = |at: usize| draft.events[requests[at].1].time;
     let mut operations: Vec<OperationId> = (0..history.len() + history.failed()).collect();
-    operations.sort_by_key(|id| interval(history, *id).0);
+    operations.order_by_number(|id| interval(history, *id).0);
     history.time_ns(*operations.first()?)?;
     let mut offset = draft.events[requests.first()?.1].time - interval(history, operations[0]).0;
     let mut matched = BTreeMap::new();

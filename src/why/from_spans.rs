@@ -12,6 +12,7 @@ use crate::outcome::WhyBasis;
 use crate::store::{Any, Rows, SpanKind, SpanStore, StoredSpan};
 use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
+use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A client that waits this much longer than its server works, and then asks again, did not get the reply.
@@ -329,7 +330,7 @@ impl<'a> Reader<'a> {
         let (spans, client) = (self.spans, self.place(call).node);
         let children = self.family.children(call.index()).iter().map(|child| spans.span(*child as usize));
         let mut served: Vec<StoredSpan<'a>> = children.filter(|child| self.place(*child).node != client).collect();
-        served.sort_by_key(|child| (self.place(*child).node, child.start()));
+        served.order_by_number(|child| (self.place(*child).node, child.start()));
         served.dedup_by_key(|child| self.place(*child).node);
         let siblings = self.family.parent(call.index()).map_or(&[][..], |parent| self.family.children(parent));
         let is_retried = siblings.iter().take(256).any(|other| spans.span(*other as usize).start() >= call.end());

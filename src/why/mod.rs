@@ -91,7 +91,7 @@ impl<'a> Inquiry<'a> {
             let ruling = rules::ruling(&clues);
             let blame = blame::blame(&clues, &ruling, &self.notes.faults);
             let why = story::tell(&clues, &ruling, &blame, self.notes);
-            Some(Why { fingerprint: violation.fingerprint.clone(), ..why })
+            Some(filled!(Why { fingerprint: violation.fingerprint.clone(), ..why }))
         };
         let alone = || from_history::execution(self.history, self.notes, &anomaly.operations());
         let found = self.run.as_ref().and_then(|(execution, disturbances)| explain(execution, disturbances));

@@ -5,6 +5,7 @@
 
 use super::execution::{Draft, Party};
 use crate::store::{Resource, SpanKind, SpanStore};
+use causet_checkers::order::Sort;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
@@ -91,7 +92,7 @@ fn origins(spans: &SpanStore) -> Vec<Origin<'_>> {
         *serves |= span.kind() != SpanKind::Client;
     }
     origins.retain(|origin| origin.life.0 <= origin.life.1);
-    origins.sort_by_key(|origin| origin.life.0);
+    origins.order_by_number(|origin| origin.life.0);
     origins
 }
 

@@ -18,6 +18,7 @@ use crate::outcome::{FaultWindow, Mechanism, Why, WhyBasis, WhyStep};
 use crate::units::{counted, show_duration};
 use causet_checkers::explain::etcd_words;
 use causet_checkers::history::Status;
+use causet_checkers::order::Sort;
 
 /// The maximum length of a value in a step, in characters.
 const MAX_VALUE: usize = 32;
@@ -40,22 +41,22 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, blame: &Blame<
     let has_times = execution.basis > WhyBasis::History || clues.history.time_ns(clues.wrong.operation).is_some();
     let mut lines = teller.lines(ruling, blame);
     lines.truncate(Why::MAX_STEPS - 1);
-    lines.sort_by_key(|line| (line.time, line.event));
+    lines.order_by_number(|line| (line.time, line.event));
     lines.extend(teller.conclusion(ruling));
     let marked: Vec<EventId> = lines.iter().filter_map(|line| line.event).collect();
     let (excerpt, places) = excerpt::cut(&teller.labels(ruling), clues, ruling, blame, &marked, &notes.faults);
     let step = |Line { text, event, time }| {
         let (trace_id, span_id) = event.and_then(|event| teller.span(event)).unzip();
-        WhyStep {
+        filled!(WhyStep {
             text,
             node: event.map(|event| teller.node_of(event).to_owned()),
             time_ns: has_times.then_some(time),
             span_id,
             trace_id,
             event: event.and_then(|event| places.get(&event).copied()),
-        }
+        })
     };
-    Why {
+    filled!(Why {
         mechanism: ruling.mechanism,
         node: ruling.node.map(|node| execution.name(node).to_owned()),
         fault: blame.recorded.cloned().or(blame.disturbance.map(|disturbance| disturbance.window(execution))),
@@ -64,9 +65,8 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, blame: &Blame<
         basis: execution.basis,
         summary: teller.summary(ruling),
         steps: lines.into_iter().map(step).collect(),
-        excerpt,
-        ..Why::default()
-    }
+        excerpt
+    })
 }
 
 fn time_span(nanos: i64) -> String {
@@ -453,7 +453,7 @@ impl Teller<'_> {
             Mechanism::Unknown if self.execution.basis == WhyBasis::History => {
                 "a history alone does not show what the servers did".to_owned()
             }
-            Mechanism::Unknown => "the records do not show a mechanism".to_owned(),
+            _ => "the records do not show a mechanism".to_owned(),
         }
     }
 }

@@ -3,6 +3,7 @@
 
 use super::anomaly::OperationId;
 use causet_checkers::history::{History, Operation, Status, Value};
+use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
 
 /// The values of one object in an input or output, in order.
@@ -99,7 +100,7 @@ impl<'h> Writers<'h> {
             let writes = self.by_value.iter().filter(|((of, _), _)| *of == object).filter_map(|(_, write)| *write);
             skipped.extend(writes.filter(is_due).filter(|write| shown.binary_search(write).is_err()));
         }
-        skipped.sort_by_key(|write| self.operation(*write).call);
+        skipped.order_by_number(|write| self.operation(*write).call);
         skipped
     }
 }

@@ -89,7 +89,7 @@ fn judge_quirk(quirk: &Value) -> Result<(), String> {
 
 #[test]
 fn every_quirk_becomes_what_it_should() {
-    let quirks = fs::read_to_string("testdata/otlp-quirks/quirks.jsonl").unwrap();
+    let quirks = fs::read_to_string("crates/formats/testdata/otlp-quirks.jsonl").unwrap();
     let wrong: Vec<String> = quirks
         .lines()
         .map(|line| serde_json::from_str::<Value>(line).unwrap())
@@ -101,7 +101,7 @@ fn every_quirk_becomes_what_it_should() {
 
 /// The example of a detector that is `firing` or `silent`.
 fn example(detector: &detect::Detector, kind: &str) -> Reading {
-    let path = format!("src/detect/examples/{}.{kind}.json", detector.entry.id);
+    let path = format!("crates/traces/src/detect/examples/{}.{kind}.json", detector.entry.id);
     read("otlp-json", fs::read(&path).expect(&path))
 }
 

@@ -1,7 +1,7 @@
 //! What a release promises: the files that it stored still open, and the names that programs use still exist.
 //!
 //! The data in `testdata/released` comes from the released binary and source, and never changes. Additions pass these
-//! tests; `.ci/full semver` finds those that break Rust programs. See `docs/compatibility.md`.
+//! tests, unless they break Rust programs. See `docs/compatibility.md`.
 
 use causet::outcome::Report;
 use rayon::prelude::*;
@@ -34,11 +34,30 @@ mod rust_items {
     }
 
     include!("../../testdata/released/ad4881a/promised/api.rs");
+    include!("../../testdata/released/94338fa/promised/api.rs");
     include!("../../testdata/released/f940198/renamed.rs");
 }
 
-fn promised(name: &str) -> String {
-    fs::read_to_string(Path::new(RELEASE).join("promised").join(name)).unwrap()
+/// A file of each release.
+fn promised(name: &str) -> [String; 2] {
+    [RELEASE, LATER_RELEASE].map(|release| fs::read_to_string(Path::new(release).join("promised").join(name)).unwrap())
+}
+
+/// The distinct lines of these files, sorted.
+fn promised_lines(name: &str) -> Vec<String> {
+    promised(name).iter().flat_map(|text| text.lines().map(String::from)).collect::<BTreeSet<_>>().into_iter().collect()
+}
+
+/// Servers and Spark's workers recognize another release by its version.
+#[test]
+fn the_version_is_that_of_no_earlier_release() {
+    let released = fs::read_to_string(Path::new(LATER_RELEASE).join("promised/version.txt")).unwrap();
+    let numbers = |version: &str| version.trim().split('.').map(|part| part.parse().unwrap()).collect::<Vec<u32>>();
+    assert!(numbers(env!("CARGO_PKG_VERSION")) > numbers(&released));
+    let head = Command::new("git").args(["rev-parse", "HEAD"]).output().ok().filter(|_| Path::new(".git").exists());
+    let commit = head.map_or("unknown commit".into(), |head| String::from_utf8_lossy(&head.stdout[..10]).into_owned());
+    let commit = option_env!("CAUSET_COMMIT").unwrap_or(&commit);
+    assert_eq!(stdout(".", "--version", 0), format!("causet {} ({commit})\n", env!("CARGO_PKG_VERSION")));
 }
 
 /// A copy of the stored files, since a collector and a simulation write beside them.
@@ -225,15 +244,17 @@ fn verbs_flags_and_their_values_are_accepted() {
     for wrong in ["chekc", "check --modle=?", "check --lenient=?", "check --model", "check --shrink=no", "list no"] {
         assert!(!is_accepted(wrong), "{wrong}");
     }
-    let lines = promised("command-line.txt");
-    let built = lines.par_lines().filter(|line| cfg!(feature = "collect") || !line.starts_with("collect"));
+    let lines = promised_lines("command-line.txt");
+    let verbs = [("collect", cfg!(feature = "collect")), ("serve", cfg!(feature = "serve"))];
+    let built =
+        lines.par_iter().filter(|line| verbs.iter().all(|(verb, is_built)| *is_built || !line.starts_with(verb)));
     assert_none_lost(built.filter(|line| !is_accepted(line)).collect::<Vec<_>>());
 }
 
 #[test]
 fn registries_list_their_entries() {
-    let lines = promised("registries.txt");
-    let lines: Vec<Vec<&str>> = lines.lines().map(|line| line.split(' ').collect()).collect();
+    let lines = promised_lines("registries.txt");
+    let lines: Vec<Vec<&str>> = lines.iter().map(|line| line.split(' ').collect()).collect();
     let mut lost = Vec::new();
     for lines in lines.chunk_by(|a, b| a[0] == b[0]) {
         let list = parse(&stdout(".", &format!("list {} --report json", lines[0][0]), 0));
@@ -253,7 +274,7 @@ fn registries_list_their_entries() {
 #[test]
 fn entries_keep_their_operations_options_thresholds_and_workloads() {
     let mut lost = Vec::new();
-    for line in promised("options.txt").lines() {
+    for line in promised_lines("options.txt") {
         let (id, names) = line.split_once(' ').unwrap();
         let page = stdout(".", &format!("explain {id}"), 0);
         let missing = names.split(' ').filter(|name| !page.contains(&format!("\n- `{name}`")));
@@ -264,7 +285,7 @@ fn entries_keep_their_operations_options_thresholds_and_workloads() {
 
 #[test]
 fn formats_are_still_read_and_written() {
-    for line in promised("formats.txt").lines() {
+    for line in promised_lines("formats.txt") {
         let (direction, ids) = line.split_once(' ').unwrap();
         let able =
             causet::formats::ALL.iter().filter(|of| if direction == "read" { of.is_read() } else { of.is_written() });
@@ -320,7 +341,8 @@ impl<'a> SchemaFacts<'a> {
 }
 
 fn assert_schema_is_kept(file: &str, verb: &str, is_output: bool, samples: &[&str]) {
-    let released = SchemaFacts::of(&parse(&promised(file)), is_output);
+    let facts = |schema: &String| SchemaFacts::of(&parse(schema), is_output);
+    let released: BTreeSet<String> = promised(file).iter().flat_map(facts).collect();
     assert!(samples.iter().all(|sample| released.contains(*sample)), "{released:#?}");
     assert_none_lost(released.difference(&SchemaFacts::of(&parse(&stdout(".", verb, 0)), is_output)));
 }

@@ -1,4 +1,4 @@
-//! The scripts of `testdata/algorithms` have the results that they contain; `UPDATE=1` writes the current results. A
+//! The scripts of `crates/systems/scripts` have the results that they contain; `UPDATE=1` writes the current results. A
 //! script with a mutant shows its bug to a client, and no violation without it. A script with a fault that its system does
 //! not tolerate ends in a violation.
 
@@ -20,7 +20,7 @@ fn is_visible(played: &Played) -> bool {
 }
 
 fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/algorithms")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("crates/systems/scripts")
 }
 
 /// The files of one kind in a folder that has a subfolder for each system.

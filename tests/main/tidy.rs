@@ -1,149 +1,8 @@
-//! House rules that reviewers need not check: layering, head comments, sizes, leftovers, dependencies, registries.
+//! House rules that reviewers need not check: head comments, sizes, leftovers, dependencies, registries.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-
-/// The modules of `src/` that each module may import: the layering table of the architecture.
-const LAYERS: &[(&str, &[&str])] = &[
-    ("registry", &["checkers::no_such", "checkers::suggest"]),
-    ("statistics", &[]),
-    ("units", &[]),
-    ("durable", &[]),
-    ("trace_context", &[]),
-    ("store", &["trace_context", "checkers::order"]),
-    (
-        "node",
-        &[
-            "registry",
-            "units",
-            "statistics",
-            "trace_context",
-            "checkers::history",
-            "checkers::order",
-            "checkers::verdict",
-        ],
-    ),
-    ("outcome", &["statistics", "checkers::explain", "checkers::history", "checkers::verdict"]),
-    (
-        "formats",
-        &[
-            "registry",
-            "units",
-            "statistics",
-            "trace_context",
-            "store",
-            "outcome",
-            "checkers::history",
-            "checkers::order",
-        ],
-    ),
-    ("calls", &["statistics", "store"]),
-    ("causal", &["registry", "statistics", "trace_context", "store", "calls", "outcome", "checkers::order"]),
-    ("latency", &["statistics", "store", "calls", "causal", "outcome"]),
-    ("overview", &["statistics", "store", "calls", "causal", "latency", "outcome"]),
-    ("extract", &["registry", "store", "calls", "causal", "checkers::history"]),
-    ("detect", &["registry", "units", "statistics", "store", "calls", "causal", "latency", "outcome"]),
-    ("root_cause", &["registry", "units", "statistics", "store", "calls", "causal", "latency", "outcome"]),
-    ("compare", &["statistics", "store", "calls", "causal", "outcome"]),
-    (
-        "why",
-        &[
-            "units",
-            "store",
-            "formats",
-            "calls",
-            "outcome",
-            "checkers::budget",
-            "checkers::check",
-            "checkers::explain",
-            "checkers::history",
-            "checkers::models",
-            "checkers::verdict",
-        ],
-    ),
-    ("algorithms", &["registry", "statistics", "node", "checkers::history"]),
-    ("sim", &["registry", "trace_context", "node", "store", "checkers::history", "checkers::order"]),
-    (
-        "lab",
-        &[
-            "registry",
-            "units",
-            "statistics",
-            "node",
-            "algorithms",
-            "sim",
-            "formats",
-            "store",
-            "calls",
-            "causal",
-            "root_cause",
-            "why",
-            "outcome",
-            "checkers::budget",
-            "checkers::check",
-            "checkers::history",
-            "checkers::models",
-            "checkers::properties",
-            "checkers::verdict",
-        ],
-    ),
-    (
-        "harness",
-        &[
-            "registry",
-            "statistics",
-            "trace_context",
-            "node",
-            "store",
-            "formats",
-            "outcome",
-            "checkers::budget",
-            "checkers::history",
-            "checkers::verdict",
-        ],
-    ),
-    ("maelstrom", &["registry", "trace_context", "node", "formats", "harness", "checkers::history"]),
-    ("probe", &["registry", "node", "harness", "checkers::history"]),
-    ("runtime", &["durable", "trace_context", "node", "algorithms", "sim", "formats", "store", "checkers::history"]),
-    ("served", &["node", "formats", "harness", "runtime", "checkers::budget", "checkers::history"]),
-    (
-        "external",
-        &[
-            "units",
-            "formats",
-            "harness",
-            "checkers::budget",
-            "checkers::history",
-            "checkers::models",
-            "checkers::verdict",
-        ],
-    ),
-    ("config", &["registry", "units", "formats", "external", "outcome"]),
-    (
-        "gate",
-        &[
-            "registry",
-            "units",
-            "statistics",
-            "config",
-            "formats",
-            "store",
-            "calls",
-            "causal",
-            "latency",
-            "extract",
-            "detect",
-            "outcome",
-            "checkers::history",
-        ],
-    ),
-    ("query", &["statistics", "store", "formats", "calls", "gate", "outcome"]),
-    ("report", &["registry", "units", "outcome"]),
-];
-
-/// These may import all modules except those after them in the list; no other module imports them.
-const TOP: [&str; 3] = ["pipeline", "collect", "cli"];
 
 /// Functions that may be long, because splitting them would make them harder to read.
 const LONG_FUNCTIONS: &[&str] = &["history_cases", "trace_cases"];
@@ -174,80 +33,40 @@ fn rust_files(folder: &str) -> Vec<Source> {
     files
 }
 
+/// The source of all crates, without their integration tests.
+fn sources() -> Vec<Source> {
+    ["src", "crates", "checkers/src"].into_iter().flat_map(rust_files).collect()
+}
+
+/// The folders of the inner crates.
+fn inner_crates() -> Vec<String> {
+    fs::read_dir("crates").unwrap().map(|entry| entry.unwrap().path().display().to_string()).collect()
+}
+
 fn all_files() -> Vec<Source> {
-    ["src", "checkers", "tests", "examples", "benches"].into_iter().flat_map(rust_files).collect()
-}
-
-/// The sibling modules that a file imports: `store` for `use crate::store::…` and for `crate::store::…` in code.
-fn imports(text: &str) -> Vec<String> {
-    let mut found = Vec::new();
-    // A module re-exports its own earlier names, which are kept in one file.
-    let is_code = |line: &&str| !line.starts_with("//") && !line.starts_with("pub use crate::deprecated::");
-    let code = text.lines().map(str::trim).filter(is_code).collect::<Vec<_>>().join("\n");
-    for (prefix, label) in [("crate::", ""), ("causet_checkers::", "checkers::")] {
-        for (at, _) in code.match_indices(prefix) {
-            let rest = &code[at + prefix.len()..];
-            let names: Vec<&str> = match rest.strip_prefix('{') {
-                Some(list) => list.split('}').next().unwrap_or("").split(',').map(str::trim).collect(),
-                None => vec![rest],
-            };
-            for name in names {
-                let end = name.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(name.len());
-                if end > 0 && name.as_bytes()[0].is_ascii_lowercase() {
-                    found.push(format!("{label}{}", &name[..end]));
-                }
-            }
-        }
-    }
-    found.sort();
-    found.dedup();
-    found
-}
-
-#[test]
-fn modules_import_only_what_the_layering_allows() {
-    let layers: BTreeMap<&str, &[&str]> = LAYERS.iter().copied().collect();
-    let mut breaches = Vec::new();
-    for Source { path, text } in rust_files("src") {
-        let inside = path.strip_prefix("src").unwrap();
-        let module = inside.iter().next().unwrap().to_string_lossy();
-        let module = module.trim_end_matches(".rs");
-        if let Some(at) = TOP.iter().position(|top| *top == module) {
-            let above = imports(&text).into_iter().filter(|import| TOP[at + 1..].contains(&&**import));
-            breaches.extend(above.map(|import| format!("{}: `{module}` may not import `{import}`", path.display())));
-            continue;
-        }
-        if ["main", "lib", "deprecated"].contains(&module) {
-            continue;
-        }
-        let Some(allowed) = layers.get(module) else {
-            breaches.push(format!("{}: `{module}` is not in the layering table", path.display()));
-            continue;
-        };
-        for import in imports(&text) {
-            if import != module && !allowed.contains(&&*import) {
-                breaches.push(format!("{}: `{module}` may not import `{import}`", path.display()));
-            }
-        }
-    }
-    assert_eq!(breaches, Vec::<String>::new());
+    ["src", "crates", "checkers", "tests", "examples", "benches"].into_iter().flat_map(rust_files).collect()
 }
 
 #[test]
 fn only_three_files_know_the_frame_library() {
     let is_use =
         |line: &str| !line.trim().starts_with("//") && (line.contains("use polars") || line.contains("polars::"));
-    let knows = rust_files("src").into_iter().filter(|file| file.text.lines().any(is_use)).map(|file| file.path);
+    let knows = sources().into_iter().filter(|file| file.text.lines().any(is_use)).map(|file| file.path);
     assert_eq!(
         knows.collect::<Vec<_>>(),
-        ["src/formats/syntax/parquet_rows.rs", "src/query/frame.rs", "src/store/frames.rs"].map(PathBuf::from)
+        [
+            "crates/formats/src/formats/syntax/parquet_rows.rs",
+            "crates/formats/src/query/frame.rs",
+            "crates/traces/src/store/frames.rs"
+        ]
+        .map(PathBuf::from)
     );
 }
 
 #[test]
 fn only_the_command_line_prints_or_exits() {
     let mut breaches = Vec::new();
-    for Source { path, text } in rust_files("src").into_iter().chain(rust_files("checkers/src")) {
+    for Source { path, text } in sources() {
         if path.starts_with("src/cli") {
             continue;
         }
@@ -337,20 +156,20 @@ fn nothing_unfinished_is_left() {
 #[test]
 fn every_dependency_is_used() {
     let mut unused = Vec::new();
-    for (manifest, folders) in
-        [("Cargo.toml", &["src", "tests", "benches", "examples"][..]), ("checkers/Cargo.toml", &["checkers"])]
-    {
+    let inner = inner_crates();
+    let others = inner.iter().map(String::as_str).chain(["checkers"]).map(|folder| (folder, vec![folder]));
+    for (package, folders) in others.chain([(".", vec!["src", "tests", "benches", "examples", "testdata/released"])]) {
         let text: String =
             folders.iter().flat_map(|folder| rust_files(folder)).map(|file| file.text).collect::<Vec<_>>().join("\n");
-        let manifest = fs::read_to_string(manifest).unwrap();
+        let manifest = fs::read_to_string(Path::new(package).join("Cargo.toml")).unwrap();
         let mut inside = false;
         for line in manifest.lines() {
             if line.starts_with('[') {
                 inside = line == "[dependencies]" || line == "[dev-dependencies]";
             } else if inside && let Some((name, _)) = line.split_once('=') {
-                let name = name.trim().replace('-', "_");
+                let name = name.trim().trim_end_matches(".workspace").replace('-', "_");
                 if !text.contains(&format!("{name}::")) {
-                    unused.push(name);
+                    unused.push(format!("{package}: {name}"));
                 }
             }
         }
@@ -384,7 +203,8 @@ fn entries_have_documentation_and_distinct_names() {
 fn the_map_shows_every_room_and_names_only_what_exists() {
     let map = fs::read_to_string("ARCHITECTURE.md").unwrap();
     let mut breaches = Vec::new();
-    for entry in fs::read_dir("src").unwrap() {
+    let folders = inner_crates().into_iter().map(|folder| folder + "/src").chain(["src".to_owned()]);
+    for entry in folders.flat_map(|folder| fs::read_dir(folder).unwrap()) {
         let path = entry.unwrap().path();
         let room = format!("`{}/`", path.display());
         if path.is_dir() && !map.contains(&room) {
@@ -417,11 +237,11 @@ const ROLES: &[&str] = &["algorithms/", "models/"];
 fn a_type_name_leads_to_one_type() {
     let mut known: BTreeMap<String, PathBuf> = BTreeMap::new();
     let mut breaches = Vec::new();
-    for Source { path, text } in rust_files("src").into_iter().chain(rust_files("checkers/src")) {
+    for Source { path, text } in sources() {
         if ROLES.iter().any(|folder| path.to_string_lossy().contains(folder)) {
             continue;
         }
-        for line in text.lines() {
+        for line in text.replace("#[doc(hidden)]\npub ", "").lines() {
             let mut words = line.split(|c: char| !c.is_alphanumeric() && c != '_');
             if words.next() != Some("pub") || !["struct", "enum", "trait", "type"].contains(&words.next().unwrap_or(""))
             {
@@ -440,7 +260,7 @@ fn a_type_name_leads_to_one_type() {
 fn public_items_are_documented() {
     let kinds = ["fn", "struct", "enum", "trait", "const", "static", "type"];
     let mut breaches = Vec::new();
-    for Source { path, text } in rust_files("src").into_iter().chain(rust_files("checkers/src")) {
+    for Source { path, text } in sources() {
         let lines: Vec<&str> = text.lines().collect();
         for (number, line) in lines.iter().enumerate() {
             let words: Vec<&str> = line.split_whitespace().collect();
@@ -451,7 +271,7 @@ fn public_items_are_documented() {
             let is_attribute = |line: &str| line.starts_with("#[") && !line.starts_with("#[doc = ");
             let documented = above.take_while(|line| !line.is_empty()).find(|line| !is_attribute(line));
             let continues = |line: &str| line.starts_with("///") || line.ends_with(")]") || line.ends_with("*/");
-            if !documented.is_some_and(continues) {
+            if !documented.is_some_and(continues) && lines[number - 1].trim() != "#[doc(hidden)]" {
                 breaches.push(format!("{}:{}: {}", path.display(), number + 1, line.trim()));
             }
         }

@@ -10,6 +10,7 @@
 
 use super::words;
 use crate::history::{History, OPEN, Operation, Status};
+use crate::order::Sort;
 use crate::verdict::Counterexample;
 
 /// Options for drawing.
@@ -42,7 +43,7 @@ const ASCII: Strokes = Strokes { call: '|', line: '-', ret: '|', open: '.', fail
 pub fn timeline(history: &History, counterexample: &Counterexample, style: Style) -> String {
     let strokes = if style.ascii { &ASCII } else { &UNICODE };
     let mut rows: Vec<u32> = counterexample.operations.clone();
-    rows.sort_by_key(|&index| (history.operation(index).call, index));
+    rows.order_by_number(|&index| (history.operation(index).call, index));
     let labels: Vec<String> = rows.iter().map(|&index| plain(words(history, index), style.ascii)).collect();
     let key = if counterexample.partition.is_nil() { String::new() } else { bare(&counterexample.partition) };
     let names: Vec<&str> = rows.iter().map(|&index| history.process(index as usize)).collect();

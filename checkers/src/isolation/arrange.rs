@@ -14,6 +14,7 @@ use super::likely;
 use super::trace::{Edge, Trace};
 use super::transactions::{NONE, Transactions};
 use crate::budget::Meter;
+use crate::order::Sort;
 use crate::order::{Closure, Digraph, PackedLists};
 use crate::verdict::CauseKind;
 use std::ops::Range;
@@ -306,7 +307,7 @@ impl<'a, 'b> Arrangement<'a, 'b> {
         let mut found = Vec::new();
         for key in &self.keys {
             let mut blocks: Vec<u32> = key.clone().collect();
-            blocks.sort_by_key(|&block| places[self.blocks[block as usize].first.0 as usize]);
+            blocks.order_by_number(|&block| places[self.blocks[block as usize].first.0 as usize]);
             for pair in blocks.windows(2).filter(|pair| self.fits(pair[1], pair[0])) {
                 if !self.between(pair[0], pair[1]).all(before) {
                     // Something prevented this order.

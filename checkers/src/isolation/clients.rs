@@ -3,6 +3,7 @@
 use super::transactions::{NONE, Transactions};
 use crate::history::OPEN;
 use crate::order::PackedLists;
+use crate::order::Sort;
 
 /// The committed transactions of each client.
 pub(super) struct Clients {
@@ -45,7 +46,7 @@ impl Clients {
         let clients = self.of_process.get(process);
         let mut all: Vec<u32> = clients.iter().flat_map(|&client| self.members.get(client)).copied().collect();
         if clients.len() > 1 {
-            all.sort_unstable_by_key(|&one| (made.span(one).call, one));
+            all.order_by_number(|&one| (made.span(one).call, one));
         }
         all
     }

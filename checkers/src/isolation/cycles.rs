@@ -13,6 +13,7 @@ use super::dependencies::{RW, SEEN, SESSION, TIME, UNSURE, WR, WW};
 use super::levels::LevelScope;
 use super::transactions::Transactions;
 use crate::budget::Meter;
+use crate::order::Sort;
 use crate::order::{Digraph, Edges, PackedLists};
 use crate::verdict::CauseKind;
 
@@ -100,7 +101,7 @@ impl Cycles {
         let mut members: Vec<(u32, u32)> = (nodes.iter().filter(|&&node| (node as usize) < transactions.len()))
             .map(|&node| (transactions.span(node).session, node))
             .collect();
-        members.sort_by_key(|&(_, node)| (transactions.span(node).call, node));
+        members.order_by_number(|&(_, node)| (transactions.span(node).call, node));
         let sessions = PackedLists::of_pairs(transactions.history.processes().len(), &members);
         Self { nodes, sessions }
     }

@@ -12,6 +12,7 @@
 use super::clients::Clients;
 use super::transactions::{NONE, Read, Transactions};
 use crate::history::OPEN;
+use crate::order::Sort;
 use crate::order::{Digraph, Edges};
 
 pub(super) const WW: u8 = 1;
@@ -120,7 +121,7 @@ impl Transactions<'_> {
         let mut all: Vec<u32> = (0..self.len() as u32).filter(|&one| self.is_committed(one)).collect();
         let call = |&one: &u32| self.span(one).call;
         if !all.is_sorted_by_key(call) {
-            all.sort_by_key(call);
+            all.order_by_number(call);
         }
         all
     }
@@ -143,7 +144,7 @@ impl Transactions<'_> {
     /// Connects each transaction, in order of their calls, with those that had returned before.
     fn follow(&self, by_call: &[u32], kind: u8, graph: &mut Building) {
         let mut returns: Vec<u32> = by_call.iter().copied().filter(|&one| self.span(one).ret != OPEN).collect();
-        returns.sort_by_key(|&one| self.span(one).ret);
+        returns.order_by_number(|&one| self.span(one).ret);
         // The node for everything that has returned so far, and by transaction: that node at its call.
         let mut frontier = NONE;
         let mut at_call = vec![NONE; by_call.iter().max().map_or(0, |&last| last as usize + 1)];

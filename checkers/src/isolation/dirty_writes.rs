@@ -17,6 +17,7 @@ use super::reading::{ambiguity, unwritten};
 use super::transactions::{Fate, Guess, NONE, Transactions};
 use crate::history::{Action, LIST, NIL, Step};
 use crate::intern::HASHER;
+use crate::order::Sort;
 use crate::order::{Digraph, PackedLists};
 use crate::verdict::{Cause, CauseKind};
 use foldhash::fast::FixedState;
@@ -64,7 +65,7 @@ struct Writes {
 impl Writes {
     fn new(made: &Transactions<'_>) -> Self {
         let mut transactions: Vec<u32> = (0..made.len() as u32).collect();
-        transactions.sort_by_key(|&one| (made.fates[one as usize] == Fate::Aborted, made.span(one).call));
+        transactions.order_by_number(|&one| (made.fates[one as usize] == Fate::Aborted, made.span(one).call));
         let (mut groups, mut pairs) = (HashMap::with_hasher(HASHER), Vec::new());
         for version in transactions.into_iter().flat_map(|one| made.writes(one)) {
             let (found, fresh) = (made.version(version), groups.len() as u32);
@@ -250,7 +251,7 @@ impl<'t, 'h> WriteOrder<'t, 'h> {
         component.sort_unstable();
         let is_inside = |edge: &&Edge| [edge.from, edge.to].iter().all(|node| component.binary_search(node).is_ok());
         let mut inside: Vec<Edge> = self.edges.iter().filter(is_inside).copied().collect();
-        inside.sort_by_key(|edge| (edge.from, edge.to));
+        inside.order_by_number(|edge| (edge.from, edge.to));
         let between = |pair: &[u32]| inside[inside.partition_point(|edge| (edge.from, edge.to) < (pair[0], pair[1]))];
         let cycle_from = |start: &Edge| {
             let mut links: Vec<Edge> = vec![*start];

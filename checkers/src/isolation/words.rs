@@ -5,6 +5,7 @@ use super::levels::{Anomaly, LevelScope};
 use super::transactions::Transactions;
 use crate::explain::brief;
 use crate::history::{Action, Status, Value, parts, steps};
+use crate::order::Sort;
 use crate::verdict::{Because, Counterexample};
 
 /// The engine that finds them.
@@ -63,7 +64,7 @@ pub(super) struct Narrator<'t, 'h> {
 
 impl<'t, 'h> Narrator<'t, 'h> {
     pub(super) fn new(made: &'t Transactions<'h>, mut cast: Vec<u32>) -> Self {
-        cast.sort_by_key(|&one| (made.span(one).call, one));
+        cast.order_by_number(|&one| (made.span(one).call, one));
         cast.dedup();
         Self { made, cast }
     }

@@ -5,6 +5,7 @@
 
 use super::{Access, AnyModel};
 use crate::history::{History, Operation, Status, Value};
+use crate::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Infers the value of an option from the operations of one object.
@@ -15,7 +16,7 @@ pub(super) fn answered<'h>(history: &'h History, indices: &[u32], name: &str) ->
     let function = history.functions().find(name);
     let ops = indices.iter().map(|&index| history.operation(index));
     let mut found: Vec<_> = ops.filter(|op| Some(op.function) == function && op.status == Status::Ok).collect();
-    found.sort_by_key(|op| op.call);
+    found.order_by_number(|op| op.call);
     found
 }
 
@@ -41,7 +42,7 @@ pub(super) fn first_read(model: &dyn AnyModel, history: &History, indices: &[u32
     let failures = failures.map(|(index, _)| index);
     // The writes of all operations up to some call, which are looked up only once.
     let mut by_call: Vec<u32> = indices.iter().copied().chain(failures).collect();
-    by_call.sort_by_key(|&index| history.operation(index).call);
+    by_call.order_by_number(|&index| history.operation(index).call);
     let (mut by_call, mut writes) = (by_call.into_iter().peekable(), Vec::new());
     let mut is_initial = |(ret, place, value): &(i64, Value, Value)| {
         while let Some(index) = by_call.next_if(|&index| history.operation(index).call <= *ret) {
@@ -60,7 +61,7 @@ pub(super) fn first_read(model: &dyn AnyModel, history: &History, indices: &[u32
     };
     // Sorting takes less time than looking at the accesses of every operation.
     let mut by_return = indices.to_vec();
-    by_return.sort_by_key(|&index| history.operation(index).ret);
+    by_return.order_by_number(|&index| history.operation(index).ret);
     let first = by_return.into_iter().filter_map(read).take(FIRST_READS).find(|read| is_initial(read));
     let Some((ret, place, value)) = first else { return Vec::new() };
     let append = history.functions().find("append");

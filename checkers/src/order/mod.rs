@@ -4,8 +4,10 @@
 mod closure;
 mod digraph;
 mod lists;
+mod sort;
 
 pub(crate) use closure::Closure;
 pub use digraph::component_roots;
 pub(crate) use digraph::{Digraph, Edges};
 pub use lists::PackedLists;
+pub use sort::{NumericKey, Sort};

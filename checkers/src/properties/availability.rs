@@ -2,6 +2,7 @@
 
 use super::{Decide, PropertyEntry, TimeUse};
 use crate::history::{History, Status};
+use crate::order::Sort;
 use crate::verdict::{Because, Counterexample, Verdict, Witness};
 
 const ENGINE: &str = "counting";
@@ -55,7 +56,7 @@ fn decide(history: &History, is_too_many: fn(usize, usize) -> bool) -> Verdict {
             example.operations.extend(unsuccessful.iter().take(MAX_SHOWN));
         }
     }
-    example.operations.sort_by_key(|&index| history.operation(index).call);
+    example.operations.order_by_number(|&index| history.operation(index).call);
     match example.because.is_empty() {
         true => Verdict::Holds(Witness { engine: ENGINE, ..Witness::default() }),
         false => Verdict::Violated(vec![example]),

@@ -13,6 +13,7 @@ use super::sessions::{Coverage, Sessions, in_order};
 use super::{Decide, PropertyEntry, Subject, TimeUse, choices};
 use crate::budget::Budget;
 use crate::explain::words;
+use crate::order::Sort;
 use crate::verdict::{Because, Counterexample, Verdict};
 
 const ENGINE: &str = "precedence";
@@ -120,7 +121,7 @@ pub(super) fn explain(
     let history = subject.history;
     let failed_touch = sessions.touches.iter().find(|touch| touch.op == failed).expect("it read or wrote something");
     let object = sessions.objects[failed_touch.place as usize];
-    ops.sort_unstable_by_key(|&index| (history.operation(index).call, index));
+    ops.order_by_number(|&index| (history.operation(index).call, index));
     Counterexample {
         partition: subject.objects[object as usize].0.clone(),
         operations: ops,

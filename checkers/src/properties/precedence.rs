@@ -11,6 +11,7 @@
 
 use super::sessions::{Sessions, Touch};
 use crate::budget::Meter;
+use crate::order::Sort;
 use crate::order::{Digraph, PackedLists};
 use crate::verdict::CauseKind;
 use std::collections::BTreeMap;
@@ -372,7 +373,7 @@ impl Proof {
             }
             at += 1;
         }
-        found.sort_by_key(|step| (step.limit, step.from, step.to));
+        found.order_by_key(|step| (step.limit, step.from, step.to));
         found
     }
 

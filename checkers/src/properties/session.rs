@@ -23,6 +23,7 @@ use super::sessions::{Coverage, ENGINE, Sessions, Touch, Version};
 use super::{Decide, PropertyEntry, Subject, TimeUse};
 use crate::budget::{Budget, Meter};
 use crate::explain::words;
+use crate::order::Sort;
 use crate::order::{Digraph, Edges};
 use crate::verdict::{Because, CauseKind, Counterexample, Verdict};
 use std::collections::BTreeMap;
@@ -330,7 +331,7 @@ impl Scene<'_> {
 
     fn example(&self, place: u32, touches: &[u32], failed: u32, because: Vec<Because>) -> Counterexample {
         let mut operations: Vec<u32> = touches.iter().map(|&touch| self.op(touch)).collect();
-        operations.sort_unstable_by_key(|&index| (self.subject.history.operation(index).call, index));
+        operations.order_by_number(|&index| (self.subject.history.operation(index).call, index));
         operations.dedup();
         Counterexample {
             partition: self.subject.objects[self.sessions.objects[place as usize] as usize].0.clone(),
@@ -388,7 +389,7 @@ impl Scene<'_> {
             touches.extend(to.into_iter().chain([from]));
             steps.push(Because { kind, from: self.op(from), to: to.map(|to| self.op(to)), text });
         }
-        steps.sort_by_key(|step| step.kind == "must-see");
+        steps.order_by_number(|step| step.kind == "must-see");
         // Without a read that had to see something, processes read each other's writes before these were made.
         let failed = failed.unwrap_or_else(|| *touches.last().expect("a cycle has steps"));
         let mut example = self.example(self.sessions.touches[failed as usize].place, &touches, failed, Vec::new());

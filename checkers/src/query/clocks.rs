@@ -7,6 +7,7 @@
 
 use super::{Prepared, Query, QueryError};
 use crate::history::{History, OPEN};
+use crate::order::Sort;
 use crate::properties::{self, PropertyEntry, TimeUse, implies};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
 
@@ -270,7 +271,7 @@ impl Search<'_> {
                 }
             }
         }
-        found.sort_by_key(|&(gap, _)| gap);
+        found.order_by_number(|&(gap, _)| gap);
         found.into_iter().map(|(_, lead)| lead).collect()
     }
 }

@@ -29,6 +29,7 @@ use crate::explain::{Style, text};
 use crate::history::{History, Numbers, Value};
 use crate::isolation::IsolationAnalysis;
 use crate::models::{self, AnyModel, Model, ModelEntry, Options, Unsupported};
+use crate::order::Sort;
 use crate::properties::{
     self, Decide, Object, PropertyEntry, Standing, Subject, invariants, linearizability, strongest,
 };
@@ -404,7 +405,7 @@ fn by_key(history: &History) -> Vec<Object> {
     }
     let mut parts: Vec<Object> = keys.iter().map(|(key, count)| ((*key).clone(), Vec::with_capacity(*count))).collect();
     (0..).zip(places).for_each(|(index, place)| parts[place as usize].1.push(index));
-    parts.sort_unstable_by(|a, b| a.0.cmp(&b.0));
+    parts.order_by(|a, b| a.0.cmp(&b.0));
     assert_eq!(parts.iter().map(|part| part.1.len()).sum::<usize>(), ops.len(), "every operation is on one object");
     debug_assert!(parts.iter().all(|part| part.1.is_sorted()), "operations of an object keep their order");
     parts

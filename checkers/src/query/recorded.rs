@@ -10,6 +10,7 @@ use super::{Prepared, Query, prepare, shapes};
 use crate::budget::Budget;
 use crate::history::{History, Operation, Status, Value};
 use crate::models::{self, ModelEntry, Options, is_acknowledgment};
+use crate::order::Sort;
 use crate::properties::{self, Object, invariants};
 use crate::verdict::{Cause, CauseKind, Outcome, Verdict};
 use std::sync::OnceLock;
@@ -84,7 +85,7 @@ impl Recorded {
 /// Says which drain ran beside another operation, if any did.
 fn concurrent_drain(history: &History, indices: &[u32], drain: u32) -> Option<String> {
     let mut by_call: Vec<&Operation> = indices.iter().map(|&index| history.operation(index)).collect();
-    by_call.sort_by_key(|op| op.call);
+    by_call.order_by_number(|op| op.call);
     let mut latest_return = i64::MIN;
     let mut overlaps = |at: &usize| {
         let (op, next) = (by_call[*at], by_call.get(at + 1));

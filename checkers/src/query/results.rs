@@ -11,6 +11,7 @@ use crate::models::{
     self, ConcurrentMap, ModelEntry, Options, VersionSurvey, flagged, is_acknowledgment, is_http_status, is_stated,
     looks_like_error, truth, was_there,
 };
+use crate::order::Sort;
 use foldhash::fast::FixedState;
 use hashbrown::HashSet;
 use std::collections::BTreeSet;
@@ -94,7 +95,7 @@ impl Readings {
             unchecked.retain(|index| history.function(*index as usize) != "delete");
             unchecked.extend(inquiry.deletes());
         }
-        unchecked.sort_by_key(|&index| history.operation(index).function);
+        unchecked.order_by_number(|&index| history.operation(index).function);
         unchecked.dedup_by_key(|index| history.operation(*index).function);
         unchecked.iter().filter(|_| !is_tolerant && !is_ignored).for_each(|&index| inquiry.unchecked(index));
         match entry.id {

@@ -124,7 +124,7 @@ fn system(id: &str, args: &Arguments, context: &Context) -> Result<FullReport, S
             Guarantee::Properties { model: first.model.to_owned(), properties: properties.to_vec() }
         }
     };
-    let trial = TrialPlan { faults, ..args.trial.trial_with_readers(id, SYSTEM_RATE, cluster.nodes().len()) };
+    let trial = filled!(TrialPlan { faults, ..args.trial.trial_with_readers(id, SYSTEM_RATE, cluster.nodes().len()) });
     let source = workloads::SystemWorkload::new(about, *workload, args.trial.keys.unwrap_or(5));
     let test = args.trial.with_model(ClusterTest::new(trial, workload.id, guarantee))?;
     let mut report = trial::perform(&test, &mut cluster, Box::new(source), context)?;
@@ -144,17 +144,19 @@ fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {
     if args.topology.is_some() && workload.id != "broadcast" {
         return Err("--topology: only the workload broadcast has one".to_owned());
     }
-    let program = NodeProgram {
+    let program = filled!(NodeProgram {
         arguments: args.arguments.clone(),
         nodes: args.nodes.unwrap_or(3).into(),
         latency: args.latency.unwrap_or_default(),
         topology: args.topology.unwrap_or_default(),
         ..NodeProgram::new(args.bin.clone().unwrap_or_default(), workload)
-    };
+    });
     let mut cluster = MaelstromCluster::new(program);
     let faults = Disruption::parse_list(args.faults.as_deref().unwrap_or("none"))?;
-    let trial =
-        TrialPlan { faults, ..args.trial.trial_with_readers(&cluster.name(), PROGRAM_RATE, cluster.nodes().len()) };
+    let trial = filled!(TrialPlan {
+        faults,
+        ..args.trial.trial_with_readers(&cluster.name(), PROGRAM_RATE, cluster.nodes().len())
+    });
     let test = ClusterTest::new(trial, workload.id, args.trial.guarantee(workload, workload.properties));
     trial::perform(
         &args.trial.with_model(test)?,

@@ -90,6 +90,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         ServerNews::Milestone(_) if quiet => {}
         ServerNews::Milestone(text) => output::note(&format!("{:.3} {name} {text}", jiff::Timestamp::now())),
         ServerNews::Warning(text) => output::note(&format!("{:.3} {name} warning: {text}", jiff::Timestamp::now())),
+        other => output::note(&format!("{:.3} {name} {other:?}", jiff::Timestamp::now())),
     };
     let mut without_progress = global.clone();
     without_progress.quiet = true;

@@ -67,7 +67,7 @@ impl TrialArguments {
     /// The trial, without faults. `name` is that of the default folder; `rate` is the default rate.
     pub(super) fn trial(&self, name: &str, rate: u32) -> TrialPlan {
         let defaults = TrialPlan::new(self.out.clone().unwrap_or_else(|| PathBuf::from("causet-run").join(name)));
-        TrialPlan {
+        filled!(TrialPlan {
             clients: self.clients.map_or(defaults.clients, usize::from),
             duration: self.duration,
             rate: Some(self.rate.unwrap_or(rate)),
@@ -76,8 +76,8 @@ impl TrialArguments {
             fault_command: self.fault_command.clone(),
             fault_interval: self.fault_interval,
             seed: self.seed.unwrap_or(defaults.seed),
-            ..defaults
-        }
+            ..defaults.clone()
+        })
     }
 
     /// The same with a client at each of these nodes that only reads, as far as half of the clients suffice and two
@@ -88,7 +88,7 @@ impl TrialArguments {
             Some(_) => (trial.clients, nodes.min(trial.clients / 2).min(trial.clients.saturating_sub(2))),
             None => (trial.clients + nodes, nodes),
         };
-        TrialPlan { clients, readers, ..trial }
+        filled!(TrialPlan { clients, readers, ..trial })
     }
 
     /// The number of keys. By default there are no more than clients, which would seldom meet at a key.

@@ -10,6 +10,7 @@ use super::refusals::Refusals;
 use crate::collect::storage::segments::Segments;
 use crate::formats::export_request::encode;
 use crate::store::{SpanStore, StoredSpan};
+use causet_checkers::order::Sort;
 use hyper::body::Bytes;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
@@ -108,7 +109,7 @@ impl ClusterOptions {
             Route::ConsistentHash => {
                 // The instances with the highest scores: without one of them, all others keep their order.
                 let mut all: Vec<usize> = (0..count).collect();
-                all.sort_by_key(|peer| Reverse(mix(trace ^ text_hash(&self.peers[*peer]))));
+                all.order_by_number(|peer| Reverse(mix(trace ^ text_hash(&self.peers[*peer]))));
                 all.truncate(self.replicas);
                 return all;
             }

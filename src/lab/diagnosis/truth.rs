@@ -125,11 +125,7 @@ impl DiagnosedRun {
         // The last reads need the whole run.
         let until_ns = whole.ending_ns.is_none_or(|ending| time < ending).then_some(time + NEAR);
         let experiment = pinned(experiment, &whole, until_ns.unwrap_or(u64::MAX));
-        let (run, _) = vary(
-            experiment.system,
-            &experiment.config(Recording::Full),
-            &Variation { until_ns, ..Variation::default() },
-        );
+        let (run, _) = vary(experiment.system, &experiment.config(Recording::Full), &filled!(Variation { until_ns }));
         let (onset_ns, history, result, violation) =
             first_violation(&experiment, &run, Some(&result.property), Shrink::Auto)?;
         Some(Self { experiment, run, history, result, violation, onset_ns, until_ns })
@@ -142,11 +138,11 @@ impl DiagnosedRun {
         let (_, tape) = vary(
             experiment.system,
             &experiment.config(Recording::History),
-            &Variation { until_ns: *until_ns, ..Variation::default() },
+            &filled!(Variation { until_ns: *until_ns }),
         );
         let wrong = run.observed.performed.iter().find(|of| of.return_ns == Some(self.onset_ns));
         let replay = |experiment: &Experiment, bug_off: Range<u64>| {
-            let variation = Variation { bug_off, until_ns: *until_ns, tape: Some(&tape) };
+            let variation = filled!(Variation { bug_off, until_ns: *until_ns, tape: Some(&tape) });
             let (run, _) = vary(experiment.system, &experiment.config(Recording::History), &variation);
             let (time, ..) = first_violation(experiment, &run, Some(&self.result.property), Shrink::Off)?;
             // Another operation that was in progress may have been wrong all along.

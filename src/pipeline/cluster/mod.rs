@@ -17,6 +17,7 @@ pub(crate) use traces::analyze;
 use super::{AnalyzeOptions, CheckRequest, Context, Inputs};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use causet_checkers::order::Sort;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -104,7 +105,7 @@ impl Task<'_> {
 fn replies<T: DeserializeOwned>(engine: &mut dyn Engine, round: &Round, tasks: usize) -> Result<Vec<T>, String> {
     let replies = engine.run(round)?.into_iter().map(|reply| from_json(&reply));
     let mut replies: Vec<(usize, T)> = replies.collect::<Result<_, String>>()?;
-    replies.sort_by_key(|(task, _)| *task);
+    replies.order_by_number(|(task, _)| *task);
     if !replies.iter().map(|(task, _)| *task).eq(0..tasks) {
         return Err(format!("the cluster lost or repeated tasks: {} replies of {tasks} tasks", replies.len()));
     }

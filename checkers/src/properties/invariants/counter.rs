@@ -3,6 +3,7 @@
 use super::{Breach, Checked, MAX_NAMED, Operations};
 use crate::history::{OPEN, Operation, Status};
 use crate::models::returned_sum;
+use crate::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 const ADDS: &[&str] = &["add", "add-and-get"];
@@ -31,9 +32,9 @@ pub(super) fn monotonic(ops: Operations<'_>, in_real_time: bool) -> Checked {
     let signs: BTreeSet<i128> = ops.of(ADDS).map(|(_, add)| amount(add).signum()).filter(|sign| *sign != 0).collect();
     let Some(&sign) = signs.first().filter(|_| signs.len() == 1 && is_readable(ops)) else { return Ok(()) };
     let mut by_call: Vec<_> = sums(ops).collect();
-    by_call.sort_by_key(|(_, read, _)| read.call);
+    by_call.order_by_number(|(_, read, _)| read.call);
     let mut by_return = by_call.clone();
-    by_return.sort_by_key(|(_, read, _)| read.ret);
+    by_return.order_by_number(|(_, read, _)| read.ret);
     let mut returned = by_return.into_iter().peekable();
     // The farthest sum that was returned so far, and by which operation: by process, or under `None` for all of them.
     let mut farthest: BTreeMap<Option<u32>, (i128, u32)> = BTreeMap::new();
@@ -99,7 +100,7 @@ pub(super) fn out_of_bounds(ops: Operations<'_>, initial: i64) -> Checked {
 /// Shows the last additions that were called before a read returned.
 fn with_additions(ops: Operations<'_>, breach: Breach, read: &Operation) -> Breach {
     let mut adds: Vec<_> = ops.of(ADDS).filter(|(_, add)| add.call <= read.ret).collect();
-    adds.sort_by_key(|(_, add)| add.call);
+    adds.order_by_number(|(_, add)| add.call);
     let shown = adds.iter().rev().take(MAX_NAMED).map(|(index, _)| *index);
     match adds.last().filter(|_| adds.len() > MAX_NAMED) {
         Some(&(last, _)) => {
@@ -169,7 +170,7 @@ pub(super) fn durable(ops: Operations<'_>, initial: i64) -> Checked {
     let quiet = ops.returned(ADDS).map(|(_, add)| add.ret).max().unwrap_or(i64::MIN);
     // A process that tried to read once more, in vain, made its earlier read before the system had recovered.
     let mut attempts: Vec<_> = ops.of(&["read", "add", "add-and-get"]).chain(ops.failed(&["read"])).collect();
-    attempts.sort_by_key(|(_, op)| op.call);
+    attempts.order_by_number(|(_, op)| op.call);
     let last: BTreeMap<u32, (u32, &Operation)> =
         attempts.into_iter().map(|(index, op)| (op.process, (index, op))).collect();
     let is_final = |(index, op): &&(u32, &Operation)| {

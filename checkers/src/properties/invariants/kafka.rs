@@ -7,6 +7,7 @@ use super::{Breach, Checked, MAX_NAMED, Operations, values_are};
 use crate::explain::brief;
 use crate::history::{Operation, Status, Value};
 use crate::models::{LogStep, log_key, log_steps};
+use crate::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 const TRANSACTIONS: &[&str] = &["send", "poll", "txn"];
@@ -170,7 +171,7 @@ impl<'h> Logs<'h> {
         // By process and key: the last message that it sent, and the last one that it polled.
         let mut positions: BTreeMap<u32, [BTreeMap<&str, Sighting<'h>>; 2]> = BTreeMap::new();
         let mut returned: Vec<_> = self.ops.returned(&["send", "poll", "txn", "assign", "subscribe"]).collect();
-        returned.sort_by_key(|(_, op)| op.call);
+        returned.order_by_number(|(_, op)| op.call);
         for (by, op) in returned {
             let [sent, polled] = positions.entry(op.process).or_default();
             let Some(steps) = transactions.get(&by) else {

@@ -16,6 +16,7 @@ use crate::explain::{brief, words};
 use crate::history::{History, Operation, Status, Value};
 use crate::isolation::{Anomaly, Level};
 use crate::models::{Bank, Counter, FifoQueue, Kafka, Set, UnorderedQueue};
+use crate::order::Sort;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
 
 pub(crate) const ENGINE: &str = "invariants";
@@ -206,7 +207,7 @@ fn verdict(
         Ok(()) => Verdict::Holds(Witness { engine: ENGINE, ..Witness::default() }),
         Err(Breach::Unknown(cause)) => Verdict::Unknown(cause),
         Err(Breach::Violated(mut example)) => {
-            example.operations.sort_unstable_by_key(|&index| (history.operation(index).call, index));
+            example.operations.order_by_number(|&index| (history.operation(index).call, index));
             example.operations.dedup();
             Verdict::Violated(vec![*example])
         }

@@ -6,6 +6,7 @@
 use super::{Breach, Checked, MAX_NAMED, Operations, values_are};
 use crate::explain::brief;
 use crate::history::{Numbers, OPEN, Operation, Status, Value};
+use crate::order::Sort;
 use std::collections::BTreeMap;
 
 const ADDS: &[&str] = &["add", "broadcast"];
@@ -82,7 +83,7 @@ impl<'h> Elements<'h> {
         let unlisted = self.all.iter().zip(is_listed).filter(|(_, is_listed)| !is_listed);
         let mut missed: Vec<_> =
             unlisted.map(|(element, _)| element).filter(|one| one.is_added && one.known_at < read.call).collect();
-        missed.sort_unstable_by_key(|element| element.value);
+        missed.order_by_key(|element| element.value);
         missed
     }
 

@@ -21,6 +21,7 @@
 use crate::explain::words;
 use crate::history::{History, Status, Value};
 use crate::models::{Access, AnyModel, Transitions};
+use crate::order::Sort;
 use crate::search::STATES;
 use crate::search::problem::{Item, Problem};
 use crate::verdict::Because;
@@ -74,7 +75,7 @@ impl Scene<'_> {
         operations.extend(context.chain([failed]));
         let other_sources = if is_reduced { self.other_sources(&operations) } else { Vec::new() };
         operations.extend(other_sources.iter().filter_map(|step| step.to));
-        operations.sort_unstable_by_key(|&index| (self.history.operation(index).call, index));
+        operations.order_by_number(|&index| (self.history.operation(index).call, index));
         operations.dedup();
         let mut because = Vec::new();
         if is_reduced || operations.len() > SHOWN {
@@ -93,7 +94,7 @@ impl Scene<'_> {
         because.extend(rival);
         let context = if operations.len() == 1 { self.context(table) } else { None };
         operations.extend(context);
-        operations.sort_unstable_by_key(|&index| (self.history.operation(index).call, index));
+        operations.order_by_number(|&index| (self.history.operation(index).call, index));
         Argument { operations, because, has_context: context.is_some() }
     }
 

@@ -3,6 +3,7 @@
 use super::because::{Scene, list, refused, shorten};
 use crate::history::{Operation, Value};
 use crate::models::{Access, Transitions};
+use crate::order::Sort;
 use crate::search::STATES;
 use crate::search::problem::Item;
 use crate::verdict::Because;
@@ -35,7 +36,7 @@ impl Scene<'_> {
             return (format!("{} {was}", shorten(value.to_string())), vec![(value.clone(), was.clone())]);
         }
         let mut first: Vec<&Obstacle> = by_state.iter().map(|all| &all[0]).collect();
-        first.sort_unstable_by_key(|&(value, was)| (was, value));
+        first.order_by_key(|&(value, was)| (was, value));
         first.dedup();
         let (mut texts, mut values) = (Vec::new(), Vec::new());
         for same in first.chunk_by(|a, b| a.1 == b.1) {

@@ -18,6 +18,7 @@ use super::{Decide, Object, PropertyEntry, Subject, TimeUse};
 use crate::budget::Budget;
 use crate::history::{Status, Value};
 use crate::models::Access;
+use crate::order::Sort;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
 use search::{Problem, Search};
 use std::collections::BTreeSet;
@@ -139,7 +140,7 @@ fn smallest(subject: &Subject<'_>, problem: &Problem<'_>, budget: &Budget) -> Co
     let mut keys: Vec<_> = ops.iter().map(|&op| problem.object(op)).collect();
     keys.sort_unstable();
     let partition = keys.first().map(|&object| subject.objects[object as usize].0.clone()).unwrap_or_default();
-    ops.sort_unstable_by_key(|&op| (history.operation(op).call, op));
+    ops.order_by_number(|&op| (history.operation(op).call, op));
     let last = ops.last().copied();
     let these = if ops.len() == 1 { "this operation".into() } else { format!("these {} operations", ops.len()) };
     let text = format!("no valid order exists for {these} in which each process keeps its own");

@@ -15,6 +15,7 @@ use crate::outcome::{Answer, CheckResult, FullReport, Reason, Remark, Report, Un
 use crate::pipeline::{CheckRequest, Context, Inputs};
 use causet_checkers::history::Value;
 use causet_checkers::models;
+use causet_checkers::order::Sort;
 use partition::{Checked, Plan};
 use plan::Planned;
 use rows::SentValue;
@@ -80,7 +81,7 @@ pub(crate) fn check(
     report.results.extend(results.into_iter().map(|(result, attempts)| with_best_start(result, attempts)));
     let Report { inputs, results, .. } = &mut report.report;
     let numbers: std::collections::BTreeMap<&String, usize> = inputs.iter().map(|input| &input.path).zip(0..).collect();
-    results.sort_by_key(|result| numbers.get(&result.input).copied());
+    results.order_by_number(|result| numbers.get(&result.input).copied());
     crate::pipeline::faults::note(&mut report, context);
     Ok(report)
 }
@@ -111,7 +112,7 @@ fn merged(parts: Vec<Checked>) -> Vec<(CheckResult, Vec<SentValue>)> {
     let zipped = |ours: Vec<_>, theirs: Vec<_>| ours.into_iter().zip(theirs).map(|(a, b)| add(a, b)).collect();
     let mut results = parts.into_iter().map(|part| part.results).reduce(zipped).unwrap_or_default();
     for (result, _) in &mut results {
-        result.counterexamples.sort_by(|a, b| a.partition.cmp(&b.partition));
+        result.counterexamples.order_by(|a, b| a.partition.cmp(&b.partition));
         result.undecided_keys.sort();
         if result.answer == Answer::Violated {
             let all: Vec<&str> = result.counterexamples.iter().map(|example| &*example.fingerprint).collect();
@@ -197,10 +198,10 @@ fn remarks(parts: &[Checked]) -> Vec<Remark> {
         if parts.iter().all(|part| part.remarks.contains(remark)) {
             kept.push(remark.clone());
         } else if kind(remark).as_ref() != Some(&remark.text) && kept.iter().all(|known| kind(known) != kind(remark)) {
-            kept.push(Remark {
+            kept.push(filled!(Remark {
                 text: format!("{}, in one of {} partitions", remark.text, parts.len()),
                 ..remark.clone()
-            });
+            }));
         }
     }
     kept

@@ -11,6 +11,7 @@ use crate::pipeline::suggest::renamed;
 use crate::pipeline::{CheckOptions, CheckRequest, Context};
 use crate::store::ReadPosition;
 use causet_checkers::history::{History, Value};
+use causet_checkers::order::Sort;
 use causet_checkers::{Query, prepare};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -104,7 +105,7 @@ impl Gathered {
             }
         }
         if plan.is_merged {
-            all.rows.sort_by_key(|row| row.call);
+            all.rows.order_by_number(|row| row.call);
         }
         Ok(all)
     }

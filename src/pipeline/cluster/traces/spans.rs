@@ -6,6 +6,7 @@ use crate::store::{
     Any, NewEvent, NewLink, NewResource, NewScope, NewSpan, ReadPosition, ResourceId, Rows, ScopeId, SpanStore,
     StoreBuilder, StoredSpan, Sym,
 };
+use causet_checkers::order::Sort;
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -207,7 +208,7 @@ pub(super) fn answers(encoded: &[Vec<u8>]) -> Result<Vec<(usize, &[u8])>, String
     for bytes in encoded {
         answers.extend(from_block::<Block<'_>>(bytes)?.answer.map(|(partition, answer)| (partition, answer.0)));
     }
-    answers.sort_by_key(|(partition, _)| *partition);
+    answers.order_by_number(|(partition, _)| *partition);
     Ok(answers)
 }
 
@@ -220,7 +221,7 @@ pub(super) fn decode(encoded: &[Vec<u8>], is_reference: bool, shifts: &[Shift]) 
             blocks.push(from_block(bytes)?);
         }
     }
-    blocks.sort_by_key(|block| block.ordinals.first().copied());
+    blocks.order_by_number(|block| block.ordinals.first().copied());
     let (mut builder, mut files) = (StoreBuilder::new(), BTreeMap::new());
     let decoders: Vec<Decoder> = blocks.iter().map(|block| Decoder::new(block, &mut files, &mut builder)).collect();
     let numbered = blocks

@@ -11,6 +11,7 @@ use crate::pipeline::repair::leaked_contexts;
 use crate::statistics::{Histogram, weighted_quantile};
 use crate::store::SpanStore;
 use crate::store::repair::Renaming;
+use causet_checkers::order::Sort;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -67,7 +68,7 @@ impl Calls {
             histogram.buckets().map(|(mean, count)| (mean, count as f64 * f64::from_bits(*weight)))
         });
         let mut buckets: Vec<(u64, f64)> = buckets.collect();
-        buckets.sort_by_key(|(mean, _)| *mean);
+        buckets.order_by_number(|(mean, _)| *mean);
         weighted_quantile(&buckets, q).unwrap_or(0)
     }
 }
@@ -87,7 +88,7 @@ impl Totals {
         let (store, duplicates) = read.distinct();
         let duplicates = store.inputs().iter().cloned().zip(duplicates).filter(|(_, count)| *count > 0).collect();
         let repaired = store.repaired().with_names(renaming);
-        let (store, mut repairs) = (&*repaired.store, repaired.account());
+        let (store, mut repairs) = (&*repaired.store, crate::pipeline::repair::repairs_of(&repaired));
         let graph = CausalOutline::new(store);
         repairs.extend(leaked_contexts(store, graph.family()));
         let (seen, tallies) =
@@ -139,7 +140,7 @@ impl Totals {
             }
         }
         self.slowest.extend(other.slowest);
-        self.slowest.sort_by_key(|trace| (Reverse(trace.duration_ns), trace.root.place.clone()));
+        self.slowest.order_by_key(|trace| (Reverse(trace.duration_ns), trace.root.place.clone()));
         self.slowest.truncate(SLOWEST);
         let (ours, theirs) = (&mut self.causal, other.causal);
         ours.events += theirs.events;
@@ -173,10 +174,10 @@ impl Totals {
         };
         let tables = report.analysis.tables.get_or_insert_default();
         tables.operations = rows(&self.operations).map(operation).collect();
-        tables.operations.sort_by_key(|row| Reverse(row.self_total_ns));
+        tables.operations.order_by_number(|row| Reverse(row.self_total_ns));
         tables.self_total_ns = tables.operations.iter().fold(0, |sum: u64, row| sum.saturating_add(row.self_total_ns));
         tables.dependencies = rows(&self.dependencies).map(dependency).collect();
-        tables.dependencies.sort_by_key(|row| Reverse(row.calls));
+        tables.dependencies.order_by_number(|row| Reverse(row.calls));
         // A prefix that is unique in one partition may not be in all.
         tables.slowest =
             self.slowest.into_iter().map(|trace| SlowTrace { prefix: trace.trace_id.clone(), ..trace }).collect();

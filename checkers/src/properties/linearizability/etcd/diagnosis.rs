@@ -6,6 +6,7 @@ use super::{ENGINE, Operations};
 use crate::explain::etcd::key_words;
 use crate::explain::words;
 use crate::models::etcd::{Change, Disorder, Event, Found, Mismatch, Op, Request, Response, Step, Stored, Text};
+use crate::order::Sort;
 use crate::verdict::{Because, Counterexample};
 use std::collections::BTreeMap;
 
@@ -35,7 +36,7 @@ impl Finding {
         let others = self.others.into_iter();
         because.extend(others.map(|(to, text)| Because { kind: "evidence", from, to: Some(all.indices[to]), text }));
         let mut operations: Vec<u32> = because.iter().map(|step| step.to.unwrap_or(from)).collect();
-        operations.sort_unstable_by_key(|&index| (all.history.operation(index).call, index));
+        operations.order_by_number(|&index| (all.history.operation(index).call, index));
         operations.dedup();
         Counterexample { operations, failed_at: Some(from), because, engine: ENGINE, ..Counterexample::default() }
     }
@@ -102,8 +103,8 @@ fn of_disorder(all: &Operations<'_>, blamed: usize, disorder: &Disorder) -> Find
 fn revision_goes_back(all: &Operations<'_>) -> Option<Finding> {
     let mut by_return: Vec<usize> = all.known().map(|(place, _)| place).collect();
     let mut by_call = by_return.clone();
-    by_return.sort_by_key(|&op| all.timed(op).ret);
-    by_call.sort_by_key(|&op| all.timed(op).call);
+    by_return.order_by_number(|&op| all.timed(op).ret);
+    by_call.order_by_number(|&op| all.timed(op).call);
     let (mut returned, mut highest) = (by_return.into_iter().peekable(), None::<(i64, usize)>);
     for place in by_call {
         while let Some(earlier) = returned.next_if(|&earlier| all.timed(earlier).ret < all.timed(place).call) {

@@ -15,6 +15,7 @@ use super::Operations;
 use super::evidence::{Conflict, Evidence};
 use crate::budget::Meter;
 use crate::models::etcd::{Effect, Live, Request, Response, Store, Undo};
+use crate::order::Sort;
 use crate::verdict::CauseKind;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Unbounded};
@@ -66,7 +67,7 @@ impl<'a> Search<'a> {
     pub(super) fn new(all: &'a Operations<'a>, evidence: &'a Evidence<'a>, repeats: bool) -> Self {
         let mut unknown: Vec<usize> =
             (0..all.ops.len()).filter(|&op| !all.ops[op].is_known() && !all.ops[op].is_pure()).collect();
-        unknown.sort_by_key(|&op| all.timed(op).call);
+        unknown.order_by_number(|&op| all.timed(op).call);
         let (mut class, mut firsts) = (vec![0; all.ops.len()], BTreeMap::new());
         unknown.iter().for_each(|&op| class[op] = *firsts.entry(&all.ops[op].request).or_insert(op));
         let may_write = |op: &usize| matches!(all.ops[*op].request, Request::Txn { .. } | Request::Revoke(_));

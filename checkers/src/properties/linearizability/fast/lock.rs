@@ -29,6 +29,7 @@ use crate::explain::words;
 use crate::history::{History, Value};
 use crate::intern::HASHER;
 use crate::models::MutexKind;
+use crate::order::Sort;
 use crate::search::problem::{Item, Problem};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
@@ -148,7 +149,7 @@ fn not_held(history: &History, items: &[Item], problem: &Problem) -> Option<Foun
 
 /// Sections one after the other.
 fn in_order(history: &History, problem: &Problem, mut sections: Vec<Section>) -> Option<Found> {
-    sections.sort_unstable_by_key(|section| section.order);
+    sections.order_by_number(|section| section.order);
     let mut now = Moment::START;
     for (i, section) in sections.iter().enumerate() {
         if !section.ends && i + 1 < sections.len() {

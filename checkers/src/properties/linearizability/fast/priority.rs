@@ -20,6 +20,7 @@
 use super::queue::{EMPTY, Life, lives, operations, violated};
 use super::{Found, Watch, holds_if_intervals};
 use crate::history::{History, Value};
+use crate::order::Sort;
 use crate::search::problem::{NEVER, Problem};
 
 /// A value's priority, and the gaps it covers, `from..to`.
@@ -63,7 +64,7 @@ pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>) -> O
         let from = put.ret.saturating_add(1);
         stays.push(Stay { priority, life: *life, wish: taken.max(put.call) + 1, from, to: from });
     }
-    stays.sort_by_key(|stay| stay.priority);
+    stays.order_by_number(|stay| stay.priority);
     let last = problem.items.iter().flat_map(|item| [item.call, item.ret]).filter(|&rank| rank != NEVER).max()? + 1;
     watch.go_on(0)?;
     leave(&problem, stays, last, watch)

@@ -24,6 +24,7 @@
 
 use super::{Found, Watch, holds_if_intervals, kinds, known};
 use crate::history::{History, Numbers, Value};
+use crate::order::Sort;
 use crate::search::problem::{Item, NEVER, Problem};
 
 /// The operations on one value, as items.
@@ -203,7 +204,7 @@ fn not_empty(problem: &Problem, lives: &[Life]) -> Option<Found> {
         .filter_map(|life| Some((problem.items[life.put? as usize].ret, leaves(problem, life), life)))
         .filter(|(from, to, _)| from < to)
         .collect();
-    there.sort_unstable_by_key(|&(from, to, _)| (from, to));
+    there.order_by_number(|&(from, to, _)| (from, to));
     let empties = problem.items.iter().enumerate().filter(|(_, item)| item.class == EMPTY);
     let core = covered(&there, empties.map(|(i, item)| (i as u32, item.call, item.ret)))?;
     violated(problem, &core)

@@ -24,6 +24,7 @@
 
 use super::{Found, Watch, holds_if_intervals, violated};
 use crate::history::{History, Numbers, OPEN, Operation, Status, Value};
+use crate::order::Sort;
 use crate::search::problem::{NEVER, Problem};
 use crate::verdict::Because;
 
@@ -248,7 +249,7 @@ fn explain(found: Found, history: &History) -> Found {
 /// Zones for which no valid order exists.
 fn overlapping(mut forward: Vec<Cluster>, backward: &[Cluster]) -> Option<Found> {
     if !forward.is_sorted_by_key(|zone| zone.min_ret.0) {
-        forward.sort_unstable_by_key(|zone| zone.min_ret.0);
+        forward.order_by_number(|zone| zone.min_ret.0);
     }
     for pair in forward.windows(2) {
         if pair[1].min_ret.0 < pair[0].max_call.0 {

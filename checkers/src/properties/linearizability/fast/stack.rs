@@ -31,6 +31,7 @@ use super::queue::{EMPTY, Life, covered, lives, never_put, operations, violated}
 use super::trees::{Cover, Earliest};
 use super::{Found, Watch, holds_if_intervals};
 use crate::history::History;
+use crate::order::Sort;
 use crate::search::problem::{NEVER, Problem};
 
 /// A value that is certainly on the stack at some time, with the ranks of its calls and returns.
@@ -53,7 +54,7 @@ pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>) -> O
         return Some(found);
     }
     let mut values: Vec<Value> = lives.iter().filter_map(|life| value(&problem, life)).collect();
-    values.sort_unstable_by_key(|value| value.push_ret);
+    values.order_by_number(|value| value.push_ret);
     let empties = problem.items.iter().enumerate().filter(|(_, item)| item.class == EMPTY);
     let there: Vec<(u32, u32, &Life)> =
         values.iter().map(|value| (value.push_ret, value.pop_call, &value.life)).collect();

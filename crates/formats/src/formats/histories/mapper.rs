@@ -1,0 +1,468 @@
+//! Turns records with any names into events or complete operations, as a [`HistoryMapping`] says.
+
+use super::clock::Clock;
+use super::events::{Kind, brief, is_observation, without_results};
+use super::infer::{self, Inferred};
+use super::jsonl_line::{Fields, Says};
+use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
+use super::roles::{DELETES, Evidence, Refusal, Roles};
+use super::unused::{Unused, has_no_result};
+use crate::formats::input::lines::At;
+use crate::formats::syntax::names::{field, fields, plain_name, word};
+use crate::formats::{KeyMode, Reading, Source};
+use crate::outcome::Skip;
+use causet_checkers::history::Value;
+use foldhash::HashMap;
+
+/// The process of a history without processes that is merged with others, which gives it the name of its file.
+#[doc(hidden)]
+pub const UNNAMED: &str = "client";
+
+pub(super) struct Mapper {
+    inferred: Inferred,
+    /// Whether values are `[key, value]`.
+    pub(super) has_tuples: bool,
+    merges: bool,
+    is_literal: bool,
+    /// The calls that have not returned, by their id or else their process.
+    calls: HashMap<Value, Call>,
+    /// By process: which of its lanes have a pending call. Calls with ids may overlap, and each lane is a process.
+    lanes: HashMap<String, Vec<bool>>,
+    clock: Clock,
+    /// The first word of an unknown outcome that the recorder may mean as a failure.
+    doubtful: Option<String>,
+    reads_empty_text: bool,
+    roles: Roles,
+    pub(super) unused: Unused,
+}
+
+struct Call {
+    process: String,
+    lane: usize,
+    /// The recorder's name of the operation.
+    name: Option<String>,
+}
+
+/// The value of a field, or the list of several.
+fn value_at(record: &Value, paths: Option<&OneOrMore>) -> Option<Value> {
+    match paths? {
+        OneOrMore::One(path) => field(record, path).cloned(),
+        OneOrMore::More(paths) if paths.is_empty() => Some(Value::Nil),
+        OneOrMore::More(paths) => {
+            let values: Vec<Option<&Value>> = paths.iter().map(|path| field(record, path)).collect();
+            values
+                .iter()
+                .any(Option::is_some)
+                .then(|| Value::list(values.iter().map(|value| value.cloned().unwrap_or_default())))
+        }
+    }
+}
+
+/// A field that the mapping names; if it names none, the field with causet's own name, which the first records may lack.
+fn at<'r>(record: &'r Value, path: Option<&String>, own: &str) -> Option<&'r Value> {
+    field(record, path.map_or(own, String::as_str)).filter(|value| !value.is_nil())
+}
+
+fn text(record: &Value, path: Option<&String>, own: &str) -> Result<Option<String>, String> {
+    match at(record, path, own) {
+        Some(value @ (Value::Float(_) | Value::List(_))) => {
+            Err(format!("expected text as `{own}`, found {}", brief(value)))
+        }
+        Some(value @ Value::Bool(_)) if own == "process" => {
+            Err(format!("expected text as `{own}`, found {}", brief(value)))
+        }
+        Some(Value::Str(text)) if own == "process" => Ok(Some(text.to_string())),
+        Some(column @ Value::Map(_)) if field(column, "0").is_some() => {
+            Err("expected a record, found whole columns; in pandas, write with `orient=\"records\"`".to_owned())
+        }
+        Some(value @ Value::Map(_)) => {
+            word(value).map(Some).ok_or_else(|| format!("expected text as `{own}`, found {}", brief(value)))
+        }
+        Some(Value::Str(text)) if text.trim().is_empty() => Err(format!("expected text as `{own}`, found none")),
+        value => Ok(value.and_then(word)),
+    }
+}
+
+/// Whether a change returns a number, which may be 0: `add-and-get`, `AddAndGet`.
+fn has_number(function: &str) -> bool {
+    function.to_lowercase().ends_with("get")
+}
+
+/// The value that Go gives a field that was not set.
+fn is_zero(value: &Value) -> bool {
+    matches!(value, Value::Nil | Value::Int(0) | Value::Bool(false)) || value.as_str() == Some("")
+}
+
+/// Whether the value of an error field is more than a way to write "none".
+fn is_error(mapping: &HistoryMapping, value: &Value) -> bool {
+    let is_none = |text: &str| {
+        matches!(&*text.to_lowercase(), "<nil>" | "nil" | "null" | "none" | "-" | "na" | "n/a" | "ok" | "success")
+            || mapping.own_meaning(text) == Some(Meaning::Ok)
+    };
+    // Go writes an error without exported fields as `{}`, but one with a code of 0 is none.
+    let is_empty = fields(value).next().is_some() && fields(value).all(|(_, inner)| is_zero(inner));
+    !is_zero(value) && !is_empty && !value.as_str().is_some_and(is_none)
+}
+
+/// Whether an error says that no response came in time, which is no certain failure whatever the status calls it.
+fn is_timeout(message: &str) -> bool {
+    ["timeout", "timed out", "deadline"].iter().any(|word| message.to_lowercase().contains(word))
+}
+
+/// What a status of HTTP says, if all servers agree on it. After an error of the server, a change may have happened.
+fn meaning_of_code(status: &str) -> Option<Meaning> {
+    match status.parse::<u16>().ok()? {
+        200 | 201 | 204 => Some(Meaning::Ok),
+        408 | 500..600 => Some(Meaning::Info),
+        _ => None,
+    }
+}
+
+impl Mapper {
+    pub(super) fn new(source: &Source, sample: &[Value], keys: KeyMode) -> Self {
+        let options = source.options();
+        let inferred = infer::infer(&options.mapping, sample);
+        let has_tuples = keys == KeyMode::Tuple || keys == KeyMode::Auto && shows_tuples(&inferred.mapping, sample);
+        let unused = Unused::new(&inferred.mapping, &options.mapping);
+        let (calls, lanes) = Default::default();
+        let (merges, is_literal) = (options.merges, options.is_literal);
+        let evidence = (!is_literal && !has_tuples).then(|| Evidence::of(&inferred.mapping, sample));
+        let roles = Roles::new(&inferred.mapping, evidence);
+        let clock = Clock::new(&inferred.mapping, &options.mapping, sample);
+        Self {
+            inferred,
+            has_tuples,
+            merges,
+            is_literal,
+            calls,
+            lanes,
+            clock,
+            doubtful: None,
+            reads_empty_text: false,
+            roles,
+            unused,
+        }
+    }
+
+    /// Whether lines with causet's own names need no mapping.
+    pub(super) fn is_own(&self) -> bool {
+        self.inferred.is_own && !self.is_literal
+    }
+
+    pub(super) fn says(&mut self, at_record: At, record: &Value) -> Result<Says<'static>, String> {
+        let mapping = &self.inferred.mapping;
+        let process = text(record, mapping.process.as_ref(), "process")?;
+        if matches!(process.as_deref(), Some("nemesis" | ":nemesis")) {
+            return Ok(Says::Nemesis);
+        }
+        let name = text(record, mapping.f.as_ref(), "f")?;
+        let is_complete = at(record, mapping.call.as_ref(), "call").is_some();
+        let kind = self.kind(record, is_complete)?;
+        let refusal = self.refusal(record, kind);
+        let outcome = match refusal {
+            _ if kind == Some(Meaning::Invoke) => None,
+            Some(_) => Some(Kind::Ok),
+            None => self.outcome(record, kind)?,
+        };
+        let (process, name) = self.pair(record, kind, process, name)?;
+        let kind = kind.map(|kind| if kind == Meaning::Invoke { Kind::Invoke } else { outcome.unwrap_or(Kind::Ok) });
+        let mut fields = Fields {
+            process: Some(process.into()),
+            kind,
+            status: outcome.filter(|_| is_complete),
+            ..Fields::default()
+        };
+        self.values(record, &name, &mut fields)?;
+        let (mapping, mut leftovers) = (&self.inferred.mapping, self.unused.leftovers(record));
+        // An error beside a status that says `ok`.
+        let error = mapping.error.as_ref().and_then(|path| Some((path.clone(), field(record, path)?)));
+        leftovers.extend(
+            error.filter(|(_, error)| outcome == Some(Kind::Ok) && refusal.is_none() && is_error(mapping, error)),
+        );
+        // A refusal is an answer that a model of the user's must find among the fields.
+        if self.is_literal && refusal.is_some() {
+            let paths = [&mapping.error, &mapping.status].into_iter().flatten();
+            leftovers.extend(paths.filter_map(|path| Some((path.clone(), field(record, path)?))));
+        }
+        self.roles.apply((mapping, record), refusal.filter(|_| !self.is_literal), &mut leftovers, &mut fields)?;
+        if outcome.is_none() && kind != Some(Kind::Invoke) && !self.is_literal {
+            self.outcome_in_output(&mut fields);
+        }
+        self.clock.read(&self.inferred.mapping, record, &mut fields)?;
+        self.unused.note(at_record, &leftovers, &fields)?;
+        if !self.is_literal {
+            self.unused.note_answer(at_record, &name, &leftovers, &fields);
+        }
+        let says = fields.says()?;
+        if self.has_tuples { says.with_tuples() } else { Ok(says) }
+    }
+
+    /// Whether the pending call of a process had a role, on which the meaning of its return depends.
+    #[inline]
+    pub(super) fn awaits_return(&self, process: &str) -> bool {
+        self.roles.has_wrapped(process)
+    }
+
+    /// Such a return, if it has only causet's own fields.
+    #[cold]
+    pub(super) fn own_return<'a>(&mut self, says: Says<'a>) -> Result<Says<'a>, String> {
+        let Says::Event { process, function, kind, key, value, time } = says else { return Ok(says) };
+        let mut fields = Fields {
+            process: Some(process.into_owned().into()),
+            function: Some(function.into_owned().into()),
+            kind: Some(kind),
+            key,
+            value: Some(value).filter(|value| !value.is_nil()),
+            time,
+            ..Fields::default()
+        };
+        self.roles.apply((&self.inferred.mapping, &Value::Nil), None, &mut Vec::new(), &mut fields)?;
+        let says = fields.says()?;
+        if self.has_tuples { says.with_tuples() } else { Ok(says) }
+    }
+
+    /// What kind of event a record is; `None` for a complete operation.
+    fn kind(&self, record: &Value, is_complete: bool) -> Result<Option<Meaning>, String> {
+        let mapping = &self.inferred.mapping;
+        let is_taken = mapping.kind.is_none() && mapping.paths().any(|path| path.eq_ignore_ascii_case("type"));
+        match (text(record, mapping.kind.as_ref(), "type")?.filter(|_| !is_taken), is_complete) {
+            (None, true) => Ok(None),
+            (Some(_), true) => Err("expected `type` (an event) or `call` (a complete operation), found both".into()),
+            (None, false) => Err(format!(
+                "expected `{}` (an event) or `{}` (a complete operation)",
+                mapping.kind.as_deref().unwrap_or("type"),
+                mapping.call.as_deref().unwrap_or("call")
+            )),
+            (Some(word), false) => mapping.meaning(&word).map(Some).ok_or_else(|| {
+                format!("expected invoke, ok, fail or info as `type`, found {word}; [history.words] adds other words")
+            }),
+        }
+    }
+
+    /// The refusal that the status or the error names, if the models know what it shows.
+    fn refusal(&self, record: &Value, kind: Option<Meaning>) -> Option<Refusal> {
+        let mapping = &self.inferred.mapping;
+        let paths = [&mapping.status, &mapping.error].into_iter().flatten();
+        let words =
+            paths.filter_map(|path| field(record, path)?.as_str()).filter(|word| mapping.own_meaning(word).is_none());
+        let has_returned = matches!(kind, None | Some(Meaning::Return | Meaning::Ok));
+        let code = || word(field(record, mapping.status.as_ref()?)?).filter(|code| mapping.own_meaning(code).is_none());
+        let refusal = words.filter_map(Refusal::of).chain(code().and_then(|code| Refusal::of_code(&code))).next();
+        refusal.filter(|_| has_returned)
+    }
+
+    /// How an operation ended, if the record says so.
+    fn outcome(&mut self, record: &Value, kind: Option<Meaning>) -> Result<Option<Kind>, String> {
+        let mapping = &self.inferred.mapping;
+        let flag = mapping.status.as_ref().filter(|_| mapping.words.is_empty());
+        let flag = flag.and_then(|path| infer::flag(path, field(record, path)?)).map(str::to_owned);
+        let status = flag.or(text(record, mapping.status.as_ref(), "status")?);
+        let error = infer::ERROR
+            .iter()
+            .find_map(|own| at(record, mapping.error.as_ref(), own).filter(|it| is_error(mapping, it)));
+        let message = error.and_then(word).unwrap_or_default();
+        let is_doubtful = |word: &str| mapping.words.is_empty() && matches!(&*word.to_lowercase(), "error" | "false");
+        let meaning = match (kind.filter(|kind| *kind != Meaning::Return), &status, error) {
+            (Some(meaning), ..) if meaning != Meaning::Ok || status.is_none() => Some(meaning),
+            (_, Some(word), _) if mapping.words.is_empty() && is_timeout(&message) => {
+                let meaning = mapping.meaning(word).or_else(|| meaning_of_code(word));
+                meaning.map(|meaning| if meaning == Meaning::Fail { Meaning::Info } else { meaning })
+            }
+            (_, Some(word), _) => {
+                self.doubtful =
+                    self.doubtful.take().or_else(|| is_doubtful(word).then(|| format!("the status `{word}`")));
+                mapping.meaning(word).or_else(|| meaning_of_code(word))
+            }
+            (_, None, Some(_)) => mapping.own_meaning(&message).or_else(|| {
+                self.doubtful.get_or_insert_with(|| {
+                    format!("an error such as `{}`", brief(&Value::str(&message)).trim_matches('"'))
+                });
+                Some(Meaning::Info)
+            }),
+            (_, None, None) => return Ok(None),
+        };
+        match meaning {
+            Some(Meaning::Ok | Meaning::Return) => Ok(Some(Kind::Ok)),
+            Some(Meaning::Fail) => Ok(Some(Kind::Fail)),
+            Some(Meaning::Info) => Ok(Some(Kind::Info)),
+            _ => Err(format!(
+                "expected ok, fail or info as `status`, found {}; [history.words] adds other words",
+                status.unwrap_or_default()
+            )),
+        }
+    }
+
+    /// Takes a word in the output for the outcome: of a change that has no result, or in a field that may hold both.
+    fn outcome_in_output(&mut self, fields: &mut Fields<'static>) {
+        let is_both =
+            matches!(&self.inferred.mapping.output, Some(OneOrMore::One(path)) if path.eq_ignore_ascii_case("result"));
+        let may_be = is_both || fields.function.as_deref().is_some_and(has_no_result);
+        let Some(word) = fields.output.as_ref().and_then(Value::as_str).filter(|_| may_be) else { return };
+        if matches!(self.inferred.mapping.meaning(word), Some(Meaning::Fail | Meaning::Info)) {
+            self.doubtful.get_or_insert_with(|| format!("the result `{word}`"));
+            *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(Kind::Info);
+            fields.output = None;
+        }
+    }
+
+    /// The process and the recorder's name of the operation, which a return may leave to its call.
+    fn pair(
+        &mut self,
+        record: &Value,
+        kind: Option<Meaning>,
+        process: Option<String>,
+        name: Option<String>,
+    ) -> Result<(String, String), String> {
+        let mapping = &self.inferred.mapping;
+        let expected = |path: &Option<String>, own: &str, what: &str| {
+            let path = path.as_deref().unwrap_or(own);
+            format!("expected `{path}`, {what}; for other names, run `causet init --from FILE`")
+        };
+        let process = process.or_else(|| (self.merges && mapping.process.is_none()).then(|| UNNAMED.to_owned()));
+        let id = mapping.id.as_ref().filter(|_| kind.is_some());
+        let id = id
+            .map(|path| {
+                field(record, path)
+                    .cloned()
+                    .ok_or_else(|| expected(&mapping.id, "id", "which pairs a call with its return"))
+            })
+            .transpose()?;
+        let has_id = id.is_some();
+        let id = id.or_else(|| process.as_deref().map(Value::str)).unwrap_or_default();
+        let is_return = kind.is_some_and(|kind| kind != Meaning::Invoke);
+        let call = if is_return { self.calls.remove(&id) } else { None };
+        if has_id && is_return && call.is_none() {
+            return Err(format!("a return of the call {}, which is not pending", brief(&id)));
+        }
+        let (process, mut lane, name) = match call {
+            Some(call) => (Some(call.process), call.lane, name.or(call.name)),
+            None => (process, 0, name),
+        };
+        let process = process.ok_or_else(|| expected(&mapping.process, "process", "text or a number"))?;
+        let name = name.ok_or_else(|| expected(&mapping.f, "f", "the name of the operation"))?;
+        if has_id {
+            if !is_return && self.calls.contains_key(&id) {
+                return Err(format!("a second call with the id {}", brief(&id)));
+            }
+            let lanes = self.lanes.entry(process.clone()).or_default();
+            if !is_return {
+                lane = lanes.iter().position(|is_busy| !is_busy).unwrap_or(lanes.len());
+                lanes.resize(lanes.len().max(lane + 1), false);
+            }
+            lanes[lane] = !is_return;
+        }
+        if kind == Some(Meaning::Invoke) {
+            self.calls.insert(id, Call { process: process.clone(), lane, name: Some(name.clone()) });
+        }
+        Ok((if lane == 0 { process } else { format!("{process}#{}", lane + 1) }, name))
+    }
+
+    fn values(&mut self, record: &Value, name: &str, fields: &mut Fields<'static>) -> Result<(), String> {
+        let Inferred { mapping, has_structs, .. } = &self.inferred;
+        let (function, own_input, own_output) = match mapping.operations.get(name) {
+            Some(OperationMapping::Fields { f, input, output }) => (&**f, input.as_ref(), output.as_ref()),
+            Some(OperationMapping::Name(function)) => (&**function, None, None),
+            None if name.parse::<i64>().is_ok() && *has_structs => {
+                return Err(format!("the operation {name} is a number; give it a name in [history.operations]"));
+            }
+            None => (name, None, None),
+        };
+        let get = |paths: Option<&OneOrMore>, own: &str| match paths {
+            Some(_) => value_at(record, paths),
+            None => field(record, own)
+                .filter(|_| {
+                    !mapping
+                        .paths()
+                        .any(|path| path.split('.').next().is_some_and(|root| root.eq_ignore_ascii_case(own)))
+                })
+                .cloned(),
+        };
+        let is_read = is_observation(function);
+        fields.key = get(mapping.key.as_ref(), "key");
+        fields.input = get(own_input.or(mapping.input.as_ref()), "input");
+        fields.output = get(own_output.or(mapping.output.as_ref()), "output");
+        let value = get(mapping.value.as_ref(), "value");
+        match fields.kind {
+            Some(Kind::Invoke) if own_input.is_some() => {}
+            Some(Kind::Ok) if own_output.is_some() || *has_structs && fields.output.is_some() => {}
+            Some(Kind::Ok) if fields.output.is_some() && mapping.output.is_some() => {}
+            Some(_) => fields.value = value,
+            None if value.is_none() => {}
+            None if function == "txn" && fields.output.is_none() => {
+                fields.input = fields.input.take().or_else(|| Some(without_results(value.as_ref()?.as_list()?)));
+                fields.output = value;
+            }
+            None if is_read && fields.output.is_none() => fields.output = value,
+            // Only the model knows which of the two it is.
+            None if self.is_literal && fields.input.is_none() && fields.output.is_none() => {
+                fields.input.clone_from(&value);
+                fields.output = value;
+            }
+            None if !is_read && fields.input.is_none() => fields.input = value,
+            None if value.as_ref().is_some_and(|value| {
+                value.is_nil() || [&fields.input, &fields.output].contains(&&Some(value.clone()))
+            }) => {}
+            None => return Err("expected `input` and `output` in a complete operation, not `value` beside them".into()),
+        }
+        if *has_structs && !self.is_literal {
+            let (is_call, is_return) = (fields.kind == Some(Kind::Invoke), fields.kind == Some(Kind::Ok));
+            let output = fields.output.as_ref().or(fields.value.as_ref().filter(|_| is_return));
+            self.reads_empty_text |= is_read && output.and_then(Value::as_str) == Some("");
+            if own_input.is_none() && DELETES.contains(&&*plain_name(function)) {
+                fields.input.take_if(|value| is_zero(value));
+                fields.value.take_if(|value| is_call && is_zero(value));
+            }
+            let (unset, is_own) =
+                if is_read { (&mut fields.input, own_input) } else { (&mut fields.output, own_output) };
+            let event = Some(&mut fields.value).filter(|_| if is_read { is_call } else { is_return });
+            let is_unset = is_own.is_none() && (is_read || !has_number(function));
+            for slot in [Some(unset), event].into_iter().flatten().filter(|_| is_unset) {
+                slot.take_if(|value| is_zero(value) && value.as_bool().is_none());
+            }
+        }
+        fields.function = Some(function.to_owned().into());
+        Ok(())
+    }
+
+    /// Says what was assumed, and which fields were not understood.
+    pub(super) fn finish(self, has_rows: bool, source: &mut Source, into: &mut Reading) {
+        let Inferred { mapping, assumptions, warnings, .. } = self.inferred;
+        assumptions.into_iter().for_each(|text| source.assume(text));
+        warnings.into_iter().for_each(|text| source.warn(text));
+        if let Some(what) = self.doubtful {
+            source.assume(format!(
+                "an operation with {what} may have happened; list the words for certain failures in [history.words]"
+            ));
+        }
+        self.roles.assumption().into_iter().for_each(|text| source.assume(text));
+        if self.reads_empty_text && !self.roles.shows_absence {
+            into.history.set_initial(Value::str(""));
+        }
+        self.clock.report(into);
+        let key = mapping.key.as_ref().map_or(&[][..], OneOrMore::all);
+        let doubt = self.unused.missing_answer().or_else(|| self.unused.suspects.doubt(key));
+        // A model of the user's may read the field.
+        self.unused.report(|name| (doubt.is_none() || self.is_literal) && !self.roles.has_inferred(name), source, into);
+        if let Some((at, reason)) = doubt {
+            let position = if has_rows { format!("row {}", at.line) } else { at.to_string() };
+            source.unread = Some(Skip { position, reason });
+        }
+    }
+}
+
+/// Whether all values are pairs, and a read is called with `[key, null]`.
+fn shows_tuples(mapping: &HistoryMapping, sample: &[Value]) -> bool {
+    let kind = |record: &Value| mapping.meaning(&word(field(record, mapping.kind.as_ref()?)?)?);
+    let pair =
+        |record: &Value| value_at(record, mapping.value.as_ref()).and_then(|value| Some(value.as_pair()?.1.clone()));
+    let is_read = |record: &Value| {
+        text(record, mapping.f.as_ref(), "f").is_ok_and(|name| name.is_some_and(|name| is_observation(&name)))
+    };
+    let is_client = |record: &&Value| fields(record).all(|(_, value)| value.as_str() != Some("nemesis"));
+    let events =
+        || sample.iter().filter(is_client).filter(|record| matches!(kind(record), Some(Meaning::Invoke | Meaning::Ok)));
+    mapping.key.is_none()
+        && events().all(|record| pair(record).is_some())
+        && events()
+            .any(|record| kind(record) == Some(Meaning::Invoke) && is_read(record) && pair(record) == Some(Value::Nil))
+}

@@ -1,0 +1,34 @@
+//! The formats of histories.
+
+mod assemble;
+pub(super) mod awdit;
+mod clock;
+pub(super) mod cobra;
+pub(super) mod csv;
+pub(super) mod dbcop;
+pub(super) mod etcd;
+mod events;
+mod infer;
+pub(super) mod jepsen_edn;
+pub(super) mod jepsen_json;
+pub(super) mod jepsen_log;
+pub(super) mod jsonl;
+mod jsonl_line;
+mod mapper;
+pub(super) mod mapping;
+pub(super) mod plume;
+pub(super) mod porcupine_kv;
+mod propose;
+mod roles;
+mod suspects;
+#[cfg(test)]
+mod testing;
+mod untimed;
+mod unused;
+
+pub(super) use assemble::Assembly;
+pub(super) use infer::is_operation;
+#[doc(hidden)]
+pub use mapper::UNNAMED as UNNAMED_PROCESS;
+#[doc(hidden)]
+pub use propose::proposed_mapping;

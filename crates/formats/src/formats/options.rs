@@ -1,0 +1,81 @@
+//! Options of reading that every format shares.
+
+use super::HistoryMapping;
+use crate::registry::suggest;
+use crate::units::size;
+
+/// How inputs are read. A [`Context`](crate::pipeline::Context) passes it to every reader.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct ReadOptions {
+    /// The sizes past which an input is refused.
+    pub limits: InputLimits,
+    /// The names and words of a recorder: `[history]` in causet.toml.
+    pub mapping: HistoryMapping,
+    /// Whether all histories are parts of one, such as a file for each client.
+    pub merges: bool,
+    /// Whether histories are read for a model of the user's: the name of an operation implies nothing about its values, and
+    /// the other fields of its records are kept.
+    #[doc(hidden)]
+    pub is_literal: bool,
+}
+
+/// Limits far above ordinary inputs, so that a hostile or broken file is refused before it takes all memory or hours.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct InputLimits {
+    /// Bytes of one string, one record or line of a history, or one stretch of white space.
+    pub(crate) value_bytes: usize,
+    /// Levels of lists and maps in a value of a history.
+    pub(crate) nesting: usize,
+    /// Decompressed bytes for each byte of the input.
+    pub(crate) expansion: u64,
+    /// Members of an archive.
+    pub(crate) members: u64,
+}
+
+impl Default for InputLimits {
+    fn default() -> Self {
+        Self { value_bytes: 64 << 20, nesting: super::syntax::values::MAX_DEPTH, expansion: 1000, members: 100_000 }
+    }
+}
+
+/// Values are compared and dropped recursively, on threads with small stacks.
+const MAX_NESTING: u64 = 1000;
+/// A smaller limit would refuse the first bytes of any input.
+const MIN_VALUE_BYTES: u64 = 1024;
+
+impl InputLimits {
+    /// Sets a limit from `NAME=VALUE`: `value=1GiB`, `nesting=500`, `expansion=5000` or `members=1000000`.
+    ///
+    /// # Errors
+    /// What is wrong with the name or the value.
+    pub fn set(&mut self, setting: &str) -> Result<(), String> {
+        let (name, text) = setting.split_once('=').ok_or("expected NAME=VALUE, such as value=1GiB")?;
+        let number = |most: u64| {
+            let number = text.parse().ok().filter(|number| (1..=most).contains(number));
+            number.ok_or_else(|| format!("expected a whole number from 1 to {most}"))
+        };
+        match name {
+            "value" => self.value_bytes = usize::try_from(size(text)?.max(MIN_VALUE_BYTES)).unwrap_or(usize::MAX),
+            "nesting" => self.nesting = number(MAX_NESTING)? as usize,
+            "expansion" => self.expansion = number(u32::MAX.into())?,
+            "members" => self.members = number(u32::MAX.into())?,
+            _ => {
+                let known = ["value", "nesting", "expansion", "members"];
+                return Err(format!("unknown limit `{name}`{}", suggest(name, known)));
+            }
+        }
+        Ok(())
+    }
+
+    /// Says that something is larger than the limit for one value.
+    pub(crate) fn too_large(&self, what: &str) -> String {
+        let most = crate::units::show_size(self.value_bytes as u64);
+        format!("{what} of more than {most}; --input-limit value=SIZE raises the limit")
+    }
+}
+
+/// Says that a value has more levels than the limit.
+pub(crate) fn too_deep(levels: usize) -> String {
+    format!("nested deeper than {levels}; --input-limit nesting=N raises the limit")
+}

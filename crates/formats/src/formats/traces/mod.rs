@@ -1,0 +1,10 @@
+//! The formats of traces.
+
+pub(super) mod jaeger;
+#[doc(hidden)]
+pub mod otlp;
+#[doc(hidden)]
+pub mod parquet;
+pub(super) mod records;
+pub(super) mod shiviz;
+pub(super) mod zipkin;

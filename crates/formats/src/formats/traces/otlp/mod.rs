@@ -1,0 +1,19 @@
+//! OTLP as JSON and as protobuf: in files, in the requests of senders, and in the segments of `causet collect`.
+
+pub mod export_request;
+mod frames;
+pub(crate) mod json;
+pub(super) mod json_decode;
+mod json_direct;
+mod json_parts;
+pub(super) mod json_sink;
+mod json_wrapped;
+#[doc(hidden)]
+pub mod json_write;
+pub(crate) mod proto;
+mod proto_direct;
+mod proto_write;
+#[doc(hidden)]
+pub mod segment;
+#[cfg(test)]
+mod twins;

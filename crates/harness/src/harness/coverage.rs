@@ -1,0 +1,315 @@
+//! What a run has tested, and whether that is enough for a pass to mean something.
+
+use super::clients::Recorded;
+use super::nemesis::COMMAND;
+use super::trial::{Stage, futile};
+use super::{TrialPlan, lock};
+use crate::node::{Performed, Response};
+use crate::outcome::{FaultCoverage, FaultWindow, RunCoverage, ServerCoverage};
+use causet_checkers::order::Sort;
+use std::time::Duration;
+
+/// The fewest successful operations of a run that passes, without its final reads.
+const MIN_OPERATIONS: u64 = 20;
+/// The fewest of them that overlap with another one, and the fewest for each kind of fault.
+pub(super) const MIN_CASES: u64 = 5;
+/// A system that has answered this many operations without a success is not merely slow.
+const HOPELESS_OPERATIONS: usize = 50;
+/// A time without a success counts as a stall from this length on, unless the rate is so low that it is normal.
+const MIN_STALL: Duration = Duration::from_millis(500);
+const MIN_STALL_OPERATIONS: u32 = 10;
+const MAX_STALLED_PERCENT: u64 = 75;
+
+/// Why a run proves too little.
+pub(super) struct Shortfall {
+    pub text: String,
+    /// Whether further operations may end it.
+    pub is_curable: bool,
+}
+
+/// Whether the plan asks for enough operations, so that only a slow machine can leave it with too few.
+pub(super) fn plans_enough(trial: &TrialPlan) -> bool {
+    trial.rate.is_none_or(|rate| trial.duration.as_secs_f64() * f64::from(rate) >= 2.0 * MIN_OPERATIONS as f64)
+}
+
+/// The operations and faults of a run up to its final reads.
+pub(super) struct Evidence<'a> {
+    trial: &'a TrialPlan,
+    nodes: &'a [String],
+    operations: &'a [Recorded],
+    windows: &'a [FaultWindow],
+    /// The planned start and end of the clients' work.
+    planned_ns: (u64, u64),
+    /// The successful operations with their return times, in the order of their calls.
+    successes: Vec<(&'a Recorded, u64)>,
+}
+
+impl Stage<'_> {
+    pub(super) fn with_evidence<T>(&self, look: impl FnOnce(&Evidence<'_>) -> T) -> T {
+        let windows = lock(&self.windows).clone();
+        let operations = lock(&self.operations);
+        let operations = &operations[..self.before_final_reads.get().copied().unwrap_or(operations.len())];
+        let begin_ns = self.begin.as_nanos() as u64;
+        look(&Evidence::new(self.trial, &self.nodes, operations, &windows, begin_ns))
+    }
+
+    pub(super) fn shortfall(&self) -> Option<Shortfall> {
+        let contacts: Vec<_> = (0..self.nodes.len()).map(|node| self.cluster.contact(node)).collect();
+        self.with_evidence(|evidence| evidence.shortfall(&contacts))
+    }
+}
+
+impl<'a> Evidence<'a> {
+    fn new(
+        trial: &'a TrialPlan,
+        nodes: &'a [String],
+        operations: &'a [Recorded],
+        windows: &'a [FaultWindow],
+        begin_ns: u64,
+    ) -> Self {
+        let successful = operations.iter().filter(|of| of.error.is_none());
+        let mut successes: Vec<_> = successful.filter_map(|of| Some((of, of.performed.return_ns?))).collect();
+        successes.order_by_number(|(of, _)| of.performed.call_ns);
+        let planned_ns = (begin_ns, begin_ns + trial.duration.as_nanos() as u64);
+        Self { trial, nodes, operations, windows, planned_ns, successes }
+    }
+
+    pub(super) fn successes(&self) -> u64 {
+        self.successes.len() as u64
+    }
+
+    pub(super) fn is_futile(&self) -> bool {
+        futile(self.operations).is_some()
+    }
+
+    pub(super) fn is_hopeless(&self) -> bool {
+        self.successes.is_empty() && self.operations.len() >= HOPELESS_OPERATIONS
+    }
+
+    /// The number of these successes that were in progress together with another of them.
+    fn overlapping(&self, counts: impl Fn(&Recorded) -> bool) -> u64 {
+        let mut times = self.successes.iter().filter(|(of, _)| counts(of)).peekable();
+        let (mut latest_return_ns, mut found) = (0, 0);
+        while let Some(&(of, return_ns)) = times.next() {
+            let overlaps_next = times.peek().is_some_and(|(next, _)| next.performed.call_ns < return_ns);
+            found += u64::from(overlaps_next || of.performed.call_ns < latest_return_ns);
+            latest_return_ns = latest_return_ns.max(return_ns);
+        }
+        found
+    }
+
+    /// The number of successes that began and ended within this time.
+    fn within(&self, from_ns: u64, to_ns: u64) -> u64 {
+        let first = self.successes.partition_point(|(of, _)| of.performed.call_ns < from_ns);
+        let called = self.successes[first..].iter().take_while(|(of, _)| of.performed.call_ns < to_ns);
+        called.filter(|(_, return_ns)| *return_ns <= to_ns).count() as u64
+    }
+
+    fn windows_of(&self, kind: &str) -> impl Iterator<Item = (&FaultWindow, u64, u64)> {
+        let windows = self.windows.iter().filter(move |window| window.kind == kind);
+        windows.map(|window| (window, window.start_ns as u64, window.end_ns.map_or(u64::MAX, |end| end as u64)))
+    }
+
+    fn during(&self, kind: &str) -> u64 {
+        let count = |(_, start_ns, end_ns): (_, u64, u64)| {
+            // A command needs a moment to inject its fault, and goes on for a moment after it.
+            let margin = if kind == COMMAND { (end_ns - start_ns) / 10 } else { 0 };
+            self.within(start_ns + margin, end_ns - margin)
+        };
+        self.windows_of(kind).map(count).sum()
+    }
+
+    /// The end of the first fault of this kind that may stop a correct system, and that had operations to lose.
+    fn outage_end_ns(&self, kind: &str) -> Option<u64> {
+        let is_outage = |window: &FaultWindow| kind == COMMAND || 2 * window.nodes.len() >= self.nodes.len();
+        let mut outages = self.windows_of(kind).filter(|(window, ..)| is_outage(window));
+        outages.find(|(_, start_ns, _)| self.within(0, *start_ns) >= MIN_CASES).map(|(.., end_ns)| end_ns)
+    }
+
+    /// Whether this fault must be injected again, or last longer, to test something.
+    pub(super) fn needs_more_of(&self, kind: &str) -> bool {
+        self.during(kind) < MIN_CASES && self.outage_end_ns(kind).is_none()
+    }
+
+    /// The part of the planned duration in which nothing succeeded for a long time.
+    fn stalled_ns(&self) -> u64 {
+        let (begin_ns, end_ns) = self.planned_ns;
+        let normal =
+            self.trial.rate.map_or(Duration::ZERO, |rate| Duration::from_secs(1) * MIN_STALL_OPERATIONS / rate);
+        let returns = self.successes.iter().map(|(_, return_ns)| *return_ns);
+        let mut times: Vec<u64> = returns.filter(|time| *time < end_ns).chain([begin_ns, end_ns]).collect();
+        times.sort_unstable();
+        let gaps = times.windows(2).map(|pair| pair[1] - pair[0]);
+        gaps.filter(|gap| *gap >= MIN_STALL.max(normal).as_nanos() as u64).sum()
+    }
+
+    fn fault_kinds(&self) -> impl Iterator<Item = &'static str> {
+        let command = self.trial.fault_command.as_ref().map(|_| COMMAND);
+        self.trial.faults.iter().map(|fault| fault.id()).chain(command)
+    }
+
+    /// By server: the number of operations with such an outcome whose last request went there.
+    fn by_server(&self, counts: impl Fn(&Response) -> bool) -> Vec<u64> {
+        let mut found = vec![0; self.nodes.len()];
+        for Recorded { performed: Performed { attempts, outcome, .. }, .. } in self.operations {
+            if let Some(attempt) = attempts.last().filter(|_| counts(outcome)) {
+                found[attempt.server.index()] += 1;
+            }
+        }
+        found
+    }
+
+    pub(super) fn coverage(&self) -> RunCoverage {
+        let servers = self.nodes.iter().zip(self.by_server(|outcome| matches!(outcome, Response::Ok(_))));
+        let fault = |kind: &str| filled!(FaultCoverage { kind: kind.to_owned(), ok: self.during(kind) });
+        filled!(RunCoverage {
+            ok: self.successes(),
+            servers: servers.map(|(name, ok)| filled!(ServerCoverage { name: name.clone(), ok })).collect(),
+            overlapping: self.overlapping(|_| true),
+            overlapping_writes: self.overlapping(Recorded::may_have_written),
+            faults: self.fault_kinds().map(fault).collect(),
+            stalled_ns: self.stalled_ns(),
+        })
+    }
+
+    /// The first reason why this proves too little. `contacts`: see [`super::ClusterUnderTest::contact`].
+    fn shortfall(&self, contacts: &[Option<Result<(), String>>]) -> Option<Shortfall> {
+        let lasting = self.unreachable(contacts).or_else(|| self.stall()).or_else(|| self.idle_fault());
+        let curable = || {
+            (futile(self.operations).or_else(|| self.too_few()))
+                .or_else(|| self.silent_servers(contacts))
+                .or_else(|| self.fault_kinds().find_map(|kind| self.unrecovered(kind)))
+        };
+        let lasting = lasting.map(|text| Shortfall { text, is_curable: false });
+        lasting.or_else(|| curable().map(|text| Shortfall { text, is_curable: !self.is_hopeless() }))
+    }
+
+    fn unreachable(&self, contacts: &[Option<Result<(), String>>]) -> Option<String> {
+        let errors: Vec<&str> = contacts.iter().filter_map(|of| Some(&**of.as_ref()?.as_ref().err()?)).collect();
+        let (unreached, all) = (errors.len(), self.nodes.len());
+        (unreached > 0).then(|| format!("{unreached} of {all} servers were never reached: {}", errors.join("; ")))
+    }
+
+    /// The harness knows what its own faults do. Those of the user, or of nobody, may leave nothing to test.
+    fn stall(&self) -> Option<String> {
+        let has_timeouts = || self.operations.iter().any(|of| of.performed.outcome == Response::Unknown);
+        let is_disturbed = self.trial.faults.is_empty() && (self.trial.fault_command.is_some() || has_timeouts());
+        let percent = 100 * self.stalled_ns() / (self.planned_ns.1 - self.planned_ns.0).max(1);
+        (is_disturbed && percent > MAX_STALLED_PERCENT)
+            .then(|| format!("no operation succeeded for {percent} % of --duration; leave the servers time to work"))
+    }
+
+    fn idle_fault(&self) -> Option<String> {
+        let kind = self.fault_kinds().find(|kind| self.needs_more_of(kind))?;
+        Some(match self.windows_of(kind).next() {
+            None => format!("the run ended before the fault {kind} had its turn"),
+            Some(_) => format!(
+                "too few operations succeeded while the fault {kind} was active: {}, and a pass needs {MIN_CASES}",
+                self.during(kind)
+            ),
+        })
+    }
+
+    fn unrecovered(&self, kind: &str) -> Option<String> {
+        let after = self.within(self.outage_end_ns(kind)?, u64::MAX);
+        (self.during(kind) < MIN_CASES && after < MIN_CASES)
+            .then(|| format!("too few operations succeeded during or after the fault {kind}: a pass needs {MIN_CASES}"))
+    }
+
+    fn too_few(&self) -> Option<String> {
+        let (ok, overlapping) = (self.successes(), self.overlapping(|_| true));
+        let problem = if ok < MIN_OPERATIONS {
+            format!("too few operations succeeded before the final reads: {ok}, and a pass needs {MIN_OPERATIONS}")
+        } else if self.trial.clients > 1 && overlapping < MIN_CASES {
+            format!("too few operations overlapped with another: {overlapping}, and a pass needs {MIN_CASES}")
+        } else {
+            return None;
+        };
+        Some(format!("{problem}; raise --duration or --rate"))
+    }
+
+    /// A client stays with its server, so fewer clients reach fewer servers.
+    fn silent_servers(&self, contacts: &[Option<Result<(), String>>]) -> Option<String> {
+        let responses = self.by_server(|outcome| *outcome != Response::Unknown);
+        let is_silent = |node: &usize| responses[*node] == 0 && contacts[*node].is_none();
+        let silent: Vec<&str> = (0..self.nodes.len()).filter(is_silent).map(|node| &*self.nodes[node]).collect();
+        // Without announced attempts, nothing is known about servers.
+        let is_known = self.operations.iter().any(|of| !of.performed.attempts.is_empty());
+        (is_known && silent.len() > self.nodes.len().saturating_sub(self.trial.clients))
+            .then(|| format!("{} answered no operation", silent.join(", ")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::harness::Disruption;
+    use crate::node::{Attempt, ClientOperation, NodeId, Random};
+    use causet_checkers::history::Value;
+
+    const MS: u64 = 1_000_000;
+
+    fn write(server: u64, call_ns: u64, return_ns: u64) -> Recorded {
+        let performed = Performed {
+            client: NodeId(9),
+            process: "c1".to_owned(),
+            operation: ClientOperation::new("write", Value::Nil, Value::Int(1)),
+            call_ns,
+            return_ns: Some(return_ns),
+            outcome: Response::Ok(Value::Nil),
+            attempts: vec![Attempt { server: NodeId(server as u16), start_ns: call_ns, end_ns: None }],
+            span_id: 1,
+        };
+        Recorded { performed, error: None }
+    }
+
+    #[test]
+    fn overlaps_agree_with_a_comparison_of_all_pairs() {
+        let (trial, mut random) = (TrialPlan::new(""), Random::new(1));
+        for _ in 0..200 {
+            let times = (0..12).map(|_| random.below(60)).collect::<Vec<_>>();
+            let times: Vec<(u64, u64)> = times.into_iter().map(|call| (call, call + random.between(1, 9))).collect();
+            let partners = |a: &(u64, u64)| times.iter().filter(|b| a.0 < b.1 && b.0 < a.1).count() - 1;
+            let operations: Vec<_> = times.iter().map(|(call, end)| write(0, *call, *end)).collect();
+            let found = Evidence::new(&trial, &[], &operations, &[], 0).overlapping(|_| true);
+            assert_eq!(found, times.iter().filter(|of| partners(of) > 0).count() as u64);
+        }
+    }
+
+    #[test]
+    fn each_kind_of_too_little_is_named() {
+        let nodes = ["n1", "n2", "n3"].map(str::to_owned);
+        // An operation begins every 10 ms, except while a fault is active.
+        let judge = |(servers, length_ms, until_ms): (u64, u64, u64), fault: Option<(&str, usize, u64, u64)>| {
+            let mut trial = TrialPlan::new("");
+            trial.faults.extend(fault.filter(|of| of.0 == "crash").map(|_| Disruption::Crash));
+            trial.fault_command = fault.filter(|of| of.0 == COMMAND).map(|_| String::new());
+            let window = fault.map(|(kind, victims, start_ms, end_ms)| FaultWindow {
+                kind: kind.to_owned(),
+                nodes: nodes[..victims].to_vec(),
+                start_ns: (start_ms * MS) as i64,
+                end_ns: Some((end_ms * MS) as i64),
+            });
+            let calls = (0..until_ms).step_by(10).filter(|ms| fault.is_none_or(|of| !(of.2..of.3).contains(ms)));
+            let operations: Vec<_> = calls.map(|ms| write(ms / 10 % servers, ms * MS, (ms + length_ms) * MS)).collect();
+            let evidence = Evidence::new(&trial, &nodes, &operations, window.as_slice(), 0);
+            evidence.shortfall(&[None, None, None]).map_or("enough".to_owned(), |shortfall| shortfall.text)
+        };
+        let busy = (3, 15, 10_000);
+        for (load, fault, expected) in [
+            (busy, None, "enough"),
+            ((3, 15, 40), None, "before the final reads: 4,"),
+            ((3, 5, 10_000), None, "overlapped with another: 0,"),
+            ((1, 15, 10_000), None, "n2, n3 answered no operation"),
+            (busy, Some(("crash", 1, 1000, 2000)), "while the fault crash was active: 0,"),
+            (busy, Some(("crash", 3, 1000, 2000)), "enough"),
+            (busy, Some(("crash", 3, 0, 2000)), "while the fault crash was active: 0,"),
+            (busy, Some((COMMAND, 0, 1000, 2000)), "enough"),
+            (busy, Some((COMMAND, 0, 5000, 10_000)), "during or after the fault command"),
+            (busy, Some((COMMAND, 0, 1000, 9500)), "for 85 % of --duration"),
+        ] {
+            let found = judge(load, fault);
+            assert!(found.contains(expected), "{load:?} {fault:?}: {found}");
+        }
+    }
+}

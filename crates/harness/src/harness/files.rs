@@ -1,0 +1,164 @@
+//! `history.jsonl` and `faults.json` of a run. Their times are nanoseconds since its start.
+
+use super::clients::Recorded;
+use crate::formats::json_text;
+use crate::node::Response;
+use crate::outcome::{FaultWindow, Unknown};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::fs::{self, File, TryLockError};
+use std::io::{self, BufWriter, Write};
+use std::path::{Path, PathBuf};
+
+/// The name of a run's history in its folder.
+pub const HISTORY_FILE: &str = "history.jsonl";
+pub(super) const TRACES_FILE: &str = "traces.otlp.jsonl";
+#[doc(hidden)]
+pub const MANIFEST_FILE: &str = "faults.json";
+const NODES_FOLDER: &str = "nodes";
+const LOCK_FILE: &str = ".lock";
+
+/// `faults.json`: what was tested, what it should guarantee, and when faults were active.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RunManifest {
+    /// The name of the cluster.
+    pub system: String,
+    /// The options of an included system, on which its promises may depend.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub options: Vec<(String, String)>,
+    /// The id of the workload.
+    pub workload: String,
+    /// The model of the operations, if they all have the same.
+    pub model: Option<String>,
+    /// The properties that the run was checked for, if they apply to all operations.
+    pub properties: Vec<String>,
+    /// The seed of the operations and the faults.
+    pub seed: u64,
+    /// The start of the run on the clock of its spans, in nanoseconds since 1970.
+    pub epoch_ns: i64,
+    /// The names of the servers.
+    pub nodes: Vec<String>,
+    /// The faults.
+    pub faults: Vec<FaultWindow>,
+    /// Why the run is inconclusive even if its history is correct: an error, a limit, or something that did not happen.
+    pub inconclusive: Option<Unknown>,
+    /// Whether it has come to the end of its final reads; `None` in the files of older releases.
+    #[serde(default)]
+    pub has_final_reads: Option<bool>,
+    /// Whether the spans of the operations are from the servers, which may lose them, and not from the clients.
+    #[serde(default)]
+    pub servers_trace_operations: bool,
+}
+
+impl RunManifest {
+    /// Whether the run ended before its final reads. Then the last read of a client may be from a replica that lags.
+    #[doc(hidden)]
+    pub fn lacks_final_reads(&self) -> bool {
+        let ended_early = |cause: &Unknown| {
+            ["the run was stopped", "the run failed", "the run did not reach"]
+                .iter()
+                .any(|how| cause.detail.starts_with(how))
+        };
+        !self.has_final_reads.unwrap_or_else(|| !self.inconclusive.as_ref().is_some_and(ended_early))
+    }
+
+    /// The manifest of the run whose history or traces this file has; `None` if it belongs to no run.
+    pub fn beside(file: &Path) -> Option<Result<Self, String>> {
+        let name = file.file_name()?.to_str()?;
+        let is_named = |known| name.strip_prefix(known).is_some_and(|rest| matches!(rest, "" | ".gz" | ".zst"));
+        let path = file.with_file_name(MANIFEST_FILE);
+        ([HISTORY_FILE, TRACES_FILE].into_iter().any(is_named) && path.is_file()).then(|| Self::read(&path))
+    }
+
+    fn read(path: &Path) -> Result<Self, String> {
+        let text = fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;
+        serde_json::from_slice(&text).map_err(|error| format!("{}: {error}", path.display()))
+    }
+
+    pub(super) fn write(&self, folder: &Path) -> io::Result<()> {
+        fs::write(folder.join(MANIFEST_FILE), serde_json::to_string_pretty(self)? + "\n")
+    }
+}
+
+/// Creates the folder of a run, and keeps other runs out of it until the returned file is closed.
+pub(super) fn claim(folder: &Path) -> io::Result<File> {
+    let path = folder.join(LOCK_FILE);
+    if !path.exists() {
+        require_own(folder)?;
+    }
+    fs::create_dir_all(folder)?;
+    let lock = File::options().write(true).create(true).truncate(false).open(path)?;
+    match lock.try_lock() {
+        Err(TryLockError::WouldBlock) => {
+            Err(io::Error::other("another run is using it; choose another folder with --out"))
+        }
+        Err(TryLockError::Error(error)) if error.kind() != io::ErrorKind::Unsupported => Err(error),
+        _ => Ok(lock),
+    }
+}
+
+fn require_own(folder: &Path) -> io::Result<()> {
+    let is_earlier_run = RunManifest::read(&folder.join(MANIFEST_FILE)).is_ok();
+    let names = [NODES_FOLDER, HISTORY_FILE, TRACES_FILE, MANIFEST_FILE];
+    if let Some(name) = names.into_iter().find(|name| !is_earlier_run && folder.join(name).exists()) {
+        return Err(io::Error::other(format!("`{name}` is not from an earlier run; choose another folder with --out")));
+    }
+    Ok(())
+}
+
+/// Empties a claimed folder of the files of an earlier run. Returns the folder for the nodes.
+pub(super) fn prepare(folder: &Path, manifest: &RunManifest) -> io::Result<PathBuf> {
+    require_own(folder)?;
+    let nodes = folder.join(NODES_FOLDER);
+    if nodes.exists() {
+        fs::remove_dir_all(&nodes)?;
+    }
+    manifest.write(folder)?;
+    fs::write(folder.join(HISTORY_FILE), "")?;
+    fs::create_dir(&nodes)?;
+    Ok(nodes)
+}
+
+pub(super) fn status(outcome: &Response) -> &'static str {
+    match outcome {
+        Response::Ok(_) => "ok",
+        Response::Fail => "fail",
+        Response::Unknown => "info",
+    }
+}
+
+/// Writes one operation per line, each with its attempts. The last attempt has the error, if there is one.
+pub(super) fn write_history(folder: &Path, operations: &[Recorded], nodes: &[String]) -> io::Result<()> {
+    let mut to = BufWriter::with_capacity(1 << 18, File::create(folder.join(HISTORY_FILE))?);
+    let quoted = |text: &str| serde_json::Value::from(text);
+    for Recorded { performed: of, error } in operations {
+        write!(to, "{{\"process\":{},\"f\":{}", quoted(&of.process), quoted(&of.operation.function))?;
+        if let Some(key) = &of.operation.key {
+            write!(to, ",\"key\":{}", json_text(key))?;
+        }
+        if let Some(level) = &of.operation.level {
+            write!(to, ",\"level\":{}", quoted(level))?;
+        }
+        write!(to, ",\"input\":{}", json_text(&of.operation.input))?;
+        if let Response::Ok(output) = &of.outcome {
+            write!(to, ",\"output\":{}", json_text(output))?;
+        }
+        write!(to, ",\"call\":{}", of.call_ns)?;
+        if let Some(time) = of.return_ns {
+            write!(to, ",\"return\":{time}")?;
+        }
+        write!(to, ",\"status\":\"{}\"", status(&of.outcome))?;
+        let attempts = of.attempts.iter().map(|attempt| {
+            json!({"server": nodes[attempt.server.index()], "start": attempt.start_ns, "end": attempt.end_ns})
+        });
+        let mut attempts: Vec<serde_json::Value> = attempts.collect();
+        if let Some(error) = error {
+            let mut last = attempts.pop().unwrap_or_default();
+            last["error"] = quoted(error);
+            attempts.push(last);
+        }
+        writeln!(to, ",\"span_id\":\"{:016x}\",\"attempts\":{}}}", of.span_id, json!(attempts))?;
+    }
+    to.flush()
+}

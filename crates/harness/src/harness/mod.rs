@@ -1,0 +1,40 @@
+//! Tests real processes: clients call operations while faults come and go, and all of it is recorded.
+//!
+//! A [`ClusterUnderTest`] says how to start, reach and disturb the servers. [`conduct`] runs a [`TrialPlan`] against it and
+//! writes `history.jsonl`, `traces.otlp.jsonl` and `faults.json`; `pipeline::ClusterTest` also checks them.
+//!
+//! The harness never repeats an operation, and an operation without a response has an unknown outcome. Each client is
+//! a thread, and all times come from one monotonic clock.
+
+#![expect(clippy::disallowed_methods, reason = "real processes need a real clock and threads")]
+
+mod child;
+mod clients;
+mod clock;
+mod cluster;
+mod coverage;
+mod files;
+mod logs;
+mod nemesis;
+mod outdated;
+mod spans;
+mod trial;
+pub mod workloads;
+
+pub use child::{ChildProcess, ProcessPipes};
+pub use clock::RunClock;
+pub use cluster::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings};
+#[doc(hidden)]
+pub use files::MANIFEST_FILE;
+pub use files::{HISTORY_FILE, RunManifest};
+pub use nemesis::Disruption;
+pub use spans::{LiveEvent, LiveSpan, SpanValue, TraceFile};
+pub use trial::{Conducted, TrialPlan, conduct};
+pub use workloads::{OperationSource, SystemWorkload};
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+/// Locks a mutex even if a thread has panicked, so that the others can still clean up.
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

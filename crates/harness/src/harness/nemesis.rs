@@ -1,0 +1,253 @@
+//! Injects faults at random times, and records when each was active.
+//!
+//! Faults of processes take turns, and so do faults of the network. The two series are independent, so a crash may
+//! fall into a partition. The user's command is a third series.
+
+use super::coverage::{Evidence, MIN_CASES};
+use super::trial::Stage;
+use super::{ChildProcess, lock};
+use crate::node::Random;
+use crate::outcome::FaultWindow;
+use crate::registry::no_such;
+use causet_checkers::order::Sort;
+use std::fs::File;
+use std::panic::resume_unwind;
+use std::process::{Command, Stdio};
+use std::time::Duration;
+
+/// The longest delay of a message.
+const LONGEST_DELAY: Duration = Duration::from_millis(200);
+/// How long the user's command may go on after the clients have stopped.
+const COMMAND_GRACE: Duration = Duration::from_secs(60);
+/// How long a fault beyond the duration waits for successes at least, before other nodes get it.
+const MIN_PATIENCE: Duration = Duration::from_secs(3);
+const SHORTEST_FAULT: Duration = Duration::from_millis(10);
+const MAX_VICTIM_DRAWS: usize = 32;
+const POLL: Duration = Duration::from_millis(10);
+pub(super) const COMMAND: &str = "command";
+
+/// A fault that real processes can be given without privileges.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Disruption {
+    /// SIGKILL, then a restart.
+    Crash,
+    /// SIGSTOP, then SIGCONT.
+    Pause,
+    /// No messages between a minority and the other servers.
+    Partition,
+    /// Late messages between servers.
+    Delay,
+    /// Servers leave the cluster, and then join it again.
+    Membership,
+}
+
+impl Disruption {
+    /// Those that any cluster of processes can be given.
+    pub const ALL: [Self; 4] = [Self::Crash, Self::Pause, Self::Partition, Self::Delay];
+
+    /// The word used in reports and files.
+    pub fn id(self) -> &'static str {
+        match self {
+            Self::Crash => "crash",
+            Self::Pause => "pause",
+            Self::Partition => "partition",
+            Self::Delay => "delay",
+            Self::Membership => "membership",
+        }
+    }
+
+    /// Parses ids with commas between them, `all` or `none`.
+    ///
+    /// # Errors
+    /// The unknown id, and those that exist.
+    pub fn parse_list(text: &str) -> Result<Vec<Self>, String> {
+        let find = |id: &str| {
+            let known = [&Self::ALL[..], &[Self::Membership]].concat();
+            let found = known.iter().copied().find(|fault| fault.id() == id.trim());
+            found.ok_or_else(|| no_such("fault of real processes", id, known.iter().map(|fault| fault.id())))
+        };
+        let mut faults = match text {
+            "all" => Self::ALL.to_vec(),
+            "none" => Vec::new(),
+            list => list.split(',').map(find).collect::<Result<_, _>>()?,
+        };
+        faults.sort_unstable();
+        faults.dedup();
+        Ok(faults)
+    }
+
+    pub(super) fn is_of_network(self) -> bool {
+        matches!(self, Self::Partition | Self::Delay)
+    }
+}
+
+/// Injects these faults in turn until `end`, and then those again that have not tested enough.
+pub(super) fn disrupt(stage: &Stage<'_>, mut faults: Vec<Disruption>, end: Duration) -> Result<(), String> {
+    let Stage { trial, clock, stop, .. } = stage;
+    let Some(first) = faults.first() else { return Ok(()) };
+    let mut random = Random::stream(trial.seed, first.id());
+    random.shuffle(&mut faults);
+    let mean = trial.fault_interval.min(trial.duration / (3 * faults.len() as u32));
+    for (turn, &fault) in faults.iter().cycle().enumerate() {
+        let start = clock.elapsed() + mean.mul_f64(0.5 + random.unit());
+        if !clock.sleep_until(start.min(end), stop) || clock.elapsed() + SHORTEST_FAULT >= end {
+            break;
+        }
+        let victims = victims(stage, fault, &mut random);
+        let length = mean.mul_f64(0.5 + random.unit());
+        inject(stage, fault, &victims, &|| {
+            let before = attempts(stage);
+            // A fault that no client has met has tested nothing.
+            let is_met = || turn >= faults.len() || attempts(stage) > before;
+            clock.sleep_until((clock.elapsed() + length).min(end), stop) && wait(stage, Duration::MAX, &is_met)
+        })?;
+    }
+    faults.iter().try_for_each(|&fault| make_up_for(stage, fault, &mut random))
+}
+
+/// Injects a fault until enough operations have succeeded under it, for at most the time to settle.
+fn make_up_for(stage: &Stage<'_>, fault: Disruption, random: &mut Random) -> Result<(), String> {
+    let Stage { trial, clock, stop, .. } = stage;
+    let _turn = lock(&stage.prolonged_fault);
+    let last = clock.elapsed() + trial.settle;
+    let patience = || (clock.elapsed() + MIN_PATIENCE.max(2 * trial.timeout)).min(last);
+    let is_done = || stage.with_evidence(|evidence| evidence.is_hopeless() || !evidence.needs_more_of(fault.id()));
+    // A fault that stops the whole system tests only what was written before it.
+    let has_worked = |evidence: &Evidence<'_>| evidence.is_hopeless() || evidence.successes() >= MIN_CASES;
+    wait(stage, patience(), &|| stage.with_evidence(has_worked));
+    while !is_done() && stop.raised().is_none() {
+        inject(stage, fault, &new_victims(stage, fault, random), &|| {
+            let before = attempts(stage);
+            wait(stage, patience(), &|| attempts(stage) > before && is_done())
+        })?;
+        if clock.elapsed() >= last {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// Injects a fault, and ends it after `lasts`, unless that returns false because the run was stopped.
+fn inject(stage: &Stage<'_>, fault: Disruption, victims: &[usize], lasts: &dyn Fn() -> bool) -> Result<(), String> {
+    let window = open_window(stage, fault.id(), victims);
+    switch(stage, fault, victims, true)?;
+    if lasts() {
+        switch(stage, fault, victims, false)?;
+        close_window(stage, window);
+    }
+    Ok(())
+}
+
+/// Waits for a condition, but not beyond a time. Returns false if the run was stopped.
+fn wait(stage: &Stage<'_>, until: Duration, is_over: &dyn Fn() -> bool) -> bool {
+    while stage.clock.elapsed() < until && !is_over() && stage.clock.sleep(POLL, &stage.stop) {}
+    stage.stop.raised().is_none()
+}
+
+/// How many operations have ended, and how many connections were refused.
+fn attempts(stage: &Stage<'_>) -> u64 {
+    let operations = lock(&stage.operations).len() as u64;
+    operations + lock(&stage.refusals).values().sum::<u64>()
+}
+
+/// A minority, which has the leader more often than not; for some crashes, all nodes.
+fn victims(stage: &Stage<'_>, fault: Disruption, random: &mut Random) -> Vec<usize> {
+    let mut nodes: Vec<usize> = (0..stage.nodes.len()).collect();
+    if fault == Disruption::Crash && random.chance(0.25) && stage.cluster.survives_total_crash() {
+        return nodes;
+    }
+    random.shuffle(&mut nodes);
+    let prefers_leader = random.chance(0.6);
+    if let Some(leader) = stage.cluster.leader().filter(|_| prefers_leader) {
+        nodes.order_by_number(|node| *node != leader);
+    }
+    nodes.truncate(random.between(1, (nodes.len() as u64 - 1) / 2) as usize);
+    nodes.sort_unstable();
+    nodes
+}
+
+/// If possible, others than this fault has had: a system may be unable to work without one particular node.
+fn new_victims(stage: &Stage<'_>, fault: Disruption, random: &mut Random) -> Vec<usize> {
+    let windows = lock(&stage.windows).clone();
+    let was_hit =
+        |node: &usize| windows.iter().any(|of| of.kind == fault.id() && of.nodes.contains(&stage.nodes[*node]));
+    let found = (0..MAX_VICTIM_DRAWS).map(|_| victims(stage, fault, random)).find(|nodes| !nodes.iter().any(was_hit));
+    found.unwrap_or_else(|| victims(stage, fault, random))
+}
+
+fn switch(stage: &Stage<'_>, fault: Disruption, victims: &[usize], is_on: bool) -> Result<(), String> {
+    let cluster = stage.cluster;
+    let affected = if is_on { victims } else { &[] };
+    match fault {
+        Disruption::Crash if is_on => victims.iter().try_for_each(|&node| cluster.crash(node)),
+        Disruption::Crash => std::thread::scope(|scope| {
+            let restarts: Vec<_> = victims.iter().map(|&node| scope.spawn(move || cluster.restart(node))).collect();
+            restarts.into_iter().try_for_each(|restart| restart.join().unwrap_or_else(|panic| resume_unwind(panic)))
+        }),
+        Disruption::Pause => victims.iter().try_for_each(|&node| cluster.pause(node, is_on)),
+        Disruption::Partition => cluster.partition(affected),
+        Disruption::Membership => cluster.exclude(affected),
+        Disruption::Delay => cluster.delay(affected, LONGEST_DELAY),
+    }
+}
+
+fn open_window(stage: &Stage<'_>, kind: &str, victims: &[usize]) -> usize {
+    let nodes = victims.iter().map(|&node| stage.nodes[node].clone()).collect();
+    let mut windows = lock(&stage.windows);
+    windows.push(FaultWindow { kind: kind.to_owned(), nodes, start_ns: stage.clock.now_ns() as i64, end_ns: None });
+    windows.len() - 1
+}
+
+fn close_window(stage: &Stage<'_>, window: usize) {
+    lock(&stage.windows)[window].end_ns = Some(stage.clock.now_ns() as i64);
+}
+
+/// Runs the user's command again and again until `end`. The fault lasts as long as the command does.
+///
+/// It is not killed at `end`, since it may still have to undo its fault. What it leaves running, such as a restarted
+/// server, is in the group of `started`, and so lives until the run ends.
+pub(super) fn run_command(
+    stage: &Stage<'_>,
+    script: &str,
+    end: Duration,
+    started: &mut Option<ChildProcess>,
+) -> Result<(), String> {
+    let Stage { trial, clock, stop, .. } = stage;
+    let log_path = stage.folder.join("fault-command.log");
+    let failed = |problem: &dyn std::fmt::Display| format!("--fault-command: {problem}; see {}", log_path.display());
+    let log = File::options().create(true).append(true).open(&log_path).map_err(|error| failed(&error))?;
+    let output = || log.try_clone().map_err(|error| failed(&error));
+    for round in 1_u64.. {
+        let start = clock.elapsed() + trial.fault_interval.min(trial.duration / 2);
+        if start >= end || !clock.sleep_until(start, stop) {
+            break;
+        }
+        let mut command = Command::new("/bin/sh");
+        command.args(["-c", script]).env("CAUSET_FAULT_ROUND", round.to_string());
+        // Its output is kept in the folder of the run.
+        command.env_remove("CAUSET_PASSWORD");
+        command.stdin(Stdio::null()).stdout(output()?).stderr(output()?);
+        let window = open_window(stage, COMMAND, &[]);
+        let process = match started.take() {
+            Some(mut earlier) => earlier.succeed_with(&mut command).map(|()| earlier),
+            None => ChildProcess::spawn(&mut command),
+        };
+        let process = started.insert(process.map_err(|error| failed(&error))?);
+        let status = loop {
+            match process.exit_status() {
+                Some(status) => break status,
+                None if clock.elapsed() > end + COMMAND_GRACE => {
+                    return Err(failed(&format!("it still ran {COMMAND_GRACE:?} after the clients had stopped")));
+                }
+                // After Ctrl-C too: only a second one kills the command.
+                None => std::thread::sleep(Duration::from_millis(2)),
+            }
+        };
+        close_window(stage, window);
+        if !status.success() {
+            return Err(failed(&status));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,397 @@
+//! One run from start to end: operations and faults, recovery, final reads, files.
+
+use super::clients::{Client, Overtime, Recorded};
+use super::coverage::plans_enough;
+use super::files::{self, HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
+use super::logs::LogRotation;
+use super::nemesis::{self, Disruption};
+use super::workloads::only_reads;
+use super::{ChildProcess, ClusterUnderTest, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, lock};
+use crate::node::{ClientOperation, Performed, Response};
+use crate::outcome::{ErrorCount, FaultWindow, LiveRun, Unknown};
+use crate::statistics::{quantile, sorted};
+use causet_checkers::budget::Stop;
+use causet_checkers::order::Sort;
+use causet_checkers::verdict::CauseKind;
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, OnceLock, RwLock};
+use std::thread::ScopedJoinHandle;
+use std::time::Duration;
+
+/// The interval at which health and cancellation are checked.
+const POLL: Duration = Duration::from_millis(20);
+/// The number of different errors in a report; the history has all of them.
+const MAX_LISTED_ERRORS: usize = 10;
+
+/// How a cluster is tested.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct TrialPlan {
+    /// The number of clients.
+    pub clients: usize,
+    /// How many of them only read what was written last. They go on at a server at which all others wait for a write.
+    pub readers: usize,
+    /// How long they call operations.
+    pub duration: Duration,
+    /// The most operations per second of all clients together, on average; `None`: as many as they can.
+    pub rate: Option<u32>,
+    /// How long a client waits for a response.
+    pub timeout: Duration,
+    /// How long the cluster may take to recover before the final reads.
+    pub settle: Duration,
+    /// The faults to inject.
+    pub faults: Vec<Disruption>,
+    /// A shell command that injects a fault, and ends it before it exits.
+    pub fault_command: Option<String>,
+    /// The mean length of a fault, and of the time between two.
+    pub fault_interval: Duration,
+    /// The seed of operations and faults. The timing of real processes still differs from run to run.
+    pub seed: u64,
+    /// The folder for the files.
+    pub out: PathBuf,
+}
+
+impl TrialPlan {
+    /// Five clients for ten seconds, without faults.
+    pub fn new(out: impl Into<PathBuf>) -> Self {
+        Self {
+            clients: 5,
+            readers: 0,
+            duration: Duration::from_secs(10),
+            rate: Some(1000),
+            timeout: Duration::from_secs(1),
+            settle: Duration::from_secs(10),
+            faults: Vec::new(),
+            fault_command: None,
+            fault_interval: Duration::from_secs(1),
+            seed: RunClock::start().epoch_ns() / 1000 % 1_000_000,
+            out: out.into(),
+        }
+    }
+}
+
+/// What happened in a run.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Conducted {
+    /// The operations, in the order of their calls.
+    pub performed: Vec<Performed>,
+    /// The counts, the faults and the files.
+    pub summary: LiveRun,
+    /// What ended the run early, or went wrong while it was cleaned up.
+    pub failures: Vec<String>,
+    /// Why the run proves less than was asked for, even if its history is correct.
+    pub gap: Option<String>,
+    /// Whether the run has come to the end of its final reads.
+    pub has_final_reads: bool,
+    /// Keeps other runs out of the folder until the files are checked.
+    #[doc(hidden)]
+    pub claim: Arc<std::fs::File>,
+}
+
+/// What the threads of a run share.
+pub(super) struct Stage<'a> {
+    pub cluster: &'a dyn ClusterUnderTest,
+    pub trial: &'a TrialPlan,
+    pub nodes: Vec<String>,
+    pub client_service: Arc<str>,
+    pub folder: PathBuf,
+    pub clock: RunClock,
+    pub traces: Arc<TraceFile>,
+    /// Raised by a failure, or if the caller cancels.
+    pub stop: Stop,
+    /// When the clients began.
+    pub begin: Duration,
+    pub overtime: Mutex<Overtime>,
+    /// Held by the fault that goes on beyond the duration. Two at once might leave no majority.
+    pub prolonged_fault: Mutex<()>,
+    /// The number of operations before the final reads, once these begin.
+    pub before_final_reads: OnceLock<usize>,
+    pub source: Mutex<Box<dyn OperationSource>>,
+    /// A read of the write that was acknowledged last.
+    pub latest_read: Mutex<Option<ClientOperation>>,
+    pub converges: bool,
+    pub operations: Mutex<Vec<Recorded>>,
+    /// Why clients could not connect, and how often.
+    pub refusals: Mutex<BTreeMap<String, u64>>,
+    pub windows: Mutex<Vec<FaultWindow>>,
+    failure: Mutex<Option<String>>,
+    unanswered_read: Mutex<Option<String>>,
+}
+
+/// Starts a cluster, tests it, stops it, and writes the files. `manifest` has the workload, its model and the
+/// properties. `progress` receives the stage, and how long the clients have worked.
+///
+/// # Errors
+/// The cluster did not start, or the folder can't be used. Later errors are in the result.
+pub fn conduct(
+    cluster: &mut dyn ClusterUnderTest,
+    (source, mut manifest): (Box<dyn OperationSource>, RunManifest),
+    trial: &TrialPlan,
+    cancel: &Stop,
+    progress: &dyn Fn(&str, Duration),
+) -> Result<Conducted, String> {
+    let in_folder = |error: std::io::Error| format!("{}: {error}", trial.out.display());
+    let (clock, nodes) = (RunClock::start(), cluster.nodes());
+    if let Some(fault) = trial.faults.iter().find(|fault| fault.is_of_network() && nodes.len() < 2) {
+        return Err(format!("the fault {} needs at least two nodes", fault.id()));
+    }
+    manifest.system = cluster.name();
+    manifest.nodes.clone_from(&nodes);
+    manifest.seed = trial.seed;
+    manifest.epoch_ns = clock.epoch_ns() as i64;
+    // This stays if the process is killed.
+    manifest.inconclusive = Some(Unknown::new("missing-data", "the run did not reach its end"));
+    manifest.has_final_reads = Some(false);
+    manifest.servers_trace_operations = cluster.traces_operations();
+    let claim = Arc::new(files::claim(&trial.out).map_err(in_folder)?);
+    let folder = files::prepare(&trial.out, &manifest).map_err(in_folder)?;
+    let _rotation = LogRotation::start(folder.clone());
+    let traces = Arc::new(TraceFile::create(&trial.out.join(TRACES_FILE), clock).map_err(in_folder)?);
+    progress("starting", Duration::ZERO);
+    let surroundings = Surroundings { folder, clock, traces, seed: trial.seed, stop: cancel.clone() };
+    if let Err(error) = cluster.start(&surroundings) {
+        let errors = [Some(error), cluster.stop().err(), surroundings.traces.finish(&[]).err().map(in_folder)];
+        return Err(errors.into_iter().flatten().collect::<Vec<_>>().join("; "));
+    }
+    let stage = Stage::new(cluster, source, trial, &surroundings);
+    let left_by_command = stage.play(cancel, progress);
+    let has_final_reads = stage.stop.raised().is_none() && lock(&stage.unanswered_read).is_none();
+    let (coverage, gap) = (stage.with_evidence(|evidence| evidence.coverage()), stage.gap());
+    let mut operations = std::mem::take(&mut *lock(&stage.operations));
+    operations.order_by_number(|recorded| recorded.performed.call_ns);
+    let mut summary = filled!(LiveRun { coverage, ..stage.summary(&manifest, &operations) });
+    let mut failures: Vec<String> = lock(&stage.failure).take().into_iter().collect();
+    let stopped = stage.stop.raised().map(|kind| Unknown::new(kind.id(), "the run was stopped early"));
+    drop(stage);
+    progress("stopping", trial.duration);
+    let span_files = cluster.stop().map_err(|error| failures.push(error)).unwrap_or_default();
+    drop(left_by_command);
+    manifest.faults.clone_from(&summary.faults);
+    let written = files::write_history(&trial.out, &operations, &nodes).and(surroundings.traces.finish(&span_files));
+    if written.is_ok() {
+        manifest.has_final_reads = Some(has_final_reads);
+        let failed = failures.first().map(|error| Unknown::new("missing-data", format!("the run failed: {error}")));
+        manifest.inconclusive = failed.or(stopped).or_else(|| Some(Unknown::new("missing-data", gap.clone()?)));
+    }
+    written.and(manifest.write(&trial.out)).map_err(in_folder)?;
+    summary.files =
+        [HISTORY_FILE, TRACES_FILE, MANIFEST_FILE].map(|name| trial.out.join(name).display().to_string()).into();
+    let performed = operations.into_iter().map(|recorded| recorded.performed).collect();
+    Ok(Conducted { performed, summary, failures, gap, has_final_reads, claim })
+}
+
+impl<'a> Stage<'a> {
+    fn new(
+        cluster: &'a dyn ClusterUnderTest,
+        source: Box<dyn OperationSource>,
+        trial: &'a TrialPlan,
+        surroundings: &Surroundings,
+    ) -> Self {
+        Self {
+            cluster,
+            trial,
+            nodes: cluster.nodes(),
+            client_service: format!("{}-client", cluster.name()).into(),
+            folder: surroundings.folder.clone(),
+            clock: surroundings.clock,
+            traces: surroundings.traces.clone(),
+            stop: Stop::new(),
+            begin: surroundings.clock.elapsed(),
+            overtime: Mutex::new(if trial.faults.is_empty() { Overtime::Undecided } else { Overtime::All }),
+            prolonged_fault: Mutex::default(),
+            before_final_reads: OnceLock::new(),
+            converges: source.converges(),
+            source: Mutex::new(source),
+            latest_read: Mutex::default(),
+            operations: Mutex::default(),
+            refusals: Mutex::default(),
+            windows: Mutex::default(),
+            failure: Mutex::default(),
+            unanswered_read: Mutex::default(),
+        }
+    }
+
+    /// Ends the run with an error; only the first one is kept.
+    pub(super) fn fail(&self, error: String) {
+        lock(&self.failure).get_or_insert(error);
+        self.stop.raise(CauseKind::Cancelled);
+    }
+
+    /// Runs the threads of the faults and the clients. Returns what the user's command has left running.
+    fn play(&self, cancel: &Stop, progress: &dyn Fn(&str, Duration)) -> Option<ChildProcess> {
+        let (begin, end) = (self.begin, self.begin + self.trial.duration);
+        // Every node of a cluster that converges needs a client that reads it in the end.
+        let threads = if self.converges { self.trial.clients.max(self.nodes.len()) } else { self.trial.clients };
+        let (gate, mut started) = (RwLock::new(()), None);
+        std::thread::scope(|scope| {
+            let closed = gate.write();
+            let mut faults = Vec::new();
+            for is_of_network in [false, true] {
+                let series = self.trial.faults.iter().copied().filter(|fault| fault.is_of_network() == is_of_network);
+                let series = series.collect();
+                faults.push(scope.spawn(move || nemesis::disrupt(self, series, end).unwrap_or_else(|e| self.fail(e))));
+            }
+            if let Some(script) = &self.trial.fault_command {
+                let command = || nemesis::run_command(self, script, end, &mut started).unwrap_or_else(|e| self.fail(e));
+                faults.push(scope.spawn(command));
+            }
+            let (working, worked) = std::sync::mpsc::channel::<()>();
+            let start_client = |index| {
+                let (working, gate) = (working.clone(), &gate);
+                scope.spawn(move || {
+                    let mut client = Client::new(self, index);
+                    if index < self.trial.clients {
+                        client.work_until(end);
+                    }
+                    drop(working);
+                    drop(gate.read());
+                    self.final_reads(&mut client, index, threads);
+                })
+            };
+            let clients: Vec<_> = (0..threads).map(start_client).collect();
+            drop(working);
+            let wait = |name: &str, is_over: &dyn Fn() -> bool| {
+                while !is_over() {
+                    progress(name, self.clock.elapsed().min(end) - begin);
+                    self.watch(cancel);
+                    std::thread::sleep(POLL);
+                }
+            };
+            let have_ended = |threads: &[ScopedJoinHandle<'_, ()>]| threads.iter().all(ScopedJoinHandle::is_finished);
+            let have_worked = || worked.try_recv() == Err(std::sync::mpsc::TryRecvError::Disconnected);
+            let is_past = |time| self.clock.elapsed() >= time || self.stop.raised().is_some();
+            wait("running", &|| have_ended(&faults) && is_past(end));
+            let recovered = self.clock.elapsed() + self.trial.settle;
+            wait("recovering", &|| is_past(recovered) || !self.extend());
+            *lock(&self.overtime) = Overtime::Over;
+            wait("running", &have_worked);
+            self.before_final_reads.get_or_init(|| lock(&self.operations).len());
+            let settled = self.clock.elapsed() + if self.converges { self.trial.settle } else { Duration::ZERO };
+            wait("waiting for replicas", &|| is_past(settled));
+            drop(closed);
+            wait("final reads", &|| have_ended(&clients));
+        });
+        self.watch(cancel);
+        started
+    }
+
+    /// Lets the clients go on if faults or a slow machine have left the run with too little. Returns whether they do.
+    fn extend(&self) -> bool {
+        let may_go_on = !self.trial.faults.is_empty() || plans_enough(self.trial);
+        let goes_on = may_go_on && self.shortfall().is_some_and(|shortfall| shortfall.is_curable);
+        if goes_on {
+            let has_failed = lock(&self.operations).iter().any(|of| of.error.is_some());
+            let is_alone = has_failed && self.with_evidence(|evidence| evidence.is_futile());
+            *lock(&self.overtime) = if is_alone { Overtime::One } else { Overtime::All };
+        }
+        goes_on
+    }
+
+    fn watch(&self, cancel: &Stop) {
+        if let Some(kind) = cancel.raised() {
+            self.stop.raise(kind);
+        }
+        if let Err(error) = self.cluster.health() {
+            self.fail(error);
+        }
+    }
+
+    /// Where replicas converge, each client makes all final reads; otherwise the clients share them.
+    fn final_reads(&self, client: &mut Client<'_>, index: usize, clients: usize) {
+        let reads = lock(&self.source).final_reads();
+        let (first, step) = if self.converges { (0, 1) } else { (index, clients) };
+        if let Err(problem) = reads.iter().skip(first).step_by(step).try_for_each(|read| client.read_finally(read)) {
+            let settle = self.trial.settle;
+            let text = format!("a final read of c{} {problem} within {settle:?} (--settle)", index + 1);
+            lock(&self.unanswered_read).get_or_insert(text);
+        }
+    }
+
+    fn gap(&self) -> Option<String> {
+        let futile = futile(&lock(&self.operations));
+        futile.or_else(|| lock(&self.unanswered_read).take()).or_else(|| Some(self.shortfall()?.text))
+    }
+
+    fn summary(&self, manifest: &RunManifest, operations: &[Recorded]) -> LiveRun {
+        let count = |outcome: Response| operations.iter().filter(|of| of.performed.outcome == outcome).count() as u64;
+        let successful = operations.iter().filter(|of| of.error.is_none()).map(|of| &of.performed);
+        let latencies = sorted(successful.filter_map(|of| Some(of.return_ns? - of.call_ns)));
+        let refusals = lock(&self.refusals);
+        let mut errors: BTreeMap<(&str, String), ErrorCount> = BTreeMap::new();
+        let of_operations = operations.iter().filter_map(|of| {
+            Some((if of.performed.outcome == Response::Fail { "failed" } else { "unknown" }, of.error.as_ref()?, 1))
+        });
+        for (outcome, text, times) in of_operations.chain(refusals.iter().map(|(text, n)| ("no connection", text, *n)))
+        {
+            // Messages that differ only in keys or values are the same error.
+            let shape = text.replace(|c: char| c.is_ascii_digit(), "");
+            let first = || filled!(ErrorCount { outcome: outcome.to_owned(), example: text.clone(), count: 0 });
+            errors.entry((outcome, shape)).or_insert_with(first).count += times;
+        }
+        let mut errors: Vec<ErrorCount> = errors.into_values().collect();
+        errors.order_by_number(|error| std::cmp::Reverse(error.count));
+        errors.truncate(MAX_LISTED_ERRORS);
+        filled!(LiveRun {
+            system: manifest.system.clone(),
+            workload: manifest.workload.clone(),
+            nodes: self.nodes.clone(),
+            clients: self.trial.clients as u64,
+            seed: self.trial.seed,
+            elapsed_ns: self.clock.now_ns(),
+            ok: latencies.len() as u64,
+            failed: count(Response::Fail),
+            unknown: count(Response::Unknown),
+            p50_ns: quantile(&latencies, 0.5),
+            p99_ns: quantile(&latencies, 0.99),
+            errors,
+            faults: lock(&self.windows).clone()
+        })
+    }
+}
+
+/// Why these operations prove nothing, if one kind of them never succeeded, or none wrote.
+pub(super) fn futile(operations: &[Recorded]) -> Option<String> {
+    let mut successes: BTreeMap<String, (u64, bool)> = BTreeMap::new();
+    for Recorded { performed, error } in operations {
+        let (calls, has_succeeded) = successes.entry(kind_of(&performed.operation)).or_default();
+        *calls += 1;
+        *has_succeeded |= error.is_none();
+    }
+    let unsuccessful = successes.iter().find(|(_, (_, has_succeeded))| !has_succeeded);
+    let is_unwritten = !operations.iter().any(Recorded::may_have_written);
+    (unsuccessful.map(|(kind, (calls, _))| format!("none of {calls} {kind} succeeded")))
+        .or_else(|| is_unwritten.then(|| "no operation wrote anything".to_owned()))
+}
+
+/// Operations of which at least one must succeed. A database that only lets transactions read proves nothing.
+pub(super) fn kind_of(operation: &ClientOperation) -> String {
+    let writes = operation.function == "txn" && !only_reads(operation);
+    format!("`{}`{}", operation.function, if writes { " that write" } else { "" })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::node::NodeId;
+    use causet_checkers::history::Value;
+
+    #[test]
+    fn a_compare_and_set_that_returned_false_wrote_nothing() {
+        let cas = |is_done: bool| {
+            let performed = Performed {
+                client: NodeId(1),
+                process: "c1".to_owned(),
+                operation: ClientOperation::new("cas", Value::Nil, Value::list([Value::Int(1), Value::Int(2)])),
+                call_ns: 1,
+                return_ns: Some(2),
+                outcome: Response::Ok(Value::Bool(is_done)),
+                attempts: Vec::new(),
+                span_id: 1,
+            };
+            futile(&[Recorded { performed, error: None }])
+        };
+        assert_eq!([cas(true), cas(false)], [None, Some("no operation wrote anything".to_owned())]);
+    }
+}

@@ -1,0 +1,323 @@
+//! What clients do. The standard workloads have Maelstrom's names, and write each value once.
+
+use crate::node::{self, ClientOperation, Draw, Random, SystemInfo};
+use crate::registry::no_such;
+use causet_checkers::history::Value;
+use causet_checkers::order::Sort;
+use std::collections::BTreeMap;
+
+/// A register is replaced by a new one after this many writes, which keeps the search for a linearization short.
+const WRITES_PER_REGISTER: u64 = 100;
+/// A list is replaced by a new one after this many appends, which keeps reads short.
+const APPENDS_PER_LIST: u64 = 32;
+const MAX_STEPS_PER_TRANSACTION: u64 = 4;
+/// How many of the latest keys are read in the end.
+const MAX_FINAL_KEYS: i64 = 200;
+/// Reads of a set return all elements, so they are rare.
+const SET_READ_SHARE: f64 = 0.1;
+/// A workload has no reads if there is none among this many of its operations.
+const SAMPLED_OPERATIONS: u64 = 200;
+
+/// The operations of a run.
+pub trait OperationSource: Send {
+    /// The next operation of a client.
+    fn next(&mut self, client: usize, random: &mut Random) -> ClientOperation;
+
+    /// A read that shows this write, for the clients that only read; `None` if it has no key.
+    fn read_after(&self, _write: &ClientOperation) -> Option<ClientOperation> {
+        None
+    }
+
+    /// The reads that end the run after all faults have ended. They show whether writes were lost.
+    fn final_reads(&self) -> Vec<ClientOperation> {
+        Vec::new()
+    }
+
+    /// Whether replicas may lag. Then the run waits before the final reads, and each client makes all of them.
+    fn converges(&self) -> bool {
+        false
+    }
+}
+
+/// A workload that any cluster can be given.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct StandardWorkload {
+    /// The id.
+    pub id: &'static str,
+    /// The model of its operations.
+    pub model: &'static str,
+    /// What Maelstrom requires of it.
+    pub properties: &'static [&'static str],
+    /// The number of keys that are in use at a time, unless the user chooses it; 0 if it has no keys.
+    pub keys: u64,
+    next: fn(&mut Generator, &mut Random) -> ClientOperation,
+}
+
+const CONVERGES: &[&str] = &["durable", "eventual"];
+
+const fn workload(
+    id: &'static str,
+    model: &'static str,
+    properties: &'static [&'static str],
+    keys: u64,
+    next: fn(&mut Generator, &mut Random) -> ClientOperation,
+) -> StandardWorkload {
+    StandardWorkload { id, model, properties, keys, next }
+}
+
+/// All standard workloads.
+pub static ALL: &[StandardWorkload] = &[
+    workload("lin-kv", "cas-register", &["linearizable"], 3, Generator::register),
+    workload("txn-list-append", "list-append", &["strict-serializable"], 5, |of, random| of.txn("append", random)),
+    workload("txn-rw-register", "multi-register", &["strict-serializable"], 5, |of, random| of.txn("w", random)),
+    workload("broadcast", "broadcast", CONVERGES, 0, |of, random| of.set("broadcast", random)),
+    workload("g-set", "g-set", CONVERGES, 0, |of, random| of.set("add", random)),
+    workload("g-counter", "counter", &["durable"], 0, |_, random| counter(1, random)),
+    workload("pn-counter", "pn-counter", &["durable"], 0, |_, random| counter(-5, random)),
+    workload("unique-ids", "unique-ids", &["linearizable"], 0, |_, _| {
+        ClientOperation::new("generate", None, Value::Nil)
+    }),
+    workload("echo", "echo", &["linearizable"], 0, |of, _| {
+        ClientOperation::new("echo", None, Value::str(&format!("echo {}", of.unique())))
+    }),
+];
+
+/// A standard workload by its id.
+///
+/// # Errors
+/// The ids that exist.
+pub fn by_id(id: &str) -> Result<&'static StandardWorkload, String> {
+    let found = ALL.iter().find(|workload| workload.id == id);
+    found.ok_or_else(|| no_such("workload", id, ALL.iter().map(|workload| workload.id)))
+}
+
+impl StandardWorkload {
+    /// Its operations. `replicas_lag`: whether sets and counters need time before their final reads.
+    ///
+    /// # Errors
+    /// `keys` is given, but the workload has none.
+    pub fn source(&'static self, keys: Option<u64>, replicas_lag: bool) -> Result<Box<dyn OperationSource>, String> {
+        if keys.is_some() && self.keys == 0 {
+            return Err(format!("--keys: the workload {} has no keys", self.id));
+        }
+        let keys = keys.unwrap_or(self.keys).max(1) as i64;
+        let active = (0..keys).map(|key| ActiveKey { key, writes: 0, last_value: 0 }).collect();
+        Ok(Box::new(Generator { workload: self, active, next_key: keys, last_unique: 0, replicas_lag }))
+    }
+
+    fn has_one_readable_object(&self) -> bool {
+        self.properties.contains(&"durable")
+    }
+}
+
+struct ActiveKey {
+    key: i64,
+    writes: u64,
+    last_value: i64,
+}
+
+struct Generator {
+    workload: &'static StandardWorkload,
+    active: Vec<ActiveKey>,
+    next_key: i64,
+    last_unique: i64,
+    replicas_lag: bool,
+}
+
+impl Generator {
+    fn unique(&mut self) -> i64 {
+        self.last_unique += 1;
+        self.last_unique
+    }
+
+    /// Notes a write to a key, and replaces the key if it has had `limit` of them.
+    fn wrote(&mut self, slot: usize, limit: u64) {
+        self.active[slot].writes += 1;
+        if self.active[slot].writes >= limit {
+            self.active[slot] = ActiveKey { key: self.next_key, writes: 0, last_value: 0 };
+            self.next_key += 1;
+        }
+    }
+
+    fn read_of(&self, key: Value) -> ClientOperation {
+        match self.workload.model {
+            "cas-register" => ClientOperation::new("read", key, Value::Nil),
+            _ => read_transaction(key),
+        }
+    }
+
+    fn register(&mut self, random: &mut Random) -> ClientOperation {
+        let slot = random.below(self.active.len() as u64) as usize;
+        let key = Value::Int(self.active[slot].key);
+        if random.chance(0.5) {
+            return ClientOperation::new("read", key, Value::Nil);
+        }
+        let new = self.unique();
+        // The value of the last write is a good guess for a compare-and-set.
+        let old = std::mem::replace(&mut self.active[slot].last_value, new);
+        self.wrote(slot, WRITES_PER_REGISTER);
+        match old != 0 && random.chance(0.4) {
+            true => ClientOperation::new("cas", key, Value::list([Value::Int(old), Value::Int(new)])),
+            false => ClientOperation::new("write", key, Value::Int(new)),
+        }
+    }
+
+    fn txn(&mut self, write: &str, random: &mut Random) -> ClientOperation {
+        let steps = (0..random.between(1, MAX_STEPS_PER_TRANSACTION)).map(|_| {
+            let slot = random.below(self.active.len() as u64) as usize;
+            let key = self.active[slot].key;
+            if random.chance(0.5) {
+                return read_step(Value::Int(key));
+            }
+            self.wrote(slot, APPENDS_PER_LIST);
+            Value::list([Value::str(write), Value::Int(key), Value::Int(self.unique())])
+        });
+        ClientOperation::new("txn", None, Value::list(steps))
+    }
+
+    fn set(&mut self, add: &'static str, random: &mut Random) -> ClientOperation {
+        match random.chance(SET_READ_SHARE) {
+            true => ClientOperation::new("read", None, Value::Nil),
+            false => ClientOperation::new(add, None, Value::Int(self.unique())),
+        }
+    }
+}
+
+fn read_step(key: Value) -> Value {
+    Value::list([Value::str("r"), key, Value::Nil])
+}
+
+fn read_transaction(key: Value) -> ClientOperation {
+    ClientOperation::new("txn", None, Value::list([read_step(key)]))
+}
+
+/// The keys that a transaction writes; none for other operations.
+fn written_keys(operation: &ClientOperation) -> impl Iterator<Item = &Value> {
+    let steps = operation.input.as_list().filter(|_| operation.function == "txn");
+    steps.unwrap_or_default().iter().filter_map(|step| match step.as_list()? {
+        [function, key, ..] if function.as_str() != Some("r") => Some(key),
+        _ => None,
+    })
+}
+
+/// A key that a write changes.
+fn key_of(write: &ClientOperation) -> Option<&Value> {
+    write.key.as_ref().or_else(|| written_keys(write).next())
+}
+
+pub(super) fn only_reads(operation: &ClientOperation) -> bool {
+    match &*operation.function {
+        "txn" => written_keys(operation).next().is_none(),
+        function => matches!(function, "read" | "get" | "learn"),
+    }
+}
+
+fn counter(least: i64, random: &mut Random) -> ClientOperation {
+    match random.chance(0.5) {
+        true => ClientOperation::new("read", None, Value::Nil),
+        false => ClientOperation::new("add", None, Value::Int(least + random.below((6 - least) as u64) as i64)),
+    }
+}
+
+impl OperationSource for Generator {
+    fn next(&mut self, _client: usize, random: &mut Random) -> ClientOperation {
+        (self.workload.next)(self, random)
+    }
+
+    fn read_after(&self, write: &ClientOperation) -> Option<ClientOperation> {
+        Some(self.read_of(key_of(write)?.clone()))
+    }
+
+    fn final_reads(&self) -> Vec<ClientOperation> {
+        let keys = (self.next_key - MAX_FINAL_KEYS).max(0)..self.next_key;
+        match self.workload.keys {
+            1.. => keys.map(|key| self.read_of(Value::Int(key))).collect(),
+            _ if self.workload.has_one_readable_object() => vec![ClientOperation::new("read", None, Value::Nil)],
+            _ => Vec::new(),
+        }
+    }
+
+    fn converges(&self) -> bool {
+        self.replicas_lag && self.workload.has_one_readable_object()
+    }
+}
+
+/// A workload of an included system, as the simulator runs it.
+pub struct SystemWorkload {
+    about: &'static SystemInfo,
+    workload: node::Workload,
+    keys: u64,
+    last_unique: u64,
+    /// One of its reads, if it has any.
+    read: Option<ClientOperation>,
+    /// By key: the number of the last operation that has used it.
+    used: BTreeMap<Value, u64>,
+}
+
+impl SystemWorkload {
+    /// The operations of one of the system's workloads on this number of keys.
+    pub fn new(about: &'static SystemInfo, workload: node::Workload, keys: u64) -> Self {
+        let random = &mut Random::new(0);
+        let mut sample =
+            (1..=SAMPLED_OPERATIONS).map(|unique| (workload.next)(&mut Draw { random, client: 0, unique, keys }));
+        let read = sample.find(only_reads);
+        Self { about, workload, keys, last_unique: 0, read, used: BTreeMap::new() }
+    }
+
+    /// The read with which a run ends; at the strongest level, unless the system has one for this purpose.
+    fn read_of(&self, key: &Value) -> Option<ClientOperation> {
+        (self.about.last_read)(key).or_else(|| match &self.read.as_ref()?.function {
+            function if function == "txn" => Some(read_transaction(key.clone())),
+            function => Some(ClientOperation::new(function.clone(), key.clone(), Value::Nil)),
+        })
+    }
+}
+
+impl OperationSource for SystemWorkload {
+    fn next(&mut self, client: usize, random: &mut Random) -> ClientOperation {
+        self.last_unique += 1;
+        let mut draw = Draw { random, client: client as u16, unique: self.last_unique, keys: self.keys };
+        let operation = (self.workload.next)(&mut draw);
+        for key in operation.key.iter().chain(written_keys(&operation)) {
+            self.used.insert(key.clone(), self.last_unique);
+        }
+        operation
+    }
+
+    fn read_after(&self, write: &ClientOperation) -> Option<ClientOperation> {
+        Some(ClientOperation { level: write.level.clone(), ..self.read_of(key_of(write)?)? })
+    }
+
+    fn final_reads(&self) -> Vec<ClientOperation> {
+        let mut keys: Vec<(&Value, &u64)> = self.used.iter().collect();
+        keys.order_by_number(|(_, last_use)| std::cmp::Reverse(**last_use));
+        // `eventual` needs final reads of all keys.
+        keys.truncate(if self.converges() { usize::MAX } else { MAX_FINAL_KEYS as usize });
+        let of_everything = self.read.clone().filter(|read| read.key.is_none() && read.function != "txn");
+        keys.into_iter().filter_map(|(key, _)| self.read_of(key)).chain(of_everything).collect()
+    }
+
+    fn converges(&self) -> bool {
+        self.about.promises.iter().any(|promise| promise.property == "eventual")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn readers_and_final_reads_ask_for_what_was_written() {
+        fn next(draw: &mut Draw<'_>) -> ClientOperation {
+            let function = if draw.unique.is_multiple_of(2) { "get" } else { "put" };
+            ClientOperation::new(function, Value::Int(draw.unique as i64), Value::Nil).at("weak")
+        }
+        let mut source = SystemWorkload::new(&SystemInfo::EMPTY, node::Workload { id: "", summary: "", next }, 5);
+        let put = source.next(0, &mut Random::new(1));
+        (1..300).for_each(|_| drop(source.next(0, &mut Random::new(1))));
+        let get = |key| ClientOperation::new("get", Value::Int(key), Value::Nil);
+        assert_eq!(source.read_after(&put), Some(get(1).at("weak")));
+        assert_eq!(source.final_reads(), (101..=300).rev().map(get).collect::<Vec<_>>());
+    }
+}

@@ -1,0 +1,23 @@
+//! Causet's tests of real processes: the trial with its clients and faults, and one folder for each kind of cluster.
+//!
+//! Invariant: it records and does not judge. `external` is a model in a child process, for the checkers to judge with.
+//!
+//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+
+#[macro_use]
+extern crate causet_report;
+
+pub mod external;
+pub mod harness;
+pub mod maelstrom;
+#[cfg(feature = "probe")]
+pub mod probe;
+#[cfg(feature = "serve")]
+pub mod served;
+
+use causet_formats::formats;
+use causet_report::{outcome, registry, statistics, units};
+use causet_systems::node;
+#[cfg(feature = "serve")]
+use causet_systems::runtime;
+use causet_traces::{store, trace_context};

@@ -1,0 +1,55 @@
+//! The report of Causet as data, its renderers, and the units, statistics and registries that all other crates share.
+//!
+//! Invariant: it knows no span store, no file and no system. A renderer sees the report and nothing else.
+//!
+//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+
+/// Appends a formatted line to a text, which can't fail.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! put {
+    ($text:expr $(, $($line:tt)*)?) => {{
+        use std::fmt::Write as _;
+        let _ = writeln!($text $(, $($line)*)?);
+    }};
+}
+
+/// A struct expression for a `#[non_exhaustive]` type of another crate. The fields that it omits have their defaults.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! filled {
+    ($type:ident { $($field:ident $(: $value:expr)?,)+ ..$rest:expr }) => {{
+        let mut filled: $type = $rest;
+        $(filled.$field = $crate::filled!(@value $field $($value)?);)+
+        filled
+    }};
+    ($type:ident { $($field:ident $(: $value:expr)?),+ $(,)? }) => {
+        $crate::filled!($type { $($field $(: $value)?,)+ ..$type::default() })
+    };
+    (@value $field:ident) => { $field };
+    (@value $field:ident $value:expr) => { $value };
+}
+
+/// Gives an enum a list of its variants, and a word for each one in reports and files.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! words {
+    ($enum:ident: $($variant:ident = $word:literal),+ $(,)?) => {
+        impl $enum {
+            /// All of them, in this order.
+            #[allow(dead_code, reason = "most are only written")]
+            pub const ALL: [Self; [$($word),+].len()] = [$(Self::$variant),+];
+
+            /// The word used in reports and files.
+            pub fn id(self) -> &'static str {
+                match self { $(Self::$variant => $word),+ }
+            }
+        }
+    };
+}
+
+pub mod outcome;
+pub mod registry;
+pub mod report;
+pub mod statistics;
+pub mod units;

@@ -1,0 +1,175 @@
+//! The report with everything that [`Report`] has no field for.
+//!
+//! All fields of [`Report`] and of its parts are public, so another one would break programs that construct or destructure
+//! them. New sections go here instead. In JSON, both are one object.
+
+use super::{QueryRow, Report, Why};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::ops::{Deref, DerefMut};
+
+/// The whole result of a command. It dereferences to its [`Report`].
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct FullReport {
+    /// Verdicts, findings and the account of the inputs.
+    #[serde(flatten)]
+    pub report: Report,
+    /// The test of real processes that was checked.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub run: Option<super::LiveRun>,
+    /// What the checks assumed, and what their verdicts do not say.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub remarks: Vec<Remark>,
+    /// What only the `html` page shows.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub exhibits: super::Exhibits,
+    /// The names of the fields that a query grouped by, in order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub by: Vec<String>,
+    /// The groups of a query, the largest first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rows: Option<Vec<QueryRow>>,
+    /// What was wrong with the traces, and how the results allow for it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub repairs: Vec<Repair>,
+    /// The events of the spans of the selected trace, by span id.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub span_events: BTreeMap<String, Vec<TimedEvent>>,
+    /// Why the violations happened.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub why: Vec<Why>,
+}
+
+/// A defect of the traces that was repaired before they were analyzed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Repair {
+    /// Id of the defect, such as `shared-span-id`.
+    pub id: String,
+    /// Number of spans that have it.
+    pub spans: u64,
+    /// What is wrong with them, and what was done.
+    pub summary: String,
+}
+
+/// An event of a span.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct TimedEvent {
+    /// The name.
+    pub name: String,
+    /// The time since the start of the span.
+    pub offset_ns: u64,
+}
+
+/// Something that a reader of the verdicts on an input should know. It does not affect the exit code.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Remark {
+    /// The input, as in the results; for a query, the option or the columns.
+    pub input: String,
+    /// Which kind of remark it is.
+    pub kind: RemarkKind,
+    /// The remark in one sentence.
+    pub text: String,
+}
+
+/// The kinds of [`Remark`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum RemarkKind {
+    /// Something that the user did not state, such as the workload of a run.
+    Assumption,
+    /// The verdict may say less than it seems to, for example because no read returned.
+    Warning,
+}
+
+impl FullReport {
+    /// Adds remarks on an input, except those that it has already.
+    #[doc(hidden)]
+    pub fn remark(&mut self, input: &str, kind: RemarkKind, texts: impl IntoIterator<Item = String>) {
+        self.add_remarks(texts.into_iter().map(|text| Remark { input: input.to_owned(), kind, text }));
+    }
+
+    /// Adds the inputs, results, errors, cause and remarks of a check of further inputs.
+    #[doc(hidden)]
+    pub fn append(&mut self, part: Self) {
+        self.report.inputs.extend(part.report.inputs);
+        self.report.results.extend(part.report.results);
+        self.report.errors.extend(part.report.errors);
+        self.report.cause = self.report.cause.take().or(part.report.cause);
+        self.add_remarks(part.remarks);
+        self.add_why(part.why);
+    }
+
+    /// Merges the report of another part of the data, like [`Report::merge`]. Percentiles can't be merged: of two
+    /// queries, the rows of the first are kept.
+    pub fn merge(&mut self, other: Self) {
+        self.report.merge(other.report);
+        self.add_remarks(other.remarks);
+        self.add_repairs(other.repairs);
+        self.span_events.extend(other.span_events);
+        self.add_why(other.why);
+        if self.rows.is_none() {
+            (self.by, self.rows) = (other.by, other.rows);
+        }
+    }
+
+    /// Adds the repairs of further traces.
+    #[doc(hidden)]
+    pub fn add_repairs(&mut self, repairs: impl IntoIterator<Item = Repair>) {
+        for repair in repairs {
+            match self.repairs.iter_mut().find(|known| known.id == repair.id) {
+                Some(known) => known.spans += repair.spans,
+                None => self.repairs.push(repair),
+            }
+        }
+    }
+
+    /// Adds explanations, except those that it has already: for another property, or for the same operations in traces.
+    #[doc(hidden)]
+    pub fn add_why(&mut self, explanations: Vec<Why>) {
+        let spans = |why: &Why| why.steps.iter().filter_map(|step| step.span_id.clone()).collect::<Vec<_>>();
+        for why in explanations {
+            let is_same = |known: &Why| match spans(&why) {
+                own if own.is_empty() => (&known.input, &known.steps) == (&why.input, &why.steps),
+                own => own == spans(known),
+            };
+            if !self.why.iter().any(is_same) {
+                self.why.push(why);
+            }
+        }
+    }
+
+    fn add_remarks(&mut self, remarks: impl IntoIterator<Item = Remark>) {
+        for remark in remarks {
+            if !self.remarks.contains(&remark) {
+                self.remarks.push(remark);
+            }
+        }
+    }
+}
+
+impl From<Report> for FullReport {
+    fn from(report: Report) -> Self {
+        Self { report, ..Self::default() }
+    }
+}
+
+impl Deref for FullReport {
+    type Target = Report;
+
+    fn deref(&self) -> &Report {
+        &self.report
+    }
+}
+
+impl DerefMut for FullReport {
+    fn deref_mut(&mut self) -> &mut Report {
+        &mut self.report
+    }
+}

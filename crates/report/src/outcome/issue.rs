@@ -1,0 +1,156 @@
+//! The problems in a report as a flat list, which can be saved and compared with that of another report.
+
+use super::{Answer, ExcuseKind, Report, Severity};
+use causet_checkers::order::Sort;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// One problem in a report. Comparisons use only fingerprint and severity; the other fields describe it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct Issue {
+    /// `finding`, `violation` or `expectation`.
+    pub kind: String,
+    /// Id of the detector or property, or the name of the expectation.
+    pub rule: String,
+    /// The name of the `[[check]]`; empty for findings and expectations.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub check: String,
+    /// Service and operation of a finding; model, input and key of a violation; expression of an expectation.
+    pub place: String,
+    /// The severity of a finding.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub severity: Option<Severity>,
+    /// Identifies the problem across runs.
+    pub fingerprint: String,
+}
+
+impl Issue {
+    /// The issue in one line.
+    pub fn show(&self) -> String {
+        let severity = self.severity.map_or_else(String::new, |severity| format!(" ({severity})"));
+        format!("{} {}: {}{severity}", self.kind, self.rule, self.place)
+    }
+}
+
+/// The differences between two reports.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Difference<'a> {
+    /// Issues that only the second report has.
+    pub new: Vec<&'a Issue>,
+    /// Issues that only the first report has.
+    pub gone: Vec<&'a Issue>,
+    /// Issues of both reports whose severity changed: before and after.
+    pub changed: Vec<(&'a Issue, &'a Issue)>,
+}
+
+impl<'a> Difference<'a> {
+    /// Compares the issues of two reports by fingerprint.
+    pub fn between(before: &'a [Issue], after: &'a [Issue]) -> Self {
+        let known: BTreeMap<&str, &Issue> = before.iter().map(|issue| (&*issue.fingerprint, issue)).collect();
+        let found: BTreeMap<&str, &Issue> = after.iter().map(|issue| (&*issue.fingerprint, issue)).collect();
+        let mut difference = Self::default();
+        difference.gone.extend(before.iter().filter(|issue| !found.contains_key(&*issue.fingerprint)));
+        for issue in after {
+            match known.get(&*issue.fingerprint) {
+                None => difference.new.push(issue),
+                Some(old) if old.severity != issue.severity => difference.changed.push((old, issue)),
+                Some(_) => {}
+            }
+        }
+        difference
+    }
+
+    /// New issues, and those whose severity rose.
+    pub fn worse(&self) -> impl Iterator<Item = &'a Issue> + '_ {
+        let worse = self.changed.iter().filter(|(before, after)| after.severity > before.severity);
+        self.new.iter().copied().chain(worse.map(|(_, after)| *after))
+    }
+}
+
+/// Sorts issues and removes duplicates. Of several issues with the same fingerprint, the most severe is kept, so that
+/// accepting a minor one does not hide a severe one.
+pub fn distinct(mut issues: Vec<Issue>) -> Vec<Issue> {
+    issues.order_by(|a, b| (&a.fingerprint, b.severity, a).cmp(&(&b.fingerprint, a.severity, b)));
+    issues.dedup_by(|later, first| later.fingerprint == first.fingerprint);
+    issues.sort();
+    issues
+}
+
+impl Report {
+    /// All problems that are not suppressed.
+    pub fn issues(&self) -> Vec<Issue> {
+        let findings = self.analysis.findings.iter().map(|finding| Issue {
+            kind: "finding".to_owned(),
+            rule: finding.rule.clone(),
+            check: String::new(),
+            place: format!("{} {}", finding.span.service, finding.span.operation).trim().to_owned(),
+            severity: Some(finding.severity),
+            fingerprint: finding.fingerprint.clone(),
+        });
+        let violated = self.results.iter().filter(|result| result.answer == Answer::Violated);
+        let violations = violated.flat_map(|result| {
+            let keys = result.counterexamples.iter().map(|example| example.partition.as_ref()).chain([None]);
+            result.fingerprints().zip(keys).map(move |(fingerprint, key)| Issue {
+                kind: "violation".to_owned(),
+                rule: result.property.clone(),
+                check: result.check.clone(),
+                place: match key {
+                    Some(key) => format!("{} in {}, key {key}", result.model, result.known_as),
+                    None => format!("{} in {}", result.model, result.known_as),
+                },
+                severity: None,
+                fingerprint: fingerprint.to_owned(),
+            })
+        });
+        let expectations = self.gate.iter().flat_map(|gate| &gate.expectations);
+        let failed = expectations.filter(|each| each.answer == Answer::Violated).map(|expectation| Issue {
+            kind: "expectation".to_owned(),
+            rule: expectation.name.clone(),
+            check: String::new(),
+            place: expectation.expression.clone(),
+            severity: None,
+            fingerprint: expectation.fingerprint.clone(),
+        });
+        let suppressed =
+            |issue: &Issue| self.excuse(&issue.fingerprint).is_some_and(|excuse| excuse.kind == ExcuseKind::Suppressed);
+        distinct(findings.chain(violations).chain(failed).filter(|issue| !suppressed(issue)).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn issue(fingerprint: &str, severity: Severity) -> Issue {
+        Issue {
+            kind: "finding".to_owned(),
+            rule: "clock-skew".to_owned(),
+            check: String::new(),
+            place: "cart".to_owned(),
+            severity: Some(severity),
+            fingerprint: fingerprint.to_owned(),
+        }
+    }
+
+    #[test]
+    fn of_several_with_one_fingerprint_the_worst_stays() {
+        use Severity::{High, Low, Medium};
+        for severities in [vec![Low, High], vec![High, Low], vec![Medium, High, Low], vec![High]] {
+            let issues = distinct(severities.into_iter().map(|severity| issue("0", severity)).collect());
+            assert_eq!(issues, [issue("0", High)]);
+        }
+    }
+
+    #[test]
+    fn reports_differ_in_what_is_new_gone_or_changed() {
+        use Severity::{High, Low, Medium};
+        let before = [issue("a", High), issue("b", Medium), issue("c", Medium), issue("d", Low)];
+        let after = [issue("b", Low), issue("c", High), issue("d", Low), issue("e", Low)];
+        let difference = Difference::between(&before, &after);
+        assert_eq!(difference.new, [&after[3]]);
+        assert_eq!(difference.gone, [&before[0]]);
+        assert_eq!(difference.changed, [(&before[1], &after[0]), (&before[2], &after[1])]);
+        assert_eq!(difference.worse().collect::<Vec<_>>(), [&after[3], &after[1]]);
+    }
+}

@@ -1,0 +1,36 @@
+//! The result of a query: one row for each group of spans.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+/// The spans that have the same value in each field of a query. Percentiles are the nearest rank among the spans with a known
+/// duration, and null if there is none.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct QueryRow {
+    /// The value of each field by its name; null for an attribute that the spans do not have.
+    #[serde(flatten)]
+    pub fields: Map<String, Value>,
+    /// Number of spans.
+    pub count: u64,
+    /// Number of spans that failed.
+    pub errors: u64,
+    /// Median duration.
+    pub p50_ns: Option<u64>,
+    /// 90th percentile of the duration.
+    pub p90_ns: Option<u64>,
+    /// 99th percentile of the duration.
+    pub p99_ns: Option<u64>,
+}
+
+impl QueryRow {
+    /// The key in [`Filtered::rows`](super::Filtered::rows) for the rows that a limit omitted.
+    #[doc(hidden)]
+    pub const TABLE: &str = "groups";
+
+    /// The values of these fields.
+    pub(crate) fn values<'a>(&'a self, names: &'a [String]) -> impl Iterator<Item = &'a Value> {
+        names.iter().map(|name| self.fields.get(name).unwrap_or(&Value::Null))
+    }
+}

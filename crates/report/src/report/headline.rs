@@ -1,0 +1,92 @@
+//! The result in one line, with which every report begins: `violated: 2 of 40 results; 3 findings, 1 critical`.
+
+use super::lattice;
+use super::numbers::{count, counted};
+use crate::outcome::{Answer, FullReport, LabReport, Order, RemarkKind, Report};
+
+/// The verdict, if there is one, and a summary: results that do not hold, then findings.
+#[doc(hidden)]
+pub fn headline(report: &Report) -> String {
+    let word = |answer: Answer| if lattice::is_only_partial(report) { lattice::PARTIAL } else { answer.id() };
+    let verdict = report.answer().map(|answer| word(answer).to_owned());
+    let mut parts = [findings(report), results(report), other(report)];
+    if report.judged().any(|answer| answer != Answer::Holds) {
+        parts.swap(0, 1);
+    }
+    let parts = parts.into_iter().flatten().collect::<Vec<_>>().join("; ");
+    let parts = Some(parts).filter(|parts| !parts.is_empty());
+    verdict.into_iter().chain(parts).collect::<Vec<_>>().join(": ")
+}
+
+/// `2 files ignored: runs/.tmp (hidden), …`; `None` if there are none.
+pub(super) fn ignored_files(report: &Report) -> Option<String> {
+    const NAMED: usize = 10;
+    let files =
+        report.inputs.iter().filter_map(|input| Some(format!("{} ({})", input.path, input.ignored_by.as_ref()?)));
+    let files: Vec<String> = files.collect();
+    let (named, more) = if files.len() > NAMED { (&files[..NAMED], ", …") } else { (&files[..], "") };
+    (!files.is_empty()).then(|| format!("{} ignored: {}{more}", counted(files.len() as u64, "file"), named.join(", ")))
+}
+
+/// What the verdicts do not say, such as that a history tested nothing.
+pub(super) fn warnings(report: &FullReport) -> impl Iterator<Item = String> + Clone {
+    let warnings = report.remarks.iter().filter(|remark| remark.kind == RemarkKind::Warning);
+    warnings.map(|remark| format!("{}: {}", remark.input, remark.text))
+}
+
+/// The repairs of the traces, a line each.
+pub(super) fn repairs(report: &FullReport) -> impl Iterator<Item = String> {
+    report.repairs.iter().map(|repair| format!("{} ({}): {}", repair.id, counted(repair.spans, "span"), repair.summary))
+}
+
+/// `12 findings, 1 critical`, without known and suppressed ones; `None` if no spans were analyzed.
+#[doc(hidden)]
+pub fn findings(report: &Report) -> Option<String> {
+    if report.analysis.spans() == 0 {
+        return None;
+    }
+    let findings = report.analysis.findings.iter().filter(|finding| report.excuse(&finding.fingerprint).is_none());
+    let severities: Vec<_> = findings.map(|finding| finding.severity).collect();
+    let Some(worst) = severities.iter().max() else { return Some("no findings".to_owned()) };
+    let (all, bad) = (severities.len() as u64, severities.iter().filter(|severity| *severity == worst).count() as u64);
+    Some(match all == bad {
+        true => counted(all, &format!("{worst} finding")),
+        false => format!("{}, {} {worst}", counted(all, "finding"), count(bad)),
+    })
+}
+
+/// `2 of 40 results, 1 unknown`: the number of results with the worst verdict, and the others that do not hold. `None`
+/// for a single result, whose verdict is that of the report.
+fn results(report: &Report) -> Option<String> {
+    let answers: Vec<Answer> = report.judged().collect();
+    let number = |wanted| answers.iter().filter(|answer| **answer == wanted).count() as u64;
+    let all = counted(answers.len() as u64, "result");
+    let mut kinds = [Answer::Error, Answer::Violated, Answer::Unknown, Answer::Empty].into_iter();
+    let Some(worst) = kinds.find(|kind| number(*kind) > 0) else { return Some(all).filter(|_| answers.len() > 1) };
+    let others = kinds.filter(|kind| number(*kind) > 0).map(|kind| format!(", {} {}", count(number(kind)), kind.id()));
+    (answers.len() > 1).then(|| format!("{} of {all}{}", count(number(worst)), others.collect::<String>()))
+}
+
+/// A summary for commands without a verdict.
+fn other(report: &Report) -> Option<String> {
+    if let Some(spans) = report.queried_spans() {
+        return Some(counted(spans, "matching span"));
+    }
+    if let Some(diff) = &report.diff {
+        let worse = diff.calls.iter().filter(|call| call.severity.is_some()).count() as u64;
+        return Some(format!("{}, {} for the worse", counted(diff.significant, "significant change"), count(worse)));
+    }
+    match (&report.order, &report.lab) {
+        (Some(Order::Pair(pair)), _) => Some(pair.relation.clone()),
+        (Some(Order::Concurrent(found)), _) => Some(counted(found.all_concurrent, "concurrent span")),
+        (None, Some(LabReport::Mutants(rows))) => {
+            let found = rows.iter().filter(|row| row.found || row.witness == Some(true)).count();
+            Some(format!("{} of {} found", count(found as u64), counted(rows.len() as u64, "known bug")))
+        }
+        (None, _) => {
+            let lattice = report.results.iter().find(|result| !result.levels.is_empty())?;
+            let limits = lattice::limits(&lattice.levels, Answer::Holds);
+            (report.inputs.len() < 2 && !limits.is_empty()).then(|| format!("strongest: {limits}"))
+        }
+    }
+}

@@ -1,0 +1,149 @@
+//! The cards of a page: root causes, violations and findings. Each has an id for links, which is the same across runs.
+
+use super::parts::{Links, NAME, name, omitted, prose};
+use super::{Most, argument, svg};
+use crate::outcome::{CheckResult, Confidence, Evidence, Report, Violation};
+use crate::report::cases::{Case, meanwhile, measured};
+use crate::report::lattice;
+use crate::report::markup::{escape, shorten};
+use crate::report::text::root_causes;
+use causet_checkers::order::Sort;
+use std::collections::BTreeMap;
+
+/// Maximum number of root causes.
+const SUSPECTS: usize = 3;
+/// Number of cards that begin unfolded.
+const UNFOLDED: usize = 2;
+
+/// A case that is wrong.
+pub(super) struct Card<'a> {
+    pub id: String,
+    pub case: &'a Case<'a>,
+    /// The result that has its counterexample.
+    pub result: Option<&'a CheckResult>,
+    /// Whether it shows why a history lacks a level that nobody required.
+    explains_level: bool,
+}
+
+/// The cases that are open or have a counterexample, the worst first.
+pub(super) fn of<'a>(report: &'a Report, all: &'a [Case<'a>]) -> Vec<Card<'a>> {
+    let mut results: BTreeMap<*const Violation, (&CheckResult, bool)> = BTreeMap::new();
+    for result in report.results.iter().filter(|result| !result.counterexamples.is_empty()) {
+        let explains = lattice::is_explanation(report, result);
+        let examples = result.counterexamples.iter().enumerate();
+        results.extend(examples.map(|(at, example)| (std::ptr::from_ref(example), (result, explains && at == 0))));
+    }
+    let mut cases: Vec<&Case<'_>> = all.iter().filter(|case| case.is_open() || case.counterexample.is_some()).collect();
+    cases.order_by_key(|case| std::cmp::Reverse((case.level(), case.answer, case.severity)));
+    let mut uses: BTreeMap<&str, usize> = BTreeMap::new();
+    let card = |case: &'a Case<'a>| {
+        let key = if case.fingerprint.is_empty() { case.rule } else { &case.fingerprint };
+        let number = uses.entry(key).and_modify(|uses| *uses += 1).or_insert(1);
+        let id = escape(&if *number == 1 { format!("f-{key}") } else { format!("f-{key}-{number}") });
+        let of = case.counterexample.and_then(|example| results.get(&std::ptr::from_ref(example)));
+        Card { id, case, result: of.map(|of| of.0), explains_level: of.is_some_and(|of| of.1) }
+    };
+    cases.into_iter().map(card).collect()
+}
+
+/// Failures, and findings in a report without a severity threshold.
+pub(super) fn open(out: &mut String, cards: &[Card<'_>], links: Links<'_>, most: Most) {
+    list(out, &cards.iter().filter(|card| card.case.is_open()).collect::<Vec<_>>(), links, most);
+}
+
+/// The counterexamples of the weakest levels that histories violate.
+pub(super) fn of_levels(out: &mut String, cards: &[Card<'_>], links: Links<'_>, most: Most) {
+    list(out, &cards.iter().filter(|card| card.explains_level).collect::<Vec<_>>(), links, most);
+}
+
+fn list(out: &mut String, cards: &[&Card<'_>], links: Links<'_>, most: Most) {
+    if cards.is_empty() {
+        return;
+    }
+    out.push_str("<div class=\"cards\">\n");
+    for (at, Card { id, case, .. }) in cards.iter().take(most.cases).enumerate() {
+        let (class, word) = (case.level().id(), case.word());
+        let refusal =
+            case.counterexample.and_then(|example| example.because.iter().find(|step| step.kind == "refused"));
+        let is_unfolded = at < UNFOLDED && (case.counterexample.is_some() || cards.len() <= UNFOLDED);
+        put!(
+            out,
+            "<details class=\"card {class}\" id=\"{id}\"{}><summary><h3><span class=\"{word}\">{word}</span> {}</h3>\n\
+             <p>{}</p></summary>",
+            if is_unfolded { " open" } else { "" },
+            name(&case.name),
+            prose(refusal.map_or(&case.why, |step| &step.text))
+        );
+        match case.counterexample {
+            Some(example) => counterexample(out, &case.name, example, most.rows, at < svg::PICTURES.min(most.cases)),
+            None => facts(out, case, most.text),
+        }
+        links.examples(out, if case.counterexample.is_none() { &case.spans } else { &[] });
+        put!(out, "<p class=\"actions\"><a href=\"#{id}\">Link to this</a></p>\n</details>");
+    }
+    out.push_str("</div>\n");
+    omitted(out, cards.len().min(most.cases), cards.len());
+}
+
+fn facts(out: &mut String, case: &Case<'_>, most: usize) {
+    let lines = shorten(case.text.trim_end(), most);
+    // The heading shows the severity, and the examples are links.
+    let names_span = |line: &str| case.spans.iter().any(|span| line.contains(&span.trace_id));
+    let lines = lines.lines().filter(|line| !line.starts_with("severity: ") && !names_span(line));
+    put!(out, "<ul class=\"facts\">{}</ul>", lines.map(|line| format!("<li>{}</li>", name(line))).collect::<String>());
+}
+
+fn counterexample(out: &mut String, title: &str, example: &Violation, most: usize, has_room: bool) {
+    argument::argument(out, example, most);
+    let faults: String = meanwhile(example).iter().map(|line| format!("<li>{}</li>", name(line))).collect();
+    if !faults.is_empty() {
+        put!(out, "<ul class=\"faults\">{faults}</ul>");
+    }
+    // Transactions are drawn as a graph.
+    if has_room && !argument::is_of_transactions(example) {
+        let svg::Picture { height, body, .. } = svg::draw("", example);
+        let title = escape(&shorten(title, NAME));
+        put!(
+            out,
+            "<svg width=\"100%\" height=\"{height}\" role=\"img\" aria-label=\"timeline of {title}\">{body}</svg>"
+        );
+    }
+}
+
+/// Suspected root causes, the most likely first.
+pub(super) fn causes(out: &mut String, report: &Report, links: Links<'_>) {
+    for (at, cause) in report.analysis.root_causes.iter().take(SUSPECTS).enumerate() {
+        let (class, likely) = match cause.confidence {
+            Confidence::High => ("error", "likely"),
+            Confidence::Medium | Confidence::Low => ("warning", "possible"),
+        };
+        put!(
+            out,
+            "<details class=\"card cause {class}\" id=\"cause-{}\"{}><summary><h3>{} is the {likely} cause \
+             <small>confidence {}</small></h3>\n<p>{}</p></summary>",
+            at + 1,
+            if at == 0 { " open" } else { "" },
+            name(&root_causes::name(cause)),
+            cause.confidence.id(),
+            prose(&cause.reason)
+        );
+        root_causes::effects(cause).for_each(|effect| put!(out, "<p>{}</p>", prose(&effect)));
+        put!(out, "<dl class=\"versus\">{}</dl>", cause.evidence.iter().filter_map(versus).collect::<String>());
+        links.examples(out, &cause.exemplars);
+        out.push_str("</details>\n");
+    }
+}
+
+/// A number and its normal value as two bars.
+fn versus(Evidence { name: title, value, baseline, unit }: &Evidence) -> Option<String> {
+    let baseline = (*baseline)?;
+    let bar = |class: &str, word: &str, number: f64| {
+        let share = number / value.max(baseline).max(f64::MIN_POSITIVE);
+        let precision = 10f64.powf((2.0 - number.abs().log10().floor()).clamp(0.0, 4.0));
+        let text = name(&measured((number * precision).round() / precision, unit));
+        format!("<dd class=\"{class}\" style=\"--share:{share:.3}\"><i></i>{word} {text}</dd>")
+    };
+    let (title, was, now) =
+        (name(&title.replace('-', " ")), bar("was", "normally", baseline), bar("now", "now", *value));
+    Some(format!("<div><dt>{title}</dt>{was}{now}</div>"))
+}

@@ -1,0 +1,44 @@
+//! What several systems are built of: the log, replicated state machines with the sessions of their clients, both sides
+//! of the clients' requests, channels, the transfer of snapshots, and a bank for transactions.
+
+mod about;
+mod agreement;
+mod ballot;
+mod bank;
+mod binary;
+mod channel;
+mod client;
+mod compaction;
+mod counting;
+mod kv;
+mod log;
+mod machine;
+mod proposals;
+mod serving;
+mod transfer;
+mod workloads;
+
+pub use about::{
+    CHECKPOINT_AFTER, CLOCK_RATIO, LEADER, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED, TOLERATED_WITH_BLOBS,
+    TOLERATED_WITH_MEMBERSHIP, lease,
+};
+pub(crate) use about::{known_bugs, stem};
+pub use agreement::Agreement;
+pub use ballot::Ballot;
+pub use bank::{
+    AUDITS, Balances, BankAudit, BankClient, BankMessage, BankOrder, BankPart, BankRecord, BankReply, BankRequest,
+    BankStep, Books, Ledger, Prepared, TRANSFERS, TransactionId,
+};
+pub(crate) use binary::{bytes_of, text_of};
+pub use channel::{Channel, ChannelPiece};
+pub(crate) use client::asks_and_replies;
+pub use client::{Ask, ClientMessage, Reply, Result, SessionClient};
+pub(crate) use compaction::Compaction;
+pub use counting::{agreed, enough};
+pub use kv::{Datum, Kv, Write};
+pub use log::{Index, Log, LogEntry, Payload, Term};
+pub use machine::{Applied, Command, Request, StateMachine, Store, Wire};
+pub use proposals::Proposals;
+pub use serving::{ExactlyOnce, Executed, Reader, Waiting, admit, answer, perform, reconfigure, redirect};
+pub use transfer::{Incoming, Outgoing, Piece, Reassembled};
+pub use workloads::{APPEND, MIXED, READS};

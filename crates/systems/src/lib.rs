@@ -1,0 +1,20 @@
+//! The systems that Causet includes, and the two environments that run them: a simulator and real servers.
+//!
+//! Invariant: `algorithms` see time, randomness and I/O only through the effects of `node`. One host interprets them;
+//! `sim` drives it in virtual time, and `runtime` on sockets and disks.
+//!
+//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+
+#[macro_use]
+extern crate causet_report;
+
+pub mod algorithms;
+pub mod node;
+#[cfg(feature = "serve")]
+pub mod runtime;
+pub mod sim;
+
+#[cfg(feature = "serve")]
+use causet_formats::{durable, formats};
+use causet_report::{registry, statistics, units};
+use causet_traces::{store, trace_context};

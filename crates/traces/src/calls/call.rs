@@ -1,0 +1,104 @@
+//! A call: a span whose parent belongs to another process.
+
+use super::Family;
+use crate::store::{SpanKind, SpanStore, StoredSpan};
+
+/// A call or a message from one process to another.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct Call<'a> {
+    /// A client or producer span; without one, whichever span made the call.
+    pub caller: StoredSpan<'a>,
+    pub callee: StoredSpan<'a>,
+}
+
+/// What one call shows of the two clocks, in nanoseconds. A call reaches the callee after it was sent, and its response
+/// arrives after it was sent (R. Cristian, 1989).
+#[derive(Clone, Copy)]
+pub(crate) struct SkewBounds {
+    /// The callee's clock is at most this far ahead of the caller's.
+    pub most: i64,
+    /// It is at least this far ahead; only known if the caller waited for the response.
+    pub least: Option<i64>,
+}
+
+impl<'a> Call<'a> {
+    /// The call that a span handles.
+    #[inline]
+    pub(crate) fn to(callee: StoredSpan<'a>, family: &Family) -> Option<Self> {
+        let caller = callee.store().span(family.parent(callee.index())?);
+        (caller.resource_id() != callee.resource_id()).then_some(Self { caller, callee })
+    }
+
+    /// The calls of a store, in the order of their callees.
+    pub(crate) fn all(store: &'a SpanStore, family: &Family) -> impl Iterator<Item = Self> {
+        store.iter().filter_map(|callee| Self::to(callee, family))
+    }
+
+    /// Whether the processes belong to different services, rather than being instances of one.
+    #[inline]
+    pub(crate) fn is_between_services(self) -> bool {
+        self.caller.service() != self.callee.service()
+    }
+
+    /// Whether the caller expects a response.
+    pub(crate) fn is_synchronous(self) -> bool {
+        self.caller.kind() == SpanKind::Client && self.callee.kind() == SpanKind::Server
+    }
+
+    pub(crate) fn is_message(self) -> bool {
+        self.caller.kind() == SpanKind::Producer && self.callee.kind() == SpanKind::Consumer
+    }
+
+    /// The span that covers the call as the caller saw it, with the network: the client span if there is one.
+    #[inline]
+    fn observer(self) -> StoredSpan<'a> {
+        if self.caller.kind() == SpanKind::Client { self.caller } else { self.callee }
+    }
+
+    /// How long the call took for the caller; for a message, from sending until it was handled. `None` if it never ended.
+    #[inline]
+    pub(crate) fn latency(self) -> Option<u64> {
+        let observer = self.observer();
+        observer.is_timed().then(|| self.queued().saturating_add(observer.duration()))
+    }
+
+    /// How long a message waited until its handling began; 0 for other calls.
+    #[inline]
+    pub(crate) fn queued(self) -> u64 {
+        let is_known = self.is_message() && self.caller.is_timed();
+        if is_known { self.callee.start().saturating_sub(self.caller.start()) } else { 0 }
+    }
+
+    /// Whether the callee or the client span failed. Other callers may have failed for a reason of their own.
+    #[inline]
+    pub(crate) fn has_failed(self) -> bool {
+        self.callee.has_failed() || self.observer().has_failed()
+    }
+
+    /// `None` if a start is missing.
+    pub(crate) fn skew_bounds(self) -> Option<SkewBounds> {
+        let Self { caller, callee } = self;
+        let is_answered = self.is_synchronous() && callee.end() > 0 && is_answered(caller, callee);
+        (caller.start() > 0 && callee.start() > 0).then(|| SkewBounds {
+            most: difference(callee.start(), caller.start()),
+            least: (is_answered && caller.end() > 0).then(|| difference(callee.end(), caller.end())),
+        })
+    }
+}
+
+/// Whether a span ended with a response. After a timeout, the server may still be busy.
+#[doc(hidden)]
+pub fn got_response(span: StoredSpan<'_>) -> bool {
+    span.kind() == SpanKind::Client && !span.has_failed()
+}
+
+/// Whether the whole of a child ran while its parent waited for it: servers may also continue after they responded.
+pub(super) fn is_answered(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
+    got_response(parent) && child.duration() <= parent.duration()
+}
+
+/// `a - b`, clamped so that its negation does not overflow.
+fn difference(a: u64, b: u64) -> i64 {
+    (i128::from(a) - i128::from(b)).clamp(i128::from(-i64::MAX), i128::from(i64::MAX)) as i64
+}

@@ -1,0 +1,176 @@
+//! The parents and children of spans.
+
+use super::Operations;
+use crate::store::{Lists, SpanId, SpanStore, StoredSpan};
+use foldhash::fast::RandomState;
+use hashbrown::HashTable;
+use std::cmp::Reverse;
+use std::hash::BuildHasher;
+use std::sync::OnceLock;
+
+/// The parent and the children of each span.
+#[derive(Clone, Debug, Default)]
+pub struct Family {
+    /// By span: its parent's position; [`Family::NONE`] if the parent is not in the data.
+    parent: Vec<u32>,
+    children: Lists<u32>,
+    by_trace: Lists<u32>,
+    roots: Vec<Option<u32>>,
+    /// Spans with the id of an earlier span of their trace, ascending.
+    pub(crate) duplicates: Vec<u32>,
+    /// Spans that name themselves or a descendant as their parent, ascending.
+    pub(crate) circular: Vec<u32>,
+    pub(super) operations: OnceLock<Operations>,
+}
+
+impl Family {
+    /// No parent.
+    const NONE: u32 = u32::MAX;
+
+    /// The families of all traces of a store, without the rest of the causal order. Spans in a cycle have no parent.
+    /// O(spans).
+    pub fn new(store: &SpanStore) -> Self {
+        let by_trace = store.spans_by_trace();
+        let (mut parent, duplicates) = stated_parents(store, &by_trace);
+        let circular = break_cycles(&mut parent);
+        let children = parent.iter().copied().zip(0..).filter(|(parent, _)| *parent != Self::NONE);
+        let root = |spans: &[u32]| {
+            let tops = spans.iter().copied().filter(|&span| parent[span as usize] == Self::NONE);
+            tops.min_by_key(|&span| Reverse(store.span(span as usize).duration()))
+        };
+        let roots = by_trace.iter().map(root).collect();
+        let children = Lists::new(parent.len(), children);
+        Self { children, parent, by_trace, roots, duplicates, circular, operations: OnceLock::new() }
+    }
+
+    /// The position of a span's parent, if it is in the store (and not part of a cycle).
+    #[inline]
+    pub fn parent(&self, span: usize) -> Option<usize> {
+        Some(self.parent[span]).filter(|parent| *parent != Self::NONE).map(|parent| parent as usize)
+    }
+
+    /// The spans that name a parent which is not in the store, or is part of a cycle.
+    #[doc(hidden)]
+    pub fn orphans<'a>(&self, store: &'a SpanStore) -> impl Iterator<Item = StoredSpan<'a>> {
+        store.iter().filter(|span| self.parent[span.index()] == Self::NONE && span.parent() != 0)
+    }
+
+    /// By trace: its longest span without a parent in the data; the first of several.
+    pub fn roots(&self) -> &[Option<u32>] {
+        &self.roots
+    }
+
+    /// By trace: the positions of its spans, ascending.
+    pub fn by_trace(&self) -> &Lists<u32> {
+        &self.by_trace
+    }
+
+    /// The positions of a span's children, ascending.
+    #[inline]
+    pub fn children(&self, span: usize) -> &[u32] {
+        self.children.of(span as u32)
+    }
+}
+
+/// By span: the positions of the spans that it is linked to, if they are in the store. O(spans and links).
+pub fn linked_spans(store: &SpanStore) -> Lists<u32> {
+    if !store.has_links() {
+        return Lists::new(store.len(), std::iter::empty());
+    }
+    let by_id = SpanIndex::new(store);
+    let mut linked = Vec::new();
+    for span in store.iter() {
+        for link in span.links() {
+            linked.extend(by_id.get(store, link.trace_id, link.span_id).map(|found| (span.index() as u32, found)));
+        }
+    }
+    Lists::new(store.len(), linked.into_iter())
+}
+
+/// By span: the position of the one that it names as its parent, even itself, or [`Family::NONE`]. Of several spans with
+/// one id, the first is the parent; the others are returned in ascending order. O(n log n) in the spans of a trace.
+fn stated_parents(store: &SpanStore, by_trace: &Lists<u32>) -> (Vec<u32>, Vec<u32>) {
+    let (mut parents, mut duplicates) = (vec![Family::NONE; store.len()], Vec::new());
+    let mut ids: Vec<(SpanId, u32)> = Vec::new();
+    for spans in by_trace.iter() {
+        ids.clear();
+        ids.extend(spans.iter().map(|&span| (store.span(span as usize).id(), span)));
+        ids.sort_unstable();
+        duplicates.extend(ids.windows(2).filter(|pair| pair[0].0 == pair[1].0).map(|pair| pair[1].1));
+        for &span in spans {
+            let parent = store.span(span as usize).parent();
+            if parent != 0
+                && let Some((id, first)) = ids.get(ids.partition_point(|(id, _)| *id < parent))
+                && *id == parent
+            {
+                parents[span as usize] = *first;
+            }
+        }
+    }
+    duplicates.sort_unstable();
+    (parents, duplicates)
+}
+
+/// Finds spans by their ids, in any trace.
+pub(crate) struct SpanIndex(HashTable<u32>, RandomState);
+
+impl SpanIndex {
+    /// Of several spans with one id, the first is found. O(spans).
+    pub(crate) fn new(store: &SpanStore) -> Self {
+        let mut index = Self(HashTable::with_capacity(store.len()), RandomState::default());
+        for span in store.iter() {
+            if index.get(store, span.trace_id(), span.id()).is_some() {
+                continue;
+            }
+            let Self(table, hasher) = &mut index;
+            let hash = |span: StoredSpan<'_>| hasher.hash_one((span.trace_id(), span.id()));
+            table.insert_unique(hash(span), span.index() as u32, |&known| hash(store.span(known as usize)));
+        }
+        index
+    }
+
+    pub(crate) fn get(&self, store: &SpanStore, trace_id: u128, id: u64) -> Option<u32> {
+        let is_same = |&known: &u32| {
+            let known = store.span(known as usize);
+            known.id() == id && known.trace_id() == trace_id
+        };
+        self.0.find(self.1.hash_one((trace_id, id)), is_same).copied()
+    }
+}
+
+/// Removes the parents of all spans in each cycle, and returns these spans, ascending.
+fn break_cycles(parents: &mut [u32]) -> Vec<u32> {
+    let mut circular = Vec::new();
+    // By span: the number of the walk that visited it first; 0 for none.
+    let mut walk = vec![0u32; parents.len()];
+    for first in 0..parents.len() {
+        let (number, mut at) = (first as u32 + 1, first);
+        while walk[at] == 0 {
+            walk[at] = number;
+            if parents[at] == Family::NONE {
+                break;
+            }
+            at = parents[at] as usize;
+        }
+        // Only a walk that returns to one of its own spans has found a cycle.
+        while walk[at] == number && parents[at] != Family::NONE {
+            circular.push(at as u32);
+            at = std::mem::replace(&mut parents[at], Family::NONE) as usize;
+        }
+    }
+    circular.sort_unstable();
+    circular
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_spans_of_a_cycle_lose_their_parent() {
+        // 0 → 1 → 2 → 1, 3 → 3, 4 → 5, and 5 is a root.
+        let mut parents = [1, 2, 1, 3, 5, Family::NONE];
+        assert_eq!(break_cycles(&mut parents), [1, 2, 3]);
+        assert_eq!(parents, [1, Family::NONE, Family::NONE, Family::NONE, 5, Family::NONE]);
+    }
+}

@@ -1,0 +1,37 @@
+//! What the spans of traces mean. The overview, the detectors, `diff`, root causes, `query` and the gate all use these
+//! definitions:
+//!
+//! - A *request* is one trace. It has the duration and the outcome of its root span.
+//! - An *operation* is the spans of one service with one name. Where it matters, spans that call different peers are
+//!   different operations ([`Peers`]).
+//! - A *call* is a span whose parent belongs to another process. It takes as long as its client span, and fails if either
+//!   end fails. [`ServiceGraph`] has the calls between services.
+//! - A span *failed* if its status says so, or else its codes or an exception do ([`Failures`]).
+
+mod call;
+mod conventions;
+mod failure;
+mod family;
+mod operation;
+mod request;
+mod sampling;
+mod service_graph;
+mod statement;
+#[doc(hidden)]
+pub mod waiting;
+
+#[doc(hidden)]
+pub use call::{Call, got_response};
+pub use conventions::Peers;
+pub use failure::Failures;
+pub(crate) use family::SpanIndex;
+pub use family::{Family, linked_spans};
+pub(crate) use operation::{Operation, Operations};
+pub(crate) use request::RequestKinds;
+#[doc(hidden)]
+pub use sampling::Sampling;
+pub use service_graph::{ServiceCalls, ServiceGraph};
+pub(crate) use statement::{Shapes, Statements};
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,118 @@
+//! How many requests a recorded span stands for.
+//!
+//! OpenTelemetry's probability samplers write their rejection threshold into the trace state, as `ot=th:…`. A span that was kept
+//! with the probability p has the *weight* 1/p.
+
+use super::{Family, RequestKinds};
+use crate::statistics::{grouped, quantiles, weighted_quantile};
+use crate::store::{SpanStore, StoredSpan, Sym};
+use causet_checkers::order::Sort;
+use foldhash::HashMap;
+
+/// The weights of the spans of a store.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct Sampling {
+    by_state: HashMap<Sym, Option<f64>>,
+    /// For spans that state no threshold: that of another span of their trace. Empty if no span states one.
+    by_trace: Vec<f64>,
+}
+
+impl Sampling {
+    /// O(spans).
+    #[doc(hidden)]
+    pub fn new(store: &SpanStore) -> Self {
+        let mut sampling = Self::default();
+        for span in store.iter().filter(|span| span.trace_state() != Sym::EMPTY) {
+            let state = span.trace_state();
+            if let Some(weight) = *sampling.by_state.entry(state).or_insert_with(|| stated_weight(store.text(state))) {
+                sampling.by_trace.resize(store.traces().len(), 1.0);
+                sampling.by_trace[span.trace()] = weight.max(sampling.by_trace[span.trace()]);
+            }
+        }
+        sampling
+    }
+
+    #[inline]
+    #[doc(hidden)]
+    pub fn weight(&self, span: StoredSpan<'_>) -> f64 {
+        let Some(of_trace) = self.by_trace.get(span.trace()) else { return 1.0 };
+        self.by_state.get(&span.trace_state()).copied().flatten().unwrap_or(*of_trace)
+    }
+
+    /// The largest weight; 1 if all spans were kept.
+    #[doc(hidden)]
+    pub fn max_weight(&self) -> f64 {
+        self.by_trace.iter().copied().fold(1.0, f64::max)
+    }
+
+    /// By trace: its weight in an *even* sample, or 0 if it is not in it. There, all requests of one kind and group had the
+    /// chance of the least likely one, so that counts and exact tests need no weights. A sampler that keeps all failures and a
+    /// tenth of the rest thus gives a tenth of both. `group` maps the number of a trace to its group, if any.
+    ///
+    /// Its durations are spread as those of all traces, which thresholds on percentiles need. That takes all traces in one store.
+    pub(crate) fn evened(
+        &self,
+        store: &SpanStore,
+        family: &Family,
+        group: impl Fn(usize) -> Option<usize>,
+    ) -> Vec<f64> {
+        let mut weights = vec![1.0; store.traces().len()];
+        if self.by_trace.is_empty() {
+            return weights;
+        }
+        let kinds = RequestKinds::new(store);
+        let requests = family.requests(store);
+        let alike = requests.filter_map(|root| Some(((group(root.trace())?, root.service(), kinds.of(root)), root)));
+        for (_, mut roots) in grouped(alike) {
+            roots.order_by_key(|root| {
+                (self.weight(*root).to_bits(), root.has_failed(), root.duration(), root.trace_id())
+            });
+            let most = roots.last().map_or(1.0, |root| self.weight(*root));
+            // Every nth by outcome and duration is taken: chance would add noise, and time may have a period of n.
+            let mut due = most / 2.0;
+            for root in roots {
+                due += self.weight(root);
+                weights[root.trace()] = if due >= most { most } else { 0.0 };
+                due -= weights[root.trace()];
+            }
+        }
+        weights
+    }
+
+    /// Ascending quantiles of durations, each of which comes with the position of its span; zeros if there are none.
+    #[doc(hidden)]
+    pub fn quantiles<const N: usize>(
+        &self,
+        store: &SpanStore,
+        durations: impl Iterator<Item = (u64, usize)>,
+        ascending: [f64; N],
+    ) -> [u64; N] {
+        if self.by_trace.is_empty() {
+            return quantiles(&mut durations.map(|(ns, _)| ns).collect::<Vec<_>>(), ascending);
+        }
+        let mut weighted: Vec<(u64, f64)> = durations.map(|(ns, span)| (ns, self.weight(store.span(span)))).collect();
+        weighted.order_by_number(|(ns, _)| *ns);
+        ascending.map(|q| weighted_quantile(&weighted, q).unwrap_or(0))
+    }
+}
+
+/// The threshold has up to 14 hexadecimal digits, without its trailing zeros.
+fn stated_weight(state: &str) -> Option<f64> {
+    let fields = state.split(',').find_map(|member| member.trim().strip_prefix("ot="))?;
+    let digits = fields.split(';').find_map(|field| field.strip_prefix("th:"))?;
+    let is_valid = digits.len() <= 14 && digits.bytes().all(|byte| byte.is_ascii_hexdigit());
+    let threshold = u64::from_str_radix(digits, 16).ok().filter(|_| is_valid)?;
+    let all = 1u64 << (4 * digits.len());
+    Some(all as f64 / (all - threshold) as f64)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_threshold_gives_the_weight() {
+        let weights = ["ot=th:0", "a=b, ot=rv:1234;th:c", "ot=th:fd70a3d70a3d71"].map(super::stated_weight);
+        assert_eq!(weights.map(|weight| weight.map(f64::round)), [Some(1.0), Some(4.0), Some(100.0)]);
+        assert_eq!(["th:8", "ot=th:", "ot=th:+8", "ot=th:fffffffffffffff"].map(super::stated_weight), [None; 4]);
+    }
+}

@@ -1,0 +1,112 @@
+//! When a span waited for its child. Self times, critical paths and the causal order follow this definition.
+//!
+//! - A child that runs beyond its parent is truncated to it, as in Jaeger and CRISP.
+//! - The two ends of a call may have different clocks. A span that serves a call is moved into the client span if it fits
+//!   there. It is moved no further than necessary.
+//! - The consumer of a message is not waited for, and neither is a linked span.
+//! - Nor is the span in which an ASGI server listens for the client to disconnect: it ends with the response.
+
+use super::Family;
+use super::call::is_answered;
+use crate::store::{Any, SpanKind, SpanStore, StoredSpan};
+use fixedbitset::FixedBitSet;
+
+/// When a parent waited for a child, by the parent's clock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Wait {
+    pub start: u64,
+    pub end: u64,
+    /// The difference between the parent's clock and the child's.
+    pub moved: i64,
+}
+
+/// Clocks jitter: a sibling that ends after the next one has started still precedes it if they overlap by at most this
+/// share of their parent's duration (CRISP) …
+const JITTER_OF_PARENT: u64 = 100;
+/// … and by at most this share of its own, so that the short parallel calls of a long span are not taken for sequential.
+const JITTER_OF_SIBLING: u64 = 10;
+
+/// Whether a child that ran from `start` to `end` had ended when its sibling was started.
+pub(crate) fn precedes(parent_duration: u64, (start, end): (u64, u64), sibling_start: u64) -> bool {
+    let overlap = end.saturating_sub(sibling_start);
+    overlap <= (parent_duration / JITTER_OF_PARENT).min((end - start) / JITTER_OF_SIBLING)
+}
+
+/// A span that begins this long after its parent ended, and ten times its duration, belongs to other work.
+const LEAK_NS: u64 = 1_000_000_000;
+
+/// Whether a span only has its parent because a thread or connection kept the context of an earlier request.
+#[inline]
+#[doc(hidden)]
+pub fn is_leaked(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
+    child.start().saturating_sub(parent.end()) > LEAK_NS.max(parent.duration().saturating_mul(10))
+        && parent.is_timed()
+        && child.resource_id() == parent.resource_id()
+        && child.kind() != SpanKind::Consumer
+        && parent.kind() != SpanKind::Producer
+}
+
+/// Whether the parent's end waited for the child's end.
+#[inline]
+pub(crate) fn ends_inside(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
+    let Some(moved) = moved(parent, child) else { return false };
+    let [start, end] = [child.start(), child.end()].map(|time| time.wrapping_add_signed(moved));
+    parent.start() <= start && start <= end && end <= parent.end()
+}
+
+/// Nothing if the parent did not wait.
+#[inline(always)]
+pub(crate) fn wait(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<Wait> {
+    let moved = moved(parent, child)?;
+    let (start, end) = (parent.start(), parent.start() + parent.duration());
+    let clipped = |time: u64| time.wrapping_add_signed(moved).clamp(start, end);
+    let wait = Wait { start: clipped(child.start()), end: clipped(child.start() + child.duration()), moved };
+    (wait.start < wait.end).then_some(wait)
+}
+
+/// The spans of a trace, each with the nanoseconds that convert its times to the clock of its root span. O(spans).
+pub(crate) fn aligned<'a>(store: &'a SpanStore, family: &Family, spans: &[u32]) -> Vec<(StoredSpan<'a>, i64)> {
+    let tops = spans.iter().map(|&span| span as usize).filter(|span| family.parent(*span).is_none());
+    let (mut all, mut next) = (Vec::with_capacity(spans.len()), 0);
+    all.extend(tops.map(|span| (store.span(span), 0i64)));
+    while let Some(&(parent, offset)) = all.get(next) {
+        for child in family.children(parent.index()).iter().map(|&child| store.span(child as usize)) {
+            let offset = match moved(parent, child) {
+                _ if !parent.is_timed() || !child.is_timed() || child.resource_id() == parent.resource_id() => offset,
+                Some(moved) if is_answered(parent, child) => offset.wrapping_add(moved),
+                // The child may run much later, but it can't end before its parent begins.
+                _ => match parent.start().saturating_add_signed(offset) {
+                    start if child.end() < start => (start - child.start()) as i64,
+                    _ => 0,
+                },
+            };
+            all.push((child, offset));
+        }
+        next += 1;
+    }
+    all
+}
+
+/// How far a child is moved to compensate for the difference of the clocks; nothing if its parent does not wait for it.
+#[inline(always)]
+fn moved(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<i64> {
+    let is_remote = child.resource_id() != parent.resource_id();
+    // A process may also wait for a consumer of its own: the span around a poll, for instance.
+    if child.kind() == SpanKind::Consumer && (is_remote || parent.kind() == SpanKind::Producer) {
+        return None;
+    }
+    if child.store().listeners.get_or_init(|| listeners(child.store())).contains(child.index()) {
+        return None;
+    }
+    if parent.kind() != SpanKind::Client || !is_remote || child.duration() > parent.duration() {
+        return Some(0);
+    }
+    let latest = parent.start() + parent.duration() - child.duration();
+    Some(child.start().clamp(parent.start(), latest).wrapping_sub(child.start()) as i64)
+}
+
+fn listeners(store: &SpanStore) -> FixedBitSet {
+    let Some(key) = store.key("asgi.event.type") else { return FixedBitSet::new() };
+    let listens = |span: &StoredSpan<'_>| matches!(span.attribute(key), Some(Any::Str(event)) if store.text(event) == "http.disconnect");
+    store.iter().filter(listens).map(StoredSpan::index).collect()
+}

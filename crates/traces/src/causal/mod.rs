@@ -1,0 +1,42 @@
+//! The causal order (happens-before) of the events of traces.
+//!
+//! Events are span starts, span ends and span events. Edges are `certain` (program order within a span, parent start →
+//! child start, linked span's start → this span's end) or `assumed` (linked span's start → this span's start; and from
+//! timestamps: a child that lies inside its parent ends before it, and events of one process are ordered by its clock). Every relation states which
+//! of the two it is based on. After Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978);
+//! vector clocks after Fidge and Mattern.
+//!
+//! Spans are compared by their events: one is before another if its last event is before the other's first, and they
+//! are concurrent if no event of one is before any event of the other ([`Comparer`]).
+//!
+//! Traces that state their order exactly (`causet.event.id`) are read by [`ExactOrder`].
+//!
+//! Broken traces are not rejected: `diagnose.rs` lists their problems, and the order is built from the valid parts.
+//! Nothing here recurses, so that deep traces can't overflow the stack.
+
+mod clocks;
+mod compare;
+mod drawing;
+mod exact;
+mod extent;
+mod graph;
+mod names;
+mod span_ref;
+mod to_petgraph;
+
+pub use clocks::offsets::ClockOffsets;
+pub use clocks::recorded::{ClockKind, has_recorded_clocks};
+pub use clocks::span_clocks::{ServiceClocks, SpanDisagreement, SpanDisagreements, are_of_starts, span_disagreements};
+pub use clocks::span_order::SpanOrder;
+pub use compare::{At, Comparer};
+pub use exact::{
+    Disagreement, ExactEdge, ExactEdges, ExactEvent, ExactKind, ExactOrder, Id, Lane, UnknownPairs, disagreements,
+};
+pub use graph::diagnose::{Diagnosis, TraceProblem};
+pub use graph::outline::CausalOutline;
+pub use graph::relation::{Relation, RelationAnswer, RestsOn};
+pub use graph::{CausalGraph, EdgeKind, EventId, EventKind};
+pub use span_ref::{place, span_ref};
+
+#[cfg(test)]
+pub(crate) mod tests;

@@ -1,0 +1,184 @@
+//! The calls of a group of traces, by caller, callee and operation.
+
+use crate::calls::{Call, Family, Operation, RequestKinds, Sampling, Shapes};
+use crate::causal::span_ref;
+use crate::outcome::{CallStats, SpanRef, TimeWindow};
+use crate::statistics::{grouped, hashed, nearest_rank, quantile, sorted};
+use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
+use causet_checkers::order::Sort;
+use std::collections::BTreeMap;
+
+/// A kind of call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub(super) struct CallKind<T = String> {
+    /// The calling service; nothing for all calls of the operation.
+    pub caller: Option<T>,
+    pub callee: Operation<T>,
+}
+
+/// The calls of a group of traces.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Calls {
+    /// Those of an [even sample](Sampling::evened).
+    pub(super) traces: TimeWindow,
+    /// How many traces begin with each operation.
+    pub(super) roots: BTreeMap<Operation<String>, u64>,
+    pub(super) groups: BTreeMap<CallKind, Group>,
+}
+
+/// The calls of one kind.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Group {
+    pub stats: CallStats,
+    /// Of those that ended, ascending.
+    pub durations: Vec<u64>,
+    /// By the operation with which their traces begin.
+    pub by_root: BTreeMap<Operation<String>, PerTrace>,
+    /// By a hash of the kind of request and of the statement.
+    parts: BTreeMap<u64, Part>,
+    /// A slow one, and one that failed.
+    pub slow: SpanRef,
+    pub failed: Option<SpanRef>,
+}
+
+/// Fewer calls do not show what is usual for their work.
+const MIN_CALLS_OF_PART: u64 = 5;
+
+/// The calls of a group that do the same work.
+#[derive(Clone, Debug, Default, PartialEq)]
+struct Part {
+    calls: u64,
+    errors: u64,
+    /// Ascending.
+    durations: Vec<u64>,
+}
+
+impl Group {
+    /// What these calls would be with the mix of requests and statements of other ones. Work that only the others do is taken
+    /// to be like all of these.
+    pub(super) fn with_mix_of(&self, other: &Self) -> Self {
+        let (mut durations, mut errors, mut variance) = (Vec::new(), 0.0, 0.0);
+        for (key, wanted) in &other.parts {
+            let own = self.parts.get(key).filter(|own| own.calls >= MIN_CALLS_OF_PART);
+            variance += (wanted.calls as f64).powi(2) / own.map_or(self.stats.calls, |own| own.calls) as f64;
+            // Requests that fail early often lack their route: then the failure makes the kind, and is not excused by it.
+            let rate = own.map(|own| own.errors as f64 / own.calls as f64).filter(|rate| *rate < 0.5);
+            let error_rate = rate.unwrap_or(self.stats.error_rate());
+            errors += error_rate * wanted.calls as f64;
+            let (usual, count) = (own.map_or(&self.durations, |own| &own.durations), wanted.durations.len());
+            durations.extend((0..count).filter_map(|rank| quantile(usual, (rank as f64 + 0.5) / count as f64)));
+        }
+        // The size of a plain sample that would be as precise (Kish, 1965).
+        let traces = self.stats.traces.min(((other.stats.calls as f64).powi(2) / variance).ceil() as u64);
+        let stats = CallStats { calls: other.stats.calls, errors: errors.round() as u64, traces, ..self.stats };
+        Self { stats, ..Self::default() }.with_durations(sorted(durations.into_iter()))
+    }
+
+    /// Whether the calls do different kinds of work.
+    pub(super) fn is_mixed(&self) -> bool {
+        self.parts.len() > 1
+    }
+
+    fn with_durations(mut self, ascending: Vec<u64>) -> Self {
+        let rank = |q| quantile(&ascending, q).unwrap_or(0);
+        (self.stats.p50_ns, self.stats.p95_ns, self.stats.p99_ns) = (rank(0.5), rank(0.95), rank(0.99));
+        Self { durations: ascending, ..self }
+    }
+}
+
+/// The numbers of calls in traces, summed.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) struct PerTrace {
+    pub sum: f64,
+    pub squares: f64,
+}
+
+/// One call.
+#[derive(Clone, Copy)]
+struct Made {
+    trace: u32,
+    span: u32,
+    /// Of a call that ended.
+    latency: Option<u64>,
+    failed: bool,
+}
+
+impl Calls {
+    /// Counts the selected traces of a store, by position. O(n log n).
+    pub fn new(store: &SpanStore, family: &Family, counts: impl Fn(usize) -> bool) -> Self {
+        let mut calls = Self::default();
+        let roots = family.roots();
+        let root_of = |trace: u32| roots[trace as usize].map(|root| Operation::of(store.span(root as usize)));
+        let weights = Sampling::new(store).evened(store, family, |trace| counts(trace).then_some(0));
+        let counts = |trace: usize| counts(trace) && weights[trace] > 0.0;
+        let (kinds, shapes) = (RequestKinds::new(store), Shapes::new(store));
+        let kind = |root: StoredSpan<'_>| hashed(root.service_text()) ^ u64::from(kinds.of(root));
+        let kinds: Vec<u64> = roots.iter().map(|root| root.map_or(0, |root| kind(store.span(root as usize)))).collect();
+        let part = |call: &Made| {
+            kinds[call.trace as usize] ^ shapes.of(store.span(call.span as usize)).map_or(0, |shape| hashed(shape))
+        };
+        for (trace, start) in store.trace_starts().into_iter().enumerate().filter(|(trace, _)| counts(*trace)) {
+            let start = start.unwrap_or(calls.traces.end_ns);
+            calls.traces = calls.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
+            if let Some(root) = root_of(trace as u32) {
+                *calls.roots.entry(root.text(store)).or_default() += 1;
+            }
+        }
+        let counted = store.iter().filter(|span| counts(span.trace()));
+        let made = counted.flat_map(|span| made(family, span));
+        for (CallKind { caller, callee }, made) in grouped(made) {
+            let caller = caller.map(|caller| store.text(caller).to_owned());
+            calls.groups.insert(CallKind { caller, callee: callee.text(store) }, group(store, made, root_of, part));
+        }
+        calls
+    }
+}
+
+/// A span as a call of its operation, and as a call between services if it is one.
+fn made<'a>(family: &Family, span: StoredSpan<'a>) -> impl Iterator<Item = (CallKind<Sym>, Made)> + use<'a> {
+    let made = |caller, latency: Option<u64>, failed| {
+        let made = Made { trace: span.trace() as u32, span: span.index() as u32, latency, failed };
+        (CallKind { caller, callee: Operation::of(span) }, made)
+    };
+    let between = |span: StoredSpan<'a>| Call::to(span, family).filter(|call| call.is_between_services());
+    // The name of a client span is often that of the protocol. It counts as a call of what it calls.
+    let mut children = family.children(span.index()).iter().map(|&child| span.store().span(child as usize));
+    let is_caller = span.kind() == SpanKind::Client && children.any(|child| between(child).is_some());
+    let own = (!is_caller).then(|| made(None, span.is_timed().then(|| span.duration()), span.has_failed()));
+    own.into_iter()
+        .chain(between(span).map(|call| made(Some(call.caller.service()), call.latency(), call.has_failed())))
+}
+
+fn group(
+    store: &SpanStore,
+    mut made: Vec<Made>,
+    root_of: impl Fn(u32) -> Option<Operation>,
+    part: impl Fn(&Made) -> u64,
+) -> Group {
+    let (mut group, mut by_root) = (Group::default(), BTreeMap::<_, PerTrace>::new());
+    made.order_by_number(|call| (call.trace, call.span));
+    for calls in made.chunk_by(|a, b| a.trace == b.trace) {
+        group.stats.traces += 1;
+        if let Some(root) = root_of(calls[0].trace) {
+            let number = calls.len() as f64;
+            let per_trace = by_root.entry(root).or_default();
+            per_trace.sum += number;
+            per_trace.squares += number * number;
+        }
+    }
+    group.by_root = by_root.into_iter().map(|(root, per_trace)| (root.text(store), per_trace)).collect();
+    let failed = made.iter().find(|call| call.failed);
+    group.failed = failed.map(|call| span_ref(store, call.span as usize));
+    group.stats.errors = made.iter().filter(|call| call.failed).count() as u64;
+    group.stats.calls = made.len() as u64;
+    made.order_by_number(|call| call.latency);
+    let slow = &made[nearest_rank(0.9, made.len() as u64) as usize];
+    group.slow = span_ref(store, slow.span as usize);
+    for call in &made {
+        let part = group.parts.entry(part(call)).or_default();
+        part.calls += 1;
+        part.errors += u64::from(call.failed);
+        part.durations.extend(call.latency);
+    }
+    group.with_durations(made.iter().filter_map(|call| call.latency).collect())
+}

@@ -1,0 +1,364 @@
+//! Conditions on spans: `service == "cart" and duration > "2s"`.
+//!
+//! Names are looked up when the condition is built: a service, an operation or a kind that is not in the
+//! data is an error, not a condition that no span meets. So is an attribute that no span has, if its key looks like a typo or an old name.
+//!
+//! A condition on a span has three answers: it is unknown while the span has not ended or if its attributes were dropped.
+
+pub mod syntax;
+
+use self::syntax::{Node, NodeKind as Syntax, Operator, SyntaxError};
+use crate::registry::suggest;
+use crate::statistics::sorted;
+use crate::store::{Any, SpanStore, StatusCode, StoredSpan, Sym};
+use crate::units::nanoseconds;
+use globset::{Glob, GlobMatcher};
+
+/// A condition whose names have been looked up.
+#[doc(hidden)]
+pub enum Condition {
+    Any(Vec<Condition>),
+    All(Vec<Condition>),
+    Not(Box<Condition>),
+    /// The spans of an operation or a service.
+    Named(Name),
+    Text(Field, bool, Pattern),
+    Has(Sym),
+    Failed,
+    Duration(Operator, f64),
+    Number(Sym, Operator, f64),
+    /// An attribute that occurs in no span.
+    Never,
+}
+
+/// A name that occurs in the data.
+#[doc(hidden)]
+pub enum Name {
+    Operation(Sym),
+    Service(Sym),
+}
+
+#[doc(hidden)]
+pub enum Field {
+    Service,
+    Operation,
+    Kind,
+    Status,
+    Attribute(Sym),
+}
+
+#[doc(hidden)]
+pub enum Pattern {
+    Is(String),
+    Like(GlobMatcher),
+}
+
+impl Pattern {
+    fn matches(&self, text: &str) -> bool {
+        match self {
+            Self::Is(expected) => expected == text,
+            Self::Like(glob) => glob.is_match(text),
+        }
+    }
+}
+
+/// The names that occur in a store.
+#[doc(hidden)]
+pub struct Names<'a> {
+    pub store: &'a SpanStore,
+    pub services: Vec<Sym>,
+    pub operations: Vec<Sym>,
+}
+
+impl<'a> Names<'a> {
+    #[doc(hidden)]
+    pub fn new(store: &'a SpanStore) -> Self {
+        let distinct = |of: fn(StoredSpan<'a>) -> Sym| {
+            let mut seen = vec![false; store.strings().len()];
+            sorted(store.iter().map(of).filter(|sym| !std::mem::replace(&mut seen[sym.index()], true)))
+        };
+        Self { store, services: distinct(StoredSpan::service), operations: distinct(StoredSpan::name) }
+    }
+
+    fn known(&self, what: &str, all: &[Sym], name: &str, at: usize) -> Result<Sym, SyntaxError> {
+        let found = all.iter().copied().find(|sym| self.store.text(*sym) == name);
+        found.ok_or_else(|| {
+            let known = suggest(name, all.iter().map(|sym| self.store.text(*sym)));
+            (at, format!("no {what} `{name}` in the traces{known}"))
+        })
+    }
+
+    #[doc(hidden)]
+    pub fn service(&self, name: &str, at: usize) -> Result<Sym, SyntaxError> {
+        self.known("service", &self.services, name, at)
+    }
+
+    #[doc(hidden)]
+    pub fn operation(&self, name: &str, at: usize) -> Result<Sym, SyntaxError> {
+        self.known("operation", &self.operations, name, at)
+    }
+
+    /// The key of an attribute; `None` if no span has it, which is an error if one edit makes it a key that spans have:
+    /// attributes such as `error.type` are absent while all is well.
+    fn attribute(&self, key: &str, at: usize) -> Result<Option<Sym>, SyntaxError> {
+        if let Some(sym) = self.store.key(key) {
+            return Ok(Some(sym));
+        }
+        match attribute_keys(self.store).into_iter().find(|known| is_similar(known, key)) {
+            Some(similar) => Err((at, format!("no span has the attribute `{key}`; did you mean `{similar}`?"))),
+            None => Ok(None),
+        }
+    }
+
+    /// Resolves a name as an operation or a service; an error if it is both.
+    #[doc(hidden)]
+    pub fn either(&self, name: &str, at: usize) -> Result<Name, SyntaxError> {
+        match (self.operation(name, at), self.service(name, at)) {
+            (Ok(_), Ok(_)) => Err((
+                at,
+                format!(
+                    "`{name}` is both a service and an operation; write service == \"{name}\" or operation == \"{name}\""
+                ),
+            )),
+            (Ok(sym), Err(_)) => Ok(Name::Operation(sym)),
+            (Err(_), Ok(sym)) => Ok(Name::Service(sym)),
+            (Err(_), Err(_)) => {
+                let all: Vec<Sym> = self.services.iter().chain(&self.operations).copied().collect();
+                self.known("service or operation", &all, name, at).map(Name::Operation)
+            }
+        }
+    }
+}
+
+/// The keys of all attributes of spans and of their resources, in order of first appearance. O(attributes).
+pub fn attribute_keys(store: &SpanStore) -> Vec<&str> {
+    let mut seen = vec![false; store.strings().len()];
+    let rows = store.iter().flat_map(|span| [span.attributes(), span.resource().attributes]);
+    let keys = rows.flat_map(|rows| store.attributes().pairs(rows)).map(|(key, _)| key);
+    keys.filter(|key| !std::mem::replace(&mut seen[key.index()], true)).map(|key| store.text(key)).collect()
+}
+
+/// Attributes that OpenTelemetry's semantic conventions renamed.
+const RENAMED: [(&str, &str); 18] = [
+    ("db.name", "db.namespace"),
+    ("db.operation", "db.operation.name"),
+    ("db.statement", "db.query.text"),
+    ("db.system", "db.system.name"),
+    ("http.method", "http.request.method"),
+    ("http.scheme", "url.scheme"),
+    ("http.status_code", "http.response.status_code"),
+    ("http.target", "url.path"),
+    ("http.url", "url.full"),
+    ("http.user_agent", "user_agent.original"),
+    ("net.peer.name", "server.address"),
+    ("net.peer.port", "server.port"),
+    ("peer.service", "service.peer.name"),
+    ("rpc.grpc.status_code", "rpc.response.status_code"),
+    ("rpc.grpc.status_code", "rpc.status_code"),
+    ("rpc.response.status_code", "rpc.status_code"),
+    ("rpc.system", "rpc.system.name"),
+    ("deployment.environment", "deployment.environment.name"),
+];
+
+/// Whether one key was probably meant as the other: one edit away, the same but for case and separators, or renamed.
+#[doc(hidden)]
+pub fn is_similar(known: &str, key: &str) -> bool {
+    let plain = |key: &str| key.to_lowercase().replace(['.', '_', '-'], "");
+    strsim::osa_distance(known, key) == 1
+        || plain(known) == plain(key)
+        || RENAMED.contains(&(known, key))
+        || RENAMED.contains(&(key, known))
+}
+
+/// A condition as a function of the spans of a store: see [`Condition::answer`].
+#[doc(hidden)]
+pub fn predicate<'a>(
+    node: &Node,
+    store: &'a SpanStore,
+) -> Result<impl Fn(StoredSpan<'_>) -> Option<bool> + Sync + use<'a>, SyntaxError> {
+    let condition = condition(node, &Names::new(store))?;
+    Ok(move |span: StoredSpan<'_>| condition.answer(store, span))
+}
+
+/// Builds a condition from a node.
+#[doc(hidden)]
+pub fn condition(node: &Node, names: &Names<'_>) -> Result<Condition, SyntaxError> {
+    let each = |nodes: &[Node]| nodes.iter().map(|node| condition(node, names)).collect::<Result<Vec<_>, _>>();
+    match &node.kind {
+        Syntax::Or(parts) => Ok(Condition::Any(each(parts)?)),
+        Syntax::And(parts) => Ok(Condition::All(each(parts)?)),
+        Syntax::Not(inner) => Ok(Condition::Not(Box::new(condition(inner, names)?))),
+        Syntax::Text(name) => Ok(Condition::Named(names.either(name, node.at)?)),
+        Syntax::Call(name, arguments) if name == "attribute" => {
+            let key = attribute_key(node, arguments)?;
+            Ok(names.attribute(key, node.at)?.map_or(Condition::Never, Condition::Has))
+        }
+        Syntax::Call(name, arguments) if name == "failed" && arguments.is_empty() => Ok(Condition::Failed),
+        Syntax::Compare(operator, left, right) => comparison(*operator, left, right, names),
+        Syntax::Call(name, _) => Err((node.at, format!("expected a comparison, as in {name} == \"…\""))),
+        Syntax::Number(..) => {
+            Err((node.at, "expected a condition, such as status == \"error\"; found a number".to_owned()))
+        }
+    }
+}
+
+fn attribute_key<'n>(node: &Node, arguments: &'n [Node]) -> Result<&'n str, SyntaxError> {
+    match arguments {
+        [Node { kind: Syntax::Text(key), .. }] => Ok(key),
+        _ => Err((node.at, "expected the attribute's key, as in attribute(\"http.route\")".to_owned())),
+    }
+}
+
+const FIELDS: [&str; 6] = ["service", "operation", "kind", "status", "duration", "attribute"];
+
+fn comparison(operator: Operator, left: &Node, right: &Node, names: &Names<'_>) -> Result<Condition, SyntaxError> {
+    let Syntax::Call(field, arguments) = &left.kind else {
+        return Err((left.at, format!("expected one of {} before `{}`", FIELDS.join(", "), operator.sign())));
+    };
+    if field == "duration" {
+        let nanos = duration(right)?;
+        if operator == Operator::Like {
+            return Err((left.at, "`~` compares text; compare a duration with <, <=, >, >=, == or !=".to_owned()));
+        }
+        return Ok(Condition::Duration(operator, nanos));
+    }
+    let attribute = match &**field {
+        "attribute" => Some(attribute_key(left, arguments)?),
+        known if FIELDS.contains(&known) && arguments.is_empty() => None,
+        _ => {
+            let known = suggest(field, FIELDS);
+            return Err((left.at, format!("a span has no field `{field}`{known}")));
+        }
+    };
+    let sym = attribute.map(|key| names.attribute(key, left.at)).transpose()?;
+    if let (Some(sym), Syntax::Number(number, unit)) = (sym, &right.kind) {
+        if !unit.is_empty() {
+            return Err((right.at, "expected a number without a unit: attributes have none".to_owned()));
+        }
+        if number.abs() >= 2_f64.powi(53) && matches!(operator, Operator::Equal | Operator::NotEqual) {
+            return Err((right.at, "expected quotes around a number this large, which compares it exactly".to_owned()));
+        }
+        return Ok(sym.map_or(Condition::Never, |sym| Condition::Number(sym, operator, *number)));
+    }
+    let Syntax::Text(text) = &right.kind else {
+        return Err((right.at, format!("expected text in quotes to compare `{field}` with")));
+    };
+    let pattern = match operator {
+        Operator::Equal | Operator::NotEqual => Pattern::Is(text.clone()),
+        Operator::Like => {
+            Pattern::Like(Glob::new(text).map_err(|error| (right.at, error.to_string()))?.compile_matcher())
+        }
+        _ => return Err((left.at, format!("`{field}` is text; compare it with ==, != or ~"))),
+    };
+    let field = match (&**field, sym) {
+        (_, Some(Some(sym))) => Field::Attribute(sym),
+        (_, Some(None)) if operator == Operator::NotEqual => return Ok(Condition::Not(Box::new(Condition::Never))),
+        (_, Some(None)) => return Ok(Condition::Never),
+        ("service", _) => Field::Service,
+        ("operation", _) => Field::Operation,
+        ("kind", _) => Field::Kind,
+        _ => Field::Status,
+    };
+    known_text(&field, &pattern, text, right.at, names)?;
+    Ok(Condition::Text(field, operator != Operator::NotEqual, pattern))
+}
+
+/// Checks that the text matches at least one span.
+fn known_text(field: &Field, pattern: &Pattern, text: &str, at: usize, names: &Names<'_>) -> Result<(), SyntaxError> {
+    let texts = |all: &[Sym]| all.iter().map(|sym| names.store.text(*sym)).collect::<Vec<_>>();
+    let (what, known) = match field {
+        Field::Service => ("service", texts(&names.services)),
+        Field::Operation => ("operation", texts(&names.operations)),
+        Field::Kind => ("kind", vec!["internal", "server", "client", "producer", "consumer", "unspecified"]),
+        Field::Status => ("status", vec!["unset", "ok", "error"]),
+        Field::Attribute(_) => return Ok(()),
+    };
+    if known.iter().any(|known| pattern.matches(known)) {
+        return Ok(());
+    }
+    Err((at, format!("no {what} `{text}`{}", suggest(text, known))))
+}
+
+/// A duration in nanoseconds: `2s`, or the same in quotes.
+#[doc(hidden)]
+pub fn duration(node: &Node) -> Result<f64, SyntaxError> {
+    let nanos = match &node.kind {
+        Syntax::Number(number, unit) => nanoseconds(&format!("{number}{unit}")),
+        Syntax::Text(text) => nanoseconds(text.trim_matches(['(', ')', ' '])),
+        _ => None,
+    };
+    nanos.ok_or_else(|| (node.at, "expected a duration with a unit, such as 500ms or \"2s\"".to_owned()))
+}
+
+impl Condition {
+    /// Whether a span certainly meets the condition.
+    #[doc(hidden)]
+    pub fn meets(&self, store: &SpanStore, span: StoredSpan<'_>) -> bool {
+        self.answer(store, span) == Some(true)
+    }
+
+    /// Whether a span meets it; `None` if that depends on data that the span lacks.
+    #[doc(hidden)]
+    pub fn answer(&self, store: &SpanStore, span: StoredSpan<'_>) -> Option<bool> {
+        let is_open = span.end() == 0;
+        let of_attribute = |answer: Option<bool>| answer.or((span.dropped()[0] == 0).then_some(false));
+        match self {
+            Self::Any(parts) => all(parts, |part| part.answer(store, span).map(|answer| !answer)).map(|none| !none),
+            Self::All(parts) => all(parts, |part| part.answer(store, span)),
+            Self::Not(inner) => inner.answer(store, span).map(|answer| !answer),
+            Self::Named(Name::Operation(sym)) => Some(span.name() == *sym),
+            Self::Named(Name::Service(sym)) => Some(span.service() == *sym),
+            Self::Has(key) => of_attribute(attribute(store, span, *key).map(|_| true)),
+            Self::Failed if is_open && span.status() == StatusCode::Unset => span.has_failed().then_some(true),
+            Self::Failed => Some(span.has_failed()),
+            Self::Duration(..) if !span.is_timed() => None,
+            Self::Duration(operator, nanos) => Some(operator.holds(span.duration() as f64, *nanos)),
+            Self::Number(key, operator, number) => {
+                of_attribute(attribute(store, span, *key).map(|value| match value {
+                    Any::Int(value) => operator.holds(value as f64, *number),
+                    Any::Double(value) => operator.holds(value, *number),
+                    Any::Str(sym) => store.text(sym).parse().is_ok_and(|value| operator.holds(value, *number)),
+                    _ => false,
+                }))
+            }
+            Self::Text(Field::Status, ..) if is_open && span.status() == StatusCode::Unset => None,
+            Self::Text(field, wanted, pattern) => match (text_of(field, store, span), field) {
+                (Some(text), _) => Some(pattern.matches(&text) == *wanted),
+                (None, Field::Attribute(key)) if attribute(store, span, *key).is_none() => {
+                    (span.dropped()[0] == 0).then_some(!wanted)
+                }
+                (None, _) => Some(!wanted),
+            },
+            Self::Never => of_attribute(None),
+        }
+    }
+}
+
+/// Whether all parts are true: false if one is false, otherwise unknown if one is unknown.
+fn all(parts: &[Condition], answer: impl Fn(&Condition) -> Option<bool>) -> Option<bool> {
+    let answers: Vec<Option<bool>> = parts.iter().map(answer).collect();
+    if answers.contains(&Some(false)) { Some(false) } else { answers.iter().all(Option::is_some).then_some(true) }
+}
+
+/// An attribute of the span, or else of its resource.
+#[doc(hidden)]
+pub fn attribute(store: &SpanStore, span: StoredSpan<'_>, key: Sym) -> Option<Any> {
+    let attributes = store.attributes();
+    attributes.find(span.attributes(), key).or_else(|| attributes.find(span.resource().attributes, key))
+}
+
+fn text_of(field: &Field, store: &SpanStore, span: StoredSpan<'_>) -> Option<String> {
+    Some(match field {
+        Field::Service => span.service_text().to_owned(),
+        Field::Operation => span.name_text().to_owned(),
+        Field::Kind => span.kind().id().to_owned(),
+        Field::Status => span.status().id().to_owned(),
+        Field::Attribute(key) => match attribute(store, span, *key)? {
+            Any::Str(sym) => store.text(sym).to_owned(),
+            Any::Bool(value) => value.to_string(),
+            Any::Int(value) => value.to_string(),
+            Any::Double(value) => value.to_string(),
+            _ => return None,
+        },
+    })
+}

@@ -1,0 +1,208 @@
+//! Detectors: find problems in traces. Each detector is one file and one line in [`ALL`].
+//!
+//! A detector counts what it needs in a group of complete traces ([`Detector::tally`]) and then judges the counts
+//! ([`Detector::judge`]). Tallies can be merged, so the findings are the same for one file, for parts of it that were
+//! read separately, and for the windows of a live stream. Traces that link to each other, that record exact events of the
+//! same run, or in which the nodes of one consensus system take part, must be in the same group.
+
+mod consensus;
+mod errors;
+mod group;
+mod instrumentation;
+mod latency;
+mod pairs;
+mod settings;
+mod tally;
+
+pub use consensus::{CONSENSUS_TERMS, ConsensusTerm};
+pub use settings::{Settings, Threshold, Thresholds};
+pub use tally::Tally;
+
+use crate::calls::{Call, Family, Operation, ServiceGraph};
+use crate::causal::CausalOutline;
+use crate::outcome::{Finding, Severity, SpanRef};
+use crate::registry::Entry;
+use crate::store::SpanStore;
+use causet_checkers::order::Sort;
+use consensus::Cluster;
+use rayon::prelude::*;
+use serde::{Deserialize, Serialize};
+use settings::threshold;
+use std::collections::BTreeMap;
+use tally::Period;
+
+/// What detectors need.
+mod prelude {
+    pub(super) use super::group::*;
+    pub(super) use super::tally::*;
+    pub(super) use super::{Detector, Tally, Thresholds, View, threshold};
+    pub(super) use crate::outcome::{Evidence, Finding, Severity};
+    pub(super) use crate::registry::Entry;
+}
+
+/// All detectors, in the order in which they run.
+pub static ALL: &[Detector] = &[
+    errors::error_status::DETECTOR,
+    latency::high_latency::DETECTOR,
+    errors::retry_storm::DETECTOR,
+    latency::n_plus_one::DETECTOR,
+    errors::timeout::DETECTOR,
+    errors::wasted_work::DETECTOR,
+    errors::exception_cascade::DETECTOR,
+    latency::queueing::DETECTOR,
+    latency::cold_start::DETECTOR,
+    latency::sequential_calls::DETECTOR,
+    latency::concurrency_limit::DETECTOR,
+    latency::fan_out::DETECTOR,
+    latency::cyclic_calls::DETECTOR,
+    latency::hot_key::DETECTOR,
+    consensus::two_leaders::DETECTOR,
+    consensus::stale_leader_reads::DETECTOR,
+    consensus::commit_stall::DETECTOR,
+    consensus::leader_flapping::DETECTOR,
+    consensus::election_storm::DETECTOR,
+    consensus::slow_follower::DETECTOR,
+    instrumentation::orphan_spans::DETECTOR,
+    instrumentation::broken_propagation::DETECTOR,
+    instrumentation::clock_skew::DETECTOR,
+    instrumentation::clock_disagreement::DETECTOR,
+];
+
+/// A group of complete traces.
+pub struct View<'a> {
+    store: &'a SpanStore,
+    graph: &'a CausalOutline,
+    /// The number of spans of each operation, with all peers together, and when they started.
+    operations: Vec<(Operation, (u64, Period))>,
+    services: ServiceGraph,
+    /// The calls from one process to another: the positions of the caller's span and of the callee's.
+    calls: Vec<(u32, u32)>,
+    clusters: Vec<Cluster>,
+}
+
+impl<'a> View<'a> {
+    /// Collects what several detectors need. O(spans).
+    pub fn new(store: &'a SpanStore, graph: &'a CausalOutline, settings: &Settings) -> Self {
+        let calls =
+            Call::all(store, graph.family()).map(|call| (call.caller.index() as u32, call.callee.index() as u32));
+        let spans = store.iter().map(|span| (span.index(), span));
+        let count = |(calls, period): &mut (u64, Period), span| {
+            *calls += 1;
+            period.add(span);
+        };
+        let mut view = Self {
+            store,
+            graph,
+            operations: graph.family().operations(store).collected_by_name(spans, count).collect(),
+            services: ServiceGraph::default(),
+            calls: calls.collect(),
+            clusters: consensus::clusters(store, settings),
+        };
+        view.services = ServiceGraph::of(store, view.calls());
+        view
+    }
+
+    fn calls(&self) -> impl Iterator<Item = Call<'a>> + '_ {
+        let span = |at: u32| self.store.span(at as usize);
+        self.calls.iter().map(move |&(caller, callee)| Call { caller: span(caller), callee: span(callee) })
+    }
+}
+
+/// The services whose instances are the nodes of a consensus system.
+#[doc(hidden)]
+pub fn consensus_services(store: &SpanStore, settings: &Settings) -> Vec<String> {
+    consensus::clusters(store, settings).iter().map(|cluster| store.text(cluster.service).to_owned()).collect()
+}
+
+/// Finds one kind of problem.
+pub struct Detector {
+    /// Its registry entry.
+    pub entry: Entry,
+    /// Its thresholds, with their defaults.
+    pub thresholds: &'static [Threshold],
+    /// Counts what `judge` needs. Only tallies made with the same thresholds can be merged.
+    pub tally: fn(&View<'_>, &Thresholds) -> Tally,
+    /// Counts what `judge` needs of the selected spans in normal operation. Most detectors use no reference.
+    pub reference: Option<ReferenceTally>,
+    /// The findings of a tally, compared with that of normal operation, which is empty without a reference.
+    pub judge: fn(&Tally, &Tally, &Thresholds) -> Vec<Finding>,
+}
+
+/// Counts the spans of a store that are selected by position.
+pub type ReferenceTally = fn(&SpanStore, &Family, &dyn Fn(usize) -> bool) -> Tally;
+
+/// The detector with this id.
+pub fn by_id(id: &str) -> Option<&'static Detector> {
+    ALL.iter().find(|detector| detector.entry.id == id)
+}
+
+/// The tallies of all detectors for a group of complete traces. Only the same version reads their serialized form.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Tallies(Vec<Tally>);
+
+impl Tallies {
+    /// Makes the tallies of all detectors.
+    pub fn new(view: &View<'_>, settings: &Settings) -> Self {
+        Self(ALL.par_iter().map(|detector| (detector.tally)(view, &settings.of(detector))).collect())
+    }
+
+    /// Makes tallies of traces in normal operation, for use as a reference; `counts` selects spans by position. Any
+    /// tallies can be used as a reference, but these are faster to make, because they do not need the causal order.
+    pub fn reference(store: &SpanStore, family: &Family, counts: impl Fn(usize) -> bool) -> Self {
+        let reference = |detector: &Detector| detector.reference.map(|reference| reference(store, family, &counts));
+        Self(ALL.iter().map(|detector| reference(detector).unwrap_or_default()).collect())
+    }
+
+    /// Merges the tallies of other traces, which must have been made with the same settings.
+    pub fn merge(&mut self, other: Self) {
+        self.0.resize(ALL.len(), Tally::default());
+        self.0.iter_mut().zip(other.0).for_each(|(ours, theirs)| ours.merge(theirs));
+    }
+
+    /// The findings of all detectors, compared with a reference if there is one; sorted by [`rank`].
+    pub fn judge(&self, reference: Option<&Self>, settings: &Settings) -> Vec<Finding> {
+        let nothing = Tally::default();
+        let judged = ALL.iter().zip(&self.0).enumerate().flat_map(|(at, (detector, tally))| {
+            let reference = reference.and_then(|reference| reference.0.get(at)).unwrap_or(&nothing);
+            (detector.judge)(tally, reference, &settings.of(detector))
+        });
+        let mut findings: Vec<Finding> = judged.collect();
+        rank(&mut findings);
+        findings
+    }
+}
+
+/// Sorts findings by severity and then by count. An error comes before the errors that it caused in callers, even if
+/// those are more severe, and before an equal one that caused fewer.
+pub fn rank(findings: &mut [Finding]) {
+    let place = |span: &SpanRef| (span.service.clone(), span.operation.clone());
+    let mut caused: BTreeMap<(String, String), (Severity, usize)> = BTreeMap::new();
+    for finding in findings.iter() {
+        if let Some(cause) = &finding.cause {
+            let (worst, effects) = caused.entry(place(cause)).or_default();
+            *effects += 1;
+            *worst = finding.severity.max(*worst);
+        }
+    }
+    findings.order_by_key(|finding| {
+        let origins = finding.evidence.iter().find(|number| number.name == errors::error_status::ORIGINS_NAME);
+        let caused = origins.and_then(|_| caused.get(&place(&finding.span)));
+        let severity = caused.map_or(finding.severity, |(worst, _)| finding.severity.max(*worst));
+        let weight = origins.map_or(finding.count, |origins| origins.value as u64);
+        std::cmp::Reverse((severity, weight, finding.count, caused.map(|(_, effects)| *effects)))
+    });
+}
+
+/// Runs all detectors on one group of traces.
+pub fn detect(view: &View<'_>, reference: Option<&Tallies>, settings: &Settings) -> Vec<Finding> {
+    Tallies::new(view, settings).judge(reference, settings)
+}
+
+/// Runs one detector on a store.
+#[cfg(test)]
+fn found_by(detector: &Detector, store: &SpanStore) -> Vec<Finding> {
+    let (graph, settings) = (CausalOutline::new(store), Settings::default());
+    let thresholds = settings.of(detector);
+    let tally = (detector.tally)(&View::new(store, &graph, &settings), &thresholds);
+    (detector.judge)(&tally, &Tally::default(), &thresholds)
+}

@@ -1,0 +1,164 @@
+//! The operations of spans before they become a history, and what could not be turned into operations.
+
+use super::commands::Connections;
+use super::{Extracted, Reader, SpanOperation};
+use crate::store::StoredSpan;
+use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
+use causet_checkers::order::Sort;
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// An operation with its span and its interval.
+pub(super) struct Draft {
+    pub span: usize,
+    pub call: i64,
+    pub ret: Option<i64>,
+    pub operation: SpanOperation,
+}
+
+/// A span because of which some keys can't be said to hold.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Doubt {
+    pub span: usize,
+    /// The keys, as far as they are known.
+    pub keys: Vec<Value>,
+    pub reason: String,
+    /// Whether the span may have changed the keys, so that they can't be violated either.
+    pub changes_state: bool,
+    /// Whether it may also have changed keys that later spans use.
+    pub reaches_any_key: bool,
+}
+
+impl Doubt {
+    /// A violation of these keys would still be real.
+    #[doc(hidden)]
+    pub fn unverified(span: usize, keys: Vec<Value>, reason: String) -> Self {
+        Self { span, keys, reason, changes_state: false, reaches_any_key: false }
+    }
+
+    pub(super) fn unknown_state(span: usize, keys: Vec<Value>, reason: String) -> Self {
+        Self { changes_state: true, ..Self::unverified(span, keys, reason) }
+    }
+}
+
+/// Where an operation of a stream ran. Operations on one key may be on different objects if their origins differ.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Origin {
+    /// The database or the consumer group.
+    pub domain: String,
+    pub server: String,
+    /// Whether the server acknowledged a write.
+    pub is_writable: bool,
+}
+
+/// What is remembered between the parts of a stream of spans.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct Stream {
+    pub(super) connections: Connections,
+}
+
+/// All that the spans of a store say about operations.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct Extraction {
+    pub(super) drafts: Vec<Draft>,
+    /// As in [`Extracted`].
+    pub refused: Vec<(usize, String)>,
+    pub blind: Vec<String>,
+    pub idle: Option<String>,
+    pub conflict: Option<(usize, String, String)>,
+    /// In order of their spans.
+    pub doubts: Vec<Doubt>,
+    /// By span: what was assumed to make its operation.
+    pub assumptions: BTreeMap<usize, Vec<Cow<'static, str>>>,
+    /// Only of a stream, whose keys have their plain names: where each key was used.
+    pub origins: Vec<(Value, Origin)>,
+    /// Only of a stream: the keys that got a deadline.
+    pub expiring: Vec<Value>,
+}
+
+impl Extraction {
+    pub(super) fn add(&mut self, reader: &Reader<'_>, span: StoredSpan<'_>, operation: SpanOperation) {
+        match reader.interval(span) {
+            Ok((call, ret)) if ret.is_some_and(|ret| ret < call) => {
+                let SpanOperation { function, process, .. } = operation;
+                self.refused
+                    .push((span.index(), format!("`{function}` of process {process} returns before it was called")));
+            }
+            Ok((call, ret)) => self.drafts.push(Draft { span: span.index(), call, ret, operation }),
+            Err(reason) => self.refused.push((span.index(), reason)),
+        }
+    }
+
+    pub(super) fn assume(&mut self, span: usize, text: impl Into<Cow<'static, str>>) {
+        self.assumptions.entry(span).or_default().push(text.into());
+    }
+
+    /// Orders everything by span, and removes the operations on keys whose state is unknown.
+    pub(super) fn finish(&mut self) {
+        self.doubts.order_by_number(|doubt| doubt.span);
+        self.refused.sort();
+        self.refused.dedup();
+        let unknown: BTreeSet<&Value> =
+            self.doubts.iter().filter(|doubt| doubt.changes_state).flat_map(|doubt| &doubt.keys).collect();
+        self.drafts.retain(|draft| !unknown.contains(&draft.operation.key));
+        if !self.drafts.is_sorted_by_key(|draft| draft.span) {
+            self.drafts.order_by_number(|draft| draft.span);
+        }
+    }
+
+    /// The history. Its positions are those of the spans.
+    #[doc(hidden)]
+    pub fn history(&self) -> History {
+        self.build(false)
+    }
+
+    /// The history if the outputs of spans with the status error are real responses.
+    #[doc(hidden)]
+    pub fn history_with_disputed_outputs(&self) -> History {
+        self.build(true)
+    }
+
+    /// The spans and keys of the operations that have the status error and an output.
+    #[doc(hidden)]
+    pub fn disputed(&self) -> impl Iterator<Item = (usize, &Value)> {
+        let disputed = self.drafts.iter().filter(|draft| draft.operation.disputed_output.is_some());
+        disputed.map(|draft| (draft.span, &draft.operation.key))
+    }
+
+    fn build(&self, trusts_outputs: bool) -> History {
+        let mut builder = HistoryBuilder::new();
+        for Draft { span, call, ret, operation } in &self.drafts {
+            let SpanOperation { process, function, key, input, completion, disputed_output } = operation;
+            let trusted = disputed_output.clone().filter(|_| trusts_outputs);
+            let completion = trusted.map_or_else(|| completion.clone(), Completion::Ok);
+            let (key, input) = (key.clone(), input.clone());
+            builder.set_position(*span as u64);
+            // `add` has checked the interval.
+            let _ = builder.operation(Complete { process, function, key, input, call: *call, ret: *ret, completion });
+        }
+        builder.finish()
+    }
+
+    /// The spans that did not become operations as they are, each once, with the reason.
+    #[doc(hidden)]
+    pub fn unusable(&self) -> Vec<(usize, String)> {
+        let doubted = self.doubts.iter().map(|doubt| (doubt.span, doubt.reason.clone()));
+        let mut all: Vec<(usize, String)> = self.refused.iter().cloned().chain(doubted).collect();
+        all.order_by_number(|(span, _)| *span);
+        all.dedup_by_key(|(span, _)| *span);
+        all
+    }
+}
+
+impl From<Extraction> for Extracted {
+    fn from(extraction: Extraction) -> Self {
+        let (history, refused) = (extraction.history(), extraction.unusable());
+        let spans = (0..).map_while(|index| history.position(index)).map(|span| span as u32).collect();
+        let Extraction { blind, idle, conflict, .. } = extraction;
+        Self { history, spans, refused, blind, idle, conflict }
+    }
+}

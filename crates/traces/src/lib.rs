@@ -1,0 +1,22 @@
+//! The spans that Causet has read, and what it concludes from them: causal order, latency, findings and causes.
+//!
+//! Invariant: it knows no format of traces and opens no file. Everything that judges returns data, never text.
+//!
+//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+
+#[macro_use]
+extern crate causet_report;
+
+pub mod calls;
+pub mod causal;
+pub mod compare;
+pub mod conditions;
+pub mod detect;
+pub mod extract;
+pub mod latency;
+pub mod overview;
+pub mod root_cause;
+pub mod store;
+pub mod trace_context;
+
+use causet_report::{outcome, registry, statistics, units};

@@ -1,0 +1,283 @@
+//! Chooses the traces that the `html` page shows, and copies them with their attributes, events and critical paths.
+
+use super::extent;
+use crate::calls::waiting::aligned;
+use crate::calls::{Failures, Family};
+use crate::latency::{critical_path, self_times};
+use crate::outcome::{Exhibits, FullReport, Pairs, ShownSpan, ShownTrace};
+use crate::store::{Any, Rows, SpanStore, StoredSpan};
+use causet_checkers::order::Sort;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum number of spans of one trace, and the bytes of text after which its spans have no attributes.
+const SPANS: usize = 5_000;
+const TRACE_BYTES: usize = 3 << 20;
+/// Maximum number of attributes, events, links and critical intervals of a span, and of characters of a text.
+const ITEMS: usize = 100;
+const TEXT: usize = 2_000;
+/// Number of traces that are chosen because they are slow, and because they failed.
+const OF_A_KIND: usize = 20;
+/// Smaller timestamps are not wall-clock times.
+const SECOND: u64 = 1_000_000_000;
+
+/// How many traces are shown, and which ones besides those that a report names.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct Choice {
+    pub traces: usize,
+    /// Approximate size of all of them as text.
+    pub bytes: usize,
+    /// The latest traces; otherwise, traces from all times.
+    pub latest: bool,
+}
+
+/// Adds traces of a store: those that the report names, slow ones, failed ones, and a sample. O(n log n).
+#[doc(hidden)]
+pub fn exhibit_traces(store: &SpanStore, report: &FullReport, choice: Choice, exhibits: &mut Exhibits) {
+    let family = Family::new(store);
+    let (named, marked) = named(store, report);
+    let mut copier = Copier {
+        store,
+        family: &family,
+        failures: Failures::new(store),
+        selves: self_times(store, &family),
+        marked,
+        resources: BTreeMap::new(),
+        bytes: exhibits.traces.iter().flat_map(|trace| &trace.spans).map(size).sum(),
+    };
+    exhibits.stores.insert((store.traces().iter().min().copied(), store.traces().len()));
+    let mut known: BTreeSet<String> = exhibits.traces.iter().map(|trace| trace.id.clone()).collect();
+    // The traces of an earlier store must not take the room of those that the report names now.
+    let (traces, bytes) = (exhibits.traces.len().min(choice.traces / 10), copier.bytes.min(choice.bytes / 10));
+    let named = named.into_iter().map(|trace| (trace, choice.traces + traces, choice.bytes + bytes));
+    let others = others(store, &family, choice).into_iter().map(|trace| (trace, choice.traces, choice.bytes));
+    for ((trace, reason), traces, bytes) in named.chain(others) {
+        let has_room = exhibits.traces.len() < traces && copier.bytes < bytes;
+        if has_room && known.insert(format!("{:032x}", store.traces()[trace])) {
+            let shown = copier.trace(trace, &mut exhibits.resources);
+            exhibits.traces.push(ShownTrace { reason, ..shown });
+        }
+    }
+    exhibits.traces.order_by_number(|trace| trace.reason.is_empty());
+}
+
+/// The traces that a report names, the most important first, each with the reason; and the ids of the spans that it names.
+fn named(store: &SpanStore, report: &FullReport) -> (Vec<(usize, &'static str)>, BTreeSet<u64>) {
+    let analysis = &report.analysis;
+    // The trace id, if it is known, the span id, and the reason.
+    let mut wanted: Vec<(&str, &str, &'static str)> = Vec::new();
+    wanted.extend(analysis.trace.iter().map(|trace| (&*trace.trace_id, "", "selected")));
+    let steps = report.why.iter().flat_map(|why| &why.steps);
+    wanted.extend(steps.filter_map(|step| Some((step.trace_id.as_deref()?, step.span_id.as_deref()?, "explanation"))));
+    let operations = report.results.iter().flat_map(|result| &result.counterexamples).flat_map(|one| &one.operations);
+    wanted.extend(operations.filter_map(|operation| Some(("", operation.span_id.as_deref()?, "violation"))));
+    let causes = analysis.root_causes.iter().flat_map(|cause| &cause.exemplars).map(|span| (span, "cause"));
+    let expectations = report.gate.iter().flat_map(|gate| &gate.expectations).flat_map(|each| &each.exemplars);
+    let changes = report.diff.iter().chain(&analysis.changes).flat_map(|changes| &changes.calls);
+    let spans = causes
+        .chain(expectations.map(|span| (span, "expectation")))
+        .chain(analysis.findings.iter().map(|finding| (&finding.span, "finding")))
+        .chain(changes.filter(|call| !call.changed.is_empty()).map(|call| (&call.example, "change")))
+        .chain(analysis.findings.iter().flat_map(|finding| &finding.exemplars).map(|span| (span, "finding")));
+    wanted.extend(spans.map(|(span, reason)| (&*span.trace_id, &*span.span_id, reason)));
+    let marked: BTreeSet<u64> = wanted.iter().filter_map(|(_, span, _)| u64::from_str_radix(span, 16).ok()).collect();
+    let by_id: BTreeMap<u128, usize> = store.traces().iter().copied().zip(0..).collect();
+    let by_span: BTreeMap<u64, usize> =
+        store.iter().filter(|span| marked.contains(&span.id())).map(|span| (span.id(), span.trace())).collect();
+    let find = |(trace, span, reason): (&str, &str, &'static str)| match u128::from_str_radix(trace, 16) {
+        Ok(trace) => Some((*by_id.get(&trace)?, reason)),
+        Err(_) => Some((*by_span.get(&u64::from_str_radix(span, 16).ok()?)?, reason)),
+    };
+    (wanted.into_iter().filter_map(find).collect(), marked)
+}
+
+/// The slowest traces, some that failed, and then the sample.
+fn others(store: &SpanStore, family: &Family, choice: Choice) -> Vec<(usize, &'static str)> {
+    let mut roots: Vec<StoredSpan<'_>> = family.requests(store).collect();
+    roots.order_by_number(|root| Reverse(root.duration()));
+    let slow = roots.len().div_ceil(10).min(OF_A_KIND);
+    let mut chosen: Vec<_> = roots[..slow].iter().map(|root| (root.trace(), "slow")).collect();
+    roots.order_by_number(|root| Reverse(root.start()));
+    let failed: BTreeSet<usize> = store.iter().filter(|span| span.has_failed()).map(StoredSpan::trace).collect();
+    let failed = roots.iter().filter(|root| failed.contains(&root.trace()));
+    chosen.extend(failed.take(OF_A_KIND).map(|root| (root.trace(), "")));
+    let mut places: Vec<usize> = (0..roots.len()).collect();
+    if !choice.latest {
+        // Each beginning of this order is spread evenly.
+        places.order_by_number(|at| at.reverse_bits());
+    }
+    chosen.extend(places.into_iter().take(choice.traces).map(|at| (roots[at].trace(), "")));
+    chosen
+}
+
+/// The approximate size of a span as text.
+fn size(span: &ShownSpan) -> usize {
+    let of = |pairs: &Pairs| pairs.iter().map(|(key, value)| key.len() + value.len() + 8).sum::<usize>();
+    let events: usize = span.events.iter().map(|(_, name, pairs)| name.len() + 16 + of(pairs)).sum();
+    200 + span.service.len() + span.name.len() + of(&span.attributes) + of(&span.links) + events
+}
+
+struct Copier<'a> {
+    store: &'a SpanStore,
+    family: &'a Family,
+    failures: Failures,
+    selves: Vec<u64>,
+    /// The ids of the spans that the report names.
+    marked: BTreeSet<u64>,
+    /// By the index of a resource in the store: its index in the exhibits.
+    resources: BTreeMap<usize, usize>,
+    /// The size of everything that was copied.
+    bytes: usize,
+}
+
+impl Copier<'_> {
+    fn trace(&mut self, trace: usize, resources: &mut Vec<Pairs>) -> ShownTrace {
+        let (store, family) = (self.store, self.family);
+        let all = aligned(store, family, family.by_trace().of(trace as u32));
+        let (start, end) = extent(all.iter().copied());
+        let mut critical: BTreeMap<usize, Vec<(u64, u64)>> = BTreeMap::new();
+        for segment in family.roots()[trace].iter().flat_map(|root| critical_path(store, family, *root as usize)) {
+            critical.entry(segment.span).or_default().push((segment.from, segment.to));
+        }
+        let kept = self.telling(&all, &critical);
+        let by_start = |spans: &mut Vec<(usize, u32)>| {
+            spans.order_by_number(|&(span, _)| {
+                Reverse((store.span(span).start().saturating_add_signed(kept[&span]), span))
+            });
+        };
+        let mut todo: Vec<_> = kept.keys().filter(|span| family.parent(**span).is_none()).map(|at| (*at, 0)).collect();
+        by_start(&mut todo);
+        let (mut spans, before) = (Vec::with_capacity(kept.len()), self.bytes);
+        while let Some((at, depth)) = todo.pop() {
+            let since = |time: u64| time.saturating_add_signed(kept[&at]).saturating_sub(start);
+            let mut span = self.span(store.span(at), since, self.bytes - before < TRACE_BYTES);
+            let intervals = critical.get(&at).into_iter().flatten();
+            span.critical = intervals.take(SPANS).map(|&(from, to)| (since(from), since(to))).collect();
+            let children = family.children(at).iter().map(|child| (*child as usize, depth + 1));
+            let mut children: Vec<_> = children.filter(|(child, _)| kept.contains_key(child)).collect();
+            span.notes.extend(missing(family.children(at).len() - children.len(), "children"));
+            by_start(&mut children);
+            todo.extend(children);
+            self.bytes += size(&span);
+            spans.push(ShownSpan {
+                depth,
+                skew: kept[&at],
+                resource: self.resource(store.span(at), resources),
+                ..span
+            });
+        }
+        ShownTrace {
+            id: format!("{:032x}", store.traces()[trace]),
+            start: (end >= SECOND).then_some(start / 1_000_000),
+            duration: end - start,
+            total: all.len() as u64,
+            errors: all.iter().filter(|(span, _)| span.has_failed()).count() as u64,
+            reason: "",
+            spans,
+        }
+    }
+
+    /// The spans to show, with their offsets: those that are named, that failed or take much of the critical path, each
+    /// with its ancestors; then those nearest to the root.
+    fn telling(
+        &self,
+        all: &[(StoredSpan<'_>, i64)],
+        critical: &BTreeMap<usize, Vec<(u64, u64)>>,
+    ) -> BTreeMap<usize, i64> {
+        let time = |span: usize| critical.get(&span).into_iter().flatten().map(|(from, to)| to - from).sum::<u64>();
+        let mut spans: Vec<StoredSpan<'_>> = all.iter().map(|(span, _)| *span).collect();
+        let is_marked = |span: &StoredSpan<'_>| self.marked.contains(&span.id());
+        spans.order_by_key(|span| Reverse((is_marked(span), span.has_failed(), time(span.index()))));
+        let mut kept = BTreeSet::new();
+        let nearest = all.iter().map(|(span, _)| span.index());
+        for span in spans.iter().take(SPANS / 4).map(|span| span.index()).chain(nearest.take(SPANS)) {
+            let room = SPANS - kept.len();
+            let ancestors = std::iter::successors(Some(span), |at| self.family.parent(*at));
+            let lacking: Vec<usize> = ancestors.take_while(|at| !kept.contains(at)).take(room + 1).collect();
+            if lacking.len() <= room {
+                kept.extend(lacking);
+            }
+        }
+        all.iter().map(|(span, offset)| (span.index(), *offset)).filter(|(at, _)| kept.contains(at)).collect()
+    }
+
+    fn span(&self, span: StoredSpan<'_>, since: impl Fn(u64) -> u64, has_room: bool) -> ShownSpan {
+        let store = self.store;
+        let mut shown = ShownSpan {
+            id: format!("{:016x}", span.id()),
+            service: cut(span.service_text()),
+            name: cut(span.name_text()),
+            kind: span.kind().id(),
+            start: (span.start() > 0).then(|| since(span.start())),
+            duration: (span.end() > 0).then(|| span.duration()),
+            own: self.selves[span.index()],
+            error: span.has_failed().then(|| cut(&self.failures.reason(span))),
+            ..ShownSpan::default()
+        };
+        if span.parent() != 0 && self.family.parent(span.index()).is_none() {
+            shown.notes.push(format!("its parent {:016x} is missing, or is its descendant", span.parent()));
+        }
+        if !has_room && !self.marked.contains(&span.id()) {
+            shown.notes.push("attributes, events and links are omitted: the trace is too large".to_owned());
+            return shown;
+        }
+        shown.attributes = pairs(store, span.attributes());
+        let events = span.events().take(ITEMS);
+        shown.events = events
+            .map(|event| (since(event.time), cut(store.text(event.name)), pairs(store, event.attributes)))
+            .collect();
+        let links = span.links().take(ITEMS);
+        shown.links = links.map(|link| (format!("{:032x}", link.trace_id), format!("{:016x}", link.span_id))).collect();
+        shown.notes.extend(missing(span.events().len() - shown.events.len(), "events"));
+        shown.notes.extend(missing(span.links().len() - shown.links.len(), "links"));
+        shown
+    }
+
+    fn resource(&mut self, span: StoredSpan<'_>, resources: &mut Vec<Pairs>) -> usize {
+        *self.resources.entry(span.resource_id().index()).or_insert_with(|| {
+            let attributes = pairs(self.store, span.resource().attributes);
+            self.bytes += attributes.iter().map(|(key, value)| key.len() + value.len()).sum::<usize>();
+            resources.push(attributes);
+            resources.len() - 1
+        })
+    }
+}
+
+fn missing(number: usize, what: &str) -> Option<String> {
+    (number > 0).then(|| format!("omitted: {number} of its {what}"))
+}
+
+fn cut(text: &str) -> String {
+    text.char_indices().nth(TEXT).map_or_else(|| text.to_owned(), |(end, _)| format!("{}…", &text[..end]))
+}
+
+fn pairs(store: &SpanStore, rows: Rows) -> Pairs {
+    let all = store.attributes().pairs(rows);
+    let more = all.len().saturating_sub(ITEMS);
+    let shown = all.take(ITEMS).map(|(key, value)| (cut(store.text(key)), text(store, value, 0)));
+    shown.chain((more > 0).then(|| ("…".to_owned(), format!("{more} more")))).collect()
+}
+
+fn text(store: &SpanStore, value: Any, depth: usize) -> String {
+    let items = |rows: Rows, has_keys: bool| {
+        let all = store.attributes().pairs(rows);
+        let more = (all.len() > ITEMS).then(|| "…".to_owned());
+        let item = |(key, value)| match has_keys {
+            true => format!("{}: {}", store.text(key), text(store, value, depth + 1)),
+            false => text(store, value, depth + 1),
+        };
+        cut(&all.take(ITEMS).map(item).chain(more).collect::<Vec<_>>().join(", "))
+    };
+    match value {
+        Any::Empty => String::new(),
+        Any::Str(text) => cut(store.text(text)),
+        Any::Bool(value) => value.to_string(),
+        Any::Int(value) => value.to_string(),
+        Any::Double(value) => value.to_string(),
+        Any::Bytes(id) => cut(&hex::encode(store.attributes().bytes(id))),
+        Any::List(_) | Any::Map(_) if depth > 3 => "…".to_owned(),
+        Any::List(rows) => format!("[{}]", items(rows, false)),
+        Any::Map(rows) => format!("{{{}}}", items(rows, true)),
+    }
+}

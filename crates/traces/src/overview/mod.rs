@@ -1,0 +1,255 @@
+//! An overview of some traces: the tables that `analyze` shows.
+
+mod exhibit;
+mod timeline;
+mod waterfall;
+
+#[doc(hidden)]
+pub use exhibit::{Choice, exhibit_traces};
+pub use timeline::timeline;
+#[doc(hidden)]
+pub use waterfall::span_events;
+pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
+
+use crate::calls::waiting::{aligned, ends_inside};
+use crate::calls::{Call, Operation, Sampling, ServiceCalls, ServiceGraph};
+use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
+use crate::latency::{CriticalPaths, PathSegment, bottlenecks, critical_path};
+use crate::outcome::{
+    Analysis, CausalSummary, Dependency, ExactSummary, OperationStats, PathStep, SlowTrace, Summary, Tables,
+};
+use crate::statistics::grouped;
+use crate::store::{SpanStore, StoredSpan, Sym};
+use causet_checkers::order::Sort;
+use std::collections::BTreeSet;
+
+/// Maximum number of slowest traces shown.
+#[doc(hidden)]
+pub const SLOWEST: usize = 5;
+/// Rates are only computed for at least this much time. Smaller timestamps are not wall-clock times.
+#[doc(hidden)]
+pub const SECOND: u64 = 1_000_000_000;
+/// Minimum number of digits shown of a trace id.
+const PREFIX: usize = 12;
+
+/// Whether a span is selected.
+type Asked<'a> = &'a dyn Fn(StoredSpan<'_>) -> bool;
+
+/// The overview of a store. O(n log n).
+pub fn overview(store: &SpanStore, graph: &CausalOutline) -> Analysis {
+    overview_of(store, graph, &|_| true)
+}
+
+/// The overview of the selected spans of a store: totals, operations, and the calls from or to them. Slowest traces and
+/// the causal order are those of the whole store. O(n log n).
+pub fn overview_of(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -> Analysis {
+    // First, because it needs the most memory. Detectors may run at the same time, and need more memory later.
+    let causal = causal(store, graph);
+    let selected: Vec<bool> = store.iter().map(asked).collect();
+    let spans = || store.iter().filter(|span| selected[span.index()]);
+    let summary = summary(store, spans());
+    let span_ns = summary.end_ns.saturating_sub(summary.start_ns);
+    let seconds = (summary.timed && span_ns >= SECOND).then_some(span_ns as f64 / 1e9);
+    let operations = operations(store, graph, spans(), seconds);
+    let tables = Tables {
+        self_total_ns: operations.iter().fold(0, |sum: u64, row| sum.saturating_add(row.self_total_ns)),
+        operations,
+        dependencies: dependencies(store, graph, &selected),
+        critical_path: bottlenecks(store, graph.family(), &CriticalPaths::new(store, graph.family())),
+        distinctions: Vec::new(),
+        timeline: timeline(store, graph.family()),
+        slowest: slowest(store, graph),
+        causal,
+    };
+    Analysis { summary: Some(summary), tables: Some(tables), ..Analysis::default() }
+}
+
+fn summary<'a>(store: &SpanStore, spans: impl Iterator<Item = StoredSpan<'a>>) -> Summary {
+    let (mut resources, mut traces) = (vec![false; store.resources().len()], vec![false; store.traces().len()]);
+    let mut summary = Summary { start_ns: u64::MAX, ..Summary::default() };
+    for span in spans {
+        summary.spans += 1;
+        summary.errors += u64::from(span.has_failed());
+        resources[span.resource_id().index()] = true;
+        traces[span.trace()] = true;
+        // Unset times are not part of the time range.
+        for time in [span.start(), span.end()].into_iter().filter(|time| *time > 0) {
+            summary.start_ns = summary.start_ns.min(time);
+            summary.end_ns = summary.end_ns.max(time);
+        }
+    }
+    let services = store.resources().iter().zip(resources).filter(|(_, seen)| *seen);
+    let services: BTreeSet<Sym> = services.map(|(resource, _)| resource.service).collect();
+    Summary {
+        traces: traces.into_iter().filter(|seen| *seen).count() as u64,
+        services: services.len() as u64,
+        start_ns: summary.start_ns.min(summary.end_ns),
+        timed: summary.end_ns == 0 || summary.end_ns >= SECOND,
+        ..summary
+    }
+}
+
+fn operations<'a>(
+    store: &SpanStore,
+    graph: &CausalOutline,
+    spans: impl Iterator<Item = StoredSpan<'a>>,
+    seconds: Option<f64>,
+) -> Vec<OperationStats> {
+    let selves = graph.self_times(store);
+    let sampling = Sampling::new(store);
+    let add = |(row, weight, timed): &mut (OperationStats, f64, Vec<u32>), span: StoredSpan<'_>| {
+        row.count += 1;
+        row.errors += u64::from(span.has_failed());
+        row.self_total_ns = row.self_total_ns.saturating_add(selves[span.index()]);
+        *weight += sampling.weight(span);
+        timed.extend(span.is_timed().then_some(span.index() as u32));
+    };
+    let stats = |(operation, (row, weight, timed)): (Operation, (OperationStats, f64, Vec<u32>))| {
+        let durations = timed.into_iter().map(|span| (store.span(span as usize).duration(), span as usize));
+        let [p50_ns, p90_ns, p99_ns, max_ns] = sampling.quantiles(store, durations, [0.5, 0.9, 0.99, 1.0]);
+        let Operation { service, name: operation, .. } = operation.text(store);
+        let rate = seconds.map(|seconds| weight / seconds);
+        OperationStats { service, operation, rate, p50_ns, p90_ns, p99_ns, max_ns, ..row }
+    };
+    let spans = spans.map(|span| (span.index(), span));
+    let mut rows: Vec<_> = graph.family().operations(store).collected_by_name(spans, add).map(stats).collect();
+    rows.order_by_number(|row| std::cmp::Reverse(row.self_total_ns));
+    rows
+}
+
+/// The edges of the graph of services, for the calls from or to selected spans.
+fn dependencies(store: &SpanStore, graph: &CausalOutline, selected: &[bool]) -> Vec<Dependency> {
+    let is_selected = |call: &Call<'_>| selected[call.callee.index()] || selected[call.caller.index()];
+    let services = ServiceGraph::of(store, Call::all(store, graph.family()).filter(is_selected));
+    let (services, edges) = services.into_graph().into_nodes_edges();
+    let sampling = Sampling::new(store);
+    let dependency = |edge: petgraph::graph::Edge<ServiceCalls>| {
+        let [caller, callee] = [edge.source(), edge.target()].map(|service| services[service.index()].weight.clone());
+        let latencies =
+            edge.weight.latencies.iter().zip(&edge.weight.callees).map(|(ns, callee)| (*ns, *callee as usize));
+        let [p50_ns, p99_ns] = sampling.quantiles(store, latencies, [0.5, 0.99]);
+        Dependency { caller, callee, calls: edge.weight.calls, errors: edge.weight.errors, p50_ns, p99_ns }
+    };
+    let mut rows: Vec<Dependency> = edges.into_iter().map(dependency).collect();
+    rows.order_by_number(|row| std::cmp::Reverse(row.calls));
+    rows
+}
+
+/// When the first of some spans started and the last one ended; zeros without any time. A span that ends before it starts
+/// has no length.
+pub(super) fn extent<'a>(aligned: impl Iterator<Item = (StoredSpan<'a>, i64)>) -> (u64, u64) {
+    let intervals = aligned.filter(|(span, _)| span.start().max(span.end()) > 0).map(|(span, offset)| {
+        let start = if span.start() > 0 { span.start() } else { span.end() }.saturating_add_signed(offset);
+        (start, start.saturating_add(span.duration()))
+    });
+    intervals.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))).unwrap_or_default()
+}
+
+/// The traces that took longest, asynchronous parts included.
+fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
+    let (by_trace, roots) = (graph.family().by_trace(), graph.family().roots());
+    let duration = |spans: &[u32]| {
+        let (from, to) = extent(aligned(store, graph.family(), spans).into_iter());
+        to - from
+    };
+    let mut slow: Vec<(u64, &[u32])> = by_trace.iter().map(|spans| (duration(spans), spans)).collect();
+    slow.order_by_number(|(duration, _)| std::cmp::Reverse(*duration));
+    let trace = |(duration_ns, members): (u64, &[u32])| {
+        // Without parents in a cycle, every trace has a root.
+        let root = roots[store.span(*members.first()? as usize).trace()]? as usize;
+        let span = store.span(root);
+        Some(SlowTrace {
+            trace_id: format!("{:032x}", span.trace_id()),
+            prefix: prefix(store, span.trace_id()),
+            root: span_ref(store, root),
+            duration_ns,
+            root_ns: span.duration(),
+            spans: members.len() as u64,
+            errors: members.iter().filter(|&&member| store.span(member as usize).has_failed()).count() as u64,
+            critical_path: match last_part(store, graph, members).filter(|part| part.duration() / 2 > span.duration()) {
+                Some(part) => path_steps(store, graph, part.index()),
+                None => path_steps(store, graph, root),
+            },
+        })
+    };
+    slow.into_iter().filter_map(trace).take(SLOWEST).collect()
+}
+
+/// The span that ends last in a trace, or its highest ancestor that waited for it: the root, or asynchronous work.
+fn last_part<'a>(store: &'a SpanStore, graph: &CausalOutline, spans: &[u32]) -> Option<StoredSpan<'a>> {
+    let all = aligned(store, graph.family(), spans).into_iter();
+    let (last, _) = all.max_by_key(|(span, offset)| span.end().saturating_add_signed(*offset))?;
+    let waiting = |span: &StoredSpan<'a>| {
+        graph
+            .family()
+            .parent(span.index())
+            .map(|parent| store.span(parent))
+            .filter(|parent| ends_inside(*parent, *span))
+    };
+    std::iter::successors(Some(last), waiting).last()
+}
+
+/// The shortest unique prefix of a trace id, but at least [`PREFIX`] digits. The zeros that begin an id of 64 bits say
+/// nothing, and are not counted. O(traces).
+fn prefix(store: &SpanStore, id: u128) -> String {
+    let others = store.traces().iter().filter(|other| **other != id);
+    let same = others.map(|other| (other ^ id).leading_zeros() as usize / 4).max().unwrap_or(0);
+    let zeros = Some(id.leading_zeros() as usize / 4).filter(|zeros| *zeros >= PREFIX).unwrap_or(0);
+    format!("{id:032x}")[..(zeros + PREFIX).max(same + 1).min(32)].to_owned()
+}
+
+/// The time that the critical path spends in each operation, the longest first.
+pub(super) fn path_steps(store: &SpanStore, graph: &CausalOutline, root: usize) -> Vec<PathStep> {
+    let whole = store.span(root).duration().max(1) as f64;
+    let segments = critical_path(store, graph.family(), root).into_iter().map(|segment| {
+        let span = store.span(segment.span);
+        (Operation::of(span), segment)
+    });
+    let step = |(_, segments): (_, Vec<PathSegment>)| {
+        let self_ns = segments.iter().map(|segment| segment.to - segment.from).sum();
+        PathStep { span: span_ref(store, segments[0].span), self_ns, share: self_ns as f64 / whole }
+    };
+    let mut steps: Vec<PathStep> = grouped(segments).into_iter().map(step).collect();
+    steps.order_by_number(|step| std::cmp::Reverse(step.self_ns));
+    steps
+}
+
+fn causal(store: &SpanStore, graph: &CausalOutline) -> CausalSummary {
+    let problem = |diagnosis: &Diagnosis| diagnosis.reported(store);
+    let size = graph.size(store);
+    let mut summary = CausalSummary {
+        events: size.events as u64,
+        certain_edges: size.certain as u64,
+        assumed_edges: size.assumed as u64,
+        depth: u64::from(size.depth),
+        problems: graph.problems(store).iter().map(problem).collect(),
+        exact: None,
+    };
+    if let Some(order) = graph.exact() {
+        let exact = exact(order);
+        summary.events = order.len() as u64;
+        summary.certain_edges = exact.program_edges + exact.message_edges + exact.local_edges + exact.recovery_edges;
+        summary.assumed_edges = 0;
+        summary.depth = order.events().map(|event| order.lamport(event)).max().unwrap_or(0);
+        summary.problems.extend(order.problems().iter().map(problem));
+        summary.exact = Some(exact);
+    }
+    summary
+}
+
+fn exact(order: &ExactOrder) -> ExactSummary {
+    let edges = order.edges();
+    let pairs = order.unknown_pairs();
+    // Lanes are ordered by process.
+    let nodes = order.lanes().chunk_by(|a, b| a.process == b.process).count();
+    ExactSummary {
+        nodes: nodes as u64,
+        incarnations: order.lanes().len() as u64,
+        program_edges: edges.program,
+        message_edges: edges.message,
+        local_edges: edges.local,
+        recovery_edges: edges.recovery,
+        unknown_pairs: pairs.unknown,
+        pairs: pairs.of,
+    }
+}

@@ -1,0 +1,133 @@
+//! From the suspects of a comparison to the causes that are reported: services, instances, nodes of clusters, and hosts.
+
+use super::clue::{Change, Clue, Scope};
+use super::contrast::{Baseline, Contrast};
+use super::evidence::{host, load};
+use super::score::{self, Suspect};
+use super::shift::MAX_WEIGHT;
+use super::{MAX_CAUSES, explain};
+use crate::outcome::{Confidence, RootCause};
+use causet_checkers::order::Sort;
+use std::collections::BTreeMap;
+
+/// A node of a cluster is the cause if its clues weigh this many times as much as those of the others, on average.
+const NODE_LEAD: f64 = 1.5;
+
+/// A cause with the clue that explains it.
+pub(super) struct Cause<'a> {
+    pub reported: RootCause,
+    pub clue: Clue<'a>,
+}
+
+/// The causes that a comparison proves, the most likely first.
+pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
+    let all = score::weigh(contrast);
+    let proven: Vec<Suspect<'_>> = all.iter().filter(|suspect| suspect.proven().next().is_some()).cloned().collect();
+    let mut causes = Vec::new();
+    for (at, suspect) in proven.iter().enumerate().take(2 * MAX_CAUSES) {
+        for (instance, clue, share) in parts(contrast, suspect) {
+            let mut reported = explain::root_cause(contrast, suspect, clue);
+            reported.score = explain::rounded(suspect.score * share);
+            reported.confidence = confidence(at, &proven, clue);
+            reported.connection = score::connection(clue, &all).map(str::to_owned);
+            reported.instance = instance;
+            if contrast.is_over_time()
+                && matches!(clue.change, Change::Timing(..) | Change::Load(..))
+                && let Some(rates) = load::surge(suspect.service, contrast.normal, contrast.now)
+            {
+                explain::add_load(&mut reported, rates);
+            }
+            causes.push(Cause { reported, clue: clue.clone() });
+        }
+    }
+    for host in host::find(contrast, proven.iter().flat_map(Suspect::proven)) {
+        // The host takes the place of its services, unless they have another kind of problem.
+        let is_there = |cause: &Cause<'_>| {
+            host.clues
+                .iter()
+                .any(|clue| clue.service == cause.clue.service && clue.is_timing() == cause.clue.is_timing())
+        };
+        let Some(suspect) = proven.iter().find(|suspect| suspect.service == host.clues[0].service) else { continue };
+        let score = host.clues.iter().map(|clue| clue.weight).sum::<f64>().min(MAX_WEIGHT);
+        let score =
+            causes.iter().filter(|cause| is_there(cause)).map(|cause| cause.reported.score).fold(score, f64::max);
+        causes.retain(|cause| cause.reported.host.is_some() || !is_there(cause));
+        let is_same = |clue: &&Clue<'_>| std::ptr::eq(*clue, host.clues[0]);
+        let Some(clue) = suspect.clues.iter().find(is_same) else { continue };
+        causes.insert(0, Cause { reported: explain::of_host(contrast, &host, suspect, score), clue: clue.clone() });
+    }
+    causes.order_by(|a, b| b.reported.score.total_cmp(&a.reported.score));
+    causes.truncate(MAX_CAUSES);
+    for (cause, rank) in causes.iter_mut().zip(1..) {
+        cause.reported.rank = rank;
+        // Without a reference, what is normal is an assumption.
+        if rank > 1 || contrast.baseline != Baseline::Reference {
+            cause.reported.confidence = cause.reported.confidence.min(Confidence::Medium);
+        }
+    }
+    causes
+}
+
+/// What to report of a suspect: its affected instances if the others are not, the clue that explains it, and the share of its
+/// score. Each node of a cluster is a cause of its own.
+fn parts<'a, 'b>(contrast: Contrast<'a>, suspect: &'b Suspect<'a>) -> Vec<(Option<String>, &'b Clue<'a>, f64)> {
+    let Some(telling) = suspect.telling(suspect.proven()) else { return Vec::new() };
+    let is_cluster = contrast.is_cluster(suspect.service);
+    let mut instances: BTreeMap<&str, Vec<&Clue<'a>>> = BTreeMap::new();
+    for clue in suspect.proven().filter(|clue| is_cluster || clue.is_timing() == telling.is_timing()) {
+        clue.scope.instance().into_iter().for_each(|instance| instances.entry(instance).or_default().push(clue));
+    }
+    let mut weighed: Vec<(&str, f64, Vec<&Clue<'a>>)> =
+        instances.into_iter().map(|(name, clues)| (name, clues.iter().map(|clue| clue.weight).sum(), clues)).collect();
+    // A node that is missing has a name; the errors of the calls to it may only have its address.
+    let is_idle = |clues: &[&Clue<'_>]| clues.iter().any(|clue| matches!(clue.change, Change::Idle(..)));
+    let is_address =
+        |(name, _, clues): &(&str, f64, Vec<&Clue<'_>>)| name.parse::<std::net::IpAddr>().is_ok() && !is_idle(clues);
+    if weighed.iter().any(|(.., clues)| is_idle(clues)) {
+        weighed.retain(|instance| !is_address(instance));
+    }
+    // A node that is down, or does not respond, makes the others wait.
+    let is_broken = |clues: &[&Clue<'_>]| clues.iter().any(|clue| !clue.is_timing());
+    weighed.order_by(|a, b| is_broken(&b.2).cmp(&is_broken(&a.2)).then(b.1.total_cmp(&a.1)));
+    let Some((_, most, clues)) = weighed.first() else { return vec![(None, telling, 1.0)] };
+    // Instances that are a little worse than the others do not explain a larger change of the whole service.
+    if clues[0].weight < telling.weight / 2.0 && telling.scope == Scope::All && !is_cluster {
+        return vec![(None, telling, 1.0)];
+    }
+    if !is_cluster {
+        let mut names: Vec<&str> = weighed.iter().map(|(name, ..)| *name).collect();
+        names.sort_unstable();
+        return vec![(Some(names.join(", ")), clues[0], 1.0)];
+    }
+    let others = weighed[1..].iter().map(|(_, weight, _)| weight).sum::<f64>() / (weighed.len() - 1).max(1) as f64;
+    let stands_out = |clues: &[&Clue<'_>]| clues.iter().any(|clue| matches!(clue.scope, Scope::Only(_)));
+    let nodes = weighed
+        .iter()
+        .enumerate()
+        .filter(|(at, (.., clues))| stands_out(clues) || *at == 0 && *most >= NODE_LEAD * others);
+    let node = |(_, (name, weight, clues)): (usize, &(&str, f64, Vec<&'b Clue<'a>>))| {
+        Some((Some((*name).to_owned()), suspect.telling(clues.iter().copied())?, (weight / most).min(1.0)))
+    };
+    let nodes: Vec<_> = nodes.filter_map(node).take(MAX_CAUSES).collect();
+    if nodes.is_empty() { vec![(None, telling, 1.0)] } else { nodes }
+}
+
+/// The confidence in the first suspect depends on its score and its distance to the second. The others are unlikely
+/// causes, unless they have evidence that the suspects before them do not explain.
+fn confidence(at: usize, suspects: &[Suspect<'_>], clue: &Clue<'_>) -> Confidence {
+    if at > 0 {
+        return if suspects[at].is_independent(&suspects[..at]) { Confidence::Medium } else { Confidence::Low };
+    }
+    let second = suspects.get(1).filter(|second| !second.is_independent(&suspects[..1]));
+    let is_strong = suspects[0].score >= 1.0 || clue.change.shift().is_some_and(|shift| shift.harm() >= 1.5f64.ln());
+    match &clue.change {
+        // Nobody knows how often new calls usually fail.
+        Change::Failures(_, [normal, _]) if normal.all == 0 => Confidence::Medium,
+        // An operation that always stops there may have been changed on purpose.
+        Change::EarlyEnd(_, [_, now]) if now.value() > 0.95 => Confidence::Medium,
+        // Calls may have been removed on purpose too, and more traces may be due to sampling.
+        Change::Vanished(..) | Change::Load(..) => Confidence::Medium,
+        _ if is_strong && suspects[0].score >= 2.0 * second.map_or(0.0, |second| second.score) => Confidence::High,
+        _ => Confidence::Medium,
+    }
+}

@@ -1,0 +1,191 @@
+//! All that the search for root causes asks of traces, as questions whose answers can be merged.
+//!
+//! Given the [`Setting`], no answer depends on how the traces are divided, so one store and the partitions of a cluster lead to the
+//! same causes.
+
+mod blocks;
+mod division;
+mod moments;
+mod survey;
+
+pub(super) use blocks::{BLOCKS, Blocks, Series};
+pub(super) use division::{Period, Sides, Timeline};
+pub(super) use moments::Moments;
+pub(super) use survey::Survey;
+
+use super::calls::Calls;
+use super::draw::Thinning;
+use super::odds::{Evening, Odds};
+use super::setting::Setting;
+use super::traffic::{Purpose, Traffic};
+use crate::store::{StoredSpan, Sym};
+use serde::{Deserialize, Serialize};
+use std::convert::Infallible;
+
+/// What to count.
+#[derive(Serialize, Deserialize)]
+pub(super) enum Asked {
+    Setting,
+    Survey { beside: Option<Period>, without_failed: bool },
+    Odds(Vec<Sides>),
+    Blocks(Timeline, Thinning, Evening),
+    Sides(Vec<(Sides, Evening)>),
+}
+
+/// What was counted: the part that was asked for.
+#[derive(Default, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct Answer {
+    pub(super) setting: Setting,
+    survey: Survey,
+    odds: Vec<Odds>,
+    blocks: Blocks,
+    sides: Vec<Counted>,
+}
+
+/// The normal traces, and those to explain.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Counted {
+    pub traffic: [Traffic; 2],
+    /// Their requests before sampling: samplers often keep those that fail or are slow.
+    pub requests: [f64; 2],
+}
+
+/// Two groups of traces with their counts.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Compared {
+    pub sides: Sides,
+    pub counted: Counted,
+}
+
+/// Puts questions to all traces.
+pub(super) struct Poll<'a, E> {
+    pub ask: &'a mut dyn FnMut(Asked) -> Result<Answer, E>,
+    /// Whether it takes a question more to count an even sample.
+    pub has_weights: bool,
+}
+
+impl<E> Poll<'_, E> {
+    /// A survey of the traces beside an incident, if any.
+    pub(super) fn survey(&mut self, beside: Option<Period>, without_failed: bool) -> Result<Survey, E> {
+        Ok((self.ask)(Asked::Survey { beside, without_failed })?.survey)
+    }
+
+    pub(super) fn blocks(&mut self, timeline: &Timeline, thinning: Thinning) -> Result<Blocks, E> {
+        let all = Sides::Period(Period { timeline: timeline.clone(), blocks: 0..0, is_inside: true });
+        let evening = self.evenings(&[all])?.pop().unwrap_or_default();
+        Ok((self.ask)(Asked::Blocks(timeline.clone(), thinning, evening))?.blocks)
+    }
+
+    /// The counts of some comparisons at once.
+    pub(super) fn compared(&mut self, all: Vec<Sides>) -> Result<Vec<Compared>, E> {
+        if all.is_empty() {
+            return Ok(Vec::new());
+        }
+        let asked = Asked::Sides(all.iter().cloned().zip(self.evenings(&all)?).collect());
+        Ok(all.into_iter().zip((self.ask)(asked)?.sides).map(|(sides, counted)| Compared { sides, counted }).collect())
+    }
+
+    fn evenings(&mut self, all: &[Sides]) -> Result<Vec<Evening>, E> {
+        Ok(match self.has_weights {
+            true => (self.ask)(Asked::Odds(all.to_vec()))?.odds.into_iter().map(Odds::evening).collect(),
+            false => vec![Evening::default(); all.len()],
+        })
+    }
+}
+
+impl Answer {
+    /// Adds the answer of other traces to the same question.
+    #[doc(hidden)]
+    pub fn merge(&mut self, other: Self) {
+        self.setting.merge(other.setting);
+        self.survey.merge(other.survey);
+        self.odds.resize_with(self.odds.len().max(other.odds.len()), Odds::default);
+        self.odds.iter_mut().zip(other.odds).for_each(|(ours, theirs)| ours.merge(theirs));
+        self.blocks.merge(other.blocks);
+        self.sides.resize_with(self.sides.len().max(other.sides.len()), Counted::default);
+        for (ours, theirs) in self.sides.iter_mut().zip(other.sides) {
+            ours.traffic.iter_mut().zip(theirs.traffic).for_each(|(ours, theirs)| ours.merge(theirs));
+            ours.requests = [0, 1].map(|side| ours.requests[side] + theirs.requests[side]);
+        }
+    }
+
+    /// Makes it small, if it is that of one of so many parts into which a hash divides the traces.
+    #[doc(hidden)]
+    pub fn keep_share(&mut self, parts: usize) {
+        self.survey.keep_share(parts);
+        self.odds.iter_mut().for_each(|odds| odds.keep_share(parts));
+        self.sides.iter_mut().flat_map(|of| &mut of.traffic).for_each(|traffic| traffic.keep_share(parts));
+    }
+}
+
+/// The traces of a store.
+pub(super) struct Census<'a> {
+    pub calls: &'a Calls<'a>,
+    /// The time of each trace.
+    pub starts: &'a [Option<u64>],
+}
+
+impl<'a> Census<'a> {
+    /// Lets a search ask these traces.
+    pub(super) fn polled<T>(&self, search: impl FnOnce(&mut Poll<'_, Infallible>) -> Result<T, Infallible>) -> T {
+        let Ok(found) =
+            search(&mut Poll { ask: &mut |asked| Ok(self.answer(&asked)), has_weights: self.calls.has_weights() });
+        found
+    }
+
+    pub(super) fn answer(&self, asked: &Asked) -> Answer {
+        let mut answer = Answer::default();
+        match asked {
+            Asked::Setting => answer.setting = Setting::new(self.calls),
+            Asked::Survey { beside, without_failed } => {
+                answer.survey = Survey::new(self, beside.as_ref(), *without_failed);
+            }
+            Asked::Odds(all) => answer.odds = all.iter().map(|sides| self.odds(sides)).collect(),
+            Asked::Blocks(timeline, thinning, evening) => {
+                let weights = evening.weights(self.calls, |trace| timeline.block(self, trace).map(|_| 0));
+                answer.blocks = Blocks::new(self, timeline, thinning, &weights);
+            }
+            Asked::Sides(all) => answer.sides = all.iter().map(|(sides, evening)| self.count(sides, evening)).collect(),
+        }
+        answer
+    }
+
+    fn odds(&self, sides: &Sides) -> Odds {
+        let side = sides.of_traces(self);
+        Odds::new(self.calls, |trace| sides.group(side[trace]))
+    }
+
+    fn count(&self, sides: &Sides, evening: &Evening) -> Counted {
+        let calls = self.calls;
+        let side = sides.of_traces(self);
+        let weights = evening.weights(calls, |trace| sides.group(side[trace]));
+        let sample = if let Sides::Peers(thinning) = sides { thinning.sample(calls) } else { Vec::new() };
+        let purpose = match sides {
+            Sides::All | Sides::Period(_) => Purpose::Comparison,
+            Sides::Peers(_) => Purpose::PeerSearch(&sample),
+            Sides::Failed { .. } | Sides::Slow { .. } => Purpose::Outcomes,
+        };
+        let mut requests = [0.0; 2];
+        for root in calls.family.requests(calls.store) {
+            side[root.trace()]
+                .into_iter()
+                .for_each(|is_now| requests[usize::from(is_now)] += calls.sampling.weight(root));
+        }
+        let traffic = Traffic::<Sym>::count(calls, |trace| side[trace].map(usize::from), &weights, purpose);
+        Counted { traffic: traffic.map(|side| side.named(calls.store)), requests }
+    }
+
+    fn root(&self, trace: usize) -> Option<StoredSpan<'a>> {
+        self.calls.family.roots()[trace].map(|root| self.calls.store.span(root as usize))
+    }
+
+    fn has_failed(&self, trace: usize) -> bool {
+        self.root(trace).is_some_and(|root| root.has_failed())
+    }
+
+    /// Whether a trace is no part of the incident, if there is one.
+    fn is_beside(&self, incident: Option<&Period>, trace: usize) -> bool {
+        incident.is_none_or(|incident| incident.is_now(self, trace) != Some(true))
+    }
+}

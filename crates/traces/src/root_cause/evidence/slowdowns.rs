@@ -1,0 +1,198 @@
+//! Places that became slower: as a whole, or on some instances.
+//!
+//! Three families of hypotheses are tested: each place; all places of a service together, which finds calls that stall too
+//! rarely for any one caller to be sure; and each instance at each place, because one slow pod of fifty hardly changes the
+//! durations of its service.
+
+use super::direct::Callees;
+use super::statements;
+use super::timing::{End, Place, Side, Times};
+use crate::root_cause::contrast::{Baseline, Contrast};
+use crate::root_cause::samples::{Observation, Samples};
+use crate::root_cause::shift::{MIN_EFFECT, Shift, ascending, excess, median};
+use crate::root_cause::significance::{Test, discoveries, weighted_discoveries};
+use crate::statistics::grouped;
+use causet_checkers::order::Sort;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Minimum number of requests to compare an instance with, or to compare at all.
+const MIN_REQUESTS: usize = 5;
+/// An instance is compared with at most this many requests of its peers.
+const MAX_PEER_REQUESTS: usize = 400;
+
+/// To save time, an instance with a smaller share of a place is only compared if it has an effect beside the whole place.
+const MAX_SHARE_OF_MANY: f64 = 0.1;
+
+/// The change of a place.
+pub(crate) struct Slowdown<'a> {
+    pub place: &'a Place<String>,
+    pub shift: Shift,
+    pub is_proven: bool,
+    /// The instances whose change is proven.
+    pub sites: Vec<Site<'a>>,
+}
+
+/// An instance that is slow at a place.
+pub(crate) struct Site<'a> {
+    pub end: End,
+    pub instance: &'a str,
+    /// Compared with its past; without one, with its peers.
+    pub shift: Shift,
+    /// Whether its peers are not slow, or much less.
+    pub stands_out: bool,
+    /// Its share of the spans at the place.
+    pub share: f64,
+}
+
+/// The changes of all places that can be compared.
+pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slowdown<'a>> {
+    let (former, nothing) = (former_peers(contrast), Times::default());
+    let normal = |place: &'a Place<String>| match (contrast.normal.timings.get(place), place) {
+        _ if contrast.baseline == Baseline::Peers => Some(&nothing),
+        (None, Place::Gap { caller, operation, .. }) => former.get(&[&**caller, &**operation]).copied(),
+        (known, _) => known,
+    };
+    let compared = contrast.now.timings.iter().filter_map(|(place, now)| Some((place, [normal(place)?, now])));
+    let compared: Vec<(&Place<String>, [&Times<String>; 2])> = compared.collect();
+    let shifts: Vec<Shift> = compared.iter().map(|(_, [normal, now])| statements::shift(normal, now)).collect();
+    let are_real = weighted_discoveries(shifts.iter().map(|shift| (shift.test, shift.potential)));
+    let are_confirmed = confirmed(&compared, &shifts, callees);
+    let slowdown = |(at, shift): (usize, Shift)| {
+        let is_real = are_real[at] || are_confirmed[at];
+        let is_proven = is_real && contrast.matters(&shift);
+        Slowdown { place: compared[at].0, shift, is_proven, sites: Vec::new() }
+    };
+    let mut slowdowns: Vec<Slowdown<'a>> = shifts.into_iter().enumerate().map(slowdown).collect();
+    let (mut sites, peerless) = (Vec::new(), contrast.peerless());
+    for (at, (place, [normal, _])) in
+        compared.iter().enumerate().filter(|_| contrast.baseline != Baseline::FastRequests)
+    {
+        let now = &contrast.now.timings[*place];
+        for end in [End::Worker, End::Caller] {
+            let has_peers = |(site, _): &(Site<'_>, Test)| !peerless.contains(&[&**place.service(end), site.instance]);
+            sites
+                .extend(compare_sites(contrast, normal, now, end).into_iter().filter(has_peers).map(|site| (at, site)));
+        }
+    }
+    let stand_out = discoveries(sites.iter().map(|(_, (_, test))| *test));
+    let changed = discoveries(sites.iter().map(|(_, (site, _))| site.shift.test));
+    for (((at, (mut site, _)), stands_out), has_changed) in sites.into_iter().zip(stand_out).zip(changed) {
+        site.stands_out &= stands_out;
+        let is_node = contrast.is_over_time() && contrast.is_cluster(slowdowns[at].place.service(site.end));
+        if contrast.matters(&site.shift) && (site.stands_out || is_node && has_changed && slowdowns[at].is_proven) {
+            slowdowns[at].sites.push(site);
+        }
+    }
+    slowdowns
+}
+
+/// By caller and operation: the slowest peer without spans that is no longer called. Such peers are often known only by an
+/// address, which changes with a restart.
+fn former_peers<'a>(Contrast { normal, now, .. }: Contrast<'a>) -> BTreeMap<[&'a str; 2], &'a Times<String>> {
+    let recorded: BTreeSet<&String> = normal.failures.keys().map(|operation| &operation.service).collect();
+    let mut gone: Vec<_> = normal.timings.iter().filter(|(place, _)| !now.timings.contains_key(place)).collect();
+    gone.order_by_number(|(_, times)| times.all.quantile(0.5));
+    let former = gone.into_iter().filter_map(|(place, times)| match place {
+        Place::Gap { caller, service, operation, .. } if !recorded.contains(service) && is_enough(&times.all) => {
+            Some(([&**caller, &**operation], times))
+        }
+        _ => None,
+    });
+    former.collect()
+}
+
+fn is_enough(samples: &Samples) -> bool {
+    samples.kept().len() >= MIN_REQUESTS
+}
+
+/// By place: whether it is on a side of a service whose places are slower together.
+fn confirmed<'a>(
+    compared: &[(&'a Place<String>, [&Times<String>; 2])],
+    shifts: &[Shift],
+    callees: &Callees<'a>,
+) -> Vec<bool> {
+    let mut pools: BTreeMap<(&str, Side), Vec<usize>> = BTreeMap::new();
+    for (at, (place, _)) in compared.iter().enumerate().filter(|(_, (_, [normal, _]))| normal.all.spans > 0) {
+        let side = if matches!(place, Place::Own { .. }) { Side::Own } else { Side::Outgoing };
+        let called = callees.of(place).map(|callee| (callee, Side::Incoming));
+        called.chain([(&**place.service(End::Caller), side)]).for_each(|pool| pools.entry(pool).or_default().push(at));
+    }
+    let pools: Vec<Vec<usize>> = pools.into_values().collect();
+    let test = |members: &Vec<usize>| {
+        let places: Vec<_> = members.iter().map(|at| compared[*at].1.map(|times| &times.all)).collect();
+        (pooled_test(&places), members.iter().map(|at| shifts[*at].potential).sum::<f64>())
+    };
+    let mut confirmed = vec![false; compared.len()];
+    for (members, _) in pools.iter().zip(weighted_discoveries(pools.iter().map(test))).filter(|(_, is_real)| *is_real) {
+        members.iter().for_each(|at| confirmed[*at] = true);
+    }
+    confirmed
+}
+
+/// Whether requests spend more time than usual at some places, in sum.
+fn pooled_test(places: &[[&Samples; 2]]) -> Test {
+    let complete = places.iter().flatten().map(|samples| samples.complete_up_to()).min().unwrap_or(0);
+    let mut sides: [Vec<(u64, f64)>; 2] = Default::default();
+    for samples in places {
+        // Both sides define what is usual, so that they stay exchangeable.
+        let usual = median(&ascending(samples.iter().flat_map(|of| of.kept()).map(Observation::ms)));
+        for (side, samples) in sides.iter_mut().zip(samples) {
+            let requests = samples.kept().iter().take_while(|request| request.key <= complete);
+            side.extend(requests.map(|request| (request.key, (request.ms() - usual) * f64::from(request.calls))));
+        }
+    }
+    let [before, now] = sides.map(|mut side| {
+        side.order_by_number(|(key, _)| *key);
+        ascending(side.chunk_by(|a, b| a.0 == b.0).map(|request| request.iter().map(|(_, ms)| ms).sum()))
+    });
+    Test::of_ranks(&before, &now)
+}
+
+/// The requests of an instance, without the kinds that are routed to it alone: nobody knows how long its peers would take.
+fn comparable(own: &[Observation], peers: &[Observation]) -> Vec<Observation> {
+    let shared: BTreeSet<u32> = peers.iter().map(|request| request.kind).collect();
+    // With the same mix, the peers would have had several of them.
+    let is_routed = |count: usize| count >= MIN_REQUESTS && count * peers.len() >= MIN_REQUESTS * own.len();
+    let kinds = grouped(own.iter().map(|request| (request.kind, *request)));
+    let kinds = kinds.into_iter().filter(|(kind, requests)| shared.contains(kind) || !is_routed(requests.len()));
+    kinds.flat_map(|(_, requests)| requests).collect()
+}
+
+/// The instances at one end of a place, each with the test that it is slower than both its peers and its past.
+fn compare_sites<'a>(
+    contrast: Contrast<'_>,
+    normal: &Times<String>,
+    now: &'a Times<String>,
+    end: End,
+) -> Vec<(Site<'a>, Test)> {
+    let everyone = now.at(end).flat_map(|(instance, of)| of.kept().iter().map(move |request| (request, instance)));
+    let mut everyone: Vec<(&Observation, &str)> = everyone.collect();
+    everyone.order_by_key(|(request, instance)| (request.key, *instance));
+    // An instance that was always slow is no news, not even under a new name.
+    let gone = normal.at(end).filter(|(name, of)| is_enough(of) && !now.sites.contains_key(&(end, (*name).to_owned())));
+    let replaced = gone.map(|(_, samples)| samples).max_by_key(|samples| samples.quantile(0.5)).unwrap_or(&normal.all);
+    let usual = ascending(everyone.iter().take(MAX_PEER_REQUESTS).map(|(request, _)| request.ms()));
+    let compare = |(instance, samples): (&'a str, &Samples)| {
+        let share = samples.spans as f64 / now.all.spans as f64;
+        if share < MAX_SHARE_OF_MANY
+            && excess(&usual, &ascending(samples.kept().iter().map(Observation::ms))).0 < MIN_EFFECT
+        {
+            return (Site { end, instance, shift: Shift::default(), stands_out: false, share }, Test::SKIPPED);
+        }
+        let peers = everyone.iter().filter(|(_, other)| *other != instance).map(|(request, _)| **request);
+        let peers: Vec<Observation> = peers.take(MAX_PEER_REQUESTS).collect();
+        let beside_peers = Shift::new(&peers, &comparable(samples.kept(), &peers));
+        let past = normal
+            .sites
+            .get(&(end, instance.to_owned()))
+            .map_or(replaced, |past| if is_enough(past) { past } else { &normal.all });
+        let shift = match contrast.baseline {
+            Baseline::Peers => beside_peers.clone(),
+            _ => Shift::new(past.kept(), samples.kept()),
+        };
+        let stands_out = 2.0 * beside_peers.effect >= shift.effect && contrast.matters(&beside_peers);
+        let test = shift.test.and(beside_peers.test);
+        (Site { end, instance, shift, stands_out, share }, test)
+    };
+    now.at(end).filter(|(_, samples)| is_enough(samples)).map(compare).collect()
+}

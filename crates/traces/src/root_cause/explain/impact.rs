@@ -1,0 +1,151 @@
+//! The slow or failed traces that a suspect explains, and the services that wait for it.
+
+use super::details::is_operation;
+use crate::latency::critical_path;
+use crate::outcome::{Impact, RootCause};
+use crate::root_cause::calls::Calls;
+use crate::root_cause::clue::{Change, Clue};
+use crate::root_cause::evidence::timing::Place;
+use crate::root_cause::evidence::{error_origin, timing};
+use crate::root_cause::traffic::Traffic;
+use crate::store::{StoredSpan, Sym};
+use causet_checkers::order::Sort;
+use std::collections::BTreeMap;
+
+/// A few traces are slow or fail at any time.
+const MIN_TRACES: u64 = 5;
+
+/// Completes a suspect. `bad` are the traces of the incident that are slow or failed.
+pub(crate) fn complete(cause: &mut RootCause, clue: &Clue<'_>, calls: &Calls<'_>, bad: &[BadTrace<'_>]) {
+    let failed = match clue.change {
+        Change::Timing(..) => false,
+        Change::EarlyEnd(..) | Change::Failures(..) => true,
+        _ => return,
+    };
+    (cause.impact, cause.waiting) = impact(calls, clue, bad.iter().filter(|bad| bad.failed == failed));
+}
+
+/// A trace that is slower than 95 % of the normal ones with the same root, or whose root failed.
+pub(crate) struct BadTrace<'a> {
+    root: StoredSpan<'a>,
+    failed: bool,
+    /// The spans on the critical path with the time that it spends in them, or the spans in which the errors began.
+    parts: Vec<(StoredSpan<'a>, u64)>,
+}
+
+/// The slow and the failed ones of the given traces.
+pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl Fn(usize) -> bool) -> Vec<BadTrace<'a>> {
+    let limits: BTreeMap<[&str; 2], u64> = (normal.roots.iter())
+        .map(|([service, operation], samples)| ([&**service, &**operation], samples.quantile(0.95)))
+        .collect();
+    let mut bad = Vec::new();
+    for root in calls.family.requests(calls.store).filter(|root| is_now(root.trace())) {
+        let limit = limits.get(&[root.service_text(), root.name_text()]);
+        if limit.is_some_and(|limit| root.duration() > *limit) {
+            let path = critical_path(calls.store, calls.family, root.index());
+            let mut times: BTreeMap<usize, u64> = BTreeMap::new();
+            path.into_iter().for_each(|part| *times.entry(part.span).or_default() += part.to - part.from);
+            let parts = times.into_iter().map(|(span, ns)| (calls.store.span(span), ns)).collect();
+            bad.push(BadTrace { root, failed: false, parts });
+        }
+        if root.has_failed() {
+            bad.push(BadTrace { root, failed: true, parts: first_errors(calls, root) });
+        }
+    }
+    bad
+}
+
+/// The deepest failed spans below a failed one.
+fn first_errors<'a>(calls: &Calls<'a>, root: StoredSpan<'a>) -> Vec<(StoredSpan<'a>, u64)> {
+    let (mut next, mut first) = (vec![root], Vec::new());
+    while let Some(span) = next.pop() {
+        let before = next.len();
+        next.extend(calls.children(span).filter(|child| error_origin::passes_on(calls, *child)));
+        if next.len() == before {
+            first.push((span, 1));
+        }
+    }
+    first
+}
+
+#[derive(Default)]
+struct Explained {
+    traces: u64,
+    explained: u64,
+    /// Time on the critical paths of the explained traces: at the suspect, and in all.
+    there: u64,
+    whole: u64,
+}
+
+/// The traces that a suspect explains, of the root operation with the most of them; and the services that wait for it.
+fn impact<'a>(
+    calls: &Calls<'_>,
+    clue: &Clue<'_>,
+    bad: impl Iterator<Item = &'a BadTrace<'a>>,
+) -> (Option<Impact>, Vec<String>) {
+    let mut explained: BTreeMap<[Sym; 2], Explained> = BTreeMap::new();
+    // By service that waits: the number of traces, and the sum of its distances from their roots.
+    let mut waiting: BTreeMap<Sym, [u64; 2]> = BTreeMap::new();
+    let mut all = 0;
+    for trace in bad {
+        let counted = explained.entry([trace.root.service(), trace.root.name()]).or_default();
+        counted.traces += 1;
+        let mut there = trace.parts.clone();
+        there.retain(|(span, _)| is_at(calls, *span, clue));
+        if there.is_empty() {
+            continue;
+        }
+        all += 1;
+        counted.explained += 1;
+        counted.there += there.iter().map(|(_, ns)| ns).sum::<u64>();
+        counted.whole += trace.parts.iter().map(|(_, ns)| ns).sum::<u64>();
+        let above: BTreeMap<Sym, u64> =
+            there.iter().flat_map(|(span, _)| callers(calls, *span, clue.service)).collect();
+        for (service, depth) in above {
+            let [traces, depths] = waiting.entry(service).or_default();
+            (*traces, *depths) = (*traces + 1, *depths + depth);
+        }
+    }
+    if all < MIN_TRACES {
+        return (None, Vec::new());
+    }
+    let most = explained.into_iter().filter(|(_, of)| of.explained > 0).max_by_key(|(_, of)| of.explained);
+    let text = |sym: Sym| calls.store.text(sym).to_owned();
+    let impact = most.map(|([service, operation], of)| Impact {
+        service: text(service),
+        operation: text(operation),
+        failed: !clue.is_timing(),
+        traces: of.traces,
+        explained: of.explained,
+        share: of.there as f64 / of.whole.max(1) as f64,
+    });
+    let mut waiting: Vec<(Sym, [u64; 2])> = waiting.into_iter().filter(|(_, [traces, _])| traces * 2 >= all).collect();
+    waiting.order_by_number(|(_, [traces, depths])| depths * 1000 / traces);
+    (impact, waiting.into_iter().map(|(service, _)| text(service)).collect())
+}
+
+/// Whether a suspect is responsible for the time that a path spends in a span, or for its error.
+fn is_at(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> bool {
+    let span = calls.store.span(span.index());
+    let step = calls.step(calls.requests.of(span), span);
+    let is_instance = |instance: Sym| clue.scope.instance().is_none_or(|name| name == calls.store.text(instance));
+    if span.service_text() == clue.service && is_instance(calls.party(span).instance) {
+        return true;
+    }
+    if matches!(clue.change, Change::Failures(operation, _) if is_operation(calls, span, operation)) {
+        return is_instance(calls.worker(&step).instance);
+    }
+    timing::measure(calls, &step).is_some_and(|time| {
+        matches!(time.place, Place::Gap { service, .. } if calls.store.text(service) == clue.service)
+            && is_instance(time.worker)
+    })
+}
+
+/// The other services that a span and its ancestors run in, with their distance from the root.
+fn callers(calls: &Calls<'_>, span: StoredSpan<'_>, suspect: &str) -> Vec<(Sym, u64)> {
+    let ancestors = std::iter::successors(Some(span.index()), |span| calls.family.parent(*span));
+    let services: Vec<Sym> = ancestors.map(|span| calls.store.span(span).service()).collect();
+    let others = services.into_iter().rev().zip(0..).filter(|(service, _)| calls.store.text(*service) != suspect);
+    // Of several spans of a service, the last in the map counts: that closest to the root.
+    others.collect::<Vec<_>>().into_iter().rev().collect()
+}

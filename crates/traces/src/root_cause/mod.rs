@@ -1,0 +1,155 @@
+//! Root causes: finds the service that slowed down others or made them fail.
+//!
+//! Traces are counted as [`Traffic`], with one observation for each request. Each kind of evidence in [`RANKERS`] has its own
+//! file, and asks the same three questions about each change:
+//!
+//! - *Is it real?* `significance` has exact tests on whole requests, and controls false discoveries among all of them.
+//! - *Does it matter?* `shift` and `share` measure the time and the failures that it adds to requests.
+//! - *Compared with what?* `contrast` lists the baselines. Without a reference, `unaided` finds them in the traces, with
+//!   the questions of `census`.
+//!
+//! `score` then decides whose fault the changes are. Since only changes count, no knowledge about the system is needed.
+
+mod calls;
+mod causes;
+mod census;
+mod change_point;
+mod clue;
+mod contrast;
+mod counts;
+mod draw;
+mod evidence;
+mod explain;
+mod finding;
+mod messages;
+mod odds;
+mod parties;
+mod request;
+mod samples;
+mod score;
+mod setting;
+mod share;
+mod shift;
+mod significance;
+mod targets;
+mod traffic;
+mod unaided;
+
+#[doc(hidden)]
+pub use census::Answer;
+#[doc(hidden)]
+pub use counts::{Counts, Question};
+#[doc(hidden)]
+pub use finding::{FINDING, finding};
+pub use traffic::Traffic;
+
+use crate::calls::Family;
+use crate::causal::span_ref;
+use crate::outcome::{Analysis, Comparison, RootCause, SpanRef};
+use crate::registry::Entry;
+use crate::store::SpanStore;
+use calls::Calls;
+use causes::Cause;
+use census::Census;
+use contrast::{Baseline, Contrast};
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The kinds of evidence, for `causet list` and `causet explain`.
+pub static RANKERS: &[Entry] = &[
+    Entry::documented("timing", include_str!("docs/timing.md")),
+    Entry::documented("error-origin", include_str!("docs/error-origin.md")),
+    Entry::documented("early-end", include_str!("docs/early-end.md")),
+    Entry::documented("vanished", include_str!("docs/vanished.md")),
+    Entry::documented("idle", include_str!("docs/idle.md")),
+    Entry::documented("more-calls", include_str!("docs/more-calls.md")),
+    Entry::documented("serialized", include_str!("docs/serialized.md")),
+    Entry::documented("load", include_str!("docs/load.md")),
+    Entry::documented("host", include_str!("docs/host.md")),
+];
+
+/// Maximum number of reported causes.
+const MAX_CAUSES: usize = 5;
+
+/// The services that best explain what changed compared to normal operation, the most likely first; empty if nothing
+/// changed significantly.
+pub fn suspects(normal: &Traffic, now: &Traffic) -> Vec<RootCause> {
+    reported(Contrast { normal, now, baseline: Baseline::Reference })
+}
+
+fn reported(contrast: Contrast<'_>) -> Vec<RootCause> {
+    causes::find(contrast).into_iter().map(|cause| cause.reported).collect()
+}
+
+/// The causes of a comparison, with what the spans of the traces to explain add to the counts.
+fn explained(calls: &Calls<'_>, contrast: Contrast<'_>, is_now: impl Fn(usize) -> bool) -> Vec<RootCause> {
+    let usual = if contrast.baseline == Baseline::Peers { contrast.now } else { contrast.normal };
+    let bad = LazyCell::new(|| explain::impact::bad_traces(calls, usual, &is_now));
+    let complete = |Cause { mut reported, clue }: Cause<'_>| {
+        explain::details::complete(&mut reported, &clue, calls, (contrast, &is_now));
+        explain::impact::complete(&mut reported, &clue, calls, &bad);
+        reported
+    };
+    causes::find(contrast).into_iter().map(complete).collect()
+}
+
+fn comparison(Contrast { normal, now, baseline }: Contrast<'_>) -> Comparison {
+    // Peers are in the same traces.
+    let normal = if baseline == Baseline::Peers { now } else { normal };
+    let searched = baseline != Baseline::Reference;
+    Comparison { reference: normal.traces, suspect: now.traces, searched, new: now.new_calls(normal) }
+}
+
+/// Adds the suspected root causes to the analysis of a store. Without normal traffic, it compares the traces with each other:
+/// periods, instances, and bad requests with good ones. It adds nothing if none of these differ.
+pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, analysis: &mut Analysis) {
+    let calls = Calls::new(store, family);
+    if let Some(normal) = normal {
+        let [now] = Traffic::of_calls(&calls, |_| Some(0));
+        add_differences(&calls, [normal, &now], analysis);
+    } else {
+        let census = Census { calls: &calls, starts: &store.trace_starts() };
+        unaided::add_causes(&census.polled(unaided::search), &census, analysis);
+    }
+    name_examples(store, &mut analysis.root_causes);
+}
+
+fn add_differences(calls: &Calls<'_>, [normal, now]: [&Traffic; 2], analysis: &mut Analysis) {
+    let contrast = Contrast { normal, now, baseline: Baseline::Reference };
+    analysis.root_causes = explained(calls, contrast, |_| true);
+    analysis.compared = Some(comparison(contrast));
+}
+
+/// The suspects of an incident that is searched for in the traces of a store; empty if nothing happened. `starts` has the
+/// time of each trace, so that the search can be tried on traces in another order.
+pub fn search(store: &SpanStore, family: &Family, starts: &[Option<u64>]) -> Vec<RootCause> {
+    let census = Census { calls: &Calls::new(store, family), starts };
+    let incident = census.polled(|poll| change_point::find(&poll.survey(None, false)?, poll));
+    incident.map_or_else(Vec::new, |incident| {
+        let [normal, now] = &incident.counted.traffic;
+        reported(Contrast { normal, now, baseline: Baseline::Period })
+    })
+}
+
+/// Completes the examples. The counts only have span ids.
+fn name_examples(store: &SpanStore, causes: &mut [RootCause]) {
+    let mut examples: BTreeMap<[String; 2], Vec<&mut SpanRef>> = BTreeMap::new();
+    for span in causes.iter_mut().flat_map(|cause| &mut cause.exemplars) {
+        examples.entry([span.trace_id.clone(), span.span_id.clone()]).or_default().push(span);
+    }
+    let wanted: BTreeSet<u128> =
+        examples.keys().filter_map(|[trace, _]| u128::from_str_radix(trace, 16).ok()).collect();
+    let traces: Vec<bool> = store.traces().iter().map(|trace| wanted.contains(trace)).collect();
+    for span in store.iter().filter(|span| traces[span.trace()]) {
+        let found = span_ref(store, span.index());
+        for example in examples.remove(&[found.trace_id.clone(), found.span_id.clone()]).unwrap_or_default() {
+            *example = found.clone();
+        }
+    }
+}
+
+/// All services with their scores, the highest first; used to measure the accuracy of the ranking.
+pub fn scores(normal: &Traffic, now: &Traffic) -> Vec<(String, f64)> {
+    let suspects = score::weigh(Contrast { normal, now, baseline: Baseline::Reference });
+    suspects.into_iter().map(|suspect| (suspect.service.to_owned(), suspect.score)).collect()
+}

@@ -1,0 +1,251 @@
+//! The counts of a group of complete traces, for comparison with other traces.
+
+use super::calls::Calls;
+use super::evidence::early_end::{self, Point, Reached};
+use super::evidence::error_origin::{self, Failing};
+use super::evidence::more_calls::Runs;
+use super::evidence::timing::{self, Place, Times};
+use super::odds::Evening;
+use super::parties::Party;
+use super::samples::Samples;
+use super::share::Share;
+use crate::calls::{Family, Operation};
+use crate::outcome::TimeWindow;
+use crate::store::{SpanStore, Sym};
+use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The counts of some traces. They can be merged, and the result does not depend on the order. Their size depends on
+/// the number of operations and instances, not of spans.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Traffic<T: Ord = String> {
+    pub(super) traces: TimeWindow,
+    /// Durations of whole traces, by service and operation of the root.
+    pub(super) roots: BTreeMap<[T; 2], Samples>,
+    /// The start times of traces, in the place of durations.
+    pub(super) arrivals: Samples,
+    /// The number of requests that these stand for, before sampling, in thousandths.
+    pub(super) represented: u64,
+    pub(super) timings: BTreeMap<Place<T>, Times<T>>,
+    pub(super) points: BTreeMap<Point<T>, Reached>,
+    pub(super) runs: BTreeMap<Operation<T>, Runs>,
+    pub(super) failures: BTreeMap<Operation<T>, Failing<T>>,
+    /// The errors that begin in each service, or in the calls to it.
+    pub(super) service_failures: BTreeMap<T, Share>,
+    pub(super) all_failures: Share,
+    /// By node of a cluster and name of an operation: its spans there.
+    pub(super) work: BTreeMap<(Party<T>, T), Share>,
+    pub(super) clusters: BTreeSet<T>,
+    pub(super) hosts: BTreeMap<Party<T>, T>,
+}
+
+/// What to count. The comparison of instances looks into a sample of the traces, and needs only a part of the counts.
+#[derive(Clone, Copy)]
+pub(crate) enum Purpose<'a> {
+    Comparison,
+    /// The same for windows that are the outcomes of requests in one period.
+    Outcomes,
+    /// Without the runs of operations, and their early ends.
+    PeerSearch(&'a [bool]),
+}
+
+/// What is counted for each span, in tables that are faster while they change.
+#[derive(Default)]
+struct Counted {
+    timings: HashMap<Place<Sym>, Times<Sym>>,
+    points: HashMap<Point<Sym>, Reached>,
+    operations: HashMap<Operation, (Runs, Failing<Sym>)>,
+    service_failures: HashMap<Sym, Share>,
+    all_failures: Share,
+    work: HashMap<(Party<Sym>, Sym), Share>,
+}
+
+impl Traffic {
+    /// Counts all traces of a store.
+    pub fn new(store: &SpanStore, family: &Family) -> Self {
+        let [traffic] = Self::split(store, family, |_| Some(0));
+        traffic
+    }
+
+    /// The service and the name of each operation.
+    #[doc(hidden)]
+    pub fn operations(&self) -> impl Iterator<Item = [&str; 2]> + Clone {
+        self.runs.keys().map(|operation| [&*operation.service, &*operation.name])
+    }
+
+    /// Counts the traces of several windows in one pass. `window` maps the number of a trace in the store to its
+    /// window, if any.
+    pub fn split<const N: usize>(
+        store: &SpanStore,
+        family: &Family,
+        window: impl Fn(usize) -> Option<usize>,
+    ) -> [Self; N] {
+        Self::of_calls(&Calls::new(store, family), window)
+    }
+
+    pub(super) fn of_calls<const N: usize>(calls: &Calls<'_>, window: impl Fn(usize) -> Option<usize>) -> [Self; N] {
+        let weights = Evening::new(calls, &window).weights(calls, &window);
+        Traffic::<Sym>::count(calls, window, &weights, Purpose::Comparison).map(|traffic| traffic.named(calls.store))
+    }
+
+    /// The number of traces, and the times at which they started.
+    pub fn traces(&self) -> TimeWindow {
+        self.traces
+    }
+
+    /// Merges the counts of other traces.
+    pub fn merge(&mut self, other: Self) {
+        self.add(other, |name| name);
+        self.trim();
+    }
+
+    /// Adds other counts, whose names are converted.
+    fn add<T: Ord>(&mut self, other: Traffic<T>, name: impl Fn(T) -> String + Copy) {
+        self.traces = self.traces.and(other.traces);
+        self.arrivals.merge(other.arrivals);
+        self.represented = self.represented.saturating_add(other.represented);
+        self.all_failures.merge(other.all_failures);
+        add_all(&mut self.roots, other.roots, |root| root.map(name), Samples::merge);
+        add_all(&mut self.timings, other.timings, |place| place.map(name), |ours, theirs| ours.add(theirs, name));
+        add_all(&mut self.points, other.points, |point| point.map(name), Reached::merge);
+        add_all(&mut self.runs, other.runs, |operation| operation.map(name), Runs::merge);
+        add_all(&mut self.failures, other.failures, |of| of.map(name), |ours, theirs| ours.add(theirs, name));
+        add_all(&mut self.service_failures, other.service_failures, name, Share::merge);
+        add_all(&mut self.work, other.work, |(node, operation)| (node.map(name), name(operation)), Share::merge);
+        self.clusters.extend(other.clusters.into_iter().map(name));
+        let greater = |ours: &mut String, theirs: T| *ours = name(theirs).max(std::mem::take(ours));
+        add_all(&mut self.hosts, other.hosts, |party| party.map(name), greater);
+    }
+
+    fn trim(&mut self) {
+        self.timings.values_mut().for_each(Times::trim);
+        self.samples().for_each(Samples::trim);
+    }
+
+    /// Makes the counts small, if they are those of one of so many parts into which a hash divides the traces.
+    pub(super) fn keep_share(&mut self, parts: usize) {
+        self.samples().for_each(|samples| samples.keep_share(parts));
+    }
+
+    fn samples(&mut self) -> impl Iterator<Item = &mut Samples> {
+        let runs = self.runs.values_mut().map(|runs| &mut runs.durations);
+        let timings = self.timings.values_mut().flat_map(Times::samples);
+        self.roots.values_mut().chain(runs).chain([&mut self.arrivals]).chain(timings)
+    }
+
+    /// The nodes of clusters that have a role of their own, such as leaders: a quarter of their work, or more, is in other
+    /// operations than that of the average node.
+    pub(super) fn special_nodes(&self) -> BTreeSet<[&str; 2]> {
+        /// Fewer requests do not show a role.
+        const MIN_REQUESTS: f64 = 20.0;
+        let mut totals: BTreeMap<&Party<String>, f64> = BTreeMap::new();
+        self.work.iter().for_each(|((node, _), spans)| *totals.entry(node).or_default() += spans.requests as f64);
+        totals.retain(|_, requests| *requests >= MIN_REQUESTS);
+        let shares = self
+            .work
+            .iter()
+            .filter_map(|((node, name), spans)| Some((node, &**name, spans.requests as f64 / totals.get(node)?)));
+        let (mut nodes, mut sums) = (BTreeMap::<&str, f64>::new(), BTreeMap::<[&str; 2], f64>::new());
+        totals.keys().for_each(|node| *nodes.entry(&node.service).or_default() += 1.0);
+        shares.clone().for_each(|(node, name, share)| *sums.entry([&node.service, name]).or_default() += share);
+        let mut distances: BTreeMap<[&str; 2], f64> = BTreeMap::new();
+        for (node, name, share) in shares {
+            let of_others = (sums[&[&*node.service, name]] - share) / (nodes[&*node.service] - 1.0).max(1.0);
+            *distances.entry([&node.service, &node.instance]).or_default() += (share - of_others).max(0.0);
+        }
+        distances.into_iter().filter(|(_, distance)| *distance >= 0.25).map(|(node, _)| node).collect()
+    }
+
+    /// The share of spans whose operation the normal traffic does not have.
+    pub(super) fn new_calls(&self, normal: &Self) -> f64 {
+        let known: BTreeSet<[&str; 2]> = normal.failures.keys().map(|of| [&*of.service, &*of.name]).collect();
+        let new = self.failures.iter().filter(|(of, _)| !known.contains(&[&*of.service, &*of.name]));
+        new.map(|(_, failing)| failing.share.all).sum::<u64>() as f64 / self.all_failures.all.max(1) as f64
+    }
+}
+
+/// Adds the entries of one map to those of another.
+pub(super) fn add_all<K: Ord, V: Default, OtherKey, OtherValue>(
+    ours: &mut BTreeMap<K, V>,
+    theirs: BTreeMap<OtherKey, OtherValue>,
+    key: impl Fn(OtherKey) -> K,
+    add: impl Fn(&mut V, OtherValue),
+) {
+    theirs.into_iter().for_each(|(their_key, value)| add(ours.entry(key(their_key)).or_default(), value));
+}
+
+impl Traffic<Sym> {
+    /// Counts the traces of several windows in one pass. `weights` are those of an [`Evening`].
+    pub(super) fn count<const N: usize>(
+        calls: &Calls<'_>,
+        window: impl Fn(usize) -> Option<usize>,
+        weights: &[f64],
+        purpose: Purpose<'_>,
+    ) -> [Self; N] {
+        let sample = match purpose {
+            Purpose::Comparison | Purpose::Outcomes => None,
+            Purpose::PeerSearch(sample) => Some(sample),
+        };
+        let is_seen = |trace: usize| sample.is_none_or(|sample| sample[trace]);
+        let mut windows: [Self; N] = std::array::from_fn(|_| Self::default());
+        let mut counted: [Counted; N] = std::array::from_fn(|_| Counted::default());
+        for (trace, start) in calls.store.trace_starts().into_iter().enumerate() {
+            let Some(window) = window(trace).filter(|window| *window < N && weights[trace] > 0.0) else { continue };
+            let (traffic, start) = (&mut windows[window], start.unwrap_or(0));
+            traffic.traces = traffic.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
+            let Some(root) = calls.family.roots()[trace].filter(|_| is_seen(trace)) else {
+                continue;
+            };
+            let root = calls.store.span(root as usize);
+            let request = calls.requests.of(root);
+            traffic.roots.entry([root.service(), root.name()]).or_default().add(request, root, root.duration());
+            traffic.arrivals.add(request, root, root.start());
+            traffic.represented = traffic.represented.saturating_add((weights[trace] * 1000.0).round() as u64);
+            counted[window].add_trace(calls, trace, purpose);
+        }
+        for (traffic, counted) in windows.iter_mut().zip(counted) {
+            traffic.clusters.clone_from(&calls.parties.clusters);
+            traffic.timings = counted.timings.into_iter().collect();
+            traffic.points = counted.points.into_iter().collect();
+            let operations = counted.operations.into_iter();
+            (traffic.runs, traffic.failures) = operations.map(|(of, (runs, fails))| ((of, runs), (of, fails))).unzip();
+            traffic.service_failures = counted.service_failures.into_iter().collect();
+            traffic.all_failures = counted.all_failures;
+            traffic.work = counted.work.into_iter().collect();
+            traffic.hosts.clone_from(&calls.parties.hosts);
+        }
+        windows
+    }
+
+    /// With text for symbols, so that it can be compared with the traffic of other stores.
+    pub(super) fn named(self, store: &SpanStore) -> Traffic {
+        let mut named = Traffic::default();
+        named.add(self, |sym| store.text(sym).to_owned());
+        named.trim();
+        named
+    }
+}
+
+impl Counted {
+    fn add_trace(&mut self, calls: &Calls<'_>, trace: usize, purpose: Purpose<'_>) {
+        calls.visit(trace, |request, span| {
+            let step = calls.step(request, span);
+            timing::add(&mut self.timings, calls, &step, purpose);
+            if !matches!(purpose, Purpose::PeerSearch(_)) {
+                early_end::add(&mut self.points, calls, &step);
+            }
+            let (runs, failing) = self.operations.entry(step.operation).or_default();
+            if matches!(purpose, Purpose::Comparison | Purpose::Outcomes) {
+                runs.add(&step);
+            }
+            let (worker, began_here) = (calls.worker(&step), error_origin::begins(calls, &step));
+            failing.add_span(calls, &step, worker, began_here);
+            self.service_failures.entry(worker.service).or_default().add(request, span, began_here);
+            self.all_failures.add(request, span, began_here);
+            if calls.parties.clusters.contains(&span.service()) {
+                self.work.entry((calls.party(span), span.name())).or_default().add(request, span, false);
+            }
+        });
+    }
+}

@@ -1,0 +1,39 @@
+//! The span store: all OTLP span data, in columns.
+//!
+//! A [`StoreBuilder`] takes spans one at a time and can append another builder, so that chunks are decoded in parallel
+//! and merged in order. The rest of the program reads the finished [`SpanStore`]. Strings are interned, resources and
+//! scopes deduplicated, attributes typed. The store keeps all OTLP data and validates nothing: a span with an
+//! implausible time or a missing parent is stored unchanged. Analyses work on a copy with the repairs of `repair`.
+//!
+//! [`frames`] reads and writes tables as Parquet.
+
+mod attributes;
+mod bloom;
+mod builder;
+mod compact;
+mod duplicates;
+pub mod frames;
+mod lists;
+mod order;
+mod position;
+#[doc(hidden)]
+pub mod repair;
+mod repeated;
+mod select;
+mod spans;
+mod strings;
+mod urls;
+
+#[doc(hidden)]
+pub use attributes::Packed;
+pub use attributes::{Any, Attribute, Attributes, BytesId, Rows};
+pub use builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilder, StoreMark};
+pub use lists::Lists;
+pub use order::{Drawing, DrawnEdge, EventName, FlameStacks, Flames, OrderedEvent};
+pub use position::{PositionUnit, ReadPosition};
+#[doc(hidden)]
+pub use repeated::{Part, Progress};
+pub use spans::{
+    Event, Resource, ResourceId, Scope, ScopeId, SpanId, SpanKind, SpanLink, SpanStore, StatusCode, StoredSpan,
+};
+pub use strings::{Strings, Sym};

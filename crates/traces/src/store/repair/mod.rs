@@ -1,0 +1,86 @@
+//! Repairs of what instrumentation and exporters commonly get wrong, before traces are analyzed.
+//!
+//! Each repair first looks for its defect in the borrowed store, so that sound traces are not copied.
+
+mod ids;
+mod names;
+mod parts;
+
+#[doc(hidden)]
+pub use ids::shared_ids;
+#[doc(hidden)]
+pub use names::{ID_PLACEHOLDER, Name, Renaming, store_of_names, telling_names, without_ids};
+
+use super::SpanStore;
+use std::borrow::Cow;
+
+/// What can be wrong with spans.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Defect {
+    CutTraceId,
+    SpanInParts,
+    SharedSpanId,
+    OnlyLinked,
+    MissingStart,
+    IdInName,
+    SameServiceName,
+}
+
+/// A store with its repairs so far.
+#[doc(hidden)]
+pub struct Repaired<'a> {
+    pub store: Cow<'a, SpanStore>,
+    /// Each defect that was found, with the number of spans that had it.
+    pub defects: Vec<(Defect, usize)>,
+}
+
+/// Times below this (12 days after 1970) are no wall-clock times.
+const EPOCH_NS: u64 = 1_000_000_000_000_000;
+
+impl SpanStore {
+    /// Repairs ids, parents and times. O(spans) if nothing is wrong.
+    #[doc(hidden)]
+    pub fn repaired(&self) -> Repaired<'_> {
+        let mut repaired = Repaired { store: Cow::Borrowed(self), defects: Vec::new() };
+        repaired.apply(Defect::CutTraceId, ids::join_cut_traces);
+        repaired.apply(Defect::SpanInParts, parts::merge);
+        repaired.apply(Defect::SharedSpanId, ids::separate_shared);
+        repaired.apply(Defect::OnlyLinked, ids::adopt_linked);
+        repaired.apply(Defect::MissingStart, forget_lone_durations);
+        repaired
+    }
+}
+
+impl Repaired<'_> {
+    fn apply(&mut self, defect: Defect, repair: impl FnOnce(&mut Cow<'_, SpanStore>) -> usize) {
+        let spans = repair(&mut self.store);
+        self.defects.extend((spans > 0).then_some((defect, spans)));
+    }
+
+    /// Also repairs names: spans whose names have a template get it as their name, and services
+    /// of one name in several namespaces are told apart.
+    #[doc(hidden)]
+    pub fn with_names(mut self, renaming: &Renaming) -> Self {
+        self.apply(Defect::IdInName, |store| names::apply_templates(store, &renaming.templates));
+        self.apply(Defect::SameServiceName, |store| names::qualify_services(store, &renaming.services));
+        if !renaming.scattered.is_empty() {
+            self.store.to_mut().scatter(&renaming.scattered);
+        }
+        self
+    }
+}
+
+/// Formats with a start and a duration make a span without a start end in 1970.
+fn forget_lone_durations(store: &mut Cow<'_, SpanStore>) -> usize {
+    let lone = store.iter().filter(|span| span.start() == 0 && (1..EPOCH_NS).contains(&span.end()));
+    let lone: Vec<usize> = lone.map(|span| span.index()).collect();
+    if lone.is_empty() || store.iter().all(|span| span.start() < EPOCH_NS) {
+        return 0;
+    }
+    lone.iter().for_each(|span| store.to_mut().spans.end[*span] = 0);
+    lone.len()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,195 @@
+//! Repairs of the names of spans and services.
+
+use crate::store::urls::SERVERS;
+use crate::store::{Any, NewSpan, Resource, SpanStore, StoreBuilder, Sym};
+use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What stands for an id in a name.
+#[doc(hidden)]
+pub const ID_PLACEHOLDER: &str = "{id}";
+
+/// By the length of the longest id: how many names must differ only in it. Small numbers are often versions, shards or
+/// status codes.
+fn min_names(id_length: usize) -> usize {
+    match id_length {
+        0..=2 => 32,
+        3..=5 => 8,
+        _ => 1,
+    }
+}
+
+/// A name with a placeholder for each segment of a path that is a number, a UUID or a long hexadecimal number; and the length of
+/// the longest. Nothing if it has none.
+#[doc(hidden)]
+pub fn without_ids(name: &str) -> Option<(String, usize)> {
+    let (start, path) = name.split_once('/')?;
+    let (mut template, mut longest) = (start.to_owned(), 0);
+    for segment in path.split('/') {
+        let (word, rest) = segment.split_at(segment.find([' ', '?']).unwrap_or(segment.len()));
+        let is_number = !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit());
+        let is_id = is_number || word.len() >= 16 && word.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-');
+        template.extend(["/", if is_id { ID_PLACEHOLDER } else { word }, rest]);
+        longest = longest.max(if is_id { word.len() } else { 0 });
+    }
+    (longest > 0).then_some((template, longest))
+}
+
+/// Which names are rewritten. Traces that are compared need the same.
+#[derive(Clone, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct Renaming {
+    pub(super) templates: BTreeSet<String>,
+    /// The services that are told apart by their namespace.
+    pub(super) services: BTreeSet<String>,
+    /// Service and name of operations whose URLs name no peers, because other stores have many more of them.
+    pub(super) scattered: BTreeSet<[String; 2]>,
+}
+
+impl Renaming {
+    #[doc(hidden)]
+    pub fn of(stores: &[&SpanStore]) -> Self {
+        let mut namespaces: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+        for (store, of) in stores.iter().flat_map(|store| store.resources.iter().map(move |of| (store, of))) {
+            namespaces.entry(store.text(of.service)).or_default().extend(namespace(store, of));
+        }
+        let services = namespaces.into_iter().filter(|(_, namespaces)| namespaces.len() > 1);
+        let services = services.map(|(name, _)| name.to_owned()).collect();
+        Self { templates: name_templates(stores), services, scattered: BTreeSet::new() }
+    }
+
+    /// For the parts of some traces, given the [`store_of_names`] of all parts.
+    #[doc(hidden)]
+    pub fn for_parts(self, names: &SpanStore) -> Self {
+        Self { scattered: names.repaired().with_names(&self).store.scattered(), ..self }
+    }
+
+    /// Follows a reference that is already counted, given its services and operations: what is rewritten there is rewritten,
+    /// and what is kept there is kept.
+    #[doc(hidden)]
+    pub fn like<'a>(mut self, reference: impl Iterator<Item = [&'a str; 2]> + Clone) -> Self {
+        for [service, name] in reference.clone() {
+            without_ids(name).inspect(|(template, _)| _ = self.templates.remove(template));
+            self.services.remove(service);
+        }
+        let plain: BTreeSet<&str> = reference.clone().map(|[service, _]| service).collect();
+        for [service, name] in reference {
+            self.templates.extend(name.contains(ID_PLACEHOLDER).then(|| name.to_owned()));
+            let qualified = service.split_once('/').map(|(_, service)| service);
+            self.services.extend(qualified.filter(|service| !plain.contains(service)).map(str::to_owned));
+        }
+        self
+    }
+}
+
+fn namespace<'a>(store: &'a SpanStore, resource: &Resource) -> Option<&'a str> {
+    match store.attributes.find(resource.attributes, store.key("service.namespace")?)? {
+        Any::Str(namespace) if namespace != Sym::EMPTY => Some(store.text(namespace)),
+        _ => None,
+    }
+}
+
+/// A service, its namespace, the name of one of its spans, and the server in its URL, if any.
+#[doc(hidden)]
+pub type Name = [String; 4];
+
+/// Enough names of a store to decide a [`Renaming`], also together with those of other stores.
+#[doc(hidden)]
+pub fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
+    let server = |span| store.url_server_text(span).unwrap_or_default();
+    let used: BTreeSet<_> = store.iter().map(|span| (span.resource_id(), span.name(), server(span))).collect();
+    let mut by_template: BTreeMap<_, BTreeMap<(usize, &str), BTreeSet<&str>>> = BTreeMap::new();
+    for (resource, name, server) in used {
+        let (of, name) = (&store.resources[resource.index()], store.text(name));
+        let (template, id_length) = without_ids(name).unwrap_or((name.to_owned(), 0));
+        let key = (store.text(of.service), namespace(store, of).unwrap_or_default(), template);
+        by_template.entry(key).or_default().entry((id_length, name)).or_default().insert(server);
+    }
+    // One more than allowed, and the empty one.
+    let enough = SERVERS + 2;
+    let mut telling = BTreeSet::new();
+    for ((service, namespace, _), names) in &by_template {
+        let calls = |most_names: usize, most_servers: usize| {
+            let longest = names.iter().rev().take(most_names);
+            longest.flat_map(move |((_, name), servers)| servers.iter().take(most_servers).map(move |to| (*to, *name)))
+        };
+        // The names may all become the template.
+        let of_template: BTreeMap<&str, &str> = calls(usize::MAX, usize::MAX).collect();
+        let calls = calls(min_names(0), enough).chain(of_template.into_iter().take(enough));
+        telling.extend(calls.map(|(server, name)| [*service, *namespace, name, server].map(str::to_owned)));
+    }
+    telling
+}
+
+/// A store with a span for each name.
+#[doc(hidden)]
+pub fn store_of_names<'a>(names: impl Iterator<Item = &'a Name>) -> SpanStore {
+    const CLIENT: i32 = 3;
+    let mut builder = StoreBuilder::new();
+    for (id, [service, namespace, name, server]) in (1..).zip(names.collect::<BTreeSet<_>>()) {
+        let resource = builder.resource_of(&[("service.name", service), ("service.namespace", namespace)]);
+        let name = builder.string(name);
+        let url = (builder.string("url.full"), Any::Str(builder.string(&format!("http://{server}"))));
+        let attributes = builder.rows(&[url]);
+        builder.span(NewSpan { trace_id: 1, id, name, resource, kind: CLIENT, attributes, ..NewSpan::default() });
+    }
+    builder.finish()
+}
+
+/// The templates of the span names with ids in some stores, such as `GET /users/{id}`.
+fn name_templates(stores: &[&SpanStore]) -> BTreeSet<String> {
+    let names: BTreeSet<&str> =
+        stores.iter().flat_map(|store| names(store).into_iter().map(|name| store.text(name))).collect();
+    let mut templates: BTreeMap<String, (usize, usize)> = BTreeMap::new();
+    for (template, id_length) in names.into_iter().filter_map(without_ids) {
+        let (names, longest) = templates.entry(template).or_default();
+        *names += 1;
+        *longest = id_length.max(*longest);
+    }
+    templates
+        .into_iter()
+        .filter(|(_, (names, longest))| *names >= min_names(*longest))
+        .map(|(template, _)| template)
+        .collect()
+}
+
+fn names(store: &SpanStore) -> BTreeSet<Sym> {
+    store.traits.iter().map(|traits| traits.name).collect()
+}
+
+pub(super) fn apply_templates(store: &mut Cow<'_, SpanStore>, templates: &BTreeSet<String>) -> usize {
+    if templates.is_empty() {
+        return 0;
+    }
+    let template = |name: Sym| Some((name, &**templates.get(&without_ids(store.text(name))?.0)?));
+    let (old, new): (Vec<Sym>, Vec<&str>) = names(store).into_iter().filter_map(template).unzip();
+    if old.is_empty() {
+        return 0;
+    }
+    let store = store.to_mut();
+    let renamed: HashMap<Sym, Sym> = old.into_iter().zip(store.strings.intern_all(&new)).collect();
+    let spans = store.iter().filter(|span| renamed.contains_key(&span.name())).count();
+    store.traits.iter_mut().for_each(|traits| traits.name = *renamed.get(&traits.name).unwrap_or(&traits.name));
+    store.index_urls_again();
+    spans
+}
+
+/// A service's name is only unique within its `service.namespace`. Where one name is in several, it becomes `namespace/name`.
+pub(super) fn qualify_services(store: &mut Cow<'_, SpanStore>, services: &BTreeSet<String>) -> usize {
+    let qualified = |of: &Resource| {
+        let service = services.get(store.text(of.service))?;
+        Some(format!("{}/{service}", namespace(store, of)?))
+    };
+    let names: Vec<Option<String>> = store.resources.iter().map(qualified).collect();
+    if names.iter().all(Option::is_none) {
+        return 0;
+    }
+    let store = store.to_mut();
+    let symbols = store.strings.intern_all(&names.iter().flatten().map(String::as_str).collect::<Vec<_>>());
+    let renamed = store.resources.iter_mut().zip(&names).filter(|(_, name)| name.is_some());
+    renamed.zip(symbols).for_each(|((resource, _), symbol)| resource.service = symbol);
+    store.index_urls_again();
+    store.iter().filter(|span| names[span.resource_id().index()].is_some()).count()
+}
