@@ -7,6 +7,8 @@ WORKDIR /causet
 COPY . .
 ARG CAUSET_RELEASES
 ARG CAUSET_SHA256
+# For `causet --version`, since the context has no .git.
+ARG CAUSET_COMMIT
 # The caches keep the compiled dependencies from one build to the next.
 RUN --mount=type=cache,target=/usr/local/cargo/registry --mount=type=cache,target=/cache,sharing=locked \
     binary=$(CAUSET_CACHE=/cache bash integrations/install.sh) && mkdir /out /data && cp "$binary" /out/causet

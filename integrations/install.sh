@@ -74,8 +74,7 @@ build() {
     fi
     command -v "${cargo[0]}" >/dev/null || die "a build needs Rust $toolchain or later; see https://rustup.rs"
     # Cargo compares only the times of files, and would take another revision's build for this one's if it is newer.
-    "${cargo[@]}" clean --quiet --locked --release --manifest-path "$root/Cargo.toml" --target-dir "$compiled" \
-        --package causet --package causet-checkers
+    "${cargo[@]}" clean --quiet --locked --release --manifest-path "$root/Cargo.toml" --target-dir "$compiled" --workspace
     PATH=$work/bin:$PATH "${cargo[@]}" install --locked --path "$root" --root "$work" --no-track --target-dir "$compiled"
 }
 

@@ -77,6 +77,19 @@ pub mod why;
 
 #[cfg(feature = "collect")]
 use causet_formats::durable;
+/// ```
+/// use causet::pipeline::{Context, Inputs, read};
+/// use causet::query::{polars::prelude::*, span_frame};
+///
+/// let data = read(&Inputs::new(["testdata/gate/bad.jsonl"]), &Context::default());
+/// let spans = span_frame(&data.spans, &["http.route"])?;
+/// assert_eq!(spans.height(), data.spans.len());
+///
+/// let failed = spans.filter(spans.column("failed")?.bool()?)?;
+/// let slowest_first = failed.sort(["duration_ns"], SortMultipleOptions::new().with_order_descending(true))?;
+/// assert_eq!(slowest_first.column("status")?.str()?.get(0), Some("error"));
+/// # Ok::<(), PolarsError>(())
+/// ```
 #[doc(inline)]
 pub use causet_formats::query;
 #[cfg(feature = "probe")]
