@@ -8,7 +8,7 @@ mod nodes;
 #[cfg(feature = "probe")]
 mod reach;
 #[cfg(feature = "probe")]
-mod servers;
+pub(crate) mod servers;
 
 use serde_json::Value;
 use std::path::{Path, PathBuf};

@@ -17,7 +17,7 @@ pub(super) const ENCODED_PASSWORD: &str = "s3cr%2Fet%40pw";
 /// PostgreSQL refuses to run as root.
 const NOBODY: u32 = 65_534;
 
-pub(super) struct Server {
+pub(crate) struct Server {
     pub port: u16,
     pub process: ChildProcess,
 }
@@ -59,7 +59,7 @@ fn start(command: &mut Command, port: u16, log: &Path) -> Server {
     Server { port, process: ChildProcess::spawn(command.stdout(log.try_clone().unwrap()).stderr(log)).unwrap() }
 }
 
-pub(super) struct Postgres {
+pub(crate) struct Postgres {
     pub server: Server,
     programs: PathBuf,
     _folder: RemovedFolder,
@@ -75,7 +75,7 @@ impl Drop for RemovedFolder {
 
 impl Postgres {
     /// With TLS, and the user `app`, who is no superuser.
-    pub(super) fn start() -> Option<Self> {
+    pub(crate) fn start() -> Option<Self> {
         let programs = program("postgres", "initdb")?.parent()?.to_owned();
         let port = free_port();
         // Another user may not be allowed into the target folder.
@@ -127,7 +127,7 @@ impl Postgres {
         output(Command::new("sh").args(["-c", &self.psql(sql)]))
     }
 
-    pub(super) fn url(&self) -> String {
+    pub(crate) fn url(&self) -> String {
         format!("postgres://app:{ENCODED_PASSWORD}@127.0.0.1:{}/postgres", self.server.port)
     }
 }

@@ -1,0 +1,229 @@
+//! Follows the tutorials in `docs/tutorials/` as a reader would, in an empty folder.
+//!
+//! | in a page | what happens |
+//! |---|---|
+//! | `<!-- file PATH -->` | the file is saved under its own name; `docs.rs` keeps the page's copy current |
+//! | a `diff` block | its `-` lines in that file become its `+` lines |
+//! | a `console` block | each `$` line runs in a shell, and must have the exit code (`? N`, else 0) and the output below it |
+//! | a `text` block | nothing: it is a sample of output that differs in each run |
+//!
+//! In expected output, `…` matches any part of a line, and any number of lines if it is a line by itself.
+
+use crate::processes::servers::Postgres;
+use crate::processes::until;
+use causet::harness::ChildProcess;
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// A command of a page, with the result that the page shows.
+struct ShownCommand {
+    line: String,
+    code: i32,
+    output: Vec<String>,
+}
+
+enum Step {
+    Save(PathBuf),
+    Edit { old: String, new: String },
+    Run(ShownCommand),
+}
+
+fn steps(page: &str) -> Vec<Step> {
+    let mut steps = Vec::new();
+    let mut lines = page.lines();
+    while let Some(line) = lines.next() {
+        if let Some(path) = line.strip_prefix("<!-- file ").and_then(|rest| rest.strip_suffix(" -->")) {
+            assert!(lines.any(|line| line.starts_with("<!-- /file ")), "{line} has no end");
+            steps.push(Step::Save(path.into()));
+        } else if let Some(language) = line.strip_prefix("```") {
+            let block: Vec<&str> = lines.by_ref().take_while(|line| *line != "```").collect();
+            let marked =
+                |sign| block.iter().filter_map(|line| Some(format!("{}\n", line.strip_prefix(sign)?))).collect();
+            match language {
+                "console" => {
+                    steps.extend(block.chunk_by(|_, next| !next.starts_with("$ ")).map(command).map(Step::Run))
+                }
+                "diff" => steps.push(Step::Edit { old: marked('-'), new: marked('+') }),
+                "text" => {}
+                _ => panic!("no test would run a block of `{language}`"),
+            }
+        }
+    }
+    steps
+}
+
+fn command(lines: &[&str]) -> ShownCommand {
+    let code = lines.get(1).and_then(|line| line.strip_prefix("? ")).map(|code| code.parse().unwrap());
+    ShownCommand {
+        line: lines[0].strip_prefix("$ ").expect("a console block begins with a command").to_owned(),
+        code: code.unwrap_or(0),
+        output: lines[1 + usize::from(code.is_some())..].iter().map(|line| (*line).to_owned()).collect(),
+    }
+}
+
+fn line_matches(pattern: &str, line: &str) -> bool {
+    let Some((start, pattern)) = pattern.split_once('…') else { return pattern == line };
+    let Some(rest) = line.strip_prefix(start) else { return false };
+    (0..=rest.len()).filter_map(|skipped| rest.get(skipped..)).any(|rest| line_matches(pattern, rest))
+}
+
+fn lines_match(patterns: &[String], lines: &[&str]) -> bool {
+    match patterns.split_first() {
+        None => lines.is_empty(),
+        Some((first, rest)) if first == "…" => (0..=lines.len()).any(|skipped| lines_match(rest, &lines[skipped..])),
+        Some((first, rest)) => {
+            lines.first().is_some_and(|line| line_matches(first, line)) && lines_match(rest, &lines[1..])
+        }
+    }
+}
+
+impl ShownCommand {
+    fn shows(&self, output: &str) -> bool {
+        lines_match(&self.output, &output.trim_end().lines().collect::<Vec<_>>())
+    }
+
+    fn assert_result(&self, (code, output): &(Option<i32>, String)) {
+        let expected = self.output.join("\n");
+        assert!(
+            *code == Some(self.code) && self.shows(output),
+            "$ {}\nexpected exit code {} and:\n{expected}\n\ngot {code:?} and:\n{output}",
+            self.line,
+            self.code
+        );
+    }
+}
+
+/// The reader's folder.
+struct Folder(PathBuf);
+
+impl Folder {
+    /// A shell for a command line, which has the `causet` under test on its `PATH`.
+    fn shell(&self, line: &str) -> Command {
+        let binaries = Path::new(env!("CARGO_BIN_EXE_causet")).parent().unwrap();
+        let line = line.replace("../causet/", "\"$CHECKOUT\"/");
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!("exec 2>&1; {line}")]).current_dir(&self.0);
+        shell.env("PATH", format!("{}:{}", binaries.display(), std::env::var("PATH").unwrap()));
+        shell.env("CHECKOUT", std::env::current_dir().unwrap()).env("PYTHONDONTWRITEBYTECODE", "1");
+        let names = std::env::vars_os().filter_map(|(name, _)| name.into_string().ok());
+        for name in names.filter(|name| name.starts_with("CAUSET_") || name.starts_with("OTEL_")) {
+            shell.env_remove(name);
+        }
+        shell
+    }
+}
+
+fn run(shell: &mut Command) -> (Option<i32>, String) {
+    let output = shell.output().unwrap();
+    (output.status.code(), String::from_utf8_lossy(&output.stdout).into_owned())
+}
+
+/// Takes the steps of a tutorial, and leaves each command to `execute`.
+fn follow(name: &str, mut execute: impl FnMut(&Folder, &ShownCommand)) {
+    let folder = Folder(Path::new(env!("CARGO_TARGET_TMPDIR")).join("tutorials").join(name));
+    let _ = fs::remove_dir_all(&folder.0);
+    fs::create_dir_all(&folder.0).unwrap();
+    let steps = steps(&fs::read_to_string(format!("docs/tutorials/{name}.md")).unwrap());
+    assert!(steps.iter().any(|step| matches!(step, Step::Run(_))), "{name} has no commands");
+    let mut saved = None;
+    for step in steps {
+        match step {
+            Step::Save(source) => {
+                fs::copy(&source, saved.insert(folder.0.join(source.file_name().unwrap()))).unwrap();
+            }
+            Step::Edit { old, new } => {
+                let path = saved.as_ref().expect("a diff follows a file");
+                let text = fs::read_to_string(path).unwrap();
+                assert_eq!(text.matches(&old).count(), 1, "how often {} has:\n{old}", path.display());
+                fs::write(path, text.replace(&old, &new)).unwrap();
+            }
+            Step::Run(command) => execute(&folder, &command),
+        }
+    }
+}
+
+/// Starts the page's collector on free ports, and returns it with its address for OTLP/HTTP.
+fn start_collector(folder: &Folder, command: &ShownCommand) -> (ChildProcess, String) {
+    let ports = ["grpc", "http", "page"].map(|service| format!(" --listen {service}=127.0.0.1:0")).concat();
+    let log = folder.0.join("collector.log");
+    let mut shell = folder.shell(&format!("{}{ports}", command.line));
+    let mut collector = ChildProcess::spawn(shell.stdout(File::create(&log).unwrap())).unwrap();
+    let output = || fs::read_to_string(&log).unwrap();
+    until("the collector has printed what the page shows", || {
+        assert!(collector.exit_status().is_none(), "{}", output());
+        command.shows(&output())
+    });
+    let address = output().lines().find_map(|line| line.strip_prefix("OTLP/HTTP on ")).unwrap().to_owned();
+    (collector, address)
+}
+
+#[test]
+fn from_an_app_to_a_cause_and_a_gate() {
+    if std::env::var_os("CAUSET_PYPI").is_none() {
+        // Unlike `eprintln!`, this is not captured.
+        let _ = writeln!(std::io::stderr(), "skipped a tutorial that installs packages: CAUSET_PYPI=1 runs it");
+        return;
+    }
+    let mut collector = None;
+    follow("traces", |folder, command| {
+        if command.line.starts_with("causet collect") {
+            collector = Some(start_collector(folder, command));
+            return;
+        }
+        let mut shell = folder.shell(&command.line);
+        // A new release of the SDK must not fail the gate.
+        shell.env("PIP_CONSTRAINT", std::path::absolute("tests/clients/requirements.txt").unwrap());
+        // Spans go to the test's collector or nowhere, never to the default port.
+        match &collector {
+            Some((_, address)) => shell.env("OTEL_EXPORTER_OTLP_ENDPOINT", address).env("no_proxy", "127.0.0.1"),
+            None => shell.env("OTEL_SDK_DISABLED", "true"),
+        };
+        command.assert_result(&run(&mut shell));
+    });
+}
+
+#[test]
+fn from_a_test_of_a_store_to_a_counterexample() {
+    follow("store", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+}
+
+#[test]
+fn from_a_database_to_its_isolation_level() {
+    const URL: &str = "postgres://app@localhost/test";
+    let Some(postgres) = Postgres::start() else { return };
+    follow("database", |folder, command| {
+        assert!(command.line.contains(URL), "{} would not reach the test's server", command.line);
+        let mut shell = folder.shell(&command.line.replace(URL, &postgres.url()));
+        // A slow machine may miss an anomaly, or cover too little for a verdict. A violation is never tried again.
+        let needs_another_run = |(code, output): &(Option<i32>, String)| match code {
+            Some(0) => !command.shows(output),
+            code => *code == Some(3),
+        };
+        let result = (0..9).map(|_| run(&mut shell)).find(|result| !needs_another_run(result));
+        command.assert_result(&result.unwrap_or_else(|| run(&mut shell)));
+    });
+}
+
+#[test]
+fn each_tutorial_has_a_test_and_is_short() {
+    let source = fs::read_to_string(file!()).unwrap();
+    for path in fs::read_dir("docs/tutorials").unwrap().map(|entry| entry.unwrap().path()) {
+        let call = format!("follow(\"{}\"", path.file_stem().unwrap().display());
+        assert!(source.contains(&call), "no test follows {}", path.display());
+        assert!(fs::read_to_string(&path).unwrap().lines().count() <= 120, "{} is long", path.display());
+    }
+}
+
+#[test]
+fn output_may_differ_only_where_the_page_omits_it() {
+    let shown = command(&["$ causet", "? 1", "a … c", "…", "✓ d"]);
+    assert_eq!(shown.code, 1);
+    for output in ["a b c\n✓ d\n", "a ✗ c c\nx\ny\n✓ d\n\n"] {
+        assert!(shown.shows(output), "{output}");
+    }
+    for output in ["", "a b c\n", "x\na b c\n✓ d\n", "a b cc\n✓ d\n", "a b\nb c\n✓ d\n", "a b c\n✓ d\ne\n"] {
+        assert!(!shown.shows(output), "{output}");
+    }
+}
