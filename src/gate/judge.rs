@@ -81,7 +81,7 @@ fn check(node: &Node) -> Result<(), SyntaxError> {
                 let unit = measure::unit(name).ok_or_else(|| unknown(left, name))?;
                 limit(unit, *operator, right).map(|_| ())
             }
-            _ => Err((left.at, "expected a metric here, such as errors.rate < 0.01".to_owned())),
+            _ => Err((left.at, "expected a metric here, such as requests.error_rate < 0.01".to_owned())),
         },
         NodeKind::Call(name, _) if CLAIMS.contains(&&**name) => Ok(()),
         NodeKind::Call(name, _) if measure::unit(name).is_some() => {
@@ -90,7 +90,7 @@ fn check(node: &Node) -> Result<(), SyntaxError> {
         NodeKind::Call(name, _) => Err(unknown(node, name)),
         _ => Err((
             node.at,
-            format!("expected a claim ({}) or a comparison such as errors.rate < 0.01", CLAIMS.join(", ")),
+            format!("expected a claim ({}) or a comparison such as requests.error_rate < 0.01", CLAIMS.join(", ")),
         )),
     }
 }

@@ -5,7 +5,7 @@
 use super::judge::{Judge, Subject};
 use crate::calls::{Family, Sampling};
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::conditions::{Condition, Name, condition};
+use crate::conditions::{Condition, Name, Names, condition};
 use crate::outcome::Severity;
 use crate::registry::suggest;
 use crate::statistics::weighted_quantile;
@@ -31,7 +31,7 @@ impl Unit {
     }
 }
 
-pub(super) const METRICS: [(&str, Unit); 16] = [
+pub(super) const METRICS: [(&str, Unit); 17] = [
     ("latency.min", Unit::Nanos),
     ("latency.mean", Unit::Nanos),
     ("latency.p50", Unit::Nanos),
@@ -39,6 +39,7 @@ pub(super) const METRICS: [(&str, Unit); 16] = [
     ("latency.p95", Unit::Nanos),
     ("latency.p99", Unit::Nanos),
     ("latency.max", Unit::Nanos),
+    ("requests.error_rate", Unit::Share),
     ("errors.rate", Unit::Share),
     ("errors.count", Unit::Count),
     ("calls.count", Unit::Count),
@@ -88,6 +89,10 @@ pub(super) fn measure(name: &str, node: &Node, arguments: &[Node], judge: &Judge
             };
             Ok(Measured::exact(violations as f64, Vec::new(), String::new()))
         }
+        "requests.error_rate" => {
+            let selection = selection(node, arguments, names)?;
+            Ok(super::requests::error_rate((!arguments.is_empty()).then_some(&selection), subject))
+        }
         "traces.count" => {
             none(arguments)?;
             let of = counted(store.len() as u64, "span");
@@ -125,11 +130,9 @@ fn share_or_count(name: &str, found: Vec<usize>, all: usize, unseen: usize, what
     Measured { value, range, exemplars: found, of: counted(all as u64, what) }
 }
 
-/// Computes `latency.…`, `errors.…` and `calls.count` of the spans that match the arguments.
-fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Result<Measured, SyntaxError> {
-    let Judge { subject, names } = judge;
-    let store = subject.store;
-    let condition = match arguments {
+/// The spans that the arguments of a metric select.
+fn selection(node: &Node, arguments: &[Node], names: &Names<'_>) -> Result<Condition, SyntaxError> {
+    Ok(match arguments {
         [] => Condition::All(Vec::new()),
         [Node { kind: NodeKind::Text(text), at }] => Condition::Named(names.either(text, *at)?),
         [
@@ -141,7 +144,14 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
         ]),
         [one] => condition(one, names)?,
         _ => return Err((node.at, "expected a service, an operation, both, or a condition".to_owned())),
-    };
+    })
+}
+
+/// Computes `latency.…`, `errors.…` and `calls.count` of the spans that match the arguments.
+fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Result<Measured, SyntaxError> {
+    let Judge { subject, names } = judge;
+    let store = subject.store;
+    let condition = selection(node, arguments, names)?;
     // The calls of a service are its spans whose parent belongs to another service. Whole traces are measured at their
     // roots.
     let family = subject.graph.family();

@@ -8,6 +8,7 @@ pub mod baseline;
 pub mod complete;
 pub mod judge;
 mod measure;
+mod requests;
 pub mod rules;
 pub mod suppress;
 
