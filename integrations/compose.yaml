@@ -22,7 +22,7 @@ services:
       - /data
       - --listen=0.0.0.0
       - --allow-host=causet
-      - --token-file
+      - --secret-file
       - /run/secrets/token
       - --keep=7d
     secrets: [token]

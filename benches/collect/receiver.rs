@@ -28,7 +28,7 @@ impl Receiver {
             command.args(["--listen", &format!("{service}=127.0.0.1:0")]);
         }
         if checks {
-            command.args(["--check", "linearizable", "--model", "register", "--report", "ndjson"]);
+            command.args(["--property", "linearizable", "--model", "register", "--report", "ndjson"]);
         }
         let mut process = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         let mut notes = BufReader::new(process.stderr.take().unwrap()).lines().map_while(Result::ok);

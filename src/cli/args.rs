@@ -15,26 +15,9 @@ use std::time::Duration;
 /// The version, and the commit that `build.rs` has found.
 const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("CAUSET_BUILT_FROM"), ")");
 
-/// The template of `causet --help`: a description, first commands to try, then all verbs and options.
-const HELP: &str = "\
-{about-with-newline}
-It reads OpenTelemetry traces and histories of operations (Jepsen, Porcupine, JSON lines),
-rebuilds their causal order, checks them against consistency models, and shows what went wrong.
-
-{usage-heading} {usage}
-
-Examples:
-  causet demo                               see it find a bug, on built-in data
-  causet analyze traces.jsonl               errors, slow operations and their causes in a trace file
-  causet check history.edn                  is this history linearizable, and if not, why?
-  causet simulate raft --faults partition   run Raft in a simulated network that fails
-  causet gate                               run the checks in causet.toml; for CI
-
-{all-args}{after-help}";
-
 /// Did the distributed system do the right thing, and if not, why?
 #[derive(Debug, Parser)]
-#[command(name = "causet", version = VERSION, help_template = HELP, after_help = super::exit::HELP)]
+#[command(name = "causet", version = VERSION, after_help = super::exit::HELP)]
 #[command(max_term_width = 100)]
 pub(super) struct Cli {
     #[command(flatten)]
@@ -129,7 +112,7 @@ pub(super) struct Global {
     #[arg(long, global = true, value_name = "DURATION", value_parser = duration)]
     pub timeout: Option<Duration>,
     /// Stop above this much memory, such as 512MiB or 4GB; unfinished results are `unknown` [default: three quarters of what
-    /// the machine or the container has]
+    /// the machine or the container has]. For `collect`, it only limits the requests in progress [default: 256MiB]
     #[arg(long, global = true, value_name = "SIZE", value_parser = size)]
     pub max_memory: Option<u64>,
     /// Raise a limit for inputs; repeatable [default: value=64MiB, nesting=128, expansion=1000, members=100000]

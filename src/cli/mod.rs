@@ -12,6 +12,7 @@ mod commands;
 mod engine;
 mod exit;
 mod harmless;
+mod help;
 mod ids;
 mod limits;
 mod model;
@@ -23,13 +24,13 @@ mod rows;
 mod settings;
 
 use args::{Cli, Command};
-use clap::{CommandFactory, FromArgMatches};
+use clap::FromArgMatches;
 use std::panic::UnwindSafe;
 use std::process::ExitCode;
 
 /// Runs the program with the arguments of the process.
 pub fn main() -> ExitCode {
-    let cli = match Cli::command().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
+    let cli = match help::command().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => cli,
         Err(error) if error.use_stderr() && passwords::are_given() => {
             output::note(error.to_string().trim_end());

@@ -19,6 +19,11 @@ fn options() -> Vec<Arg> {
     command.get_arguments().filter(is_setting).cloned().collect()
 }
 
+/// The name of an option, and its earlier names.
+fn names(option: &Arg) -> Vec<&str> {
+    option.get_long().into_iter().chain(option.get_all_aliases().unwrap_or_default()).collect()
+}
+
 /// The values of a setting, as text.
 fn texts(value: &Value) -> Option<Vec<String>> {
     match value {
@@ -37,14 +42,15 @@ pub(super) fn complete(loaded: &Loaded, given: &[OsString]) -> Result<Arguments,
     let mut words: Vec<OsString> = vec!["causet".into(), "collect".into()];
     for (key, value) in settings {
         let name = key.as_ref();
-        let Some(option) = options.iter().find(|option| option.get_long() == Some(name)) else {
+        let Some(option) = options.iter().find(|option| names(option).contains(&name.as_str())) else {
             let known = options.iter().filter_map(Arg::get_long);
             return Err(fail(key, &format!("unknown key `{name}`{}", suggest(name, known))));
         };
         let flag = format!("--{name}");
         let is_flag = |word: &OsString| {
             let word = word.to_string_lossy();
-            word == flag || word.starts_with(&format!("{flag}="))
+            let given = word.strip_prefix("--").and_then(|word| word.split('=').next());
+            given.is_some_and(|given| names(option).contains(&given))
         };
         if given.iter().any(is_flag) {
             continue;
@@ -66,7 +72,9 @@ pub(super) fn complete(loaded: &Loaded, given: &[OsString]) -> Result<Arguments,
         Err(error) => {
             let text = error.to_string();
             let message = text.lines().next().unwrap_or_default().trim_start_matches("error: ");
-            let key = settings.keys().find(|key| message.contains(&format!("--{} ", key.as_ref())));
+            let option = options.iter().find(|option| message.contains(&format!("--{} ", names(option)[0])));
+            let key =
+                option.and_then(|option| settings.keys().find(|key| names(option).contains(&key.as_ref().as_str())));
             Err(key.map_or_else(|| message.to_owned(), |key| fail(key, message)))
         }
     }
@@ -113,7 +121,7 @@ mod tests {
         let described = &schema["properties"]["collect"]["properties"];
         let mut described: Vec<&String> = described.as_object().unwrap().keys().collect();
         let options = options();
-        let mut known: Vec<&str> = options.iter().filter_map(Arg::get_long).collect();
+        let mut known: Vec<&str> = options.iter().flat_map(names).collect();
         known.sort_unstable();
         described.sort_unstable();
         assert_eq!(described, known);

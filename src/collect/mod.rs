@@ -238,7 +238,7 @@ impl Collector {
         if !is_restricted && !public.is_empty() {
             let public = public.join(", ");
             context.warn(&format!(
-                "{public}: no token is required, so everyone who can reach this address has access; --token-file restricts it"
+                "{public}: no token is required, so everyone who can reach this address has access; --secret-file restricts it"
             ));
         }
         let is_local = |name: String| name == "localhost" || name.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());

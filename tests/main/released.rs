@@ -276,7 +276,12 @@ fn entries_keep_their_operations_options_thresholds_and_workloads() {
     let mut lost = Vec::new();
     for line in promised_lines("options.txt") {
         let (id, names) = line.split_once(' ').unwrap();
-        let page = stdout(".", &format!("explain {id}"), 0);
+        let mut page = stdout(".", &format!("explain {id}"), 0);
+        // The list has one line for all entries with an id, such as the model and the system `kv`.
+        let others = page.split_once("## Also named").map_or("", |(_, others)| others).to_owned();
+        for command in others.lines().filter_map(|line| line.strip_prefix("- `causet ")?.split('`').next()) {
+            page += &stdout(".", command, 0);
+        }
         let missing = names.split(' ').filter(|name| !page.contains(&format!("\n- `{name}`")));
         lost.extend(missing.map(|name| format!("{id}: {name}")));
     }

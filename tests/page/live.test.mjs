@@ -12,7 +12,7 @@ const shop = createServer((_, response) => response.setHeader("content-type", "t
 await new Promise((done) => shop.listen(0, "127.0.0.1", () => done(null)));
 const origin = `http://127.0.0.1:${/** @type {import("node:net").AddressInfo} */ (shop.address()).port}`;
 const ports = ["grpc", "http", "page"].flatMap((service) => ["--listen", `${service}=127.0.0.1:0`]);
-const options = ["--max-delay", "300ms", "--allow-origin", origin, "--check", "linearizable", "--model", "register"];
+const options = ["--max-delay", "300ms", "--allow-origin", origin, "--property", "linearizable", "--model", "register"];
 const collector = spawn(CAUSET, ["collect", ...options, ...ports], { stdio: ["ignore", "ignore", "pipe"] });
 const browser = await launch();
 after(async () => {

@@ -27,7 +27,7 @@ use std::time::Duration;
   causet collect --store data
   causet analyze data
   OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:4317 my-service
-  causet collect --store data --listen 0.0.0.0 --token-file token --keep 7d
+  causet collect --store data --listen 0.0.0.0 --secret-file token --keep 7d
 
 Senders use OTLP over gRPC or HTTP. Without --listen, only this computer can connect.
 Without --store, traces are received but not stored.")]
@@ -54,8 +54,8 @@ pub(in crate::cli) struct Arguments {
     /// Time for a whole request to arrive; after it, the sender is asked to try again
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "30s")]
     upload_timeout: Duration,
-    /// File with the bearer token that senders must have; it is also the password of the page
-    #[arg(long, value_name = "PATH")]
+    /// File with the secret that senders must have as their bearer token; it is also the password of the page
+    #[arg(long = "secret-file", alias = "token-file", value_name = "PATH")]
     token_file: Option<PathBuf>,
     /// Let web pages of this origin send traces, such as https://shop.example; repeatable
     #[arg(long, value_name = "ORIGIN")]
@@ -86,7 +86,8 @@ pub(in crate::cli) struct Arguments {
 struct Judging {
     /// Check the operations in spans for this property, such as linearizable; repeatable
     /// [default: the checks without inputs in causet.toml]
-    #[arg(long, value_name = "PROPERTY", value_parser = Ids::Of(&["properties"]), hide_possible_values = true)]
+    #[arg(long = "property", alias = "check", value_name = "ID")]
+    #[arg(value_parser = Ids::Of(&["properties"]), hide_possible_values = true)]
     check: Vec<String>,
     /// Model of the objects, such as kv [default: inferred from the operations]
     #[arg(long, value_name = "ID", value_parser = Ids::Of(&["models"]), hide_possible_values = true, requires = "check")]
@@ -99,15 +100,21 @@ struct Judging {
     report: Stream,
 }
 
-/// Several instances that share the load. All of them get the same settings, except for --own-address.
+/// Several instances that share the load. All of them get the same settings, except for --id.
 #[derive(Clone, Debug, clap::Args)]
 #[command(next_help_heading = "Several instances")]
 struct Sharing {
     /// Addresses for OTLP/HTTP of all instances, in the same order on each
-    #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', requires = "own_address")]
+    #[arg(
+        long = "cluster",
+        alias = "peers",
+        value_name = "HOST:PORT",
+        value_delimiter = ',',
+        requires = "own_address"
+    )]
     peers: Vec<String>,
-    /// This instance, as it is called in --peers
-    #[arg(long, value_name = "HOST:PORT", requires = "peers")]
+    /// This instance, as it is called in --cluster
+    #[arg(long = "id", alias = "own-address", value_name = "HOST:PORT", requires = "peers")]
     own_address: Option<String>,
     /// What decides which instance stores and judges a span
     #[arg(long, value_enum, default_value_t = By::TraceId, value_name = "BY", requires = "peers")]

@@ -9,7 +9,8 @@ use clap::CommandFactory;
 
 #[derive(Clone, Debug, clap::Args)]
 pub(in crate::cli) struct Arguments {
-    /// Id of a format, model, property, system, mutant, fault, detector, rule set or report; or `gate` or `collect`
+    /// Id of a format, model, property, system, mutant, fault, detector, rule set or report; or `gate` or `collect`.
+    /// If several entries have the id: systems/kv, zab/no-dedup
     #[arg(value_name = "ID", value_parser = Ids::Of(&[]), hide_possible_values = true)]
     id: String,
 }
@@ -21,14 +22,35 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
         "collect" => return Ok(print(crate::collect::DOCUMENTATION)),
         _ => {}
     }
-    let pages: Vec<Page> = registries::ALL.iter().flat_map(|registry| (registry.pages)()).collect();
-    let found: Vec<&Page> = pages.iter().filter(|page| page.id == args.id || page.path() == args.id).collect();
-    if found.is_empty() {
+    let entries = entries();
+    let found: Vec<&(String, Page)> =
+        entries.iter().filter(|(path, page)| page.id == args.id || *path == args.id).collect();
+    let Some(((_, page), others)) = found.split_first() else {
         let id = &args.id;
         return Err(match Cli::command().find_subcommand(id) {
             Some(_) => format!("`{id}` is a command: see `causet {id} --help`"),
-            None => format!("{} (see `causet list`)", no_such("entry", id, pages.iter().map(|page| page.id))),
+            None => format!("{} (see `causet list`)", no_such("entry", id, entries.iter().map(|(_, page)| page.id))),
         });
+    };
+    // Further pages would push the first off the screen.
+    let mut text = page.text.clone();
+    if !others.is_empty() {
+        put!(text, "\n## Also named `{}`\n", page.id);
+        for (path, other) in others {
+            put!(text, "- `causet explain {path}`: {}", other.summary);
+        }
     }
-    Ok(print(&found.iter().map(|page| page.text.as_str()).collect::<String>()))
+    Ok(print(&text))
+}
+
+/// All entries in the order of the registries, each with a path that no other has: `models/kv`, or `raft/no-dedup`.
+fn entries() -> Vec<(String, Page)> {
+    let of = |registry: &registries::Registry| {
+        let id = registry.id;
+        (registry.pages)().into_iter().map(move |page| match page.path() {
+            path if path == page.id => (format!("{id}/{path}"), page),
+            path => (path, page),
+        })
+    };
+    registries::ALL.iter().flat_map(of).collect()
 }

@@ -46,7 +46,7 @@ fn certificates_and_tokens_keep_others_out() {
     std::fs::create_dir_all(&store).unwrap();
     let token = store.with_extension("token");
     std::fs::write(&token, "secret\n").unwrap();
-    let token = ["--token-file", token.to_str().unwrap()];
+    let token = ["--secret-file", token.to_str().unwrap()];
     let plain = Collector::start(&store, &token);
     let headers = "content-type: application/x-protobuf\r\n";
     for (authorization, status) in
@@ -126,7 +126,7 @@ fn the_host_is_checked_on_every_protocol() {
     assert_eq!(collector.get("/readyz", "host: probe.example\r\n").0, 200);
     assert!(collector.stop().contains("\"rebound.example\" is not allowed"));
     let collector =
-        Collector::start(&store, &["--allow-host", "traces.example", "--token-file", &super::token(&store)]);
+        Collector::start(&store, &["--allow-host", "traces.example", "--secret-file", &super::token(&store)]);
     assert_eq!(admitted(&collector, "traces.example:4319", ""), [true; 4]);
     assert_eq!(admitted(&collector, "other.example", "authorization: Bearer secret\r\n"), [true, false, true, false]);
     collector.stop();
@@ -143,5 +143,5 @@ fn a_public_listener_without_a_token_gets_a_warning() {
         String::from_utf8(command.output().unwrap().stderr).unwrap()
     };
     assert!(said(&[]).contains("warning: 0.0.0.0:0: no token is required"));
-    assert!(!said(&["--token-file", &super::token(&folder("public"))]).contains("warning"));
+    assert!(!said(&["--secret-file", &super::token(&folder("public"))]).contains("warning"));
 }

@@ -245,7 +245,7 @@ fn every_compression_of_the_sdks_and_the_collector_is_accepted() {
 fn every_kind_of_refusal_is_logged_but_not_every_refusal() {
     let store = folder("log");
     let token = super::token(&store);
-    let collector = Collector::start(&store, &["--max-request", "1KiB", "--token-file", &token]);
+    let collector = Collector::start(&store, &["--max-request", "1KiB", "--secret-file", &token]);
     let with_token = |headers: &str| format!("authorization: Bearer secret\r\n{headers}");
     let invalid = document(["", "", ""], &span(0, ""));
     let refusals = [
@@ -302,7 +302,7 @@ fn a_lack_of_memory_failed_handshakes_and_failures_to_forward_are_logged() {
     assert_logged(&log(Collector::start(&folder("log-tls"), &tls), b"", None).stop(), "(tls)");
 
     let (own, absent) = ("127.0.0.1:0", Reserved::new());
-    let peers = ["--peers", &format!("{own},{}", absent.address), "--own-address", own, "--replicas", "2"];
+    let peers = ["--cluster", &format!("{own},{}", absent.address), "--id", own, "--replicas", "2"];
     let said = log(Collector::start(&folder("log-peer"), &peers), &request([1]), Some(503)).stop();
     assert_logged(&said, &format!("can't forward to {}", absent.address));
     assert_logged(&said, "(unavailable, 503)");

@@ -67,7 +67,7 @@ fn commands() -> Vec<Vec<String>> {
 fn causet_accepts_the_commands() {
     let store = folder("integrations");
     for mut words in commands() {
-        if let Some(flag) = words.iter().position(|word| word == "--token-file") {
+        if let Some(flag) = words.iter().position(|word| word == "--secret-file") {
             words[flag + 1] = super::token(&store);
         }
         let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
@@ -104,7 +104,7 @@ fn the_compose_file_has_fixed_versions_and_shows_no_spans_without_the_token() {
     assert_eq!(published, ["services.causet.ports", "services.collector.ports", "services.grafana.ports"]);
     assert!(all(".ports").flat_map(|(_, ports)| ports).all(|port| port.starts_with("\"127.0.0.1:")));
     let secret = &yaml("integrations/prometheus.yaml")["scrape_configs.authorization.credentials_file"][0];
-    assert!(compose["services.causet.command"].windows(2).any(|pair| pair == ["--token-file", secret]));
+    assert!(compose["services.causet.command"].windows(2).any(|pair| pair == ["--secret-file", secret]));
     assert!(compose["services.grafana.environment.GF_SECURITY_ADMIN_PASSWORD"][0].starts_with("${CAUSET_TOKEN:?"));
     assert!(!compose.keys().any(|path| path.contains("ANONYMOUS")));
 }

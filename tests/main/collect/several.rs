@@ -15,8 +15,8 @@ fn instances_share_the_load_and_keep_copies() {
     let stores = ["a", "b", "c"].map(|name| folder(&format!("peers-{name}")));
     let start = |at: usize| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["collect", "--store"]).arg(&stores[at]).args(["--peers", &peers.join(",")]);
-        command.args(["--own-address", &peers[at], "--replicas", "2", "--route", "consistent-hash"]);
+        command.args(["collect", "--store"]).arg(&stores[at]).args(["--cluster", &peers.join(",")]);
+        command.args(["--id", &peers[at], "--replicas", "2", "--route", "consistent-hash"]);
         Collector::run_with(command, &format!("http={}", peers[at]))
     };
     let [first, second, third] = [0, 1, 2].map(start);
@@ -39,7 +39,7 @@ fn instances_share_the_load_and_keep_copies() {
 fn beside(other: &str, store: &Path, arguments: &[&str]) -> Collector {
     // It never connects to itself.
     let own = "127.0.0.1:0";
-    Collector::start(store, &[&["--peers", &format!("{own},{other}"), "--own-address", own], arguments].concat())
+    Collector::start(store, &[&["--cluster", &format!("{own},{other}"), "--id", own], arguments].concat())
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn settings_that_contradict_each_other_are_errors() {
         (&["--replicas", "4"], "impossible with 3 instances"),
     ] {
         let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["collect", "--peers", "a:1,b:1,c:1", "--own-address", "a:1"]).args(arguments);
+        command.args(["collect", "--cluster", "a:1,b:1,c:1", "--id", "a:1"]).args(arguments);
         let output = command.output().unwrap();
         let said = String::from_utf8(output.stderr).unwrap();
         assert_eq!((output.status.code(), said.contains(expected)), (Some(2), true), "{said}");
@@ -105,9 +105,9 @@ fn forward(
     let stores = [0, 1].map(|at| folder(&format!("{name}-{at}")));
     let start = |at: usize| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["collect", "--store"]).arg(&stores[at]).args(["--token-file", &super::token(&stores[at])]);
+        command.args(["collect", "--store"]).arg(&stores[at]).args(["--secret-file", &super::token(&stores[at])]);
         command.args(["--tls-cert", "testdata/tls/server.pem", "--tls-key", "testdata/tls/server.key"]);
-        command.args(["--peers", &peers.join(","), "--own-address", &peers[at], "--replicas", "2"]).args(arguments);
+        command.args(["--cluster", &peers.join(","), "--id", &peers[at], "--replicas", "2"]).args(arguments);
         Collector::run_with(command, &format!("http={}", peers[at]))
     };
     let (_first, second) = (start(0), other(&peers[1], &start));

@@ -1,0 +1,46 @@
+//! `causet --help`: a description, first commands to try, the verbs by job, and the options.
+
+use super::args::Cli;
+use clap::{Command, CommandFactory};
+
+const HEAD: &str = "\
+{about-with-newline}
+It reads OpenTelemetry traces and histories of operations (Jepsen, Porcupine, JSON lines),
+rebuilds their causal order, checks them against consistency models, and shows what went wrong.
+
+{usage-heading} {usage}
+
+Examples:
+  causet demo                               see it find a bug, on built-in data
+  causet analyze traces.jsonl               errors, slow operations and their causes in a trace file
+  causet check history.edn                  is this history linearizable, and if not, why?
+  causet simulate raft --faults partition   run Raft in a simulated network that fails
+  causet gate                               run the checks in causet.toml; for CI
+";
+
+/// Each job with its verbs. A build may lack some of them, depending on its features.
+const JOBS: [(&str, &[&str]); 7] = [
+    ("Get started", &["demo", "list", "explain"]),
+    ("Find causes in traces", &["collect", "analyze", "query", "diff", "order"]),
+    ("Check recorded operations", &["check", "why"]),
+    ("Test your own node or database", &["run", "maelstrom", "probe"]),
+    ("Gate a CI job", &["init", "gate", "baseline", "config"]),
+    ("Study the included algorithms", &["simulate", "play", "serve", "mutants", "eval"]),
+    ("Convert and generate files", &["convert", "generate"]),
+];
+
+/// The command line with its help. clap has no headings for subcommands, so the template lists them.
+pub(super) fn command() -> Command {
+    let command = Cli::command();
+    let (heading, literal) = (*command.get_styles().get_header(), *command.get_styles().get_literal());
+    let width = command.get_subcommands().map(|verb| verb.get_name().len()).max().unwrap_or(0);
+    let mut template = HEAD.to_owned();
+    for (job, verbs) in JOBS {
+        put!(template, "\n{heading}{job}:{heading:#}");
+        for verb in verbs.iter().filter_map(|verb| command.find_subcommand(verb)) {
+            let about = verb.get_about().map(ToString::to_string).unwrap_or_default();
+            put!(template, "  {literal}{:width$}{literal:#}  {about}", verb.get_name());
+        }
+    }
+    command.help_template(format!("{template}\n{heading}Options:{heading:#}\n{{options}}{{after-help}}"))
+}

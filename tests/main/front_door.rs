@@ -1,0 +1,205 @@
+//! What a newcomer meets first: the help, the demo, `explain`, the names of flags, and the gate that `init` writes.
+
+use serde_json::{Value, json};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// The exit code, and all that was printed.
+fn causet(folder: &Path, arguments: &str) -> (i32, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+    let output = command.current_dir(folder).args(arguments.split(' ')).env("NO_COLOR", "1").output().unwrap();
+    (output.status.code().unwrap(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
+}
+
+fn printed(arguments: &str) -> String {
+    let (code, text) = causet(Path::new("."), arguments);
+    assert_eq!(code, 0, "{arguments}: {text}");
+    text
+}
+
+fn folder(name: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("front-door-{name}"));
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(folder.join("traces")).unwrap();
+    folder
+}
+
+#[test]
+fn the_help_has_each_verb_under_one_job() {
+    let manual = printed("generate man");
+    let verbs = manual.lines().filter_map(|line| line.strip_prefix("causet\\-")?.strip_suffix("(1)"));
+    let mut verbs: Vec<&str> = verbs.filter(|verb| *verb != "help").collect();
+    let help = printed("--help");
+    let jobs = help.split_once("\nGet started:").unwrap().1.split_once("\nOptions:").unwrap().0;
+    let mut listed: Vec<&str> = jobs.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next()).collect();
+    verbs.sort_unstable();
+    listed.sort_unstable();
+    assert!(verbs.contains(&"check"), "{manual}");
+    assert_eq!(listed, verbs, "`JOBS` in src/cli/help.rs must have each verb once");
+}
+
+#[test]
+fn the_demo_tells_its_story_in_50_lines() {
+    let text = printed("demo");
+    // Long lines take several rows of a terminal.
+    let rows: usize = text.lines().map(|line| line.chars().count().div_ceil(100).max(1)).sum();
+    assert!(rows <= 50, "{rows} rows:\n{text}");
+    let mut rest = &text[..];
+    for part in [
+        "known bug",
+        "partition for",
+        "✗ violated",
+        "no valid order exists",
+        "why: unconfirmed-read",
+        "fault: partition of",
+        "causet simulate raft --mutant local-read",
+        "postgresql is the",
+        "critical path",
+        "your own data",
+    ] {
+        rest = rest.split_once(part).unwrap_or_else(|| panic!("no `{part}` in its place:\n{text}")).1;
+    }
+}
+
+#[test]
+fn an_id_of_several_entries_explains_one_and_leads_to_the_others() {
+    let model = printed("explain kv");
+    assert!(model.contains("## Operations") && model.lines().count() < 40, "{model}");
+    assert!(model.starts_with(&printed("explain models/kv")) && model.contains("`causet explain systems/kv`"));
+    let system = printed("explain systems/kv");
+    assert!(system.contains("Dynamo") && !system.contains("## Also named"), "{system}");
+
+    let list: Value = serde_json::from_str(&printed("list mutants --report json")).unwrap();
+    let named_alike = list["entries"].as_array().unwrap().iter().filter(|entry| entry["id"] == "half-majority");
+    let systems: Vec<&str> = named_alike.map(|entry| entry["system"].as_str().unwrap()).collect();
+    let page = printed("explain half-majority");
+    assert_eq!(page.lines().filter(|line| line.starts_with("# ")).count(), 1, "{page}");
+    assert!(systems.len() > 1 && page.starts_with(&format!("# half-majority ({})", systems[0])));
+    for system in &systems[1..] {
+        assert!(page.contains(&format!("`causet explain {system}/half-majority`")), "{page}");
+        assert!(
+            printed(&format!("explain {system}/half-majority")).starts_with(&format!("# half-majority ({system})"))
+        );
+    }
+}
+
+/// The name of a concept, its earlier name in `collect`, and another verb that has it.
+#[cfg(all(feature = "collect", feature = "serve"))]
+const RENAMED: [(&str, &str, &str); 4] = [
+    ("property", "check", "check"),
+    ("cluster", "peers", "serve"),
+    ("id", "own-address", "serve"),
+    ("secret-file", "token-file", "serve"),
+];
+
+/// `released.rs` tests that the earlier names are still accepted.
+#[cfg(all(feature = "collect", feature = "serve"))]
+#[test]
+fn a_concept_has_one_flag() {
+    let flags = |verb: &str| -> std::collections::BTreeSet<String> {
+        let help = printed(&format!("{verb} --help"));
+        let words = help.split(|letter: char| !letter.is_alphanumeric() && letter != '-');
+        words.filter_map(|word| Some(word.strip_prefix("--")?.to_owned())).collect()
+    };
+    let collect = flags("collect");
+    for (name, earlier, verb) in RENAMED {
+        assert!(collect.contains(name) && flags(verb).contains(name) && !collect.contains(earlier), "{name}");
+    }
+}
+
+#[cfg(feature = "collect")]
+#[test]
+fn settings_have_the_earlier_names_too_and_a_flag_replaces_either() {
+    let folder = folder("settings");
+    for (key, flag) in [("check", "property"), ("property", "check")] {
+        fs::write(folder.join("causet.toml"), format!("[collect]\n{key} = 'in-file'\n")).unwrap();
+        for (flags, used) in [(String::new(), "`in-file`"), (format!(" --{flag}=in-flag"), "`in-flag`")] {
+            let listen = "--listen grpc=127.0.0.1:0 --listen http=127.0.0.1:0 --listen page=127.0.0.1:0";
+            let (code, text) = causet(&folder, &format!("collect {listen} --timeout 5s{flags}"));
+            assert!(code == 2 && text.contains(used), "{key}{flags}: {text}");
+        }
+    }
+}
+
+/// The spans of a request to `gateway`, which calls four healthy services. `root` has further fields of its root span; without
+/// it, the root is missing.
+fn request(trace: u64, root: Option<&Value>) -> Vec<Value> {
+    let span = |id: u64, service: &str, more: &Value| {
+        let mut span = json!({
+            "traceId": format!("{trace:032x}"), "spanId": format!("{id:016x}"), "name": "GET /", "kind": 2,
+            "startTimeUnixNano": 1_700_000_000_000_000_000 + id, "endTimeUnixNano": 1_700_000_000_000_001_000 - id,
+        });
+        span.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        let resource = json!({"attributes": [{"key": "service.name", "value": {"stringValue": service}}]});
+        json!({"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": [span]}]}]})
+    };
+    let calls = (2..6).map(|id| span(id, &format!("s{id}"), &json!({"parentSpanId": format!("{:016x}", 1)})));
+    root.map(|root| span(1, "gateway", root)).into_iter().chain(calls).collect()
+}
+
+/// Writes 100 requests: one for each of these roots, and healthy ones. `change` gets the spans of the first.
+fn write_requests(folder: &Path, roots: &[Option<Value>], change: fn(&mut [Value])) {
+    let healthy = Some(json!({}));
+    let roots = roots.iter().chain(std::iter::repeat(&healthy));
+    let mut spans: Vec<Value> = (1..=100).zip(roots).flat_map(|(trace, root)| request(trace, root.as_ref())).collect();
+    change(&mut spans);
+    fs::write(folder.join("traces/t.jsonl"), spans.iter().map(|span| format!("{span}\n")).collect::<String>()).unwrap();
+}
+
+fn failed() -> Option<Value> {
+    Some(json!({"status": {"code": 2}}))
+}
+
+#[test]
+fn the_gate_of_init_fails_if_two_percent_of_the_requests_fail() {
+    let folder = folder("init");
+    assert_eq!(causet(&folder, "init --traces traces").0, 0);
+    write_requests(&folder, &[], |_| ());
+    assert_eq!(causet(&folder, "gate").0, 0);
+    write_requests(&folder, &[failed(), failed()], |_| ());
+    let (code, text) = causet(&folder, "gate");
+    assert!(code == 1 && text.contains("requests.error_rate is 2 % over 100 requests"), "{text}");
+}
+
+fn span_of(line: &mut Value) -> &mut Value {
+    &mut line["resourceSpans"][0]["scopeSpans"][0]["spans"][0]
+}
+
+#[test]
+fn the_rate_of_failed_requests_is_unknown_only_where_missing_data_matters() {
+    let folder = folder("requests");
+    let check = |roots: &[Option<Value>], change: fn(&mut [Value]), incomplete: &str, cases: &[(&str, &str)]| {
+        write_requests(&folder, roots, change);
+        let expect = cases.iter().map(|(that, _)| format!("[[expect]]\nthat = 'requests.error_rate{that}'\n"));
+        let config =
+            format!("[traces]\ninputs = ['traces']\nincomplete = '{incomplete}'\n{}", expect.collect::<String>());
+        fs::write(folder.join("causet.toml"), config).unwrap();
+        let (_, text) = causet(&folder, "gate");
+        for (that, verdict) in cases {
+            assert!(text.contains(&format!(" {verdict:8} requests.error_rate{that}\n")), "{that}: {verdict}\n{text}");
+        }
+    };
+    let (holds, violated, unknown) = ("holds", "violated", "unknown");
+    let selected = [("(\"gateway\", \"GET /\") == 1%", holds), ("(\"s2\") < 1%", "empty"), (" < 1%", violated)];
+    check(&[failed()], |_| (), "fail", &selected);
+    // The request recovered from a failed call.
+    check(&[], |spans| span_of(&mut spans[1])["status"] = json!({"code": 2}), "fail", &[(" == 0", holds)]);
+    // A longer span whose parent is missing neither hides a failed root nor casts doubt on it.
+    let orphan = |spans: &mut [Value]| {
+        span_of(&mut spans[1])["parentSpanId"] = json!(format!("{:016x}", 9));
+        span_of(&mut spans[1])["endTimeUnixNano"] = json!(1_700_000_001_000_000_000_u64);
+    };
+    check(&[failed()], orphan, "fail", &[(" == 1%", holds)]);
+    // A root is missing, or has not ended.
+    let doubtful = [(" < 1%", unknown), (" < 2%", holds), (" == 0", unknown), ("(\"gateway\") < 1%", unknown)];
+    check(&[None], |_| (), "fail", &doubtful);
+    check(&[Some(json!({"endTimeUnixNano": 0}))], |_| (), "fail", &doubtful);
+    let failed_part = |spans: &mut [Value]| span_of(&mut spans[2])["status"] = json!({"code": 2});
+    check(&[None], failed_part, "fail", &doubtful);
+    check(&[None], failed_part, "warn", &[(" == 1%", holds)]);
+    // The failure was kept with a probability of 1/4: it stands for 4 of 103 requests.
+    let sampled = Some(json!({"status": {"code": 2}, "traceState": "ot=th:c"}));
+    check(std::slice::from_ref(&sampled), |_| (), "fail", &[(" > 3.88%", holds), (" < 3.89%", holds)]);
+    check(&[sampled, None], |_| (), "fail", &[(" < 6%", unknown), (" < 8%", holds)]);
+}
