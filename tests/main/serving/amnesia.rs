@@ -1,12 +1,14 @@
-//! Raft's servers lose their disks in seeded schedules that lose, repeat and reorder messages.
+//! Raft's servers lose their disks in seeded schedules that lose, repeat and reorder messages, and change the members.
 
-use causet::algorithms::common::{Datum, Write};
+use causet::algorithms::common::{Ask, Datum, Request, Write};
 use causet::algorithms::raft::{Message, Record, Server};
 use causet::node::{
     Barrier, Cluster, Effect, Effects, Field, Hand, MILLISECOND, NodeId, NodeInput, Process, Random, Recovered, Setup,
     SpanToken, Timer, guarded,
 };
 use std::collections::BTreeMap;
+
+const ADMIN: NodeId = NodeId(100);
 
 struct Node {
     server: Server,
@@ -23,6 +25,7 @@ struct World {
     now: u64,
     /// Whether a server is told that it has lost its disk.
     rebuilds: bool,
+    changes_members: bool,
     leaders: BTreeMap<u64, NodeId>,
     applied: BTreeMap<u64, (String, Write)>,
     rebuilt: usize,
@@ -57,7 +60,7 @@ impl World {
         }
         for effect in out.into_list() {
             match effect {
-                Effect::Send { to, message, .. } => self.flying.push((me, to, message)),
+                Effect::Send { to, message, .. } if to != ADMIN => self.flying.push((me, to, message)),
                 Effect::Persist { barrier, records, replace, .. } => {
                     disk.retain(|_| !replace);
                     disk.extend(records);
@@ -95,6 +98,13 @@ impl World {
                 let command = ("k".to_owned(), Write::Put(Datum::Int(number)));
                 self.step(at, |server, out| _ = server.submit(command, out));
             }
+            31..=34 if self.changes_members => {
+                let mut members: Vec<NodeId> = (0..self.nodes.len() as u16).map(NodeId).collect();
+                self.random.shuffle(&mut members);
+                members.truncate(3 + self.random.below(2) as usize);
+                let message = Message::Ask(Ask { sequence: number as u64, request: Request::Members(members) });
+                self.input(at, NodeInput::Message { from: ADMIN, message });
+            }
             fate => {
                 let is_free = |at: &usize| self.flying[*at].0 != slow && self.flying[*at].1 != slow;
                 let free: Vec<usize> = (0..self.flying.len()).filter(is_free).collect();
@@ -125,6 +135,7 @@ fn play(seed: u64, rebuilds: bool) -> (usize, usize) {
         random: Random::new(seed),
         now: 0,
         rebuilds,
+        changes_members: seed % 6 == 5,
         leaders: BTreeMap::new(),
         applied: BTreeMap::new(),
         rebuilt: 0,

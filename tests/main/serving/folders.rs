@@ -129,7 +129,7 @@ fn files_of_others_and_chunks_without_their_log_stay() {
 /// Each server loses its folder in turn, so that in the end all data has come from rebuilt servers.
 #[test]
 fn lost_servers_are_refused_until_they_are_rebuilt() {
-    for system in ["raft", "cache", "spanner"] {
+    for system in ["raft", "cache", "spanner", "zab", "multi-paxos", "chain"] {
         let mut team = Team::new(system, &format!("rebuild-{system}"));
         (1..=3).for_each(|server| team.start(server, &[]));
         let (write, read, expected) = match system {
@@ -154,7 +154,9 @@ fn lost_servers_are_refused_until_they_are_rebuilt() {
             team.await_line(server, "rebuilt");
             write(&team, server, server);
         }
-        let reply = team.connect(1).say(read);
+        team.kill(1);
+        let mut client = team.connect(3);
+        let reply = (0..20).map(|_| client.say(read)).find(|reply| !reply.starts_with('-')).unwrap();
         assert!(reply.contains(expected), "{system}: {reply}");
     }
 }
@@ -169,7 +171,7 @@ fn all_servers_of_kv_are_rebuilt_in_turn() {
         team.await_line(server, "rebuilt keys=1");
         assert_eq!(team.client(server).say("GET key"), "value");
     }
-    assert_refused(&mut Team::new("kv", "one-copy").command(1, &["--rebuild", "--option=writes=1"]), "--rebuild needs");
+    assert_refused(&mut Team::new("kv", "one-copy").command(1, &["--rebuild", "--option=writes=1"]), "on no other");
 }
 
 #[test]
@@ -187,8 +189,57 @@ fn a_rebuilt_server_of_the_file_store_gets_its_chunks_again() {
 }
 
 #[test]
-fn a_system_that_can_not_be_rebuilt_says_so() {
-    assert_refused(&mut Team::new("zab", "rebuild-zab").command(1, &["--rebuild"]), "--rebuild needs");
+fn paxos_keeps_its_choices_when_all_servers_are_rebuilt_in_turn() {
+    let mut team = Team::new("paxos", "rebuild-paxos");
+    (1..=3).for_each(|server| team.start(server, &[]));
+    for server in 1..=3 {
+        assert_eq!(team.connect(server).say(&format!("CALL propose {server} {server}")), server.to_string());
+        team.rebuild(server, &[]);
+    }
+    // A restart makes n3 forget what it has only learned.
+    [1, 3].into_iter().for_each(|server| team.kill(server));
+    team.start(3, &[]);
+    let mut client = team.connect(3);
+    for key in 1..=3 {
+        let mut replies = (0..20).map(|_| client.say(&format!("CALL propose {key} 9")));
+        assert_eq!(replies.find(|reply| !reply.starts_with('-')), Some(key.to_string()));
+    }
+}
+
+#[test]
+fn the_coordinator_of_mapreduce_is_replaced() {
+    let mut team = Team::new("mapreduce", "rebuild-mapreduce");
+    (1..=3).for_each(|server| team.start(server, &[]));
+    assert_eq!(team.connect(2).say(r#"CALL count null "a,b,a""#), r#"{"a":2,"b":1}"#);
+    team.kill(1);
+    fs::remove_dir_all(team.folder(1)).unwrap();
+    team.start(1, &["--rebuild"]);
+    assert_eq!(team.connect(2).say(r#"CALL count null "c,b,c""#), r#"{"b":1,"c":2}"#);
+}
+
+#[test]
+fn data_that_no_other_server_has_returns_only_from_a_backup_of_all() {
+    for system in ["two-phase", "three-phase"] {
+        let mut team = Team::new(system, &format!("backup-{system}"));
+        let backups = [1, 2, 3].map(|server| (team.folder(server), team.data.join(format!("backup-{server}"))));
+        let transfer = r#"CALL transfer null {"from":"a1","to":"a2","amount":5}"#;
+        (1..=3).for_each(|server| team.start(server, &[]));
+        assert!(!team.connect(1).say(transfer).starts_with('-'));
+        let balances = team.connect(3).say("CALL read");
+        assert!(balances.contains(r#""a2":5"#), "{balances}");
+        (1..=3).for_each(|server| team.kill(server));
+        backups.iter().for_each(|(folder, backup)| copy_folder(folder, backup));
+        [1, 3].into_iter().for_each(|server| team.start(server, &[]));
+        fs::remove_dir_all(team.folder(2)).unwrap();
+        for arguments in [&["--rebuild"][..], &[]] {
+            assert_refused(&mut team.command(2, arguments), "no other has the lost data; stop all servers");
+        }
+        (1..=3).for_each(|server| team.kill(server));
+        backups.iter().for_each(|(folder, backup)| copy_folder(backup, folder));
+        (1..=3).for_each(|server| team.start(server, &[]));
+        let mut replies = (0..20).map(|_| team.connect(3).say("CALL read"));
+        assert_eq!(replies.find(|reply| !reply.starts_with('-')), Some(balances));
+    }
 }
 
 #[test]

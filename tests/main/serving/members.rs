@@ -43,6 +43,23 @@ fn a_change_waits_for_servers_that_are_down() {
 }
 
 #[test]
+fn a_rebuild_does_not_wait_for_a_removed_server() {
+    let (mut team, arguments) = (Team::new("raft", "members-rebuild"), ["--initial-members", "3"]);
+    team.listed = 4;
+    (1..=4).for_each(|server| team.start(server, &arguments));
+    assert_eq!(team.client(2).say("APPEND key a"), ":1");
+    assert_eq!(team.client(2).say("MEMBERS n2 n3 n4"), "+OK");
+    team.kill(1);
+    team.rebuild(2, &arguments);
+    assert_eq!(team.client(2).say("APPEND key b"), ":2");
+    // With an outdated list of members, the removed server does no harm either.
+    team.start(1, &arguments);
+    team.rebuild(3, &arguments);
+    [1, 4].into_iter().for_each(|server| team.kill(server));
+    assert_eq!(team.client(3).say("GET key"), "ab");
+}
+
+#[test]
 fn other_systems_keep_their_servers() {
     let server = Server::start(&mut serve("zab", &folder("members-zab"), &[]));
     assert!(server.connect().say("MEMBERS n1").starts_with("-ERR the servers of zab can't be changed"));

@@ -9,6 +9,7 @@ mod members;
 mod runs;
 mod spans;
 mod team;
+mod wipes;
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};

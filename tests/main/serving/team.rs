@@ -51,6 +51,14 @@ impl Team {
         self.servers[server - 1] = None;
     }
 
+    /// Replaces a server by one with an empty folder, and waits until that has the data.
+    pub(super) fn rebuild(&mut self, server: usize, arguments: &[&str]) {
+        self.kill(server);
+        std::fs::remove_dir_all(self.folder(server)).unwrap();
+        self.start(server, &[arguments, &["--rebuild"]].concat());
+        self.await_line(server, "rebuilt");
+    }
+
     pub(super) fn connect(&self, server: usize) -> Client {
         self.servers[server - 1].as_ref().unwrap().connect()
     }

@@ -60,6 +60,7 @@ pub(super) struct Engine<'a> {
     last_number: u64,
     disk: (Arc<std::sync::mpsc::Sender<Vec<Job>>>, JoinHandle<()>),
     done: mpsc::UnboundedReceiver<Done>,
+    handshake: &'a Handshake,
 }
 
 impl<'a> Engine<'a> {
@@ -69,7 +70,7 @@ impl<'a> Engine<'a> {
         options: &ServeOptions,
         layout: Layout,
         mut folder: Folder,
-        handshake: &Handshake,
+        handshake: &'a Handshake,
         links: Vec<Option<Link>>,
         tell: &Tell,
     ) -> Result<(Self, DiskContents), String> {
@@ -110,7 +111,7 @@ impl<'a> Engine<'a> {
         host.ignore_invariants();
         let found = DiskContents { durable: log.len(), log, blobs, ..DiskContents::default() };
         let last_number = life.last_number + layout.number_offset();
-        Ok((Self { host, env, last_number, disk: (jobs, writer), done }, found))
+        Ok((Self { host, env, last_number, disk: (jobs, writer), done, handshake }, found))
     }
 
     /// Runs until it is to stop or the server halts; then finishes the writes and exports the spans.
@@ -147,6 +148,7 @@ impl<'a> Engine<'a> {
                 if stop() {
                     return Ok(());
                 }
+                self.handshake.show(self.raft().and_then(raft::Server::member_view));
                 asks = now + NAP;
             }
             let next = self.next_alarm().min(asks);
@@ -166,7 +168,7 @@ impl<'a> Engine<'a> {
                     Input::Call(call) => self.call(call)?,
                     Input::Standing(reply) => {
                         if let Some(server) = self.host.process(self.env.layout.me) {
-                            let members = server.process().downcast_ref::<raft::Server>().map(raft::Server::members);
+                            let members = self.raft().map(raft::Server::members);
                             let _ =
                                 reply.send(Standing { roles: server.roles(), leader: server.known_leader(), members });
                         }
@@ -174,6 +176,11 @@ impl<'a> Engine<'a> {
                 }
             }
         }
+    }
+
+    /// The server, if the system is Raft.
+    fn raft(&self) -> Option<&raft::Server> {
+        self.host.process(self.env.layout.me)?.process().downcast_ref()
     }
 
     /// When the first timer expires that is still set.

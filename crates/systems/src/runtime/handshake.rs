@@ -2,13 +2,15 @@
 //!
 //! Both sides send a greeting with a challenge, prove that they know the secret, send their [roster](super::roster), and
 //! say what they make of the other's. Each of these is its length (u16) and its bytes. A server whose folder is blank and
-//! is to be rebuilt sends an empty roster, only to learn those of the others.
+//! is to be rebuilt sends an empty roster, only to learn those of the others; a last part then has the members of a Raft
+//! cluster, so that it does not wait for removed servers.
 
 use super::ServeOptions;
 use super::disk::{Folder, Job};
 use super::options::Layout;
 use super::roster::Roster;
 use super::secret::{Secret, random_bytes};
+use crate::algorithms::raft::MemberView;
 use crate::node::{NodeId, SystemInfo, codec, majority};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -50,8 +52,10 @@ struct Knowledge {
     starts: Vec<u64>,
     /// The disk's thread ends when the engine drops its sender.
     disk: Weak<Sender<Vec<Job>>>,
-    /// The rosters of the other servers, while this one is blank.
-    heard: BTreeMap<NodeId, Roster>,
+    /// The members as this server knows them, if the system is Raft.
+    view: Option<MemberView>,
+    /// What the other servers have shown, while this one is blank.
+    heard: BTreeMap<NodeId, (Roster, Option<MemberView>)>,
     /// The servers that belong to another cluster.
     strangers: BTreeSet<NodeId>,
     /// Why this server has to stop.
@@ -63,7 +67,7 @@ pub(super) struct Handshake {
     /// The system and its options.
     settings: String,
     secret: Secret,
-    remedy: &'static str,
+    remedy: String,
     known: Mutex<Knowledge>,
 }
 
@@ -110,8 +114,13 @@ impl Handshake {
         *self.known() = Knowledge { durable: roster.clone(), roster, starts, disk, ..Knowledge::default() };
     }
 
-    /// The rosters that the other servers have shown to this blank one.
-    pub(super) fn heard(&self) -> BTreeMap<NodeId, Roster> {
+    /// Sets the members that blank servers are told.
+    pub(super) fn show(&self, view: Option<MemberView>) {
+        self.known().view = view;
+    }
+
+    /// The rosters and members that the other servers have shown to this blank one.
+    pub(super) fn heard(&self) -> BTreeMap<NodeId, (Roster, Option<MemberView>)> {
         self.known().heard.clone()
     }
 
@@ -133,10 +142,15 @@ impl Handshake {
         let ours = self.known().roster.clone();
         let theirs: Roster = decode(&exchange(stream, &codec::encode(&ours)).await?)?;
         let fitness = if ours.0.is_empty() { Fitness::Blank } else { self.judge(peer, &theirs)? };
-        if fitness == Fitness::Blank {
-            self.known().heard.insert(peer, theirs.clone());
+        let other = decode(&exchange(stream, &codec::encode(&fitness)).await?)?;
+        if [fitness, other].contains(&Fitness::Blank) {
+            let view = codec::encode(&self.known().view);
+            let view = decode(&exchange(stream, &view).await?)?;
+            if fitness == Fitness::Blank {
+                self.known().heard.insert(peer, (theirs.clone(), view));
+            }
         }
-        match (fitness, decode(&exchange(stream, &codec::encode(&fitness)).await?)?) {
+        match (fitness, other) {
             (Fitness::Fit, Fitness::Fit) => self.remember(peer, &theirs).await.map(|()| peer),
             (_, Fitness::Outdated) => Err(refused(format!("the folder of n{peer} is an old copy"))),
             _ => Err(io::ErrorKind::ConnectionAborted.into()),
@@ -166,7 +180,7 @@ impl Handshake {
 
     /// Compares the rosters. One server of another cluster can't make this one stop, but a majority can.
     fn judge(&self, peer: NodeId, theirs: &Roster) -> io::Result<Fitness> {
-        let (mut known, me, remedy) = (self.known(), self.layout.me, self.remedy);
+        let (mut known, me, remedy) = (self.known(), self.layout.me, &self.remedy);
         let conflicts = known.roster.conflicts(theirs);
         if conflicts == [peer] {
             return Err(refused(format!("n{peer} has lost the folder that it had in this cluster")));
@@ -219,7 +233,11 @@ impl Handshake {
 
 /// Decodes bytes as each part of a handshake. Returns how many they can be.
 pub(super) fn decodings(frame: &[u8]) -> usize {
-    let results =
-        [decode::<Greeting>(frame).is_ok(), decode::<Roster>(frame).is_ok(), decode::<Fitness>(frame).is_ok()];
+    let results = [
+        decode::<Greeting>(frame).is_ok(),
+        decode::<Roster>(frame).is_ok(),
+        decode::<Fitness>(frame).is_ok(),
+        decode::<MemberView>(frame).is_ok(),
+    ];
     results.into_iter().filter(|is_decoded| *is_decoded).count()
 }

@@ -26,6 +26,11 @@ const DEFAULTS: &[(&str, &str)] = &[
 const LAYOUT_OPTIONS: &[(&str, &[&str])] =
     &[("kv", &["replicas", "reads", "writes", "virtual-nodes"]), ("spanner", &["shards"]), ("mapreduce", &["reduces"])];
 
+/// The systems whose servers may start with [`Setup::LOST_DISK`]. MapReduce needs no protocol for that: its coordinator
+/// stores only jobs, which clients submit again until they have the result.
+const REBUILDABLE: &[&str] =
+    &["raft", "cache", "filestore", "spanner", "kv", "paxos", "multi-paxos", "zab", "chain", "mapreduce"];
+
 const MOST_SERVERS: usize = 64;
 const MOST_CLIENTS: usize = 4096;
 const SHORTEST_SECRET: usize = 16;
@@ -137,10 +142,8 @@ impl ServeOptions {
         if !(1..=servers).contains(&members) {
             return Err(format!("--initial-members {members}: expected 1 to {servers}, the size of --cluster"));
         }
-        if self.rebuild && !self.can_rebuild(about) {
-            let systems =
-                "raft, cache, filestore, spanner, kv with replicas and writes of at least 2, or mapreduce (not n1)";
-            return Err(format!("--rebuild needs three or more servers of {systems}"));
+        if self.rebuild && self.obstacle_to_rebuild(about).is_some() {
+            return Err(format!("--rebuild: {}", self.remedy(about)));
         }
         let each = MOST_CLIENTS.min(60_000 / servers);
         Ok(Layout {
@@ -151,26 +154,32 @@ impl ServeOptions {
         })
     }
 
-    /// The other servers must have all acknowledged data, and be able to elect a leader without this one.
-    fn can_rebuild(&self, about: &SystemInfo) -> bool {
+    /// Why the other servers can't replace this one's data, if that is so.
+    fn obstacle_to_rebuild(&self, about: &SystemInfo) -> Option<&'static str> {
         let setup = Setup { options: self.options.clone(), ..Setup::default() };
-        let is_replaceable = match about.entry.id {
-            // All that they can't restore otherwise is in Raft's log.
-            "raft" | "cache" | "filestore" | "spanner" => true,
-            "kv" => ["replicas", "writes"].iter().all(|name| setup.number(about, name) >= 2),
-            // Its workers store nothing.
-            "mapreduce" => self.index > 0,
-            _ => false,
-        };
-        is_replaceable && self.cluster.len() >= 3
+        match about.entry.id {
+            "two-phase" | "three-phase" => {
+                Some("each account and each decision of a coordinator is on one server, so no other has the lost data")
+            }
+            "kv" if ["replicas", "writes"].iter().any(|name| setup.number(about, name) < 2) => {
+                Some("with replicas=1 or writes=1, an acknowledged write may be on no other server")
+            }
+            "clocks" => Some("only its sender keeps a message, so no other server has the lost data"),
+            id if !REBUILDABLE.contains(&id) => Some("this system has no protocol that restores a server's data"),
+            _ if self.cluster.len() < 3 => Some("the other servers must be a majority, which takes a cluster of three"),
+            _ => None,
+        }
     }
 
     /// What an operator can do about a folder that has lost data.
-    pub(super) fn remedy(&self, about: &SystemInfo) -> &'static str {
-        match self.cluster.len() {
-            1 => "restore the folder from a backup, or use an empty one",
-            _ if self.can_rebuild(about) => "start with --rebuild and an empty folder, which the other servers fill",
-            _ => "this server can't return without its data",
+    pub(super) fn remedy(&self, about: &SystemInfo) -> String {
+        match self.obstacle_to_rebuild(about) {
+            _ if self.cluster.len() == 1 => "restore the folder from a backup, or use an empty one".to_owned(),
+            None => "start with --rebuild and an empty folder, which the other servers fill".to_owned(),
+            Some(obstacle) => format!(
+                "this server can't be rebuilt: {obstacle}; stop all servers, and restore all folders from a backup made \
+                 while all were stopped, or empty them all"
+            ),
         }
     }
 

@@ -6,13 +6,17 @@ use super::options::Layout;
 use super::roster::Roster;
 use super::surroundings::wall_clock;
 use super::{ServeOptions, ServerNews, Tell};
-use crate::node::{SystemInfo, majority};
+use crate::algorithms::raft::MemberView;
+use crate::node::{NodeId, SystemInfo, majority};
 use std::time::{Duration, Instant};
 
 /// 1 January 2024 in microseconds since 1970. The numbers of requests count microseconds from there.
 const FIRST_NUMBER: u64 = 1_704_067_200_000_000;
 /// A server that is to be rebuilt says after this time whom it waits for.
 const PATIENCE: Duration = Duration::from_secs(2);
+/// A server that was not asked may be the only one that has met the last starts of the lost one. The numbers of requests
+/// then skip those of about 250 starts.
+const UNHEARD_STARTS: u64 = 1 << 40;
 
 fn now() -> u64 {
     (wall_clock() / 1000).saturating_sub(FIRST_NUMBER)
@@ -32,46 +36,69 @@ pub(super) async fn open_folder(
     let claim = options.claim(about, layout);
     let mut folder = Folder::open(&options.data, &claim, now(), &warn).map_err(|error| in_folder(&error))?;
     if options.rebuild && folder.is_blank() {
-        let Some(roster) = inquire(layout, handshake, stop, tell).await? else { return Ok(None) };
+        let Some(roster) = inquire(about, layout, handshake, stop, tell).await? else { return Ok(None) };
         folder.inherit(layout.me, roster, now()).map_err(|error| in_folder(&error))?;
     }
     Ok(Some(folder))
 }
 
-/// The union of the rosters of all other servers. Any of them may be the only one that has met the last start of this one.
+/// The union of the rosters of the other servers: of all, or in Raft of a quorum of the present members.
 async fn inquire(
+    about: &SystemInfo,
     layout: Layout,
     handshake: &Handshake,
     stop: &dyn Fn() -> bool,
     tell: &Tell,
 ) -> Result<Option<Roster>, String> {
     let mut warns_at = Some(Instant::now() + PATIENCE);
-    let heard = loop {
-        let heard = handshake.heard();
-        let silent = layout.cluster().servers().filter(|node| *node != layout.me && !heard.contains_key(node));
-        let silent: Vec<String> = silent.map(|node| format!("n{node}")).collect();
-        if silent.is_empty() {
-            break heard;
+    let others = || layout.cluster().servers().filter(|node| *node != layout.me);
+    loop {
+        let mut heard = handshake.heard();
+        let silent: Vec<NodeId> = others().filter(|node| !heard.contains_key(node)).collect();
+        // A server that has met nobody has no data of the cluster.
+        heard.retain(|_, (roster, _)| roster.0.len() > 1);
+        let views = heard.iter().filter_map(|(node, (_, view))| Some((*node, view.clone()?))).collect();
+        let has_quorum = MemberView::are_quorum(&views);
+        if !has_quorum && silent.is_empty() && heard.len() < majority(layout.members.into()) {
+            let (intact, servers) = (heard.len(), layout.servers);
+            return Err(format!("--rebuild: only {intact} of {servers} servers have data, which is no majority"));
+        }
+        let is_raft = about.entry.id == "raft";
+        if has_quorum || !is_raft && silent.is_empty() {
+            let mut union = unite(heard.iter().map(|(node, (roster, _))| (*node, roster)))?;
+            if let Some(own) = union.0.get_mut(&layout.me).filter(|_| !silent.is_empty()) {
+                own.last_number = own.last_number.saturating_add(UNHEARD_STARTS);
+                own.lead = own.lead.saturating_add(UNHEARD_STARTS);
+            }
+            return Ok(Some(union));
         }
         if stop() {
             return Ok(None);
         }
         if warns_at.take_if(|time| *time <= Instant::now()).is_some() {
-            tell(ServerNews::Warning(format!("--rebuild needs all other servers; waiting for {}", silent.join(", "))));
+            let (needed, missing) = match MemberView::latest(&views) {
+                _ if !is_raft => ("all other servers", silent),
+                config => {
+                    let is_member = |node: &NodeId| config.is_none_or(|config| config.contains(*node));
+                    let missing = others().filter(is_member).filter(|node| !views.contains_key(node));
+                    ("a majority of the members with their data", missing.collect())
+                }
+            };
+            let names: Vec<String> = missing.iter().map(|node| format!("n{node}")).collect();
+            let names = if names.is_empty() { "more members".to_owned() } else { names.join(", ") };
+            tell(ServerNews::Warning(format!("--rebuild needs {needed}; waiting for {names}")));
         }
         tokio::time::sleep(Duration::from_millis(20)).await;
-    };
-    // A server that has met nobody has no data of the cluster.
-    let intact = heard.values().filter(|roster| roster.0.len() > 1).count();
-    if intact < majority(layout.members.into()) {
-        return Err(format!("--rebuild: only {intact} of {} servers have data, which is no majority", layout.servers));
     }
+}
+
+fn unite<'a>(rosters: impl Iterator<Item = (NodeId, &'a Roster)>) -> Result<Roster, String> {
     let mut union = Roster::default();
-    for (node, roster) in heard.iter().filter(|(_, roster)| roster.0.len() > 1) {
+    for (node, roster) in rosters {
         if !union.conflicts(roster).is_empty() {
             return Err(format!("--rebuild: n{node} belongs to another cluster than the servers before it"));
         }
         union.merge(roster);
     }
-    Ok(Some(union))
+    Ok(union)
 }

@@ -25,7 +25,10 @@ pub struct Invariants {
 
 impl Watch<Server> for Invariants {
     fn after(&mut self, node: NodeId, server: &Server) -> Result<(), Broken> {
-        self.last.insert(node, server.history.last());
+        // An acknowledgment may arrive after its sender has lost its disk.
+        if server.rebuild.is_none() || server.complete.is_some() {
+            self.last.insert(node, server.history.last());
+        }
         let config = &server.config;
         let chain = self.chains.entry(config.epoch).or_insert_with(|| config.clone());
         if chain != config {

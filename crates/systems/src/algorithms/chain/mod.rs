@@ -4,7 +4,7 @@
 //! Follows van Renesse and Schneider, "Chain Replication for Supporting High Throughput and Availability" (2004), and
 //! Terrace and Freedman, "Object Storage on CRAQ" (2009). [`links`] has the way of an update down the chain and of its
 //! acknowledgement back, [`clients`] the requests, [`supervision`] the configuration service, which removes servers that
-//! don't answer and lets them join again.
+//! don't answer and lets them join again, [`rebuild`] the return of a server that has lost its disk.
 //!
 //! Deviations: the papers assume that a crash is always detected, and never suspected wrongly. Here the configuration
 //! service (a Raft group of all servers) may remove a server that is alive, so a server confirms with the service before each
@@ -19,6 +19,7 @@ mod history;
 mod invariants;
 mod links;
 mod mutants;
+mod rebuild;
 mod supervision;
 
 use super::common::{
@@ -66,6 +67,8 @@ pub enum Message {
     Latest { epoch: u64, read: u64, number: u64 },
     /// A message of the configuration service.
     Service(raft::Message<Configuration>),
+    /// The sender has lost its disk, and asks to be removed from the chain of this epoch.
+    Lost { epoch: u64 },
 }
 
 /// A record on a server's disk.
@@ -105,6 +108,7 @@ pub struct Server {
     reads: BTreeMap<u64, Read>,
     heard: BTreeMap<NodeId, Heard>,
     started: u64,
+    rebuild: Option<rebuild::Rebuild>,
     /// The number of records since the last checkpoint.
     records: u64,
     compaction: super::common::Compaction,
@@ -116,7 +120,7 @@ impl Server {
     fn new(setup: &Setup) -> Self {
         Self {
             setup: setup.clone(),
-            service: raft::Server::group(setup, setup.cluster.members()),
+            service: raft::Server::group(setup, setup.cluster.members()).without_rebuilt_note(),
             config: Configuration::initial(setup.cluster),
             complete: Some(0),
             history: History::default(),
@@ -126,6 +130,7 @@ impl Server {
             reads: BTreeMap::new(),
             heard: BTreeMap::new(),
             started: 0,
+            rebuild: None,
             records: 0,
             compaction: super::common::Compaction::new(setup, setup.number(&ABOUT, SNAPSHOT_AFTER.name)),
             committed: Vec::new(),
@@ -145,6 +150,7 @@ impl Server {
             self.records += 1;
         }
         self.started = out.elapsed();
+        self.resume_rebuild();
         self.settle(out);
         self.heartbeat(out);
     }
@@ -167,6 +173,9 @@ impl Server {
     }
 
     fn message(&mut self, from: NodeId, message: Message, out: &mut Out<'_>) {
+        if self.intercept(from, &message, out) {
+            return;
+        }
         match message {
             Message::Ask(ask) => self.ask(from, ask, out),
             Message::Update { epoch, number, command } => self.update(from, epoch, number, command, out),
@@ -178,6 +187,7 @@ impl Server {
             }
             Message::Version { epoch, read } => self.version(from, epoch, read, out),
             Message::Latest { epoch, read, number } => self.latest(epoch, read, number, out),
+            Message::Lost { epoch } => self.remove_lost(from, epoch, out),
             Message::Reply(_) | Message::Service(_) => {}
         }
     }
@@ -202,6 +212,7 @@ impl Process for Server {
             out.nested(SERVICE, |out| self.service.step(input, out));
             self.follow_service(out);
         }
+        self.finish_rebuild(out);
     }
 
     fn message_name(message: &Message) -> &'static str {
@@ -212,7 +223,7 @@ impl Process for Server {
         let (me, config) = (Some(self.setup.me), &self.config);
         let middle = me != config.head() && me != config.tail() && config.members.contains(&self.setup.me);
         let roles = [("head", me == config.head()), ("middle", middle), ("tail", me == config.tail())];
-        roles.into_iter().filter(|(_, is)| *is).map(|(role, _)| role.to_owned()).collect()
+        roles.into_iter().filter(|(_, is)| *is && !self.is_lost()).map(|(role, _)| role.to_owned()).collect()
     }
 }
 

@@ -26,18 +26,31 @@ impl Server {
     }
 
     pub(super) fn heartbeat(&mut self, out: &mut Out<'_>) {
+        if self.is_lost() {
+            self.ask_to_leave(out);
+        } else {
+            self.report(out);
+            self.supervise(out);
+        }
+        out.set_timer(Timer::new("alive"), HEARTBEAT);
+    }
+
+    fn report(&self, out: &mut Out<'_>) {
         let (epoch, complete) = (self.config.epoch, self.complete);
         let (last, committed) = (self.history.last(), self.history.committed());
         for server in self.setup.cluster.members().filter(|server| *server != self.setup.me) {
             out.send_after(out.last_barrier(), server, Message::Alive { epoch, last, committed, complete });
         }
+    }
+
+    /// The leader of the service proposes the change that is due.
+    pub(super) fn supervise(&mut self, out: &mut Out<'_>) {
         if self.service.leads().is_some()
             && let Some(next) = self.next_configuration(out.elapsed())
         {
             out.nested(SERVICE, |out| self.service.submit(next, out));
             self.follow_service(out);
         }
-        out.set_timer(Timer::new("alive"), HEARTBEAT);
     }
 
     /// The change of the chain that is due, if any. The last member is never removed: only it has the data.
@@ -63,6 +76,9 @@ impl Server {
 
     /// Takes over what the configuration service has decided.
     pub(super) fn follow_service(&mut self, out: &mut Out<'_>) {
+        if self.is_lost() {
+            return self.follow_while_lost(out);
+        }
         if self.service.state().epoch > self.config.epoch {
             self.config = self.service.state().clone();
             self.configure(out);

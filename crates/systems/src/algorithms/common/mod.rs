@@ -1,5 +1,5 @@
 //! What several systems are built of: the log, replicated state machines with the sessions of their clients, both sides
-//! of the clients' requests, channels, the transfer of snapshots, and a bank for transactions.
+//! of the clients' requests, channels, the transfer of snapshots, the rebuild of a lost disk, and a bank for transactions.
 
 mod about;
 mod agreement;
@@ -14,6 +14,7 @@ mod kv;
 mod log;
 mod machine;
 mod proposals;
+pub(crate) mod rebuild;
 mod serving;
 mod transfer;
 mod workloads;

@@ -8,7 +8,7 @@
 //! first ring, which no other server writes, records the end.
 
 use super::{Message, Out, Record, Server};
-use crate::algorithms::raft::REBUILT;
+use crate::algorithms::common::rebuild::REBUILT;
 use crate::node::{MILLISECOND, NodeId, Timer};
 use std::collections::BTreeSet;
 

@@ -150,6 +150,9 @@ fn in_words<S: StateMachine>(value: &SlotValue<S>) -> String {
 
 impl<S: StateMachine> Watch<Server<S>> for Invariants<S> {
     fn after(&mut self, node: NodeId, server: &Server<S>) -> Result<(), Broken> {
+        if server.rebuild.is_running() {
+            return Ok(());
+        }
         if let Some(ballot) = server.step.elected
             && let Some(first) = self.leaders.insert(ballot, node)
         {

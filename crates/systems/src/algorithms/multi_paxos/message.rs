@@ -1,6 +1,7 @@
 //! The messages between the nodes of Multi-Paxos.
 
 use super::{Slot, SlotValue};
+use crate::algorithms::common::rebuild::RebuildMessage;
 use crate::algorithms::common::{Ask, Ballot, ClientMessage, Kv, Piece, Reply, StateMachine, asks_and_replies};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -42,6 +43,8 @@ pub enum Message<S: StateMachine = Kv> {
     Installed { slot: Slot, received: u64, done: bool },
     /// The sender was leader and has stepped down. Start phase 1 now.
     TakeOver { resigned: Ballot },
+    /// A server has lost its disk.
+    Rebuild(RebuildMessage),
 }
 
 impl<S: StateMachine> ClientMessage for Message<S> {

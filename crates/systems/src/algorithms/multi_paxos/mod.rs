@@ -6,7 +6,7 @@
 //! left; Chandra, Griesemer and Redstone, "Paxos Made Live" (2007), cited as L§, for leases, snapshots and catching up.
 //! Modules: `phase_one` (elections and promises, S§2.2 and S§3), `phase_two` (proposals, no-ops, batches, the window of
 //! α), `acceptor` (durable promises and acceptances), `learner` (applies chosen values in order; catching up), `reads`
-//! (through the log, or by lease L§5.2), `snapshots` (L§5.1), `members` (R§4).
+//! (through the log, or by lease L§5.2), `snapshots` (L§5.1), `members` (R§4), `rebuild` (after the loss of a disk).
 //!
 //! Deviations:
 //! - Acceptances go to the leader. Its next messages say up to which slot everything is chosen. A server that accepted
@@ -35,8 +35,10 @@ mod mutants;
 mod phase_one;
 mod phase_two;
 mod reads;
+mod rebuild;
 mod snapshots;
 
+use super::common::rebuild::Rebuild;
 use super::common::{
     self, Ask, Ballot, ClientMessage, Command, Executed, Incoming, Kv, Outgoing, Request, Result, SessionClient,
     StateMachine, Waiting, redirect,
@@ -118,6 +120,7 @@ pub struct Server<S: StateMachine = Kv> {
     durable: Barrier,
     /// Messages of this server to itself, delivered when their barriers are durable.
     own: VecDeque<(Barrier, Message<S>)>,
+    rebuild: Rebuild<Record<S>>,
     step: Step<S>,
 }
 
@@ -177,6 +180,7 @@ impl<S: StateMachine> Server<S> {
             incoming: Incoming::default(),
             durable: Barrier(0),
             own: VecDeque::new(),
+            rebuild: Rebuild::new(setup, setup.has_lost_disk(), options.piece),
             step: Step::default(),
         }
     }
@@ -252,7 +256,7 @@ impl<S: StateMachine> Server<S> {
             Message::Install(piece) => self.install(from, &piece, out),
             Message::Installed { slot, received, done } => self.installed(from, slot, received, done, out),
             Message::TakeOver { resigned } => self.take_over(resigned, out),
-            Message::Known { .. } | Message::Reply(_) => {}
+            Message::Known { .. } | Message::Reply(_) | Message::Rebuild(_) => {}
         }
     }
 
@@ -269,14 +273,8 @@ impl<S: StateMachine> Server<S> {
             request => self.command(waiting, request, out),
         }
     }
-}
 
-impl<S: StateMachine> Process for Server<S> {
-    type Message = Message<S>;
-    type Record = Record<S>;
-
-    fn step(&mut self, input: NodeInput<Message<S>, Record<S>>, out: &mut Out<'_, S>) {
-        self.step = Step::default();
+    fn input(&mut self, input: NodeInput<Message<S>, Record<S>>, out: &mut Out<'_, S>) {
         match input {
             NodeInput::Start(found) => self.start(found, out),
             NodeInput::Message { from, message } => self.message(from, message, out),
@@ -290,6 +288,16 @@ impl<S: StateMachine> Process for Server<S> {
             NodeInput::Timer(_) | NodeInput::Invoke(_) | NodeInput::Blob { .. } => {}
         }
         self.hear_own(out);
+    }
+}
+
+impl<S: StateMachine> Process for Server<S> {
+    type Message = Message<S>;
+    type Record = Record<S>;
+
+    fn step(&mut self, input: NodeInput<Message<S>, Record<S>>, out: &mut Out<'_, S>) {
+        self.step = Step::default();
+        common::rebuild::step(self, input, out);
     }
 
     fn message_name(message: &Message<S>) -> &'static str {

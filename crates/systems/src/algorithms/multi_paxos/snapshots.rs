@@ -49,6 +49,11 @@ impl<S: StateMachine> Server<S> {
     fn rewrite(&mut self, out: &mut Out<'_, S>) {
         self.options.compaction.done(&self.learner.snapshot);
         self.acceptor.trim(self.learner.snapshot.slot);
+        out.rewrite(self.records());
+    }
+
+    /// The fewest records from which the server recovers its present state.
+    pub(super) fn records(&self) -> Vec<Record<S>> {
         let mut records = vec![
             Record::Snapshot(Box::new(self.learner.snapshot.clone())),
             Record::Round(self.round),
@@ -60,7 +65,7 @@ impl<S: StateMachine> Server<S> {
             ballot: *ballot,
             value: value.clone(),
         }));
-        out.rewrite(records);
+        records
     }
 
     /// A server asks for slots that were removed here, and gets a snapshot. It asks again while the transfer is in

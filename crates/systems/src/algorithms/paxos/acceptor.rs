@@ -15,11 +15,13 @@ struct Memory {
 pub struct Acceptor {
     setup: Setup,
     of: BTreeMap<Key, Memory>,
+    /// The round that it has promised for all keys, when a server was rebuilt.
+    floor: u64,
 }
 
 impl Acceptor {
     pub(super) fn new(setup: &Setup) -> Self {
-        Self { setup: setup.clone(), of: BTreeMap::new() }
+        Self { setup: setup.clone(), of: BTreeMap::new(), floor: 0 }
     }
 
     pub(super) fn recover(&mut self, record: &Record) {
@@ -35,8 +37,14 @@ impl Acceptor {
                     memory.promised = memory.promised.max(ballot);
                 }
             }
+            Record::Floor(floor) => self.floor = self.floor.max(floor),
             _ => {}
         }
+    }
+
+    /// The highest round that it has promised for any key.
+    pub(super) fn highest_round(&self) -> u64 {
+        self.of.values().map(|memory| memory.promised.round).fold(self.floor, u64::max)
     }
 
     /// The number of keys.
@@ -46,15 +54,17 @@ impl Acceptor {
 
     /// The fewest records from which it recovers its present state.
     pub(super) fn records(&self) -> impl Iterator<Item = Record> {
-        self.of.iter().flat_map(|(&key, memory)| {
+        let of_keys = self.of.iter().flat_map(|(&key, memory)| {
             let accepted = memory.accepted.map(|(ballot, value)| Record::Accepted { key, ballot, value });
             accepted.into_iter().chain([Record::Promised { key, ballot: memory.promised }])
-        })
+        });
+        of_keys.chain((self.floor > 0).then_some(Record::Floor(self.floor)))
     }
 
     /// P1b: promises to accept nothing below the ballot, and returns what was accepted.
     pub(super) fn prepare(&mut self, from: NodeId, key: Key, ballot: Ballot, out: &mut Out<'_>) {
         let memory = self.of.entry(key).or_default();
+        memory.promised = memory.promised.max(Ballot { round: self.floor, proposer: 0 });
         if ballot < memory.promised {
             return out.send(from, Message::Refused { key, ballot, promised: memory.promised });
         }
@@ -70,6 +80,7 @@ impl Acceptor {
     /// P2b: accepts the value, unless a higher ballot was promised.
     pub(super) fn accept(&mut self, from: NodeId, key: Key, ballot: Ballot, value: Choice, out: &mut Out<'_>) {
         let memory = self.of.entry(key).or_default();
+        memory.promised = memory.promised.max(Ballot { round: self.floor, proposer: 0 });
         if ballot < memory.promised && !self.setup.has(&mutants::ACCEPT_LOWER_BALLOT) {
             return out.send(from, Message::Refused { key, ballot, promised: memory.promised });
         }

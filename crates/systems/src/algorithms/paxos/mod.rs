@@ -12,8 +12,10 @@ mod client;
 mod invariants;
 mod mutants;
 mod proposer;
+mod rebuild;
 
-use super::common::{Ballot, TOLERATED};
+use super::common::rebuild::{Rebuild, RebuildMessage};
+use super::common::{self, Ballot, TOLERATED};
 use crate::node::{
     Algorithm, ClientOperation, Draw, Effects, NodeId, NodeInput, Process, Promise, Quorum, Setup, SystemInfo, Timer,
     Workload,
@@ -31,6 +33,8 @@ use strum::IntoStaticStr;
 
 /// The state replaces the log when that has this many records more than twice what the state needs.
 const SPARE_RECORDS: u64 = 50_000;
+/// The size of the pieces in which a server that has lost its disk gets the state.
+const PIECE_BYTES: usize = 256 << 10;
 
 /// A value to agree on.
 pub type Choice = i64;
@@ -39,7 +43,7 @@ pub type Choice = i64;
 pub type Key = u64;
 
 /// A message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum Message {
     /// A client proposes a value, or asks for the chosen one if there is none.
@@ -59,6 +63,8 @@ pub enum Message {
     Refused { key: Key, ballot: Ballot, promised: Ballot },
     /// Tells the learners.
     Chosen { key: Key, value: Choice },
+    /// A server has lost its disk.
+    Rebuild(RebuildMessage),
 }
 
 /// A record on a server's disk.
@@ -70,6 +76,8 @@ pub enum Record {
     Promised { key: Key, ballot: Ballot },
     /// The acceptor has accepted this value.
     Accepted { key: Key, ballot: Ballot, value: Choice },
+    /// The acceptor has promised this round for all keys, and the proposer continues above it.
+    Floor(u64),
 }
 
 type Out<'a> = Effects<'a, Message, Record>;
@@ -88,11 +96,16 @@ pub struct Server {
     promise: Option<(NodeId, Key, Ballot)>,
     /// The persist with which the state last replaced the log.
     rewritten: u64,
+    rebuild: Rebuild<Record>,
 }
 
 impl Server {
-    /// Creates a server, also one that is part of another system's.
+    /// Creates a server that is part of another system's, which deals with a lost disk itself.
     pub(super) fn new(setup: &Setup) -> Self {
+        Self::with(setup, false)
+    }
+
+    fn with(setup: &Setup, has_lost_disk: bool) -> Self {
         let quorum = Quorum::new(setup.cluster.members());
         Self {
             acceptor: Acceptor::new(setup),
@@ -103,6 +116,7 @@ impl Server {
             touched: None,
             promise: None,
             rewritten: 0,
+            rebuild: Rebuild::new(setup, has_lost_disk, PIECE_BYTES),
         }
     }
 
@@ -144,17 +158,11 @@ impl Server {
             }
             Message::Refused { key, ballot, promised } => self.proposer.refused(key, ballot, promised, out),
             Message::Chosen { key, value } => self.learn(key, value, false, out),
-            Message::Reply { .. } => {}
+            Message::Reply { .. } | Message::Rebuild(_) => {}
         }
     }
-}
 
-impl Process for Server {
-    type Message = Message;
-    type Record = Record;
-
-    fn step(&mut self, input: NodeInput<Message, Record>, out: &mut Out<'_>) {
-        (self.touched, self.promise) = (None, None);
+    fn input(&mut self, input: NodeInput<Message, Record>, out: &mut Out<'_>) {
         match input {
             NodeInput::Start(found) => {
                 for record in found.records {
@@ -171,6 +179,16 @@ impl Process for Server {
             self.rewritten = out.rewrite(self.acceptor.records().chain([self.proposer.record()]).collect()).0;
         }
     }
+}
+
+impl Process for Server {
+    type Message = Message;
+    type Record = Record;
+
+    fn step(&mut self, input: NodeInput<Message, Record>, out: &mut Out<'_>) {
+        (self.touched, self.promise) = (None, None);
+        common::rebuild::step(self, input, out);
+    }
 
     fn write_state(&self, to: &mut dyn Write) -> Option<fmt::Result> {
         Some(write!(to, "{:?}", (&self.acceptor, &self.proposer, &self.chosen)))
@@ -186,8 +204,12 @@ impl Process for Server {
 }
 
 /// The system.
-pub static SYSTEM: Algorithm<Server, Client, Invariants> =
-    Algorithm { about: &ABOUT, server: Server::new, client: Client::new, watch: Invariants::new };
+pub static SYSTEM: Algorithm<Server, Client, Invariants> = Algorithm {
+    about: &ABOUT,
+    server: |setup| Server::with(setup, setup.has_lost_disk()),
+    client: Client::new,
+    watch: Invariants::new,
+};
 
 fn duel(draw: &mut Draw<'_>) -> ClientOperation {
     next(draw, 0.3)

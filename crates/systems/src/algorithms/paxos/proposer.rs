@@ -54,8 +54,14 @@ impl Proposer {
     pub(super) fn recover(&mut self, record: &Record) {
         match record {
             Record::Round(round) if !self.setup.has(&mutants::BALLOT_REUSE) => self.round = self.round.max(*round),
+            Record::Floor(floor) => self.round = self.round.max(*floor),
             _ => {}
         }
+    }
+
+    /// The highest round that it has used or seen.
+    pub(super) fn round(&self) -> u64 {
+        self.round
     }
 
     /// The record from which it recovers its present round.

@@ -38,14 +38,13 @@ pub use group::of_the_log;
 pub use invariants::Invariants;
 pub use message::Message;
 use reads::Reader;
+#[cfg(feature = "serve")]
+pub(crate) use rebuild::MemberView;
 use replication::Leader;
 use serde::{Deserialize, Serialize};
 use snapshots::Snapshot;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Write};
-
-/// The note of a server that has lost its disk, and votes again.
-pub(crate) const REBUILT: &str = "rebuilt";
 
 /// An entry of the log.
 pub type Entry<S = Kv> = common::LogEntry<Payload<S>>;
@@ -106,6 +105,7 @@ pub struct Server<S: StateMachine = Kv> {
     /// The barrier that makes both durable.
     vote_saved: Barrier,
     rebuild: Option<rebuild::Rebuild>,
+    notes_rebuilt: bool,
     log: Log<S>,
     snapshot: Snapshot<S>,
     commit: Index,
@@ -206,6 +206,7 @@ impl<S: StateMachine> Server<S> {
             voted_for: None,
             vote_saved: Barrier(0),
             rebuild: None,
+            notes_rebuilt: true,
             log: Log::new((0, 0), config.clone()),
             snapshot: Snapshot { index: 0, term: 0, config, store: Store::default() },
             commit: 0,

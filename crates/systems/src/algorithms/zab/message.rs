@@ -1,6 +1,7 @@
 //! The messages between Zab's nodes: votes, packets between a follower and its leader, and requests of clients.
 
 use super::{Epoch, Index, Txn, Zxid};
+use crate::algorithms::common::rebuild::RebuildMessage;
 use crate::algorithms::common::{Ask, ChannelPiece, ClientMessage, Kv, Piece, Reply, StateMachine};
 use crate::node::NodeId;
 use serde::{Deserialize, Serialize};
@@ -22,6 +23,8 @@ pub enum Message<S: StateMachine = Kv> {
     Segment(ChannelPiece<Packet<S>>),
     /// This channel does not exist, or not any more.
     Closed { connection: u64 },
+    /// A server has lost its disk.
+    Rebuild(RebuildMessage),
 }
 
 /// A vote for a leader, with the history that the leader is said to have. The greater vote is better.

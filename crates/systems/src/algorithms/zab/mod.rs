@@ -5,7 +5,7 @@
 //! steps are cited; Medeiros, "ZooKeeper's atomic broadcast protocol: Theory and practice" (2012), where ZooKeeper
 //! differs from it; and ZooKeeper itself (Hunt et al., "ZooKeeper: Wait-free coordination for Internet-scale systems",
 //! 2010). Modules: `election` (phase 0), `discovery` (phase 1), `synchronisation` (phase 2), `broadcast` (phase 3),
-//! `connections` (channels between followers and leaders), `reads`, `snapshots`.
+//! `connections` (channels between followers and leaders), `reads`, `snapshots`, `rebuild` (after the loss of a disk).
 //!
 //! Deviations from the paper: phase 0 is ZooKeeper's fast leader election, by (epoch, zxid, number), and the leader has
 //! to have the best history of its quorum instead of fetching it; it sends each follower the difference to its history
@@ -24,9 +24,11 @@ mod invariants;
 mod message;
 mod mutants;
 mod reads;
+mod rebuild;
 mod snapshots;
 mod synchronisation;
 
+use super::common::rebuild::Rebuild;
 use super::common::{
     self, Ask, Command, Executed, Index, Kv, Request, Result, SessionClient, StateMachine, Store, Waiting, answer,
     redirect,
@@ -123,6 +125,7 @@ pub struct Server<S: StateMachine = Kv> {
     late: Option<Late<S>>,
     /// For a known bug: transactions that are missing in what is sent to followers.
     uncached: BTreeSet<Index>,
+    rebuild: Rebuild<Record<S>>,
     step: Step,
 }
 
@@ -184,9 +187,10 @@ impl<S: StateMachine> Server<S> {
     fn new(setup: &Setup) -> Self {
         let quorum = Quorum::new(setup.cluster.members());
         let vote = Vote { epoch: 0, last: Zxid::default(), leader: setup.me };
+        let options = Options::new(setup);
         Self {
             setup: setup.clone(),
-            options: Options::new(setup),
+            options,
             accepted: 0,
             current: 0,
             log: Log::new((0, 0), quorum.clone()),
@@ -201,6 +205,7 @@ impl<S: StateMachine> Server<S> {
             durable: Barrier(0),
             late: None,
             uncached: BTreeSet::new(),
+            rebuild: Rebuild::new(setup, setup.has_lost_disk(), options.piece),
             step: Step::default(),
         }
     }
@@ -271,7 +276,7 @@ impl<S: StateMachine> Server<S> {
             Message::Notify { round, vote, state } => self.notified(from, round, vote, state, out),
             Message::Segment(segment) => self.segment(from, segment, out),
             Message::Closed { connection } => self.closed(from, connection, out),
-            Message::Reply { .. } => {}
+            Message::Reply { .. } | Message::Rebuild(_) => {}
         }
     }
 
@@ -306,14 +311,8 @@ impl<S: StateMachine> Server<S> {
         self.check_synchronised(out);
         self.advance_commit(out);
     }
-}
 
-impl<S: StateMachine> Process for Server<S> {
-    type Message = Message<S>;
-    type Record = Record<S>;
-
-    fn step(&mut self, input: NodeInput<Message<S>, Record<S>>, out: &mut Out<'_, S>) {
-        self.step = Step::default();
+    fn input(&mut self, input: NodeInput<Message<S>, Record<S>>, out: &mut Out<'_, S>) {
         match input {
             NodeInput::Start(found) => self.start(found, out),
             NodeInput::Message { from, message } => self.message(from, message, out),
@@ -323,6 +322,16 @@ impl<S: StateMachine> Process for Server<S> {
             NodeInput::Durable(barrier) => self.saved(barrier, out),
             NodeInput::Timer(_) | NodeInput::Invoke(_) | NodeInput::Blob { .. } => {}
         }
+    }
+}
+
+impl<S: StateMachine> Process for Server<S> {
+    type Message = Message<S>;
+    type Record = Record<S>;
+
+    fn step(&mut self, input: NodeInput<Message<S>, Record<S>>, out: &mut Out<'_, S>) {
+        self.step = Step::default();
+        common::rebuild::step(self, input, out);
     }
 
     fn message_name(message: &Message<S>) -> &'static str {

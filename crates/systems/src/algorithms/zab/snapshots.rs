@@ -53,15 +53,20 @@ impl<S: StateMachine> Server<S> {
 
     /// Replaces everything on disk, atomically.
     pub(super) fn rewrite(&mut self, out: &mut Out<'_, S>) -> Barrier {
-        let txns = self.log.from(self.snapshot.zxid.counter + 1, usize::MAX);
         self.options.compaction.done(&self.snapshot);
-        let barrier = out.rewrite(vec![
+        let barrier = out.rewrite(self.records());
+        self.log.written(barrier);
+        barrier
+    }
+
+    /// The fewest records from which the server recovers its present state. The history is the last one.
+    pub(super) fn records(&self) -> Vec<Record<S>> {
+        let txns = self.log.from(self.snapshot.zxid.counter + 1, usize::MAX);
+        vec![
             Record::Snapshot(Box::new(self.snapshot.clone())),
             Record::Accepted(self.accepted),
             Record::History { after: self.snapshot.zxid, txns, epoch: self.current },
-        ]);
-        self.log.written(barrier);
-        barrier
+        ]
     }
 
     /// A snapshot replaces the state and the history.

@@ -26,7 +26,7 @@ pub(in crate::runtime) struct Claim {
     pub corrects_layout: bool,
     pub servers: u16,
     /// What an operator can do if the data is lost.
-    pub remedy: &'static str,
+    pub remedy: String,
 }
 
 fn refusal<T>(text: String) -> io::Result<T> {
@@ -69,7 +69,7 @@ impl Claim {
 
     /// Reads the log, and refuses it if acknowledged data is missing.
     fn read_log(&self, path: &Path, warn: &dyn Fn(String)) -> io::Result<(Scan, Index)> {
-        let (mut index, remedy) = (Index::default(), self.remedy);
+        let (mut index, remedy) = (Index::default(), &self.remedy);
         let scan = Scan::of(fs::File::open(path.join(LOG))?, |at, batch| index.add(at, batch));
         let scan = scan.map_err(|error| io::Error::other(format!("{LOG}: {error}")))?;
         let lost = |what: String| refusal(format!("{LOG}: {what}, so data that was durable is lost; {remedy}"));
@@ -102,7 +102,7 @@ impl Folder {
         let lock = lock_folder(path, "lock")?.ok_or_else(|| io::Error::other("another server uses it"))?;
         let found = exists(&path.join(LOG)).then(|| claim.read_log(path, warn)).transpose()?;
         if let Some(name) = [MARK, BLOBS].into_iter().find(|name| found.is_none() && exists(&path.join(name))) {
-            let remedy = claim.remedy;
+            let remedy = &claim.remedy;
             return refusal(format!("it has {name} but no {LOG}, so it is not a server's or has lost data; {remedy}"));
         }
         // The copy of a log that a full disk or a crash has interrupted takes room that the log needs.
