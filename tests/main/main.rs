@@ -15,6 +15,7 @@ mod docs;
 mod etcd;
 mod false_passes;
 mod field;
+mod front_door;
 mod fuzzing;
 mod gate;
 mod gate_coverage;
@@ -49,6 +50,8 @@ mod simulation;
 mod tidy;
 mod trace_context;
 mod tracers;
+#[cfg(all(unix, feature = "collect", feature = "probe"))]
+mod tutorials;
 mod units;
 mod why;
 
