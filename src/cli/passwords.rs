@@ -38,6 +38,19 @@ fn replacements(argument: &str) -> Vec<(String, String)> {
         let parameters = url.split(['?', '&']).skip(1).filter_map(|parameter| parameter.split_once("password="));
         secrets.extend(parameters.map(|(_, password)| ("password=", password, "")));
     }
+    // In a connection string of libpq, a value has quotes or ends at a space.
+    for (at, keyword) in argument.match_indices("password").filter(|(at, _)| !argument[..*at].contains("://")) {
+        let Some(value) = argument[at + keyword.len()..].trim_start().strip_prefix('=').map(str::trim_start) else {
+            continue;
+        };
+        let is_quoted = value.starts_with('\'');
+        let is_end = |&(end, letter): &(usize, char)| {
+            !value[..end].ends_with('\\') && if is_quoted { letter == '\'' } else { letter.is_whitespace() }
+        };
+        let end = value.char_indices().skip(1).find(is_end).map_or(value.len(), |(end, _)| end);
+        let before = &argument[at..argument.len() - value.len() + usize::from(is_quoted)];
+        secrets.push((before, &value[usize::from(is_quoted)..end], ""));
+    }
     secrets.retain(|(_, password, _)| !password.is_empty());
     let forms = secrets.into_iter().flat_map(|(before, password, after)| {
         spellings(password).map(|password| (format!("{before}{password}{after}"), format!("{before}***{after}")))

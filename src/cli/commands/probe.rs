@@ -15,7 +15,7 @@ use crate::pipeline::Context;
 If a URL has no password, that of the environment variable CAUSET_PASSWORD is used.")]
 pub(in crate::cli) struct Arguments {
     /// The servers of one database: postgres://, mysql://, redis:// or etcd://; with TLS: rediss://, etcds:// or
-    /// ?sslmode=verify-full
+    /// ?sslmode=verify-full. PostgreSQL takes the connection strings and the PG… variables of psql
     #[arg(value_name = "URL", required = true)]
     urls: Vec<String>,
     /// What the clients do: txn-list-append, lin-kv or g-counter [default: for SQL the first, else the second]
@@ -53,11 +53,16 @@ fn probe(args: &Arguments, context: &Context) -> Result<FullReport, String> {
     const RATE: u32 = 1000;
     let password = std::env::var("CAUSET_PASSWORD").ok();
     let parse = |name: &str, url: &str| {
-        DatabaseUrl::parse(url, password.as_deref()).map_err(|error| format!("{name}: {error}"))
+        let servers = DatabaseUrl::parse_all(url, password.as_deref(), &|variable| std::env::var(variable).ok());
+        servers.map_err(|error| format!("{name}: {error}"))
     };
     let servers = args.urls.iter().enumerate().map(|(at, url)| parse(&format!("URL {}", at + 1), url));
-    let servers = servers.collect::<Result<_, _>>()?;
-    let replica = args.read_from.as_ref().map(|url| parse("--read-from", url)).transpose()?;
+    let servers = servers.collect::<Result<Vec<_>, _>>()?.concat();
+    let mut replicas = args.read_from.as_ref().map_or(Ok(Vec::new()), |url| parse("--read-from", url))?;
+    let replica = replicas.pop();
+    if !replicas.is_empty() {
+        return Err("--read-from: expected one host".to_owned());
+    }
     let level = args.isolation.as_deref().map(str::parse::<IsolationSetting>).transpose()?;
     context.begin("connecting");
     let mut database = ProbedDatabase::open(servers, replica, level, args.trial.op_timeout)?;
@@ -74,7 +79,7 @@ fn probe(args: &Arguments, context: &Context) -> Result<FullReport, String> {
     let replica = if args.read_from.is_some() { " with reads from a replica" } else { "" };
     let promised = format!("at the level {}{replica}, {} promises {promise}", database.level().id(), database.name());
     report.remark(&history, RemarkKind::Assumption, [promised]);
-    report.remark(&history, RemarkKind::Warning, database.leftovers().to_vec());
+    report.remark(&history, RemarkKind::Warning, [database.warnings(), database.leftovers()].concat());
     Ok(report)
 }
 

@@ -62,7 +62,7 @@ fn postgres_keeps_its_promises_and_no_more() {
     }
 
     assert!(error(&mut probe(&out, &url.replace(ENCODED_PASSWORD, "s3cr"), "")).contains("28P01"));
-    assert!(error(&mut probe(&out, &format!("{url}?sslmode=require"), "")).contains("UnknownIssuer"));
+    assert!(error(&mut probe(&out, &format!("{url}?sslmode=verify-full"), "")).contains("UnknownIssuer"));
 
     let tables = || postgres.query("SELECT count(*) FROM pg_tables WHERE tableowner = 'app'").unwrap();
     assert_eq!(tables(), "0");
@@ -97,9 +97,10 @@ fn one_redis_is_linearizable_and_keeps_other_keys() {
     assert!(report["run"]["failed"].as_u64() > Some(0), "{report}");
     let limited = finish(&mut probe(&out, &redis.url(), "--duration 1s --rate 200"), 0);
     assert!(limited["run"]["ok"].as_u64() < Some(300), "{limited}");
+    let stranger = Redis::start("redis-stranger", None).unwrap();
     for workload in ["lin-kv", "txn-list-append"] {
         let other_database =
-            format!("--duration 1s --settle 200ms --workload {workload} --read-from {}/1", redis.url());
+            format!("--duration 1s --settle 200ms --workload {workload} --read-from {}", stranger.url());
         assert!(error(causet("probe", &out, &other_database).arg(redis.url())).contains("is it a replica"));
     }
     assert_eq!(redis.ask("keys '*'").unwrap(), "mine");
@@ -171,6 +172,8 @@ fn mysql_has_no_snapshot_isolation_at_repeatable_read() {
     assert_eq!(holds(&mut run("--workload lin-kv")), "linearizable");
     assert_eq!(holds(&mut probe(&out, &url, "--duration 2s --workload g-counter")), "counter-bounds");
     violation(&mut run("--property snapshot-isolation"));
+    let alias = format!("--read-from {}", with_tls(&url.replace("127.0.0.1", "localhost")));
+    assert!(error(&mut run(&alias)).contains("is the same server"));
     assert!(error(&mut probe(&out, &url.replace(ENCODED_PASSWORD, "s3cr"), "")).contains("1045"));
     assert!(error(&mut probe(&out, &format!("{url}?sslmode=require"), "")).contains("UnknownIssuer"));
     assert_eq!(mysql.query("SHOW TABLES FROM test").unwrap(), "");
@@ -186,6 +189,8 @@ fn etcd_is_linearizable_unless_reads_are_serializable() {
         command.args(members.iter().map(|member| with_tls(&format!("etcds://{login}127.0.0.1:{}", member.port))));
         command
     };
+    let alias = format!("--read-from {}", with_tls(&format!("etcds://localhost:{}", members[1].port)));
+    assert!(error(&mut run("", &alias)).contains(&format!("is the same server as 127.0.0.1:{}", members[1].port)));
     violation(&mut run("", "--duration 2s --isolation serializable --property linearizable"));
     // Each member is stopped in turn, so the leader is too.
     let ids: Vec<String> = members.iter().map(|member| member.process.id().to_string()).collect();
@@ -216,8 +221,11 @@ fn wrong_urls_are_explained_without_their_passwords() {
         ("app:s3cr@127.0.0.1", "", "begins with postgres://"),
         ("postgres://app:s3cr/et@127.0.0.1/x", "", "%2F"),
         ("postgres://127.0.0.1:1/s3cr@127.0.0.1/x", "", "%2F"),
-        ("postgres://127.0.0.1/x?password=s3cr", "", "no URL parameter `password`"),
-        ("postgres://app:s3cr@127.0.0.1/x?sslmode=prefer", "", "verify-full or disable"),
+        ("postgres://app:1?s3cr=t@127.0.0.1/x", "", "%2F"),
+        ("mysql://127.0.0.1/x?password=s3cr", "", "no URL parameter `password`"),
+        ("mysql://app:s3cr@127.0.0.1/x?sslmode=prefer", "", "verify-full or disable"),
+        ("password=my s3cr host=127.0.0.1", "", "setting 2 is not KEYWORD=VALUE"),
+        ("postgres://app:s3cr@/x", "", "name a host"),
         ("rediss://:s3cr@127.0.0.1?sslmode=disable", "", "asks for TLS"),
         ("rediss://:s3cr@127.0.0.1?sslrootcert=Cargo.toml", "", "PEM"),
         ("mysql://app:s3cr@127.0.0.1", "", "name a database"),

@@ -36,6 +36,21 @@ fn too_little_is_inconclusive() {
 }
 
 #[test]
+fn a_server_counts_once_under_any_name() {
+    let Some(redis) = Redis::with("redis-twice", "--tls-auth-clients no") else { return };
+    let (url, alias) = (redis.url(), redis.url().replace("127.0.0.1", "localhost"));
+    // Only the server can tell that both ports are its own.
+    let other_port = format!("rediss://127.0.0.1:{}?sslrootcert={}", redis.tls_port, certificate("issuer.pem"));
+    let report = probe("twice", &format!("{url} {url} {other_port}"), 0);
+    assert_eq!((covered(&report), report["run"]["nodes"].as_array().unwrap().len()), (vec![url.clone()], 1));
+    assert_eq!(report["remarks"].to_string().matches("is the same server as").count(), 2, "{report}");
+    assert_says(&probe("twice", &format!("{url} --read-from {other_port}"), 2), "not a replica");
+    // If it does not say who it is, its address decides.
+    redis.ask("acl setuser default -info").unwrap();
+    assert_says(&probe("twice", &format!("{url} --read-from {alias}"), 2), "not a replica");
+}
+
+#[test]
 fn a_cluster_redirects_and_its_replicas_are_read() {
     let start = |name: &str| {
         let bus = free_port();
@@ -79,6 +94,8 @@ fn a_sentinel_names_the_primary() {
     let watch = |name: &str| sentinel.ask(&format!("sentinel monitor {name} 127.0.0.1 {} 1", primary.server.port));
     watch("one").unwrap();
     assert_eq!(covered(&probe("sentinel", &url, 0)), [primary.url()]);
+    let alias = primary.url().replace("127.0.0.1", "s3cr@localhost");
+    assert_eq!(covered(&probe("sentinel", &format!("{url} {alias}"), 0)), [primary.url()]);
     watch("two").unwrap();
     assert_says(&probe("sentinel", &url, 2), "choose one with `?master=NAME`");
     probe("sentinel", &format!("{url}/1?master=two"), 0);

@@ -62,7 +62,7 @@ fn start(command: &mut Command, port: u16, log: &Path) -> Server {
 pub(crate) struct Postgres {
     pub server: Server,
     programs: PathBuf,
-    _folder: RemovedFolder,
+    folder: RemovedFolder,
 }
 
 struct RemovedFolder(PathBuf);
@@ -103,15 +103,37 @@ impl Postgres {
             "host all admin 127.0.0.1/32 trust\nhost all app 127.0.0.1/32 scram-sha-256\n",
         )
         .unwrap();
+        let sockets = home.display();
         let options = format!(
-            "-D data -p {port} -h 127.0.0.1 -F --unix_socket_directories= --shared_buffers=16MB \
+            "-D data -p {port} -h 127.0.0.1 -F --unix_socket_directories={sockets} --shared_buffers=16MB \
              --dynamic_shared_memory_type=mmap --ssl=on --ssl_cert_file=../server.pem --ssl_key_file=../server.key"
         );
         let server = start(&mut command("postgres", &options), port, &home.join("log"));
-        let postgres = Self { server, programs, _folder: removed };
+        let postgres = Self { server, programs, folder: removed };
         until("PostgreSQL answers", || postgres.query("SELECT 1").is_some());
         postgres.query(&format!("CREATE USER app PASSWORD '{PASSWORD}'; GRANT ALL ON SCHEMA public TO app")).unwrap();
         Some(postgres)
+    }
+
+    /// The folder with the server's socket.
+    pub(super) fn home(&self) -> &Path {
+        &self.folder.0
+    }
+
+    pub(super) fn program(&self, name: &str) -> PathBuf {
+        self.programs.join(name)
+    }
+
+    pub(super) fn log(&self) -> String {
+        fs::read_to_string(self.home().join("log")).unwrap()
+    }
+
+    /// Adds lines to `pg_hba.conf`, and reloads the configuration.
+    pub(super) fn allow(&self, lines: &str) {
+        let mut rules = File::options().append(true).open(self.home().join("data/pg_hba.conf")).unwrap();
+        rules.write_all(lines.as_bytes()).unwrap();
+        self.query("SELECT pg_reload_conf()").unwrap();
+        until("PostgreSQL reloads", || self.log().contains("reloading configuration files"));
     }
 
     /// A shell command that runs a query as the superuser.

@@ -1,10 +1,12 @@
 //! The URL of a server. No message quotes it, since it may contain a password.
 
+use super::conninfo;
+use super::libpq::{self, Fallback, PostgresSettings};
 use crate::registry::no_such;
 use percent_encoding::percent_decode_str;
 use std::fmt;
 use std::net::IpAddr;
-use std::path::PathBuf;
+use std::time::Duration;
 use url::Url;
 
 const SCHEMES: [(&str, Product); 8] = [
@@ -18,6 +20,7 @@ const SCHEMES: [(&str, Product); 8] = [
     ("etcds", Product::Etcd),
 ];
 const PARAMETERS: [&str; 5] = ["sslmode", "sslrootcert", "sslcert", "sslkey", "master"];
+pub(super) const ENCODE_PASSWORD: &str = "in a password, write `/`, `?`, `#` and `@` as %2F, %3F, %23 and %40";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Product {
@@ -34,7 +37,7 @@ impl Product {
         matches!(self, Self::Postgres | Self::Mysql)
     }
 
-    fn default_port(self) -> u16 {
+    pub(super) fn default_port(self) -> u16 {
         match self {
             Self::Postgres => 5432,
             Self::Mysql => 3306,
@@ -44,30 +47,65 @@ impl Product {
     }
 }
 
+/// What the certificate of a server must prove.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Trust {
+    /// Nothing: the connection is only encrypted.
+    Anyone,
+    Issuer,
+    /// A certificate that is itself in `sslrootcert` need not have the server's name.
+    IssuerAndNameOrPinned,
+    IssuerAndName,
+}
+
 /// The contents of PEM files.
-#[derive(Clone, Default)]
+#[derive(Clone)]
 pub(super) struct Certificates {
     /// The issuers to trust instead of the usual ones.
     pub roots: Option<Vec<u8>>,
     /// The client's certificate and its key.
     pub identity: Option<(Vec<u8>, Vec<u8>)>,
-    /// Whether the URL says `sslmode=verify-full`.
-    pub is_verify_full: bool,
+    pub trust: Trust,
+}
+
+impl Certificates {
+    /// Reads the files of `sslrootcert`, `sslcert` and `sslkey`.
+    pub(super) fn read(
+        roots: Option<&str>,
+        certificate: Option<&str>,
+        key: Option<&str>,
+        trust: Trust,
+    ) -> Result<Self, String> {
+        let read = |name: &str, path: Option<&str>| {
+            path.map(|path| std::fs::read(path).map_err(|error| format!("{name}={path}: {error}"))).transpose()
+        };
+        let identity = match (read("sslcert", certificate)?, read("sslkey", key)?) {
+            (None, None) => None,
+            (Some(certificate), Some(key)) => Some((certificate, key)),
+            _ => return Err("sslcert and sslkey belong together".to_owned()),
+        };
+        Ok(Self { roots: read("sslrootcert", roots.filter(|path| *path != "system"))?, identity, trust })
+    }
 }
 
 /// Where a server is, and how to log in. It is displayed as `HOST:PORT`.
 #[derive(Clone)]
 pub struct DatabaseUrl {
     pub(super) product: Product,
+    /// A name or an IP address; for PostgreSQL also the folder of a Unix-domain socket.
     pub(super) host: String,
+    /// The address to connect to instead of that of `host`.
+    pub(super) address: Option<IpAddr>,
     pub(super) port: u16,
     pub(super) user: Option<String>,
     pub(super) password: Option<String>,
     pub(super) database: Option<String>,
     /// The name under which a Sentinel knows the primary.
     pub(super) master: Option<String>,
-    /// `None`: no TLS. With TLS, the server's certificate is always verified.
+    /// `None`: no TLS.
     pub(super) tls: Option<Certificates>,
+    pub(super) connect_timeout: Option<Duration>,
+    pub(super) postgres: PostgresSettings,
 }
 
 impl DatabaseUrl {
@@ -77,21 +115,37 @@ impl DatabaseUrl {
     /// # Errors
     /// What is wrong with it.
     pub fn parse(text: &str, password: Option<&str>) -> Result<Self, String> {
-        let encode = "in a password, write `/`, `?`, `#` and `@` as %2F, %3F, %23 and %40";
-        let scheme = text.split_once("://").map(|(scheme, _)| scheme);
-        let Some(&(scheme, product)) = SCHEMES.iter().find(|(known, _)| Some(*known) == scheme) else {
-            return Err("expected a URL that begins with postgres://, mysql://, redis:// or etcd://".to_owned());
-        };
-        let url = Url::parse(text).map_err(|error| format!("{error}; {encode}"))?;
+        match <[Self; 1]>::try_from(Self::parse_all(text, password, &|_| None)?) {
+            Ok([server]) => Ok(server),
+            Err(_) => Err("expected one host".to_owned()),
+        }
+    }
+
+    /// The same for any connection string of libpq too, which may have several hosts. `variable` looks up the environment
+    /// variables that complete such a string.
+    #[doc(hidden)]
+    pub fn parse_all(
+        text: &str,
+        password: Option<&str>,
+        variable: &dyn Fn(&str) -> Option<String>,
+    ) -> Result<Vec<Self>, String> {
+        let (scheme, rest) = text.split_once("://").unwrap_or_default();
+        match SCHEMES.iter().find(|(known, _)| *known == scheme) {
+            Some((_, Product::Postgres)) => libpq::servers(&conninfo::of_uri(rest)?, password, variable),
+            Some(&(scheme, product)) => Ok(vec![Self::of_url(text, (scheme, product), password)?]),
+            None if conninfo::is_list(text) => libpq::servers(&conninfo::of_list(text)?, password, variable),
+            None => Err("expected a URL that begins with postgres://, mysql://, redis:// or etcd://".to_owned()),
+        }
+    }
+
+    fn of_url(text: &str, (scheme, product): (&str, Product), password: Option<&str>) -> Result<Self, String> {
+        let url = Url::parse(text).map_err(|error| format!("{error}; {ENCODE_PASSWORD}"))?;
         // Otherwise a part of the password would be taken for the host or the path, and be shown.
         if url.fragment().is_some() || url[url::Position::BeforePath..].contains('@') {
-            return Err(encode.to_owned());
+            return Err(ENCODE_PASSWORD.to_owned());
         }
         let host = url.host_str().filter(|host| !host.is_empty()).ok_or("the URL has no host")?;
         let host = host.trim_start_matches('[').trim_end_matches(']').to_owned();
-        let decoded = |text: &str| {
-            Some(percent_decode_str(text).decode_utf8_lossy().into_owned()).filter(|text| !text.is_empty())
-        };
         let database = decoded(url.path().trim_start_matches('/'));
         match (product, &database) {
             (Product::Mysql, None) => return Err("name a database for the table, as in mysql://HOST/test".to_owned()),
@@ -101,8 +155,7 @@ impl DatabaseUrl {
             }
             _ => {}
         }
-        let is_local = host == "localhost" || host.parse().is_ok_and(|address: IpAddr| address.is_loopback());
-        let tls = certificates(&url, matches!(scheme, "rediss" | "etcds"), product.is_sql() && !is_local)?;
+        let tls = certificates(&url, matches!(scheme, "rediss" | "etcds"), product.is_sql() && !is_loopback(&host))?;
         let master = url.query_pairs().find(|pair| pair.0 == "master").map(|pair| pair.1.into_owned());
         if master.is_some() && product != Product::Redis {
             return Err("the URL parameter `master` is for a Sentinel of Redis".to_owned());
@@ -123,7 +176,23 @@ impl DatabaseUrl {
             database,
             master,
             tls,
+            address: None,
+            connect_timeout: None,
+            postgres: PostgresSettings::default(),
         })
+    }
+
+    /// The path of the server's Unix-domain socket, if it is reached by one.
+    pub(super) fn socket(&self) -> Option<String> {
+        (self.address.is_none() && is_socket_folder(&self.host))
+            .then(|| format!("{}/.s.PGSQL.{}", self.host, self.port))
+    }
+
+    /// Whether another machine could pose as the server, although the URL does not turn TLS off.
+    pub(super) fn is_unverified(&self) -> bool {
+        let is_local = self.address.map_or_else(|| is_loopback(&self.host), |address| address.is_loopback());
+        let is_lax = |tls: &Certificates| tls.trust == Trust::Anyone || self.postgres.fallback != Fallback::Never;
+        !is_local && self.tls.as_ref().is_some_and(is_lax)
     }
 
     /// Another server with the same login.
@@ -138,25 +207,30 @@ impl DatabaseUrl {
     }
 }
 
+/// The text without percent-encoding; `None` if it is empty.
+pub(super) fn decoded(text: &str) -> Option<String> {
+    Some(percent_decode_str(text).decode_utf8_lossy().into_owned()).filter(|text| !text.is_empty())
+}
+
+fn is_loopback(host: &str) -> bool {
+    host == "localhost" || host.parse().is_ok_and(|address: IpAddr| address.is_loopback())
+}
+
+pub(super) fn is_socket_folder(host: &str) -> bool {
+    host.starts_with('/')
+}
+
 fn certificates(url: &Url, is_required: bool, is_default: bool) -> Result<Option<Certificates>, String> {
     if let Some((name, _)) = url.query_pairs().find(|(name, _)| !PARAMETERS.contains(&&**name)) {
         return Err(no_such("URL parameter", &name, PARAMETERS));
     }
     let parameter = |name: &str| url.query_pairs().find(|pair| pair.0 == name).map(|pair| pair.1.into_owned());
-    let read = |name: &str| {
-        let read = |path: PathBuf| std::fs::read(&path).map_err(|error| format!("{name}={}: {error}", path.display()));
-        parameter(name).map(PathBuf::from).map(read).transpose()
-    };
-    let identity = match (read("sslcert")?, read("sslkey")?) {
-        (None, None) => None,
-        (Some(certificate), Some(key)) => Some((certificate, key)),
-        _ => return Err("sslcert and sslkey belong together".to_owned()),
-    };
-    let is_required = is_required || parameter("sslrootcert").is_some() || identity.is_some();
-    let roots = if parameter("sslrootcert").as_deref() == Some("system") { None } else { read("sslrootcert")? };
-    let is_verify_full = parameter("sslmode").as_deref() == Some("verify-full");
-    let certificates = Certificates { roots, identity, is_verify_full };
-    match parameter("sslmode").as_deref() {
+    let [mode, roots, certificate, key] = ["sslmode", "sslrootcert", "sslcert", "sslkey"].map(parameter);
+    let is_required = is_required || roots.is_some() || certificate.is_some();
+    let trust =
+        if mode.as_deref() == Some("verify-full") { Trust::IssuerAndName } else { Trust::IssuerAndNameOrPinned };
+    let certificates = Certificates::read(roots.as_deref(), certificate.as_deref(), key.as_deref(), trust)?;
+    match mode.as_deref() {
         None => Ok((is_required || is_default).then_some(certificates)),
         Some("require" | "verify-ca" | "verify-full") => Ok(Some(certificates)),
         Some("disable") if is_required => Err("sslmode=disable, but the rest of the URL asks for TLS".to_owned()),
@@ -167,9 +241,10 @@ fn certificates(url: &Url, is_required: bool, is_default: bool) -> Result<Option
 
 impl fmt::Display for DatabaseUrl {
     fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.host.contains(':') {
-            true => write!(to, "[{}]:{}", self.host, self.port),
-            false => write!(to, "{}:{}", self.host, self.port),
+        let host = self.address.map_or_else(|| self.host.clone(), |address| address.to_string());
+        match host.contains(':') {
+            true => write!(to, "[{host}]:{}", self.port),
+            false => write!(to, "{host}:{}", self.port),
         }
     }
 }

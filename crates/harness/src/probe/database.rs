@@ -1,6 +1,7 @@
 //! The servers of one database as a cluster under test: which server a client uses, and the data's life.
 
 use super::address::Product;
+use super::identity::ServerIdentity;
 use super::session::{Deadline, READ_ONLY, Referral, Request, Session, SessionSettings, message};
 use super::{DatabaseUrl, IsolationSetting, etcd, mysql, postgres, promises, redis, tls};
 use crate::harness::workloads::{self, StandardWorkload};
@@ -45,6 +46,7 @@ pub struct ProbedDatabase {
     written_keys: Mutex<BTreeSet<i64>>,
     may_have_data: bool,
     leftovers: Vec<String>,
+    warnings: Vec<String>,
     /// The number of reads that the replica has answered; `None` once one of them has found data.
     empty_replica_reads: Mutex<Option<u64>>,
     contacts: Mutex<BTreeMap<usize, Contact>>,
@@ -85,9 +87,15 @@ impl ProbedDatabase {
             written_keys,
             may_have_data: false,
             leftovers: Vec::new(),
+            warnings: Vec::new(),
             empty_replica_reads: Mutex::new(Some(0)),
             contacts: Mutex::default(),
         };
+        database.drop_duplicates()?;
+        let unverified = database.servers.iter().filter(|server| server.is_unverified());
+        database
+            .warnings
+            .extend(unverified.map(|server| format!("{server} is not verified; sslmode=verify-full does that")));
         if product == Product::Redis {
             database.locate_keys();
         }
@@ -133,6 +141,43 @@ impl ProbedDatabase {
         &self.leftovers
     }
 
+    /// What the user should know about the URLs.
+    #[doc(hidden)]
+    pub fn warnings(&self) -> &[String] {
+        &self.warnings
+    }
+
+    fn identify(&self, url: &DatabaseUrl) -> ServerIdentity {
+        let deadline = url.deadline(self.connect_timeout);
+        let session = self.session(url, false, deadline).ok();
+        ServerIdentity::new(url, session.and_then(|mut session| session.identity(deadline)))
+    }
+
+    /// A server counts once, however many URLs lead to it: coverage is by server.
+    fn drop_duplicates(&mut self) -> Result<(), String> {
+        if self.servers.len() < 2 {
+            return Ok(());
+        }
+        let identities: Vec<ServerIdentity> = std::thread::scope(|scope| {
+            let database = &*self;
+            let threads: Vec<_> =
+                database.servers.iter().map(|url| scope.spawn(move || database.identify(url))).collect();
+            let joined = threads.into_iter().map(std::thread::ScopedJoinHandle::join);
+            joined.map(|result| result.unwrap_or_else(|panic| std::panic::resume_unwind(panic))).collect()
+        });
+        // From the end, so that the earlier positions stay.
+        for (at, identity) in identities.iter().enumerate().rev() {
+            let Some(first) = identities[..at].iter().position(|earlier| earlier.is_same(identity)) else { continue };
+            let same = format!("{} is the same server as {}", self.servers[at], self.servers[first]);
+            if at == self.writers() {
+                return Err(format!("--read-from: {same}, not a replica of it"));
+            }
+            self.warnings.push(format!("{same}, and was not used"));
+            self.servers.remove(at);
+        }
+        Ok(())
+    }
+
     fn data(&self) -> String {
         format!("{} {}", if self.product.is_sql() { "the table" } else { "the keys with" }, self.namespace())
     }
@@ -169,7 +214,12 @@ impl ProbedDatabase {
         if let Ok((url, _)) = self.follow(0, deadline)
             && self.node_at(&url).is_none()
         {
-            self.servers.insert(self.writers(), url);
+            // Clients come back with this spelling, so it replaces another one of the same server.
+            let identity = self.identify(&url);
+            match (1..self.writers()).find(|node| self.identify(&self.servers[*node]).is_same(&identity)) {
+                Some(node) => self.servers[node] = url,
+                None => self.servers.insert(self.writers(), url),
+            }
         }
     }
 
@@ -204,7 +254,7 @@ impl ProbedDatabase {
 
     /// Operations at a server without a URL count for the server that has referred to it.
     fn writable(&self, node: usize, timeout: Duration) -> Result<NodeSession, String> {
-        let deadline = Deadline::after(timeout);
+        let deadline = self.servers[node].deadline(timeout);
         let found = self.follow(node, deadline).and_then(|(url, mut session)| {
             session.require_writable(deadline).map_err(|error| message(&error).to_owned())?;
             let is_referred = (&url.host, url.port) != (&self.servers[node].host, self.servers[node].port);
@@ -234,7 +284,7 @@ impl ProbedDatabase {
     fn reader(&self, timeout: Duration) -> Result<Option<NodeSession>, String> {
         let node = self.writers();
         let connect = || {
-            let deadline = Deadline::after(timeout);
+            let deadline = self.servers[node].deadline(timeout);
             let mut session = self.session(&self.servers[node], true, deadline)?;
             match session.referral(deadline).map_err(|error| message(&error).to_owned())? {
                 None => Ok((node, session)),
@@ -249,7 +299,7 @@ impl ProbedDatabase {
     /// it; otherwise returns a warning for each server that may have a copy of its own.
     fn remove(&self) -> Result<Vec<String>, String> {
         let remove = |node: usize| -> Result<(), String> {
-            let deadline = Deadline::after(self.connect_timeout);
+            let deadline = self.servers[node].deadline(self.connect_timeout);
             let (_, mut session) = self.follow(node, deadline)?;
             let removed = (session.require_writable(deadline))
                 .and_then(|()| session.remove(&lock(&self.written_keys), Deadline::after(SETUP_TIMEOUT)));

@@ -183,6 +183,13 @@ fn stored(range: &Json) -> Stored {
 }
 
 impl Session for EtcdSession {
+    /// A serializable read needs no leader.
+    fn identity(&mut self, deadline: Deadline) -> Option<String> {
+        let response = self.post("kv/range", &json!({"key": self.key(0), "serializable": true}), deadline).ok()?;
+        let header = &response["header"];
+        Some(format!("{} {}", header["cluster_id"], header["member_id"].as_str()?))
+    }
+
     /// Every member takes writes, if it answers at all.
     fn require_writable(&mut self, deadline: Deadline) -> Result<(), CallError> {
         self.post("kv/range", &json!({"key": self.key(-1), "serializable": true}), deadline).map(drop)

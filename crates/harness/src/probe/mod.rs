@@ -8,8 +8,11 @@
 #![expect(clippy::disallowed_methods, reason = "real servers need a real clock")]
 
 mod address;
+mod conninfo;
 mod database;
 mod etcd;
+mod identity;
+mod libpq;
 mod mysql;
 mod postgres;
 mod promises;

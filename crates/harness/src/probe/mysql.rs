@@ -62,6 +62,7 @@ fn describe(error: &Error) -> String {
 impl SqlLink for MysqlLink {
     const DEFAULT_LEVEL: &str = "SHOW VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')";
     const IS_READ_ONLY: &str = "SELECT @@read_only";
+    const IDENTITY: &str = "SELECT CONCAT_WS(' ', @@hostname, @@port, @@server_id, @@datadir)";
     const TABLE_OPTIONS: &str = " ENGINE = InnoDB";
     const ON_CONFLICT: &str = "ON DUPLICATE KEY UPDATE";
 

@@ -2,9 +2,10 @@
 
 use super::IsolationSetting;
 use super::address::DatabaseUrl;
-use super::session::{Deadline, SessionSettings};
+use super::libpq::{Fallback, SessionTarget};
+use super::session::{Deadline, READ_ONLY, SessionSettings};
 use super::sql::{SqlError, SqlLink, SqlReply, SqlSession};
-use super::transport::{self, Driver};
+use super::transport::{self, Driver, Duplex};
 use std::error::Error as _;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio_postgres::config::SslMode;
@@ -29,9 +30,51 @@ pub(super) fn connect(
     settings: SessionSettings,
     deadline: Deadline,
 ) -> Result<SqlSession<PostgresLink>, String> {
+    let driver = Driver::new()?;
+    let client = driver.run(deadline, negotiate(url)).ok_or("timeout")??;
+    let mut link = PostgresLink { client, is_replica: settings.is_replica, driver };
+    link.require(url.postgres.target, deadline)?;
+    Ok(SqlSession { link, settings })
+}
+
+/// Logs in with or without TLS. As in libpq, `prefer` and `allow` try the other way after any refusal by the server.
+async fn negotiate(url: &DatabaseUrl) -> Result<Client, String> {
+    let fallback = if url.tls.is_some() { url.postgres.fallback } else { Fallback::Never };
+    let mut has_tls = url.tls.is_some() && fallback != Fallback::ToTls;
+    let mut stream = transport::connect(url).await?;
+    if has_tls && !offers_tls(&mut stream).await? {
+        return match fallback {
+            Fallback::ToPlain => log_in(stream, url, false).await,
+            _ => Err("the server has no TLS; `?sslmode=disable` connects without it".to_owned()),
+        };
+    }
+    let first = match log_in(stream, url, has_tls).await {
+        Err(error) if fallback != Fallback::Never => error,
+        result => return result,
+    };
+    has_tls = !has_tls;
+    let mut stream = transport::connect(url).await?;
+    if has_tls && !offers_tls(&mut stream).await? {
+        return Err(first);
+    }
+    let way = if has_tls { "with" } else { "without" };
+    let both = |second: String| if second == first { second } else { format!("{first}; {way} TLS: {second}") };
+    log_in(stream, url, has_tls).await.map_err(both)
+}
+
+async fn offers_tls(stream: &mut Box<dyn Duplex>) -> Result<bool, String> {
+    stream.write_all(&SSL_REQUEST.map(u32::to_be_bytes).concat()).await.map_err(|error| error.to_string())?;
+    match stream.read_u8().await.map_err(|error| error.to_string())? {
+        b'S' => Ok(true),
+        b'N' => Ok(false),
+        _ => Err("the server did not answer the request for TLS as PostgreSQL does".to_owned()),
+    }
+}
+
+async fn log_in(stream: Box<dyn Duplex>, url: &DatabaseUrl, has_tls: bool) -> Result<Client, String> {
     let mut config = Config::new();
     // The stream has TLS before the client gets it.
-    config.ssl_mode(SslMode::Disable).application_name("causet");
+    config.ssl_mode(SslMode::Disable).application_name(url.postgres.application_name.as_deref().unwrap_or("causet"));
     if let Some(user) = &url.user {
         config.user(user);
     }
@@ -41,22 +84,34 @@ pub(super) fn connect(
     if let Some(database) = &url.database {
         config.dbname(database);
     }
-    let driver = Driver::new()?;
-    let connecting = async {
-        let mut stream = transport::connect(url).await?;
-        if url.tls.is_some() {
-            stream.write_all(&SSL_REQUEST.map(u32::to_be_bytes).concat()).await.map_err(|error| error.to_string())?;
-            if stream.read_u8().await.map_err(|error| error.to_string())? != b'S' {
-                return Err("the server has no TLS; `?sslmode=disable` connects without it".to_owned());
-            }
+    if let Some(options) = &url.postgres.options {
+        config.options(options);
+    }
+    let stream = if has_tls { transport::secure(stream, url).await? } else { stream };
+    let (client, connection) = config.connect_raw(stream, NoTls).await.map_err(|error| describe(&error))?;
+    tokio::spawn(connection);
+    Ok(client)
+}
+
+impl PostgresLink {
+    /// Fails unless the session is what `target_session_attrs` asks for.
+    fn require(&mut self, target: SessionTarget, deadline: Deadline) -> Result<(), String> {
+        let question = match target {
+            SessionTarget::Any => return Ok(()),
+            SessionTarget::ReadWrite | SessionTarget::ReadOnly => Self::IS_READ_ONLY,
+            SessionTarget::Primary | SessionTarget::Standby => "SELECT pg_is_in_recovery()",
+        };
+        let reply = self.query(question, deadline).map_err(|error| match error {
+            SqlError::Conflict(text) | SqlError::Other(text) => text,
+            SqlError::Timeout => "timeout".to_owned(),
+        })?;
+        let wants_standby = matches!(target, SessionTarget::ReadOnly | SessionTarget::Standby);
+        match (matches!(reply.value.as_deref(), Some("on" | "t")), wants_standby) {
+            (true, false) => Err(READ_ONLY.to_owned()),
+            (false, true) => Err("target_session_attrs asks for a server that only reads".to_owned()),
+            _ => Ok(()),
         }
-        let stream = transport::secure(stream, url).await?;
-        let (client, connection) = config.connect_raw(stream, NoTls).await.map_err(|error| describe(&error))?;
-        tokio::spawn(connection);
-        Ok(client)
-    };
-    let client = driver.run(deadline, connecting).ok_or("timeout")??;
-    Ok(SqlSession { link: PostgresLink { client, is_replica: settings.is_replica, driver }, settings })
+    }
 }
 
 fn describe(error: &tokio_postgres::Error) -> String {
@@ -70,6 +125,7 @@ fn describe(error: &tokio_postgres::Error) -> String {
 impl SqlLink for PostgresLink {
     const DEFAULT_LEVEL: &str = "SHOW default_transaction_isolation";
     const IS_READ_ONLY: &str = "SHOW transaction_read_only";
+    const IDENTITY: &str = "SELECT extract(epoch FROM pg_postmaster_start_time()) || ' ' || current_setting('port')";
     const TABLE_OPTIONS: &str = "";
     const ON_CONFLICT: &str = "ON CONFLICT (id) DO UPDATE SET";
 

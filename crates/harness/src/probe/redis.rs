@@ -129,6 +129,11 @@ impl RedisSession {
 }
 
 impl Session for RedisSession {
+    fn identity(&mut self, deadline: Deadline) -> Option<String> {
+        let info: String = redis::from_redis_value(self.link.ask(cmd("INFO").arg("server"), deadline).ok()?).ok()?;
+        info.lines().find_map(|line| line.strip_prefix("run_id:")).map(str::to_owned)
+    }
+
     /// Reads a key that no workload uses. Other errors are left to the operations.
     fn referral(&mut self, deadline: Deadline) -> Result<Option<Referral>, CallError> {
         let read = cmd("GET").arg(self.key(-1)).clone();

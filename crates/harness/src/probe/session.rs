@@ -42,6 +42,9 @@ pub(super) trait Session {
         Ok(None)
     }
 
+    /// A text that tells this server from others, under whichever name it was reached; `None` if it does not say.
+    fn identity(&mut self, deadline: Deadline) -> Option<String>;
+
     /// Fails if the server is a replica.
     fn require_writable(&mut self, deadline: Deadline) -> Result<(), CallError>;
 
@@ -72,6 +75,13 @@ impl Deadline {
     /// Never zero, which sockets take for no limit.
     pub(super) fn left(self) -> Duration {
         self.0.saturating_duration_since(Instant::now()).max(Duration::from_millis(1))
+    }
+}
+
+impl DatabaseUrl {
+    /// The time until which a connection may take: `connect_timeout`, or else the usual time.
+    pub(super) fn deadline(&self, usual: Duration) -> Deadline {
+        Deadline::after(self.connect_timeout.unwrap_or(usual))
     }
 }
 

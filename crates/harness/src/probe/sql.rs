@@ -30,6 +30,8 @@ pub(super) trait SqlLink {
     const DEFAULT_LEVEL: &str;
     /// Returns `on` or `1` on a replica.
     const IS_READ_ONLY: &str;
+    /// Returns a text that no other server returns.
+    const IDENTITY: &str;
     /// Follows the columns in `CREATE TABLE`.
     const TABLE_OPTIONS: &str;
     /// Follows `INSERT`, and precedes the assignment for a row that exists.
@@ -106,6 +108,10 @@ impl<L: SqlLink> SqlSession<L> {
 impl<L: SqlLink> Session for SqlSession<L> {
     fn default_level(&mut self, deadline: Deadline) -> Result<IsolationSetting, CallError> {
         self.statement(L::DEFAULT_LEVEL, deadline)?.unwrap_or_default().parse().map_err(CallError::Fatal)
+    }
+
+    fn identity(&mut self, deadline: Deadline) -> Option<String> {
+        self.statement(L::IDENTITY, deadline).ok()?
     }
 
     fn require_writable(&mut self, deadline: Deadline) -> Result<(), CallError> {

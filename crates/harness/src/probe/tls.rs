@@ -1,6 +1,6 @@
 //! Which servers a client trusts, and how it identifies itself.
 
-use super::address::Certificates;
+use super::address::{Certificates, Trust};
 use std::sync::{Arc, OnceLock};
 use tokio_rustls::rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use tokio_rustls::rustls::client::{WebPkiServerVerifier, verify_server_name};
@@ -33,16 +33,14 @@ fn chain(pem: &[u8], parameter: &str) -> Result<Vec<CertificateDer<'static>>, St
 
 /// Also tells whether the files of a URL are usable.
 pub(super) fn configuration(certificates: &Certificates) -> Result<ClientConfig, String> {
-    let named = certificates.roots.as_ref().map(|pem| chain(pem, "sslrootcert")).transpose()?;
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(named.clone().unwrap_or_else(|| system_roots().to_vec()));
-    let by_issuer = WebPkiServerVerifier::builder(Arc::new(roots)).build();
-    let verifier = Verifier {
-        by_issuer: by_issuer.map_err(|_| "no issuer is trusted; name one with sslrootcert=FILE")?,
-        pinned: named.unwrap_or_default(),
-        is_name_required: certificates.is_verify_full,
+    let builder = ClientConfig::builder();
+    let verifier: Arc<dyn ServerCertVerifier> = match certificates.trust {
+        Trust::Anyone => {
+            Arc::new(Unverified(builder.crypto_provider().signature_verification_algorithms.supported_schemes()))
+        }
+        _ => Arc::new(Verifier::new(certificates)?),
     };
-    let builder = ClientConfig::builder().dangerous().with_custom_certificate_verifier(Arc::new(verifier));
+    let builder = builder.dangerous().with_custom_certificate_verifier(verifier);
     let Some((certificate, key)) = &certificates.identity else { return Ok(builder.with_no_client_auth()) };
     let key = PrivateKeyDer::from_pem_slice(key).map_err(|_| "sslkey: expected a private key in PEM format")?;
     builder.with_client_auth_cert(chain(certificate, "sslcert")?, key).map_err(|error| format!("sslkey: {error}"))
@@ -54,8 +52,21 @@ pub(super) fn configuration(certificates: &Certificates) -> Result<ClientConfig,
 struct Verifier {
     by_issuer: Arc<WebPkiServerVerifier>,
     pinned: Vec<CertificateDer<'static>>,
-    /// Whether a pinned certificate must have the server's name too.
-    is_name_required: bool,
+    trust: Trust,
+}
+
+impl Verifier {
+    fn new(certificates: &Certificates) -> Result<Self, String> {
+        let named = certificates.roots.as_ref().map(|pem| chain(pem, "sslrootcert")).transpose()?;
+        let mut roots = RootCertStore::empty();
+        roots.add_parsable_certificates(named.clone().unwrap_or_else(|| system_roots().to_vec()));
+        let by_issuer = WebPkiServerVerifier::builder(Arc::new(roots)).build();
+        Ok(Self {
+            by_issuer: by_issuer.map_err(|_| "no issuer is trusted; name one with sslrootcert=FILE")?,
+            pinned: named.unwrap_or_default(),
+            trust: certificates.trust,
+        })
+    }
 }
 
 /// Whether a self-signed certificate, whose issuer is its subject, has this common name.
@@ -83,9 +94,15 @@ impl ServerCertVerifier for Verifier {
             Err(Error::InvalidCertificate(Other(_) | NotValidForName | NotValidForNameContext { .. }))
                 if self.pinned.iter().any(|pinned| pinned[..] == certificate[..]) =>
             {
-                if self.is_name_required && !has_common_name(certificate, &name.to_str()) {
+                if self.trust == Trust::IssuerAndName && !has_common_name(certificate, &name.to_str()) {
                     verify_server_name(&ParsedCertificate::try_from(certificate)?, name)?;
                 }
+                Ok(ServerCertVerified::assertion())
+            }
+            // The name is verified last.
+            Err(Error::InvalidCertificate(NotValidForName | NotValidForNameContext { .. }))
+                if self.trust == Trust::Issuer =>
+            {
                 Ok(ServerCertVerified::assertion())
             }
             // For the user, the trouble with a certificate that has signed itself is that nobody trusts it.
@@ -116,5 +133,44 @@ impl ServerCertVerifier for Verifier {
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
         self.by_issuer.supported_verify_schemes()
+    }
+}
+
+/// Accepts any server, as libpq does below `sslmode=verify-ca`. A signature by an unverified key would prove nothing either.
+#[derive(Debug)]
+struct Unverified(Vec<SignatureScheme>);
+
+impl ServerCertVerifier for Unverified {
+    fn verify_server_cert(
+        &self,
+        _: &CertificateDer<'_>,
+        _: &[CertificateDer<'_>],
+        _: &ServerName<'_>,
+        _: &[u8],
+        _: UnixTime,
+    ) -> Result<ServerCertVerified, Error> {
+        Ok(ServerCertVerified::assertion())
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        _: &[u8],
+        _: &CertificateDer<'_>,
+        _: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        Ok(HandshakeSignatureValid::assertion())
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        _: &[u8],
+        _: &CertificateDer<'_>,
+        _: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        Ok(HandshakeSignatureValid::assertion())
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.0.clone()
     }
 }

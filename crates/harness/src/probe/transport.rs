@@ -39,15 +39,25 @@ impl Drop for Driver {
     }
 }
 
-pub(super) async fn connect(url: &DatabaseUrl) -> Result<TcpStream, String> {
-    let stream = TcpStream::connect((&*url.host, url.port)).await.map_err(|error| error.to_string())?;
+pub(super) async fn connect(url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String> {
+    let stream = match (url.socket(), url.address) {
+        #[cfg(unix)]
+        (Some(path), _) => {
+            return Ok(Box::new(tokio::net::UnixStream::connect(path).await.map_err(|error| error.to_string())?));
+        }
+        #[cfg(not(unix))]
+        (Some(_), _) => return Err("Unix-domain sockets are not supported on this system".to_owned()),
+        (None, Some(address)) => TcpStream::connect((address, url.port)).await,
+        (None, None) => TcpStream::connect((&*url.host, url.port)).await,
+    };
+    let stream = stream.map_err(|error| error.to_string())?;
     stream.set_nodelay(true).map_err(|error| error.to_string())?;
-    Ok(stream)
+    Ok(Box::new(stream))
 }
 
 /// Starts TLS if the URL asks for it.
-pub(super) async fn secure(stream: TcpStream, url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String> {
-    let Some(certificates) = &url.tls else { return Ok(Box::new(stream)) };
+pub(super) async fn secure(stream: Box<dyn Duplex>, url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String> {
+    let Some(certificates) = &url.tls else { return Ok(stream) };
     let name = ServerName::try_from(url.host.clone()).map_err(|error| error.to_string())?;
     let stream = TlsConnector::from(Arc::new(configuration(certificates)?)).connect(name, stream).await;
     Ok(Box::new(stream.map_err(|error| format!("TLS: {error}"))?))
