@@ -326,7 +326,9 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
 
 /// What to check operations for, and the thresholds of detectors: from the flags, or else from causet.toml.
 fn questions(args: &Arguments, loaded: Option<&Loaded>) -> Result<(Vec<CheckOptions>, Settings), String> {
-    let plan = loaded.cloned().map(Plan::new).transpose();
+    // A file with only [collect] gives a gate nothing to do, but is enough here.
+    let has_questions = |Loaded { config, .. }: &&Loaded| !config.checks.is_empty() || config.analyze.is_some();
+    let plan = loaded.filter(has_questions).cloned().map(Plan::new).transpose();
     let lines = |errors: Vec<InputError>| errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
     let plan = plan.map_err(lines)?;
     let thresholds = plan.as_ref().map(|plan| plan.thresholds.clone()).unwrap_or_default();
