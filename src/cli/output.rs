@@ -220,7 +220,8 @@ impl Destinations {
                 Some(_) => Look { width: usize::MAX, height: None, ..self.look },
             };
             let mut text = renderer.render_full(report, &look);
-            let summary = renderer.summary.map(|summary| report::inert(&summary(report), Syntax::Text).into_owned());
+            let summary =
+                renderer.summary_full(report).map(|summary| report::inert(&summary, Syntax::Text).into_owned());
             let summary = summary.map(super::passwords::hidden);
             let summary = summary.map_or(Ok(()), |summary| put_summary(&summary, &mut text));
             let mut failures: Vec<String> = summary.err().into_iter().collect();

@@ -1,8 +1,8 @@
 //! The result in one line, with which every report begins: `violated: 2 of 40 results; 3 findings, 1 critical`.
 
 use super::lattice;
-use super::numbers::{count, counted};
-use crate::outcome::{Answer, FullReport, LabReport, Order, RemarkKind, Report};
+use super::numbers::{count, counted, duration};
+use crate::outcome::{Answer, FullReport, LabReport, Order, RemarkKind, Report, RunCoverage};
 
 /// The verdict, if there is one, and a summary: results that do not hold, then findings.
 #[doc(hidden)]
@@ -32,6 +32,32 @@ pub(super) fn ignored_files(report: &Report) -> Option<String> {
 pub(super) fn warnings(report: &FullReport) -> impl Iterator<Item = String> + Clone {
     let warnings = report.remarks.iter().filter(|remark| remark.kind == RemarkKind::Warning);
     warnings.map(|remark| format!("{}: {}", remark.input, remark.text))
+}
+
+/// What a test of real processes has covered, in one line; `None` for other reports.
+pub(super) fn coverage(report: &FullReport) -> Option<String> {
+    report.run.as_ref().map(|run| covered(&run.coverage).join("; "))
+}
+
+/// The same in parts.
+pub(super) fn covered(coverage: &RunCoverage) -> Vec<String> {
+    let idle: Vec<&str> = coverage.servers.iter().filter(|server| server.ok == 0).map(|server| &*server.name).collect();
+    let all = coverage.servers.len();
+    let mut lines = vec![format!(
+        "{} at {} of {}; {} overlapped with another, {} with a write",
+        counted(coverage.ok, "successful operation"),
+        all - idle.len(),
+        counted(all as u64, "server"),
+        count(coverage.overlapping),
+        counted(coverage.overlapping_writes, "write"),
+    )];
+    if !idle.is_empty() && idle.len() < all {
+        lines.push(format!("none at {}", idle.join(", ")));
+    }
+    let faults: Vec<String> = coverage.faults.iter().map(|of| format!("{} during {}", count(of.ok), of.kind)).collect();
+    lines.extend((!faults.is_empty()).then(|| faults.join(", ")));
+    lines.extend((coverage.stalled_ns > 0).then(|| format!("none for {} in total", duration(coverage.stalled_ns))));
+    lines
 }
 
 /// The repairs of the traces, a line each.

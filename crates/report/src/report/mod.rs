@@ -79,6 +79,12 @@ impl Renderer {
     pub fn render_full(&self, report: &FullReport, look: &Look) -> String {
         (self.render)(report, look)
     }
+
+    /// [`Renderer::summary`], and what only a full report has.
+    #[doc(hidden)]
+    pub fn summary_full(&self, report: &FullReport) -> Option<String> {
+        self.summary.map(|summary| summary(report) + &ci::github::summary_of_run(report))
+    }
 }
 
 /// Display options: how much to show, and the available space.

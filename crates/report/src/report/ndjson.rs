@@ -37,8 +37,10 @@ fn render(report: &FullReport, _: &Look) -> String {
             items.into_iter().for_each(|item| line(kind, item));
         }
     }
-    if let Some(order) = report.get_mut("order") {
-        line("order", order.take());
+    for kind in ["order", "run"] {
+        if let Some(object) = report.get_mut(kind) {
+            line(kind, object.take());
+        }
     }
     line("report", LAST.iter().map(|name| ((*name).to_owned(), report[name].take())).collect());
     text

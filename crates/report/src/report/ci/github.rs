@@ -2,7 +2,7 @@
 
 use crate::outcome::{Answer, FullReport, Report};
 use crate::report::cases::{Case, Level, cases};
-use crate::report::headline::{headline, ignored_files, warnings};
+use crate::report::headline::{coverage, headline, ignored_files, warnings};
 use crate::report::markup::{escape, shorten};
 use crate::report::printable::{is_wild, printable};
 use crate::report::{Look, Renderer, Syntax};
@@ -33,10 +33,17 @@ fn render(report: &FullReport, _: &Look) -> String {
             put!(out, "{ANNOTATIONS} of {} {} annotations; all are in the summary's table", of_level.len(), level.id());
         }
     }
-    for warning in warnings(report).take(ANNOTATIONS) {
-        put!(out, "::notice title=causet::{}", data(&warning));
+    let covered = coverage(report).map(|text| format!("covered: {text}"));
+    for notice in covered.into_iter().chain(warnings(report)).take(ANNOTATIONS) {
+        put!(out, "::notice title=causet::{}", data(&notice));
     }
     out
+}
+
+/// The end of the summary of a test of real processes.
+pub(crate) fn summary_of_run(report: &FullReport) -> String {
+    let paragraph = |text: String| format!("\nCovered: {}\n", markdown(&shorten(&text, DETAIL_LENGTH)));
+    coverage(report).map(paragraph).unwrap_or_default()
 }
 
 /// Cases, the most severe first.

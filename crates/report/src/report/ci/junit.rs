@@ -2,7 +2,7 @@
 
 use crate::outcome::{Answer, FullReport};
 use crate::report::cases::{Case, Weight, cases, story_length};
-use crate::report::headline::{headline, ignored_files, warnings};
+use crate::report::headline::{coverage, headline, ignored_files, warnings};
 use crate::report::markup::{escape, shorten};
 use crate::report::{Look, Renderer, Syntax};
 use std::collections::BTreeMap;
@@ -18,7 +18,8 @@ fn render(report: &FullReport, _: &Look) -> String {
     let mut out = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
     put!(out, "<testsuites name=\"causet {}\" {}>", report.command, totals(&all.iter().collect::<Vec<_>>()));
     let ignored = ignored_files(report).map(|text| ("ignored", text));
-    let notes = ignored.into_iter().chain(warnings(report).map(|text| ("warning", text)));
+    let covered = coverage(report).map(|text| ("covered", text));
+    let notes = covered.into_iter().chain(ignored).chain(warnings(report).map(|text| ("warning", text)));
     for (name, suite) in suites {
         let skipped = suite.iter().filter(|case| outcome(case) == Some("skipped")).count();
         put!(out, "  <testsuite name=\"{}\" {} skipped=\"{skipped}\">", escape(name), totals(&suite));

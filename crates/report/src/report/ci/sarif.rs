@@ -3,7 +3,7 @@
 use crate::outcome::{Answer, ExcuseKind, FullReport, Report, SpanRef};
 use crate::registry::Entry;
 use crate::report::cases::{Case, OWN_RULES, Weight, cases, story_length};
-use crate::report::headline::{headline, ignored_files, warnings};
+use crate::report::headline::{coverage, headline, ignored_files, warnings};
 use crate::report::numbers::count;
 use crate::report::printable::printable;
 use crate::report::{Look, Renderer, Syntax};
@@ -41,6 +41,7 @@ fn render(report: &FullReport, look: &Look) -> String {
     });
     let ignored = ignored_files(report).map(|text| notice("note", text));
     let warnings = warnings(report).map(|text| notice("warning", text));
+    let covered = coverage(report).map(|text| notice("note", format!("covered: {text}")));
     let log = json!({
         "$schema": SCHEMA,
         "version": "2.1.0",
@@ -50,7 +51,7 @@ fn render(report: &FullReport, look: &Look) -> String {
             "automationDetails": {"id": format!("causet/{}/", report.command)},
             "invocations": [{
                 "executionSuccessful": report.errors.is_empty(),
-                "toolExecutionNotifications": errors.chain(cut).chain(warnings).chain(ignored).collect::<Value>(),
+                "toolExecutionNotifications": errors.chain(cut).chain(warnings).chain(ignored).chain(covered).collect::<Value>(),
             }],
             "results": results,
             "properties": {"summary": headline(report), "filtered": report.filtered},
