@@ -5,13 +5,19 @@ use causet::algorithms::by_id;
 use causet::lab::judge;
 use causet::node::host::{ClockReading, DiskContents, DiskWrite, Environment, HALT, Host, HostInput, NewWrite, Parcel};
 use causet::node::record::{Incarnation, Recording};
-use causet::node::{Cluster, Draw, Field, MILLISECOND, NodeId, Note, Random, Response, Setup, System, Timer};
+use causet::node::{
+    ClientOperation, Cluster, Draw, Field, MILLISECOND, NodeId, Note, Random, Response, Setup, System, Timer,
+};
 use causet_checkers::Shrink;
+use causet_checkers::history::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 const FAULTS_END: u64 = 5000 * MILLISECOND;
 /// By then, all servers must be rebuilt.
 const END: u64 = 60_000 * MILLISECOND;
+
+/// Whether a message with this sender, receiver and name is held back.
+type HoldRule = fn(u16, u16, &str) -> bool;
 
 enum Event {
     Message(Parcel),
@@ -38,6 +44,7 @@ struct Network {
     disks: Vec<Disk>,
     /// The links on which messages take up to a second.
     slow: BTreeSet<(NodeId, NodeId)>,
+    is_lossy: bool,
     rebuilding: BTreeSet<NodeId>,
     rebuilt: usize,
     /// Why a server has halted.
@@ -63,7 +70,7 @@ impl Environment for Network {
     fn send(&mut self, parcel: Parcel) {
         let longest = if self.slow.contains(&(parcel.from, parcel.to)) { 1000 } else { 4 };
         let copies = match self.random.below(40) {
-            0 if self.now < FAULTS_END => 0,
+            0 if self.is_lossy => 0,
             1 => 2,
             _ => 1,
         };
@@ -105,9 +112,80 @@ struct World {
     /// Whether a server is told that it has lost its disk.
     rebuilds: bool,
     calls: u64,
+    held: Vec<(NodeId, Event)>,
 }
 
 impl World {
+    fn new(id: &str, setup: Setup, seed: u64) -> Self {
+        let (system, cluster) = (by_id(id).unwrap(), setup.cluster);
+        let network = Network {
+            now: 0,
+            random: Random::new(seed),
+            events: BTreeMap::new(),
+            planned: 0,
+            disks: cluster.servers().map(|_| Disk::default()).collect(),
+            slow: BTreeSet::new(),
+            is_lossy: true,
+            rebuilding: BTreeSet::new(),
+            rebuilt: 0,
+            halt: None,
+        };
+        let host = Host::new(system, setup, seed, Recording::History);
+        let mut world = Self { system, host, network, rebuilds: true, calls: 0, held: Vec::new() };
+        cluster.servers().for_each(|server| world.restart(server));
+        for client in cluster.servers..cluster.servers + cluster.clients {
+            world.host.start(&mut world.network, NodeId(client), DiskContents::default());
+        }
+        world
+    }
+
+    /// A world without random faults, whose clients call nothing.
+    fn quiet(id: &str, servers: u16) -> Self {
+        let mut world = Self::new(id, Setup { cluster: Cluster::new(servers, 2), ..Setup::default() }, 1);
+        world.network.is_lossy = false;
+        world
+    }
+
+    fn wipe(&mut self, server: NodeId) {
+        self.network.rebuilding.extend(self.rebuilds.then_some(server));
+        self.network.disks[server.index()].logs.clear();
+        self.network.disks[server.index()].was_lost = true;
+        self.restart(server);
+    }
+
+    /// Runs for some milliseconds. Inputs that are held back wait for the next run; a timer counts as a message `timer`
+    /// of a node to itself.
+    fn run(&mut self, duration: u64, holds: HoldRule) {
+        let (end, reader) = (self.network.now + duration * MILLISECOND, self.system.server(&self.any_setup()));
+        std::mem::take(&mut self.held).into_iter().for_each(|(node, event)| self.network.plan(0, node, event));
+        while let Some(next) = self.network.events.first_entry().filter(|next| next.key().0 <= end) {
+            let is_held = match next.get() {
+                (to, Event::Message(parcel)) => holds(parcel.from.0, to.0, reader.describe(&parcel.frame, false).0),
+                (node, Event::Timer(..)) => holds(node.0, node.0, "timer"),
+                (_, event) => matches!(event, Event::Call),
+            };
+            if is_held { self.held.push(next.remove()) } else { self.step() }
+        }
+    }
+
+    fn any_setup(&self) -> Setup {
+        Setup { cluster: Cluster::new(self.network.disks.len() as u16, 0), ..Setup::default() }
+    }
+
+    /// A client of Paxos proposes a value at this server.
+    fn propose(&mut self, client: u16, server: u16, value: i64) {
+        let operation = ClientOperation::new("propose", Some(Value::Int(0)), Value::Int(value));
+        let input = self.host.call(NodeId(client), operation, self.network.now);
+        self.host.step(&mut self.network, NodeId(client), &input);
+        for (node, event) in self.network.events.values_mut() {
+            if let Event::Message(parcel) = event
+                && parcel.from.0 == client
+            {
+                (*node, parcel.to) = (NodeId(server), NodeId(server));
+            }
+        }
+    }
+
     fn restart(&mut self, server: NodeId) {
         self.host.crash(&self.network, server);
         let disk = &mut self.network.disks[server.index()];
@@ -120,6 +198,7 @@ impl World {
     fn fault(&mut self) {
         let network = &mut self.network;
         if network.now >= FAULTS_END {
+            network.is_lossy = false;
             return network.slow.clear();
         }
         let (server, pause) = (network.any_server(), network.random.below(200 * MILLISECOND));
@@ -127,10 +206,7 @@ impl World {
         let servers = (0..network.disks.len() as u16).map(NodeId);
         match network.random.below(10) {
             0..3 if network.rebuilding.len() < network.disks.len() / 2 || network.rebuilding.contains(&server) => {
-                network.rebuilding.extend(self.rebuilds.then_some(server));
-                network.disks[server.index()].logs.clear();
-                network.disks[server.index()].was_lost = true;
-                self.restart(server);
+                self.wipe(server);
             }
             3 => self.restart(server),
             4 => network.slow = servers.flat_map(|other| [(server, other), (other, server)]).collect(),
@@ -178,22 +254,9 @@ fn play(id: &str, seed: u64, rebuilds: bool) -> Result<usize, String> {
     let mut options = options.map(|(name, values)| (name.to_owned(), values[seed as usize % 2].to_owned())).to_vec();
     let reads = system.about().options.iter().find(|option| option.name == "reads" && seed % 4 >= 2);
     options.extend(reads.map(|reads| (reads.name.to_owned(), reads.tries[0].to_owned())));
-    let host = Host::new(system, Setup { cluster, options, ..Setup::default() }, seed, Recording::History);
-    let network = Network {
-        now: 0,
-        random: Random::new(seed),
-        events: BTreeMap::new(),
-        planned: 0,
-        disks: cluster.servers().map(|_| Disk::default()).collect(),
-        slow: BTreeSet::new(),
-        rebuilding: BTreeSet::new(),
-        rebuilt: 0,
-        halt: None,
-    };
-    let mut world = World { system, host, network, rebuilds, calls: 0 };
-    cluster.servers().for_each(|server| world.restart(server));
+    let mut world = World::new(id, Setup { cluster, options, ..Setup::default() }, seed);
+    world.rebuilds = rebuilds;
     for client in (cluster.servers..cluster.servers + cluster.clients).map(NodeId) {
-        world.host.start(&mut world.network, client, DiskContents::default());
         world.network.plan(0, client, Event::Call);
     }
     world.network.plan(400 * MILLISECOND, NodeId(0), Event::Fault);
@@ -216,7 +279,7 @@ fn play(id: &str, seed: u64, rebuilds: bool) -> Result<usize, String> {
 }
 
 fn assert_safe_only_with_rebuild(id: &str) {
-    let seeds = if crate::stride() == 1 { 300 } else { 6 };
+    let seeds = if crate::stride() == 1 { 300 } else { 15 };
     let rebuilt = (0..seeds).map(|seed| play(id, seed, true).unwrap_or_else(|why| panic!("seed {seed}: {why}")));
     let rebuilt: usize = rebuilt.sum();
     assert!(rebuilt > seeds as usize, "{rebuilt}");
@@ -242,4 +305,59 @@ fn zab_survives_lost_disks_only_with_a_rebuild() {
 #[test]
 fn chain_survives_lost_disks_only_with_a_rebuild() {
     assert_safe_only_with_rebuild("chain");
+}
+
+#[test]
+fn a_lost_acceptance_does_not_complete_a_quorum_after_the_rebuild() {
+    let mut world = World::quiet("paxos", 3);
+    world.propose(3, 0, 1);
+    let only_n3_accepts: HoldRule = |_, to, name| name == "timer" || name == "accept" && to != 2;
+    world.run(50, only_n3_accepts);
+    world.wipe(NodeId(2));
+    world.run(50, only_n3_accepts);
+    assert_eq!(world.network.rebuilt, 1);
+    // If n2 accepted the value now, n1 would count a majority, of which n1 and n3 know nothing.
+    world.run(50, |_, to, name| name == "timer" || name == "chosen" || name == "accept" && to == 0);
+    world.propose(4, 2, 2);
+    world.run(50, |from, to, name| name == "timer" || to == 1 || from == 0 && ["accept", "chosen"].contains(&name));
+    assert_eq!(world.host.broken(), []);
+    assert_eq!(world.host.operations().performed()[1].outcome, Response::Ok(Value::Int(2)));
+}
+
+/// Random schedules seldom reach the violations that these conditions prevent.
+#[test]
+fn a_rebuild_of_n3_waits_for_what_its_safety_needs() {
+    let cases: [(&str, u16, HoldRule); 6] = [
+        // The silent server may have a lost promise.
+        ("paxos", 5, |from, to, _| (from, to) == (0, 2)),
+        ("multi-paxos", 5, |from, to, _| (from, to) == (0, 2)),
+        ("zab", 5, |from, to, _| (from, to) == (0, 2)),
+        // Two servers say their terms, which is no quorum.
+        ("raft", 5, |from, to, name| from == 2 && to > 2 && name == "heartbeat"),
+        // The new leader can't commit without n3.
+        ("raft", 3, |from, to, name| from != 2 && to != 2 && name == "append-entries"),
+        ("chain", 3, |_, _, name| name == "state"),
+    ];
+    for (id, servers, holds) in cases {
+        let mut world = World::quiet(id, servers);
+        world.host.ignore_invariants();
+        world.run(600, |_, _, _| false);
+        world.wipe(NodeId(2));
+        world.run(1500, holds);
+        assert_eq!(world.network.rebuilt, 0, "{id} with {servers}");
+        world.run(1500, |_, _, _| false);
+        assert_eq!(world.network.rebuilt, 1, "{id} with {servers}");
+    }
+}
+
+#[test]
+fn the_last_member_of_a_chain_does_not_return_without_its_data() {
+    let mut world = World::quiet("chain", 3);
+    world.run(1500, |_, _, name| name == "alive");
+    let last = world.host.with_role("head");
+    assert_eq!(last, world.host.with_role("tail"));
+    world.wipe(last[0]);
+    world.run(1500, |_, _, _| false);
+    assert_eq!(world.network.rebuilt, 0);
+    assert!(world.network.halt.unwrap().starts_with("the chain consisted of this server alone"));
 }
