@@ -18,7 +18,7 @@ use opentelemetry_sdk::error::OTelSdkResult;
 use opentelemetry_sdk::trace::{SdkTracer, SdkTracerProvider, SpanData, SpanExporter};
 use prost::Message;
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 /// Keeps spans until the end, and writes them as one OTLP request.
@@ -99,6 +99,10 @@ fn main() -> std::io::Result<()> {
         eprintln!("usage: ci fresh|stale FOLDER");
         std::process::exit(2);
     };
+    run_test(scenario, folder.as_ref())
+}
+
+pub(crate) fn run_test(scenario: &str, folder: &Path) -> std::io::Result<()> {
     let exporter = ToFile::default();
     let resource = Resource::builder_empty().with_service_name("carts").build();
     let provider =
@@ -120,7 +124,7 @@ fn main() -> std::io::Result<()> {
 
     provider.force_flush().map_err(std::io::Error::other)?;
     let spans = std::mem::take(&mut *exporter.spans.lock().expect("no thread panics while it holds the lock"));
-    let path = PathBuf::from(folder).join("carts.otlp.pb");
+    let path = folder.join("carts.otlp.pb");
     std::fs::create_dir_all(folder)?;
     ToFile::write(spans, &resource, &path)?;
     println!("{scenario}: the test passed; its spans are in {}", path.display());

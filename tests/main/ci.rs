@@ -4,25 +4,18 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
+// `cargo run --example` would compile the dependencies again, with other features.
+#[allow(dead_code, reason = "its `main` only reads the arguments")]
+#[path = "../../examples/ci/main.rs"]
+mod example;
+
 /// A folder with the example's configuration and the traces of one scenario.
 fn project(name: &str, scenario: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("ci-{name}-{scenario}"));
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).unwrap();
     fs::copy("examples/ci/causet.toml", folder.join("causet.toml")).unwrap();
-    let mut cargo = Command::new(env!("CARGO"));
-    // The build script of `ring` watches what cargo sets for a test, and everything above it would be built again.
-    for (name, _) in std::env::vars_os() {
-        if ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|start| name.to_string_lossy().starts_with(start)) {
-            cargo.env_remove(name);
-        }
-    }
-    let output = cargo
-        .args(["run", "--quiet", "--locked", "--example", "ci", "--", scenario])
-        .arg(folder.join("traces"))
-        .output()
-        .unwrap();
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    example::run_test(scenario, &folder.join("traces")).unwrap();
     folder
 }
 
