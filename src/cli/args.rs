@@ -53,6 +53,9 @@ pub(super) enum Command {
     Simulate(commands::simulate::Arguments),
     /// Start a cluster of real processes, test it under faults, and check it
     Run(commands::run::Arguments),
+    /// Test your nodes with Maelstrom's command line, as in the Gossip Glomers challenges
+    #[command(subcommand)]
+    Maelstrom(commands::maelstrom::What),
     /// Test what a running PostgreSQL, MySQL, Redis or etcd guarantees
     Probe(commands::probe::Arguments),
     /// Run one server of an included system, on real sockets and disks

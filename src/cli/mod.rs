@@ -30,7 +30,10 @@ use std::process::ExitCode;
 
 /// Runs the program with the arguments of the process.
 pub fn main() -> ExitCode {
-    let cli = match help::command().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
+    let cli = match help::command()
+        .try_get_matches_from(commands::maelstrom::command_line())
+        .and_then(|matches| Cli::from_arg_matches(&matches))
+    {
         Ok(cli) => cli,
         Err(error) if error.use_stderr() && passwords::are_given() => {
             output::note(error.to_string().trim_end());
@@ -81,6 +84,7 @@ fn run(cli: &Cli) -> u8 {
         Command::Serve(args) => commands::serve::run(args, global),
         Command::Simulate(args) => commands::simulate::run(args, global),
         Command::Run(args) => commands::run::run(args, global),
+        Command::Maelstrom(what) => commands::maelstrom::run(what, global),
         Command::Probe(args) => commands::probe::run(args, global),
         Command::Play(args) => commands::play::run(args, global),
         Command::Mutants(args) => commands::mutants::run(args, global),

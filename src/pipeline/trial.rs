@@ -2,9 +2,12 @@
 
 use super::promises::SystemRun;
 use super::{CheckOptions, CheckRequest, Context, Done, Inputs};
+use crate::formats::{json_text, json_value};
 use crate::harness::{self, ClusterUnderTest, Conducted, HISTORY_FILE, OperationSource, RunManifest, TrialPlan};
 use crate::node::System;
 use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report, Unknown};
+use causet_checkers::history::Value;
+use causet_checkers::models;
 use std::path::Path;
 use std::time::Duration;
 
@@ -74,6 +77,8 @@ impl ClusterTest {
                 request.validate()?;
                 request.program.iter().try_for_each(|program| request.options.try_out(program, context).map(drop))?;
                 manifest.model = Some(model.clone());
+                let options = request.options.model_options.iter();
+                manifest.model_options = options.map(|(name, value)| (name.clone(), json_text(value))).collect();
                 manifest.properties.clone_from(properties);
             }
             Guarantee::System(system, options) => {
@@ -95,7 +100,7 @@ impl ClusterTest {
 
     /// Checks a run against the guarantee.
     pub fn check(&self, run: Conducted, context: &Context) -> FullReport {
-        let Conducted { performed, summary, failures, gap, has_final_reads, claim: _claim, .. } = run;
+        let Conducted { performed, summary, failures, gap, has_final_reads, caveats, claim: _claim, .. } = run;
         let history = self.trial.out.join(HISTORY_FILE).display().to_string();
         let mut report = match &self.guarantee {
             _ if performed.is_empty() || context.stopped().is_some() => Report::new(self.command).into(),
@@ -111,10 +116,15 @@ impl ClusterTest {
         // What the check has read from `faults.json` is known here at first hand.
         report.cause = report.cause.take().filter(|_| context.stopped().is_some());
         let is_clean = failures.is_empty() && report.answer() != Some(Answer::Violated);
+        report.remark(&history, RemarkKind::Warning, caveats.into_iter().filter(|_| is_clean && gap.is_none()));
         let gap = gap.filter(|_| is_clean).map(|gap| Unknown::new("missing-data", gap));
-        for result in report.results.iter_mut().filter(|result| gap.is_some() && result.answer == Answer::Holds) {
+        let doubt = match failures.is_empty() {
+            true => gap.as_ref().map(|_| "no violation, but the run has tested too little"),
+            false => Some("no violation, but the run has failed"),
+        };
+        for result in report.results.iter_mut().filter(|result| doubt.is_some() && result.answer == Answer::Holds) {
             result.answer = Answer::Unknown;
-            result.cause = Some(Unknown::new("missing-data", "no violation, but the run has tested too little"));
+            result.cause = doubt.map(|doubt| Unknown::new("missing-data", doubt));
         }
         report.cause = report.cause.take().or(context.stopped().filter(|_| report.results.is_empty())).or(gap);
         let error = |message| InputError { path: summary.system.clone(), position: None, message };
@@ -133,7 +143,16 @@ impl CheckRequest {
     pub(super) fn of_recorded_run(&self, input: &str, report: &mut FullReport) -> Option<Self> {
         let run = note_recorded_run(input, input, report)?;
         let mut request = self.clone();
-        request.options.model = request.options.model.or(run.model);
+        request.options.model = request.options.model.or_else(|| run.model.clone());
+        let id = |model: Option<&str>| model.map(|id| models::find(id).map_or(id, |entry| entry.id).to_owned());
+        let is_same_model = id(request.options.model.as_deref()) == id(run.model.as_deref());
+        for (name, text) in run.model_options.iter().filter(|_| is_same_model) {
+            if self.options.model_options.iter().all(|(given, _)| given != name) {
+                let value = json_value(text).unwrap_or_else(|| Value::str(text));
+                request.options.model_options.push((name.clone(), value));
+                report.remark(input, RemarkKind::Assumption, [format!("--model-option {name}={text}, as in the run")]);
+            }
+        }
         if self.follows_workload && !run.properties.is_empty() {
             let text =
                 format!("a run of the workload {}, to be checked for {}", run.workload, run.properties.join(" and "));

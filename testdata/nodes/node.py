@@ -58,8 +58,8 @@ class Node:
             self.file.with_suffix(".new").replace(self.file)
         return {"type": body["type"] + "_ok"}
 
-    def replace(self, old: object, new: object) -> bool:
-        request = {"type": "cas", "key": "root", "from": old, "to": new, "create_if_not_exists": True}
+    def replace(self, old: object, new: object, key: str = "root") -> bool:
+        request = {"type": "cas", "key": key, "from": old, "to": new, "create_if_not_exists": True}
         return bool(self.ask_store(request)["type"] == "cas_ok")
 
     def transact(self, steps: list[list[Any]]) -> Body:
@@ -72,11 +72,21 @@ class Node:
         return {"type": "txn_ok", "txn": done} if self.replace(old, lists) else error(30)
 
     def add(self, delta: int) -> int:
-        """Also for reads: only a write is sure to see the latest state of seq-kv."""
+        """Also for reads: only a change is sure to see the latest state of seq-kv, so each one is counted."""
         while True:
             old = self.ask_store({"type": "read", "key": "root"}).get("value")
-            if self.replace(old, (old or 0) + delta):
-                return int((old or 0) + delta)
+            total, changes = old or (0, 0)
+            if self.replace(old, [total + delta, changes + 1]):
+                return int(total + delta)
+
+    def log(self, key: str) -> list[list[int]]:
+        return list(self.ask_store({"type": "read", "key": key}).get("value", []))
+
+    def append(self, key: str, message: int) -> int:
+        while True:
+            log = self.log(key)
+            if self.replace(log or None, [*log, [len(log), message]], key):
+                return len(log)
 
     def gossip(self) -> None:
         while True:
@@ -105,6 +115,14 @@ class Node:
                 self.add(body["delta"])
             case "read", "g-counter":
                 return {"type": "read_ok", "value": self.add(0)}
+            case "send", _:
+                return {"type": "send_ok", "offset": self.append(body["key"], body["msg"])}
+            case "poll", _:
+                # A poll need not return all that there is.
+                batches = {key: self.log(key)[at : at + 16] for key, at in body["offsets"].items()}
+                return {"type": "poll_ok", "msgs": batches}
+            case "commit_offsets" | "list_committed_offsets", _:
+                return {"type": body["type"] + "_ok", "offsets": {}}
             case _:
                 return self.ask_store(body)
         return {"type": body["type"] + "_ok"}

@@ -17,6 +17,7 @@ pub(super) mod gate;
 pub(super) mod generate;
 pub(super) mod init;
 pub(super) mod list;
+pub(super) mod maelstrom;
 pub(super) mod mutants;
 pub(super) mod order;
 pub(super) mod play;

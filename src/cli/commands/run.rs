@@ -9,7 +9,7 @@ use crate::maelstrom::{MaelstromCluster, NodeProgram, Topology};
 use crate::outcome::FullReport;
 use crate::pipeline::{ClusterTest, Context};
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// Nodes in scripting languages are slow.
@@ -32,7 +32,7 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "PATH", requires = "workload")]
     bin: Option<PathBuf>,
     /// What the clients do (see `causet explain SYSTEM`); with --bin: lin-kv, txn-list-append, txn-rw-register, broadcast, g-set, g-counter, pn-counter,
-    /// unique-ids or echo
+    /// unique-ids, echo or kafka
     #[arg(long, value_name = "ID")]
     workload: Option<String>,
     /// Number of servers [default: 3]
@@ -50,10 +50,10 @@ pub(in crate::cli) struct Arguments {
     /// Option of the system (see `causet explain SYSTEM`); repeatable
     #[arg(long, value_name = "NAME=VALUE", conflicts_with = "bin")]
     option: Vec<String>,
-    /// With --bin: the mean time that a message between nodes takes [default: none]
+    /// With --bin: the mean time that a message to a node or a service takes [default: none]
     #[arg(long, value_name = "DURATION", value_parser = trial::positive_time, requires = "bin")]
     latency: Option<Duration>,
-    /// With --bin: the neighbors in the workload broadcast: grid, line, tree or total [default: grid]
+    /// With --bin: the neighbors in the workload broadcast: grid, line, total, tree, tree3 or tree4 [default: grid]
     #[arg(long, value_name = "SHAPE", requires = "bin")]
     topology: Option<Topology>,
     /// With --bin: the arguments of the program
@@ -135,11 +135,16 @@ fn system(id: &str, args: &Arguments, context: &Context) -> Result<FullReport, S
     Ok(report)
 }
 
-fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {
-    // The name of the program goes into the files of the run, and a URL may have a password.
-    if args.bin.as_ref().is_some_and(|bin| bin.to_string_lossy().contains("://")) {
-        return Err("--bin: expected a program; for the URL of a database, use `causet probe`".to_owned());
+/// The name of the program goes into the files of the run, and a URL may have a password.
+pub(super) fn program_path(bin: &Path) -> Result<PathBuf, String> {
+    match bin.to_string_lossy().contains("://") {
+        true => Err("--bin: expected a program; for the URL of a database, use `causet probe`".to_owned()),
+        false => Ok(bin.to_owned()),
     }
+}
+
+fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {
+    let path = program_path(&args.bin.clone().unwrap_or_default())?;
     let workload = workloads::by_id(args.workload.as_deref().unwrap_or_default())?;
     if args.topology.is_some() && workload.id != "broadcast" {
         return Err("--topology: only the workload broadcast has one".to_owned());
@@ -149,7 +154,7 @@ fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {
         nodes: args.nodes.unwrap_or(3).into(),
         latency: args.latency.unwrap_or_default(),
         topology: args.topology.unwrap_or_default(),
-        ..NodeProgram::new(args.bin.clone().unwrap_or_default(), workload)
+        ..NodeProgram::new(path, workload)
     });
     let mut cluster = MaelstromCluster::new(program);
     let faults = Disruption::parse_list(args.faults.as_deref().unwrap_or("none"))?;

@@ -1,11 +1,11 @@
-//! The options and the course that `causet run` and `causet probe` share.
+//! The options and the course that `causet run`, `causet maelstrom` and `causet probe` share.
 
 use crate::cli::args::Reporting;
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::cli::model::ModelArguments;
 use crate::harness::workloads::StandardWorkload;
-use crate::harness::{ClusterUnderTest, OperationSource, TrialPlan};
+use crate::harness::{ClusterUnderTest, Conducted, OperationSource, TrialPlan};
 use crate::outcome::{Answer, FullReport};
 use crate::pipeline::{CheckOptions, ClusterTest, Context, Guarantee};
 use crate::units::duration;
@@ -80,12 +80,11 @@ impl TrialArguments {
         })
     }
 
-    /// The same with a client at each of these nodes that only reads, as far as half of the clients suffice and two
-    /// remain whose writes can overlap.
+    /// The same with clients that only read.
     pub(super) fn trial_with_readers(&self, name: &str, rate: u32, nodes: usize) -> TrialPlan {
         let trial = self.trial(name, rate);
         let (clients, readers) = match self.clients {
-            Some(_) => (trial.clients, nodes.min(trial.clients / 2).min(trial.clients.saturating_sub(2))),
+            Some(_) => (trial.clients, readers(trial.clients, nodes)),
             None => (trial.clients + nodes, nodes),
         };
         filled!(TrialPlan { clients, readers, ..trial })
@@ -122,21 +121,39 @@ impl TrialArguments {
     }
 }
 
-/// Runs a test and checks it. After Ctrl-C, SIGTERM or SIGHUP, the cluster is still stopped and the files are written.
+/// One client at each node only reads, as far as half of the clients suffice and two remain whose writes can overlap.
+pub(super) fn readers(clients: usize, nodes: usize) -> usize {
+    nodes.min(clients / 2).min(clients.saturating_sub(2))
+}
+
+/// Runs a test and checks it.
 pub(super) fn perform(
     test: &ClusterTest,
     cluster: &mut dyn ClusterUnderTest,
     source: Box<dyn OperationSource>,
     context: &Context,
 ) -> Result<FullReport, String> {
+    Ok(check(test, record(test, cluster, source, context)?, context))
+}
+
+/// After Ctrl-C, SIGTERM or SIGHUP, the cluster is still stopped and the files are written.
+pub(super) fn record(
+    test: &ClusterTest,
+    cluster: &mut dyn ClusterUnderTest,
+    source: Box<dyn OperationSource>,
+    context: &Context,
+) -> Result<Conducted, String> {
     #[cfg(all(unix, any(feature = "collect", feature = "probe", feature = "serve")))]
     limits::end_with_sigterm(context).and_then(|()| limits::end_with_sighup(context))?;
-    let run = limits::to_its_end(|| test.record(cluster, source, context))?;
+    limits::to_its_end(|| test.record(cluster, source, context))
+}
+
+pub(super) fn check(test: &ClusterTest, run: Conducted, context: &Context) -> FullReport {
     let mut report = test.check(run, context);
     let is_own_model = test.request.as_ref().is_some_and(|request| request.program.is_some());
     // Of a database, the traces have only the clients' side.
-    if test.command == "run" && !is_own_model && report.answer() == Some(Answer::Violated) {
+    if test.command != "probe" && !is_own_model && report.answer() == Some(Answer::Violated) {
         report.next.push(format!("causet why {}", super::analyze::quoted(&test.trial.out.to_string_lossy())));
     }
-    Ok(report)
+    report
 }

@@ -4,6 +4,10 @@
 
 #[cfg(feature = "probe")]
 mod databases;
+#[cfg(feature = "probe")]
+mod libpq;
+#[cfg(unix)]
+mod maelstrom;
 mod nodes;
 #[cfg(feature = "probe")]
 mod reach;
@@ -27,6 +31,9 @@ fn folder(name: &str) -> PathBuf {
 fn causet(verb: &str, out: &Path, options: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
     command.args([verb, "--report", "json", "--out"]).arg(out).args(options.split_whitespace());
+    for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("PG")) {
+        command.env_remove(name);
+    }
     command.env_remove("CAUSET_PASSWORD").stdout(Stdio::piped()).stderr(Stdio::piped());
     command
 }

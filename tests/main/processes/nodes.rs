@@ -59,6 +59,7 @@ fn each_workload_tells_a_correct_node_from_a_wrong_one() {
         ("txn-list-append", "lin-kv", "memory", "strict-serializable"),
         ("broadcast", "gossip", "memory", "durable"),
         ("g-counter", "seq-kv", "memory", "durable"),
+        ("kafka", "lin-kv", "memory", "ordered-delivery"),
         ("unique-ids", "lin-tso", "memory", "linearizable"),
     ] {
         let out = folder(workload);
@@ -219,17 +220,23 @@ fn a_stopped_run_has_no_final_reads_and_its_folder_is_locked_until_then() {
 #[test]
 fn a_log_is_bounded_and_a_reply_without_an_id_is_named() {
     let out = folder("talkative");
-    let reply = r#"echo '{"src":"n1","dest":"c1","body":{"type":"read_ok"}}'"#;
+    let reply = r#"echo '{"src":"n1","dest":"c1","body":{"type":"error","code":11}}'"#;
     let script = format!("yes | head -c 30000000 >&2; {INIT}; while read -r line; do {reply}; done");
-    let report = finish(&mut shell(&out, &script, "--clients 1 --duration 100ms --op-timeout 500ms --settle 1ms"), 3);
-    assert!(report["run"]["errors"].to_string().contains("in_reply_to"), "{report}");
+    let report = finish(&mut shell(&out, &script, "--clients 1 --op-timeout 20s"), 2);
+    assert!(report["errors"].to_string().contains("without `in_reply_to`"), "{report}");
     let size = |name: &str| fs::metadata(out.join("nodes").join(name)).unwrap().len();
     assert!(size("n1.log") <= 8 << 20 && size("n1.log.1") == 8 << 20);
 }
 
 #[test]
 fn no_verb_echoes_a_password() {
-    let urls = ["postgres://app:s3cr\"/@t@127.0.0.1/x", "redis://s3cr@127.0.0.1", "mysql://127.0.0.1/x?password=s3cr"];
+    let urls = [
+        "postgres://app:s3cr\"/@t@127.0.0.1/x",
+        "redis://s3cr@127.0.0.1",
+        "mysql://127.0.0.1/x?password=s3cr",
+        "host=x password='a s3cr'",
+        "password = s3cr host=x",
+    ];
     let verbs =
         ["run", "run raft --faults", "run raft --nodes", "check", "analyze --report json", "simulate", "explain", ""];
     for (url, verb) in urls.iter().flat_map(|url| verbs.map(|verb| (url, verb))) {
@@ -250,6 +257,55 @@ fn files_that_no_run_has_written_are_kept() {
 }
 
 #[test]
+fn a_run_deletes_only_what_the_last_one_wrote() {
+    let out = folder("reused");
+    let script = format!("touch \"$CAUSET_DATA/data\"; {INIT}; cat >/dev/null");
+    let run = |code| finish(&mut shell(&out, &script, "--duration 20ms --op-timeout 300ms --settle 1ms"), code);
+    let is_kept = |name: &str| {
+        let path = out.join("nodes").join(name);
+        fs::write(&path, "mine").unwrap();
+        let report = run(2);
+        assert!(
+            report["errors"].to_string().contains(&format!("`nodes/{name}` is not from an earlier run")),
+            "{report}"
+        );
+        assert_eq!(fs::read_to_string(&path).unwrap(), "mine");
+        fs::remove_file(path).unwrap();
+    };
+    run(3);
+    ["notes.txt", "n2.log", "n1/notes.txt"].into_iter().for_each(is_kept);
+    run(3);
+    // Killed runs and older releases leave no list of their files.
+    fs::remove_file(out.join("nodes/.written.json")).unwrap();
+    ["notes.txt", "n1.log.saved"].into_iter().for_each(is_kept);
+    run(3);
+}
+
+#[test]
+fn every_report_says_what_was_covered_and_the_folder_knows_the_options_of_the_model() {
+    let (out, reports) = (folder("reported"), folder("reported-files"));
+    let formats = ["text", "html", "junit", "github", "sarif", "ndjson"];
+    let files = formats.map(|format| format!("--report {format}={}", reports.join(format).display())).join(" ");
+    let options = format!("--nodes 1 --duration 500ms --op-timeout 20s --model-option initial=5 {files}");
+    // The node's counter starts at 0.
+    let report = finish(node(&out, "g-counter", "memory", &options).env_remove("GITHUB_STEP_SUMMARY"), 1);
+    let coverage = &report["run"]["coverage"];
+    for format in formats {
+        let text = fs::read_to_string(reports.join(format)).unwrap();
+        let expected = match format {
+            "ndjson" => coverage.to_string(),
+            _ => format!("{} successful operations at 1 of 1 server", coverage["ok"]),
+        };
+        // GitHub has it as a notice, and in the summary.
+        assert_eq!(text.matches(&expected).count(), if format == "github" { 2 } else { 1 }, "{format}: {text}");
+    }
+    assert_eq!(verdicts(&read_again("check", &out.join("history.jsonl"), 1)), verdicts(&report));
+    let mut replaced = Command::new(env!("CARGO_BIN_EXE_causet"));
+    let replaced = replaced.args(["check", "--model-option", "initial=0"]).arg(out.join("history.jsonl")).output();
+    assert!(String::from_utf8(replaced.unwrap().stdout).unwrap().contains("✓ holds"));
+}
+
+#[test]
 fn a_fault_command_that_fails_ends_the_run() {
     let out = folder("command");
     let mut command =
@@ -265,6 +321,7 @@ fn a_fault_command_that_fails_ends_the_run() {
     let report = finish(command.env("CAUSET_PASSWORD", "secret"), 2);
     assert_eq!(report["run"]["faults"].as_array().unwrap().len(), 3);
     assert!(report["errors"][0]["message"].as_str().unwrap().starts_with("--fault-command: exit status: 1"));
+    assert_eq!(verdicts(&report), ["linearizable unknown"]);
     assert_eq!(fs::read_to_string(out.join("nodes/fault-command.log")).unwrap(), "1\n2\n3\n");
     let again = read_again("check", &out, 3);
     assert!(again["cause"]["detail"].as_str().unwrap().starts_with("the run failed: --fault-command"), "{again}");

@@ -21,6 +21,8 @@ const MAX_DRAWS: usize = 200;
 const MAX_ERROR_LENGTH: usize = 300;
 /// Of this many periods in which each client calls about once, one has all its calls at its start.
 const PERIODS_PER_BURST: u128 = 3;
+/// Under Jepsen's schedule, bursts move a call by at most this time, so that low rates stay even.
+const MAX_BURST_SHIFT: Duration = Duration::from_millis(50);
 const OVERTIME_POLL: Duration = Duration::from_millis(5);
 
 /// Which clients work after the duration of a run.
@@ -66,15 +68,24 @@ impl<'a> Client<'a> {
     /// Calls operations of the workload until this time on the clock of the run, and after it while there is overtime.
     pub(super) fn work_until(&mut self, end: Duration) {
         let Stage { trial, clock, stop, .. } = self.stage;
-        let mean_gap = trial.rate.map_or(Duration::ZERO, |rate| Duration::from_secs(trial.clients as u64) / rate);
+        let Some(mean_gap) = trial.mean_gap().map(|gap| gap * trial.clients as u32) else { return };
+        let burst = match trial.follows_jepsen {
+            // Bursts would flatter nodes that batch their gossip, and the figures are compared with Maelstrom's.
+            true if self.stage.converges => Duration::ZERO,
+            true => mean_gap.min(MAX_BURST_SHIFT),
+            false => mean_gap,
+        };
         let mut due = clock.elapsed();
         loop {
             // Random gaps let the clients overlap in changing ways. A client that was held up does not catch up.
-            due = (due + mean_gap.mul_f64(2.0 * self.random.unit())).max(clock.elapsed());
-            if !clock.sleep_until(if due < end { in_bursts(due, mean_gap) } else { end }, stop) {
+            // Exponential ones give the full rate from the start, which a run without overtime needs.
+            let draw = self.random.unit();
+            let gap = mean_gap.mul_f64(if trial.follows_jepsen { (1.0 - draw).ln().abs() } else { 2.0 * draw });
+            due = (due + gap).max(clock.elapsed());
+            if !clock.sleep_until(if due < end { in_bursts(due, burst) } else { end }, stop) {
                 return;
             }
-            let overtime = if due < end { Overtime::All } else { self.await_overtime(in_bursts(due, mean_gap)) };
+            let overtime = if due < end { Overtime::All } else { self.await_overtime(in_bursts(due, burst)) };
             if overtime == Overtime::Over {
                 return;
             }

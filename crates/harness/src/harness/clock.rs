@@ -4,7 +4,7 @@ use causet_checkers::budget::Stop;
 use std::time::{Duration, Instant, SystemTime};
 
 /// How soon a waiting thread notices a stop.
-const POLL: Duration = Duration::from_millis(10);
+const POLL: Duration = Duration::from_millis(50);
 
 /// Monotonic time since the start of a run.
 #[derive(Clone, Copy, Debug)]

@@ -83,6 +83,12 @@ pub trait ClusterUnderTest: Sync {
         false
     }
 
+    /// The number of messages so far from or to clients, and of all others, if the cluster sees them.
+    #[doc(hidden)]
+    fn messages(&self) -> Option<(u64, u64)> {
+        None
+    }
+
     /// Kills a node.
     fn crash(&self, _node: usize) -> Result<(), String> {
         Err(format!("{} can't be crashed", self.name()))
@@ -101,6 +107,12 @@ pub trait ClusterUnderTest: Sync {
     /// Drops all messages between these servers and the others. An empty list ends that.
     fn partition(&self, _side: &[usize]) -> Result<(), String> {
         Err(format!("{} can't be partitioned", self.name()))
+    }
+
+    /// Drops the messages to each server from those in its list. An empty list of lists ends that.
+    #[doc(hidden)]
+    fn cut_links(&self, _unheard: &[Vec<usize>]) -> Result<(), String> {
+        Err(format!("the links of {} can't be cut one by one", self.name()))
     }
 
     /// Makes all servers but these the members of the cluster, and returns when that is complete.

@@ -3,9 +3,11 @@
 use super::clients::Recorded;
 use super::nemesis::COMMAND;
 use super::trial::{Stage, futile};
-use super::{TrialPlan, lock};
+use super::workloads::only_reads;
+use super::{Disruption, TrialPlan, lock};
 use crate::node::{Performed, Response};
 use crate::outcome::{FaultCoverage, FaultWindow, RunCoverage, ServerCoverage};
+use crate::units::show_duration;
 use causet_checkers::order::Sort;
 use std::time::Duration;
 
@@ -29,7 +31,7 @@ pub(super) struct Shortfall {
 
 /// Whether the plan asks for enough operations, so that only a slow machine can leave it with too few.
 pub(super) fn plans_enough(trial: &TrialPlan) -> bool {
-    trial.rate.is_none_or(|rate| trial.duration.as_secs_f64() * f64::from(rate) >= 2.0 * MIN_OPERATIONS as f64)
+    trial.mean_gap().is_some_and(|gap| trial.duration >= gap * (2 * MIN_OPERATIONS as u32))
 }
 
 /// The operations and faults of a run up to its final reads.
@@ -134,8 +136,7 @@ impl<'a> Evidence<'a> {
     /// The part of the planned duration in which nothing succeeded for a long time.
     fn stalled_ns(&self) -> u64 {
         let (begin_ns, end_ns) = self.planned_ns;
-        let normal =
-            self.trial.rate.map_or(Duration::ZERO, |rate| Duration::from_secs(1) * MIN_STALL_OPERATIONS / rate);
+        let Some(normal) = self.trial.mean_gap().map(|gap| gap * MIN_STALL_OPERATIONS) else { return 0 };
         let returns = self.successes.iter().map(|(_, return_ns)| *return_ns);
         let mut times: Vec<u64> = returns.filter(|time| *time < end_ns).chain([begin_ns, end_ns]).collect();
         times.sort_unstable();
@@ -174,6 +175,9 @@ impl<'a> Evidence<'a> {
 
     /// The first reason why this proves too little. `contacts`: see [`super::ClusterUnderTest::contact`].
     fn shortfall(&self, contacts: &[Option<Result<(), String>>]) -> Option<Shortfall> {
+        if self.trial.follows_jepsen {
+            return self.stall().map(|text| Shortfall { text, is_curable: false });
+        }
         let lasting = self.unreachable(contacts).or_else(|| self.stall()).or_else(|| self.idle_fault());
         let curable = || {
             (futile(self.operations).or_else(|| self.too_few()))
@@ -182,6 +186,71 @@ impl<'a> Evidence<'a> {
         };
         let lasting = lasting.map(|text| Shortfall { text, is_curable: false });
         lasting.or_else(|| curable().map(|text| Shortfall { text, is_curable: !self.is_hopeless() }))
+    }
+
+    /// The options for the length of the run, and of a fault.
+    fn flags(&self) -> [&'static str; 2] {
+        match self.trial.follows_jepsen {
+            true => ["--time-limit", "--nemesis-interval"],
+            false => ["--duration", "--fault-interval"],
+        }
+    }
+
+    /// What a pass does not show.
+    pub(super) fn caveats(&self) -> Vec<String> {
+        if self.trial.mean_gap().is_none() {
+            return vec![
+                "with --rate 0 no operation was called, so the nodes only had to start and keep running".into(),
+            ];
+        }
+        let mut caveats: Vec<String> = self.trial.faults.iter().filter_map(|fault| self.too_short(*fault)).collect();
+        if self.trial.follows_jepsen {
+            let mut counts = vec![(self.successes(), MIN_OPERATIONS, String::new())];
+            counts.extend(self.fault_kinds().map(|kind| (self.during(kind), MIN_CASES, format!(" during a {kind}"))));
+            caveats.extend(counts.into_iter().find(|(ok, needed, _)| ok < needed).map(|(ok, _, when)| {
+                format!("few operations succeeded{when}: {ok}; a higher --rate or --time-limit tests more")
+            }));
+        }
+        caveats
+    }
+
+    /// Whether the servers that a fault spared have taken writes again before its end; `None` if they never stopped, or
+    /// had not worked since the time `since_ns`.
+    fn has_recovered(&self, (window, start_ns, end_ns): (&FaultWindow, u64, u64), since_ns: u64) -> Option<bool> {
+        let is_spared = |of: &&Performed| {
+            of.attempts.first().is_some_and(|attempt| !window.nodes.contains(&self.nodes[attempt.server.index()]))
+        };
+        let writes = self.operations.iter().map(|of| &of.performed).filter(|of| !only_reads(&of.operation));
+        let succeeded = |of: &Performed, by_ns: u64| {
+            matches!(of.outcome, Response::Ok(_)) && of.return_ns.is_some_and(|return_ns| return_ns <= by_ns)
+        };
+        writes.clone().find(|of| of.call_ns >= since_ns && succeeded(of, start_ns))?;
+        let mut during = writes.filter(|of| (start_ns..end_ns).contains(&of.call_ns)).filter(is_spared);
+        // A write counts as held up if it takes a quarter of the fault; those near the end just had no time.
+        let patience_ns = (end_ns - start_ns) / 4;
+        let held_up = during.clone().filter(|of| of.call_ns < end_ns - patience_ns);
+        let stopped_ns = held_up.filter(|of| !succeeded(of, of.call_ns + patience_ns)).map(|of| of.call_ns).min()?;
+        Some(during.any(|of| of.call_ns >= stopped_ns && succeeded(of, end_ns)))
+    }
+
+    /// Bugs of a failover show only if the old leader is still away when the new one works.
+    fn too_short(&self, fault: Disruption) -> Option<String> {
+        let (mut longest_ns, mut since_ns) = (None, 0);
+        let ended = self.windows_of(fault.id()).filter(|(window, ..)| window.end_ns.is_some());
+        for window @ (FaultWindow { nodes, .. }, start_ns, end_ns) in ended {
+            let leaves_majority = 2 * nodes.len() < self.nodes.len();
+            match self.has_recovered(window, since_ns).filter(|_| leaves_majority && fault != Disruption::Delay) {
+                Some(true) => return None,
+                Some(false) => longest_ns = longest_ns.max(Some(end_ns - start_ns)),
+                None => {}
+            }
+            since_ns = end_ns;
+        }
+        let ([duration, interval], kind, longest) = (self.flags(), fault.id(), show_duration(longest_ns?));
+        Some(format!(
+            "the faults were too short for the cluster to react: each {kind} that stopped the other nodes (for up to \
+             {longest}) ended before they took writes again, so no failover was tested; raise {interval} and {duration}"
+        ))
     }
 
     fn unreachable(&self, contacts: &[Option<Result<(), String>>]) -> Option<String> {
@@ -195,8 +264,9 @@ impl<'a> Evidence<'a> {
         let has_timeouts = || self.operations.iter().any(|of| of.performed.outcome == Response::Unknown);
         let is_disturbed = self.trial.faults.is_empty() && (self.trial.fault_command.is_some() || has_timeouts());
         let percent = 100 * self.stalled_ns() / (self.planned_ns.1 - self.planned_ns.0).max(1);
+        let [duration, _] = self.flags();
         (is_disturbed && percent > MAX_STALLED_PERCENT)
-            .then(|| format!("no operation succeeded for {percent} % of --duration; leave the servers time to work"))
+            .then(|| format!("no operation succeeded for {percent} % of {duration}; leave the servers time to work"))
     }
 
     fn idle_fault(&self) -> Option<String> {
@@ -243,7 +313,6 @@ impl<'a> Evidence<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::harness::Disruption;
     use crate::node::{Attempt, ClientOperation, NodeId, Random};
     use causet_checkers::history::Value;
 
@@ -274,6 +343,36 @@ mod tests {
             let found = Evidence::new(&trial, &[], &operations, &[], 0).overlapping(|_| true);
             assert_eq!(found, times.iter().filter(|of| partners(of) > 0).count() as u64);
         }
+    }
+
+    #[test]
+    fn a_fault_is_too_short_if_none_lasts_until_the_others_work_again() {
+        let nodes = ["n1", "n2", "n3"].map(str::to_owned);
+        let trial = TrialPlan { faults: vec![Disruption::Partition], ..TrialPlan::new("") };
+        // Each fault is a start, a length, and the time for which all writes fail, in milliseconds.
+        let is_too_short = |faults: &[(u64, u64, u64)]| {
+            let window = |&(start, length, _): &(u64, u64, u64)| FaultWindow {
+                kind: "partition".to_owned(),
+                nodes: nodes[..1].to_vec(),
+                start_ns: (start * MS) as i64,
+                end_ns: Some(((start + length) * MS) as i64),
+            };
+            let operation = |ms: u64| {
+                let mut recorded = write(ms / 10 % 3, ms * MS, (ms + 15) * MS);
+                if faults.iter().any(|(start, _, outage)| (*start..start + outage).contains(&ms)) {
+                    recorded.performed.outcome = Response::Fail;
+                }
+                recorded
+            };
+            let operations: Vec<_> = (0..10_000).step_by(10).map(operation).collect();
+            let windows: Vec<_> = faults.iter().map(window).collect();
+            !Evidence::new(&trial, &nodes, &operations, &windows, 0).caveats().is_empty()
+        };
+        assert!(is_too_short(&[(1000, 1000, 1000), (3000, 1000, 0)]));
+        assert!(!is_too_short(&[(1000, 1000, 0)]));
+        assert!(!is_too_short(&[(1000, 1000, 1000), (3000, 4000, 2000)]));
+        // The first election is no failover.
+        assert!(is_too_short(&[(0, 3000, 2000), (5000, 1000, 1000)]));
     }
 
     #[test]

@@ -12,7 +12,7 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 const MAX_LOG_BYTES: u64 = 8 << 20;
-const POLL: Duration = Duration::from_millis(20);
+const POLL: Duration = Duration::from_millis(100);
 
 /// While it lives, the end of each `NAME.log` of a folder that has grown too large moves to `NAME.log.1`.
 pub(super) struct LogRotation {

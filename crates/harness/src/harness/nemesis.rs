@@ -86,6 +86,9 @@ impl Disruption {
 pub(super) fn disrupt(stage: &Stage<'_>, mut faults: Vec<Disruption>, end: Duration) -> Result<(), String> {
     let Stage { trial, clock, stop, .. } = stage;
     let Some(first) = faults.first() else { return Ok(()) };
+    if trial.follows_jepsen && *first == Disruption::Partition {
+        return super::partitions::alternate(stage, end);
+    }
     let mut random = Random::stream(trial.seed, first.id());
     random.shuffle(&mut faults);
     let mean = trial.fault_interval.min(trial.duration / (3 * faults.len() as u32));
@@ -192,14 +195,14 @@ fn switch(stage: &Stage<'_>, fault: Disruption, victims: &[usize], is_on: bool) 
     }
 }
 
-fn open_window(stage: &Stage<'_>, kind: &str, victims: &[usize]) -> usize {
+pub(super) fn open_window(stage: &Stage<'_>, kind: &str, victims: &[usize]) -> usize {
     let nodes = victims.iter().map(|&node| stage.nodes[node].clone()).collect();
     let mut windows = lock(&stage.windows);
     windows.push(FaultWindow { kind: kind.to_owned(), nodes, start_ns: stage.clock.now_ns() as i64, end_ns: None });
     windows.len() - 1
 }
 
-fn close_window(stage: &Stage<'_>, window: usize) {
+pub(super) fn close_window(stage: &Stage<'_>, window: usize) {
     lock(&stage.windows)[window].end_ns = Some(stage.clock.now_ns() as i64);
 }
 

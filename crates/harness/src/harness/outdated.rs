@@ -2,8 +2,9 @@
 
 use crate::node::{Performed, Response};
 use causet_checkers::history::Value;
+use std::collections::BTreeMap;
 
-/// Whether a read of a register or of lists, made after all writes, misses one that was acknowledged.
+/// Whether a read of a register, of lists or of logs, made after all writes, misses one that was acknowledged.
 pub(super) fn is_outdated<'a>(read: &Performed, history: impl Iterator<Item = &'a Performed> + Clone) -> bool {
     let Response::Ok(output) = &read.outcome else { return false };
     let acknowledged = history.clone().filter(|of| matches!(of.outcome, Response::Ok(_)));
@@ -14,6 +15,9 @@ pub(super) fn is_outdated<'a>(read: &Performed, history: impl Iterator<Item = &'
             appends.any(|(to, element)| to == key && !list.contains(element))
         });
     }
+    if matches!(&*read.operation.function, "poll" | "assign") {
+        return read.operation.function == "poll" && has_unpolled(acknowledged);
+    }
     let is_of_key = |of: &&Performed| of.operation.key == read.operation.key;
     let writes = acknowledged.filter(is_of_key).filter(|of| written(of).is_some());
     let Some(last_call_ns) = writes.map(|of| of.call_ns).max() else { return false };
@@ -22,6 +26,30 @@ pub(super) fn is_outdated<'a>(read: &Performed, history: impl Iterator<Item = &'
         Some(source) => source.return_ns.is_some_and(|return_ns| return_ns < last_call_ns),
         None => true,
     }
+}
+
+/// Whether a log has an acknowledged message beyond the last one that any client has polled.
+fn has_unpolled<'a>(acknowledged: impl Iterator<Item = &'a Performed>) -> bool {
+    let offset = |message: &Value| message.as_pair().and_then(|(offset, _)| offset.as_int());
+    // By key: the highest offset that was sent, and the highest that was polled.
+    let mut highest: BTreeMap<&Value, (Option<i64>, Option<i64>)> = BTreeMap::new();
+    for of in acknowledged {
+        let Response::Ok(output) = &of.outcome else { continue };
+        match output.as_list().and_then(|steps| steps.first()?.as_list()) {
+            Some([_, key, message]) => {
+                let (sent, _) = highest.entry(key).or_default();
+                *sent = offset(message).max(*sent);
+            }
+            Some([_, Value::Map(batches)]) => {
+                for (key, batch) in batches.iter() {
+                    let (_, polled) = highest.entry(key).or_default();
+                    *polled = batch.as_list().unwrap_or_default().iter().filter_map(offset).max().max(*polled);
+                }
+            }
+            _ => {}
+        }
+    }
+    highest.values().any(|(sent, polled)| sent > polled)
 }
 
 /// The key and the value of each step of a transaction that has this function.

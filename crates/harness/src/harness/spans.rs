@@ -14,8 +14,8 @@ use std::sync::{Arc, Mutex, mpsc};
 use std::thread::JoinHandle;
 
 const SPANS_PER_BATCH: usize = 1024;
-/// If this many spans wait for the disk, those who add more wait too.
-const MAX_QUEUED_SPANS: usize = 16 * SPANS_PER_BATCH;
+/// If this many batches wait for the disk, those who add more wait too.
+const MAX_QUEUED_BATCHES: usize = 16;
 
 /// The value of an attribute.
 #[derive(Clone, Debug)]
@@ -93,7 +93,9 @@ type SpanWriter = JoinHandle<io::Result<BufWriter<File>>>;
 
 /// A file of spans. A thread of its own encodes and writes them.
 pub struct TraceFile {
-    queue: mpsc::SyncSender<Option<LiveSpan>>,
+    /// Spans are handed over in batches, because waking the thread costs more than encoding one.
+    batch: Mutex<Vec<LiveSpan>>,
+    queue: mpsc::SyncSender<Option<Vec<LiveSpan>>>,
     writer: Mutex<Option<SpanWriter>>,
     ids: Mutex<Random>,
 }
@@ -101,15 +103,19 @@ pub struct TraceFile {
 impl TraceFile {
     pub(super) fn create(path: &Path, clock: RunClock) -> io::Result<Self> {
         let mut file = BufWriter::with_capacity(1 << 18, File::create(path)?);
-        let (queue, queued) = mpsc::sync_channel(MAX_QUEUED_SPANS);
+        let (queue, queued) = mpsc::sync_channel::<Option<Vec<LiveSpan>>>(MAX_QUEUED_BATCHES);
         let writer = std::thread::spawn(move || {
-            let mut spans = queued.iter().map_while(|span| span).fuse().peekable();
-            while spans.peek().is_some() {
-                write_batch(spans.by_ref().take(SPANS_PER_BATCH), clock.epoch_ns(), &mut file)?;
+            for batch in queued.iter().map_while(|batch| batch).filter(|batch| !batch.is_empty()) {
+                write_batch(batch.into_iter(), clock.epoch_ns(), &mut file)?;
             }
             Ok(file)
         });
-        Ok(Self { queue, writer: Mutex::new(Some(writer)), ids: Mutex::new(Random::new(clock.epoch_ns())) })
+        Ok(Self {
+            batch: Mutex::default(),
+            queue,
+            writer: Mutex::new(Some(writer)),
+            ids: Mutex::new(Random::new(clock.epoch_ns())),
+        })
     }
 
     /// The ids of a new span in a trace; `None`: in a new one.
@@ -121,12 +127,17 @@ impl TraceFile {
 
     /// Adds a span that has ended.
     pub fn add(&self, span: LiveSpan) {
-        // If the writer has failed, `finish` says why.
-        let _ = self.queue.send(Some(span));
+        let mut batch = lock(&self.batch);
+        batch.push(span);
+        if batch.len() == SPANS_PER_BATCH {
+            // If the writer has failed, `finish` says why.
+            let _ = self.queue.send(Some(std::mem::replace(&mut *batch, Vec::with_capacity(SPANS_PER_BATCH))));
+        }
     }
 
     /// Writes the remaining spans, and appends the lines of other files.
     pub(super) fn finish(&self, others: &[std::path::PathBuf]) -> io::Result<()> {
+        let _ = self.queue.send(Some(std::mem::take(&mut *lock(&self.batch))));
         let _ = self.queue.send(None);
         let Some(writer) = lock(&self.writer).take() else { return Ok(()) };
         let mut file = writer.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;

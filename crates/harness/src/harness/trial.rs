@@ -2,13 +2,14 @@
 
 use super::clients::{Client, Overtime, Recorded};
 use super::coverage::plans_enough;
+use super::figures;
 use super::files::{self, HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
 use super::logs::LogRotation;
 use super::nemesis::{self, Disruption};
 use super::workloads::only_reads;
 use super::{ChildProcess, ClusterUnderTest, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, lock};
 use crate::node::{ClientOperation, Performed, Response};
-use crate::outcome::{ErrorCount, FaultWindow, LiveRun, Unknown};
+use crate::outcome::{ErrorCount, FaultWindow, LiveRun, MessageCounts, Unknown};
 use crate::statistics::{quantile, sorted};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
@@ -50,6 +51,12 @@ pub struct TrialPlan {
     pub seed: u64,
     /// The folder for the files.
     pub out: PathBuf,
+    /// The time to which `rate` refers, if that is no whole number per second.
+    #[doc(hidden)]
+    pub rate_period: Duration,
+    /// Whether the schedule is Jepsen's: its partitions, and no overtime. Then thin coverage only causes a warning.
+    #[doc(hidden)]
+    pub follows_jepsen: bool,
 }
 
 impl TrialPlan {
@@ -67,7 +74,14 @@ impl TrialPlan {
             fault_interval: Duration::from_secs(1),
             seed: RunClock::start().epoch_ns() / 1000 % 1_000_000,
             out: out.into(),
+            rate_period: Duration::from_secs(1),
+            follows_jepsen: false,
         }
+    }
+
+    /// The mean time between two calls of any clients; `None` if the rate is 0.
+    pub(super) fn mean_gap(&self) -> Option<Duration> {
+        self.rate.map_or(Some(Duration::ZERO), |rate| self.rate_period.checked_div(rate))
     }
 }
 
@@ -85,6 +99,9 @@ pub struct Conducted {
     pub gap: Option<String>,
     /// Whether the run has come to the end of its final reads.
     pub has_final_reads: bool,
+    /// What a pass does not show, although the run has covered enough for one.
+    #[doc(hidden)]
+    pub caveats: Vec<String>,
     /// Keeps other runs out of the folder until the files are checked.
     #[doc(hidden)]
     pub claim: Arc<std::fs::File>,
@@ -146,7 +163,8 @@ pub fn conduct(
     manifest.has_final_reads = Some(false);
     manifest.servers_trace_operations = cluster.traces_operations();
     let claim = Arc::new(files::claim(&trial.out).map_err(in_folder)?);
-    let folder = files::prepare(&trial.out, &manifest).map_err(in_folder)?;
+    let nodes_folder = files::prepare(&trial.out, &manifest).map_err(in_folder)?;
+    let folder = nodes_folder.path();
     let _rotation = LogRotation::start(folder.clone());
     let traces = Arc::new(TraceFile::create(&trial.out.join(TRACES_FILE), clock).map_err(in_folder)?);
     progress("starting", Duration::ZERO);
@@ -159,6 +177,7 @@ pub fn conduct(
     let left_by_command = stage.play(cancel, progress);
     let has_final_reads = stage.stop.raised().is_none() && lock(&stage.unanswered_read).is_none();
     let (coverage, gap) = (stage.with_evidence(|evidence| evidence.coverage()), stage.gap());
+    let caveats = stage.with_evidence(|evidence| evidence.caveats());
     let mut operations = std::mem::take(&mut *lock(&stage.operations));
     operations.order_by_number(|recorded| recorded.performed.call_ns);
     let mut summary = filled!(LiveRun { coverage, ..stage.summary(&manifest, &operations) });
@@ -179,7 +198,7 @@ pub fn conduct(
     summary.files =
         [HISTORY_FILE, TRACES_FILE, MANIFEST_FILE].map(|name| trial.out.join(name).display().to_string()).into();
     let performed = operations.into_iter().map(|recorded| recorded.performed).collect();
-    Ok(Conducted { performed, summary, failures, gap, has_final_reads, claim })
+    Ok(Conducted { performed, summary, failures, gap, has_final_reads, caveats, claim })
 }
 
 impl<'a> Stage<'a> {
@@ -199,10 +218,14 @@ impl<'a> Stage<'a> {
             traces: surroundings.traces.clone(),
             stop: Stop::new(),
             begin: surroundings.clock.elapsed(),
-            overtime: Mutex::new(if trial.faults.is_empty() { Overtime::Undecided } else { Overtime::All }),
+            overtime: Mutex::new(match trial.faults.is_empty() {
+                _ if trial.follows_jepsen => Overtime::Over,
+                true => Overtime::Undecided,
+                false => Overtime::All,
+            }),
             prolonged_fault: Mutex::default(),
             before_final_reads: OnceLock::new(),
-            converges: source.converges(),
+            converges: source.converges() && trial.mean_gap().is_some(),
             source: Mutex::new(source),
             latest_read: Mutex::default(),
             operations: Mutex::default(),
@@ -279,7 +302,7 @@ impl<'a> Stage<'a> {
 
     /// Lets the clients go on if faults or a slow machine have left the run with too little. Returns whether they do.
     fn extend(&self) -> bool {
-        let may_go_on = !self.trial.faults.is_empty() || plans_enough(self.trial);
+        let may_go_on = !self.trial.follows_jepsen && (!self.trial.faults.is_empty() || plans_enough(self.trial));
         let goes_on = may_go_on && self.shortfall().is_some_and(|shortfall| shortfall.is_curable);
         if goes_on {
             let has_failed = lock(&self.operations).iter().any(|of| of.error.is_some());
@@ -300,7 +323,7 @@ impl<'a> Stage<'a> {
 
     /// Where replicas converge, each client makes all final reads; otherwise the clients share them.
     fn final_reads(&self, client: &mut Client<'_>, index: usize, clients: usize) {
-        let reads = lock(&self.source).final_reads();
+        let reads = self.trial.mean_gap().map_or_else(Vec::new, |_| lock(&self.source).final_reads());
         let (first, step) = if self.converges { (0, 1) } else { (index, clients) };
         if let Err(problem) = reads.iter().skip(first).step_by(step).try_for_each(|read| client.read_finally(read)) {
             let settle = self.trial.settle;
@@ -310,6 +333,7 @@ impl<'a> Stage<'a> {
     }
 
     fn gap(&self) -> Option<String> {
+        self.trial.mean_gap()?;
         let futile = futile(&lock(&self.operations));
         futile.or_else(|| lock(&self.unanswered_read).take()).or_else(|| Some(self.shortfall()?.text))
     }
@@ -333,20 +357,26 @@ impl<'a> Stage<'a> {
         let mut errors: Vec<ErrorCount> = errors.into_values().collect();
         errors.order_by_number(|error| std::cmp::Reverse(error.count));
         errors.truncate(MAX_LISTED_ERRORS);
+        let (elapsed_ns, calls) = (self.clock.now_ns(), operations.len() as u64);
+        let has_set = matches!(&*manifest.workload, "broadcast" | "g-set");
+        let history = operations.iter().map(|of| &of.performed);
         filled!(LiveRun {
             system: manifest.system.clone(),
             workload: manifest.workload.clone(),
             nodes: self.nodes.clone(),
             clients: self.trial.clients as u64,
             seed: self.trial.seed,
-            elapsed_ns: self.clock.now_ns(),
+            elapsed_ns,
             ok: latencies.len() as u64,
             failed: count(Response::Fail),
             unknown: count(Response::Unknown),
             p50_ns: quantile(&latencies, 0.5),
             p99_ns: quantile(&latencies, 0.99),
             errors,
-            faults: lock(&self.windows).clone()
+            faults: lock(&self.windows).clone(),
+            messages: self.cluster.messages().map(|(clients, servers)| MessageCounts::new(clients, servers, calls)),
+            stable_latencies: has_set.then(|| figures::stable_latencies(history)).flatten(),
+            intervals: figures::intervals(operations, elapsed_ns),
         })
     }
 }

@@ -15,6 +15,8 @@ const MAX_STEPS_PER_TRANSACTION: u64 = 4;
 const MAX_FINAL_KEYS: i64 = 200;
 /// Reads of a set return all elements, so they are rare.
 const SET_READ_SHARE: f64 = 0.1;
+/// How often a client of logs turns to other keys.
+const ASSIGN_SHARE: f64 = 1.0 / 64.0;
 /// A workload has no reads if there is none among this many of its operations.
 const SAMPLED_OPERATIONS: u64 = 200;
 
@@ -73,14 +75,15 @@ pub static ALL: &[StandardWorkload] = &[
     workload("txn-rw-register", "multi-register", &["strict-serializable"], 5, |of, random| of.txn("w", random)),
     workload("broadcast", "broadcast", CONVERGES, 0, |of, random| of.set("broadcast", random)),
     workload("g-set", "g-set", CONVERGES, 0, |of, random| of.set("add", random)),
-    workload("g-counter", "counter", &["durable"], 0, |_, random| counter(1, random)),
-    workload("pn-counter", "pn-counter", &["durable"], 0, |_, random| counter(-5, random)),
+    workload("g-counter", "counter", &["durable"], 0, |of, random| of.counter(false, random)),
+    workload("pn-counter", "pn-counter", &["durable"], 0, |of, random| of.counter(true, random)),
     workload("unique-ids", "unique-ids", &["linearizable"], 0, |_, _| {
         ClientOperation::new("generate", None, Value::Nil)
     }),
     workload("echo", "echo", &["linearizable"], 0, |of, _| {
         ClientOperation::new("echo", None, Value::str(&format!("echo {}", of.unique())))
     }),
+    workload("kafka", "kafka", &["ordered-delivery"], 5, Generator::log),
 ];
 
 /// A standard workload by its id.
@@ -101,14 +104,32 @@ impl StandardWorkload {
         if keys.is_some() && self.keys == 0 {
             return Err(format!("--keys: the workload {} has no keys", self.id));
         }
-        let keys = keys.unwrap_or(self.keys).max(1) as i64;
-        let active = (0..keys).map(|key| ActiveKey { key, writes: 0, last_value: 0 }).collect();
-        Ok(Box::new(Generator { workload: self, active, next_key: keys, last_unique: 0, replicas_lag }))
+        let keys = keys.unwrap_or(self.keys);
+        let key_use = KeyUse { keys, max_steps: MAX_STEPS_PER_TRANSACTION, max_writes: APPENDS_PER_LIST };
+        Ok(Box::new(Generator { replicas_lag, ..Generator::new(self, key_use) }))
+    }
+
+    /// Its operations with the values, the mix and the final reads that Maelstrom has.
+    #[doc(hidden)]
+    pub fn source_of_maelstrom(&'static self, key_use: KeyUse) -> Box<dyn OperationSource> {
+        Box::new(Generator { follows_maelstrom: true, last_unique: -1, ..Generator::new(self, key_use) })
     }
 
     fn has_one_readable_object(&self) -> bool {
         self.properties.contains(&"durable")
     }
+}
+
+/// How transactions and logs use keys.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct KeyUse {
+    /// The number of keys that are in use at a time.
+    pub keys: u64,
+    /// The most steps of a transaction.
+    pub max_steps: u64,
+    /// A key is replaced after this many writes.
+    pub max_writes: u64,
 }
 
 struct ActiveKey {
@@ -119,25 +140,56 @@ struct ActiveKey {
 
 struct Generator {
     workload: &'static StandardWorkload,
+    key_use: KeyUse,
     active: Vec<ActiveKey>,
     next_key: i64,
     last_unique: i64,
+    /// The logs that have messages, and whether a client was assigned to each since its last one.
+    sent_keys: BTreeMap<i64, bool>,
     replicas_lag: bool,
+    follows_maelstrom: bool,
 }
 
 impl Generator {
+    fn new(workload: &'static StandardWorkload, key_use: KeyUse) -> Self {
+        let keys = key_use.keys.max(1) as i64;
+        Self {
+            workload,
+            key_use,
+            active: (0..keys).map(|key| ActiveKey { key, writes: 0, last_value: 0 }).collect(),
+            next_key: keys,
+            last_unique: 0,
+            sent_keys: BTreeMap::new(),
+            replicas_lag: true,
+            follows_maelstrom: false,
+        }
+    }
+
     fn unique(&mut self) -> i64 {
         self.last_unique += 1;
         self.last_unique
     }
 
-    /// Notes a write to a key, and replaces the key if it has had `limit` of them.
-    fn wrote(&mut self, slot: usize, limit: u64) {
+    /// The slot of a key for a transaction or a log. In Maelstrom, each is twice as likely as the one before it.
+    fn slot(&self, random: &mut Random) -> usize {
+        let slots = self.active.len();
+        match self.follows_maelstrom {
+            true => slots - 1 - random.next().trailing_zeros() as usize % slots,
+            false => random.below(slots as u64) as usize,
+        }
+    }
+
+    /// The value of the next write to a key, which is replaced if that makes `limit` writes. In Maelstrom, the values of
+    /// each key begin at `first`.
+    fn write(&mut self, slot: usize, first: i64, limit: u64) -> Value {
+        let value = if self.follows_maelstrom { first + self.active[slot].writes as i64 } else { self.unique() };
         self.active[slot].writes += 1;
+        self.active[slot].last_value = value;
         if self.active[slot].writes >= limit {
             self.active[slot] = ActiveKey { key: self.next_key, writes: 0, last_value: 0 };
             self.next_key += 1;
         }
+        Value::Int(value)
     }
 
     fn read_of(&self, key: Value) -> ClientOperation {
@@ -149,39 +201,81 @@ impl Generator {
 
     fn register(&mut self, random: &mut Random) -> ClientOperation {
         let slot = random.below(self.active.len() as u64) as usize;
-        let key = Value::Int(self.active[slot].key);
+        let ActiveKey { key, writes, last_value } = self.active[slot];
+        let key = Value::Int(key);
         if random.chance(0.5) {
             return ClientOperation::new("read", key, Value::Nil);
         }
-        let new = self.unique();
-        // The value of the last write is a good guess for a compare-and-set.
-        let old = std::mem::replace(&mut self.active[slot].last_value, new);
-        self.wrote(slot, WRITES_PER_REGISTER);
-        match old != 0 && random.chance(0.4) {
-            true => ClientOperation::new("cas", key, Value::list([Value::Int(old), Value::Int(new)])),
-            false => ClientOperation::new("write", key, Value::Int(new)),
+        let new = self.write(slot, 0, WRITES_PER_REGISTER);
+        // The value of the last write is a good guess for a compare-and-set. Maelstrom also tries absent keys.
+        match (writes > 0 || self.follows_maelstrom) && random.chance(0.4) {
+            true => ClientOperation::new("cas", key, Value::list([Value::Int(last_value), new])),
+            false => ClientOperation::new("write", key, new),
         }
     }
 
     fn txn(&mut self, write: &str, random: &mut Random) -> ClientOperation {
-        let steps = (0..random.between(1, MAX_STEPS_PER_TRANSACTION)).map(|_| {
-            let slot = random.below(self.active.len() as u64) as usize;
-            let key = self.active[slot].key;
+        let steps = (0..random.between(1, self.key_use.max_steps)).map(|_| {
+            let slot = self.slot(random);
+            let key = Value::Int(self.active[slot].key);
             if random.chance(0.5) {
-                return read_step(Value::Int(key));
+                return read_step(key);
             }
-            self.wrote(slot, APPENDS_PER_LIST);
-            Value::list([Value::str(write), Value::Int(key), Value::Int(self.unique())])
+            Value::list([Value::str(write), key, self.write(slot, 1, self.key_use.max_writes)])
         });
         ClientOperation::new("txn", None, Value::list(steps))
     }
 
     fn set(&mut self, add: &'static str, random: &mut Random) -> ClientOperation {
-        match random.chance(SET_READ_SHARE) {
+        match random.chance(if self.follows_maelstrom { 0.5 } else { SET_READ_SHARE }) {
             true => ClientOperation::new("read", None, Value::Nil),
             false => ClientOperation::new(add, None, Value::Int(self.unique())),
         }
     }
+
+    fn counter(&self, may_fall: bool, random: &mut Random) -> ClientOperation {
+        let (read_share, least, most) = match (self.follows_maelstrom, may_fall) {
+            (false, false) => (0.5, 1, 5),
+            (false, true) => (0.5, -5, 5),
+            // Maelstrom omits the negative additions of its other counter.
+            (true, false) => (2.0 / 3.0, 0, 4),
+            (true, true) => (0.5, -5, 4),
+        };
+        if random.chance(read_share) {
+            return ClientOperation::new("read", None, Value::Nil);
+        }
+        ClientOperation::new("add", None, Value::Int(least + random.below((most + 1 - least) as u64) as i64))
+    }
+
+    /// An `assign` has one key, and one in three also has those whose last messages may not have been polled.
+    fn log(&mut self, random: &mut Random) -> ClientOperation {
+        let slot = self.slot(random);
+        let key = self.active[slot].key;
+        if random.chance(ASSIGN_SHARE) {
+            let catches_up = random.chance(1.0 / 3.0);
+            let others = self.sent_keys.iter_mut().filter(|(other, _)| catches_up && **other != key);
+            let unread = others.filter_map(|(other, is_read)| (!std::mem::replace(is_read, true)).then_some(*other));
+            return assign(unread.chain([key]));
+        }
+        if random.chance(0.5) {
+            return poll();
+        }
+        self.sent_keys.insert(key, false);
+        let step = Value::list([Value::str("send"), log_key(key), self.write(slot, 1, self.key_use.max_writes)]);
+        ClientOperation::new("send", None, Value::list([step]))
+    }
+}
+
+fn log_key(key: i64) -> Value {
+    Value::str(&key.to_string())
+}
+
+fn assign(keys: impl IntoIterator<Item = i64>) -> ClientOperation {
+    ClientOperation::new("assign", None, Value::list(keys.into_iter().map(log_key)))
+}
+
+fn poll() -> ClientOperation {
+    ClientOperation::new("poll", None, Value::list([Value::list([Value::str("poll")])]))
 }
 
 fn read_step(key: Value) -> Value {
@@ -209,14 +303,7 @@ fn key_of(write: &ClientOperation) -> Option<&Value> {
 pub(super) fn only_reads(operation: &ClientOperation) -> bool {
     match &*operation.function {
         "txn" => written_keys(operation).next().is_none(),
-        function => matches!(function, "read" | "get" | "learn"),
-    }
-}
-
-fn counter(least: i64, random: &mut Random) -> ClientOperation {
-    match random.chance(0.5) {
-        true => ClientOperation::new("read", None, Value::Nil),
-        false => ClientOperation::new("add", None, Value::Int(least + random.below((6 - least) as u64) as i64)),
+        function => matches!(function, "read" | "get" | "learn" | "poll" | "assign"),
     }
 }
 
@@ -232,6 +319,9 @@ impl OperationSource for Generator {
     fn final_reads(&self) -> Vec<ClientOperation> {
         let keys = (self.next_key - MAX_FINAL_KEYS).max(0)..self.next_key;
         match self.workload.keys {
+            // A client that gives up its keys reads them from their beginnings.
+            _ if self.workload.id == "kafka" => vec![assign([]), assign(self.sent_keys.keys().copied()), poll()],
+            1.. if self.follows_maelstrom => Vec::new(),
             1.. => keys.map(|key| self.read_of(Value::Int(key))).collect(),
             _ if self.workload.has_one_readable_object() => vec![ClientOperation::new("read", None, Value::Nil)],
             _ => Vec::new(),
@@ -239,7 +329,7 @@ impl OperationSource for Generator {
     }
 
     fn converges(&self) -> bool {
-        self.replicas_lag && self.workload.has_one_readable_object()
+        self.replicas_lag && (self.workload.has_one_readable_object() || self.workload.id == "kafka")
     }
 }
 

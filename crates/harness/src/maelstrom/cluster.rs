@@ -1,27 +1,30 @@
-//! The processes of the nodes, their pipes, and their clients.
+//! The processes of the nodes, and their clients.
 
+use super::consumer::Consumer;
 use super::message::{Message, excerpt};
 use super::network::{ADMIN, Inbox, MessageRouter};
+use super::pipes::{Network, write_input};
+use super::requests::{self, RawResponse};
 use super::tracing::Sent;
-use super::{Topology, requests};
+use super::{LatencyDistribution, NodeWatch, Topology, services};
 use crate::harness::workloads::StandardWorkload;
 use crate::harness::{CallError, ChildProcess, ClientConnection, ClusterUnderTest, OperationCall, Surroundings, lock};
 use causet_checkers::history::Value;
 use serde_json::json;
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader, Read, Write};
+use std::io;
 use std::path::{Path, PathBuf};
-use std::process::{ChildStdin, ChildStdout, Command, Stdio};
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::process::{Command, Stdio};
+use std::sync::atomic::AtomicUsize;
 use std::sync::mpsc::{self, Receiver};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
-/// How long a node may take to answer `init` or `topology`.
-const SETUP_TIMEOUT: Duration = Duration::from_secs(20);
 const POLL: Duration = Duration::from_millis(20);
-const MAX_LINE_BYTES: u64 = 64 << 20;
+/// How soon a client that waits for a response notices that the run has failed.
+const FAILURE_POLL: Duration = Duration::from_millis(200);
 
 /// A program, and how its nodes are connected.
 #[derive(Clone, Debug)]
@@ -35,25 +38,54 @@ pub struct NodeProgram {
     pub workload: &'static StandardWorkload,
     /// The number of nodes.
     pub nodes: usize,
-    /// The mean time that a message between two nodes takes.
+    /// The mean time that a message takes, unless it is from or to a client.
     pub latency: Duration,
     /// The neighbors in the workload `broadcast`.
     pub topology: Topology,
+    #[doc(hidden)]
+    pub latency_distribution: LatencyDistribution,
+    /// How long a node may take to answer `init` or `topology`.
+    #[doc(hidden)]
+    pub setup_timeout: Duration,
+    /// Whether each client counts its `msg_id` from 1. Otherwise no two requests have the same.
+    #[doc(hidden)]
+    pub numbers_requests_by_client: bool,
+    /// The names of the nodes, if they are not `n1`, `n2` and so on.
+    #[doc(hidden)]
+    pub names: Option<Vec<String>>,
 }
 
 impl NodeProgram {
     /// Three nodes of a program without arguments.
     pub fn new(path: PathBuf, workload: &'static StandardWorkload) -> Self {
-        Self { path, arguments: Vec::new(), workload, nodes: 3, latency: Duration::ZERO, topology: Topology::Grid }
+        Self {
+            path,
+            arguments: Vec::new(),
+            workload,
+            nodes: 3,
+            latency: Duration::ZERO,
+            topology: Topology::Grid,
+            latency_distribution: LatencyDistribution::Uniform,
+            setup_timeout: Duration::from_secs(20),
+            numbers_requests_by_client: false,
+            names: None,
+        }
     }
-}
 
-/// What the threads of a cluster share.
-struct Network {
-    router: Mutex<MessageRouter>,
-    /// Wakes the thread that delivers delayed messages.
-    has_delayed: Condvar,
-    surroundings: Surroundings,
+    /// The same with these nodes. A name must suit a file, and must not be that of a client or a service.
+    #[doc(hidden)]
+    pub fn with_names(self, names: Vec<String>) -> Result<Self, String> {
+        for (at, name) in names.iter().enumerate() {
+            let is_plain = name.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));
+            let is_client = name.strip_prefix('c').is_some_and(|number| number.parse::<u64>().is_ok());
+            if !is_plain || !name.starts_with(char::is_alphanumeric) {
+                return Err(format!("{name:?} is no name; use letters and digits"));
+            } else if is_client || services::NAMES.contains(&&**name) || names[..at].contains(name) {
+                return Err(format!("{name} is the name of a client, a service or another node"));
+            }
+        }
+        Ok(Self { nodes: names.len(), names: Some(names), ..self })
+    }
 }
 
 #[derive(Default)]
@@ -69,6 +101,10 @@ pub struct MaelstromCluster {
     names: Vec<String>,
     processes: Vec<Mutex<NodeProcess>>,
     network: Option<Arc<Network>>,
+    /// By client of `kafka`. They outlast a timeout, so that a final poll can be repeated.
+    consumers: Mutex<BTreeMap<usize, Arc<Mutex<Consumer>>>>,
+    #[doc(hidden)]
+    pub watch: NodeWatch,
 }
 
 type PendingResponse = Receiver<(Message, Sent)>;
@@ -76,12 +112,22 @@ type PendingResponse = Receiver<(Message, Sent)>;
 impl MaelstromCluster {
     /// A cluster that has not been started.
     pub fn new(program: NodeProgram) -> Self {
-        let names: Vec<String> = (1..=program.nodes).map(|number| format!("n{number}")).collect();
+        let numbered = || (1..=program.nodes).map(|number| format!("n{number}")).collect();
+        let names: Vec<String> = program.names.clone().unwrap_or_else(numbered);
         // Of `python3 raft.py`, the script says more.
         let script = program.arguments.iter().map(Path::new).find(|argument| argument.is_file());
         let stem = script.unwrap_or(&program.path).file_stem();
         let name = stem.map_or_else(|| "node".to_owned(), |stem| stem.to_string_lossy().into_owned());
-        Self { program, name, processes: names.iter().map(|_| Mutex::default()).collect(), names, network: None }
+        let processes = names.iter().map(|_| Mutex::default()).collect();
+        Self {
+            program,
+            name,
+            names,
+            processes,
+            network: None,
+            consumers: Mutex::default(),
+            watch: NodeWatch::default(),
+        }
     }
 
     fn network(&self) -> &Arc<Network> {
@@ -104,7 +150,14 @@ impl MaelstromCluster {
         let path = &self.program.path;
         let mut command = Command::new(if path.is_file() { Path::new(".").join(path) } else { path.clone() });
         command.args(&self.program.arguments).env("CAUSET_DATA", std::path::absolute(data)?);
-        ChildProcess::spawn(command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log))
+        if self.watch.logs {
+            let ((errors, writer), watch, name) = (io::pipe()?, self.watch.clone(), self.names[node].clone());
+            std::thread::spawn(move || watch.follow(&name, errors, log));
+            command.stderr(writer);
+        } else {
+            command.stderr(log);
+        }
+        ChildProcess::spawn(command.stdin(Stdio::piped()).stdout(Stdio::piped()))
     }
 
     /// Starts nodes, and returns when they have answered `init` and `topology`.
@@ -124,7 +177,15 @@ impl MaelstromCluster {
             let log = self.log(node);
             std::thread::spawn(move || write_input(input, &queued, &counter));
             std::thread::spawn(move || network.read_output(output, (node, incarnation), &name, &log));
-            router.inboxes[node] = Some(Inbox { lines, waiting_bytes, incarnation, is_restarting: incarnation > 0 });
+            router.inboxes[node] = Some(Inbox {
+                lines,
+                waiting_bytes,
+                incarnation,
+                is_restarting: incarnation > 0,
+                awake_since: Some(Duration::ZERO),
+                unterminated: None,
+                early: Some(Vec::new()),
+            });
             router.tracer.start(&self.name(), &self.names[node], incarnation);
             let init = json!({"type": "init", "node_id": self.names[node], "node_ids": self.names});
             pending.push((node, self.administer(&mut router, node, init)));
@@ -144,31 +205,18 @@ impl MaelstromCluster {
         Ok(())
     }
 
-    /// Gives a request its id, and prepares for its response.
-    fn request(
-        &self,
-        router: &mut MessageRouter,
-        (client, node): (&str, usize),
-        mut body: serde_json::Value,
-    ) -> (Message, PendingResponse) {
-        router.tracer.start(&format!("{}-client", self.name()), client, 0);
-        router.last_request += 1;
-        body["msg_id"] = router.last_request.into();
-        let (sender, response) = mpsc::channel();
-        router.awaited.insert((client.to_owned(), router.last_request), sender);
-        (Message::new(client, &self.names[node], body), response)
-    }
-
     fn administer(&self, router: &mut MessageRouter, node: usize, body: serde_json::Value) -> PendingResponse {
-        let (request, response) = self.request(router, (ADMIN, node), body);
+        router.tracer.start(&format!("{}-client", self.name), ADMIN, 0);
+        let (sender, response) = mpsc::channel();
+        let request = router.request((ADMIN, node), body, sender);
         let sent = router.tracer.send(ADMIN, &request);
-        router.deliver(request, sent);
+        router.route(request, sent);
         response
     }
 
     fn await_setup(&self, node: usize, kind: &str, response: &PendingResponse) -> Result<(), String> {
-        let (name, begin) = (&self.names[node], Instant::now());
-        while begin.elapsed() < SETUP_TIMEOUT {
+        let (name, begin, timeout) = (&self.names[node], Instant::now(), self.program.setup_timeout);
+        while begin.elapsed() < timeout {
             if let Ok((message, sent)) = response.recv_timeout(POLL) {
                 self.router().tracer.receive(&message, &sent);
                 return match message.kind() == format!("{kind}_ok") {
@@ -177,81 +225,20 @@ impl MaelstromCluster {
                 };
             }
             self.health()?;
+            // It may be waiting for another node.
+            if begin.elapsed() > timeout / 2 {
+                self.router().release_early(node);
+            }
             if self.network().surroundings.stop.raised().is_some() {
                 return Err(format!("stopped before {name} had answered `{kind}`"));
             }
         }
         let log = self.log(node);
         Err(format!(
-            "{name} did not answer `{kind}` within {SETUP_TIMEOUT:?}; does it flush its output? See {}",
+            "{name} did not answer `{kind}` within {timeout:?}; does it flush its output? See {}",
             log.display()
         ))
     }
-}
-
-fn write_input(mut input: ChildStdin, lines: &Receiver<String>, waiting_bytes: &AtomicUsize) {
-    for mut line in lines {
-        waiting_bytes.fetch_sub(line.len(), Ordering::Relaxed);
-        line.push('\n');
-        if input.write_all(line.as_bytes()).is_err() {
-            return;
-        }
-    }
-}
-
-impl Network {
-    /// Routes the messages of one incarnation of a node.
-    fn read_output(&self, output: ChildStdout, (node, incarnation): (usize, u64), name: &str, log: &Path) {
-        let mut output = BufReader::new(output);
-        let mut bytes = Vec::new();
-        for number in 1_u64.. {
-            bytes.clear();
-            let length = output.by_ref().take(MAX_LINE_BYTES).read_until(b'\n', &mut bytes).unwrap_or(0);
-            let line = String::from_utf8_lossy(&bytes);
-            let message = match line.trim() {
-                _ if length == 0 => Err(format!("{name} has ended{}; see {}", last_words(log), log.display())),
-                _ if length as u64 == MAX_LINE_BYTES => Err(format!("line {number} of {name} is longer than 64 MiB")),
-                "" => continue,
-                line => Message::parse(line).map_err(|problem| {
-                    let line = excerpt(line);
-                    format!("line {number} of {name} is no message, {problem}: {line} (logs belong on standard error)")
-                }),
-            };
-            let mut router = lock(&self.router);
-            if !router.is_running(node, incarnation) {
-                return;
-            }
-            match message.map(|message| router.send(node, message)) {
-                Ok(true) => self.has_delayed.notify_one(),
-                Ok(false) => {}
-                Err(problem) => {
-                    router.failure.get_or_insert(problem);
-                    return;
-                }
-            }
-        }
-    }
-
-    fn deliver_delayed(&self) {
-        let mut router = lock(&self.router);
-        while !router.is_stopped {
-            let wait = router.deliver_due().unwrap_or(Duration::from_secs(1));
-            router = self.has_delayed.wait_timeout(router, wait).unwrap_or_else(PoisonError::into_inner).0;
-        }
-    }
-}
-
-/// The last line of a log, as a part of a sentence.
-fn last_words(log: &Path) -> String {
-    let mut tail = Vec::new();
-    let _ = File::open(log).and_then(|mut file| {
-        let start = file.metadata()?.len().saturating_sub(4096);
-        io::Seek::seek(&mut file, io::SeekFrom::Start(start))?;
-        file.take(4096).read_to_end(&mut tail)
-    });
-    let tail = String::from_utf8_lossy(&tail);
-    let line = tail.lines().rfind(|line| !line.trim().is_empty());
-    line.map(|line| format!(" after it logged \"{}\"", excerpt(line.trim()))).unwrap_or_default()
 }
 
 impl ClusterUnderTest for MaelstromCluster {
@@ -264,7 +251,7 @@ impl ClusterUnderTest for MaelstromCluster {
     }
 
     fn start(&mut self, surroundings: &Surroundings) -> Result<(), String> {
-        let router = Mutex::new(MessageRouter::new(self.nodes(), self.program.latency, surroundings));
+        let router = Mutex::new(MessageRouter::new(self.nodes(), &self.program, self.watch.clone(), surroundings));
         let network = Arc::new(Network { router, has_delayed: Condvar::new(), surroundings: surroundings.clone() });
         self.network = Some(network.clone());
         std::thread::spawn(move || network.deliver_delayed());
@@ -272,7 +259,10 @@ impl ClusterUnderTest for MaelstromCluster {
     }
 
     fn connect(&self, client: usize) -> Result<Box<dyn ClientConnection + '_>, String> {
-        Ok(Box::new(Client { cluster: self, name: format!("c{}", client + 1), node: client % self.names.len() }))
+        let (name, node) = (format!("c{}", client + 1), client % self.names.len());
+        self.router().tracer.start(&format!("{}-client", self.name), &name, 0);
+        let consumer = lock(&self.consumers).entry(client).or_default().clone();
+        Ok(Box::new(Client { cluster: self, name, node, consumer, responder: self.names[node].as_str().into() }))
     }
 
     fn stop(&mut self) -> Result<Vec<PathBuf>, String> {
@@ -285,7 +275,16 @@ impl ClusterUnderTest for MaelstromCluster {
     }
 
     fn health(&self) -> Result<(), String> {
-        self.router().failure.clone().map_or(Ok(()), Err)
+        self.router().health()
+    }
+
+    fn reads_lag(&self) -> bool {
+        self.program.workload.id == "kafka"
+    }
+
+    fn messages(&self) -> Option<(u64, u64)> {
+        let router = self.router();
+        Some((router.client_messages, router.server_messages))
     }
 
     fn crash(&self, node: usize) -> Result<(), String> {
@@ -302,13 +301,22 @@ impl ClusterUnderTest for MaelstromCluster {
     }
 
     fn pause(&self, node: usize, is_paused: bool) -> Result<(), String> {
+        if let Some(inbox) = &mut self.router().inboxes[node] {
+            inbox.awake_since = (!is_paused).then(|| self.network().surroundings.clock.elapsed());
+        }
         let process = lock(&self.processes[node]);
         let signal = if is_paused { ChildProcess::pause } else { ChildProcess::resume };
         process.running.as_ref().map_or(Ok(()), signal).map_err(|error| format!("{}: {error}", self.names[node]))
     }
 
     fn partition(&self, side: &[usize]) -> Result<(), String> {
-        self.router().cut_off = side.to_vec();
+        let nodes = 0..self.names.len();
+        let across = |node| nodes.clone().filter(|other| side.contains(other) != side.contains(&node)).collect();
+        self.cut_links(&nodes.clone().map(across).collect::<Vec<_>>())
+    }
+
+    fn cut_links(&self, unheard: &[Vec<usize>]) -> Result<(), String> {
+        self.router().unheard = unheard.to_vec();
         Ok(())
     }
 
@@ -322,30 +330,61 @@ struct Client<'a> {
     cluster: &'a MaelstromCluster,
     name: String,
     node: usize,
+    consumer: Arc<Mutex<Consumer>>,
+    /// The process that has sent the last response.
+    responder: Arc<str>,
+}
+
+impl Client<'_> {
+    /// Sends one request of an operation, and waits for its response.
+    fn ask(&mut self, call: &mut OperationCall<'_>, body: serde_json::Value) -> Result<RawResponse, CallError> {
+        let (sender, pending) = mpsc::channel();
+        let mut router = self.cluster.router();
+        let message = router.request((&self.name, self.node), body, sender);
+        let request = message.kind().to_owned();
+        if call.events.is_empty() {
+            call.events.push(router.tracer.event(&self.name, "invoke"));
+        }
+        let (event, sent) = router.tracer.send_event(&self.name, &message, call.attempt(self.node));
+        call.events.push(event);
+        router.route(message, sent);
+        drop(router);
+        let end = Instant::now() + call.timeout;
+        let response = loop {
+            let left = end.saturating_duration_since(Instant::now());
+            match pending.recv_timeout(left.min(FAILURE_POLL)) {
+                Ok(response) => break Ok(response),
+                Err(_) if left <= FAILURE_POLL => break Err("timeout"),
+                Err(_) if self.cluster.health().is_err() => break Err("the run has failed"),
+                Err(_) => {}
+            }
+        };
+        let mut router = self.cluster.router();
+        router.clients.get_mut(&self.name).into_iter().for_each(|requests| requests.awaited.clear());
+        let (message, sent) = response.map_err(|cause| CallError::Unknown(cause.to_owned()))?;
+        call.events.push(router.tracer.receive_event(&message, &sent));
+        self.responder = sent.process;
+        Ok(RawResponse { request, message })
+    }
 }
 
 impl ClientConnection for Client<'_> {
     fn call(&mut self, call: &mut OperationCall<'_>) -> Result<Value, CallError> {
-        let (cluster, workload) = (self.cluster, self.cluster.program.workload.id);
-        let body = requests::request(workload, call.operation);
-        let mut router = cluster.router();
-        let (request, response) = cluster.request(&mut router, (&self.name, self.node), body);
-        let awaited = (self.name.clone(), router.last_request);
-        call.events.push(router.tracer.event(&self.name, "invoke"));
-        let (event, sent) = router.tracer.send_event(&self.name, &request, call.attempt(self.node));
-        call.events.push(event);
-        router.deliver(request, sent);
-        drop(router);
-        let response = response.recv_timeout(call.timeout);
-        let mut router = cluster.router();
-        router.awaited.remove(&awaited);
-        let hint = if router.misaddressed.remove(&self.name) { "; a reply lacked a valid `in_reply_to`" } else { "" };
-        let Ok((response, sent)) = response else { return Err(CallError::Unknown(format!("timeout{hint}"))) };
-        call.events.push(router.tracer.receive_event(&response, &sent));
-        call.events.push(router.tracer.event(&self.name, "complete"));
-        drop(router);
-        requests::outcome(workload, call.operation, &response.body).map_err(|error| match error {
-            CallError::Fatal(problem) => CallError::Fatal(format!("{}: {problem}", sent.process)),
+        let (operation, workload) = (call.operation, self.cluster.program.workload.id);
+        let result = if workload == "kafka" {
+            let consumer = self.consumer.clone();
+            lock(&consumer).perform(operation, &mut |body| self.ask(call, body)?.accepted())
+        } else {
+            let response = self.ask(call, requests::request(workload, operation));
+            response.and_then(|response| requests::outcome(workload, operation, response))
+        };
+        if call.events.last().is_none_or(|event| event.name != "send") {
+            let mut router = self.cluster.router();
+            let kinds = if call.events.is_empty() { &["invoke", "complete"][..] } else { &["complete"] };
+            call.events.extend(kinds.iter().map(|kind| router.tracer.event(&self.name, kind)));
+        }
+        result.map_err(|error| match error {
+            CallError::Fatal(problem) => CallError::Fatal(format!("{}: {problem}", self.responder)),
             error => error,
         })
     }

@@ -1,4 +1,4 @@
-//! A message of the protocol. Its line is passed on unchanged.
+//! A message of the protocol. Its line is passed on unchanged, except for the `id` of the envelope.
 
 use serde_json::{Value, json};
 
@@ -11,6 +11,7 @@ pub(super) struct Message {
     pub src: String,
     pub dest: String,
     pub body: Value,
+    /// A JSON object without `id`.
     pub line: String,
 }
 
@@ -21,11 +22,23 @@ impl Message {
     }
 
     pub(super) fn parse(line: &str) -> Result<Self, String> {
-        let mut message: Value = serde_json::from_str(line).map_err(|_| "it is not JSON".to_owned())?;
+        let mut message: Value = serde_json::from_str(line).map_err(|_| {
+            let values = serde_json::Deserializer::from_str(line).into_iter::<serde_json::Map<String, Value>>();
+            let has_two = values.take(2).filter(Result::is_ok).count() == 2;
+            if has_two { "it has two objects without a newline between them" } else { "it is not JSON" }
+        })?;
+        // A node that forwards a message may leave its `id` in it.
+        let had_id = message.as_object_mut().and_then(|fields| fields.shift_remove("id")).is_some();
+        let line = if had_id { message.to_string() } else { line.to_owned() };
         let name = |field: &str| message[field].as_str().map(str::to_owned).ok_or(format!("`{field}` is not a string"));
         let (src, dest) = (name("src")?, name("dest")?);
         let body = message.get_mut("body").filter(|body| body.is_object()).ok_or("`body` is not an object")?;
-        Ok(Self { src, dest, body: body.take(), line: line.to_owned() })
+        Ok(Self { src, dest, body: body.take(), line })
+    }
+
+    /// What its receiver reads.
+    pub(super) fn line_with_id(&self, id: u64) -> String {
+        format!("{{\"id\":{id},{}\n", &self.line[1..])
     }
 
     /// The response to this request.

@@ -2,17 +2,24 @@
 //! messages on standard input and output, one per line.
 //!
 //! All messages pass through `network`, which injects faults and answers for the `services`. `tracing` records each
-//! message as an edge between exact events. `requests` translates operations.
+//! message as an edge between exact events. `requests` and `consumer` translate operations.
 
 #![expect(clippy::disallowed_methods, reason = "real processes need a real clock and threads")]
 
 mod cluster;
+mod consumer;
+mod latency;
 mod message;
 mod network;
+mod pipes;
 mod requests;
 mod services;
 mod topology;
 mod tracing;
 
 pub use cluster::{MaelstromCluster, NodeProgram};
+#[doc(hidden)]
+pub use latency::LatencyDistribution;
+#[doc(hidden)]
+pub use pipes::NodeWatch;
 pub use topology::Topology;

@@ -1,6 +1,6 @@
 //! Operations as requests, and responses as outcomes.
 
-use super::message::excerpt;
+use super::message::{Message, excerpt};
 use crate::formats::{json_text, json_value};
 use crate::harness::CallError;
 use crate::node::ClientOperation;
@@ -12,7 +12,7 @@ const PRECONDITION_FAILED: u64 = 22;
 /// The codes that the protocol calls definite. All others, also those of the user, leave the outcome open.
 const DEFINITE_ERRORS: [u64; 9] = [1, 10, 11, 12, 14, KEY_DOES_NOT_EXIST, 21, PRECONDITION_FAILED, 30];
 
-fn to_json(value: &Value) -> Json {
+pub(super) fn to_json(value: &Value) -> Json {
     serde_json::from_str(&json_text(value)).unwrap_or_default()
 }
 
@@ -38,33 +38,60 @@ pub(super) fn request(workload: &str, operation: &ClientOperation) -> Json {
     body
 }
 
-/// The output of an operation that got this response.
-pub(super) fn outcome(workload: &str, operation: &ClientOperation, response: &Json) -> Result<Value, CallError> {
-    let function = &*operation.function;
-    let wrong = |expected: &str| {
-        CallError::Fatal(format!(
-            "expected {expected} in the response to `{function}`: {}",
-            excerpt(&response.to_string())
-        ))
-    };
-    if response["type"] == "error" {
-        let code = response["code"].as_u64().ok_or_else(|| wrong("a number as `code`"))?;
-        let text = format!("error {code}: {}", response["text"].as_str().unwrap_or("no text"));
-        return match (function, code) {
-            // These two tell what the register held, and so must be linearizable like any read.
-            ("read", KEY_DOES_NOT_EXIST) if workload == "lin-kv" => Ok(Value::Nil),
-            ("cas", KEY_DOES_NOT_EXIST | PRECONDITION_FAILED) => Ok(Value::Bool(false)),
-            _ if DEFINITE_ERRORS.contains(&code) => Err(CallError::Failed(text)),
-            _ => Err(CallError::Unknown(text)),
+/// A response, with the type of its request.
+pub(super) struct RawResponse {
+    pub request: String,
+    pub message: Message,
+}
+
+impl RawResponse {
+    fn wrong(&self, expected: &str) -> CallError {
+        let (request, body) = (&self.request, excerpt(&self.message.body.to_string()));
+        CallError::Fatal(format!("expected {expected} in the response to `{request}`: {body}"))
+    }
+
+    /// The response itself, if it says that the request has succeeded.
+    pub(super) fn accepted(self) -> Result<Self, CallError> {
+        let (request, body) = (&self.request, &self.message.body);
+        if body["type"] == "error" {
+            let code = body["code"].as_u64().ok_or_else(|| self.wrong("a number as `code`"))?;
+            let text = format!("error {code}: {}", body["text"].as_str().unwrap_or("no text"));
+            return Err(if DEFINITE_ERRORS.contains(&code) {
+                CallError::Failed(text)
+            } else {
+                CallError::Unknown(text)
+            });
+        }
+        match self.message.kind().strip_suffix("_ok") == Some(request) {
+            true => Ok(self),
+            false => Err(self.wrong(&format!("the type `{request}_ok` or `error`"))),
+        }
+    }
+
+    /// A field of the body. It is read from the line, because the router's copy has rounded integers beyond 64 bits.
+    pub(super) fn field(&self, name: &str, what: &str, fits: impl Fn(&Value) -> bool) -> Result<Value, CallError> {
+        let member = |object: Value, name: &str| match object {
+            Value::Map(fields) => {
+                fields.iter().find(|(key, _)| key.as_str() == Some(name)).map(|field| field.1.clone())
+            }
+            _ => None,
         };
+        let value = json_value(&self.message.line).and_then(|message| member(member(message, "body")?, name));
+        value.filter(fits).ok_or_else(|| self.wrong(&format!("{what} as `{name}`")))
     }
-    if response["type"] != format!("{function}_ok") {
-        return Err(wrong(&format!("the type `{function}_ok` or `error`")));
+}
+
+/// The output of an operation that got this response.
+pub(super) fn outcome(workload: &str, operation: &ClientOperation, response: RawResponse) -> Result<Value, CallError> {
+    let function = &*operation.function;
+    match (function, response.message.body["code"].as_u64().filter(|_| response.message.kind() == "error")) {
+        // These two tell what the register held, and so must be linearizable like any read.
+        ("read", Some(KEY_DOES_NOT_EXIST)) if workload == "lin-kv" => return Ok(Value::Nil),
+        ("cas", Some(KEY_DOES_NOT_EXIST | PRECONDITION_FAILED)) => return Ok(Value::Bool(false)),
+        _ => {}
     }
-    let field = |name: &str, what: &str, fits: &dyn Fn(&Value) -> bool| {
-        let value = response.get(name).and_then(|value| json_value(&value.to_string()));
-        value.filter(fits).ok_or_else(|| wrong(&format!("{what} as `{name}`")))
-    };
+    let response = response.accepted()?;
+    let field = |name: &str, what: &str, fits: &dyn Fn(&Value) -> bool| response.field(name, what, fits);
     // Go writes an empty list as null.
     let is_list = |value: &Value| value.is_nil() || value.as_list().is_some();
     match (function, workload) {

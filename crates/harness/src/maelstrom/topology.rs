@@ -17,15 +17,19 @@ pub enum Topology {
     Tree,
     /// All other nodes.
     Total,
+    /// Parent and up to three children.
+    Tree3,
+    /// Parent and up to four children.
+    Tree4,
 }
 
-words!(Topology: Grid = "grid", Line = "line", Tree = "tree", Total = "total");
+words!(Topology: Grid = "grid", Line = "line", Tree = "tree", Total = "total", Tree3 = "tree3", Tree4 = "tree4");
 
 impl FromStr for Topology {
     type Err = String;
 
     fn from_str(id: &str) -> Result<Self, String> {
-        let found = Self::ALL.into_iter().find(|topology| topology.id() == id);
+        let found = Self::ALL.into_iter().find(|topology| topology.id() == if id == "tree2" { "tree" } else { id });
         found.ok_or_else(|| no_such("topology", id, Self::ALL.map(Self::id)))
     }
 }
@@ -38,6 +42,8 @@ impl Topology {
             Self::Grid => high == low + side || (high == low + 1 && !high.is_multiple_of(side)),
             Self::Line => high == low + 1,
             Self::Tree => (high - 1) / 2 == low,
+            Self::Tree3 => (high - 1) / 3 == low,
+            Self::Tree4 => (high - 1) / 4 == low,
             Self::Total => true,
         };
         let of = |node: usize| -> Value {

@@ -4,7 +4,7 @@ use super::FaultWindow;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A run of `causet run` or `causet probe`.
+/// A run of `causet run`, `causet maelstrom` or `causet probe`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct LiveRun {
@@ -39,6 +39,73 @@ pub struct LiveRun {
     /// What the verdict rests on.
     #[serde(default)]
     pub coverage: RunCoverage,
+    /// The messages, if they all pass through Causet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub messages: Option<MessageCounts>,
+    /// Of the workloads `broadcast` and `g-set`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stable_latencies: Option<StableLatencies>,
+    /// The operations over time.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub intervals: Vec<RunInterval>,
+}
+
+/// The messages that were sent in a run, also those that a fault dropped.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct MessageCounts {
+    /// Number of messages from or to a client.
+    pub clients: u64,
+    /// Number of messages between nodes, or between a node and a service.
+    pub servers: u64,
+    /// `servers` divided by the number of operations: Maelstrom's `msgs-per-op` of servers. Null without operations.
+    pub servers_per_operation: Option<f64>,
+}
+
+// The quotient is never NaN.
+impl Eq for MessageCounts {}
+
+impl MessageCounts {
+    #[doc(hidden)]
+    pub fn new(clients: u64, servers: u64, operations: u64) -> Self {
+        Self { clients, servers, servers_per_operation: (operations > 0).then(|| servers as f64 / operations as f64) }
+    }
+}
+
+/// The times from the acknowledgment of an element to the call of the last read that lacked it, at any node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct StableLatencies {
+    /// The shortest.
+    pub min_ns: u64,
+    /// The median.
+    pub p50_ns: u64,
+    /// The 95th percentile.
+    pub p95_ns: u64,
+    /// The 99th percentile.
+    pub p99_ns: u64,
+    /// The longest.
+    pub max_ns: u64,
+}
+
+/// The operations that were called in a part of a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RunInterval {
+    /// Its start, since that of the run.
+    pub start_ns: u64,
+    /// Its end.
+    pub end_ns: u64,
+    /// Number of operations that returned an output.
+    pub ok: u64,
+    /// Number of operations that certainly took no effect.
+    pub failed: u64,
+    /// Number of operations with an unknown outcome.
+    pub unknown: u64,
+    /// Median latency of those that returned an output.
+    pub p50_ns: Option<u64>,
+    /// Their highest latency.
+    pub max_ns: Option<u64>,
 }
 
 /// What a run has tested. All numbers are of operations that returned an output, without the final reads.

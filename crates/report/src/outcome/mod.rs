@@ -48,7 +48,9 @@ pub use gate::{Excuse, ExcuseKind, Expectation, Gap, Gate, Warning};
 pub use input::EMPTY_RUN;
 pub use input::{EMPTY_FOLDER, Ignored, InputAccount, InputError, InputState, Skip, Skipped};
 pub use issue::{Difference, Issue, distinct};
-pub use live_run::{ErrorCount, FaultCoverage, LiveRun, RunCoverage, ServerCoverage};
+pub use live_run::{
+    ErrorCount, FaultCoverage, LiveRun, MessageCounts, RunCoverage, RunInterval, ServerCoverage, StableLatencies,
+};
 pub use order::{Concurrent, Evidenced, Order, Pair, SpanEvent, Step};
 pub use query::QueryRow;
 pub use root_cause::{Comparison, Confidence, Impact, RootCause, TimeWindow};

@@ -9,6 +9,7 @@ mod data;
 mod frame;
 #[doc(hidden)]
 pub mod live;
+mod live_run;
 mod parts;
 pub(super) mod svg;
 mod tables;
@@ -18,7 +19,7 @@ mod why;
 pub(super) use parts::{Links, name, table};
 
 use super::cases::{Case, Level, cases};
-use super::headline::headline;
+use super::headline::{coverage, headline};
 use super::markup::{escape, shorten};
 use super::numbers::{count, share};
 use super::{Look, Renderer, Syntax, changes, course, filtered, lattice};
@@ -83,6 +84,9 @@ fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting
         cards::of_levels(out, cards, links, most);
     });
     page.part("warnings", "Warnings", Fold::Open, |out| tables::warnings(out, report, most.rows));
+    if let Some(run) = &report.run {
+        page.part("run", "Latency and rate", Fold::Open, |out| live_run::section(out, run));
+    }
     page.view("history", "History", !report.exhibits.histories.is_empty(), |_| {});
     let traces = |page: &mut Page| {
         page.view("traces", "Traces", !report.exhibits.traces.is_empty(), |out| match &report.analysis.trace {
@@ -124,6 +128,9 @@ fn top(report: &FullReport, all: &[Case<'_>], setting: &Setting<'_>) -> String {
     let headline = setting.headline.map_or_else(|| headline(report), str::to_owned);
     put!(out, "<h1 class=\"{class}\">{}</h1>", escape(&headline));
     counts(&mut out, report);
+    if let Some(text) = coverage(report) {
+        put!(out, "<p>Covered: {}</p>", escape(&shorten(&text, NAME * 4)));
+    }
     if let Some(text) = report.filtered.as_ref().and_then(filtered::sentence) {
         put!(out, "<p class=\"dim\">{}</p>", escape(&shorten(&text, NAME * 2)));
     }

@@ -1,8 +1,9 @@
 //! The head of the report on a test of real processes: operations, errors, faults, and what was covered.
 
 use super::{DIM, HEAD, shortened};
-use crate::outcome::{LiveRun, RunCoverage};
+use crate::outcome::LiveRun;
 use crate::report::Look;
+use crate::report::headline::covered;
 use crate::report::numbers::{count, counted, duration};
 use std::collections::BTreeMap;
 
@@ -23,6 +24,7 @@ pub(super) fn text(out: &mut String, run: &LiveRun, look: &Look) {
         let line = format!("  {} × {}: {}", count(error.count), error.outcome, error.example);
         put!(out, "{DIM}{}{DIM:#}", shortened(&line, look.width));
     }
+    figures(run).iter().for_each(|line| put!(out, "{line}"));
     let mut faults: BTreeMap<&str, u64> = BTreeMap::new();
     run.faults.iter().for_each(|fault| *faults.entry(&fault.kind).or_default() += 1);
     let faults: Vec<String> = faults.iter().map(|(kind, times)| format!("{times} × {kind}")).collect();
@@ -30,22 +32,15 @@ pub(super) fn text(out: &mut String, run: &LiveRun, look: &Look) {
     put!(out, "covered: {}\n", covered(&run.coverage).join("\n  "));
 }
 
-fn covered(coverage: &RunCoverage) -> Vec<String> {
-    let idle: Vec<&str> = coverage.servers.iter().filter(|server| server.ok == 0).map(|server| &*server.name).collect();
-    let all = coverage.servers.len();
-    let mut lines = vec![format!(
-        "{} at {} of {}; {} overlapped with another, {} with a write",
-        counted(coverage.ok, "successful operation"),
-        all - idle.len(),
-        counted(all as u64, "server"),
-        count(coverage.overlapping),
-        counted(coverage.overlapping_writes, "write"),
-    )];
-    if !idle.is_empty() && idle.len() < all {
-        lines.push(format!("none at {}", idle.join(", ")));
-    }
-    let faults: Vec<String> = coverage.faults.iter().map(|of| format!("{} during {}", count(of.ok), of.kind)).collect();
-    lines.extend((!faults.is_empty()).then(|| faults.join(", ")));
-    lines.extend((coverage.stalled_ns > 0).then(|| format!("none for {} in total", duration(coverage.stalled_ns))));
-    lines
+/// The figures that the Gossip Glomers challenges are graded on, in Maelstrom's units.
+pub(in crate::report) fn figures(run: &LiveRun) -> Vec<String> {
+    let messages = run.messages.as_ref().map(|messages| {
+        let each = messages.servers_per_operation.map(|each| format!(" ({each:.2} per operation)")).unwrap_or_default();
+        format!("messages: {} between servers{each}, {} with clients", count(messages.servers), count(messages.clients))
+    });
+    let stable = run.stable_latencies.as_ref().map(|of| {
+        let [p50, p95, p99, max] = [of.p50_ns, of.p95_ns, of.p99_ns, of.max_ns].map(|ns| count(ns / 1_000_000));
+        format!("stable latencies: median {p50} ms, p95 {p95} ms, p99 {p99} ms, maximum {max} ms")
+    });
+    messages.into_iter().chain(stable).collect()
 }

@@ -3,7 +3,7 @@
 mod gate;
 mod laboratory;
 pub(super) mod live;
-mod live_run;
+pub(super) mod live_run;
 mod order;
 pub(super) mod overview;
 mod query;

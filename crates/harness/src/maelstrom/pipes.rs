@@ -1,0 +1,156 @@
+//! The threads that move lines between the router and the standard streams of the nodes.
+
+use super::message::{Message, excerpt};
+use super::network::MessageRouter;
+use crate::harness::{Surroundings, lock};
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, PipeReader, Read, Write};
+use std::path::Path;
+use std::process::{ChildStdin, ChildStdout};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::mpsc::Receiver;
+use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::time::Duration;
+
+const MAX_LINE_BYTES: usize = 64 << 20;
+/// Lines that wait for a node are written together, up to about the capacity of a pipe.
+const BATCH_BYTES: usize = 64 << 10;
+
+/// What is shown while the nodes run.
+#[doc(hidden)]
+#[derive(Clone, Default)]
+pub struct NodeWatch {
+    /// Gets each line.
+    #[expect(clippy::type_complexity, reason = "a callback that threads share")]
+    pub printer: Option<Arc<Mutex<dyn Fn(&str) + Send>>>,
+    /// The standard error of the nodes.
+    pub logs: bool,
+    /// Each message when it is sent.
+    pub sends: bool,
+    /// Each message when it is received.
+    pub receives: bool,
+}
+
+impl NodeWatch {
+    pub(super) fn show(&self, line: &str) {
+        if let Some(printer) = &self.printer {
+            printer.lock().unwrap_or_else(PoisonError::into_inner)(line);
+        }
+    }
+
+    /// Shows the lines of a node's standard error, and copies them to its log.
+    pub(super) fn follow(&self, name: &str, errors: PipeReader, mut log: File) {
+        let (mut errors, mut line) = (BufReader::new(errors), Vec::new());
+        while errors.by_ref().take(BATCH_BYTES as u64).read_until(b'\n', &mut line).is_ok_and(|length| length > 0) {
+            // A log is no reason to end a run.
+            let _ = log.write_all(&line);
+            self.show(&format!("{name}: {}", String::from_utf8_lossy(&line).trim_end()));
+            line.clear();
+        }
+    }
+}
+
+/// What the threads of a cluster share.
+pub(super) struct Network {
+    pub router: Mutex<MessageRouter>,
+    /// Wakes the thread that delivers delayed messages.
+    pub has_delayed: Condvar,
+    pub surroundings: Surroundings,
+}
+
+pub(super) fn write_input(mut input: ChildStdin, lines: &Receiver<String>, waiting_bytes: &AtomicUsize) {
+    for mut batch in lines {
+        while batch.len() < BATCH_BYTES
+            && let Ok(line) = lines.try_recv()
+        {
+            batch.push_str(&line);
+        }
+        waiting_bytes.fetch_sub(batch.len(), Ordering::Relaxed);
+        if input.write_all(batch.as_bytes()).is_err() {
+            return;
+        }
+    }
+}
+
+/// Reads up to the next newline or the limit. `waits` gets the bytes so far if the first wait for more begins after a `}`.
+fn read_line(output: &mut impl BufRead, line: &mut Vec<u8>, waits: impl FnOnce(&[u8])) {
+    let mut waits = Some(waits);
+    while line.len() < MAX_LINE_BYTES {
+        let chunk = match output.fill_buf() {
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
+            Ok([]) | Err(_) => return,
+            Ok(chunk) => chunk,
+        };
+        let length = memchr::memchr(b'\n', chunk).map_or(chunk.len(), |at| at + 1);
+        line.extend_from_slice(&chunk[..length]);
+        output.consume(length);
+        if line.ends_with(b"\n") {
+            return;
+        }
+        if let Some(waits) = waits.take_if(|_| line.trim_ascii_end().ends_with(b"}")) {
+            waits(line);
+        }
+    }
+}
+
+impl Network {
+    /// Routes the messages of one incarnation of a node.
+    pub(super) fn read_output(&self, output: ChildStdout, (node, incarnation): (usize, u64), name: &str, log: &Path) {
+        let mut output = BufReader::with_capacity(BATCH_BYTES, output);
+        let mut bytes = Vec::new();
+        for number in 1_u64.. {
+            bytes.clear();
+            read_line(&mut output, &mut bytes, |begun| {
+                let begun = (excerpt(&String::from_utf8_lossy(begun)), self.surroundings.clock.elapsed());
+                if let Some(inbox) = lock(&self.router).inbox(node, incarnation) {
+                    inbox.unterminated = Some(begun);
+                }
+            });
+            let line = String::from_utf8_lossy(&bytes);
+            let message = match line.trim() {
+                _ if bytes.is_empty() => Err(format!("{name} has ended{}; see {}", last_words(log), log.display())),
+                _ if bytes.len() >= MAX_LINE_BYTES => Err(format!("line {number} of {name} is longer than 64 MiB")),
+                "" => continue,
+                line => Message::parse(line).map_err(|problem| {
+                    let line = excerpt(line);
+                    format!("line {number} of {name} is no message, {problem}: {line} (logs belong on standard error)")
+                }),
+            };
+            let mut router = lock(&self.router);
+            let Some(inbox) = router.inbox(node, incarnation) else { return };
+            inbox.unterminated = None;
+            let next_arrival = router.next_arrival();
+            match message {
+                Ok(message) => router.send(node, message),
+                Err(problem) => {
+                    router.failure.get_or_insert(problem);
+                    return;
+                }
+            }
+            if router.next_arrival() != next_arrival {
+                self.has_delayed.notify_one();
+            }
+        }
+    }
+
+    pub(super) fn deliver_delayed(&self) {
+        let mut router = lock(&self.router);
+        while !router.is_stopped {
+            let wait = router.deliver_due().unwrap_or(Duration::from_secs(1));
+            router = self.has_delayed.wait_timeout(router, wait).unwrap_or_else(PoisonError::into_inner).0;
+        }
+    }
+}
+
+/// The last line of a log, as a part of a sentence.
+fn last_words(log: &Path) -> String {
+    let mut tail = Vec::new();
+    let _ = File::open(log).and_then(|mut file| {
+        let start = file.metadata()?.len().saturating_sub(4096);
+        io::Seek::seek(&mut file, io::SeekFrom::Start(start))?;
+        file.take(4096).read_to_end(&mut tail)
+    });
+    let tail = String::from_utf8_lossy(&tail);
+    let line = tail.lines().rfind(|line| !line.trim().is_empty());
+    line.map(|line| format!(" after it logged \"{}\"", excerpt(line.trim()))).unwrap_or_default()
+}

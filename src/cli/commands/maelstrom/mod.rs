@@ -1,0 +1,367 @@
+//! `causet maelstrom`: the harness of `causet run --bin` behind Maelstrom's command line, with its units and defaults.
+
+mod store;
+
+use super::trial;
+use crate::cli::args::{Global, Reporting};
+use crate::cli::limits;
+use crate::harness::workloads::{self, KeyUse, StandardWorkload};
+use crate::harness::{ClusterUnderTest, Conducted, Disruption, TrialPlan};
+use crate::maelstrom::{LatencyDistribution, MaelstromCluster, NodeProgram, NodeWatch, Topology};
+use crate::node::Response;
+use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report};
+use crate::pipeline::{CheckOptions, ClusterTest, Context, Guarantee};
+use causet_checkers::history::Value;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+const VERB: &str = "maelstrom";
+const MAX_NODES: usize = 200;
+const MAX_CLIENTS: usize = 2000;
+const DEFAULT_NODES: usize = 5;
+const INIT_TIMEOUT: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// That of `lin-kv`, unless ten latencies are longer.
+const REGISTER_TIMEOUT: Duration = Duration::from_secs(1);
+const DAY_SECONDS: f64 = 86_400.0;
+
+#[derive(Debug, clap::Subcommand)]
+pub(in crate::cli) enum What {
+    /// Run nodes under a workload, and check them
+    #[command(
+        args_override_self = true,
+        after_help = "Examples:
+  causet maelstrom test -w echo --bin ./echo --node-count 1 --time-limit 10
+  causet maelstrom test -w broadcast --bin ./node --node-count 25 --time-limit 20 --rate 100 --latency 100
+  causet maelstrom test -w lin-kv --bin raft.rb --node-count 3 --concurrency 2n --nemesis partition"
+    )]
+    Test(Box<Arguments>),
+    /// Show the results in the folder `store` in a browser
+    Serve(store::Arguments),
+}
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cli) struct Arguments {
+    /// The program of a node
+    #[arg(long, value_name = "FILE")]
+    bin: PathBuf,
+    /// broadcast, echo, g-counter, g-set, kafka, lin-kv, pn-counter, txn-list-append, txn-rw-register or unique-ids
+    #[arg(short, long, value_name = "NAME", default_value = "lin-kv", value_parser = workloads::by_id)]
+    workload: &'static StandardWorkload,
+    /// Number of nodes, named from n0; overrides --nodes [default: the five nodes n1 to n5]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=MAX_NODES as i64))]
+    node_count: Option<u16>,
+    /// Names of the nodes; repeatable
+    #[arg(short, long, visible_alias = "node", value_name = "NAMES", value_delimiter = ',')]
+    nodes: Vec<String>,
+    /// File with the name of a node on each line
+    #[arg(long, value_name = "FILE")]
+    nodes_file: Option<PathBuf>,
+    /// Number of clients; 2n means two for each node
+    #[arg(long, value_name = "N", default_value = "1n")]
+    concurrency: String,
+    /// How long the clients work
+    #[arg(long, value_name = "SECONDS", default_value = "60", value_parser = seconds)]
+    time_limit: Duration,
+    /// Operations per second of all clients together, on average; with 0, the nodes only run
+    #[arg(long, value_name = "N", default_value = "5", value_parser = rate)]
+    rate: f64,
+    /// Repeat the test this often, or until it does not pass
+    #[arg(long, value_name = "N", default_value = "1", value_parser = clap::value_parser!(u32).range(1..))]
+    test_count: u32,
+    /// Faults to inject
+    #[arg(long, value_name = "FAULTS", value_delimiter = ',', value_parser = ["partition"])]
+    nemesis: Vec<String>,
+    /// Mean length of a partition, and of the time between two
+    #[arg(long, value_name = "SECONDS", default_value = "10", value_parser = seconds)]
+    nemesis_interval: Duration,
+    /// Mean time that a message takes, unless it is from or to a client
+    #[arg(long, value_name = "MILLIS", default_value = "0")]
+    latency: u32,
+    /// Distribution of latencies: constant, uniform or exponential
+    #[arg(long, value_name = "TYPE", default_value = "constant")]
+    latency_dist: LatencyDistribution,
+    /// Neighbors in the workload broadcast: grid, line, total, tree, tree2, tree3 or tree4 [default: grid]
+    #[arg(long, value_name = "SHAPE")]
+    topology: Option<Topology>,
+    /// Isolation levels of transactions (see `causet list properties`) [default: strict-serializable]
+    #[arg(long, value_name = "MODELS", value_delimiter = ',')]
+    consistency_models: Vec<String>,
+    /// Share of the operations that must succeed, besides all other checks: 0 to 1, or total
+    #[arg(long, value_name = "SHARE", value_parser = share)]
+    availability: Option<f64>,
+    /// Number of keys that are in use at a time [default: 10; for lin-kv, one for each 2n clients]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
+    key_count: Option<u64>,
+    /// Most steps of a transaction
+    #[arg(long, value_name = "N", default_value = "4", value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    max_txn_length: u64,
+    /// Most writes to a key, in transactions and in kafka
+    #[arg(long, value_name = "N", default_value = "16", value_parser = clap::value_parser!(u64).range(1..))]
+    max_writes_per_key: u64,
+    /// Print what the nodes write to standard error
+    #[arg(long)]
+    log_stderr: bool,
+    /// Print each message when it is sent
+    #[arg(long)]
+    log_net_send: bool,
+    /// Print each message when it is received
+    #[arg(long)]
+    log_net_recv: bool,
+    /// Arguments of the program; put -- before them if one begins with -
+    #[arg(value_name = "ARGUMENT")]
+    arguments: Vec<OsString>,
+    #[command(flatten)]
+    inherited: JepsenArguments,
+    /// How long replicas may take to converge before the final reads
+    #[arg(long, help_heading = OWN, default_value = "10s", value_name = "DURATION", value_parser = trial::positive_time)]
+    settle: Duration,
+    /// Seed of operations and faults; the timing still differs from run to run [default: a new one]
+    #[arg(long, help_heading = OWN, value_name = "N")]
+    seed: Option<u64>,
+    /// Folder for the results [default: store/WORKLOAD/TIME, linked as store/latest]
+    #[arg(long, help_heading = OWN, value_name = "DIR")]
+    out: Option<PathBuf>,
+    #[command(flatten)]
+    reporting: Reporting,
+}
+
+const OWN: &str = "Options that Maelstrom lacks";
+
+/// What Maelstrom inherits from Jepsen, for remote machines and for its own log. A warning says that they have no effect.
+#[derive(Debug, Default, PartialEq, clap::Args)]
+struct JepsenArguments {
+    #[arg(long, hide = true)]
+    username: Option<String>,
+    #[arg(long, hide = true)]
+    password: Option<String>,
+    #[arg(long, hide = true)]
+    ssh_private_key: Option<String>,
+    #[arg(long, hide = true)]
+    strict_host_key_checking: bool,
+    #[arg(long, hide = true)]
+    no_ssh: bool,
+    #[arg(long, hide = true)]
+    leave_db_running: bool,
+    #[arg(long, hide = true)]
+    logging_json: bool,
+}
+
+fn number(text: &str, is_allowed: fn(f64) -> bool, expected: &str) -> Result<f64, String> {
+    text.parse().ok().filter(|number| is_allowed(*number)).ok_or_else(|| format!("expected {expected}"))
+}
+
+fn seconds(text: &str) -> Result<Duration, String> {
+    number(text, |seconds| (0.001..=DAY_SECONDS).contains(&seconds), "0.001 to 86400").map(Duration::from_secs_f64)
+}
+
+fn rate(text: &str) -> Result<f64, String> {
+    number(text, |rate| rate == 0.0 || (0.001..=1e9).contains(&rate), "0, or 0.001 to 1000000000")
+}
+
+fn share(text: &str) -> Result<f64, String> {
+    number(if text == "total" { "1" } else { text }, |share| (0.0..=1.0).contains(&share), "0 to 1, or total")
+}
+
+/// The command line of the process; with the verb, if the program was called by that name.
+pub(in crate::cli) fn command_line() -> Vec<OsString> {
+    let mut words: Vec<OsString> = std::env::args_os().collect();
+    if words.first().is_some_and(|program| Path::new(program).file_stem().is_some_and(|name| name == VERB)) {
+        words[0] = VERB.into();
+        words.insert(0, "causet".into());
+    }
+    words
+}
+
+pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
+    let args = match what {
+        What::Test(args) => args,
+        What::Serve(args) => return store::serve(args),
+    };
+    let program = args.program()?;
+    let mut trial = args.trial(&program)?;
+    let request = CheckOptions { properties: args.properties(trial.clients.max(program.nodes)), ..args.model() };
+    crate::pipeline::CheckRequest::from(request.clone()).validate()?;
+    trial.out = store::folder(args.out.as_deref(), args.workload.id)?;
+    let page = trial.out.join(store::PAGE).display().to_string();
+    let mut reporting = args.reporting.clone();
+    reporting.allow_empty |= args.rate == 0.0;
+    reporting.report.extend(reporting.report.is_empty().then(|| "text".to_owned()));
+    reporting.report.push(format!("html={page}"));
+    limits::report(VERB, &reporting, global, |context, _| {
+        args.warnings(program.nodes).iter().for_each(|warning| context.warn(warning));
+        let pass = if args.rate == 0.0 { Answer::Empty } else { Answer::Holds };
+        let mut number = 1;
+        loop {
+            let mut report = args.test(&program, &trial, request.clone(), context);
+            if number == args.test_count || report.answer().is_some_and(|answer| answer != pass) {
+                report.run.iter_mut().for_each(|run| run.files.push(page.clone()));
+                return Ok(report);
+            }
+            context.note(&format!("test {number} of {} has passed, with seed {}", args.test_count, trial.seed));
+            drop(context.take_exhibits());
+            trial.seed = trial.seed.wrapping_add(1);
+            number += 1;
+        }
+    })
+}
+
+impl Arguments {
+    fn has_transactions(&self) -> bool {
+        self.workload.id.starts_with("txn-")
+    }
+
+    fn node_names(&self) -> Result<Vec<String>, String> {
+        if let Some(count) = self.node_count {
+            return Ok((0..count).map(|number| format!("n{number}")).collect());
+        }
+        let read = |path: &PathBuf| {
+            std::fs::read_to_string(path).map_err(|error| format!("--nodes-file {}: {error}", path.display()))
+        };
+        let listed = self.nodes_file.as_ref().map(read).transpose()?.unwrap_or_default();
+        let names = listed.split_whitespace().chain(self.nodes.iter().map(|name| name.trim()));
+        match names.map(str::to_owned).collect::<Vec<_>>() {
+            names if names.len() > MAX_NODES => Err(format!("--nodes: expected at most {MAX_NODES} names")),
+            names if names.is_empty() => Ok((1..=DEFAULT_NODES).map(|number| format!("n{number}")).collect()),
+            names => Ok(names),
+        }
+    }
+
+    fn program(&self) -> Result<NodeProgram, String> {
+        let program = filled!(NodeProgram {
+            arguments: self.arguments.clone(),
+            latency: Duration::from_millis(self.latency.into()),
+            latency_distribution: self.latency_dist,
+            topology: self.topology.unwrap_or_default(),
+            setup_timeout: INIT_TIMEOUT,
+            numbers_requests_by_client: true,
+            ..NodeProgram::new(super::run::program_path(&self.bin)?, self.workload)
+        });
+        program.with_names(self.node_names()?).map_err(|problem| format!("--nodes: {problem}"))
+    }
+
+    fn trial(&self, program: &NodeProgram) -> Result<TrialPlan, String> {
+        let (digits, unit) = self.concurrency.strip_suffix('n').map_or((&*self.concurrency, 1), |n| (n, program.nodes));
+        let clients = digits.parse().ok().and_then(|count: usize| count.checked_mul(unit));
+        let clients = clients.filter(|clients| (1..=MAX_CLIENTS).contains(clients)).ok_or_else(|| {
+            format!("--concurrency {}: expected 1 to {MAX_CLIENTS} clients, such as 10 or 2n", self.concurrency)
+        })?;
+        let (defaults, has_registers) = (TrialPlan::new(""), self.workload.id == "lin-kv");
+        Ok(filled!(TrialPlan {
+            clients,
+            readers: if has_registers { trial::readers(clients, program.nodes) } else { 0 },
+            duration: self.time_limit,
+            rate: Some(u32::from(self.rate > 0.0)),
+            rate_period: Duration::try_from_secs_f64(self.rate.recip()).unwrap_or(defaults.rate_period),
+            timeout: if has_registers { REGISTER_TIMEOUT.max(10 * program.latency) } else { TIMEOUT },
+            settle: self.settle,
+            faults: Vec::from_iter((!self.nemesis.is_empty() && program.nodes > 1).then_some(Disruption::Partition)),
+            fault_interval: self.nemesis_interval,
+            seed: self.seed.unwrap_or(defaults.seed),
+            follows_jepsen: true,
+            ..defaults.clone()
+        }))
+    }
+
+    fn model(&self) -> CheckOptions {
+        CheckOptions { model: Some(self.workload.model.to_owned()), ..CheckOptions::default() }
+    }
+
+    /// `readers`: the number of clients that make final reads.
+    fn properties(&self, readers: usize) -> Vec<String> {
+        let mut properties: Vec<String> = match self.has_transactions() && !self.consistency_models.is_empty() {
+            true => self.consistency_models.iter().map(|level| level.trim().to_owned()).collect(),
+            false => self.workload.properties.iter().map(|&property| property.to_owned()).collect(),
+        };
+        // It compares their reads.
+        properties.retain(|property| property != "eventual" || readers > 1);
+        properties.extend((self.availability == Some(1.0)).then(|| TOTALLY_AVAILABLE.to_owned()));
+        properties
+    }
+
+    /// Maelstrom accepts these command lines, so they are no errors.
+    fn warnings(&self, nodes: usize) -> Vec<String> {
+        let workload = self.workload;
+        let idle = [
+            (self.topology.is_some() && workload.id != "broadcast", "--topology"),
+            (!self.consistency_models.is_empty() && !self.has_transactions(), "--consistency-models"),
+            (self.key_count.is_some() && workload.keys == 0, "--key-count"),
+        ];
+        let idle = idle.into_iter().filter(|(is_idle, _)| *is_idle);
+        let mut warnings: Vec<String> =
+            idle.map(|(_, flag)| format!("{flag} has no effect on the workload {}", workload.id)).collect();
+        if !self.nemesis.is_empty() && nodes == 1 {
+            warnings.push("--nemesis has no effect on one node".to_owned());
+        }
+        if self.inherited != JepsenArguments::default() {
+            warnings.push("the options for SSH, --leave-db-running and --logging-json have no effect".to_owned());
+        }
+        // Web pages and word processors turn hyphens into dashes.
+        let dashed = self.arguments.iter().filter_map(|word| word.to_str()).filter(|word| word.starts_with(['–', '—']));
+        warnings.extend(dashed.map(|word| format!("{word} begins with a dash, not with --, so it goes to the node")));
+        warnings
+    }
+
+    fn test(
+        &self,
+        program: &NodeProgram,
+        trial: &TrialPlan,
+        mut options: CheckOptions,
+        context: &Context,
+    ) -> FullReport {
+        let mut cluster = MaelstromCluster::new(program.clone());
+        let shown = context.clone();
+        cluster.watch = NodeWatch {
+            printer: Some(Arc::new(Mutex::new(move |line: &str| shown.note(line)))),
+            logs: self.log_stderr,
+            sends: self.log_net_send,
+            receives: self.log_net_recv,
+        };
+        let keys = if self.workload.id == "lin-kv" { trial.clients / (2 * program.nodes) } else { 10 };
+        let source = self.workload.source_of_maelstrom(KeyUse {
+            keys: self.key_count.unwrap_or(keys as u64),
+            max_steps: self.max_txn_length,
+            max_writes: self.max_writes_per_key,
+        });
+        let guarantee =
+            Guarantee::Properties { model: self.workload.model.to_owned(), properties: options.properties.clone() };
+        let test = ClusterTest { command: VERB, ..ClusterTest::new(trial.clone(), self.workload.id, guarantee) };
+        let run = match trial::record(&test, &mut cluster, source, context) {
+            Ok(run) => run,
+            Err(message) => {
+                let mut report = Report::new(VERB);
+                report.errors.push(InputError { path: cluster.name(), position: None, message });
+                return report.into();
+            }
+        };
+        let mut remarks = Vec::new();
+        if self.workload.id == "txn-rw-register" && reads_zero(&run) {
+            options.model_options.push(("initial".to_owned(), Value::Int(0)));
+            remarks.push((RemarkKind::Assumption, "registers start at 0, which the first reads return".to_owned()));
+        }
+        let (ok, all) = (run.summary.ok, run.performed.len());
+        if let Some(share) = self.availability.filter(|share| *share < 1.0 && (ok as f64 / all as f64) < *share) {
+            options.properties.push(TOTALLY_AVAILABLE.to_owned());
+            let text = format!("{ok} of {all} operations succeeded, which is less than --availability {share}");
+            remarks.push((RemarkKind::Warning, text));
+        }
+        let mut report = trial::check(&test.checked_by(options.into()), run, context);
+        let history = trial.out.join(crate::harness::HISTORY_FILE).display().to_string();
+        remarks.into_iter().for_each(|(kind, text)| report.remark(&history, kind, [text]));
+        report
+    }
+}
+
+/// Its counterexample shows the operations that did not succeed, also if a lower share was asked for and missed.
+const TOTALLY_AVAILABLE: &str = "totally-available";
+
+/// Whether a transaction has read 0, which none writes. Maelstrom accepts it for an unwritten key, as a map in Go gives it.
+fn reads_zero(run: &Conducted) -> bool {
+    let outputs = run.performed.iter().filter_map(|of| match &of.outcome {
+        Response::Ok(output) => output.as_list(),
+        _ => None,
+    });
+    outputs.flatten().any(|step| step.as_list().and_then(<[Value]>::last) == Some(&Value::Int(0)))
+}
