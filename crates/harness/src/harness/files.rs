@@ -1,6 +1,7 @@
 //! `history.jsonl` and `faults.json` of a run. Their times are nanoseconds since its start.
 
 use super::clients::Recorded;
+use super::inventory::NodesFolder;
 use crate::formats::json_text;
 use crate::node::Response;
 use crate::outcome::{FaultWindow, Unknown};
@@ -8,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, BufWriter, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// The name of a run's history in its folder.
 pub const HISTORY_FILE: &str = "history.jsonl";
@@ -31,6 +32,9 @@ pub struct RunManifest {
     pub workload: String,
     /// The model of the operations, if they all have the same.
     pub model: Option<String>,
+    /// The options of that model, each with its value as JSON text.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub model_options: Vec<(String, String)>,
     /// The properties that the run was checked for, if they apply to all operations.
     pub properties: Vec<String>,
     /// The seed of the operations and the faults.
@@ -108,15 +112,12 @@ fn require_own(folder: &Path) -> io::Result<()> {
 }
 
 /// Empties a claimed folder of the files of an earlier run. Returns the folder for the nodes.
-pub(super) fn prepare(folder: &Path, manifest: &RunManifest) -> io::Result<PathBuf> {
+pub(super) fn prepare(folder: &Path, manifest: &RunManifest) -> io::Result<NodesFolder> {
     require_own(folder)?;
-    let nodes = folder.join(NODES_FOLDER);
-    if nodes.exists() {
-        fs::remove_dir_all(&nodes)?;
-    }
+    let earlier = RunManifest::read(&folder.join(MANIFEST_FILE)).unwrap_or_default();
+    let nodes = NodesFolder::renew(folder.join(NODES_FOLDER), &earlier.nodes)?;
     manifest.write(folder)?;
     fs::write(folder.join(HISTORY_FILE), "")?;
-    fs::create_dir(&nodes)?;
     Ok(nodes)
 }
 
