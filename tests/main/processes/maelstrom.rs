@@ -113,6 +113,26 @@ time.sleep(60)
 }
 
 #[test]
+fn unwritten_keys_may_be_read_as_zero_also_when_the_folder_is_checked_again() {
+    let script = r#"
+import json, sys
+values = {}
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    for step in body.get("txn", []): values[step[1]] = step[2] = step[2] or values.get(step[1], 0)
+    body |= {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    print(json.dumps(message | {"src": message["dest"], "dest": message["src"]}), flush=True)
+"#;
+    let home = folder("maelstrom-zero");
+    let options =
+        "-w txn-rw-register --node-count 1 --time-limit 0.5 --rate 200 --consistency-models serializable --out o";
+    assert_eq!(verdicts(&finish(test(&home, options, r#"python3 -c "$1""#).arg(script), 0)), ["serializable holds"]);
+    let mut again = Command::new(env!("CARGO_BIN_EXE_causet"));
+    let again = finish(again.args(["check", "--report", "json"]).arg(home.join("o/history.jsonl")), 0);
+    assert!(again["remarks"].to_string().contains("initial=0"), "{again}");
+}
+
+#[test]
 fn ids_may_have_more_than_64_bits() {
     let script = constant(r#""id":1000000000000000000000000'$msg_id'"#);
     finish(&mut test(&folder("maelstrom-ids"), "-w unique-ids --nodes n1 --time-limit 0.5 --rate 100", &script), 0);

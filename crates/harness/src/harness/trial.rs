@@ -107,6 +107,17 @@ pub struct Conducted {
     pub claim: Arc<std::fs::File>,
 }
 
+impl TrialPlan {
+    /// Changes the manifest of the run that has just ended, if its history has decided how it is checked.
+    #[doc(hidden)]
+    pub fn amend_manifest(&self, change: impl FnOnce(&mut RunManifest)) -> Result<(), String> {
+        let manifest = RunManifest::beside(&self.out.join(HISTORY_FILE));
+        let mut manifest = manifest.ok_or_else(|| format!("{}: {MANIFEST_FILE} is gone", self.out.display()))??;
+        change(&mut manifest);
+        manifest.write(&self.out).map_err(|error| format!("{}: {error}", self.out.display()))
+    }
+}
+
 /// What the threads of a run share.
 pub(super) struct Stage<'a> {
     pub cluster: &'a dyn ClusterUnderTest,

@@ -5,6 +5,7 @@ mod store;
 use super::trial;
 use crate::cli::args::{Global, Reporting};
 use crate::cli::limits;
+use crate::formats::json_text;
 use crate::harness::workloads::{self, KeyUse, StandardWorkload};
 use crate::harness::{ClusterUnderTest, Conducted, Disruption, TrialPlan};
 use crate::maelstrom::{LatencyDistribution, MaelstromCluster, NodeProgram, NodeWatch, Topology};
@@ -328,7 +329,7 @@ impl Arguments {
         let guarantee =
             Guarantee::Properties { model: self.workload.model.to_owned(), properties: options.properties.clone() };
         let test = ClusterTest { command: VERB, ..ClusterTest::new(trial.clone(), self.workload.id, guarantee) };
-        let run = match trial::record(&test, &mut cluster, source, context) {
+        let mut run = match trial::record(&test, &mut cluster, source, context) {
             Ok(run) => run,
             Err(message) => {
                 let mut report = Report::new(VERB);
@@ -347,6 +348,13 @@ impl Arguments {
             let text = format!("{ok} of {all} operations succeeded, which is less than --availability {share}");
             remarks.push((RemarkKind::Warning, text));
         }
+        // So that `causet check` and `causet why` come to the same verdict.
+        let amended = trial.amend_manifest(|manifest| {
+            manifest.properties.clone_from(&options.properties);
+            let pairs = options.model_options.iter();
+            manifest.model_options = pairs.map(|(name, value)| (name.clone(), json_text(value))).collect();
+        });
+        run.failures.extend(amended.err());
         let mut report = trial::check(&test.checked_by(options.into()), run, context);
         let history = trial.out.join(crate::harness::HISTORY_FILE).display().to_string();
         remarks.into_iter().for_each(|(kind, text)| report.remark(&history, kind, [text]));
