@@ -81,7 +81,10 @@ fn probe_and_psql_agree_on_a_connection_string() {
     assert_eq!(level.id(), "serializable");
     // Only `localhost` and loopback addresses are known to be this machine.
     let warnings = |parameters: &str| open(&app(parameters)).unwrap().warnings().concat();
-    assert!(warnings("host=LOCALHOST&sslmode=require").contains("is not verified"));
+    assert!(warnings("host=LOCALHOST&sslmode=prefer").contains("is not verified"));
+    for verified in ["host=LOCALHOST", "host=LOCALHOST&sslmode=require"] {
+        assert!(open(&app(verified)).err().is_some_and(|error| error.contains("UnknownIssuer")), "{verified}");
+    }
     assert_eq!(warnings(&format!("host=LOCALHOST&sslmode=verify-full&sslrootcert={issuer}")) + &warnings(""), "");
 
     // The environment fills in what the string lacks, and one server under two names counts once.

@@ -190,9 +190,8 @@ impl DatabaseUrl {
 
     /// Whether another machine could pose as the server, although the URL does not turn TLS off.
     pub(super) fn is_unverified(&self) -> bool {
-        let is_local = self.address.map_or_else(|| is_loopback(&self.host), |address| address.is_loopback());
         let is_lax = |tls: &Certificates| tls.trust == Trust::Anyone || self.postgres.fallback != Fallback::Never;
-        !is_local && self.tls.as_ref().is_some_and(is_lax)
+        !is_local(&self.host, self.address) && self.tls.as_ref().is_some_and(is_lax)
     }
 
     /// Another server with the same login.
@@ -210,6 +209,11 @@ impl DatabaseUrl {
 /// The text without percent-encoding; `None` if it is empty.
 pub(super) fn decoded(text: &str) -> Option<String> {
     Some(percent_decode_str(text).decode_utf8_lossy().into_owned()).filter(|text| !text.is_empty())
+}
+
+/// Whether a host, which may have a given address, is known to be this machine.
+pub(super) fn is_local(host: &str, address: Option<IpAddr>) -> bool {
+    address.map_or_else(|| is_loopback(host) || is_socket_folder(host), |address| address.is_loopback())
 }
 
 fn is_loopback(host: &str) -> bool {

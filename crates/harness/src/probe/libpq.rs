@@ -147,7 +147,7 @@ impl Settings {
     }
 
     /// `default_roots` is the file that libpq trusts without `sslrootcert`, if it exists.
-    fn tls(&self, default_roots: Option<&str>) -> Result<(Option<Certificates>, Fallback), String> {
+    fn tls(&self, default_roots: Option<&str>, is_local: bool) -> Result<(Option<Certificates>, Fallback), String> {
         let (roots, mode) = (self.get("sslrootcert"), self.get("sslmode"));
         let has_files = roots.is_some() || self.get("sslcert").is_some();
         let roots = roots.or(default_roots.filter(|_| mode != Some("disable")));
@@ -160,6 +160,8 @@ impl Settings {
             Some("disable") => return Ok((None, Fallback::Never)),
             // Whoever names certificates expects them to protect the connection.
             None if has_files => (Trust::IssuerAndNameOrPinned, Fallback::Never),
+            // Unlike libpq's, these two never send a password to a machine that has not proved its name.
+            None | Some("require") if !is_local => (Trust::IssuerAndNameOrPinned, Fallback::Never),
             None | Some("prefer") => (if_named, Fallback::ToPlain),
             Some("allow") => (if_named, Fallback::ToTls),
             Some("require") => (if_named, Fallback::Never),
@@ -204,12 +206,12 @@ pub(super) fn servers(
 ) -> Result<Vec<DatabaseUrl>, String> {
     let settings = Settings::new(given, password, variable)?;
     let default_roots = variable("HOME").map(|home| format!("{home}/.postgresql/root.crt"));
-    let (tls, fallback) = settings.tls(default_roots.as_deref().filter(|path| Path::new(path).is_file()))?;
+    let default_roots = default_roots.as_deref().filter(|path| Path::new(path).is_file());
     let owned = |keyword: &str| settings.get(keyword).map(str::to_owned);
     let postgres = PostgresSettings {
         options: owned("options"),
         application_name: owned("application_name").or_else(|| owned("fallback_application_name")),
-        fallback,
+        fallback: Fallback::Never,
         target: settings.target()?,
     };
     let (hosts, addresses, ports) = (settings.list("host"), settings.list("hostaddr"), settings.list("port"));
@@ -229,10 +231,11 @@ pub(super) fn servers(
         // libpq's default is a folder that was chosen when it was compiled.
         let host = item(&hosts).or_else(|| item(&addresses));
         let host = host.ok_or("name a host, or the folder of the server's socket, as in host=/var/run/postgresql")?;
+        let (tls, fallback) = settings.tls(default_roots, address::is_local(&host, address))?;
         Ok(DatabaseUrl {
             product: Product::Postgres,
             // As in libpq, a socket has no TLS.
-            tls: tls.clone().filter(|_| address.is_some() || !address::is_socket_folder(&host)),
+            tls: tls.filter(|_| address.is_some() || !address::is_socket_folder(&host)),
             host,
             address,
             port,
@@ -241,7 +244,7 @@ pub(super) fn servers(
             database: owned("dbname"),
             master: None,
             connect_timeout: settings.connect_timeout()?,
-            postgres: postgres.clone(),
+            postgres: PostgresSettings { fallback, ..postgres.clone() },
         })
     };
     (0..count).map(server).collect()
