@@ -15,6 +15,9 @@ use std::time::Duration;
 const MAX_LINE_BYTES: usize = 64 << 20;
 /// Lines that wait for a node are written together, up to about the capacity of a pipe.
 const BATCH_BYTES: usize = 64 << 10;
+/// Only in these first lines of a node must the newline come soon. Later an overloaded node may stall for seconds before
+/// it, and a newline that is really missing shows when the next message follows.
+const TIMED_LINES: u64 = 4;
 
 /// What is shown while the nodes run.
 #[doc(hidden)]
@@ -102,7 +105,9 @@ impl Network {
             bytes.clear();
             read_line(&mut output, &mut bytes, |begun| {
                 let begun = (excerpt(&String::from_utf8_lossy(begun)), self.surroundings.clock.elapsed());
-                if let Some(inbox) = lock(&self.router).inbox(node, incarnation) {
+                if number <= TIMED_LINES
+                    && let Some(inbox) = lock(&self.router).inbox(node, incarnation)
+                {
                     inbox.unterminated = Some(begun);
                 }
             });
