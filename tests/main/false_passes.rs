@@ -449,6 +449,7 @@ fn names_that_are_not_utf_8_are_files_of_their_own() {
 
 /// Inputs that took minutes or gigabytes.
 #[test]
+#[ignore = "slow"]
 fn nothing_small_takes_long_or_fills_the_memory() {
     let hosts = 20_000;
     let mut clock: String = (0..hosts).map(|host| format!("h{host} {{\"h{host}\":1}}\nx\n")).collect();

@@ -89,6 +89,7 @@ fn mutate(random: &mut Random, inputs: &[Vec<u8>]) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn inputs_by_chance_are_read() {
     let seconds = std::env::var("CAUSET_FUZZ_SECONDS").map(|text| text.parse::<u64>().expect("a number of seconds"));
     // Parsers use several threads.

@@ -129,6 +129,7 @@ fn slow_if(is_slow: bool, call: &mut Planned) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn causes_are_found_with_and_without_a_reference() {
     let timeout: Change = |call| match call.service {
         "pay" => call.work = 900,

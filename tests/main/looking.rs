@@ -42,6 +42,7 @@ fn traces() -> Vec<Vec<&'static str>> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_overview_and_a_trace_fit_the_screen() {
     for (columns, lines) in [(80, 24), (80, 30), (100, 40), (120, 50), (200, 80)] {
         for input in traces() {

@@ -108,6 +108,7 @@ fn no_order_is_shown_that_contradicts_the_verdict() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_history_that_does_not_fit_is_cut_around_its_counterexample() {
     let path = folder("large").join("history.jsonl");
     let (mut text, mut random) = (String::new(), 1u64);

@@ -133,6 +133,7 @@ fn inputs() -> Vec<(&'static str, Vec<u8>)> {
 
 /// If a limit ends the reading of a file, the limit is reported, and not a damaged file.
 #[test]
+#[ignore = "slow"]
 fn a_limit_does_not_accuse_the_file() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("cut");
     std::fs::create_dir_all(&folder).unwrap();

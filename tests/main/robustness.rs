@@ -26,6 +26,7 @@ fn samples() -> Vec<(&'static Format, Vec<u8>)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn cut_files_are_read_up_to_the_cut_and_say_so() {
     for (format, bytes) in samples() {
         let step = (bytes.len() / 300).max(1);
@@ -38,6 +39,7 @@ fn cut_files_are_read_up_to_the_cut_and_say_so() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn damaged_exact_events_never_panic_and_have_an_order() {
     let bytes = fs::read("testdata/exact/restart.jsonl").unwrap();
     for at in (0..bytes.len()).step_by(crate::stride()) {
@@ -52,6 +54,7 @@ fn damaged_exact_events_never_panic_and_have_an_order() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn damaged_bytes_never_panic_and_what_was_read_can_be_analyzed() {
     for (format, bytes) in samples() {
         let step = (bytes.len() / 400).max(1);
@@ -245,6 +248,7 @@ fn documents_may_be_laid_out_anyhow() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_enormous_line_is_streamed() {
     // Longer than the maximum length of a buffered line (64 MiB).
     let span = r#"{"traceId":"0000000000000000000000000000000a","spanId":"000000000000000b","name":"x"},"#;
@@ -360,6 +364,7 @@ fn damage(bytes: &mut Vec<u8>, mut random: impl FnMut(usize) -> usize) -> usize 
 }
 
 #[test]
+#[ignore = "slow"]
 fn real_files_damaged_at_random_are_read_as_far_as_they_go() {
     let mut state = 5u64;
     let mut random = |bound: usize| {

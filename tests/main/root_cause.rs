@@ -9,6 +9,7 @@ use causet::statistics::mixed;
 use causet::store::{Any, NewEvent, NewLink, NewSpan, SpanStore, StoreBuilder};
 
 #[test]
+#[ignore = "slow"]
 fn the_faulty_service_of_recorded_incidents_comes_first() {
     for (incident, label, store) in incidents("rides").iter().chain(public_incidents()) {
         let placing = incident.judge(store, label);

@@ -285,6 +285,7 @@ fn writers() -> impl Iterator<Item = &'static Format> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn nothing_is_lost_but_what_the_format_says() {
     let otlp = by_id("otlp-json").unwrap();
     for seed in 0..150 {

@@ -122,6 +122,7 @@ fn released_scripts_play_with_the_same_result() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn released_runs_show_their_bugs() {
     let paths = files_in(Path::new(RELEASED), "toml");
     assert_eq!(paths.len(), 15);

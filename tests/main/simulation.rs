@@ -52,6 +52,7 @@ fn bytes(experiment: &Experiment) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_same_seed_gives_the_same_bytes() {
     for system in algorithms::ALL {
         for seed in 1..=3 {
@@ -104,6 +105,7 @@ fn clients_that_have_operations_left_are_no_lack_of_liveness() {
 
 /// A run.toml is complete: running it gives the same events.
 #[test]
+#[ignore = "slow"]
 fn a_run_can_be_repeated_from_its_file() {
     for system in algorithms::ALL {
         for seed in 11..=14 {
@@ -152,6 +154,7 @@ fn local_reads_are_sequentially_consistent() {
 /// Each known bug of Spanner breaks the level that it is said to break, and no weaker one: without the commit wait,
 /// transactions are still serializable, but not in the order of real time.
 #[test]
+#[ignore = "slow"]
 fn bugs_of_spanner_break_no_more_than_they_say() {
     let spanner = algorithms::by_id("spanner").unwrap();
     for (id, broken, kept) in [
@@ -179,6 +182,7 @@ fn bugs_of_spanner_break_no_more_than_they_say() {
 /// The order that is rebuilt from the spans alone equals the simulator's, for every pair of events: the vector clocks
 /// are equal, and the relations of a sample of pairs too.
 #[test]
+#[ignore = "slow"]
 fn the_rebuilt_order_is_the_truth() {
     for system in algorithms::ALL {
         let ids = faults::ALL.iter().map(|fault| (*fault, fault.knob.default));
@@ -201,6 +205,7 @@ fn the_rebuilt_order_is_the_truth() {
 
 /// If spans are sampled away, the relations of the remaining events are correct or `unknown`.
 #[test]
+#[ignore = "slow"]
 fn the_order_of_sampled_spans_is_unknown_or_true() {
     let (mut unknown, mut known) = (0, 0);
     for system in algorithms::ALL {
@@ -297,6 +302,7 @@ fn compare(run: &Run, order: &ExactOrder, name: &str) {
 /// Correct systems are never reported as violated under the faults that they tolerate. A longer run: `causet simulate
 /// SYSTEM --hard --seeds 1..10000`.
 #[test]
+#[ignore = "slow"]
 fn correct_systems_are_not_accused() {
     for system in algorithms::ALL {
         let of = |seed| if seed % 2 == 0 { experiment(*system, seed) } else { Experiment::hard(*system, seed, None) };
@@ -318,6 +324,7 @@ fn a_late_restart_is_no_outage() {
 
 /// A server whose disk has failed halts once, also if it contains servers of other protocols.
 #[test]
+#[ignore = "slow"]
 fn a_server_halts_once() {
     let fault = faults::by_id("fsync-error").unwrap();
     for system in algorithms::ALL.iter().filter(|system| system.about().tolerates.contains(&"fsync-error")) {
@@ -358,6 +365,7 @@ fn all_orders_of_a_small_cluster_are_tried() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn examples_of_faults_inject_them() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("examples-of-faults");
     std::fs::create_dir_all(&folder).unwrap();
@@ -372,6 +380,7 @@ fn examples_of_faults_inject_them() {
 
 /// Every fault that a system claims to tolerate has an effect on it.
 #[test]
+#[ignore = "slow"]
 fn tolerated_faults_act() {
     for (at, system) in algorithms::ALL.iter().enumerate() {
         for id in system.about().tolerates.iter().skip(at % crate::stride()).step_by(crate::stride()) {

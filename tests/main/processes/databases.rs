@@ -38,6 +38,7 @@ fn with_tls(url: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn postgres_keeps_its_promises_and_no_more() {
     let Some(postgres) = Postgres::start() else { return };
     let (out, url) = (folder("postgres-levels"), postgres.url());

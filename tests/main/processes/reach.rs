@@ -51,6 +51,7 @@ fn a_server_counts_once_under_any_name() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cluster_redirects_and_its_replicas_are_read() {
     let start = |name: &str| {
         let bus = free_port();

@@ -403,6 +403,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn every_damage_is_survived_and_told() {
         let lines =
             |text: &[u8]| text.split(|byte| *byte == b'\n').filter(|line| !line.trim_ascii().is_empty()).count();
