@@ -1,6 +1,6 @@
 //! Reads the fuzzing corpus, and inputs that are made of it by chance. `fuzz/README.md` says how the corpus grows.
 //!
-//! `CAUSET_FUZZ_SECONDS=900 cargo test --test main -- fuzzing` spends so much CPU time on all parsers together.
+//! `CAUSET_FUZZ_SECONDS=900 cargo test --test main -- --include-ignored fuzzing` spends so much CPU time on all parsers together.
 
 use cpu_time::ProcessTime;
 use rayon::prelude::*;

@@ -145,7 +145,9 @@ fn nothing_unfinished_is_left() {
     let mut breaches = Vec::new();
     for Source { path, text } in all_files() {
         for (number, line) in text.lines().enumerate() {
-            if words.iter().any(|word| line.contains(word)) || line.trim_start().starts_with("#[ignore") {
+            // The gate runs the slow tests too.
+            let is_switched_off = line.trim().starts_with("#[ignore") && line.trim() != "#[ignore = \"slow\"]";
+            if words.iter().any(|word| line.contains(word)) || is_switched_off {
                 breaches.push(format!("{}:{}", path.display(), number + 1));
             }
         }

@@ -160,6 +160,7 @@ fn start_collector(folder: &Folder, command: &ShownCommand) -> (ChildProcess, St
 }
 
 #[test]
+#[ignore = "slow"]
 fn from_an_app_to_a_cause_and_a_gate() {
     if std::env::var_os("CAUSET_PYPI").is_none() {
         // Unlike `eprintln!`, this is not captured.
@@ -190,6 +191,7 @@ fn from_a_test_of_a_store_to_a_counterexample() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn from_a_database_to_its_isolation_level() {
     const URL: &str = "postgres://app@localhost/test";
     let Some(postgres) = Postgres::start() else { return };

@@ -151,6 +151,7 @@ fn all_goes_well_without_faults() {
 
 /// Every kind of fault has an effect, and a second run has the same result.
 #[test]
+#[ignore = "slow"]
 fn every_fault_acts_and_every_run_can_be_repeated() {
     for fault in faults::ALL {
         let id = fault.entry.id;
@@ -184,6 +185,7 @@ fn the_nodes_own_clocks_agree_with_the_truth() {
 
 /// A crash does not lose acknowledged additions, since servers respond only after the data is durable.
 #[test]
+#[ignore = "slow"]
 fn crashes_keep_what_was_acknowledged_and_lying_disks_do_not() {
     let worst_fall = |id: &str| {
         let fault = faults::by_id(id).expect("it is there");

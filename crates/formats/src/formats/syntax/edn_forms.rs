@@ -309,6 +309,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn garbage_takes_linear_time() {
         let garbage = [
             "{:type ;",

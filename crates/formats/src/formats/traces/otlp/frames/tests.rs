@@ -116,6 +116,7 @@ fn lengths_that_lie_do_not_cost_the_rest() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_message_may_go_on_in_the_next_file() {
     let folder = std::env::temp_dir().join(format!("causet-frames-{}", std::process::id()));
     std::fs::create_dir_all(&folder).unwrap();

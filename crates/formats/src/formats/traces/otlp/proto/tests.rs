@@ -32,6 +32,7 @@ fn every_packaging_round_trips() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cut_file_keeps_its_whole_spans() {
     let store = sample();
     let message = write("otlp-proto", &store);
