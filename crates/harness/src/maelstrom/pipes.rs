@@ -19,13 +19,14 @@ const BATCH_BYTES: usize = 64 << 10;
 /// it, and a newline that is really missing shows when the next message follows.
 const TIMED_LINES: u64 = 4;
 
+type Printer = dyn Fn(&str) + Send;
+
 /// What is shown while the nodes run.
 #[doc(hidden)]
 #[derive(Clone, Default)]
 pub struct NodeWatch {
     /// Gets each line.
-    #[expect(clippy::type_complexity, reason = "a callback that threads share")]
-    pub printer: Option<Arc<Mutex<dyn Fn(&str) + Send>>>,
+    pub printer: Option<Arc<Mutex<Printer>>>,
     /// The standard error of the nodes.
     pub logs: bool,
     /// Each message when it is sent.
