@@ -165,7 +165,8 @@ pub(super) fn is_put(function: &str) -> bool {
 /// Whether null as the result of a change says something about its key.
 #[inline]
 pub(super) fn null_is_answer(function: &str) -> bool {
-    !matches!(function, "put" | "write" | "get" | "read")
+    // The commonest names are spared the comparisons.
+    !matches!(function, "put" | "write" | "get" | "read" | "enqueue" | "dequeue" | "push" | "pop" | "txn")
         && EXCHANGES.iter().chain(&["setnx"]).any(|name| same_name(name, function))
 }
 
