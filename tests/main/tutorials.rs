@@ -43,7 +43,7 @@ fn steps(page: &str) -> Vec<Step> {
                 |sign| block.iter().filter_map(|line| Some(format!("{}\n", line.strip_prefix(sign)?))).collect();
             match language {
                 "console" => {
-                    steps.extend(block.chunk_by(|_, next| !next.starts_with("$ ")).map(command).map(Step::Run))
+                    steps.extend(block.chunk_by(|_, next| !next.starts_with("$ ")).map(command).map(Step::Run));
                 }
                 "diff" => steps.push(Step::Edit { old: marked('-'), new: marked('+') }),
                 "text" => {}

@@ -178,7 +178,7 @@ impl Drop for Temporary {
 pub(super) fn repair(folder: &Path, name: StoreName, context: &Context) -> io::Result<StoreName> {
     let path = folder.join(name.file_name());
     let mut records = Records::new(File::open(&path)?, 0);
-    while let Some(piece) = records.next()? {
+    while let Some(piece) = records.next_piece()? {
         let Some(reason) = piece.reason() else { continue };
         if piece.fault == Some(Fault::Unfinished) {
             let file = OpenOptions::new().write(true).open(&path)?;

@@ -133,6 +133,34 @@ for message in map(json.loads, sys.stdin):
 }
 
 #[test]
+fn a_pass_names_the_nodes_and_flags_that_did_nothing() {
+    let script = r#"
+import json, sys
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    refuses = message["dest"] == "n1" and body["type"] == "echo"
+    body |= {"type": "error", "code": 11} if refuses else {"type": body["type"] + "_ok"}
+    body["in_reply_to"] = body["msg_id"]
+    print(json.dumps(message | {"src": message["dest"], "dest": message["src"]}), flush=True)
+"#;
+    let options = "-w echo --node-count 2 --time-limit 0.5 --rate 200 --max-txn-length 9 --nemesis-interval 1";
+    let report = finish(test(&folder("maelstrom-idle"), options, r#"python3 -c "$1""#).arg(script), 0);
+    let remarks = report["remarks"].to_string();
+    for part in ["no operation succeeded at n1,", "--max-txn-length has no effect", "--nemesis-interval has no effect"]
+    {
+        assert!(remarks.contains(part), "{remarks}");
+    }
+}
+
+#[test]
+fn a_page_that_no_test_wrote_is_kept() {
+    let home = folder("maelstrom-page");
+    fs::write(home.join("report.html"), "mine").unwrap();
+    let output = test(&home, "-w echo --out .", "true").output().unwrap();
+    assert_eq!((output.status.code(), &*fs::read_to_string(home.join("report.html")).unwrap()), (Some(2), "mine"));
+}
+
+#[test]
 fn ids_may_have_more_than_64_bits() {
     let script = constant(r#""id":1000000000000000000000000'$msg_id'"#);
     finish(&mut test(&folder("maelstrom-ids"), "-w unique-ids --nodes n1 --time-limit 0.5 --rate 100", &script), 0);

@@ -210,6 +210,15 @@ impl<'a> Evidence<'a> {
             caveats.extend(counts.into_iter().find(|(ok, needed, _)| ok < needed).map(|(ok, _, when)| {
                 format!("few operations succeeded{when}: {ok}; a higher --rate or --time-limit tests more")
             }));
+            let successes = self.by_server(|outcome| matches!(outcome, Response::Ok(_)));
+            let idle: Vec<&str> =
+                self.nodes.iter().zip(successes).filter(|(_, ok)| *ok == 0).map(|of| &**of.0).collect();
+            if !idle.is_empty() {
+                caveats.push(format!(
+                    "no operation succeeded at {}, so the pass says nothing of what they answer",
+                    idle.join(", ")
+                ));
+            }
         }
         caveats
     }

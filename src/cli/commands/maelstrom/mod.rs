@@ -22,6 +22,9 @@ const VERB: &str = "maelstrom";
 const MAX_NODES: usize = 200;
 const MAX_CLIENTS: usize = 2000;
 const DEFAULT_NODES: usize = 5;
+const MAX_TXN_LENGTH: u64 = 4;
+const MAX_WRITES: u64 = 16;
+const NEMESIS_INTERVAL: &str = "10";
 const INIT_TIMEOUT: Duration = Duration::from_secs(10);
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// That of `lin-kv`, unless ten latencies are longer.
@@ -76,7 +79,7 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "FAULTS", value_delimiter = ',', value_parser = ["partition"])]
     nemesis: Vec<String>,
     /// Mean length of a partition, and of the time between two
-    #[arg(long, value_name = "SECONDS", default_value = "10", value_parser = seconds)]
+    #[arg(long, value_name = "SECONDS", default_value = NEMESIS_INTERVAL, value_parser = seconds)]
     nemesis_interval: Duration,
     /// Mean time that a message takes, unless it is from or to a client
     #[arg(long, value_name = "MILLIS", default_value = "0")]
@@ -97,10 +100,10 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
     key_count: Option<u64>,
     /// Most steps of a transaction
-    #[arg(long, value_name = "N", default_value = "4", value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    #[arg(long, value_name = "N", default_value_t = MAX_TXN_LENGTH, value_parser = clap::value_parser!(u64).range(1..=10_000))]
     max_txn_length: u64,
     /// Most writes to a key, in transactions and in kafka
-    #[arg(long, value_name = "N", default_value = "16", value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long, value_name = "N", default_value_t = MAX_WRITES, value_parser = clap::value_parser!(u64).range(1..))]
     max_writes_per_key: u64,
     /// Print what the nodes write to standard error
     #[arg(long)]
@@ -289,12 +292,20 @@ impl Arguments {
             (self.topology.is_some() && workload.id != "broadcast", "--topology"),
             (!self.consistency_models.is_empty() && !self.has_transactions(), "--consistency-models"),
             (self.key_count.is_some() && workload.keys == 0, "--key-count"),
+            (self.max_txn_length != MAX_TXN_LENGTH && !self.has_transactions(), "--max-txn-length"),
+            (
+                self.max_writes_per_key != MAX_WRITES && !self.has_transactions() && workload.id != "kafka",
+                "--max-writes-per-key",
+            ),
         ];
         let idle = idle.into_iter().filter(|(is_idle, _)| *is_idle);
         let mut warnings: Vec<String> =
             idle.map(|(_, flag)| format!("{flag} has no effect on the workload {}", workload.id)).collect();
         if !self.nemesis.is_empty() && nodes == 1 {
             warnings.push("--nemesis has no effect on one node".to_owned());
+        }
+        if self.nemesis.is_empty() && seconds(NEMESIS_INTERVAL) != Ok(self.nemesis_interval) {
+            warnings.push("--nemesis-interval has no effect without --nemesis".to_owned());
         }
         if self.inherited != JepsenArguments::default() {
             warnings.push("the options for SSH, --leave-db-running and --logging-json have no effect".to_owned());

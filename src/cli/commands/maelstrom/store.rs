@@ -1,7 +1,7 @@
 //! The folder `store`, which has the results of each test, and the web server that shows it.
 
 use crate::cli::output;
-use crate::harness::RunClock;
+use crate::harness::{HISTORY_FILE, RunClock, RunManifest};
 use crate::report::moment;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -33,6 +33,12 @@ pub(super) fn folder(given: Option<&Path>, workload: &str) -> Result<PathBuf, St
     let name = format!("{time}.{:03}Z", now_ns / 1_000_000 % 1000);
     let (store, inside) = (Path::new(STORE), Path::new(workload).join(&name));
     let folder = given.map_or_else(|| store.join(&inside), Path::to_owned);
+    if folder.join(PAGE).exists() && RunManifest::beside(&folder.join(HISTORY_FILE)).is_none_or(|read| read.is_err()) {
+        return Err(format!(
+            "{}: `{PAGE}` is not from an earlier run; choose another folder with --out",
+            folder.display()
+        ));
+    }
     fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
     #[cfg(unix)]
     for (link, target) in [(store.join("latest"), &*inside), (store.join(workload).join("latest"), Path::new(&name))] {

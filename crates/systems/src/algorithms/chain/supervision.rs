@@ -58,7 +58,9 @@ impl Server {
         let config = &self.config;
         let me = self.setup.me;
         let silent_for = |server: &NodeId| now - self.heard.get(server).map_or(self.started, |heard| heard.at);
+        // A last member that has lost its disk waits for the joining server, which may have the only copy.
         if let Some(silent) = config.path().find(|server| *server != me && silent_for(server) > SILENCE)
+            && !self.is_lost()
             && (config.members.len() > 1 || config.members[..] != [silent])
         {
             return Some(config.without(silent));

@@ -139,6 +139,7 @@ impl Server {
         }
     }
 
+    #[expect(clippy::needless_pass_by_value, reason = "like the other systems, which move parts out of a message")]
     fn message(&mut self, from: NodeId, message: Message, out: &mut Out<'_>) {
         match message {
             Message::Request { request, key, value } => match self.chosen.get(&key) {

@@ -225,7 +225,7 @@ impl<R: Read> Records<R> {
 
     /// The next piece; `None` at the end.
     #[doc(hidden)]
-    pub fn next(&mut self) -> io::Result<Option<Piece>> {
+    pub fn next_piece(&mut self) -> io::Result<Option<Piece>> {
         if let Some(header) = self.intact(0)? {
             let (length, version) = (HEADER + header.length, header.stamp.version);
             return Ok(Some(match version {
@@ -335,7 +335,7 @@ pub(crate) fn is_converted(path: &Path) -> bool {
 pub(crate) fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let (offset, is_growing) = (source.offset(), source.is_growing);
     let mut records = Records::new(source, offset);
-    let next = || Ok(records.next()?.filter(|piece| !is_growing || piece.fault != Some(Fault::Unfinished)));
+    let next = || Ok(records.next_piece()?.filter(|piece| !is_growing || piece.fault != Some(Fault::Unfinished)));
     let decode = |piece: &Piece, into: &mut Reading| {
         if let Some(reason) = piece.reason() {
             into.skipped.push(format!("byte {}", piece.offset), reason);
@@ -358,7 +358,7 @@ mod tests {
 
     fn pieces(bytes: &[u8]) -> (Vec<Vec<u8>>, Vec<Fault>) {
         let mut records = Records::new(bytes, 0);
-        let pieces: Vec<Piece> = std::iter::from_fn(|| records.next().unwrap()).collect();
+        let pieces: Vec<Piece> = std::iter::from_fn(|| records.next_piece().unwrap()).collect();
         assert_eq!(pieces.iter().map(|piece| piece.length).sum::<u64>(), bytes.len() as u64);
         let faults = pieces.iter().filter_map(|piece| piece.fault).collect();
         (pieces.into_iter().map(|piece| piece.message).filter(|message| !message.is_empty()).collect(), faults)
