@@ -144,11 +144,23 @@ for message in map(json.loads, sys.stdin):
     print(json.dumps(message | {"src": message["dest"], "dest": message["src"]}), flush=True)
 "#;
     let options = "-w echo --node-count 2 --time-limit 0.5 --rate 200 --max-txn-length 9 --nemesis-interval 1";
-    let report = finish(test(&folder("maelstrom-idle"), options, r#"python3 -c "$1""#).arg(script), 0);
-    let remarks = report["remarks"].to_string();
+    let output = test(&folder("maelstrom-idle"), options, r#"python3 -c "$1""#).arg(script).output().unwrap();
+    let said = format!("{}{}", super::report(&output, 0)["remarks"], String::from_utf8_lossy(&output.stderr));
     for part in ["no operation succeeded at n1,", "--max-txn-length has no effect", "--nemesis-interval has no effect"]
     {
-        assert!(remarks.contains(part), "{remarks}");
+        assert!(said.contains(part), "{said}");
+    }
+}
+
+#[test]
+fn a_node_that_does_not_start_gets_a_hint() {
+    let home = folder("maelstrom-start");
+    fs::write(home.join("node"), "").unwrap();
+    for (program, hint) in [("./node", "chmod +x"), ("python3 node", "its arguments follow")] {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+        let report =
+            finish(command.current_dir(&home).args(["maelstrom", "test", "--report", "json", "--bin", program]), 2);
+        assert!(report["errors"].to_string().contains(hint), "{report}");
     }
 }
 

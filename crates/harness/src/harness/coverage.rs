@@ -21,6 +21,8 @@ const HOPELESS_OPERATIONS: usize = 50;
 const MIN_STALL: Duration = Duration::from_millis(500);
 const MIN_STALL_OPERATIONS: u32 = 10;
 const MAX_STALLED_PERCENT: u64 = 75;
+/// How long a correct cluster may need for an election, or a client for its timeout.
+const RECOVERY: Duration = Duration::from_secs(6);
 
 /// Why a run proves too little.
 pub(super) struct Shortfall {
@@ -144,6 +146,10 @@ impl<'a> Evidence<'a> {
         gaps.filter(|gap| *gap >= MIN_STALL.max(normal).as_nanos() as u64).sum()
     }
 
+    fn stalled_percent(&self) -> u64 {
+        100 * self.stalled_ns() / (self.planned_ns.1 - self.planned_ns.0).max(1)
+    }
+
     fn fault_kinds(&self) -> impl Iterator<Item = &'static str> {
         let command = self.trial.fault_command.as_ref().map(|_| COMMAND);
         self.trial.faults.iter().map(|fault| fault.id()).chain(command)
@@ -176,7 +182,10 @@ impl<'a> Evidence<'a> {
     /// The first reason why this proves too little. `contacts`: see [`super::ClusterUnderTest::contact`].
     fn shortfall(&self, contacts: &[Option<Result<(), String>>]) -> Option<Shortfall> {
         if self.trial.follows_jepsen {
-            return self.stall().map(|text| Shortfall { text, is_curable: false });
+            return self
+                .stall()
+                .or_else(|| self.stall_between_faults())
+                .map(|text| Shortfall { text, is_curable: false });
         }
         let lasting = self.unreachable(contacts).or_else(|| self.stall()).or_else(|| self.idle_fault());
         let curable = || {
@@ -210,6 +219,9 @@ impl<'a> Evidence<'a> {
             caveats.extend(counts.into_iter().find(|(ok, needed, _)| ok < needed).map(|(ok, _, when)| {
                 format!("few operations succeeded{when}: {ok}; a higher --rate or --time-limit tests more")
             }));
+            if self.stalled_percent() > MAX_STALLED_PERCENT {
+                caveats.push(format!("no operation succeeded for {} % of --time-limit", self.stalled_percent()));
+            }
             let successes = self.by_server(|outcome| matches!(outcome, Response::Ok(_)));
             let idle: Vec<&str> =
                 self.nodes.iter().zip(successes).filter(|(_, ok)| *ok == 0).map(|of| &**of.0).collect();
@@ -272,10 +284,22 @@ impl<'a> Evidence<'a> {
     fn stall(&self) -> Option<String> {
         let has_timeouts = || self.operations.iter().any(|of| of.performed.outcome == Response::Unknown);
         let is_disturbed = self.trial.faults.is_empty() && (self.trial.fault_command.is_some() || has_timeouts());
-        let percent = 100 * self.stalled_ns() / (self.planned_ns.1 - self.planned_ns.0).max(1);
+        let percent = self.stalled_percent();
         let [duration, _] = self.flags();
         (is_disturbed && percent > MAX_STALLED_PERCENT)
             .then(|| format!("no operation succeeded for {percent} % of {duration}; leave the servers time to work"))
+    }
+
+    /// A fault may stop a correct cluster, but the end of the fault must let it work again.
+    fn stall_between_faults(&self) -> Option<String> {
+        let (begin_ns, end_ns) = self.planned_ns;
+        let windows = self.fault_kinds().flat_map(|kind| self.windows_of(kind));
+        let faulty_ns: u64 = windows.map(|(_, from_ns, to_ns)| to_ns.min(end_ns).saturating_sub(from_ns)).sum();
+        // At least this much of the stall was outside of them.
+        let stalled_ns = self.stalled_ns().saturating_sub(faulty_ns);
+        let percent = 100 * stalled_ns / (end_ns - begin_ns).saturating_sub(faulty_ns).max(1);
+        (faulty_ns > 0 && percent > MAX_STALLED_PERCENT && stalled_ns > RECOVERY.as_nanos() as u64)
+            .then(|| format!("no operation succeeded for {} while no fault was active", show_duration(stalled_ns)))
     }
 
     fn idle_fault(&self) -> Option<String> {
@@ -382,6 +406,22 @@ mod tests {
         assert!(!is_too_short(&[(1000, 1000, 1000), (3000, 4000, 2000)]));
         // The first election is no failover.
         assert!(is_too_short(&[(0, 3000, 2000), (5000, 1000, 1000)]));
+    }
+
+    #[test]
+    fn a_nemesis_excuses_only_the_stall_during_its_faults() {
+        let (nodes, duration) = (["n0".to_owned()], Duration::from_secs(20));
+        let trial =
+            TrialPlan { faults: vec![Disruption::Partition], duration, follows_jepsen: true, ..TrialPlan::new("") };
+        // Operations succeed for the first second, and a partition lasts from then on.
+        let judge = |until_ms: u64| {
+            let (kind, end_ns) = ("partition".to_owned(), Some((until_ms * MS) as i64));
+            let windows = [FaultWindow { kind, nodes: nodes.to_vec(), start_ns: 1000 * MS as i64, end_ns }];
+            let operations: Vec<_> = (0..100).map(|at| write(0, at * 10 * MS, (at * 10 + 5) * MS)).collect();
+            let evidence = Evidence::new(&trial, &nodes, &operations, &windows, 0);
+            (evidence.shortfall(&[None]).is_some(), evidence.caveats().concat().contains("95 % of --time-limit"))
+        };
+        assert_eq!([judge(10_000), judge(16_000)], [(true, true), (false, true)]);
     }
 
     #[test]

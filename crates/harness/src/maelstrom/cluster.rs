@@ -26,6 +26,23 @@ const POLL: Duration = Duration::from_millis(20);
 /// How soon a client that waits for a response notices that the run has failed.
 const FAILURE_POLL: Duration = Duration::from_millis(200);
 
+/// Why a program did not start, and what usually helps.
+fn not_started(program: &std::path::Path, error: &io::Error) -> String {
+    const ENOEXEC: i32 = 8;
+    let program = program.display().to_string();
+    let hint = match error.kind() {
+        io::ErrorKind::PermissionDenied => "; `chmod +x` makes it executable",
+        io::ErrorKind::NotFound if program.contains(' ') => {
+            "; --bin takes only the program, and its arguments follow `--`"
+        }
+        _ if cfg!(unix) && error.raw_os_error() == Some(ENOEXEC) => {
+            "; a script needs a first line such as `#!/usr/bin/env python3`"
+        }
+        _ => "",
+    };
+    format!("{program}: {error}{hint}")
+}
+
 /// A program, and how its nodes are connected.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -166,7 +183,7 @@ impl MaelstromCluster {
         let mut router = self.router();
         let mut pending = Vec::new();
         for &node in nodes {
-            let mut child = self.spawn(node).map_err(|error| format!("{}: {error}", self.program.path.display()))?;
+            let mut child = self.spawn(node).map_err(|error| not_started(&self.program.path, &error))?;
             let (Some(input), Some(output)) = child.take_pipes() else { unreachable!("both are pipes") };
             let mut process = lock(&self.processes[node]);
             let incarnation = process.starts;

@@ -119,7 +119,7 @@ impl Network {
                 "" => continue,
                 line => Message::parse(line).map_err(|problem| {
                     let line = excerpt(line);
-                    format!("line {number} of {name} is no message, {problem}: {line} (logs belong on standard error)")
+                    format!("line {number} of {name} is no message, {problem}: {line} (a message is one line of JSON, and logs belong on standard error)")
                 }),
             };
             let mut router = lock(&self.router);

@@ -61,7 +61,10 @@ async fn inquire(
         let has_quorum = MemberView::are_quorum(&views);
         if !has_quorum && silent.is_empty() && heard.len() < majority(layout.members.into()) {
             let (intact, servers) = (heard.len(), layout.servers);
-            return Err(format!("--rebuild: only {intact} of {servers} servers have data, which is no majority"));
+            return Err(format!(
+                "--rebuild: only {intact} of {servers} servers have data, which is no majority, so acknowledged writes may \
+                 be on none of them; restore all folders from one backup, or empty them all"
+            ));
         }
         let is_raft = about.entry.id == "raft";
         if has_quorum || !is_raft && silent.is_empty() {
