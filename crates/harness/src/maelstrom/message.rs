@@ -30,7 +30,9 @@ impl Message {
         // A node that forwards a message may leave its `id` in it.
         let had_id = message.as_object_mut().and_then(|fields| fields.shift_remove("id")).is_some();
         let line = if had_id { message.to_string() } else { line.to_owned() };
-        let name = |field: &str| message[field].as_str().map(str::to_owned).ok_or(format!("`{field}` is not a string"));
+        let name = |field: &str| {
+            message[field].as_str().map(str::to_owned).ok_or_else(|| format!("`{field}` is not a string"))
+        };
         let (src, dest) = (name("src")?, name("dest")?);
         let body = message.get_mut("body").filter(|body| body.is_object()).ok_or("`body` is not an object")?;
         Ok(Self { src, dest, body: body.take(), line })
