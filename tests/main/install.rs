@@ -119,7 +119,7 @@ fn the_dockerfile_passes_the_release_and_its_checksum_to_the_script() {
     let (before, _) = dockerfile.split_once("bash integrations/install.sh").unwrap();
     let (_, stage) = before.rsplit_once("\nFROM ").unwrap();
     let arguments: Vec<&str> = stage.lines().filter_map(|line| line.strip_prefix("ARG ")).collect();
-    assert_eq!(arguments, ["CAUSET_RELEASES", "CAUSET_SHA256"]);
+    assert_eq!(arguments, ["CAUSET_RELEASES", "CAUSET_SHA256", "CAUSET_COMMIT"]);
 }
 
 #[test]
