@@ -4,7 +4,7 @@ use super::HistoryMapping;
 use crate::registry::suggest;
 use crate::units::size;
 
-/// How inputs are read. A [`Context`](crate::pipeline::Context) passes it to every reader.
+/// How inputs are read. A `pipeline::Context` passes it to every reader.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct ReadOptions {

@@ -205,9 +205,8 @@ impl MessageRouter {
             self.failure.get_or_insert("more than 256 MiB of messages are on their way".to_owned());
             return;
         }
-        // Messages share a wake-up if they arrive in the same millisecond, or within 2 % of the mean latency.
-        let step_ms = (self.latency.1.as_millis() / 50).max(1);
-        let arrival_ms = (self.clock.elapsed() + delay).as_micros().div_ceil(1000).next_multiple_of(step_ms) as u64;
+        // Messages that arrive in the same millisecond share one wake-up.
+        let arrival_ms = (self.clock.elapsed() + delay).as_micros().div_ceil(1000) as u64;
         let serial = self.client_messages + self.server_messages;
         self.in_flight.insert((Duration::from_millis(arrival_ms), serial), (message, sent));
     }

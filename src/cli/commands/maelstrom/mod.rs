@@ -51,8 +51,8 @@ pub(in crate::cli) struct Arguments {
     /// The program of a node
     #[arg(long, value_name = "FILE")]
     bin: PathBuf,
-    /// broadcast, echo, g-counter, g-set, kafka, lin-kv, pn-counter, txn-list-append, txn-rw-register or unique-ids
     #[arg(short, long, value_name = "NAME", default_value = "lin-kv", value_parser = workloads::by_id)]
+    #[arg(help = Vec::from_iter(workloads::ALL.iter().map(|workload| workload.id)).join(", "))]
     workload: &'static StandardWorkload,
     /// Number of nodes, named from n0; overrides --nodes [default: the five nodes n1 to n5]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=MAX_NODES as i64))]

@@ -130,7 +130,7 @@ pub fn continuation(places: &[InputPlace]) -> Vec<PathBuf> {
 ///
 /// # Errors
 /// When the input can't be opened, has an unknown format, or is damaged from the start. An archive of several files is an
-/// error too; [`pipeline::read`](crate::pipeline::read) reads those.
+/// error too; `pipeline::read` reads those.
 pub fn load(
     place: &InputPlace,
     rest: &[PathBuf],
