@@ -145,7 +145,7 @@ fn nothing_unfinished_is_left() {
     let mut breaches = Vec::new();
     for Source { path, text } in all_files() {
         for (number, line) in text.lines().enumerate() {
-            // The gate runs the slow tests too.
+            // `.ci/run` and `.ci/full` run the slow tests.
             let is_switched_off = line.trim().starts_with("#[ignore") && line.trim() != "#[ignore = \"slow\"]";
             if words.iter().any(|word| line.contains(word)) || is_switched_off {
                 breaches.push(format!("{}:{}", path.display(), number + 1));
