@@ -274,6 +274,11 @@ pub(super) enum Inconclusive {
     Pass,
 }
 
+/// `--NAME=VALUE` for each option that has a value.
+pub(super) fn words(options: impl IntoIterator<Item = (&'static str, Option<String>)>) -> impl Iterator<Item = String> {
+    options.into_iter().filter_map(|(name, value)| Some(format!("--{name}={}", value?)))
+}
+
 pub(super) fn severity(text: &str) -> Result<Severity, String> {
     let found = Severity::ALL.into_iter().find(|severity| severity.id() == text);
     found.ok_or_else(|| "expected low, medium, high or critical".to_owned())

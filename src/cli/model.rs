@@ -1,6 +1,6 @@
 //! The options that choose a model: a built-in one, or a program.
 
-use super::args::Reporting;
+use super::args::{Reporting, words};
 use super::ids::Ids;
 use crate::external::ModelProgram;
 use crate::formats::json_value;
@@ -34,6 +34,14 @@ impl ModelArguments {
     /// Whether any of these options is given.
     pub(in crate::cli) fn is_given(&self) -> bool {
         self.names_model() || !self.model_option.is_empty() || self.model_timeout.is_some()
+    }
+
+    /// The options as words of a command line.
+    pub(in crate::cli) fn words(&self) -> impl Iterator<Item = String> {
+        let timeout = self.model_timeout.map(|timeout| format!("{timeout:?}"));
+        let single =
+            [("model", self.model.clone()), ("model-command", self.model_command.clone()), ("model-timeout", timeout)];
+        words(single.into_iter().chain(self.model_option.iter().map(|option| ("model-option", Some(option.clone())))))
     }
 
     /// The request with the model and its options. Without a model here, that of the request stays.

@@ -28,6 +28,7 @@ pub use judge::{JudgedBy, Judgement, history, judge, judged_history};
 pub use mutants::{Row, kill};
 pub use script::{Played, Script, play};
 pub use search::{FailedSeed, SearchResult, search};
+pub(crate) use shrink::reduce;
 pub use shrink::shrink;
 pub use sweep::{Performance, measure};
 pub use witness::witness;

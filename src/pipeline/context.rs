@@ -114,6 +114,11 @@ impl Context {
         Self { exhibits: Some(Arc::default()), ..self.clone() }
     }
 
+    /// The same context for work whose progress and data nobody is to see.
+    pub(super) fn silent(&self) -> Self {
+        Self { progress: Arc::new(Silent), exhibits: None, ..self.clone() }
+    }
+
     pub(super) fn exhibits(&self) -> Option<MutexGuard<'_, Exhibits>> {
         Some(self.exhibits.as_ref()?.lock().unwrap_or_else(PoisonError::into_inner))
     }

@@ -36,6 +36,7 @@ mod read;
 mod released;
 mod repair;
 mod sealed;
+pub(crate) mod shrink_run;
 mod simulate;
 mod small;
 mod suggest;

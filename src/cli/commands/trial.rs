@@ -1,6 +1,6 @@
 //! The options and the course that `causet run`, `causet maelstrom` and `causet probe` share.
 
-use crate::cli::args::Reporting;
+use crate::cli::args::{Reporting, words};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::cli::model::ModelArguments;
@@ -51,7 +51,7 @@ pub(in crate::cli) struct TrialArguments {
     seed: Option<u64>,
     /// Folder for history.jsonl, traces.otlp.jsonl, faults.json and the logs of nodes [default: causet-run/NAME]
     #[arg(long, value_name = "DIR")]
-    out: Option<PathBuf>,
+    pub out: Option<PathBuf>,
     #[command(flatten)]
     pub reporting: Reporting,
 }
@@ -78,6 +78,19 @@ impl TrialArguments {
             seed: self.seed.unwrap_or(defaults.seed),
             ..defaults.clone()
         })
+    }
+
+    /// The options that a replay of a run with this seed needs, as words of a command line.
+    pub(super) fn words(&self, seed: u64) -> impl Iterator<Item = String> {
+        let options = [
+            ("op-timeout", Some(format!("{:?}", self.op_timeout))),
+            ("settle", Some(format!("{:?}", self.settle))),
+            ("seed", Some(seed.to_string())),
+            ("clients", self.clients.map(|clients| clients.to_string())),
+            ("property", Some(self.property.join(",")).filter(|ids| !ids.is_empty())),
+            ("fault-command", self.fault_command.clone()),
+        ];
+        words(options).chain(self.model.words())
     }
 
     /// The same with clients that only read.

@@ -13,6 +13,7 @@ mod nodes;
 mod reach;
 #[cfg(feature = "probe")]
 pub(crate) mod servers;
+mod shrink;
 
 use serde_json::Value;
 use std::path::{Path, PathBuf};

@@ -52,9 +52,11 @@ impl Recorded {
 pub(super) struct Client<'a> {
     stage: &'a Stage<'a>,
     index: usize,
+    /// The number with which it connects, which decides its node.
+    seat: usize,
     name: Arc<str>,
     connection: Option<Box<dyn ClientConnection + 'a>>,
-    /// The number of its operations with an unknown outcome.
+    /// The number of its operations with an unknown outcome, and of its moves to another node: each ends a process.
     unknown: u64,
     random: Random,
 }
@@ -62,12 +64,16 @@ pub(super) struct Client<'a> {
 impl<'a> Client<'a> {
     pub(super) fn new(stage: &'a Stage<'a>, index: usize) -> Self {
         let name: Arc<str> = format!("c{}", index + 1).into();
-        Self { stage, index, random: Random::stream(stage.trial.seed, &name), name, connection: None, unknown: 0 }
+        let random = Random::stream(stage.trial.seed, &name);
+        Self { stage, index, seat: index, random, name, connection: None, unknown: 0 }
     }
 
     /// Calls operations of the workload until this time on the clock of the run, and after it while there is overtime.
     pub(super) fn work_until(&mut self, end: Duration) {
         let Stage { trial, clock, stop, .. } = self.stage;
+        if let Some(replay) = &self.stage.replay {
+            return replay.work(self.stage, self.index, |operation| self.perform_when_connected(operation));
+        }
         let Some(mean_gap) = trial.mean_gap().map(|gap| gap * trial.clients as u32) else { return };
         let burst = match trial.follows_jepsen {
             // Bursts would flatter nodes that batch their gossip, and the figures are compared with Maelstrom's.
@@ -95,6 +101,19 @@ impl<'a> Client<'a> {
                 self.perform(operation);
             }
         }
+    }
+
+    /// Returns false if it got no connection in the time to settle.
+    fn perform_when_connected(&mut self, operation: ClientOperation) -> bool {
+        let Stage { trial, clock, stop, .. } = self.stage;
+        let end = clock.elapsed() + trial.settle;
+        while !self.connect() {
+            if clock.elapsed() >= end || stop.raised().is_some() {
+                return false;
+            }
+        }
+        self.perform(operation);
+        true
     }
 
     /// Waits until this time has come and this client is to work, or until the overtime is over.
@@ -162,8 +181,12 @@ impl<'a> Client<'a> {
     }
 
     fn connect(&mut self) -> bool {
+        let seat = self.stage.replay.as_ref().map_or(self.index, |replay| replay.seat(self.index));
+        if std::mem::replace(&mut self.seat, seat) != seat {
+            self.unknown += u64::from(self.connection.take().is_some());
+        }
         if self.connection.is_none() {
-            match self.stage.cluster.connect(self.index) {
+            match self.stage.cluster.connect(seat) {
                 Ok(connection) => self.connection = Some(connection),
                 Err(error) => {
                     *lock(&self.stage.refusals).entry(shortened(&error)).or_default() += 1;

@@ -20,6 +20,8 @@ mod logs;
 mod nemesis;
 mod outdated;
 mod partitions;
+mod replay;
+mod schedule;
 mod spans;
 mod trial;
 pub mod workloads;
@@ -31,6 +33,8 @@ pub use cluster::{CallError, ClientConnection, ClusterUnderTest, OperationCall, 
 pub use files::MANIFEST_FILE;
 pub use files::{HISTORY_FILE, RunManifest};
 pub use nemesis::Disruption;
+#[doc(hidden)]
+pub use schedule::{RunSchedule, ScheduledFault, ScheduledOperation};
 pub use spans::{LiveEvent, LiveSpan, SpanValue, TraceFile};
 pub use trial::{Conducted, TrialPlan, conduct};
 pub use workloads::{OperationSource, SystemWorkload};

@@ -62,19 +62,20 @@ impl Disruption {
     /// # Errors
     /// The unknown id, and those that exist.
     pub fn parse_list(text: &str) -> Result<Vec<Self>, String> {
-        let find = |id: &str| {
-            let known = [&Self::ALL[..], &[Self::Membership]].concat();
-            let found = known.iter().copied().find(|fault| fault.id() == id.trim());
-            found.ok_or_else(|| no_such("fault of real processes", id, known.iter().map(|fault| fault.id())))
-        };
         let mut faults = match text {
             "all" => Self::ALL.to_vec(),
             "none" => Vec::new(),
-            list => list.split(',').map(find).collect::<Result<_, _>>()?,
+            list => list.split(',').map(Self::by_id).collect::<Result<_, _>>()?,
         };
         faults.sort_unstable();
         faults.dedup();
         Ok(faults)
+    }
+
+    pub(super) fn by_id(id: &str) -> Result<Self, String> {
+        let known = [&Self::ALL[..], &[Self::Membership]].concat();
+        let found = known.iter().copied().find(|fault| fault.id() == id.trim());
+        found.ok_or_else(|| no_such("fault of real processes", id, known.iter().map(|fault| fault.id())))
     }
 
     pub(super) fn is_of_network(self) -> bool {
@@ -86,6 +87,9 @@ impl Disruption {
 pub(super) fn disrupt(stage: &Stage<'_>, mut faults: Vec<Disruption>, end: Duration) -> Result<(), String> {
     let Stage { trial, clock, stop, .. } = stage;
     let Some(first) = faults.first() else { return Ok(()) };
+    if let Some(replay) = &stage.replay {
+        return replay.disrupt(stage, &faults);
+    }
     if trial.follows_jepsen && *first == Disruption::Partition {
         return super::partitions::alternate(stage, end);
     }
@@ -132,7 +136,12 @@ fn make_up_for(stage: &Stage<'_>, fault: Disruption, random: &mut Random) -> Res
 }
 
 /// Injects a fault, and ends it after `lasts`, unless that returns false because the run was stopped.
-fn inject(stage: &Stage<'_>, fault: Disruption, victims: &[usize], lasts: &dyn Fn() -> bool) -> Result<(), String> {
+pub(super) fn inject(
+    stage: &Stage<'_>,
+    fault: Disruption,
+    victims: &[usize],
+    lasts: &dyn Fn() -> bool,
+) -> Result<(), String> {
     let window = open_window(stage, fault.id(), victims);
     switch(stage, fault, victims, true)?;
     if lasts() {
@@ -197,7 +206,8 @@ fn switch(stage: &Stage<'_>, fault: Disruption, victims: &[usize], is_on: bool) 
 
 pub(super) fn open_window(stage: &Stage<'_>, kind: &str, victims: &[usize]) -> usize {
     let nodes = victims.iter().map(|&node| stage.nodes[node].clone()).collect();
-    let mut windows = lock(&stage.windows);
+    let (leader, mut windows) = (stage.cluster.leader(), lock(&stage.windows));
+    lock(&stage.leaders).push(leader);
     windows.push(FaultWindow { kind: kind.to_owned(), nodes, start_ns: stage.clock.now_ns() as i64, end_ns: None });
     windows.len() - 1
 }
@@ -221,9 +231,13 @@ pub(super) fn run_command(
     let failed = |problem: &dyn std::fmt::Display| format!("--fault-command: {problem}; see {}", log_path.display());
     let log = File::options().create(true).append(true).open(&log_path).map_err(|error| failed(&error))?;
     let output = || log.try_clone().map_err(|error| failed(&error));
-    for round in 1_u64.. {
+    for round in 1.. {
         let start = clock.elapsed() + trial.fault_interval.min(trial.duration / 2);
-        if start >= end || !clock.sleep_until(start, stop) {
+        let is_due = match &stage.replay {
+            Some(replay) => replay.await_command(stage, round),
+            None => start < end && clock.sleep_until(start, stop),
+        };
+        if !is_due {
             break;
         }
         let mut command = Command::new("/bin/sh");

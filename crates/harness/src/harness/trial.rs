@@ -6,6 +6,8 @@ use super::figures;
 use super::files::{self, HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
 use super::logs::LogRotation;
 use super::nemesis::{self, Disruption};
+use super::replay::Replay;
+use super::schedule::{Course, RunSchedule};
 use super::workloads::only_reads;
 use super::{ChildProcess, ClusterUnderTest, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, lock};
 use crate::node::{ClientOperation, Performed, Response};
@@ -57,6 +59,8 @@ pub struct TrialPlan {
     /// Whether the schedule is Jepsen's: its partitions, and no overtime. Then thin coverage only causes a warning.
     #[doc(hidden)]
     pub follows_jepsen: bool,
+    /// The faults and operations, if they are not drawn at random.
+    pub(super) schedule: Option<Arc<RunSchedule>>,
 }
 
 impl TrialPlan {
@@ -76,6 +80,7 @@ impl TrialPlan {
             out: out.into(),
             rate_period: Duration::from_secs(1),
             follows_jepsen: false,
+            schedule: None,
         }
     }
 
@@ -105,6 +110,7 @@ pub struct Conducted {
     /// Keeps other runs out of the folder until the files are checked.
     #[doc(hidden)]
     pub claim: Arc<std::fs::File>,
+    pub(super) course: Course,
 }
 
 impl TrialPlan {
@@ -144,6 +150,9 @@ pub(super) struct Stage<'a> {
     /// Why clients could not connect, and how often.
     pub refusals: Mutex<BTreeMap<String, u64>>,
     pub windows: Mutex<Vec<FaultWindow>>,
+    /// The leader at the start of each window.
+    pub leaders: Mutex<Vec<Option<usize>>>,
+    pub replay: Option<Replay<'a>>,
     failure: Mutex<Option<String>>,
     unanswered_read: Mutex<Option<String>>,
 }
@@ -188,7 +197,7 @@ pub fn conduct(
     let left_by_command = stage.play(cancel, progress);
     let has_final_reads = stage.stop.raised().is_none() && lock(&stage.unanswered_read).is_none();
     let (coverage, gap) = (stage.with_evidence(|evidence| evidence.coverage()), stage.gap());
-    let caveats = stage.with_evidence(|evidence| evidence.caveats());
+    let (caveats, course) = (stage.caveats(), stage.course());
     let mut operations = std::mem::take(&mut *lock(&stage.operations));
     operations.order_by_number(|recorded| recorded.performed.call_ns);
     let mut summary = filled!(LiveRun { coverage, ..stage.summary(&manifest, &operations) });
@@ -209,7 +218,7 @@ pub fn conduct(
     summary.files =
         [HISTORY_FILE, TRACES_FILE, MANIFEST_FILE].map(|name| trial.out.join(name).display().to_string()).into();
     let performed = operations.into_iter().map(|recorded| recorded.performed).collect();
-    Ok(Conducted { performed, summary, failures, gap, has_final_reads, caveats, claim })
+    Ok(Conducted { performed, summary, failures, gap, has_final_reads, caveats, claim, course })
 }
 
 impl<'a> Stage<'a> {
@@ -219,6 +228,8 @@ impl<'a> Stage<'a> {
         trial: &'a TrialPlan,
         surroundings: &Surroundings,
     ) -> Self {
+        // This may wait for a leader, so it comes before the clients begin.
+        let replay = Replay::of(trial, cluster, surroundings);
         Self {
             cluster,
             trial,
@@ -230,7 +241,7 @@ impl<'a> Stage<'a> {
             stop: Stop::new(),
             begin: surroundings.clock.elapsed(),
             overtime: Mutex::new(match trial.faults.is_empty() {
-                _ if trial.follows_jepsen => Overtime::Over,
+                _ if trial.follows_jepsen || replay.is_some() => Overtime::Over,
                 true => Overtime::Undecided,
                 false => Overtime::All,
             }),
@@ -242,6 +253,8 @@ impl<'a> Stage<'a> {
             operations: Mutex::default(),
             refusals: Mutex::default(),
             windows: Mutex::default(),
+            leaders: Mutex::default(),
+            replay,
             failure: Mutex::default(),
             unanswered_read: Mutex::default(),
         }
@@ -313,7 +326,8 @@ impl<'a> Stage<'a> {
 
     /// Lets the clients go on if faults or a slow machine have left the run with too little. Returns whether they do.
     fn extend(&self) -> bool {
-        let may_go_on = !self.trial.follows_jepsen && (!self.trial.faults.is_empty() || plans_enough(self.trial));
+        let is_fixed = self.trial.follows_jepsen || self.replay.is_some();
+        let may_go_on = !is_fixed && (!self.trial.faults.is_empty() || plans_enough(self.trial));
         let goes_on = may_go_on && self.shortfall().is_some_and(|shortfall| shortfall.is_curable);
         if goes_on {
             let has_failed = lock(&self.operations).iter().any(|of| of.error.is_some());
@@ -332,9 +346,25 @@ impl<'a> Stage<'a> {
         }
     }
 
+    fn planned_final_reads(&self) -> Vec<ClientOperation> {
+        match &self.replay {
+            Some(replay) => replay.schedule.final_reads.iter().filter_map(|read| read.operation().ok()).collect(),
+            None => self.trial.mean_gap().map_or_else(Vec::new, |_| lock(&self.source).final_reads()),
+        }
+    }
+
+    fn course(&self) -> Course {
+        Course {
+            begin_ns: self.begin.as_nanos() as u64,
+            calls: self.before_final_reads.get().copied().unwrap_or(usize::MAX),
+            final_reads: self.planned_final_reads(),
+            leaders: lock(&self.leaders).clone(),
+        }
+    }
+
     /// Where replicas converge, each client makes all final reads; otherwise the clients share them.
     fn final_reads(&self, client: &mut Client<'_>, index: usize, clients: usize) {
-        let reads = self.trial.mean_gap().map_or_else(Vec::new, |_| lock(&self.source).final_reads());
+        let reads = self.planned_final_reads();
         let (first, step) = if self.converges { (0, 1) } else { (index, clients) };
         if let Err(problem) = reads.iter().skip(first).step_by(step).try_for_each(|read| client.read_finally(read)) {
             let settle = self.trial.settle;
@@ -343,7 +373,17 @@ impl<'a> Stage<'a> {
         }
     }
 
+    fn caveats(&self) -> Vec<String> {
+        match &self.replay {
+            Some(_) => futile(&lock(&self.operations)).into_iter().collect(),
+            None => self.with_evidence(|evidence| evidence.caveats()),
+        }
+    }
+
     fn gap(&self) -> Option<String> {
+        if let Some(replay) = &self.replay {
+            return lock(&self.unanswered_read).take().or_else(|| replay.gap(self));
+        }
         self.trial.mean_gap()?;
         let futile = futile(&lock(&self.operations));
         futile.or_else(|| lock(&self.unanswered_read).take()).or_else(|| Some(self.shortfall()?.text))
@@ -375,7 +415,7 @@ impl<'a> Stage<'a> {
             system: manifest.system.clone(),
             workload: manifest.workload.clone(),
             nodes: self.nodes.clone(),
-            clients: self.trial.clients as u64,
+            clients: self.replay.as_ref().map_or(self.trial.clients, |of| of.schedule.clients().len()) as u64,
             seed: self.trial.seed,
             elapsed_ns,
             ok: latencies.len() as u64,

@@ -48,6 +48,41 @@ pub struct LiveRun {
     /// The operations over time.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub intervals: Vec<RunInterval>,
+    /// What `--shrink` has found.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shrunk: Option<ShrunkRun>,
+}
+
+/// The smallest schedule with which a violation came back.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ShrunkRun {
+    /// The file for `causet run --replay`.
+    pub file: String,
+    /// The schedule of the first run.
+    pub before: ScheduleSize,
+    /// The schedule in the file.
+    pub after: ScheduleSize,
+    /// Number of runs of the search.
+    pub runs: u64,
+    /// Whether the search ended before its time did.
+    pub is_complete: bool,
+    /// Number of further runs of the schedule in the file.
+    pub repeats: u64,
+    /// Number of those that violated the same property.
+    pub violations: u64,
+}
+
+/// What a schedule consists of, without its final reads.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ScheduleSize {
+    /// The kind of each fault.
+    pub faults: Vec<String>,
+    /// Number of clients that have an operation.
+    pub clients: u64,
+    /// Number of operations.
+    pub operations: u64,
 }
 
 /// The messages that were sent in a run, also those that a fault dropped.

@@ -49,7 +49,8 @@ pub use input::EMPTY_RUN;
 pub use input::{EMPTY_FOLDER, Ignored, InputAccount, InputError, InputState, Skip, Skipped};
 pub use issue::{Difference, Issue, distinct};
 pub use live_run::{
-    ErrorCount, FaultCoverage, LiveRun, MessageCounts, RunCoverage, RunInterval, ServerCoverage, StableLatencies,
+    ErrorCount, FaultCoverage, LiveRun, MessageCounts, RunCoverage, RunInterval, ScheduleSize, ServerCoverage,
+    ShrunkRun, StableLatencies,
 };
 pub use order::{Concurrent, Evidenced, Order, Pair, SpanEvent, Step};
 pub use query::QueryRow;

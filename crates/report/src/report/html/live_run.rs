@@ -4,7 +4,7 @@ use super::parts::NAME;
 use crate::outcome::{LiveRun, RunInterval};
 use crate::report::markup::{escape, shorten};
 use crate::report::numbers::{count, duration};
-use crate::report::text::live_run::figures;
+use crate::report::text::live_run::{figures, shrunk};
 
 /// The height of each of the two plots, and of the line of text above it, in pixels.
 const PLOT: f64 = 130.0;
@@ -20,7 +20,7 @@ const LEGEND: [(&str, &str); 5] = [
 
 pub(super) fn section(out: &mut String, run: &LiveRun) {
     let Some(end_ns) = run.intervals.last().map(|last| last.end_ns.max(1)) else { return };
-    for line in figures(run) {
+    for line in figures(run).into_iter().chain(shrunk(run).into_iter().flatten()) {
         put!(out, "<p>{}</p>", escape(&line));
     }
     let x = |ns: u64| 100.0 * ns.min(end_ns) as f64 / end_ns as f64;

@@ -1,7 +1,7 @@
 //! The head of the report on a test of real processes: operations, errors, faults, and what was covered.
 
 use super::{DIM, HEAD, shortened};
-use crate::outcome::LiveRun;
+use crate::outcome::{LiveRun, ScheduleSize};
 use crate::report::Look;
 use crate::report::headline::covered;
 use crate::report::numbers::{count, counted, duration};
@@ -25,11 +25,40 @@ pub(super) fn text(out: &mut String, run: &LiveRun, look: &Look) {
         put!(out, "{DIM}{}{DIM:#}", shortened(&line, look.width));
     }
     figures(run).iter().for_each(|line| put!(out, "{line}"));
+    put!(out, "faults: {}", tally(run.faults.iter().map(|fault| &fault.kind)).as_deref().unwrap_or("none"));
+    put!(out, "covered: {}", covered(&run.coverage).join("\n  "));
+    put!(out, "{}", shrunk(run).map(|lines| lines.join("\n  ") + "\n").unwrap_or_default());
+}
+
+fn tally<'a>(kinds: impl Iterator<Item = &'a String>) -> Option<String> {
     let mut faults: BTreeMap<&str, u64> = BTreeMap::new();
-    run.faults.iter().for_each(|fault| *faults.entry(&fault.kind).or_default() += 1);
+    kinds.for_each(|kind| *faults.entry(kind).or_default() += 1);
     let faults: Vec<String> = faults.iter().map(|(kind, times)| format!("{times} × {kind}")).collect();
-    put!(out, "faults: {}", if faults.is_empty() { "none".to_owned() } else { faults.join(", ") });
-    put!(out, "covered: {}\n", covered(&run.coverage).join("\n  "));
+    (!faults.is_empty()).then(|| faults.join(", "))
+}
+
+/// What `--shrink` has found, and how often the violation came back with it.
+pub(in crate::report) fn shrunk(run: &LiveRun) -> Option<[String; 2]> {
+    let shrunk = run.shrunk.as_ref()?;
+    let size = |of: &ScheduleSize| {
+        let faults = tally(of.faults.iter()).unwrap_or_else(|| "no fault".to_owned());
+        format!("{faults}, {}, {}", counted(of.clients, "client"), counted(of.operations, "operation"))
+    };
+    let (runs, ended) = (counted(shrunk.runs, "run"), if shrunk.is_complete { "" } else { ", when its time was up" });
+    let found = match shrunk.before == shrunk.after {
+        true => format!("not shrunk: no smaller schedule had the violation twice (after {runs}{ended})"),
+        false => format!("shrunk to {} (from {}, after {runs}{ended})", size(&shrunk.after), size(&shrunk.before)),
+    };
+    let repeated = match shrunk.repeats {
+        0 => format!("no time was left to measure how often the violation comes back with {}", shrunk.file),
+        repeats => format!(
+            "the violation came back in {} of {} of {}",
+            shrunk.violations,
+            counted(repeats, "run"),
+            shrunk.file
+        ),
+    };
+    Some([found, repeated])
 }
 
 /// The figures that the Gossip Glomers challenges are graded on, in Maelstrom's units.

@@ -1,12 +1,15 @@
 //! `causet run`: starts a cluster of real processes, tests it under faults, and checks its history.
 
+mod replay;
+mod schedule;
+
 use super::trial::{self, TrialArguments};
 use crate::cli::args::Global;
 use crate::cli::ids::Ids;
 use crate::cli::limits;
-use crate::harness::{ClusterUnderTest, Disruption, TrialPlan, workloads};
+use crate::harness::{ClusterUnderTest, Disruption, OperationSource, TrialPlan, workloads};
 use crate::maelstrom::{MaelstromCluster, NodeProgram, Topology};
-use crate::outcome::FullReport;
+use crate::outcome::{Answer, FullReport, RemarkKind};
 use crate::pipeline::{ClusterTest, Context};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -23,13 +26,16 @@ const SYSTEM_RATE: u32 = 200;
   causet run raft --faults crash,pause,partition
   causet run raft --mutant ack-before-commit --faults partition
   causet run --bin ./node --workload lin-kv --faults partition,pause
-  causet run --bin python3 --workload broadcast --nodes 5 -- broadcast.py")]
+  causet run --bin python3 --workload broadcast --nodes 5 -- broadcast.py
+  causet run --bin ./node --workload lin-kv --faults crash --shrink
+  causet run --replay causet-run/node/schedule.toml")]
+#[command(group = clap::ArgGroup::new("operations").args(["workload", "replay"]))]
 pub(in crate::cli) struct Arguments {
     /// An included system (see `causet list systems`)
-    #[arg(value_name = "SYSTEM", required_unless_present = "bin", conflicts_with = "bin", value_parser = Ids::Of(&["systems"]), hide_possible_values = true)]
+    #[arg(value_name = "SYSTEM", required_unless_present_any = ["bin", "replay"], conflicts_with = "bin", value_parser = Ids::Of(&["systems"]), hide_possible_values = true)]
     system: Option<String>,
     /// A node that speaks Maelstrom's JSON protocol on standard input and output
-    #[arg(long, value_name = "PATH", requires = "workload")]
+    #[arg(long, value_name = "PATH", requires = "operations")]
     bin: Option<PathBuf>,
     /// What the clients do (see `causet explain SYSTEM`); with --bin: lin-kv, txn-list-append, txn-rw-register, broadcast, g-set, g-counter, pn-counter,
     /// unique-ids, echo or kafka
@@ -56,6 +62,13 @@ pub(in crate::cli) struct Arguments {
     /// With --bin: the neighbors in the workload broadcast: grid, line, total, tree, tree3 or tree4 [default: grid]
     #[arg(long, value_name = "SHAPE", requires = "bin")]
     topology: Option<Topology>,
+    /// After a violation, look for fewer faults, clients and operations with which it comes back, for at most this time
+    /// [default: 5m], and write them to schedule.toml
+    #[arg(long, value_name = "DURATION", num_args = 0..=1, require_equals = true, default_missing_value = "5m", value_parser = trial::positive_time)]
+    shrink: Option<Duration>,
+    /// Repeat the faults and operations of a schedule.toml, with its system unless you name another
+    #[arg(long, value_name = "FILE", conflicts_with_all = replay::OPTIONS_OF_THE_FILE)]
+    replay: Option<PathBuf>,
     /// With --bin: the arguments of the program
     #[arg(last = true, value_name = "ARGUMENT", requires = "bin")]
     arguments: Vec<OsString>,
@@ -63,15 +76,46 @@ pub(in crate::cli) struct Arguments {
     trial: TrialArguments,
 }
 
+/// A test that has not started yet.
+struct Setup {
+    test: ClusterTest,
+    cluster: Box<dyn ClusterUnderTest>,
+    source: Box<dyn OperationSource>,
+    /// What to say if it finds nothing, although a known bug is enabled.
+    missed_bug_hint: Option<String>,
+}
+
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    limits::report("run", &args.trial.reporting, global, |context, _| match &args.system {
+    limits::report("run", &args.trial.reporting, global, |context, _| match &args.replay {
+        Some(path) => replay::replay(path, args, context),
+        None => perform(setup(args)?, args, context),
+    })
+}
+
+fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<FullReport, String> {
+    let Setup { test, mut cluster, source, missed_bug_hint } = setup;
+    let run = trial::record(&test, &mut *cluster, source, context)?;
+    let to_shrink = args.shrink.map(|budget| (budget, run.clone()));
+    let mut report = trial::check(&test, run, context);
+    if matches!(report.answer(), Some(Answer::Holds | Answer::Unknown)) {
+        let history = test.trial.out.join(crate::harness::HISTORY_FILE).display().to_string();
+        report.remark(&history, RemarkKind::Warning, missed_bug_hint);
+    }
+    if let Some((budget, run)) = to_shrink {
+        replay::shrink((&test.trial, &run), args, budget, context, &mut report);
+    }
+    Ok(report)
+}
+
+fn setup(args: &Arguments) -> Result<Setup, String> {
+    match &args.system {
         Some(id) if id.contains("://") => Err("SYSTEM is a URL; `causet probe` tests a running database".to_owned()),
         #[cfg(feature = "serve")]
-        Some(id) => system(id, args, context),
+        Some(id) => system(id, args),
         #[cfg(not(feature = "serve"))]
         Some(_) => Err("this program was built without the feature `serve`".to_owned()),
-        None => program(args, context),
-    })
+        None => program(args),
+    }
 }
 
 /// The faults for a system: `all` are those that it tolerates.
@@ -94,9 +138,8 @@ fn faults_of(about: &crate::node::SystemInfo, args: &Arguments) -> Result<Vec<Di
 }
 
 #[cfg(feature = "serve")]
-fn system(id: &str, args: &Arguments, context: &Context) -> Result<FullReport, String> {
+fn system(id: &str, args: &Arguments) -> Result<Setup, String> {
     use crate::lab::files::{mutant_of, workload_of};
-    use crate::outcome::{Answer, RemarkKind};
     use crate::pipeline::Guarantee;
     let system = super::serve::system(id)?;
     let about = system.about();
@@ -127,12 +170,8 @@ fn system(id: &str, args: &Arguments, context: &Context) -> Result<FullReport, S
     let trial = filled!(TrialPlan { faults, ..args.trial.trial_with_readers(id, SYSTEM_RATE, cluster.nodes().len()) });
     let source = workloads::SystemWorkload::new(about, *workload, args.trial.keys.unwrap_or(5));
     let test = args.trial.with_model(ClusterTest::new(trial, workload.id, guarantee))?;
-    let mut report = trial::perform(&test, &mut cluster, Box::new(source), context)?;
-    if let Some(mutant) = cluster.mutant.filter(|_| matches!(report.answer(), Some(Answer::Holds | Answer::Unknown))) {
-        let history = test.trial.out.join(crate::harness::HISTORY_FILE).display().to_string();
-        report.remark(&history, RemarkKind::Warning, [crate::lab::known_bug::missed_bug_hint(id, mutant)]);
-    }
-    Ok(report)
+    let missed_bug_hint = cluster.mutant.map(|mutant| crate::lab::known_bug::missed_bug_hint(id, mutant));
+    Ok(Setup { test, cluster: Box::new(cluster), source: Box::new(source), missed_bug_hint })
 }
 
 /// The name of the program goes into the files of the run, and a URL may have a password.
@@ -143,7 +182,7 @@ pub(super) fn program_path(bin: &Path) -> Result<PathBuf, String> {
     }
 }
 
-fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {
+fn program(args: &Arguments) -> Result<Setup, String> {
     let path = program_path(&args.bin.clone().unwrap_or_default())?;
     let workload = workloads::by_id(args.workload.as_deref().unwrap_or_default())?;
     if args.topology.is_some() && workload.id != "broadcast" {
@@ -156,17 +195,13 @@ fn program(args: &Arguments, context: &Context) -> Result<FullReport, String> {
         topology: args.topology.unwrap_or_default(),
         ..NodeProgram::new(path, workload)
     });
-    let mut cluster = MaelstromCluster::new(program);
+    let cluster = MaelstromCluster::new(program);
     let faults = Disruption::parse_list(args.faults.as_deref().unwrap_or("none"))?;
     let trial = filled!(TrialPlan {
         faults,
         ..args.trial.trial_with_readers(&cluster.name(), PROGRAM_RATE, cluster.nodes().len())
     });
     let test = ClusterTest::new(trial, workload.id, args.trial.guarantee(workload, workload.properties));
-    trial::perform(
-        &args.trial.with_model(test)?,
-        &mut cluster,
-        workload.source(args.trial.keys_of(workload), true)?,
-        context,
-    )
+    let source = workload.source(args.trial.keys_of(workload), true)?;
+    Ok(Setup { test: args.trial.with_model(test)?, cluster: Box::new(cluster), source, missed_bug_hint: None })
 }
