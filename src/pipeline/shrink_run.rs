@@ -1,6 +1,6 @@
 //! Shrinks a run of real processes: repeats it with fewer faults, clients and operations while the violation comes back.
 //!
-//! Real timing differs from run to run. So a smaller schedule is accepted only after two violations, and the rate that is
+//! Real timing differs from run to run. So a smaller schedule is accepted only after three violations, and the rate that is
 //! reported comes from further runs, which had no part in choosing it.
 
 use super::{Context, Done, Limits};
@@ -10,12 +10,13 @@ use crate::outcome::{Answer, CheckResult, FullReport, ScheduleSize, ShrunkRun};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-const VIOLATIONS_TO_ACCEPT: u32 = 2;
+const VIOLATIONS_TO_ACCEPT: u32 = 3;
 /// How many runs of a schedule may miss the violation. The search takes the first of these with which it comes back at all.
-const PATIENCE: [u32; 3] = [0, 1, 3];
+const PATIENCE: [u32; 3] = [0, 1, 4];
 /// The further runs end after the first number if each had the violation, and otherwise after the second.
 const REPEATS: (u64, u64) = (5, 10);
-const PAUSES: [Duration; 3] = [Duration::from_millis(20), Duration::from_millis(500), Duration::MAX];
+/// The longest pauses to try. With shorter ones, a busy machine would lose the violation.
+const PAUSES: [Duration; 3] = [Duration::from_millis(200), Duration::from_secs(1), Duration::MAX];
 
 /// Replays a schedule on a new cluster, and checks its history.
 pub(crate) type Replayer<'a> = &'a dyn Fn(&RunSchedule, &Context) -> Result<FullReport, String>;

@@ -44,9 +44,10 @@ pub(in crate::report) fn shrunk(run: &LiveRun) -> Option<[String; 2]> {
         let faults = tally(of.faults.iter()).unwrap_or_else(|| "no fault".to_owned());
         format!("{faults}, {}, {}", counted(of.clients, "client"), counted(of.operations, "operation"))
     };
-    let (runs, ended) = (counted(shrunk.runs, "run"), if shrunk.is_complete { "" } else { ", when its time was up" });
+    let (runs, ended) =
+        (counted(shrunk.runs, "run"), if shrunk.is_complete { "" } else { "; the search was cut short" });
     let found = match shrunk.before == shrunk.after {
-        true => format!("not shrunk: no smaller schedule had the violation twice (after {runs}{ended})"),
+        true => format!("not shrunk: no smaller schedule kept the violation (after {runs}{ended})"),
         false => format!("shrunk to {} (from {}, after {runs}{ended})", size(&shrunk.after), size(&shrunk.before)),
     };
     let repeated = match shrunk.repeats {
