@@ -6,7 +6,7 @@ use crate::config::{self, Loaded};
 use crate::formats::input::IgnoreRules;
 use crate::formats::{Format, InputLimits, KeyMode};
 use crate::outcome::{InputError, Severity};
-use crate::pipeline::{self, Moment, Plan};
+use crate::pipeline::{self, Filter, Moment, Plan, TracePrefix};
 use crate::units::{duration, size};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use std::path::PathBuf;
@@ -199,6 +199,36 @@ pub(super) struct Period {
     /// Only traces that start before this time
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     pub until: Option<Moment>,
+}
+
+/// Which traces a verb works on.
+#[derive(Clone, Debug, Args)]
+#[command(next_help_heading = "Filters")]
+pub(super) struct Filters {
+    /// Only this trace, which `analyze` shows span by span; the beginning of its id, or a `traceparent`
+    #[arg(long, value_name = "ID")]
+    trace_id: Option<TracePrefix>,
+    /// Only traces with a span of this service, and results about it; repeatable
+    #[arg(long, value_name = "NAME")]
+    service: Vec<String>,
+    /// Only traces with a span of this name, and results about these spans; repeatable
+    #[arg(long, value_name = "NAME")]
+    operation: Vec<String>,
+    #[command(flatten)]
+    period: Period,
+}
+
+impl Filters {
+    pub(super) fn filter(&self, reference: Option<(Moment, Moment)>) -> Filter {
+        let Self { trace_id, service, operation, period: Period { since, until } } = self.clone();
+        Filter { trace: trace_id, services: service, operations: operation, since, until, reference }
+    }
+}
+
+/// Parses `START..END`.
+pub(super) fn window(text: &str) -> Result<(Moment, Moment), String> {
+    let (start, end) = text.split_once("..").ok_or("expected two times with .. between them")?;
+    Ok((start.parse()?, end.parse()?))
 }
 
 /// Options of verbs that use causet.toml.

@@ -1,13 +1,15 @@
 //! Evaluates an expectation: it holds, is violated, is unknown, or had no data, with an explanation and example spans. It is
-//! unknown if it holds only as long as missing spans and spans that have not ended do not matter.
+//! unknown if it holds only as long as missing spans and spans that have not ended do not matter. With a condition on
+//! relatives, a missing span can also fake a violation, so both answers must be certain.
 
 use super::measure::{self, Measured, Unit};
 use crate::causal::{CausalGraph, EventId, span_ref};
 use crate::conditions::syntax::{self, Node, NodeKind, Operator};
-use crate::conditions::{Condition, Names, condition};
+use crate::conditions::{Condition, Names, concerns_relatives, condition};
 use crate::outcome::{Answer, Finding, SpanRef};
 use crate::registry::suggest;
 use crate::store::{SpanStore, StoredSpan};
+use crate::units::counted;
 use foldhash::{HashSet, HashSetExt};
 
 pub use crate::conditions::syntax::SyntaxError;
@@ -87,6 +89,10 @@ fn check(node: &Node) -> Result<(), SyntaxError> {
         NodeKind::Call(name, _) if measure::unit(name).is_some() => {
             Err((node.at, format!("`{name}` is a number; compare it with one, as in {name} < 1")))
         }
+        NodeKind::Call(name, _) if concerns_relatives(node) => Err((
+            node.at,
+            format!("`{name}` is a condition on a span; use it in a claim, as in none(\"query\" and {name}(…))"),
+        )),
         NodeKind::Call(name, _) => Err(unknown(node, name)),
         _ => Err((
             node.at,
@@ -172,24 +178,45 @@ impl Judge<'_> {
             NodeKind::Compare(operator, left, right) => self.threshold(*operator, left, right, pass),
             NodeKind::Call(name, arguments) => {
                 let (judged, is_certain) = self.claim(node, name, arguments)?;
-                Ok(self.unless_uncertain(judged, is_certain, pass))
+                self.unless_uncertain(judged, is_certain, pass, arguments)
             }
             NodeKind::Text(_) | NodeKind::Number(..) => check(node).map(|()| empty("")),
         }
     }
 
-    /// What would pass, but could be otherwise with the spans that are missing or open, is unknown.
-    fn unless_uncertain(&self, judged: Judged, is_certain: bool, pass: Answer) -> Judged {
-        if is_certain || judged.answer != pass {
-            return judged;
-        }
-        let missing = match self.subject.missing.map_or(0, <[usize]>::len) {
-            0 => "spans that have not ended or lack attributes".to_owned(),
-            1 => "1 span is missing, which".to_owned(),
-            number => format!("{number} spans are missing, which"),
+    /// What would pass, but could be otherwise with the spans that are missing or open, is unknown. If one of the arguments is
+    /// a condition on relatives, so is every other answer that could be otherwise.
+    fn unless_uncertain(
+        &self,
+        judged: Judged,
+        is_certain: bool,
+        pass: Answer,
+        arguments: &[Node],
+    ) -> Result<Judged, SyntaxError> {
+        let store = self.subject.store;
+        let related = arguments.iter().filter(|node| concerns_relatives(node)).map(|node| condition(node, &self.names));
+        let related = related.collect::<Result<Vec<_>, _>>()?;
+        let is_undecided = |span: &usize| related.iter().any(|each| each.answer(store, store.span(*span)).is_none());
+        let undecided: Vec<usize> = (0..store.len()).filter(is_undecided).collect();
+        let is_unknown = match judged.answer {
+            Answer::Empty => !undecided.is_empty() && self.subject.missing.is_some(),
+            answer => !is_certain && (answer == pass || !related.is_empty()),
         };
-        let detail = format!("{}; {missing} could change this", judged.detail);
-        Judged { answer: Answer::Unknown, detail, exemplars: Vec::new() }
+        let reason = match (undecided.len(), self.subject.missing.map_or(0, <[usize]>::len)) {
+            (1.., _) => {
+                let spans = counted(undecided.len() as u64, "span");
+                format!("can't tell for {spans}, because spans of the same trace are missing or incomplete")
+            }
+            _ if !is_unknown => return Ok(judged),
+            (_, 0) => "spans that have not ended or lack attributes could change this".to_owned(),
+            (_, 1) => "1 span is missing, which could change this".to_owned(),
+            (_, number) => format!("{number} spans are missing, which could change this"),
+        };
+        let detail = format!("{}; {reason}", judged.detail);
+        Ok(match is_unknown {
+            true => Judged { answer: Answer::Unknown, detail, exemplars: self.exemplars(&undecided) },
+            false => Judged { detail, ..judged },
+        })
     }
 
     fn threshold(&self, operator: Operator, left: &Node, right: &Node, pass: Answer) -> Result<Judged, SyntaxError> {
@@ -197,7 +224,9 @@ impl Judge<'_> {
         let unit = measure::unit(name).ok_or_else(|| unknown(left, name))?;
         let limit = limit(unit, operator, right)?;
         let Measured { value, range: (low, high), mut exemplars, of } = measure::measure(name, left, arguments, self)?;
-        let Some(value) = value else { return Ok(empty(format!("{name}: {of}"))) };
+        let Some(value) = value else {
+            return self.unless_uncertain(empty(format!("{name}: {of}")), true, pass, arguments);
+        };
         let good = operator.holds(value, limit);
         let over = if of.is_empty() { of } else { format!(" over {of}") };
         let (value, sign, limit_text) = (unit.show(value), operator.sign(), unit.show(limit));
@@ -214,7 +243,7 @@ impl Judge<'_> {
             Operator::Equal | Operator::NotEqual => low == high || limit < low || limit > high,
             _ => operator.holds(low, limit) == operator.holds(high, limit),
         };
-        Ok(self.unless_uncertain(judged, is_certain, pass))
+        self.unless_uncertain(judged, is_certain, pass, arguments)
     }
 
     /// The answer to a claim, and whether it is certain although spans are missing or open.
@@ -235,7 +264,7 @@ impl Judge<'_> {
                     }
                 })
             }
-            ("before", [first, second]) => Ok((self.before(first, second)?, missing.is_empty())),
+            ("before", [first, second]) => self.before(first, second),
             ("requires", [first, second]) => self.requires(first, second),
             ("none", [inner]) => self.none(inner),
             ("service" | "operation", _) => Err((node.at, format!("expected one name, as in {name}(\"cart\")"))),
@@ -301,20 +330,26 @@ impl Judge<'_> {
         Ok((Judged { answer: Answer::Violated, detail, exemplars: self.exemplars(&found) }, true))
     }
 
-    /// For each trace, the spans that meet a condition.
-    fn by_trace(&self, node: &Node) -> Result<Vec<Vec<usize>>, SyntaxError> {
-        let mut traces = vec![Vec::new(); self.subject.store.traces().len()];
-        for span in self.matching(&condition(node, &self.names)?) {
-            traces[self.subject.store.span(span).trace()].push(span);
+    /// For each trace, the spans that meet a condition, and whether others may: missing ones, or those that lack the data.
+    fn by_trace(&self, node: &Node) -> Result<(Vec<Vec<usize>>, Vec<bool>), SyntaxError> {
+        let (store, condition) = (self.subject.store, condition(node, &self.names)?);
+        let (mut traces, mut may_have_more) =
+            (vec![Vec::new(); store.traces().len()], vec![false; store.traces().len()]);
+        self.subject.missing.unwrap_or_default().iter().for_each(|trace| may_have_more[*trace] = true);
+        for span in store.iter() {
+            match condition.answer(store, span) {
+                Some(true) => traces[span.trace()].push(span.index()),
+                Some(false) => {}
+                None => may_have_more[span.trace()] |= self.subject.missing.is_some(),
+            }
         }
-        Ok(traces)
+        Ok((traces, may_have_more))
     }
 
-    /// Each trace with a span A has a span B. Certain unless a trace that lacks a span has no B.
+    /// Each trace with a span A has a span B.
     fn requires(&self, first: &Node, second: &Node) -> Result<(Judged, bool), SyntaxError> {
-        let (having, needed) = (self.by_trace(first)?, self.by_trace(second)?);
+        let ((having, may_have), (needed, may_be_met)) = (self.by_trace(first)?, self.by_trace(second)?);
         let with: Vec<usize> = (0..having.len()).filter(|&trace| !having[trace].is_empty()).collect();
-        let is_certain = self.subject.missing.unwrap_or_default().iter().all(|&trace| !needed[trace].is_empty());
         let (first, second) = (named(first, "first"), named(second, "second"));
         if with.is_empty() {
             return Ok((empty(format!("no trace has {first}")), true));
@@ -322,16 +357,18 @@ impl Judge<'_> {
         let lonely: Vec<usize> =
             with.iter().filter(|&&trace| needed[trace].is_empty()).map(|&trace| having[trace][0]).collect();
         if lonely.is_empty() {
+            let is_certain = (0..having.len()).all(|trace| !may_have[trace] || !needed[trace].is_empty());
             return Ok((holds(format!("{0} of {0} traces with {first} have {second}", with.len())), is_certain));
         }
+        let is_certain = lonely.iter().any(|span| !may_be_met[self.subject.store.span(*span).trace()]);
         let lack = if lonely.len() == 1 { "lacks" } else { "lack" };
         let detail = format!("{} of {} traces with {first} {lack} {second}", lonely.len(), with.len());
         Ok((Judged { answer: Answer::Violated, detail, exemplars: self.exemplars(&lonely) }, is_certain))
     }
 
     /// For each span B there is a span A that happens before it: A is an ancestor of B, or ended before B started.
-    fn before(&self, first: &Node, second: &Node) -> Result<Judged, SyntaxError> {
-        let (firsts, seconds) = (self.by_trace(first)?, self.by_trace(second)?);
+    fn before(&self, first: &Node, second: &Node) -> Result<(Judged, bool), SyntaxError> {
+        let ((firsts, more_firsts), (seconds, more_seconds)) = (self.by_trace(first)?, self.by_trace(second)?);
         let (mut all, mut late, mut by_clock) = (0, Vec::new(), 0);
         for (firsts, seconds) in firsts.iter().zip(&seconds).filter(|(_, seconds)| !seconds.is_empty()) {
             for (&second, order) in seconds.iter().zip(self.preceded(firsts, seconds)) {
@@ -344,14 +381,16 @@ impl Judge<'_> {
         }
         let (first, second) = (named(first, "first"), named(second, "second"));
         if all == 0 {
-            return Ok(empty(format!("no trace has {second}")));
+            return Ok((empty(format!("no trace has {second}")), true));
         }
         let clocks = if by_clock > 0 { format!(" ({by_clock} by timestamps alone)") } else { String::new() };
         if late.is_empty() {
-            return Ok(holds(format!("{first} happens before {second} in {all} of {all} cases{clocks}")));
+            let detail = format!("{first} happens before {second} in {all} of {all} cases{clocks}");
+            return Ok((holds(detail), !more_seconds.contains(&true)));
         }
         let detail = format!("{first} does not happen before {second} in {} of {all} cases{clocks}", late.len());
-        Ok(Judged { answer: Answer::Violated, detail, exemplars: self.exemplars(&late) })
+        let is_certain = late.iter().any(|span| !more_firsts[self.subject.store.span(*span).trace()]);
+        Ok((Judged { answer: Answer::Violated, detail, exemplars: self.exemplars(&late) }, is_certain))
     }
 
     /// For each second span of a trace, whether a first one happens before it: `Some(true)` by the causal order,

@@ -31,7 +31,7 @@ impl Unit {
     }
 }
 
-pub(super) const METRICS: [(&str, Unit); 17] = [
+pub(super) const METRICS: [(&str, Unit); 25] = [
     ("latency.min", Unit::Nanos),
     ("latency.mean", Unit::Nanos),
     ("latency.p50", Unit::Nanos),
@@ -39,6 +39,14 @@ pub(super) const METRICS: [(&str, Unit); 17] = [
     ("latency.p95", Unit::Nanos),
     ("latency.p99", Unit::Nanos),
     ("latency.max", Unit::Nanos),
+    ("attribute.sum", Unit::Count),
+    ("attribute.min", Unit::Count),
+    ("attribute.mean", Unit::Count),
+    ("attribute.p50", Unit::Count),
+    ("attribute.p90", Unit::Count),
+    ("attribute.p95", Unit::Count),
+    ("attribute.p99", Unit::Count),
+    ("attribute.max", Unit::Count),
     ("requests.error_rate", Unit::Share),
     ("errors.rate", Unit::Share),
     ("errors.count", Unit::Count),
@@ -112,6 +120,7 @@ pub(super) fn measure(name: &str, node: &Node, arguments: &[Node], judge: &Judge
             let met = store.iter().filter(|span| condition.meets(store, *span)).map(StoredSpan::index);
             Ok(share_or_count(name, met.collect(), store.len(), subject.unseen(&condition), "span"))
         }
+        _ if name.starts_with("attribute.") => super::attributes::measure(name, node, arguments, judge),
         _ => calls(name, node, arguments, judge),
     }
 }
@@ -131,7 +140,7 @@ fn share_or_count(name: &str, found: Vec<usize>, all: usize, unseen: usize, what
 }
 
 /// The spans that the arguments of a metric select.
-fn selection(node: &Node, arguments: &[Node], names: &Names<'_>) -> Result<Condition, SyntaxError> {
+pub(super) fn selection(node: &Node, arguments: &[Node], names: &Names<'_>) -> Result<Condition, SyntaxError> {
     Ok(match arguments {
         [] => Condition::All(Vec::new()),
         [Node { kind: NodeKind::Text(text), at }] => Condition::Named(names.either(text, *at)?),
@@ -194,14 +203,14 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
     unseen += subject.count_open(each().filter(|span| !span.is_timed()));
     let mut spans: Vec<usize> = spans.into_iter().filter(|&span| store.span(span).is_timed()).collect();
     spans.order_by_number(|&span| (std::cmp::Reverse(store.span(span).duration()), span));
-    let weighted = |&span: &usize| (store.span(span).duration(), sampling.weight(store.span(span)));
-    let durations: Vec<(u64, f64)> = spans.iter().rev().map(weighted).collect();
+    let weighted = |&span: &usize| (store.span(span).duration() as f64, sampling.weight(store.span(span)));
+    let durations: Vec<(f64, f64)> = spans.iter().rev().map(weighted).collect();
     if durations.is_empty() {
         let of = format!("no {what} has a known duration");
         return Ok(Measured { value: None, range: (0.0, f64::MAX), exemplars: Vec::new(), of });
     }
     let of = counted(durations.len() as u64, what);
-    let [fastest, slowest] = [0, u64::MAX].map(|ns| vec![(ns, sampling.max_weight()); unseen]);
+    let [fastest, slowest] = [0.0, u64::MAX as f64].map(|ns| vec![(ns, sampling.max_weight()); unseen]);
     let range =
         (statistic(name, &[&fastest[..], &durations].concat()), statistic(name, &[&durations[..], &slowest].concat()));
     Ok(Measured { value: Some(statistic(name, &durations)), range, exemplars: spans, of })
@@ -219,18 +228,21 @@ fn failed_entries(store: &SpanStore, family: &Family) -> Vec<usize> {
     entries
 }
 
-/// Computes a statistic of sorted durations with their weights; there must be at least one.
-fn statistic(name: &str, ascending: &[(u64, f64)]) -> f64 {
-    let rank = |share: f64| weighted_quantile(ascending, share).unwrap_or_default() as f64;
-    let sum = |of: fn(&(u64, f64)) -> f64| ascending.iter().map(of).sum::<f64>();
-    match name {
-        "latency.min" => rank(0.0),
-        "latency.mean" => sum(|(ns, weight)| *ns as f64 * weight) / sum(|(_, weight)| *weight),
-        "latency.p50" => rank(0.5),
-        "latency.p90" => rank(0.9),
-        "latency.p95" => rank(0.95),
-        "latency.p99" => rank(0.99),
-        _ => ascending.last().map_or(0.0, |(ns, _)| *ns as f64),
+/// Computes the statistic that a metric's name ends with, of sorted numbers with their weights; there must be at least one.
+pub(super) fn statistic(name: &str, ascending: &[(f64, f64)]) -> f64 {
+    let rank = |share: f64| {
+        let ranks: Vec<(u64, f64)> = (0..).zip(ascending).map(|(rank, (_, weight))| (rank, *weight)).collect();
+        weighted_quantile(&ranks, share).map_or(0.0, |rank| ascending[rank as usize].0)
+    };
+    let sum = |of: fn(&(f64, f64)) -> f64| ascending.iter().map(of).sum::<f64>();
+    match name.rsplit('.').next().unwrap_or_default() {
+        "min" => rank(0.0),
+        "mean" => sum(|(number, weight)| number * weight) / sum(|(_, weight)| *weight),
+        "p50" => rank(0.5),
+        "p90" => rank(0.9),
+        "p95" => rank(0.95),
+        "p99" => rank(0.99),
+        _ => ascending.last().map_or(0.0, |(number, _)| *number),
     }
 }
 

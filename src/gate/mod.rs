@@ -4,6 +4,7 @@
 //! ([`judge()`], `measure.rs`). [`baseline`] and [`suppress`] excuse known and accepted problems; [`rules`] converts
 //! configured extraction rules into those of [`crate::extract`]. Nothing here reads a file or a clock.
 
+mod attributes;
 pub mod baseline;
 pub mod complete;
 pub mod judge;

@@ -1,48 +1,120 @@
 //! Two groups of traces in; what changed from one to the other out.
 
-use super::{Context, Data};
+use super::division::Division;
+use super::filter::Selection;
+use super::{Context, Data, Filter};
 use crate::calls::Family;
 use crate::compare::{Calls, changes, distinctions};
-use crate::outcome::{Changes, FullReport, Report, Severity, Unknown};
+use crate::outcome::{Changes, Extent, FilterFlag, FullReport, RemarkKind, Report, Severity, Unknown};
 use crate::overview::timeline;
 use crate::root_cause::{self, Traffic};
+use crate::store::SpanStore;
 use crate::store::repair::Renaming;
+use crate::units::counted;
+use std::borrow::Cow;
+
+/// Which traces are compared, and what fails.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct DiffOptions {
+    /// Selects on both sides. In one input, its reference window is the base.
+    pub filter: Filter,
+    /// Divides one input by an attribute.
+    pub division: Option<Division>,
+    pub fail_on: Option<Severity>,
+}
 
 /// Compares the calls of two groups of traces: how many there are, how many fail, and how long they take. Changes for the
 /// worse of severity `fail_on` and above are violations; without it, none are.
 pub fn diff(base: &Data, head: &Data, fail_on: Option<Severity>, context: &Context) -> Report {
-    full_diff(base, head, fail_on, context).report
+    let options = DiffOptions { fail_on, ..DiffOptions::default() };
+    full_diff(&[base, head], &options, context).expect("only a filter or a division can be wrong").report
 }
 
-/// The same with the repairs of the traces.
-pub(crate) fn full_diff(base: &Data, head: &Data, fail_on: Option<Severity>, context: &Context) -> FullReport {
-    let mut report = FullReport::from(Report { fail_on, ..base.report("diff") });
-    [base, head].iter().for_each(|data| data.note_histories(context));
-    report.inputs.extend(head.inputs.iter().cloned());
-    report.errors.extend(head.errors.iter().cloned());
+/// The same with the repairs of the traces. `inputs` are the base and the head, or one input that the options divide.
+pub(crate) fn full_diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> Result<FullReport, String> {
+    let mut report = FullReport::from(Report { fail_on: options.fail_on, ..Report::new("diff") });
+    for data in inputs {
+        data.note_histories(context);
+        report.append(data.report("diff").into());
+    }
     let after = |cause: Unknown| Unknown::new(cause.kind, format!("{} before the traces were compared", cause.detail));
-    report.cause = context.stopped().map(after);
-    if report.cause.is_some() || base.spans.is_empty() || head.spans.is_empty() {
-        return report;
+    report.cause = context.stopped().map(after).or(report.cause.take());
+    if context.stopped().is_some() || inputs.iter().any(|data| data.spans.is_empty()) {
+        return Ok(report);
     }
     context.begin("comparing calls");
-    let renaming = Renaming::of(&[&base.spans, &head.spans]);
-    let repaired = [base, head].map(|data| data.spans.repaired().with_names(&renaming));
+    let renaming = Renaming::of(&inputs.iter().map(|data| &data.spans).collect::<Vec<_>>());
+    let repaired: Vec<_> = inputs.iter().map(|data| data.spans.repaired().with_names(&renaming)).collect();
     report.add_repairs(repaired.iter().flat_map(super::repair::repairs_of));
-    let [base, head] = [&*repaired[0].store, &*repaired[1].store];
+    let stores = [&*repaired[0].store, &*repaired[repaired.len() - 1].store];
+    let [base, head] = match options.filter.is_empty() && options.division.is_none() {
+        true => stores.map(Cow::Borrowed),
+        false => sides(stores, options, &mut report)?.map(Cow::Owned),
+    };
+    if !base.is_empty() && !head.is_empty() {
+        compare(&base, &head, &options.filter, context, &mut report);
+    }
+    Ok(report)
+}
+
+/// The selected traces of the base and of the head, which may be the same store. Adds the account of the selection.
+fn sides(stores: [&SpanStore; 2], options: &DiffOptions, report: &mut FullReport) -> Result<[SpanStore; 2], String> {
+    let filter = &options.filter;
+    let select = |side: usize, filter: &Filter| {
+        filter.select(stores[side]).map_err(|message| match std::ptr::eq(stores[0], stores[1]) {
+            true => message,
+            false => format!("{}: {message}", ["BASE", "HEAD"][side]),
+        })
+    };
+    let Selection { keep, mut account, .. } = select(1, filter)?;
+    let keep = match (&options.division, filter.reference) {
+        (Some(division), _) if keep.contains(&true) => {
+            let divided = division.divide(stores[1], &keep, filter)?;
+            let [base, head] = &divided.values;
+            let value = format!("{} from {base} to {head}", division.key);
+            account.asked.push(FilterFlag { flag: "by".to_owned(), value });
+            let mixed = counted(divided.mixed, "trace");
+            report.remark(
+                "--by",
+                RemarkKind::Warning,
+                (divided.mixed > 0).then(|| format!("{mixed} with both values omitted")),
+            );
+            divided.keep
+        }
+        (_, Some(_)) if account.reference.traces == 0 => {
+            return Err(format!("none of {} traces starts in the reference window", account.read.traces));
+        }
+        (_, Some((from, to))) => {
+            let window = Filter { trace: None, since: Some(from), until: Some(to), reference: None, ..filter.clone() };
+            [select(0, &window)?.keep, keep]
+        }
+        _ => [select(0, filter)?.keep, keep],
+    };
+    let [base, head] = [0, 1].map(|side| stores[side].select(&keep[side]));
+    let shown = head.iter().filter(|span| filter.matches(*span)).count() as u64;
+    account.matching = Extent { traces: head.traces().len() as u64, spans: shown };
+    account.context_spans = head.len() as u64 - shown;
+    account.reference = Extent { traces: base.traces().len() as u64, spans: base.len() as u64 };
+    report.filtered = Some(account);
+    Ok([base, head])
+}
+
+fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Context, report: &mut FullReport) {
     let families = [base, head].map(Family::new);
     let [old, new] =
         [(base, &families[0]), (head, &families[1])].map(|(store, family)| Calls::new(store, family, |_| true));
     let (distinctions, timeline) = (distinctions(head, &families[1]), timeline(head, &families[1]));
-    report.diff = Some(Changes { distinctions, timeline, ..changes(&old, &new) });
+    let mut changes = Changes { distinctions, timeline, ..changes(&old, &new) };
+    changes.calls.retain(|call| filter.has(&call.service, &call.operation));
+    changes.significant = changes.calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
+    // A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
+    let is_shown = changes.calls.iter().any(|call| call.severity.is_some());
+    report.diff = Some(changes);
     context.begin("root causes");
     let normal = Traffic::new(base, &families[0]);
     root_cause::compare(head, &families[1], Some(&normal), &mut report.analysis);
-    // A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
-    let is_shown = report.diff.iter().flat_map(|diff| &diff.calls).any(|call| call.severity.is_some());
     let causes = report.analysis.root_causes.iter().filter(|_| !is_shown);
-    report.analysis.findings = causes.filter_map(root_cause::finding).collect();
+    report.analysis.findings = causes.filter_map(root_cause::finding).filter(|cause| filter.shows(cause)).collect();
     report.note_losses();
-    context.exhibit_traces(head, &report);
-    report
+    context.exhibit_traces(head, report);
 }

@@ -5,7 +5,7 @@
 //! spans are shown. Omitted traces and spans are counted.
 
 use crate::outcome::{Extent, FilterFlag, Filtered, Finding};
-use crate::store::repair::{ID_PLACEHOLDER, without_ids};
+use crate::store::repair::{ID_PLACEHOLDER, Renaming, without_ids};
 use crate::store::{SpanStore, StoredSpan};
 use crate::trace_context::TraceParent;
 use crate::units::duration;
@@ -163,6 +163,19 @@ impl Filter {
         Ok(Selection { keep, reference, trace, account })
     }
 
+    /// The traces that an analysis would select, whole and as they were recorded.
+    pub(crate) fn whole_traces(&self, recorded: &SpanStore) -> Result<SpanStore, String> {
+        let repaired = recorded.repaired().with_names(&Renaming::of(&[recorded])).store;
+        let keep = self.select(&repaired)?.keep;
+        let mut selected = vec![false; repaired.traces().len()];
+        repaired.iter().for_each(|span| selected[span.trace()] = keep[span.index()]);
+        // An id that a service cut to 64 bits is no longer among the repaired ones, and goes with the whole id.
+        let each = || repaired.traces().iter().copied().zip(selected.iter().copied());
+        let cut = each().map(|(id, is_selected)| (u128::from(id as u64), is_selected));
+        let by_id: foldhash::HashMap<u128, bool> = cut.chain(each()).collect();
+        Ok(recorded.select(&recorded.iter().map(|span| by_id[&span.trace_id()]).collect::<Vec<_>>()))
+    }
+
     fn trace(&self, store: &SpanStore) -> Result<Option<u128>, String> {
         let Some(TracePrefix(name)) = &self.trace else { return Ok(None) };
         let whole = u128::from_str_radix(name, 16).ok();
@@ -195,7 +208,8 @@ impl Filter {
         self.has(&finding.span.service, &finding.span.operation)
     }
 
-    fn has(&self, service: &str, operation: &str) -> bool {
+    /// Whether the spans of an operation are shown.
+    pub(super) fn has(&self, service: &str, operation: &str) -> bool {
         let is_one = |names: &[String], name: &str, means: Means| {
             names.is_empty() || names.iter().any(|asked| means(asked, name))
         };

@@ -20,6 +20,7 @@ mod context;
 mod convert;
 mod demo;
 mod diff;
+mod division;
 mod exhibit;
 mod faults;
 mod filter;
@@ -68,4 +69,4 @@ pub use simulate::{
 };
 pub use small::{simulate_exhaustively, sweep};
 pub use trial::{ClusterTest, Guarantee};
-pub(crate) use {analyze::full_analysis, diff::full_diff};
+pub(crate) use {analyze::full_analysis, diff::DiffOptions, diff::full_diff, division::Division};

@@ -2,11 +2,11 @@
 
 use super::{Context, Data, Filter};
 use crate::conditions::syntax::{self, Node, NodeKind, SyntaxError};
-use crate::conditions::{attribute_keys, is_similar, predicate};
+use crate::conditions::{attribute, attribute_keys, concerns_relatives, is_similar, number_in, predicate};
 use crate::outcome::{Extent, FilterFlag, FullReport, QueryRow, RemarkKind, Unknown};
-use crate::query::{SpanField, grouped_rows};
+use crate::query::{AttributeMeasure, SpanField, grouped_rows};
 use crate::registry::suggest;
-use crate::store::SpanStore;
+use crate::store::{Any, SpanStore};
 use rayon::prelude::*;
 
 /// Options of a query. The default measures all spans as one group.
@@ -17,7 +17,11 @@ pub struct QueryOptions {
     pub conditions: Vec<String>,
     /// The fields to group by: `service`, `operation`, `kind`, `status`, the key of an attribute, or `attribute("key")`.
     pub by: Vec<String>,
-    /// Selects spans before the conditions do.
+    /// The keys of numeric attributes to sum in each group, in the column `sum(KEY)`.
+    pub sums: Vec<String>,
+    /// The keys of numeric attributes for the columns `p50(KEY)`, `p90(KEY)`, `p99(KEY)` and `max(KEY)`.
+    pub percentiles: Vec<String>,
+    /// Selects spans before the conditions do. Conditions on relatives still see whole traces.
     pub filter: Filter,
     /// Maximum number of rows; `None`: all.
     pub limit: Option<usize>,
@@ -25,7 +29,7 @@ pub struct QueryOptions {
 
 impl QueryOptions {
     /// Parses the conditions and the fields, which needs no data.
-    pub(crate) fn parse(&self) -> Result<(Vec<Node>, Vec<SpanField>), String> {
+    pub(crate) fn parse(&self) -> Result<(Vec<Node>, Vec<SpanField>, Vec<AttributeMeasure>), String> {
         let conditions = self.conditions.iter().map(|text| syntax::parse(text).map_err(|error| located(text, error)));
         let mut by = Vec::new();
         for text in &self.by {
@@ -34,7 +38,27 @@ impl QueryOptions {
                 by.push(field);
             }
         }
-        Ok((conditions.collect::<Result<_, _>>()?, by))
+        let sums = self.sums.iter().map(|text| measured_key("--sum", text).map(AttributeMeasure::Sum));
+        let percentiles =
+            self.percentiles.iter().map(|text| measured_key("--percentiles", text).map(AttributeMeasure::Percentiles));
+        let mut measures = Vec::new();
+        for measure in sums.chain(percentiles) {
+            let measure = measure?;
+            if let Some(name) = by.iter().map(SpanField::name).find(|name| measure.columns().contains(name)) {
+                return Err(format!("--by: `{name}` is also the name of a measured column"));
+            }
+            if !measures.contains(&measure) {
+                measures.push(measure);
+            }
+        }
+        Ok((conditions.collect::<Result<_, _>>()?, by, measures))
+    }
+}
+
+fn measured_key(flag: &str, text: &str) -> Result<String, String> {
+    match SpanField::parse(text) {
+        Ok(SpanField::Attribute(key)) => Ok(key),
+        _ => Err(format!("{flag}: expected the key of a numeric attribute, or attribute(\"key\"), found `{text}`")),
     }
 }
 
@@ -62,11 +86,12 @@ fn located(condition: &str, (at, message): SyntaxError) -> String {
 /// # Errors
 /// If a condition, a field or the filter is invalid, or names a service or an operation that no span has.
 pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<FullReport, String> {
-    let (conditions, by) = options.parse()?;
+    let (conditions, by, measures) = options.parse()?;
     let repaired = data.spans.repaired();
     let (store, mut report) = (&*repaired.store, FullReport::from(data.report("query")));
     report.repairs = super::repair::repairs_of(&repaired);
     (report.by, report.rows) = (by.iter().map(SpanField::name).collect(), Some(Vec::new()));
+    report.measures = measures.iter().flat_map(AttributeMeasure::columns).collect();
     data.note_histories(context);
     // The counts of a part of the input would look like those of the whole.
     if let Some(cause) = context.stopped() {
@@ -82,7 +107,7 @@ pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<F
     let selected = store.iter().filter(|span| selection.keep[span.index()] && options.filter.matches(*span));
     let (spans, undecided) = meeting(store, selected.map(|span| span.index() as u32).collect(), options, &conditions)?;
     context.begin("grouping");
-    let (rows, omitted) = grouped_rows(store, &spans, &by, options.limit.unwrap_or(usize::MAX))?;
+    let (rows, omitted) = grouped_rows(store, &spans, &by, &measures, options.limit.unwrap_or(usize::MAX))?;
     report.rows = Some(rows);
 
     let mut filtered = selection.account;
@@ -98,10 +123,12 @@ pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<F
     });
     report.remark("--by", RemarkKind::Warning, absent(store, grouped_by.collect()));
     report.remark("--where", RemarkKind::Warning, absent(store, conditions.iter().flat_map(keys_in).collect()));
-    let undecided = (undecided > 0).then(|| {
-        format!("not counted: {undecided} of the spans may match, but have no end, no duration or dropped attributes")
-    });
-    report.remark("--where", RemarkKind::Warning, undecided);
+    note_undecided(store, &undecided, conditions.iter().any(concerns_relatives), &mut report);
+    for measure in &measures {
+        let flag = if matches!(measure, AttributeMeasure::Sum(_)) { "--sum" } else { "--percentiles" };
+        report.remark(flag, RemarkKind::Warning, absent(store, vec![measure.key()]));
+        report.remark(flag, RemarkKind::Warning, not_numbers(store, &spans, measure.key()));
+    }
     // Logs with vector clocks have positions instead of times, which all lie in the first second of 1970.
     let is_logical = (1..1_000_000_000).contains(&store.iter().map(|span| span.end()).max().unwrap_or(0));
     let logical = is_logical.then(|| "the traces have no wall-clock times, so these are not latencies".to_owned());
@@ -109,13 +136,39 @@ pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<F
     Ok(report)
 }
 
-/// The spans that meet all conditions, and the number of spans that lack the data to tell.
+/// Warns of the spans that may match. If a question about relatives finds only such spans, "none" would be a wrong answer.
+fn note_undecided(store: &SpanStore, undecided: &[u32], is_about_relatives: bool, report: &mut FullReport) {
+    let Some(first) = undecided.first().map(|span| store.span(*span as usize)) else { return };
+    let reason = match is_about_relatives {
+        true => {
+            let (trace, span) = (first.trace_id(), first.id());
+            format!("their traces have missing or incomplete spans (first: span {span:016x} of trace {trace:032x})")
+        }
+        false => "have no end, no duration or dropped attributes".to_owned(),
+    };
+    let text = format!("{} of the spans may match, but {reason}", undecided.len());
+    if is_about_relatives && report.rows.as_ref().is_some_and(Vec::is_empty) {
+        report.cause = Some(Unknown::new("missing-data", format!("can't tell whether any span matches: {text}")));
+    } else {
+        report.remark("--where", RemarkKind::Warning, [format!("not counted: {text}")]);
+    }
+}
+
+/// A warning if some of the spans have a value in this attribute that is not a number.
+fn not_numbers(store: &SpanStore, spans: &[u32], key: &str) -> Option<String> {
+    let sym = store.key(key)?;
+    let values = spans.iter().filter_map(|span| attribute(store, store.span(*span as usize), sym));
+    let others = values.filter(|value| !matches!(value, Any::Empty) && number_in(store, *value).is_none()).count();
+    (others > 0).then(|| format!("not measured: in {others} of the spans, `{key}` is not a number"))
+}
+
+/// The spans that meet all conditions, and those that lack the data to tell.
 fn meeting(
     store: &SpanStore,
     spans: Vec<u32>,
     options: &QueryOptions,
     conditions: &[Node],
-) -> Result<(Vec<u32>, usize), String> {
+) -> Result<(Vec<u32>, Vec<u32>), String> {
     let mut answers = vec![Some(true); spans.len()];
     for (text, node) in options.conditions.iter().zip(conditions) {
         let meets = predicate(node, store).map_err(|error| located(text, error))?;
@@ -125,8 +178,10 @@ fn meeting(
             other => *answer = other,
         });
     }
-    let met = spans.into_iter().zip(&answers).filter_map(|(span, answer)| (*answer == Some(true)).then_some(span));
-    Ok((met.collect(), answers.iter().filter(|answer| answer.is_none()).count()))
+    let with = |wanted: Option<bool>| -> Vec<u32> {
+        spans.iter().zip(&answers).filter_map(|(span, answer)| (*answer == wanted).then_some(*span)).collect()
+    };
+    Ok((with(Some(true)), with(None)))
 }
 
 fn extent(store: &SpanStore, spans: &[u32]) -> Extent {
@@ -144,6 +199,7 @@ fn keys_in(node: &Node) -> Vec<&str> {
             [Node { kind: NodeKind::Text(key), .. }] => vec![key],
             _ => Vec::new(),
         },
+        NodeKind::Call(_, arguments) => arguments.iter().flat_map(keys_in).collect(),
         _ => Vec::new(),
     }
 }

@@ -37,6 +37,7 @@ mod pipeline;
 mod processes;
 mod public_data;
 mod query;
+mod questions;
 mod recordings;
 mod released;
 mod reports;

@@ -5,7 +5,7 @@ use crate::cli::ids::Ids;
 use crate::cli::{limits, rows};
 use crate::formats::KeyMode;
 use crate::outcome::{Report, Severity};
-use crate::pipeline::{self, AnalyzeOptions, Context, Filter, Inputs, Moment, TracePrefix};
+use crate::pipeline::{self, AnalyzeOptions, Context, Inputs, Moment};
 use crate::store::SpanStore;
 
 #[derive(Clone, Debug, clap::Args)]
@@ -29,36 +29,14 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "SEVERITY", value_parser = severity)]
     fail_on: Option<Severity>,
     #[command(flatten)]
-    filters: Filters,
+    filters: args::Filters,
+    /// Compare with the traces that start in this window, and omit them
+    #[arg(long, value_name = "START..END", value_parser = args::window, conflicts_with = "reference", allow_hyphen_values = true)]
+    reference_window: Option<(Moment, Moment)>,
     #[command(flatten)]
     pub(super) configuration: args::Configuration,
     #[command(flatten)]
     pub(super) reporting: args::Reporting,
-}
-
-/// Times are 2026-01-31, 2026-01-31T12:00:00Z (UTC), nanoseconds since 1970, or -90s, -1h, -2d before the latest span.
-#[derive(Clone, Debug, clap::Args)]
-#[command(next_help_heading = "Filters")]
-struct Filters {
-    /// Show this trace span by span; the beginning of its id, or a `traceparent`
-    #[arg(long, value_name = "ID")]
-    trace_id: Option<TracePrefix>,
-    /// Show only spans of this service, and findings about it; repeatable
-    #[arg(long, value_name = "NAME")]
-    service: Vec<String>,
-    /// Show only spans with this name, and findings about them; repeatable
-    #[arg(long, value_name = "NAME")]
-    operation: Vec<String>,
-    #[command(flatten)]
-    period: args::Period,
-    /// Compare with the traces that start in this window, and omit them
-    #[arg(long, value_name = "START..END", value_parser = window, conflicts_with = "reference", allow_hyphen_values = true)]
-    reference_window: Option<(Moment, Moment)>,
-}
-
-fn window(text: &str) -> Result<(Moment, Moment), String> {
-    let (start, end) = text.split_once("..").ok_or("expected two times with .. between them")?;
-    Ok((start.parse()?, end.parse()?))
 }
 
 impl Arguments {
@@ -71,16 +49,7 @@ impl Arguments {
         for text in &self.threshold {
             options.thresholds.set_text(text).map_err(|message| format!("--threshold: {message}"))?;
         }
-        let Filters { trace_id, service, operation, period: args::Period { since, until }, reference_window } =
-            self.filters.clone();
-        options.filter = Filter {
-            trace: trace_id,
-            services: service,
-            operations: operation,
-            since,
-            until,
-            reference: reference_window,
-        };
+        options.filter = self.filters.filter(self.reference_window);
         Ok(options)
     }
 }

@@ -17,6 +17,7 @@ use std::path::PathBuf;
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
   causet convert traces.jsonl.zst --to parquet=traces.parquet
+  causet convert store/ --service checkout --since -1h --to otlp-json=checkout.jsonl
   causet convert history.edn --to jsonl
   causet convert traces.jsonl --to causal-jsonl=order.jsonl
   causet convert traces.jsonl --to perfetto=trace.json --to dot=order.dot
@@ -36,6 +37,8 @@ pub(in crate::cli) struct Arguments {
     /// Exit with 0 although a part of the input could not be read and is missing in what is written
     #[arg(long)]
     lenient: bool,
+    #[command(flatten)]
+    filters: args::Filters,
     #[command(flatten)]
     configuration: args::Configuration,
 }
@@ -87,16 +90,25 @@ fn convert(args: &Arguments, inputs: &Inputs, targets: &[Target], context: &Cont
     if let Some(path) = overwritten(inputs, targets, context) {
         return Err(format!("{} is an input; write to another file", path.display()));
     }
-    let data = pipeline::read(inputs, context);
+    let mut data = pipeline::read(inputs, context);
     tell(&data);
     if let Some(cause) = context.stopped() {
         complain(&format!("{}: {}; nothing was written", cause.kind, cause.detail));
         return Ok(3);
     }
+    let (filter, read) = (args.filters.filter(None), data.spans.traces().len());
+    if !filter.is_empty() {
+        if let Some((input, _)) = data.histories.first() {
+            return Err(format!("{} is a history, but filters select traces", data.inputs[*input].path));
+        }
+        data.spans = filter.whole_traces(&data.spans)?;
+        context.note(&format!("the filters select {} of {read} traces", data.spans.traces().len()));
+    }
     let mut code = if data.errors.is_empty() { 0 } else { exit::USAGE };
     if data.spans.is_empty() && data.histories.is_empty() {
         if code == 0 {
-            complain("nothing to convert: no span and no operation");
+            let reason = if read > 0 { "no trace matches the filters" } else { "no span and no operation" };
+            complain(&format!("nothing to convert: {reason}"));
             code = if args.allow_empty { 0 } else { 4 };
         }
         return Ok(code);

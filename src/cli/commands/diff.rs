@@ -1,11 +1,14 @@
 //! `causet diff`: what changed between two groups of traces.
 
 use crate::cli::args::{self, Global, severity};
-use crate::cli::ids::Ids;
 use crate::cli::limits;
-use crate::formats::Format;
+use crate::formats::KeyMode;
 use crate::outcome::Severity;
-use crate::pipeline::{self, Inputs};
+use crate::pipeline::{self, Data, DiffOptions, Division, Inputs, Moment};
+use crate::query::SpanField;
+
+const INPUTS: &str = "BASE, the traces to compare with, and HEAD, those that may have changed; or the inputs that \
+    --reference-window or --by divides. Each is a file, a folder, an archive, a glob, or - for standard input";
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Severity of a change for the worse:
@@ -17,36 +20,77 @@ Only changes that are statistically significant for the number of traces count.
 Examples:
   causet diff yesterday.jsonl today.jsonl
   causet diff main.jsonl branch.jsonl --fail-on medium
+  causet diff traces/ --reference-window -2h..-1h --since -10m
+  causet diff traces/ --by service.version --base 1.4.0 --head 1.5.0
   causet diff before/ after/ --report html=diff.html --report json=diff.json")]
+#[command(mut_arg("inputs", |inputs| inputs.help(INPUTS)))]
+#[command(override_usage = "causet diff [OPTIONS] <BASE> <HEAD>
+       causet diff [OPTIONS] <INPUT>... --reference-window <START..END>
+       causet diff [OPTIONS] <INPUT>... --by <KEY>")]
 pub(in crate::cli) struct Arguments {
-    /// Traces to compare with: a file, a folder, a glob, or - for standard input
-    #[arg(value_name = "BASE")]
-    base: String,
-    /// Traces that may have changed
-    #[arg(value_name = "HEAD")]
-    head: String,
-    /// Format of the inputs [default: recognized by content; see `causet list formats`]
-    #[arg(long, value_name = "ID", value_parser = Ids::Formats(Format::is_read), hide_possible_values = true)]
-    input_format: Option<String>,
-    /// Fail if any part of an input is unreadable
-    #[arg(long)]
-    strict: bool,
+    #[command(flatten)]
+    inputs: args::Inputs,
     /// Exit with 1 if a call became worse by at least this severity: low, medium, high, critical
     #[arg(long, value_name = "SEVERITY", value_parser = severity)]
     fail_on: Option<Severity>,
+    /// The traces that start in this window are the base; the others, from --since to --until, are the head
+    #[arg(long, value_name = "START..END", value_parser = args::window, conflicts_with = "by", allow_hyphen_values = true)]
+    reference_window: Option<(Moment, Moment)>,
+    /// Compare the traces with two values of this attribute, such as service.version
+    #[arg(long, value_name = "KEY", value_parser = attribute)]
+    by: Option<String>,
+    /// The value of --by to compare with [default: of two values, the one that appears first]
+    #[arg(long, value_name = "VALUE", requires_all = ["by", "head"], allow_negative_numbers = true)]
+    base: Option<String>,
+    /// The value of --by that may have changed something
+    #[arg(long, value_name = "VALUE", requires_all = ["by", "base"], allow_negative_numbers = true)]
+    head: Option<String>,
+    #[command(flatten)]
+    filters: args::Filters,
     #[command(flatten)]
     reporting: args::Reporting,
 }
 
+fn attribute(text: &str) -> Result<String, String> {
+    match SpanField::parse(text) {
+        Ok(SpanField::Attribute(key)) => Ok(key),
+        _ => Err("expected the key of an attribute, or attribute(\"key\")".to_owned()),
+    }
+}
+
+impl Arguments {
+    fn options(&self) -> Result<DiffOptions, String> {
+        if self.base.is_some() && self.base == self.head {
+            return Err("--base and --head are the same value".to_owned());
+        }
+        let values = self.base.clone().zip(self.head.clone()).map(<[String; 2]>::from);
+        let division = self.by.clone().map(|key| Division { key, values });
+        Ok(DiffOptions { filter: self.filters.filter(self.reference_window), division, fail_on: self.fail_on })
+    }
+
+    /// The paths that are read together: those of the base and of the head, or all if they are divided later.
+    fn groups(&self) -> Result<Vec<&[String]>, String> {
+        let paths = &self.inputs.inputs[..];
+        match paths.len() {
+            _ if self.by.is_some() || self.reference_window.is_some() => Ok(vec![paths]),
+            2 => Ok(paths.chunks(1).collect()),
+            found => Err(format!(
+                "expected two inputs, BASE and HEAD, found {found}; --reference-window or --by compares within the inputs"
+            )),
+        }
+    }
+}
+
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
+    let (options, groups) = (args.options()?, args.groups()?);
     limits::report("diff", &args.reporting, global, |context, known| {
-        let format = args.input_format.as_deref().map(pipeline::readable_format).transpose()?;
-        let [base, head] = [&args.base, &args.head].map(|path| {
-            let inputs = Inputs { format, strict: args.strict, ..Inputs::new([path]) };
-            let data = pipeline::read(&inputs, context);
+        let inputs = args.inputs.inputs(KeyMode::Auto)?;
+        let read = |paths: &&[String]| {
+            let data = pipeline::read(&Inputs { paths: paths.to_vec(), ..inputs.clone() }, context);
             known.keep(data.report("diff"));
             data
-        });
-        Ok(pipeline::full_diff(&base, &head, args.fail_on, context))
+        };
+        let data: Vec<Data> = groups.iter().map(read).collect();
+        pipeline::full_diff(&data.iter().collect::<Vec<_>>(), &options, context)
     })
 }

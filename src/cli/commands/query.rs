@@ -10,11 +10,14 @@ use crate::query::split_fields;
 #[command(
     after_help = "A condition compares service, operation, kind, status or attribute(\"key\") with text by ==, != or ~ (a glob),
 or duration or attribute(\"key\") with a number; and, or, not and parentheses combine conditions.
+parent(…), ancestor(…), child(…) and descendant(…) ask whether such a relative meets a condition.
 Reports: text, json, ndjson, csv.
 
 Examples:
   causet query traces.jsonl --by service,operation
   causet query traces/ --where 'kind == \"server\" and duration > 500ms' --by http.route
+  causet query traces/ --where 'attribute(\"db.system\") and ancestor(\"checkout\")' --by operation
+  causet query traces/ --by gen_ai.request.model --sum gen_ai.usage.input_tokens
   causet query traces/ --since -1h --by k8s.pod.name --report csv=pods.csv"
 )]
 pub(in crate::cli) struct Arguments {
@@ -23,6 +26,12 @@ pub(in crate::cli) struct Arguments {
     /// Group by service, operation, kind, status, or attributes of spans and resources; repeatable [default: one group]
     #[arg(long, value_name = "FIELD,…")]
     by: Vec<String>,
+    /// Add the sum of these numeric attributes in each group; repeatable
+    #[arg(long, value_name = "KEY,…")]
+    sum: Vec<String>,
+    /// Add p50, p90, p99 and the maximum of these numeric attributes; repeatable
+    #[arg(long, value_name = "KEY,…")]
+    percentiles: Vec<String>,
     #[command(flatten)]
     filters: Filters,
     #[command(flatten)]
@@ -51,9 +60,12 @@ struct Filters {
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     let Filters { conditions, trace_id, service, operation, period: args::Period { since, until } } =
         args.filters.clone();
+    let fields = |lists: &[String]| lists.iter().flat_map(|list| split_fields(list)).collect::<Vec<_>>();
     let options = QueryOptions {
         conditions,
-        by: args.by.iter().flat_map(|list| split_fields(list)).collect(),
+        by: fields(&args.by),
+        sums: fields(&args.sum),
+        percentiles: fields(&args.percentiles),
         filter: Filter { trace: trace_id, services: service, operations: operation, since, until, reference: None },
         limit: args.reporting.limit.filter(|limit| *limit > 0),
     };

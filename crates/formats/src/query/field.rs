@@ -68,6 +68,19 @@ impl SpanField {
         self.column(&MEASURES)
     }
 
+    /// Its distinct values in these spans as text, as a condition compares them, and the position of each span's among them.
+    #[doc(hidden)]
+    pub fn texts(&self, store: &SpanStore, spans: &[u32]) -> (Vec<Option<String>>, Vec<u32>) {
+        let FieldValues { codes, distinct } = self.values(store, spans);
+        let text = |value: Value| match value {
+            Value::Null => None,
+            Value::String(text) => Some(text),
+            Value::Number(number) if number.is_f64() => number.as_f64().map(|number| number.to_string()),
+            other => Some(other.to_string()),
+        };
+        (distinct.into_iter().map(text).collect(), codes)
+    }
+
     /// Its values in these spans.
     pub(super) fn values(&self, store: &SpanStore, spans: &[u32]) -> FieldValues {
         let key = match self {

@@ -1,13 +1,52 @@
-//! Counts, errors and percentiles of groups of spans.
+//! Counts, errors and percentiles of groups of spans, and sums and percentiles of their attributes.
 
 use super::field::{FieldValues, SpanField, compare};
 use super::frame::group_by;
 use crate::calls::Sampling;
+use crate::conditions::AttributeNumbers;
 use crate::outcome::QueryRow;
 use crate::store::SpanStore;
 use rayon::prelude::*;
 use serde_json::Value;
 use std::cmp::Ordering;
+
+/// Further columns, with the numbers in an attribute.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum AttributeMeasure {
+    Sum(String),
+    Percentiles(String),
+}
+
+const PERCENTILES: [(&str, f64); 4] = [("p50", 0.5), ("p90", 0.9), ("p99", 0.99), ("max", 1.0)];
+
+impl AttributeMeasure {
+    #[doc(hidden)]
+    pub fn key(&self) -> &str {
+        let (Self::Sum(key) | Self::Percentiles(key)) = self;
+        key
+    }
+
+    /// The names of its columns.
+    #[doc(hidden)]
+    pub fn columns(&self) -> Vec<String> {
+        match self {
+            Self::Sum(key) => vec![format!("sum({key})")],
+            Self::Percentiles(key) => PERCENTILES.iter().map(|(name, _)| format!("{name}({key})")).collect(),
+        }
+    }
+
+    /// `numbers` is `None` if no span has the attribute.
+    fn cells(&self, numbers: Option<&AttributeNumbers>) -> Vec<Value> {
+        let cell = |number: Option<serde_json::Number>| number.map_or(Value::Null, Value::Number);
+        match self {
+            Self::Sum(_) => vec![cell(numbers.and_then(AttributeNumbers::sum))],
+            Self::Percentiles(_) => {
+                PERCENTILES.iter().map(|(_, q)| cell(numbers.and_then(|numbers| numbers.quantile(*q)))).collect()
+            }
+        }
+    }
+}
 
 /// The measures of a group, without its values, which only rows within the limit need.
 struct Group {
@@ -16,6 +55,8 @@ struct Group {
     count: u64,
     errors: u64,
     percentiles: Option<[u64; 3]>,
+    /// A cell for each column of the measures of attributes.
+    measured: Vec<Value>,
 }
 
 /// The rows of the `limit` largest groups of these spans, and the number of other groups. Groups of the same size are in the
@@ -25,15 +66,23 @@ pub fn grouped_rows(
     store: &SpanStore,
     spans: &[u32],
     by: &[SpanField],
+    measures: &[AttributeMeasure],
     limit: usize,
 ) -> Result<(Vec<QueryRow>, usize), String> {
     let fields: Vec<FieldValues> = by.par_iter().map(|field| field.values(store, spans)).collect();
     let sampling = Sampling::new(store);
+    let keys: Vec<_> = measures.iter().map(|measure| store.key(measure.key())).collect();
     let summarize = |members: &[u32]| {
         let each = || members.iter().map(|member| store.span(spans[*member as usize] as usize));
         let mut durations =
             each().filter(|span| span.is_timed()).map(|span| (span.duration(), span.index())).peekable();
+        let numbers = keys.iter().map(|key| key.map(|key| AttributeNumbers::new(store, &sampling, key, each())));
         Group {
+            measured: measures
+                .iter()
+                .zip(numbers)
+                .flat_map(|(measure, numbers)| measure.cells(numbers.as_ref()))
+                .collect(),
             member: members[0] as usize,
             count: members.len() as u64,
             errors: each().filter(|span| span.has_failed()).count() as u64,
@@ -51,10 +100,12 @@ pub fn grouped_rows(
         let mut orders = values(a.member).zip(values(b.member)).map(|(left, right)| compare(left, right));
         b.count.cmp(&a.count).then_with(|| orders.find(|order| order.is_ne()).unwrap_or(Ordering::Equal))
     });
-    let names: Vec<String> = by.iter().map(SpanField::name).collect();
+    let names: Vec<String> =
+        by.iter().map(SpanField::name).chain(measures.iter().flat_map(AttributeMeasure::columns)).collect();
     let row = |group: &Group| {
         let [p50_ns, p90_ns, p99_ns] = group.percentiles.map_or([None; 3], |found| found.map(Some));
-        let fields = names.iter().cloned().zip(values(group.member).map(Value::clone)).collect();
+        let fields =
+            names.iter().cloned().zip(values(group.member).cloned().chain(group.measured.iter().cloned())).collect();
         filled!(QueryRow { fields, count: group.count, errors: group.errors, p50_ns, p90_ns, p99_ns })
     };
     Ok((groups.iter().take(limit).map(row).collect(), groups.len().saturating_sub(limit)))

@@ -29,6 +29,9 @@ pub struct FullReport {
     /// The names of the fields that a query grouped by, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub by: Vec<String>,
+    /// The names of the further columns of a query, such as `sum(gen_ai.usage.input_tokens)`, in order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub measures: Vec<String>,
     /// The groups of a query, the largest first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rows: Option<Vec<QueryRow>>,
@@ -115,7 +118,7 @@ impl FullReport {
         self.span_events.extend(other.span_events);
         self.add_why(other.why);
         if self.rows.is_none() {
-            (self.by, self.rows) = (other.by, other.rows);
+            (self.by, self.measures, self.rows) = (other.by, other.measures, other.rows);
         }
     }
 

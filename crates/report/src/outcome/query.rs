@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct QueryRow {
-    /// The value of each field by its name; null for an attribute that the spans do not have.
+    /// The value of each field and of each of the report's `measures` by its name; null for an attribute that the spans do not have.
     #[serde(flatten)]
     pub fields: Map<String, Value>,
     /// Number of spans.

@@ -14,6 +14,7 @@ const COLUMNS: [&str; 8] = ["caller", "call", "change", "calls", "errors", "p50"
 /// All of a comparison that was asked for.
 pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &Look) {
     super::text::root_causes::text(out, report, look);
+    super::text::overview::account(out, report, look);
     put!(out, "{}", summary(changes));
     if look.verbosity >= 0 {
         super::course::text(out, report, look);

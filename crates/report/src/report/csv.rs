@@ -11,9 +11,11 @@ pub(super) const RENDERER: Renderer = Renderer::new("csv", include_str!("docs/cs
 fn render(report: &FullReport, _: &Look) -> String {
     let Some(rows) = &report.rows else { return String::new() };
     let names = report.by.iter().map(String::as_str).chain(["count", "errors", "p50_ns", "p90_ns", "p99_ns"]);
+    let names = names.chain(report.measures.iter().map(String::as_str));
     let record = |row: &QueryRow| -> Vec<String> {
         let numbers = [Some(row.count), Some(row.errors), row.p50_ns, row.p90_ns, row.p99_ns];
-        row.values(&report.by).map(cell).chain(numbers.map(|number| cell(&number.into()))).collect()
+        let cells = row.values(&report.by).map(cell).chain(numbers.map(|number| cell(&number.into())));
+        cells.chain(row.values(&report.measures).map(cell)).collect()
     };
     let records: Vec<Vec<String>> = std::iter::once(names.map(text).collect()).chain(rows.iter().map(record)).collect();
     // A line that begins with `::`, as the address ::1 does, would be broken up as a workflow command.

@@ -3,16 +3,24 @@
 //! Names are looked up when the condition is built: a service, an operation or a kind that is not in the
 //! data is an error, not a condition that no span meets. So is an attribute that no span has, if its key looks like a typo or an old name.
 //!
-//! A condition on a span has three answers: it is unknown while the span has not ended or if its attributes were dropped.
+//! A condition on a span has three answers: it is unknown while the span has not ended, if its attributes were dropped, or
+//! if it depends on a relative that is missing.
 
+mod numbers;
+mod relatives;
 pub mod syntax;
 
+#[doc(hidden)]
+pub use numbers::{AttributeNumbers, number_in};
+
+use self::relatives::{Forest, Relation};
 use self::syntax::{Node, NodeKind as Syntax, Operator, SyntaxError};
 use crate::registry::suggest;
 use crate::statistics::sorted;
 use crate::store::{Any, SpanStore, StatusCode, StoredSpan, Sym};
 use crate::units::nanoseconds;
 use globset::{Glob, GlobMatcher};
+use std::sync::OnceLock;
 
 /// A condition whose names have been looked up.
 #[doc(hidden)]
@@ -29,6 +37,8 @@ pub enum Condition {
     Number(Sym, Operator, f64),
     /// An attribute that occurs in no span.
     Never,
+    /// A condition on relatives, with the answer of each span.
+    Related(Vec<Option<bool>>),
 }
 
 /// A name that occurs in the data.
@@ -68,6 +78,8 @@ pub struct Names<'a> {
     pub store: &'a SpanStore,
     pub services: Vec<Sym>,
     pub operations: Vec<Sym>,
+    /// Built for the first condition on relatives.
+    forest: OnceLock<Forest>,
 }
 
 impl<'a> Names<'a> {
@@ -77,7 +89,8 @@ impl<'a> Names<'a> {
             let mut seen = vec![false; store.strings().len()];
             sorted(store.iter().map(of).filter(|sym| !std::mem::replace(&mut seen[sym.index()], true)))
         };
-        Self { store, services: distinct(StoredSpan::service), operations: distinct(StoredSpan::name) }
+        let (services, operations) = (distinct(StoredSpan::service), distinct(StoredSpan::name));
+        Self { store, services, operations, forest: OnceLock::new() }
     }
 
     fn known(&self, what: &str, all: &[Sym], name: &str, at: usize) -> Result<Sym, SyntaxError> {
@@ -100,7 +113,8 @@ impl<'a> Names<'a> {
 
     /// The key of an attribute; `None` if no span has it, which is an error if one edit makes it a key that spans have:
     /// attributes such as `error.type` are absent while all is well.
-    fn attribute(&self, key: &str, at: usize) -> Result<Option<Sym>, SyntaxError> {
+    #[doc(hidden)]
+    pub fn attribute(&self, key: &str, at: usize) -> Result<Option<Sym>, SyntaxError> {
         if let Some(sym) = self.store.key(key) {
             return Ok(Some(sym));
         }
@@ -195,10 +209,33 @@ pub fn condition(node: &Node, names: &Names<'_>) -> Result<Condition, SyntaxErro
         }
         Syntax::Call(name, arguments) if name == "failed" && arguments.is_empty() => Ok(Condition::Failed),
         Syntax::Compare(operator, left, right) => comparison(*operator, left, right, names),
-        Syntax::Call(name, _) => Err((node.at, format!("expected a comparison, as in {name} == \"…\""))),
+        Syntax::Call(name, arguments) => match (Relation::named(name), &arguments[..]) {
+            (Some(relation), [inner]) => {
+                let (store, inner) = (names.store, condition(inner, names)?);
+                let own: Vec<Option<bool>> = store.iter().map(|span| inner.answer(store, span)).collect();
+                Ok(Condition::Related(names.forest.get_or_init(|| Forest::new(store)).answers(relation, &own)))
+            }
+            (Some(_), _) => Err((node.at, format!("expected one condition, as in {name}(service == \"cart\")"))),
+            (None, []) => Err((node.at, format!("expected a comparison, as in {name} == \"…\""))),
+            (None, _) => {
+                let known = Relation::ALL.into_iter().map(|(known, _)| known).chain(["attribute"]);
+                Err((node.at, format!("no condition `{name}(…)`{}", suggest(name, known))))
+            }
+        },
         Syntax::Number(..) => {
             Err((node.at, "expected a condition, such as status == \"error\"; found a number".to_owned()))
         }
+    }
+}
+
+/// Whether a condition asks about a parent, an ancestor, a child or a descendant.
+#[doc(hidden)]
+pub fn concerns_relatives(node: &Node) -> bool {
+    match &node.kind {
+        Syntax::Or(parts) | Syntax::And(parts) => parts.iter().any(concerns_relatives),
+        Syntax::Not(inner) => concerns_relatives(inner),
+        Syntax::Call(name, _) => Relation::named(name).is_some(),
+        Syntax::Compare(..) | Syntax::Text(_) | Syntax::Number(..) => false,
     }
 }
 
@@ -225,6 +262,13 @@ fn comparison(operator: Operator, left: &Node, right: &Node, names: &Names<'_>) 
     let attribute = match &**field {
         "attribute" => Some(attribute_key(left, arguments)?),
         known if FIELDS.contains(&known) && arguments.is_empty() => None,
+        _ if Relation::ALL.iter().any(|(name, _)| field.split('.').next() == Some(*name)) => {
+            let name = field.split('.').next().unwrap_or_default();
+            return Err((
+                left.at,
+                format!("expected the comparison in parentheses, as in {name}(service == \"cart\")"),
+            ));
+        }
         _ => {
             let known = suggest(field, FIELDS);
             return Err((left.at, format!("a span has no field `{field}`{known}")));
@@ -283,7 +327,7 @@ fn known_text(field: &Field, pattern: &Pattern, text: &str, at: usize, names: &N
 #[doc(hidden)]
 pub fn duration(node: &Node) -> Result<f64, SyntaxError> {
     let nanos = match &node.kind {
-        Syntax::Number(number, unit) => nanoseconds(&format!("{number}{unit}")),
+        Syntax::Number(number, unit) if number.is_sign_positive() => nanoseconds(&format!("{number}{unit}")),
         Syntax::Text(text) => nanoseconds(text.trim_matches(['(', ')', ' '])),
         _ => None,
     };
@@ -330,14 +374,22 @@ impl Condition {
                 (None, _) => Some(!wanted),
             },
             Self::Never => of_attribute(None),
+            Self::Related(answers) => answers[span.index()],
         }
     }
 }
 
 /// Whether all parts are true: false if one is false, otherwise unknown if one is unknown.
 fn all(parts: &[Condition], answer: impl Fn(&Condition) -> Option<bool>) -> Option<bool> {
-    let answers: Vec<Option<bool>> = parts.iter().map(answer).collect();
-    if answers.contains(&Some(false)) { Some(false) } else { answers.iter().all(Option::is_some).then_some(true) }
+    let mut all = Some(true);
+    for part in parts {
+        match answer(part) {
+            Some(false) => return Some(false),
+            None => all = None,
+            Some(true) => {}
+        }
+    }
+    all
 }
 
 /// An attribute of the span, or else of its resource.

@@ -137,8 +137,9 @@ fn tokens(text: &str) -> Result<Vec<(usize, Token)>, SyntaxError> {
         } else if first == '"' || first == '\'' {
             let end = rest[1..].find(first).ok_or_else(|| (at, "missing closing quote".to_owned()))?;
             (Token::Text(rest[1..=end].to_owned()), end + 2)
-        } else if first.is_ascii_digit() {
-            let digits = taken(|c| c.is_ascii_digit() || c == '.' || c == '_');
+        } else if rest.strip_prefix('-').unwrap_or(rest).starts_with(|c: char| c.is_ascii_digit()) {
+            let is_after = |c: char| !(c.is_ascii_digit() || c == '.' || c == '_');
+            let digits = rest[1..].find(is_after).map_or(rest.len(), |length| 1 + length);
             let unit = rest[digits..].find(|c: char| !(c.is_alphabetic() || c == '%')).unwrap_or(rest.len() - digits);
             let number = rest[..digits].replace('_', "");
             let number = number.parse().map_err(|_| (at, format!("`{}` is not a number", &rest[..digits])))?;

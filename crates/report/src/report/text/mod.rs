@@ -55,6 +55,7 @@ fn render(report: &FullReport, look: &Look) -> String {
     }
     query::text(&mut out, report, look);
     if let Some(diff) = &report.diff {
+        headline::warnings(report).for_each(|warning| put!(out, "{ODD}warning: {warning}{ODD:#}"));
         changes::text(&mut out, report, diff, look);
     }
     if report.analysis.summary.is_none() {

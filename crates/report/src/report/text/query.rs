@@ -29,8 +29,8 @@ pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
     let fitting = look.height.map(|height| usize::from(height).saturating_sub(out.lines().count() + 3).max(1));
     let shown = &rows[..fitting.or(look.limit).unwrap_or(usize::MAX).min(rows.len())];
     let names = report.by.iter().cloned().chain(["count", "errors", "p50", "p90", "p99"].map(str::to_owned));
-    let mut table: Vec<Vec<String>> = vec![names.collect()];
-    table.extend(shown.iter().map(|row| cells(row, &report.by)));
+    let mut table: Vec<Vec<String>> = vec![names.chain(headings(&report.measures)).collect()];
+    table.extend(shown.iter().map(|row| cells(row, report)));
     let widths = fit(&mut table, report.by.len(), look);
     for (number, row) in table.iter().enumerate() {
         let padded = row.iter().zip(&widths).enumerate().map(|(at, (cell, width))| {
@@ -44,14 +44,38 @@ pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
     more(out, (rows.len() - shown.len()) as u64 + omitted.copied().unwrap_or(0));
 }
 
-fn cells(row: &QueryRow, by: &[String]) -> Vec<String> {
-    let values = row.values(by).map(|value| match value {
+/// Neighbors that measure the same attribute name it once, because keys are long: `p50(tokens)`, `p90`, `p99`, `max`.
+fn headings(measures: &[String]) -> impl Iterator<Item = String> {
+    let mut last = None;
+    measures.iter().map(move |name| match name.split_once('(') {
+        Some((statistic, key)) if last.replace(key) == Some(key) && statistic != "p50" => statistic.to_owned(),
+        _ => name.clone(),
+    })
+}
+
+/// A sum or a percentile of an attribute, with up to six significant digits unless it is whole.
+fn measured(value: &Value) -> String {
+    match (value.as_i64(), value.as_u64(), value.as_f64()) {
+        (_, Some(whole), _) => count(whole),
+        (Some(negative), ..) => format!("-{}", count(negative.unsigned_abs())),
+        (.., Some(real)) if (1e5..1e15).contains(&real.abs()) => measured(&(real.round() as i64).into()),
+        (.., Some(real)) => format!("{:?}", format!("{real:.5e}").parse().unwrap_or(real)),
+        _ => "–".to_owned(),
+    }
+}
+
+fn cells(row: &QueryRow, report: &FullReport) -> Vec<String> {
+    let values = row.values(&report.by).map(|value| match value {
         Value::Null => "–".to_owned(),
         Value::String(text) if !text.trim().is_empty() => text.clone(),
         other => other.to_string(),
     });
     let percentiles = [row.p50_ns, row.p90_ns, row.p99_ns].map(|nanos| nanos.map_or_else(|| "–".to_owned(), duration));
-    values.chain([count(row.count), count(row.errors)]).chain(percentiles).collect()
+    values
+        .chain([count(row.count), count(row.errors)])
+        .chain(percentiles)
+        .chain(row.values(&report.measures).map(measured))
+        .collect()
 }
 
 /// Fits a table whose first columns are `fields` to the terminal, and returns the width of each column.
@@ -64,8 +88,9 @@ fn fit(table: &mut [Vec<String>], fields: usize, look: &Look) -> Vec<usize> {
     };
     let mut most = LONG_VALUE;
     if look.is_terminal() {
-        // First p90, then p50.
-        for percentile in [fields + 3, fields + 2] {
+        // First p90, then p50; p99 only makes room for attributes.
+        let p99 = (widths.len() > fields + 5).then_some(fields + 2);
+        for percentile in [fields + 3, fields + 2].into_iter().chain(p99) {
             if total(&widths, READABLE) > look.width {
                 widths.remove(percentile);
                 table.iter_mut().for_each(|row| drop(row.remove(percentile)));
