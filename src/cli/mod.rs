@@ -22,6 +22,7 @@ mod progress;
 mod rows;
 #[cfg(feature = "collect")]
 mod settings;
+mod shortcut;
 
 use args::{Cli, Command};
 use clap::FromArgMatches;
@@ -30,10 +31,9 @@ use std::process::ExitCode;
 
 /// Runs the program with the arguments of the process.
 pub fn main() -> ExitCode {
-    let cli = match help::command()
-        .try_get_matches_from(commands::maelstrom::command_line())
-        .and_then(|matches| Cli::from_arg_matches(&matches))
-    {
+    let words = commands::maelstrom::command_line();
+    let whole = || help::command().try_get_matches_from(&words).and_then(|matches| Cli::from_arg_matches(&matches));
+    let cli = match shortcut::parse(&words).map_or_else(whole, Ok) {
         Ok(cli) => cli,
         Err(error) if error.use_stderr() && passwords::are_given() => {
             output::note(error.to_string().trim_end());

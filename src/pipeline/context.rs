@@ -161,10 +161,8 @@ impl Context {
         }
         std::thread::spawn(move || {
             while watched.strong_count() > 0 && stop.raised().is_none() {
-                match look() {
-                    Some(kind) => stop.raise(kind),
-                    None => std::thread::sleep(PERIOD),
-                }
+                std::thread::sleep(PERIOD);
+                look().into_iter().for_each(|kind| stop.raise(kind));
             }
         });
         part

@@ -60,6 +60,7 @@ pub use memory::available_memory;
 pub use order::{OrderQuestion, SpanName, order};
 pub use output_file::{OutputFile, discard_unfinished};
 pub use plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode, with_defaults};
+pub(crate) use query::read_for_query;
 pub use query::{QueryOptions, query};
 pub use read::{Data, Inputs, read, read_bytes, readable_format};
 pub use released::{check, check_each, gate};

@@ -1,9 +1,11 @@
 //! Selects spans by conditions, groups them, and measures each group.
 
-use super::{Context, Data, Filter};
+use super::{Context, Data, Filter, Inputs};
 use crate::conditions::syntax::{self, Node, NodeKind, SyntaxError};
 use crate::conditions::{attribute, attribute_keys, concerns_relatives, is_similar, number_in, predicate};
-use crate::outcome::{Extent, FilterFlag, FullReport, QueryRow, RemarkKind, Unknown};
+use crate::formats::input::{self, InputPlace};
+use crate::formats::traces::parquet;
+use crate::outcome::{Extent, FilterFlag, Filtered, FullReport, InputAccount, QueryRow, RemarkKind, Unknown};
 use crate::query::{AttributeMeasure, SpanField, grouped_rows};
 use crate::registry::suggest;
 use crate::store::{Any, SpanStore};
@@ -55,6 +57,33 @@ impl QueryOptions {
     }
 }
 
+/// Reads the inputs of a query. If it needs no attribute and no parent, a single Parquet file may be read in outline; the data
+/// then serves only this query. Several files are read whole, because one may repeat the spans of another.
+pub(crate) fn read_for_query(inputs: &Inputs, options: &QueryOptions, context: &Context) -> Result<Data, String> {
+    let (conditions, by, measures) = options.parse()?;
+    let needs_more = !measures.is_empty()
+        || by.iter().any(|field| matches!(field, SpanField::Attribute(_)))
+        || conditions.iter().any(|node| concerns_relatives(node) || !keys_in(node).is_empty());
+    let outlines = if needs_more { None } else { read_outlines(inputs, context) };
+    Ok(outlines.unwrap_or_else(|| super::read(inputs, context)))
+}
+
+fn read_outlines(inputs: &Inputs, context: &Context) -> Option<Data> {
+    const FORMAT: &str = "parquet";
+    let [only] = &inputs.paths[..] else { return None };
+    // What is read from a pipe can't be read again.
+    (std::path::Path::new(only).is_file() && inputs.format.is_none_or(|format| format.entry.id == FORMAT))
+        .then_some(())?;
+    let go_on = || context.stopped().is_none();
+    let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &go_on);
+    let ([place @ InputPlace::File { path, .. }], []) = (&places[..], &errors[..]) else { return None };
+    context.begin(&format!("reading {}", place.name()));
+    let (spans, bytes) = parquet::read_outlines(std::fs::File::open(path).ok()?, &go_on)?;
+    let (path, format) = (place.name(), FORMAT.to_owned());
+    let account = InputAccount { path, format, bytes, spans: spans.len() as u64, ..InputAccount::default() };
+    (!spans.is_empty()).then(|| Data { spans, inputs: vec![account], ..Data::default() })
+}
+
 fn measured_key(flag: &str, text: &str) -> Result<String, String> {
     match SpanField::parse(text) {
         Ok(SpanField::Attribute(key)) => Ok(key),
@@ -100,17 +129,15 @@ pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<F
         return Ok(report);
     }
     context.begin("filtering");
-    let selection = options.filter.select(store)?;
+    let (selected, mut filtered) = selected(store, &options.filter)?;
     if store.is_empty() {
         return Ok(report);
     }
-    let selected = store.iter().filter(|span| selection.keep[span.index()] && options.filter.matches(*span));
-    let (spans, undecided) = meeting(store, selected.map(|span| span.index() as u32).collect(), options, &conditions)?;
+    let (spans, undecided) = meeting(store, selected, options, &conditions)?;
     context.begin("grouping");
-    let (rows, omitted) = grouped_rows(store, &spans, &by, &measures, options.limit.unwrap_or(usize::MAX))?;
+    let (rows, omitted) = grouped_rows(store, &spans, &by, &measures, options.limit.unwrap_or(usize::MAX));
     report.rows = Some(rows);
 
-    let mut filtered = selection.account;
     let flag = |condition: &String| FilterFlag { flag: "where".to_owned(), value: condition.clone() };
     filtered.asked.extend(options.conditions.iter().map(flag));
     (filtered.matching, filtered.context_spans) = (extent(store, &spans), 0);
@@ -130,10 +157,21 @@ pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<F
         report.remark(flag, RemarkKind::Warning, not_numbers(store, &spans, measure.key()));
     }
     // Logs with vector clocks have positions instead of times, which all lie in the first second of 1970.
-    let is_logical = (1..1_000_000_000).contains(&store.iter().map(|span| span.end()).max().unwrap_or(0));
+    let is_logical = store.iter().all(|span| span.end() < 1_000_000_000) && store.iter().any(|span| span.end() > 0);
     let logical = is_logical.then(|| "the traces have no wall-clock times, so these are not latencies".to_owned());
     report.remark("percentiles", RemarkKind::Warning, logical);
     Ok(report)
+}
+
+/// The spans that the filter shows, and its account.
+fn selected(store: &SpanStore, filter: &Filter) -> Result<(Vec<u32>, Filtered), String> {
+    if filter.is_empty() {
+        let read = Extent { traces: store.traces().len() as u64, spans: store.len() as u64 };
+        return Ok(((0..store.len() as u32).collect(), Filtered { read, ..Filtered::default() }));
+    }
+    let selection = filter.select(store)?;
+    let shown = store.iter().filter(|span| selection.keep[span.index()] && filter.matches(*span));
+    Ok((shown.map(|span| span.index() as u32).collect(), selection.account))
 }
 
 /// Warns of the spans that may match. If a question about relatives finds only such spans, "none" would be a wrong answer.
@@ -169,6 +207,9 @@ fn meeting(
     options: &QueryOptions,
     conditions: &[Node],
 ) -> Result<(Vec<u32>, Vec<u32>), String> {
+    if conditions.is_empty() {
+        return Ok((spans, Vec::new()));
+    }
     let mut answers = vec![Some(true); spans.len()];
     for (text, node) in options.conditions.iter().zip(conditions) {
         let meets = predicate(node, store).map_err(|error| located(text, error))?;
@@ -185,6 +226,9 @@ fn meeting(
 }
 
 fn extent(store: &SpanStore, spans: &[u32]) -> Extent {
+    if spans.len() == store.len() {
+        return Extent { traces: store.traces().len() as u64, spans: store.len() as u64 };
+    }
     let mut traces = vec![false; store.traces().len()];
     spans.iter().for_each(|span| traces[store.span(*span as usize).trace()] = true);
     Extent { traces: traces.into_iter().filter(|seen| *seen).count() as u64, spans: spans.len() as u64 }

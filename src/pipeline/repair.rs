@@ -18,7 +18,7 @@ pub(super) fn repairs_of(repaired: &Repaired<'_>) -> Vec<Repair> {
         ),
         (
             ("sampling", "rates and percentiles are weighted by `ot=th`; counts are of recorded spans"),
-            count(&|span| sampling.weight(span) > 1.0),
+            if sampling.max_weight() > 1.0 { count(&|span| sampling.weight(span) > 1.0) } else { 0 },
         ),
     ];
     repaired

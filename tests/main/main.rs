@@ -29,6 +29,7 @@ mod licenses;
 mod looking;
 mod losing;
 mod mixes;
+mod outlines;
 #[cfg(unix)]
 mod own_models;
 mod page;

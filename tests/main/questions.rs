@@ -288,7 +288,7 @@ fn a_diff_within_one_input_is_that_of_its_two_parts() {
     type Case<'a> = (&'a [&'a str], fn(u64) -> bool, fn(u64) -> bool);
     let cases: [Case<'_>; 3] = [
         (&["--reference-window", &window, "--since", &since], |trace| trace <= 20, |trace| trace > 40),
-        (&by_version, |trace| trace % 2 == 1, |trace| trace % 2 == 0),
+        (&by_version, |trace| trace % 2 == 1, |trace| trace.is_multiple_of(2)),
         (&["--by", "service.version", "--base", "1.4", "--head", "1.5"], |trace| trace > 20, |trace| trace <= 20),
     ];
     for (arguments, is_base, is_head) in cases {

@@ -70,9 +70,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         limit: args.reporting.limit.filter(|limit| *limit > 0),
     };
     limits::report("query", &args.reporting, global, |context, known| {
-        // A typo should not wait for gigabytes to be read.
-        options.parse()?;
-        let data = pipeline::read(&args.inputs.inputs(KeyMode::Auto)?, context);
+        let data = pipeline::read_for_query(&args.inputs.inputs(KeyMode::Auto)?, &options, context)?;
         known.keep(data.report("query"));
         pipeline::query(&data, &options, context)
     })

@@ -89,13 +89,23 @@ impl SpanField {
         };
         let mut known: HashMap<Option<Cow<'_, str>>, u32> = HashMap::new();
         let (mut codes, mut distinct) = (Vec::with_capacity(spans.len()), Vec::new());
-        for &span in spans {
-            let (text, typed) = self.value(store, store.span(span as usize), key).unzip();
+        // A built-in field has a small number for each value, which saves hashing its text. 0: not seen, else the code plus 1.
+        let mut by_number = vec![0_u32; store.strings().len().max(8)];
+        for span in spans.iter().map(|span| store.span(*span as usize)) {
+            let seen = self.number(span).map(|number| &mut by_number[number]);
+            if let Some(code) = seen.as_deref().and_then(|seen| seen.checked_sub(1)) {
+                codes.push(code);
+                continue;
+            }
+            let (text, typed) = self.value(store, span, key).unzip();
             let typed = typed.flatten();
             let code = *known.entry(text).or_insert_with_key(|text| {
                 distinct.push(text.as_deref().map_or(Value::Null, Value::from));
                 distinct.len() as u32 - 1
             });
+            if let Some(seen) = seen {
+                *seen = code + 1;
+            }
             // Of 200, 200.0 and "200", the integer stands for all, whichever came first.
             let value = &mut distinct[code as usize];
             if let Some(typed) = typed.filter(|typed| value.is_string() || matches!(typed, Any::Int(_))) {
@@ -104,6 +114,17 @@ impl SpanField {
             codes.push(code);
         }
         FieldValues { codes, distinct }
+    }
+
+    #[inline]
+    fn number(&self, span: StoredSpan<'_>) -> Option<usize> {
+        match self {
+            Self::Service => Some(span.service().index()),
+            Self::Operation => Some(span.name().index()),
+            Self::Kind => Some(span.kind() as usize),
+            Self::Status => Some(span.status() as usize),
+            Self::Attribute(_) => None,
+        }
     }
 
     /// The text that a condition compares, and the value if it is not a string. SDKs record the same attribute with different

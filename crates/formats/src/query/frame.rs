@@ -1,9 +1,9 @@
-//! Spans in polars: as a `DataFrame`, and grouped by the values of fields.
+//! Spans as a `DataFrame` of polars.
 
 use super::field::{FieldValues, SpanField};
 use crate::calls::Failures;
 use crate::store::{SpanStore, StoredSpan};
-use polars::prelude::{Column, DataFrame, GroupsIndicator, PolarsResult};
+use polars::prelude::{Column, DataFrame, PolarsResult};
 use serde_json::Value;
 use std::borrow::Cow;
 
@@ -73,17 +73,4 @@ fn decoded(name: &str, values: &FieldValues) -> Column {
     } else {
         Column::new(name, each(values, text))
     }
-}
-
-/// Groups rows that have the same value in each field, and summarizes the positions of each group's rows. There must be a
-/// field. The groups come in no particular order.
-pub(super) fn group_by<T>(fields: &[FieldValues], mut summarize: impl FnMut(&[u32]) -> T) -> PolarsResult<Vec<T>> {
-    let columns = fields.iter().enumerate().map(|(at, field)| Column::new(at.to_string().into(), &field.codes));
-    let frame = DataFrame::new_infer_height(columns.collect())?;
-    let grouped = frame.group_by(frame.get_column_names())?;
-    let groups = grouped.get_groups().iter().map(|group| match group {
-        GroupsIndicator::Idx((_, rows)) => summarize(rows),
-        GroupsIndicator::Slice([first, length]) => summarize(&(first..first + length).collect::<Vec<_>>()),
-    });
-    Ok(groups.collect())
 }

@@ -1,11 +1,11 @@
 //! Counts, errors and percentiles of groups of spans, and sums and percentiles of their attributes.
 
 use super::field::{FieldValues, SpanField, compare};
-use super::frame::group_by;
 use crate::calls::Sampling;
 use crate::conditions::AttributeNumbers;
 use crate::outcome::QueryRow;
-use crate::store::SpanStore;
+use crate::store::{Lists, SpanStore};
+use foldhash::HashMap;
 use rayon::prelude::*;
 use serde_json::Value;
 use std::cmp::Ordering;
@@ -68,7 +68,7 @@ pub fn grouped_rows(
     by: &[SpanField],
     measures: &[AttributeMeasure],
     limit: usize,
-) -> Result<(Vec<QueryRow>, usize), String> {
+) -> (Vec<QueryRow>, usize) {
     let fields: Vec<FieldValues> = by.par_iter().map(|field| field.values(store, spans)).collect();
     let sampling = Sampling::new(store);
     let keys: Vec<_> = measures.iter().map(|measure| store.key(measure.key())).collect();
@@ -86,15 +86,12 @@ pub fn grouped_rows(
             member: members[0] as usize,
             count: members.len() as u64,
             errors: each().filter(|span| span.has_failed()).count() as u64,
-            // Not the quantiles of polars, so that a percentile is the same number as in the gate and the overview.
             percentiles: durations.peek().is_some().then(|| sampling.quantiles(store, durations, [0.5, 0.9, 0.99])),
         }
     };
-    let mut groups = match (spans, by) {
-        ([], _) => Vec::new(),
-        (_, []) => vec![summarize(&(0..spans.len() as u32).collect::<Vec<_>>())],
-        _ => group_by(&fields, summarize).map_err(|error| format!("the spans could not be grouped: {error}"))?,
-    };
+    let members = group_by(&fields, spans.len());
+    let mut groups: Vec<Group> =
+        (0..members.len() as u32).into_par_iter().map(|group| summarize(members.of(group))).collect();
     let values = |member: usize| fields.iter().map(move |field| &field.distinct[field.codes[member] as usize]);
     groups.par_sort_unstable_by(|a, b| {
         let mut orders = values(a.member).zip(values(b.member)).map(|(left, right)| compare(left, right));
@@ -108,5 +105,22 @@ pub fn grouped_rows(
             names.iter().cloned().zip(values(group.member).cloned().chain(group.measured.iter().cloned())).collect();
         filled!(QueryRow { fields, count: group.count, errors: group.errors, p50_ns, p90_ns, p99_ns })
     };
-    Ok((groups.iter().take(limit).map(row).collect(), groups.len().saturating_sub(limit)))
+    (groups.iter().take(limit).map(row).collect(), groups.len().saturating_sub(limit))
+}
+
+/// The rows that have the same value in each field. No group is empty.
+fn group_by(fields: &[FieldValues], rows: usize) -> Lists<u32> {
+    let (mut group_of, mut groups) = match fields.first() {
+        Some(first) => (first.codes.clone(), first.distinct.len()),
+        None => (vec![0; rows], rows.min(1)),
+    };
+    for field in fields.iter().skip(1) {
+        let mut numbers: HashMap<(u32, u32), u32> = HashMap::default();
+        for (group, code) in group_of.iter_mut().zip(&field.codes) {
+            let next = numbers.len() as u32;
+            *group = *numbers.entry((*group, *code)).or_insert(next);
+        }
+        groups = numbers.len();
+    }
+    Lists::new(groups, group_of.iter().copied().zip(0..))
 }

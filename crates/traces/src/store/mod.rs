@@ -15,6 +15,7 @@ mod duplicates;
 pub mod frames;
 mod lists;
 mod order;
+mod outline;
 mod position;
 #[doc(hidden)]
 pub mod repair;
@@ -30,6 +31,8 @@ pub use attributes::{Any, Attribute, Attributes, BytesId, Rows};
 pub use builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilder, StoreMark};
 pub use lists::Lists;
 pub use order::{Drawing, DrawnEdge, EventName, FlameStacks, Flames, OrderedEvent};
+#[doc(hidden)]
+pub use outline::{OUTLINE_RULES, OutlineBuilder};
 pub use position::{PositionUnit, ReadPosition};
 #[doc(hidden)]
 pub use repeated::{Part, Progress};

@@ -7,8 +7,8 @@
 //!             and of the chunks (8), CRC-32C of metadata and chunks (4), CRC-32C of these 64 bytes (4)
 //! ```
 //!
-//! Numbers are big-endian. The metadata is the footer of a file that has only these chunks, compressed with zstd. Other
-//! programs follow the offsets in the real footer, which lead past it. Later versions keep the marker.
+//! Numbers are big-endian. The metadata is the footer of a file that has only these chunks, compressed with zstd, and may
+//! have the note of `outline.rs`. Other programs follow the offsets in the real footer, which lead past it. Later versions keep the marker.
 
 use super::MAGIC as FILE_MAGIC;
 use super::parity::footer_length;
@@ -16,7 +16,7 @@ use crate::formats::traces::otlp::segment::Stamp;
 use crc32c::crc32c;
 use memchr::memmem;
 use parquet_format::thrift::protocol::{TCompactInputProtocol, TCompactOutputProtocol};
-use parquet_format::{ColumnMetaData, FileMetaData, RowGroup};
+use parquet_format::{ColumnMetaData, FileMetaData, KeyValue, RowGroup};
 use std::io;
 use std::ops::Range;
 
@@ -25,8 +25,10 @@ const MAGIC: &[u8; 8] = b"\xffcauset\n";
 const MARKER: usize = 68;
 /// The bytes of a file up to the end of its first marker.
 pub(super) const HEAD: usize = FILE_MAGIC.len() + MARKER;
-/// The metadata of one row group has no statistics, so its size depends on the number of columns only.
+/// The metadata of one row group has no statistics, so its size depends only on the number of columns, and on its note.
 const MAX_METADATA_BYTES: usize = 64 << 10;
+pub(super) const HEAD_WITH_METADATA: usize = HEAD + MAX_METADATA_BYTES;
+const NOTE_KEY: &str = "causet.outline";
 
 struct Marker {
     stamp: Stamp,
@@ -75,13 +77,28 @@ pub(super) fn first_stamp(head: &[u8]) -> Option<Stamp> {
     Marker::parse(head.get(FILE_MAGIC.len()..)?).map(|marker| marker.stamp)
 }
 
+/// The note of the first row group. It is not verified.
+pub(super) fn first_note(head: &[u8]) -> Option<String> {
+    let marker = Marker::parse(head.strip_prefix(FILE_MAGIC)?)?;
+    note(head[HEAD..].get(..marker.metadata_length)?)
+}
+
+fn note(metadata: &[u8]) -> Option<String> {
+    let metadata = zstd::bulk::decompress(metadata, MAX_METADATA_BYTES).ok()?;
+    // The limit is on what the decoder allocates.
+    let mut protocol = TCompactInputProtocol::new(&metadata[..], 16 * MAX_METADATA_BYTES);
+    let pairs = FileMetaData::read_from_in_protocol(&mut protocol).ok()?.key_value_metadata?;
+    pairs.into_iter().find(|pair| pair.key == NOTE_KEY)?.value
+}
+
 /// The stamp of any intact marker.
 pub(super) fn any_stamp(file: &[u8]) -> Option<Stamp> {
     Marker::find(file, 0).map(|(_, marker)| marker.stamp)
 }
 
-/// The same table with markers. `plain` comes from the writer, so its offsets are trusted.
-pub(super) fn mark(plain: &[u8], stamp: Stamp) -> io::Result<Vec<u8>> {
+/// The same table with markers. `plain` comes from the writer, so its offsets are trusted. `note` gets the rows of each
+/// row group.
+pub(super) fn mark(plain: &[u8], stamp: Stamp, note: &dyn Fn(Range<usize>) -> Option<String>) -> io::Result<Vec<u8>> {
     let footer = &plain[plain.len() - footer_length(plain).expect("the writer ends a file with its footer")..];
     let decoded = FileMetaData::read_from_in_protocol(&mut TCompactInputProtocol::new(footer, usize::MAX));
     let mut footer = decoded.map_err(|error| io::Error::other(error.to_string()))?;
@@ -95,6 +112,9 @@ pub(super) fn mark(plain: &[u8], stamp: Stamp) -> io::Result<Vec<u8>> {
         relocate(&mut own, FILE_MAGIC.len());
         alone.num_rows = own.num_rows;
         alone.row_groups = vec![own];
+        rows = rows.end..rows.end + group.num_rows as usize;
+        alone.key_value_metadata =
+            note(rows.clone()).map(|note| vec![KeyValue { key: NOTE_KEY.to_owned(), value: Some(note) }]);
         let metadata = zstd::bulk::compress(&serialize(&alone)?, 1)?;
         let marker_at = file.len();
         file.extend([0; MARKER]);
@@ -104,7 +124,6 @@ pub(super) fn mark(plain: &[u8], stamp: Stamp) -> io::Result<Vec<u8>> {
             file.extend(&plain[first_page(column) as usize..][..column.total_compressed_size as usize]);
         }
         relocate(group, chunks_at);
-        rows = rows.end..rows.end + group.num_rows as usize;
         let marker = Marker {
             stamp,
             rows: rows.clone(),
@@ -164,6 +183,10 @@ pub(super) struct Stretch<'a> {
 }
 
 impl Stretch<'_> {
+    pub(super) fn note(&self) -> Option<String> {
+        note(self.content?.0)
+    }
+
     /// A Parquet file with only these rows.
     pub(super) fn to_file(&self) -> Result<Vec<u8>, String> {
         let (metadata, chunks) = self.content.ok_or("their row group is damaged or missing")?;

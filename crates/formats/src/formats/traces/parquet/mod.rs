@@ -6,15 +6,19 @@
 //! OTLP's list of `{"key", "value"}`, so that the format is lossless.
 //!
 //! The footer has the format version. `markers.rs` makes each row group readable by itself, and `parity.rs` restores damaged
-//! blocks. Files without them, from version 0 or rewritten by another program, are read by their footer.
+//! blocks. `outline.rs` lets a query skip most columns. Files without them, from version 0 or rewritten by another program, are read by their footer.
 
 mod foreign;
 mod markers;
+mod outline;
 mod parity;
 mod piece;
 mod rows;
 #[cfg(test)]
 mod tests;
+
+#[doc(hidden)]
+pub use outline::read_outlines;
 
 use super::otlp::json_write::{Events, KeyValues, Links, Plain, span_hex, trace_hex};
 use super::otlp::segment::{Stamp, too_new};
@@ -93,16 +97,17 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     Ok(())
 }
 
+fn unless_damaged<T>(decode: impl FnOnce() -> Option<T>) -> Option<T> {
+    guarded(|| Ok::<_, String>(decode())).ok().flatten()
+}
+
 /// Reads the row groups by their markers. Each thread decompresses one. `length` is that of the file as it was read.
 fn read_groups(bytes: &[u8], length: usize, into: &mut Reading) {
-    fn unless_damaged<T>(decode: impl FnOnce() -> Option<T>) -> Option<T> {
-        guarded(|| Ok::<_, String>(decode())).ok().flatten()
-    }
     for stretches in markers::stretches(bytes).chunks(rayon::current_num_threads()) {
         let groups: Vec<_> = stretches.par_iter().map(|stretch| unless_damaged(|| pages(stretch))).collect();
         for (stretch, pages) in stretches.iter().zip(groups) {
             let Range { start, end } = stretch.rows;
-            if let Some(piece) = unless_damaged(|| Piece::of_pages(pages.as_ref()?)) {
+            if let Some(piece) = unless_damaged(|| Piece::of_pages(&empty_table(), pages.as_ref()?)) {
                 rows::add(start as u64, &piece, into);
             } else if let Err(reason) = stretch.to_file().and_then(|file| rows::file(&file, start, into)) {
                 let position = format!("byte {}", stretch.bytes.start.min(length));
@@ -168,7 +173,8 @@ pub fn encode(spans: &SpanStore, time: i64) -> io::Result<Vec<u8>> {
     let (mut plain, owners, stamp) = (Vec::new(), OwnerTexts::of(spans), Stamp { version: VERSION, time });
     let pieces = groups(spans, &owners).into_iter().map(|rows| piece(spans, &owners, rows));
     write_parquet_with(pieces, &[(VERSION_KEY.to_owned(), VERSION.to_string())], &mut plain)?;
-    let mut file = markers::mark(&plain, stamp)?;
+    let is_sound = spans.is_sound();
+    let mut file = markers::mark(&plain, stamp, &|rows| is_sound.then(|| outline::note(spans, rows)))?;
     parity::protect(&mut file, stamp);
     Ok(file)
 }

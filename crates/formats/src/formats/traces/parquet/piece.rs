@@ -1,6 +1,5 @@
 //! Some rows of a table with our columns, in which cells that repeat a text share it.
 
-use super::{COLUMNS, Cells};
 use crate::store::frames::{Column, ColumnTable, PagedColumn};
 
 /// A column of texts, in which a missing one is empty. Rows with the same code have the same text.
@@ -27,16 +26,16 @@ pub(super) struct Piece<'a> {
 }
 
 impl<'a> Piece<'a> {
-    /// Of the pages of all [`COLUMNS`]. The decoder may panic on damaged data.
-    pub(super) fn of_pages(columns: &'a [PagedColumn]) -> Option<Self> {
+    /// Of the pages of the columns of `like`. The decoder may panic on damaged data.
+    pub(super) fn of_pages(like: &ColumnTable<'_>, columns: &'a [PagedColumn]) -> Option<Self> {
         let mut piece = Self::default();
-        for ((name, cells), column) in COLUMNS.iter().zip(columns) {
+        for ((name, cells), column) in like.iter().zip(columns) {
             match cells {
-                Cells::U64(_) => piece.numbers.push((name, column.numbers(u64::from_le_bytes)?)),
-                Cells::U32(_) | Cells::I32(_) => {
+                Column::U64(_) => piece.numbers.push((name, column.numbers(u64::from_le_bytes)?)),
+                Column::U32(_) | Column::I32(_) => {
                     piece.numbers.push((name, column.numbers(|bytes| u32::from_le_bytes(bytes).into())?));
                 }
-                Cells::Text(_) | Cells::Interned(_) | Cells::Owner(_) => {
+                Column::Text(_) => {
                     let (texts, codes) = column.texts()?;
                     piece.texts.push((name, Texts { texts, codes }));
                 }

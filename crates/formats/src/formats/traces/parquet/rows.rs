@@ -52,19 +52,19 @@ impl<'a, const N: usize, Id: Copy> Owners<'a, N, Id> {
 }
 
 /// A column of texts, each of which is converted once.
-struct Converted<'a, T> {
+pub(super) struct Converted<'a, T> {
     column: &'a Texts<'a>,
     /// By code.
     known: Vec<Option<T>>,
 }
 
 impl<'a, T: Copy> Converted<'a, T> {
-    fn new(column: &'a Texts<'a>) -> Self {
+    pub(super) fn new(column: &'a Texts<'a>) -> Self {
         Self { column, known: vec![None; column.texts.len()] }
     }
 
     #[inline]
-    fn get(&mut self, at: usize, convert: impl FnOnce(&'a [u8]) -> Option<T>) -> Option<T> {
+    pub(super) fn get(&mut self, at: usize, convert: impl FnOnce(&'a [u8]) -> Option<T>) -> Option<T> {
         let known = &mut self.known[self.column.codes[at] as usize];
         if known.is_none() {
             *known = convert(self.column.get(at));

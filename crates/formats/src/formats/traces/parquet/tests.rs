@@ -89,7 +89,7 @@ fn own_row_groups_are_decoded_by_their_pages_as_by_the_general_decoder() {
         let (mut paged, mut general) = (Reading::default(), Reading::default());
         for stretch in markers::stretches(&file) {
             let pages = pages(&stretch).unwrap();
-            rows::add(stretch.rows.start as u64, &Piece::of_pages(&pages).unwrap(), &mut paged);
+            rows::add(stretch.rows.start as u64, &Piece::of_pages(&empty_table(), &pages).unwrap(), &mut paged);
         }
         rows::file(&file, 0, &mut general).unwrap();
         assert!(paged.skipped.is_empty() && paged.spans.len() == store.len());
@@ -156,7 +156,7 @@ fn a_newer_version_is_refused() {
     write_parquet_with([piece(&store, &OwnerTexts::of(&store), 0..1)].into_iter(), &version, &mut plain).unwrap();
     let mut protected = plain.clone();
     parity::protect(&mut protected, newer);
-    let cut = markers::mark(&plain, newer).unwrap()[..100].to_vec();
+    let cut = markers::mark(&plain, newer, &|_| None).unwrap()[..100].to_vec();
     for bytes in [plain, protected, cut] {
         assert_eq!(stamp(io::Cursor::new(&bytes)).unwrap().version, 12);
         assert_eq!(outcome(&bytes), (vec![], format!("byte 0: {}\n", too_new(12, VERSION))));

@@ -1,0 +1,125 @@
+//! Spans in outline: a store with only traces, services, names, kinds, statuses, trace states, times and failures.
+//!
+//! Such a store answers a query on these fields exactly as the whole spans do, provided that those have no duplicates and need
+//! no repairs. A writer that has the whole spans can record this, and which of them failed.
+
+use super::spans::{SpanColumns, SpanTraits};
+use super::{NewSpan, SpanStore, StoreBuilder};
+use foldhash::{HashMap, HashSet};
+
+/// Names the rules by which this build finds duplicates, defects and failures: a hash of their source, so that nobody can change
+/// a rule and forget its name. What was recorded under another name is not used.
+#[doc(hidden)]
+pub const OUTLINE_RULES: u64 = fnv1a(&[
+    include_bytes!("../calls/failure.rs"),
+    include_bytes!("duplicates.rs"),
+    include_bytes!("repair/ids.rs"),
+    include_bytes!("repair/mod.rs"),
+    include_bytes!("repair/parts.rs"),
+]);
+
+/// Line ends do not count, because a checkout may convert them.
+const fn fnv1a(mut sources: &[&[u8]]) -> u64 {
+    let mut hash: u64 = 0xcbf2_9ce4_8422_2325;
+    while let [first, others @ ..] = sources {
+        let mut bytes = *first;
+        while let [byte, rest @ ..] = bytes {
+            if *byte != b'\r' {
+                hash = (hash ^ *byte as u64).wrapping_mul(0x0000_0100_0000_01b3);
+            }
+            bytes = rest;
+        }
+        sources = others;
+    }
+    hash
+}
+
+impl SpanStore {
+    /// Whether no two spans have the same ids, and nothing needs a repair. O(spans).
+    #[doc(hidden)]
+    pub fn is_sound(&self) -> bool {
+        let mut ids = HashSet::default();
+        let mut suspects = self.suspects(0).into_iter().map(|span| self.span(span as usize));
+        suspects.all(|span| ids.insert((span.trace(), span.id()))) && self.repaired().defects.is_empty()
+    }
+}
+
+/// Builds the outlines of [sound](SpanStore::is_sound) spans.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct OutlineBuilder {
+    /// Takes the strings and the resources, but no spans.
+    pub shared: StoreBuilder,
+    traces: Numbered<u128>,
+    traits: Numbered<SpanTraits>,
+    spans: SpanColumns,
+    failed: Vec<usize>,
+}
+
+/// Distinct items, in order of first appearance.
+#[derive(Default)]
+struct Numbered<T> {
+    items: Vec<T>,
+    numbers: HashMap<T, u32>,
+}
+
+impl<T: Copy + Eq + std::hash::Hash> Numbered<T> {
+    #[inline]
+    fn number(&mut self, item: T) -> u32 {
+        // Most items are known, and `get` is much faster than `entry`.
+        self.numbers.get(&item).copied().unwrap_or_else(|| {
+            self.numbers.insert(item, self.items.len() as u32);
+            self.items.push(item);
+            self.items.len() as u32 - 1
+        })
+    }
+}
+
+impl OutlineBuilder {
+    /// The number of a trace.
+    #[doc(hidden)]
+    pub fn trace(&mut self, id: u128) -> u32 {
+        self.traces.number(id)
+    }
+
+    /// Adds the fields of a span that an outline has.
+    #[inline]
+    #[doc(hidden)]
+    pub fn span(&mut self, trace: u32, span: &NewSpan, has_failed: bool) {
+        let NewSpan { name, kind, status_code, trace_state, .. } = *span;
+        let spans = &mut self.spans;
+        if has_failed {
+            self.failed.push(spans.trace.len());
+        }
+        spans.trace.push(trace);
+        spans.traits.push(self.traits.number(SpanTraits {
+            name,
+            kind,
+            status_code,
+            trace_state,
+            ..SpanTraits::default()
+        }));
+        spans.resource.push(span.resource.0);
+        spans.start.push(span.start);
+        spans.end.push(span.end);
+    }
+
+    /// The other columns are zeros, which take no memory until they are read.
+    #[doc(hidden)]
+    pub fn finish(self) -> SpanStore {
+        let count = self.spans.trace.len();
+        let spans = SpanColumns {
+            id: vec![0; count],
+            parent: vec![0; count],
+            attributes: vec![Default::default(); count],
+            scope: vec![0; count],
+            events_end: vec![0; count],
+            links_end: vec![0; count],
+            position: vec![Default::default(); count],
+            ..self.spans
+        };
+        let failed: fixedbitset::FixedBitSet = self.failed.into_iter().collect();
+        let (traces, traits) = (self.traces.items, self.traits.items);
+        SpanStore { spans, traces, traits, failed: failed.into(), has_distinct_ids: true, ..self.shared.finish() }
+    }
+}

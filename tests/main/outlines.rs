@@ -1,0 +1,87 @@
+//! A query that reads only some columns of a Parquet file answers like one that reads all, and trusts no file wrongly.
+
+use causet::formats::traces::parquet::{encode, read_outlines};
+use causet::pipeline::{self, Context, Inputs, QueryOptions};
+use causet::store::{Any, NewSpan, OUTLINE_RULES, SpanStore, StoreBuilder};
+use serde_json::{Value, json};
+use std::path::Path;
+
+/// Spans of every kind and status, some of them sampled, open, or failed only by an attribute.
+fn spans(count: u64, change: impl Fn(NewSpan) -> NewSpan) -> SpanStore {
+    let mut builder = StoreBuilder::new();
+    for id in 1..=count {
+        let resource = builder.resource_of(&[("service.name", ["cart", "shop", ""][id as usize % 3])]);
+        let name = builder.string(["get", "put", "", "scan"][id as usize % 4]);
+        let trace_state = builder.string(if id.is_multiple_of(50) { "ot=th:c" } else { "" });
+        let code =
+            (builder.string("http.response.status_code"), Any::Int(if id.is_multiple_of(7) { 503 } else { 200 }));
+        let attributes = builder.rows(&[code]);
+        let start = 1_700_000_000_000_000_000 + id * 1_000_000_000;
+        let end = if id.is_multiple_of(97) { 0 } else { start + id * id % 1009 * 1000 };
+        let (trace_id, kind, status_code) = (u128::from(id / 5 + 1) << 64 | 1, id as i32 % 6, id as i32 % 11 % 3);
+        let span = NewSpan { trace_id, id, name, trace_state, kind, status_code, start, end, ..NewSpan::default() };
+        builder.span(change(NewSpan { resource, attributes, ..span }));
+    }
+    builder.finish()
+}
+
+fn has_outlines(file: &[u8]) -> bool {
+    read_outlines(file, &|| true).is_some()
+}
+
+/// Asserts that the command line, which may read outlines, reports what the library does for the whole spans.
+fn assert_same_answers(name: &str, file: &[u8], conditions: &[&str]) {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("outlines-{name}.parquet"));
+    std::fs::write(&path, file).unwrap();
+    let context = Context::default();
+    let data = pipeline::read(&Inputs::new([path.display().to_string()]), &context);
+    for condition in conditions {
+        let mut options = QueryOptions::default();
+        options.conditions.push((*condition).to_owned());
+        options.by = ["service", "operation", "kind", "status"].map(str::to_owned).into();
+        options.filter.since = Some("-1h".parse().unwrap());
+        let expected = json!(pipeline::query(&data, &options, &context).unwrap());
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
+        command.arg("query").arg(&path).args(["--where", condition, "--since", "-1h", "--report", "json"]);
+        let output = command.args(["--by", &options.by.join(",")]).output().unwrap();
+        let found: Value = serde_json::from_slice(&output.stdout).unwrap();
+        assert!(expected["rows"][0]["count"].is_u64(), "{name}: {condition}");
+        for part in ["rows", "inputs", "errors", "filtered", "repairs", "remarks"] {
+            assert!(found[part] == expected[part], "{name}: {condition}: {part} differ");
+        }
+    }
+}
+
+#[test]
+fn outlines_give_the_answers_of_whole_spans() {
+    let file = encode(&spans(2100, |span| span), 0).unwrap();
+    assert!(has_outlines(&file) && read_outlines(&file[..], &|| false).is_none());
+    let conditions = ["not 'scan'", "failed or duration > 500us", "attribute('http.response.status_code') > 500"];
+    assert_same_answers("sound", &file, &conditions);
+}
+
+#[test]
+fn a_file_is_read_whole_unless_its_notes_are_about_exactly_its_spans() {
+    let file = encode(&spans(60, |span| span), 0).unwrap();
+    let mut flipped = file.clone();
+    flipped[1500] ^= 1;
+    let twice = |span: NewSpan| NewSpan { id: 1, trace_id: 1, start: 5, end: 9, ..span };
+    let cut_id = |span: NewSpan| NewSpan { trace_id: if span.id == 1 { 1 } else { 1 << 64 | 1 }, ..span };
+    let stored = |path: &str| std::fs::read(path).unwrap();
+    for (name, file) in [
+        ("concatenated", [&file[..], &file].concat()),
+        ("cut", file[..file.len() - 20].to_vec()),
+        ("flipped", flipped),
+        ("duplicates", encode(&spans(60, twice), 0).unwrap()),
+        ("repaired", encode(&spans(60, cut_id), 0).unwrap()),
+        ("released", stored("testdata/released/94338fa/stored/traces.parquet")),
+        ("rewritten", stored("testdata/field/input/pandas2.parquet")),
+    ] {
+        assert!(!has_outlines(&file), "{name}");
+        assert_same_answers(name, &file, &["failed or not failed"]);
+    }
+    // Other programs copy the keys of the footer.
+    let rules = format!("{OUTLINE_RULES:016x}");
+    let footer = u32::from_le_bytes(file[file.len() - 8..][..4].try_into().unwrap()) as usize;
+    assert!(!String::from_utf8_lossy(&file[file.len() - 8 - footer..]).contains(&rules));
+}
