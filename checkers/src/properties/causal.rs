@@ -9,12 +9,13 @@
 
 use super::precedence::{Demand, Precedence, START, Step, Why};
 use super::real_time::by_real_time;
+use super::schedule::Schedule;
 use super::sessions::{Coverage, Sessions, in_order};
 use super::{Decide, PropertyEntry, Subject, TimeUse, choices};
-use crate::budget::Budget;
+use crate::budget::{Budget, Meter};
 use crate::explain::words;
 use crate::order::Sort;
-use crate::verdict::{Because, Counterexample, Verdict};
+use crate::verdict::{Because, CauseKind, Counterexample, Verdict};
 
 const ENGINE: &str = "precedence";
 
@@ -69,7 +70,7 @@ pub(super) static PRAM: PropertyEntry = PropertyEntry {
     decide: Decide::AllObjects(|subject, budget| decide(subject, budget, Demand::Session)),
 };
 
-/// Each operation gets a clock with a counter for each process. With more than this, linearizability is tried first.
+/// Operations may need a clock with a counter for each process. With more than this, linearizability is tried first.
 const MANY_PROCESSES: usize = 64;
 
 fn decide(subject: &Subject<'_>, budget: &Budget, demand: Demand) -> Verdict {
@@ -83,9 +84,10 @@ fn decide(subject: &Subject<'_>, budget: &Budget, demand: Demand) -> Verdict {
         Ok(sessions) => sessions,
         Err(verdict) => return verdict,
     };
-    let (precedence, mut meter) = (Precedence::new(&sessions, false), budget.meter());
-    match precedence.contradiction(demand, &mut meter) {
-        Ok(Some(proof)) => Verdict::Violated(vec![explain(subject, &sessions, &precedence, &proof, demand, budget)]),
+    let mut meter = budget.meter();
+    let refuter = Refuter { subject, sessions: &sessions, demand, budget };
+    match refuter.anywhere(&Schedule::new(subject.history, &sessions, budget), &mut meter) {
+        Ok(Some(found)) => Verdict::Violated(vec![found]),
         Ok(None) => choices::decide(subject, &sessions, budget, ENGINE, &mut |sessions, meter| {
             Ok(Precedence::new(sessions, false).contradiction(demand, meter)?.is_some())
         }),
@@ -93,11 +95,57 @@ fn decide(subject: &Subject<'_>, budget: &Budget, demand: Demand) -> Verdict {
     }
 }
 
+/// Up to so many reads and writes, a violation is explained from the whole history, which has the shortest proof.
+const SHORT_HISTORY: usize = 512;
+
+/// Finds contradictions among the reads whose write is known.
+pub(super) struct Refuter<'a> {
+    pub(super) subject: &'a Subject<'a>,
+    pub(super) sessions: &'a Sessions,
+    pub(super) demand: Demand,
+    pub(super) budget: &'a Budget,
+}
+
+type Refuted = Result<Option<Counterexample>, CauseKind>;
+
+impl Refuter<'_> {
+    /// A contradiction, if there is any. Looks at as little of the history as it can.
+    fn anywhere(&self, schedule: &Schedule<'_>, meter: &mut Meter<'_>) -> Refuted {
+        if let Some(found) = self.at_conflicts(schedule, meter)? {
+            return Ok(Some(found));
+        }
+        match schedule.decisive_part(self.demand) {
+            Some(part) => self.in_part(&part, meter),
+            None => self.in_whole(meter),
+        }
+    }
+
+    /// A contradiction among the few operations that a schedule could not order.
+    pub(super) fn at_conflicts(&self, schedule: &Schedule<'_>, meter: &mut Meter<'_>) -> Refuted {
+        schedule.conflicts().find_map(|part| self.in_part(&part, meter).transpose()).transpose()
+    }
+
+    pub(super) fn in_whole(&self, meter: &mut Meter<'_>) -> Refuted {
+        self.in_part(self.sessions, meter)
+    }
+
+    fn in_part(&self, part: &Sessions, meter: &mut Meter<'_>) -> Refuted {
+        let precedence = Precedence::new(part, self.demand == Demand::All);
+        let Some(proof) = precedence.contradiction(self.demand, meter)? else { return Ok(None) };
+        if (part.touches.len() + 1..=SHORT_HISTORY).contains(&self.sessions.touches.len()) {
+            let found = self.in_whole(meter)?;
+            debug_assert!(found.is_some(), "a contradiction of a part is one of the whole");
+            return Ok(found);
+        }
+        Ok(Some(explain(self.subject, part, &precedence, &proof, self.demand, self.budget)))
+    }
+}
+
 /// The steps for minimizing a counterexample: about a second.
 const SHRINK_STEPS: u64 = 1 << 24;
 
 /// Reduces a proof to the operations that it needs, and puts it in words.
-pub(super) fn explain(
+fn explain(
     subject: &Subject<'_>,
     sessions: &Sessions,
     precedence: &Precedence,

@@ -15,6 +15,7 @@ pub mod linearizability;
 mod precedence;
 mod real_time;
 mod registers;
+mod schedule;
 pub(crate) mod sequential;
 mod session;
 pub(crate) mod sessions;

@@ -16,9 +16,10 @@
 //!
 //! All these constraints have the form "at least as new as", between versions of one place. A version order exists if
 //! and only if no two versions are each at least as new as the other, that is, share a strongly connected component.
-//! O(n · sessions).
+//! O(n · sessions), unless the version order of a [`Schedule`] fits: only its stale reads have to be checked against it.
 
 use super::choices;
+use super::schedule::{Order, Schedule};
 use super::sessions::{Coverage, ENGINE, Sessions, Touch, Version};
 use super::{Decide, PropertyEntry, Subject, TimeUse};
 use crate::budget::{Budget, Meter};
@@ -104,6 +105,16 @@ fn decide(subject: &Subject<'_>, budget: &Budget, guarantee: Guarantee) -> Verdi
         Err(verdict) => return verdict,
     };
     let rules = Rules::new(&sessions, guarantee);
+    let by_choices = || {
+        choices::decide(subject, &sessions, budget, ENGINE, &mut |sessions, meter| {
+            contradicts(sessions, guarantee, meter)
+        })
+    };
+    if matches!(guarantee, Guarantee::MonotonicWrites | Guarantee::WritesFollowReads)
+        && Schedule::new(subject.history, &sessions, budget).order.is_some_and(|order| rules.allow(&order, budget))
+    {
+        return by_choices();
+    }
     let (mut edges, mut meter) = (Edges::default(), budget.meter());
     let mut hasty = None;
     let followed = rules.follow(&mut |from, to, why| {
@@ -134,7 +145,7 @@ fn decide(subject: &Subject<'_>, budget: &Budget, guarantee: Guarantee) -> Verdi
     if !cycles.is_empty() {
         return Verdict::Violated(cycles.values().map(|cycle| scene.explain(cycle)).collect());
     }
-    choices::decide(subject, &sessions, budget, ENGINE, &mut |sessions, meter| contradicts(sessions, guarantee, meter))
+    by_choices()
 }
 
 /// Whether no version order exists.
@@ -227,6 +238,30 @@ impl<'s> Rules<'s> {
             newer(touches[seen as usize].version, node, Why::Saw { seen })?;
         }
         Ok(())
+    }
+
+    /// Whether the stale reads of an order see what came before the writes that their sessions have seen. All other reads
+    /// do, because they return the latest write of an order that follows happens-before.
+    fn allow(&self, order: &Order, budget: &Budget) -> bool {
+        let touches = &self.sessions.touches;
+        let mut ages = order.ages.clone();
+        for list in self.reads.0.chunk_by(|a, b| (a.0, a.1) == (b.0, b.1)) {
+            let mut newest = 0;
+            for &(.., read) in list {
+                newest = newest.max(order.ages[touches[read as usize].version as usize]);
+                ages.push(newest);
+            }
+        }
+        let (mut meter, mut fits) = (budget.meter(), true);
+        order.stale_sessions(self.sessions).into_iter().all(|session| {
+            let start = touches.partition_point(|touch| touch.session < session) as u32;
+            let end = touches.partition_point(|touch| touch.session <= session) as u32;
+            let followed = self.others(start..end, &mut |older, newer, _| {
+                fits &= ages[older as usize] <= ages[newer as usize];
+                meter.step(1)
+            });
+            followed.is_ok() && fits
+        })
     }
 
     /// The constraints that all guarantees share.

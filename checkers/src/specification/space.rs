@@ -224,6 +224,13 @@ impl<'m> Transitions<'m> {
         next
     }
 
+    /// A state that a step can lead to, without storing the step: for one that is taken only once.
+    pub(crate) fn step_once(&mut self, state: u32, class: u32) -> Option<u32> {
+        self.scratch.clear();
+        self.space.step(state, class, &mut self.scratch);
+        self.scratch.first().copied()
+    }
+
     /// The `n`-th of the states that follow.
     #[inline]
     pub(crate) fn nth(&self, next: Next, n: usize) -> Option<u32> {

@@ -4,15 +4,17 @@
 //! does not count, so reads may be stale. Unlike linearizability it is not compositional: the histories of two keys can
 //! each have such an order that do not fit together. So all keys are checked at once.
 //!
-//! Deciding this is NP-complete (P. Gibbons and E. Korach 1997). `precedence` finds most contradictions in polynomial
-//! time if values are written once; `nearly` orders histories with a few stale reads; `search` decides the rest for any model.
+//! Deciding this is NP-complete (P. Gibbons and E. Korach 1997). If values are written once, `schedule` orders histories
+//! with a few stale reads in linear time, and `precedence` finds most contradictions in polynomial time. `nearly` orders such
+//! histories if values repeat, and `search` decides the rest for any model.
 
 mod nearly;
 mod search;
 
-use super::causal::explain;
-use super::precedence::{Demand, Precedence};
+use super::causal::Refuter;
+use super::precedence::Demand;
 use super::real_time::{attempt, by_real_time};
+use super::schedule::Schedule;
 use super::sessions::{Coverage, Sessions, in_order};
 use super::{Decide, Object, PropertyEntry, Subject, TimeUse};
 use crate::budget::Budget;
@@ -48,36 +50,56 @@ pub(crate) fn decide(subject: &Subject<'_>, budget: &Budget) -> Verdict {
     if let Some(holds) = by_real_time(subject, &ops, budget) {
         return holds;
     }
-    if let Some(order) = nearly::order(subject, budget) {
-        return Verdict::Holds(Witness { order, engine: ENGINE, ..Witness::default() });
-    }
-    let mut meter = budget.meter();
+    let holds = |order| Verdict::Holds(Witness { order, engine: ENGINE, ..Witness::default() });
     let sessions = match Sessions::new(subject, Coverage::Clear, budget) {
         Ok(sessions) => sessions,
-        Err(verdict) => return verdict,
+        Err(verdict) => return nearly::order(subject, budget).map_or(verdict, holds),
     };
-    let precedence = Precedence::new(&sessions, true);
-    match precedence.contradiction(Demand::All, &mut meter) {
+    let schedule = Schedule::new(subject.history, &sessions, budget);
+    if let Some(order) = schedule.witness().filter(|order| is_valid(subject, order, budget)) {
+        return holds(order);
+    }
+    let (refuter, mut meter) = (Refuter { subject, sessions: &sessions, demand: Demand::All, budget }, budget.meter());
+    if let Ok(Some(found)) = refuter.at_conflicts(&schedule, &mut meter) {
+        return Verdict::Violated(vec![found]);
+    }
+    if let Some(order) = nearly::order(subject, budget) {
+        return holds(order);
+    }
+    match refuter.in_whole(&mut meter) {
         Ok(None) => {}
-        Ok(Some(proof)) => {
-            let found = explain(subject, &sessions, &precedence, &proof, Demand::All, budget);
-            return Verdict::Violated(vec![found]);
-        }
+        Ok(Some(found)) => return Verdict::Violated(vec![found]),
         Err(kind) => return Verdict::Unknown(meter.cause(kind, "the order of reads and writes is not complete")),
     }
-    drop(precedence);
     if let Some(order) = without_unread_writes(subject, budget) {
-        return Verdict::Holds(Witness { order, engine: ENGINE, ..Witness::default() });
+        return holds(order);
     }
     let problem = match Problem::new(subject, &ops, &sessions, budget) {
         Ok(problem) => problem,
         Err(cause) => return Verdict::Unknown(cause),
     };
     match find(&problem, budget) {
-        Ok(Some(order)) => Verdict::Holds(Witness { order, engine: ENGINE, ..Witness::default() }),
+        Ok(Some(order)) => holds(order),
         Ok(None) => Verdict::Violated(vec![smallest(subject, &problem, budget)]),
         Err(cause) => Verdict::Unknown(cause),
     }
+}
+
+/// Whether an order has all operations that happened, and the model allows it. Reads and writes may not be all of its rule.
+fn is_valid(subject: &Subject<'_>, order: &[u32], budget: &Budget) -> bool {
+    let Subject { history, model, objects, .. } = *subject;
+    // By operation: its place in the order, from 1.
+    let mut places = vec![0; history.len()];
+    (1u32..).zip(order).for_each(|(place, &op)| places[op as usize] = place);
+    objects.iter().all(|(_, indices)| {
+        let is_needed = |&op: &u32| places[op as usize] > 0 || history.operation(op).status == Status::Ok;
+        let mut ops: Vec<u32> = indices.iter().copied().filter(is_needed).collect();
+        ops.order_by_number(|&op| places[op as usize]);
+        ops.first().is_none_or(|&op| places[op as usize] > 0)
+            && model.prepare(history, &ops, &budget.stop).is_ok_and(|(classes, mut table)| {
+                classes.into_iter().try_fold(0, |state, class| table.step_once(state, class)).is_some()
+            })
+    })
 }
 
 /// An order in which the writes that timed out, and whose values nobody read, did not happen. Each of them would be a
