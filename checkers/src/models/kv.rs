@@ -197,6 +197,9 @@ impl<'a> Texts<'a> {
         if !text.starts_with(last.text) {
             last.ends.clear();
         }
+        // Near the old end, a longer text may fit now.
+        let settled = last.text.len().saturating_sub(self.lengths.last().copied().unwrap_or(0));
+        last.ends.truncate(last.ends.partition_point(|end| end.0 <= settled));
         last.text = text;
         loop {
             let (end, writer) = last.ends.last().map_or((0, None), |&(end, writer)| (end, Some(writer)));

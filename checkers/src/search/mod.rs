@@ -1,5 +1,7 @@
 //! The engines that search for a linearization. They work for every model, and know none in particular.
 
+pub(crate) mod anchored;
+pub(crate) mod best_first;
 mod crashed;
 mod cut;
 mod depth;
@@ -10,7 +12,7 @@ pub(crate) mod race;
 mod stream;
 pub(crate) mod ties;
 mod wgl;
-mod window;
+pub(crate) mod window;
 
 pub(crate) use cut::until;
 pub use stream::{AnyStream, Settled, Stream, Ticket};

@@ -167,7 +167,7 @@ impl<'p> Layout<'p> {
     }
 
     /// The place in `crashed` of an item that crashed.
-    fn crashed_place(&self, item: usize) -> Option<usize> {
+    pub(crate) fn crashed_place(&self, item: usize) -> Option<usize> {
         let slot = self.slots[item];
         (slot & CRASHED != 0).then_some((slot & !CRASHED) as usize)
     }
@@ -226,7 +226,18 @@ impl<'l, 'p> Window<'l, 'p> {
         self.open.len()
     }
 
-    fn rank(&self) -> u32 {
+    /// The pending operations with slots, by return.
+    pub(crate) fn open(&self) -> impl Iterator<Item = u32> {
+        self.open.iter().rev().copied()
+    }
+
+    /// The number of items that were called.
+    pub(crate) fn called_items(&self) -> usize {
+        self.uncalled
+    }
+
+    /// The rank of the next return.
+    pub(crate) fn rank(&self) -> u32 {
         let returns = &self.layout.problem.returns;
         returns.get(self.event).map_or(NEVER, |&item| self.layout.item(item).ret)
     }

@@ -13,13 +13,13 @@ fn hard(keys: i64) -> HistoryBuilder {
         let names: Vec<String> = (0..40).map(|i| format!("{key}-{i}")).collect();
         builder.invoke("reader", "read", Value::Int(key), Value::Nil, None).unwrap();
         for (i, name) in names.iter().enumerate() {
-            // Sums of different powers: every subset is a different state.
-            builder.invoke(name, "add", Value::Int(key), Value::Int(2 << i), None).unwrap();
+            // Every subset is a different state, and very many come close to the sum that is read.
+            builder.invoke(name, "add", Value::Int(key), Value::Int((1 << 50) + (2 << i)), None).unwrap();
         }
         for name in &names {
             builder.complete(name, "add", Completion::Ok(Value::Nil), None).unwrap();
         }
-        builder.complete("reader", "read", Completion::Ok(Value::Int(1)), None).unwrap();
+        builder.complete("reader", "read", Completion::Ok(Value::Int((20 << 50) + (1 << 40) + 1)), None).unwrap();
     }
     builder
 }

@@ -22,4 +22,5 @@ mod sessions;
 mod start;
 mod stores;
 mod stream;
+mod timeouts;
 mod weak;

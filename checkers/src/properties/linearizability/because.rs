@@ -30,7 +30,7 @@ use crate::verdict::Because;
 const ORDERED: usize = 12;
 
 /// The maximum number of operations to show; more explain nothing.
-const SHOWN: usize = 24;
+pub(super) const SHOWN: usize = 24;
 
 /// The input for explaining a failure.
 pub(crate) struct Scene<'a> {

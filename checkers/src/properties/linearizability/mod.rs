@@ -91,6 +91,8 @@ struct Partition<'a> {
 /// limits apply without and with an explanation by the method itself.
 const EXPLAINED: usize = 2_000;
 const ARGUED: usize = 20_000;
+/// The limit if each order of the changes leaves another state, as for appends and transfers.
+const SHORT: usize = 16;
 
 /// The memory in bytes for ordering the operations, for each operation.
 const BYTES: u64 = 64;
@@ -166,6 +168,7 @@ impl Partition<'_> {
         };
         match found {
             fast::Found::Holds => Some(Verdict::Holds(Witness { engine, ..Witness::default() })),
+            fast::Found::Ordered(order) => Some(Verdict::Holds(Witness { order, engine, ..Witness::default() })),
             fast::Found::Violated { core, because } => self.explain_found(core, because, engine, budget),
         }
     }
@@ -194,7 +197,12 @@ impl Partition<'_> {
         let ret = core.iter().map(|&i| self.history.operation(i).ret).max().unwrap_or(OPEN);
         let before: Vec<u32> =
             self.indices.iter().copied().filter(|&i| self.history.operation(i).call <= ret).collect();
-        let most = if because.is_empty() { EXPLAINED } else { ARGUED };
+        let most = match engine {
+            fast::APPEND_CHAINS | fast::TEXT_PAIRS => SHORT,
+            fast::SUBSET_SUMS if core.len() <= because::SHOWN => SHORT,
+            _ if because.is_empty() => EXPLAINED,
+            _ => ARGUED,
+        };
         if self.shrink == Shrink::Full || (before.len() <= most && self.shrink != Shrink::Off) {
             let found = self.explain_part((&before, before.len()), engine, budget)?;
             if found.because.first().is_some_and(|step| step.kind == "core") {

@@ -7,11 +7,12 @@
 //! "holds" is right. If neither decides, the general engine does.
 //!
 //! Where the methods for queues and stacks do not apply, as when values repeat, each has a search of its own
-//! ([`repeated`]).
+//! ([`repeated`]). So have registers, counters and banks ([`timeouts`]).
 //!
 //! A violation comes with a *core*: a few operations for which no valid order exists, whatever the others did. The
 //! general engine then checks the core, which verifies the method and produces the explanation.
 
+mod chains;
 mod copies;
 mod counter;
 mod frames;
@@ -26,8 +27,16 @@ mod queue;
 mod register;
 mod repeated;
 mod set;
+mod sources;
 mod stack;
+mod subset_sum;
+mod sums;
+mod texts;
+mod timeouts;
 mod trees;
+mod versions;
+
+pub(super) use timeouts::{APPEND_CHAINS, SUBSET_SUMS, TEXT_PAIRS};
 
 use crate::budget::{Meter, Stop};
 use crate::explain::words;
@@ -43,6 +52,8 @@ use std::any::Any;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Found {
     Holds,
+    /// It holds, by this order of operations.
+    Ordered(Vec<u32>),
     /// Operations (indices into the history) for which no valid order exists, whatever the others did, in ascending
     /// order; and the method's explanation, if it has one. Its first step is about the operation that comes too late.
     Violated {
@@ -75,13 +86,15 @@ pub(crate) fn decide(
     let stop = meter.stop();
     let mut attempt = |ties| {
         let watch = Watch { stop, ties };
-        run(model, history, indices, &watch).or_else(|| repeated::decide(model, history, indices, &watch, meter))
+        run(model, history, indices, &watch)
+            .or_else(|| repeated::decide(model, history, indices, &watch, meter))
+            .or_else(|| timeouts::decide(model, history, indices, &watch, meter))
     };
     let first = attempt(Ties::Exact);
     if first.is_some() || history.has_plain_times() || stop.raised().is_some() {
         return first;
     }
-    attempt(Ties::Strict).filter(|(found, _)| *found == Found::Holds)
+    attempt(Ties::Strict).filter(|(found, _)| !matches!(found, Found::Violated { .. }))
 }
 
 fn run(model: &dyn Any, history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<(Found, &'static str)> {

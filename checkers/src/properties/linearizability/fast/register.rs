@@ -33,7 +33,7 @@ type Edge = (i64, Option<u32>);
 
 /// The operations of a value.
 #[derive(Clone, Copy)]
-struct Cluster {
+pub(super) struct Cluster {
     /// The first write.
     write: Option<u32>,
     reads: u32,
@@ -48,7 +48,7 @@ struct Cluster {
     max_call: Edge,
 }
 
-const EMPTY: Cluster = Cluster {
+pub(super) const EMPTY: Cluster = Cluster {
     write: None,
     reads: 0,
     must: false,
@@ -60,7 +60,22 @@ const EMPTY: Cluster = Cluster {
 };
 
 impl Cluster {
-    fn add(&mut self, index: u32, call: i64, ret: i64) {
+    /// The cluster of the initial value, without its reads.
+    pub(super) fn initial() -> Self {
+        Self { min_ret: (i64::MIN, None), ..EMPTY }
+    }
+
+    /// Where its zone begins. If no zones overlap, this is a valid order of the clusters.
+    pub(super) fn begin(&self) -> i64 {
+        self.min_ret.0.min(self.max_call.0)
+    }
+
+    /// The operation that was called last, if that was after a time.
+    pub(super) fn called_after(&self, time: i64) -> Option<u32> {
+        self.max_call.1.filter(|_| self.max_call.0 > time)
+    }
+
+    pub(super) fn add(&mut self, index: u32, call: i64, ret: i64) {
         if ret < self.min_ret.0 || self.min_ret.0 == OPEN {
             self.min_ret = (ret, Some(index));
         }
@@ -69,7 +84,7 @@ impl Cluster {
         }
     }
 
-    fn is_forward(&self) -> bool {
+    pub(super) fn is_forward(&self) -> bool {
         self.min_ret.0 < self.max_call.0
     }
 
@@ -164,7 +179,7 @@ impl<'h> Zones<'h> {
         let mut numbers = Numbers::with_capacity(operations / 2);
         let start = numbers.of(initial);
         let mut clusters = Vec::with_capacity(operations / 2 + 1);
-        clusters.push(Cluster { min_ret: (i64::MIN, None), ..EMPTY });
+        clusters.push(Cluster::initial());
         Self { numbers, start, clusters, again: Vec::new() }
     }
 
@@ -207,7 +222,7 @@ impl<'h> Zones<'h> {
                 None if cluster.reads > 0 && !is_start => violated = violated.or(found(&[cluster.min_ret.1])),
                 None if cluster.reads > 0 || is_start => put(*cluster),
                 // The value was never read, as was checked when the operations were added.
-                Some(_) if is_start => put(Cluster { min_ret: (i64::MIN, None), ..EMPTY }),
+                Some(_) if is_start => put(Cluster::initial()),
                 _ => {}
             }
             let Some(write) = cluster.write.filter(|_| cluster.reads > 0 || cluster.must) else { continue };
@@ -225,7 +240,7 @@ impl<'h> Zones<'h> {
                 put(zone);
             }
         }
-        violated.or_else(|| overlapping(forward, &backward)).or_else(holds)
+        violated.or_else(|| overlapping(forward, &backward).and_then(super::violated)).or_else(holds)
     }
 }
 
@@ -246,14 +261,15 @@ fn explain(found: Found, history: &History) -> Found {
     }
 }
 
-/// Zones for which no valid order exists.
-fn overlapping(mut forward: Vec<Cluster>, backward: &[Cluster]) -> Option<Found> {
+/// The operations of two zones for which no valid order exists.
+pub(super) fn overlapping(mut forward: Vec<Cluster>, backward: &[Cluster]) -> Option<Vec<u32>> {
+    let both = |a: &Cluster, b: &Cluster| Some(a.parts().into_iter().chain(b.parts()).flatten().collect());
     if !forward.is_sorted_by_key(|zone| zone.min_ret.0) {
         forward.order_by_number(|zone| zone.min_ret.0);
     }
     for pair in forward.windows(2) {
         if pair[1].min_ret.0 < pair[0].max_call.0 {
-            return found(&[pair[0].parts(), pair[1].parts()].concat());
+            return both(&pair[0], &pair[1]);
         }
     }
     for zone in backward {
@@ -261,7 +277,7 @@ fn overlapping(mut forward: Vec<Cluster>, backward: &[Cluster]) -> Option<Found>
         if let Some(around) = around.checked_sub(1).map(|at| &forward[at])
             && zone.min_ret.0 < around.max_call.0
         {
-            return found(&[zone.parts(), around.parts()].concat());
+            return both(zone, around);
         }
     }
     None
