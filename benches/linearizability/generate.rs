@@ -31,6 +31,10 @@ pub enum Object {
     Register(Option<u64>),
     /// Registers with compare-and-set of values below the bound.
     Cas(u64),
+    /// A register with distinct values, whose `cas` expects the value at its call.
+    Swaps,
+    /// A counter to which 1 to 5 is added.
+    Counter,
     /// This number of keys, each a register with distinct values.
     Kv(u64),
     Queue,
@@ -90,6 +94,7 @@ impl State {
         match row.function {
             "read" | "get" => row.output = self.values[slot].map_or(Value::Nil, Value::Int),
             "write" | "put" => self.values[slot] = row.input.as_int(),
+            "add" => self.values[slot] = Some(self.values[slot].unwrap_or(0) + row.input.as_int().expect("an integer")),
             "cas" => {
                 let (old, new) = row.input.as_pair().expect("a cas has a pair");
                 let swap = self.values[slot] == old.as_int();
@@ -123,6 +128,13 @@ impl State {
                     _ => ("cas", None, Value::list([a, b])),
                 }
             }
+            Object::Swaps => match rng.below(3) {
+                0 => ("read", None, Value::Nil),
+                1 => ("write", None, fresh),
+                _ => ("cas", None, Value::list([self.values[0].map_or(Value::Nil, Value::Int), fresh])),
+            },
+            Object::Counter if rng.below(2) == 0 => ("read", None, Value::Nil),
+            Object::Counter => ("add", None, Value::Int(1 + rng.below(5) as i64)),
             Object::Kv(keys) => {
                 let key = Some(rng.below(keys));
                 if rng.below(2) == 0 { ("get", key, Value::Nil) } else { ("put", key, fresh) }

@@ -94,7 +94,7 @@ fn cases() -> Vec<Case> {
         ..case(name, model, object, clients, 1_000, 0, Flaw::None)
     };
     use Flaw::{Changed, Empty, Invented, None as Fine, Order, Stale, Twice};
-    use Object::{Cas, Kv, Queue, Register, Stack};
+    use Object::{Cas, Counter, Kv, Queue, Register, Stack, Swaps};
     vec![
         case("register distinct, 10 clients, 10k, ok", "register", Register(None), 10, 10_000, 0, Fine),
         case("register distinct, 10 clients, 10k, violated", "register", Register(None), 10, 10_000, 0, Stale),
@@ -109,6 +109,8 @@ fn cases() -> Vec<Case> {
         case("cas of 5, 10 clients, 10k, violated", "cas-register", Cas(5), 10, 10_000, 0, Invented),
         case("cas of 5, 10 clients, 10k, answers changed", "cas-register", Cas(5), 10, 10_000, 0, Changed),
         case("cas of 5, 10 clients, 10k, ok", "cas-register", Cas(5), 10, 10_000, 0, Fine),
+        case("cas distinct, 20 clients, 100k, 10 % crashed, ok", "cas-register", Swaps, 20, 100_000, 100, Fine),
+        case("counter, 10 clients, 10k, 1 % crashed, ok", "counter", Counter, 10, 10_000, 10, Fine),
         case("kv 1000 keys, 50 clients, 1M, ok", "kv", Kv(1000), 50, 1_000_000, 0, Fine),
         case("kv 1000 keys, 50 clients, 1M, violated", "kv", Kv(1000), 50, 1_000_000, 0, Stale),
         case("queue, 10 clients, 10k, ok", "fifo-queue", Queue, 10, 10_000, 0, Fine),

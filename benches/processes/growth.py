@@ -103,8 +103,11 @@ def checks(dimension: str, n: int) -> dict[str, Call]:
         if level != "linearizable":
             calls[f"check {level}, kv, not causal"] = check(replace(kv, flaw="own"), level)
         # A stale read is sure to violate only the levels that respect real time.
+        stale = check(replace(kv, flaw="stale"), level)
         if level in ("linearizable", "strongest"):
-            calls[f"check {level}, kv, stale read"] = check(replace(kv, flaw="stale"), level)
+            calls[f"check {level}, kv, stale read"] = stale
+        elif dimension == "clients":
+            calls[f"check {level}, kv, stale read"] = replace(stale, codes=(0, 1))
     levels = ["serializable", "snapshot-isolation", "transactional-causal"]
     for level in levels if dimension == "operations" else levels[:1]:
         calls[f"check {level}, lists, valid"] = check(lists, level)
@@ -114,6 +117,14 @@ def checks(dimension: str, n: int) -> dict[str, Call]:
         calls["check serializable, registers, valid"] = check(registers, "serializable")
         calls["check serializable, registers, violated"] = check(replace(registers, flaw="fractured"), "serializable")
         calls["check linearizable, kv with 5 values, valid"] = check(replace(kv, values=5), "linearizable")
+        for shape in (
+            History("cas-register", n, 20, lost=10),
+            History("counter", n, lost=1),
+            History("bank", n, lost=1),
+        ):
+            name = f"check linearizable, {shape.model} with timeouts"
+            calls[f"{name}, valid"] = check(shape, "linearizable")
+            calls[f"{name}, old read"] = check(replace(shape, flaw="old"), "linearizable")
         for shape in (History("fifo-queue", n, 3), History("stack", n, 3)):
             calls[f"check linearizable, {shape.model}, valid"] = check(shape, "linearizable")
             calls[f"check linearizable, {shape.model}, violated"] = check(replace(shape, flaw="swap"), "linearizable")

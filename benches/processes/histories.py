@@ -17,7 +17,7 @@ LIST_LIFE = 16
 
 @dataclass(frozen=True)
 class History:
-    model: Literal["kv", "fifo-queue", "stack", "multi-register", "list-append"]
+    model: Literal["kv", "cas-register", "counter", "bank", "fifo-queue", "stack", "multi-register", "list-append"]
     operations: int
     clients: int = 10
     keys: int = 10
@@ -25,11 +25,11 @@ class History:
     values: int = 0
     # The percentage of operations that time out.
     lost: int = 0
-    flaw: Literal["", "stale", "own", "all", "swap", "fractured", "twice"] = ""
+    flaw: Literal["", "stale", "old", "own", "all", "swap", "fractured", "twice"] = ""
 
     def lines(self, seed: int) -> Iterator[str]:
         rng = random.Random(seed)
-        make = {"kv": store, "fifo-queue": container, "stack": container}.get(self.model, database)
+        make = OBJECTS.get(self.model, database)
         rows = interleave(self, make(self, rng), rng)
         if self.flaw:
             FLAWS[self.flaw](self, rows)
@@ -59,6 +59,62 @@ def store(shape: History, rng: random.Random) -> Object:
     return invoke, apply
 
 
+def register(shape: History, rng: random.Random) -> Object:
+    """A `cas` expects the value at its call, and returns false if that has changed."""
+    state: int | None = None
+
+    def invoke(number: int) -> Operation:
+        new = value(shape, rng, number)
+        choices: list[Operation] = [{"f": "read"}, {"f": "write", "input": new}, {"f": "cas", "input": [state, new]}]
+        return rng.choice(choices)
+
+    def apply(row: Operation) -> int | None:
+        nonlocal state
+        if row["f"] == "read":
+            return state
+        if row["f"] == "write":
+            state = row["input"]
+            return None
+        is_swapped: bool = state == row["input"][0]
+        state = row["input"][1] if is_swapped else state
+        return is_swapped
+
+    return invoke, apply
+
+
+def counter(_shape: History, rng: random.Random) -> Object:
+    total = 0
+
+    def invoke(_number: int) -> Operation:
+        return {"f": "add", "input": rng.randint(1, 5)} if rng.random() < 0.5 else {"f": "read"}
+
+    def apply(row: Operation) -> int | None:
+        nonlocal total
+        total += row.get("input", 0)
+        return total if row["f"] == "read" else None
+
+    return invoke, apply
+
+
+def bank(shape: History, rng: random.Random) -> Object:
+    """Each key is an account that starts at 0."""
+    balances = [0] * shape.keys
+
+    def invoke(_number: int) -> Operation:
+        source, target = rng.sample(range(shape.keys), 2)
+        transfer = {"from": source, "to": target, "amount": rng.randint(1, 5)}
+        return {"f": "transfer", "input": transfer} if rng.random() < 0.5 else {"f": "read"}
+
+    def apply(row: Operation) -> list[int] | None:
+        if row["f"] == "read":
+            return list(balances)
+        balances[row["input"]["from"]] -= row["input"]["amount"]
+        balances[row["input"]["to"]] += row["input"]["amount"]
+        return None
+
+    return invoke, apply
+
+
 def container(shape: History, rng: random.Random) -> Object:
     items: deque[int] = deque()
     put, take, remove = ("push", "pop", items.pop) if shape.model == "stack" else ("enqueue", "dequeue", items.popleft)
@@ -73,6 +129,16 @@ def container(shape: History, rng: random.Random) -> Object:
         return None
 
     return invoke, apply
+
+
+OBJECTS = {
+    "kv": store,
+    "cas-register": register,
+    "counter": counter,
+    "bank": bank,
+    "fifo-queue": container,
+    "stack": container,
+}
 
 
 def write(shape: History) -> str:
@@ -144,6 +210,12 @@ def stale(_shape: History, rows: list[Operation]) -> None:
     raise ValueError("the history is too short for a stale read")
 
 
+def old(_shape: History, rows: list[Operation]) -> None:
+    """A read of a single object returns what a read in the middle of the history did."""
+    earlier = next(row for row in rows[len(rows) // 2 :] if row["f"] == "read" and row.get("output") is not None)
+    next(row for row in late_reads(rows) if row["f"] == "read")["output"] = earlier["output"]
+
+
 def swap(_shape: History, rows: list[Operation]) -> None:
     """Two distant removals exchange their results. With repeated values or many clients, another order may fit."""
     first, *others = late_reads(rows)
@@ -179,4 +251,4 @@ def twice(shape: History, rows: list[Operation]) -> None:
     append(rows, 2 * [{"f": "txn", "input": writes, "output": writes}])
 
 
-FLAWS = {"stale": stale, "own": own, "all": own, "swap": swap, "fractured": fractured, "twice": twice}
+FLAWS = {"stale": stale, "old": old, "own": own, "all": own, "swap": swap, "fractured": fractured, "twice": twice}

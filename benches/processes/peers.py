@@ -1,4 +1,4 @@
-"""Compares the CPU time of whole processes with Porcupine and DuckDB, and exits with 1 if their results differ."""
+"""Compares the CPU time of whole processes with those of peers, and exits with 1 if their results differ."""
 
 import json
 import sys
@@ -143,6 +143,23 @@ def etcd(c: Comparison, name: str) -> None:
     c.beside_porcupine(name, c.bench.scratch / "etcd", "cas-register", None)
 
 
+def knossos(c: Comparison, name: str, *, driver: Path | None, data: Path | None) -> None:
+    if not data:
+        return print(f"{name:<58} needs --knossos-data")
+    folder = c.bench.scratch / "knossos"
+    folder.mkdir()
+    for history in data.glob("cas-register/*/*.edn"):
+        (folder / history.name).write_bytes(history.read_bytes())
+    ours, verdicts = c.check(folder, "cas-register")
+    if not driver:
+        return show(name, ours, summary(verdicts))
+    peer, output = c.best([driver, "cas-register", folder, "1h"])
+    # To Knossos, a history without operations is valid.
+    expected = ["holds" if verdict == "empty" else verdict for verdict in verdicts]
+    c.agree(ours, expected, [json.loads(line)["verdict"] for line in output.splitlines()])
+    show(name, ours, summary(verdicts), ("Knossos", peer))
+
+
 def generated(c: Comparison, name: str, *, shape: History, variant: int = 0, limit: int = SEARCH_LIMIT) -> None:
     c.beside_porcupine(name, c.bench.file(shape, variant), shape.model, None if shape.flaw else "holds", limit)
 
@@ -233,8 +250,13 @@ def main() -> None:
     arguments.add_argument("--porcupine", metavar="PATH", type=existing, help="a driver; see benches/README.md")
     arguments.add_argument("--test-data", metavar="DIR", type=existing, help="the folder test_data of Porcupine")
     arguments.add_argument("--duckdb", metavar="PATH", type=existing, help="DuckDB's command-line program")
+    arguments.add_argument("--knossos", metavar="PATH", type=existing, help="a driver; see benches/README.md")
+    arguments.add_argument("--knossos-data", metavar="DIR", type=existing, help="the folder data of Knossos")
     options = arguments.parse_args()
-    chosen = {name: row for name, row in rows().items() if options.only in name}
+    beside_knossos = partial(knossos, driver=options.knossos, data=options.knossos_data)
+    every = rows()
+    every["cas-register, published with Knossos, all in one process"] = beside_knossos
+    chosen = {name: row for name, row in every.items() if options.only in name}
     if not chosen:
         arguments.error(f"no row's name contains {options.only!r}")
     with bench(options) as setting:

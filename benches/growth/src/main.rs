@@ -18,7 +18,7 @@ mod plot;
 
 use causet_checkers::budget::{Budget, Stop};
 use causet_checkers::history::{History, Value};
-use causet_checkers::models::{AnyModel, FifoQueue, Register};
+use causet_checkers::models::{AnyModel, CasRegister, Counter, FifoQueue, Register};
 use causet_checkers::properties::linearizability::{Engine, decide_with};
 use causet_checkers::verdict::{CauseKind, Verdict};
 use cpu_time::ThreadTime;
@@ -94,6 +94,8 @@ struct Family {
     title: &'static str,
     model: Box<dyn AnyModel>,
     object: Object,
+    /// The number of operations per 1000 that never return.
+    crashed: u64,
     methods: &'static [(char, &'static str, Method)],
 }
 
@@ -108,12 +110,19 @@ fn families() -> Vec<Family> {
     ];
     const ZONES: &[(char, &str, Method)] = &[('a', "ours, automatic: zones", Method::Ours(Engine::Auto))];
     const QUEUE: &[(char, &str, Method)] = &[('a', "ours, automatic: patterns", Method::Ours(Engine::Auto))];
+    const TIMEOUTS: &[(char, &str, Method)] = &[
+        ('a', "ours, automatic", Method::Ours(Engine::Auto)),
+        ('d', "ours, depth first alone", Method::Ours(Engine::DepthFirst)),
+    ];
+    let timing_out = |title, model, object, crashed| Family { title, model, object, crashed, methods: TIMEOUTS };
     let register = || Box::new(Register::default());
-    let family = |title, model, object, methods| Family { title, model, object, methods };
+    let family = |title, model, object, methods| Family { title, model, object, crashed: 0, methods };
     vec![
         family("a register of 5 values", register(), FEW_VALUES, FEW),
         family("a register, all writes different", register(), Object::Register(None), ZONES),
         family("a queue, all values different", Box::new(FifoQueue), Object::Queue, QUEUE),
+        timing_out("cas, all values different, 10 % timeouts", Box::new(CasRegister::default()), Object::Swaps, 100),
+        timing_out("a counter, 1 % timeouts", Box::new(Counter::default()), Object::Counter, 10),
     ]
 }
 
@@ -156,8 +165,8 @@ fn main() {
     let clients = [2, 3, 5, 10, 20, 30, 50, 100, 200];
     let only = arguments.iter().skip_while(|word| *word != "--only").nth(1).cloned().unwrap_or_default();
     for family in families().into_iter().filter(|family| family.title.contains(&only)) {
-        let object = family.object;
-        let recipe = |clients, operations| Recipe { object, clients, operations, crashed: 0, seed: 1 };
+        let Family { object, crashed, .. } = family;
+        let recipe = |clients, operations| Recipe { object, clients, operations, crashed, seed: 1 };
         grow(&family, "operations (5 clients)", &lengths, |length| recipe(5, length));
         grow(&family, "clients (1000 operations)", &clients, |clients| recipe(clients, 1000));
     }
