@@ -1,12 +1,11 @@
 //! Checks a history against isolation levels. Results that several levels need are computed once.
 
-use super::arrange::contradiction;
-use super::chains::{self, Rule};
 use super::cycles::{Cycles, Map, Shape};
 use super::dependencies::{SEEN, SESSION, UNSURE, WR, WW};
 use super::findings::{Cycle, Finding, Link, Oddity, Relation};
-use super::levels::{Anomaly, LEVELS, Level, LevelScope};
+use super::levels::{Anomaly, Level, LevelScope};
 use super::past::Past;
+use super::points::Rule;
 use super::repeated::{self, Repeats};
 use super::sights::{Seen, Sight};
 use super::transactions::{Guess, NONE, Transactions};
@@ -40,6 +39,8 @@ pub struct IsolationAnalysis<'h> {
     initial: Option<&'h Value>,
     /// The same history with different guesses of what reads saw; none if every value was written once.
     guesses: OnceLock<Vec<Self>>,
+    /// See [`Transactions::with_twins`].
+    pub(super) with_twins: OnceLock<Option<Box<Self>>>,
 }
 
 /// The shapes of cycles and their names, the worst first.
@@ -58,6 +59,9 @@ const SIGHTS: [(Seen, Anomaly); 3] = [
     (Seen::Causally, Anomaly::CausalityViolation),
 ];
 
+/// The most transactions for which a violation with repeated values is explained case by case.
+const MAX_EXPLAINED_BY_CASES: usize = 32;
+
 const SCOPES: [LevelScope; 3] = [LevelScope::Plain, LevelScope::Session, LevelScope::Time];
 
 impl<'h> IsolationAnalysis<'h> {
@@ -70,8 +74,8 @@ impl<'h> IsolationAnalysis<'h> {
     }
 
     pub(super) fn of(transactions: Transactions<'h>) -> Self {
-        let (past, graph, cycles, guesses) = Default::default();
-        Self { transactions, past, graph, cycles, initial: None, guesses }
+        let (past, graph, cycles, guesses, with_twins) = Default::default();
+        Self { transactions, past, graph, cycles, initial: None, guesses, with_twins }
     }
 
     /// Whether the history satisfies a level.
@@ -81,16 +85,25 @@ impl<'h> IsolationAnalysis<'h> {
             Judgement::Odd(finding) => Verdict::Violated(vec![self.transactions.tell_finding(&finding)]),
             Judgement::Circular(cycle) => Verdict::Violated(vec![self.transactions.tell_cycle(&cycle)]),
             Judgement::Disordered(core) => Verdict::Violated(vec![self.explain(level, core, budget)]),
-            Judgement::Unknown(cause) => {
-                let holds = |guess: &Self| matches!(guess.decide(level, &mut budget.meter()), Judgement::Holds);
-                match cause.kind {
-                    CauseKind::Unsupported if self.guesses().iter().any(holds) => {
-                        Verdict::Holds(Witness { engine: ENGINE, ..Witness::default() })
-                    }
-                    CauseKind::Unsupported => self.by_cases(level, budget).unwrap_or(Verdict::Unknown(cause)),
-                    _ => Verdict::Unknown(cause),
-                }
+            Judgement::Unknown(cause) if cause.kind == CauseKind::Unsupported => {
+                self.despite_repeats(level, budget).unwrap_or(Verdict::Unknown(cause))
             }
+            Judgement::Unknown(cause) => Verdict::Unknown(cause),
+        }
+    }
+
+    /// The verdict on a history in which values were written more than once, if one of the methods finds it.
+    fn despite_repeats(&self, level: &Level, budget: &Budget) -> Option<Verdict> {
+        let holds = |guess: &Self| matches!(guess.decide(level, &mut budget.meter()), Judgement::Holds);
+        match self.search_with_twins(level, &mut budget.meter()) {
+            Some((with_twins, Judgement::Disordered(core))) => {
+                // The cases name an anomaly, but there are too many in a long history.
+                let cases = (self.transactions.len() <= MAX_EXPLAINED_BY_CASES).then(|| self.by_cases(level, budget));
+                let cases = cases.flatten().filter(|verdict| matches!(verdict, Verdict::Violated(_)));
+                cases.or_else(|| Some(Verdict::Violated(vec![with_twins.explain(level, core, budget)])))
+            }
+            None if !self.guesses().iter().any(holds) => self.by_cases(level, budget),
+            _ => Some(Verdict::Holds(Witness { engine: ENGINE, ..Witness::default() })),
         }
     }
 
@@ -138,11 +151,11 @@ impl<'h> IsolationAnalysis<'h> {
         })
     }
 
-    fn map(&self) -> Map<'_, 'h> {
+    pub(super) fn map(&self) -> Map<'_, 'h> {
         Map { transactions: &self.transactions, graph: self.graph.get_or_init(|| self.transactions.graph()) }
     }
 
-    fn cycles(&self) -> &Cycles {
+    pub(super) fn cycles(&self) -> &Cycles {
         self.cycles.get_or_init(|| Cycles::new(self.map()))
     }
 
@@ -211,49 +224,7 @@ impl<'h> IsolationAnalysis<'h> {
         if let Some(why) = &self.transactions.unsure {
             return Judgement::Unknown(Cause { kind: CauseKind::Unsupported, detail: why.clone() });
         }
-        let rule = match level.forbids {
-            forbids if forbids.has(Anomaly::G2Item) => Rule::Serial,
-            forbids if forbids.has(Anomaly::GNonadjacent) => Rule::Snapshot,
-            forbids if forbids.has(Anomaly::GSingle) => Rule::Parallel,
-            forbids if forbids.has(Anomaly::LostUpdate) => Rule::Cursor,
-            _ => return Judgement::Holds,
-        };
-        if self.transactions.order().is_complete() {
-            return Judgement::Holds;
-        }
-        if rule != Rule::Serial && self.is_serializable(level.scope, meter) {
-            return Judgement::Holds;
-        }
-        match self.disorder(rule, level.scope, meter) {
-            Ok(None) => Judgement::Holds,
-            Ok(Some(core)) => Judgement::Disordered(core),
-            Err(kind) => Judgement::Unknown(meter.cause(kind, "the search for an order of writes ended")),
-        }
-    }
-
-    /// Whether a serializable order is found quickly. It is easier to find than the orders of weaker levels, which it has
-    /// too.
-    fn is_serializable(&self, scope: LevelScope, meter: &mut Meter<'_>) -> bool {
-        // Each round of the search takes a step for every 64 pairs of a dependency and a transaction: with ten dependencies
-        // for each transaction, this is enough for 200 rounds.
-        let size = self.transactions.len() as u64;
-        let steps = (32 * size * size).clamp(1 << 27, 1 << 33).min(meter.left() / 2);
-        let serializable = LEVELS.iter().find(|level| level.forbids.has(Anomaly::G2Item) && level.scope == scope);
-        let decide = |level| matches!(meter.part(steps, |meter| self.decide(level, meter)), Judgement::Holds);
-        serializable.is_some_and(decide)
-    }
-
-    /// Transactions whose writes have no valid order under a rule, if there are any.
-    fn disorder(&self, rule: Rule, scope: LevelScope, meter: &mut Meter<'_>) -> Result<Option<Vec<u32>>, CauseKind> {
-        let readers = self.transactions.readers();
-        let mut places = vec![NONE; self.map().graph.len()];
-        for part in chains::parts(self.map(), &readers, rule, scope) {
-            let core = contradiction(self.map(), &readers, (rule, scope), &part, &mut places, meter)?;
-            if core.is_some() {
-                return Ok(core);
-            }
-        }
-        Ok(None)
+        Rule::of(level).map_or(Judgement::Holds, |rule| self.search(rule, level.scope, meter))
     }
 
     /// The worst cycle of dependencies that a level forbids.

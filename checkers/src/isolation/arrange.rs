@@ -1,449 +1,430 @@
-//! Finds an order of the chains of all keys that a level allows, or shows that none exists.
+//! Finds an order of the transactions that a level allows, or shows that none exists.
 //!
-//! For any two chains of a key, one comes first. Each choice adds edges to the graph of transactions: from the last
-//! writer of the earlier chain, and from the readers of its last version, to the first writer of the later chain. If
-//! one order would close a cycle, the other order is forced, which decides nearly all pairs (C. Tan et al., *Cobra*,
-//! OSDI 2020). The remaining pairs are guessed, but only where a [likely order](likely) of all transactions does not
-//! fit, and the search backtracks on a contradiction.
+//! The search begins with the order of their times, which is nearly right for most histories, and takes the
+//! [constraints](super::constraints) one by one. Where the order violates one, the [solver](super::solver) moves
+//! transactions until that one and all earlier ones hold again. Only what a move may have broken is checked again, so the
+//! work stays in a window around the conflict, which grows only as far as the conflict reaches.
 
-use super::chains::{Block, Part, Rule, kinds};
+use super::constraints::{Constraint, Constraints, Source, Write};
 use super::cycles::Map;
-use super::dependencies::RW;
 use super::levels::LevelScope;
-use super::likely;
-use super::trace::{Edge, Trace};
+use super::points::{Points, Rule, VISIT_STEPS};
+use super::pruning::Region;
+use super::replay::Event;
+use super::solver::{Before, Solver, Unsatisfiable};
 use super::transactions::{NONE, Transactions};
 use crate::budget::Meter;
-use crate::order::Sort;
-use crate::order::{Closure, Digraph, PackedLists};
+use crate::order::{Dag, PackedLists, Sort};
 use crate::verdict::CauseKind;
-use std::ops::Range;
+use std::collections::{BTreeMap, BinaryHeap};
 
-/// No valid order exists. The reasons are paths, each with its ends, within a prefix of the edges; there are none if
-/// the search had to guess.
-type Contradiction = Vec<(u32, u32, u32)>;
+/// The steps that are counted for checking a constraint, or for following a move.
+const CHECK_STEPS: u64 = 32;
 
-/// What is known about the order of one part of a history.
-pub(super) struct Arrangement<'a, 'b> {
-    rule: Rule,
-    blocks: Vec<Block>,
-    /// By key: its blocks.
-    keys: Vec<Range<u32>>,
-    /// By point: the blocks that start with it.
-    starts: PackedLists<u32>,
-    /// Where a level has no edges for them: reads, and the writes that they missed.
-    missed: Vec<(u32, u32)>,
-    edges: Vec<Edge>,
-    closure: Closure,
-    /// The same paths backwards, while guesses are made.
-    back: Closure,
-    /// By point: when it probably took effect.
-    times: Vec<i64>,
-    guesses: Vec<Guess>,
-    /// The edges that follow from guesses.
-    guessed: Vec<(u32, u32)>,
-    /// The rows of both closures before guesses changed them, and which rows they are. The number of those that were
-    /// dropped, because they needed more memory than the closures.
-    saved: Vec<u64>,
-    trail: Vec<(Direction, u32)>,
-    dropped: usize,
-    /// Blocks whose first writer reaches more nodes than before.
-    changed: Vec<u32>,
-    meter: &'a mut Meter<'b>,
+/// A repair is in trouble after a conflict, or after this many steps.
+const EASY_STEPS: u64 = 1 << 12;
+
+/// The search [prunes](super::pruning) once it has been in trouble for this many steps for each point.
+const PATIENCE_STEPS: u64 = 32;
+
+/// The number of conflicts between two restarts grows by one after this many.
+const RESTART_GROWTH: u64 = 16;
+
+/// The result of a search.
+pub(super) enum Arranged {
+    /// The starts and commits of the committed transactions, in a valid order.
+    Order(Vec<Event>),
+    /// These transactions have no valid order.
+    Contradiction(Vec<u32>),
+    /// The known dependencies have a cycle.
+    Cycle,
 }
 
-/// One of the two closures.
-#[derive(Clone, Copy)]
-enum Direction {
-    Forward,
-    Back,
+/// Why a search ends without an order.
+pub(super) enum Stop {
+    Unsatisfiable(Vec<u32>),
+    Limit(CauseKind),
 }
 
-/// An assumption that one block is before another.
-struct Guess {
-    earlier: u32,
-    later: u32,
-    trail: usize,
-    guessed: usize,
+impl From<CauseKind> for Stop {
+    fn from(kind: CauseKind) -> Self {
+        Self::Limit(kind)
+    }
 }
 
-/// Looks for an order of the chains of a part. If none exists, returns the transactions that the proof depends on;
-/// these are many if the search had to guess. `places` is as long as the graph and contains only [`NONE`].
+impl From<Unsatisfiable> for Stop {
+    fn from(Unsatisfiable(points): Unsatisfiable) -> Self {
+        Self::Unsatisfiable(points)
+    }
+}
+
+/// Looks for an order that satisfies the constraints of a rule.
 ///
 /// # Errors
 /// The limit that was reached.
-pub(super) fn contradiction(
+pub(super) fn arrange(
     map: Map<'_, '_>,
-    readers: &PackedLists<u32>,
+    constraints: Constraints,
     (rule, scope): (Rule, LevelScope),
-    part: &Part,
-    places: &mut [u32],
     meter: &mut Meter<'_>,
-) -> Result<Option<Vec<u32>>, CauseKind> {
-    (0..).zip(&part.nodes).for_each(|(place, &node)| places[node as usize] = place);
-    let arrangement = Arrangement::new(map, readers, (rule, scope), part, places, meter);
-    part.nodes.iter().for_each(|&node| places[node as usize] = NONE);
-    let mut arrangement = arrangement?;
-    let paths = match arrangement.settle()? {
-        Err(paths) => paths,
-        Ok(()) if arrangement.search()? => return Ok(None),
-        Ok(()) => Vec::new(),
-    };
-    let mut core: Vec<u32> = match arrangement.traced(paths) {
-        None => part.nodes.clone(),
-        Some((points, blocks)) => {
-            let split = u32::from(rule == Rule::Snapshot);
-            let nodes = points.iter().map(|&point| part.nodes[(point >> split) as usize]);
-            nodes
-                .chain(blocks.iter().flat_map(|&block| map.transactions.members(&part.chains[block as usize])))
-                .collect()
+) -> Result<Arranged, CauseKind> {
+    let transactions = map.transactions;
+    let points = Points::new(map, rule, scope);
+    let Some(dag) = points.likely_order(transactions, meter)? else { return Ok(Arranged::Cycle) };
+    let mut search = Arrangement::new(transactions, &points, constraints, scope, dag);
+    let mut result = search.satisfy_all(meter);
+    if rule == Rule::Parallel {
+        result = result.and_then(|()| search.avoid_paths_from_missed_writes(meter));
+    }
+    match result {
+        Ok(()) => Ok(Arranged::Order(search.events())),
+        Err(Stop::Limit(kind)) => Err(kind),
+        Err(Stop::Unsatisfiable(proof)) => {
+            let core = proof.into_iter().filter_map(|point| points.transaction(point));
+            Ok(Arranged::Contradiction(transactions.with_evidence(core.collect())))
         }
-    };
-    core.retain(|&node| (node as usize) < map.transactions.len());
-    core.sort_unstable();
-    core.dedup();
-    Ok(Some(core))
+    }
 }
 
-impl<'a, 'b> Arrangement<'a, 'b> {
+/// What is kept about a constraint.
+#[derive(Clone, Copy)]
+struct Watch {
+    /// The list of [`Arrangement::watchers`] that it was last added to, or [`NONE`].
+    list: u32,
+    is_queued: bool,
+    /// The number of the last conflict that it caused. Recent causes are checked first, which keeps a proof short.
+    conflict: u64,
+}
+
+const UNWATCHED: Watch = Watch { list: NONE, is_queued: false, conflict: 0 };
+
+pub(super) struct Arrangement<'a, 'h> {
+    pub(super) transactions: &'a Transactions<'h>,
+    pub(super) points: &'a Points,
+    pub(super) constraints: Constraints,
+    pub(super) solver: Solver,
+    scope: LevelScope,
+    /// The writes, by their key and the label of their commit; and by write, that label.
+    by_key: BTreeMap<(u32, u64), u32>,
+    labels: Vec<u64>,
+    /// By transaction.
+    pub(super) writes_of: PackedLists<u32>,
+    /// This many constraints count so far. Those that are not queued hold.
+    active: usize,
+    queue: BinaryHeap<(u64, u32)>,
+    watches: Vec<Watch>,
+    /// By write, and then by key for its initial state: the constraints that rely on what comes right after it.
+    watchers: Vec<Vec<u32>>,
+    /// By transaction: the active constraints that rely on its place.
+    dependents: Vec<Vec<u32>>,
+    /// The steps in trouble since the last pruning, and how many cause the next one.
+    trouble: u64,
+    patience: u64,
+    /// The labels between which the current repair has moved points.
+    touched: Option<Region>,
+    /// Where the last pruning was, and how many there were in that place before it.
+    pruned: Option<(Region, u32)>,
+}
+
+impl<'a, 'h> Arrangement<'a, 'h> {
     fn new(
-        map: Map<'_, '_>,
-        readers: &PackedLists<u32>,
-        (rule, scope): (Rule, LevelScope),
-        part: &Part,
-        places: &[u32],
-        meter: &'a mut Meter<'b>,
-    ) -> Result<Self, CauseKind> {
-        let made = map.transactions;
-        let count = made.len() as u32;
-        let split = u32::from(rule == Rule::Snapshot);
-        let points = part.nodes.len() << split;
-        meter.hold(Closure::bytes(points))?;
-        let start = |node: u32| places[node as usize] << split;
-        // Additional nodes have one point.
-        let commit = |node: u32| start(node) + if node < count { split } else { 0 };
-        let (mut edges, mut missed) = (Vec::new(), Vec::new());
-        let known = |from, to| Edge { from, to, pair: None, limit: 0 };
-        let anti = matches!(rule, Rule::Snapshot | Rule::Serial);
-        let kinds = if anti { kinds(rule, scope) } else { kinds(rule, scope) & !RW };
-        for &node in &part.nodes {
-            for (to, own) in map.graph.next(node, kinds).filter(|&(to, _)| places[to as usize] != NONE) {
-                match own & RW {
-                    0 => edges.push(known(commit(node), start(to))),
-                    _ => edges.push(known(start(node), commit(to))),
+        transactions: &'a Transactions<'h>,
+        points: &'a Points,
+        constraints: Constraints,
+        scope: LevelScope,
+        dag: Dag,
+    ) -> Self {
+        let writes = &constraints.writes;
+        let labels: Vec<u64> = writes.iter().map(|write| dag.order.label(points.commit(write.writer))).collect();
+        let mut made = Self {
+            transactions,
+            points,
+            solver: Solver::new(dag),
+            scope,
+            by_key: writes.iter().zip(&labels).map(|(write, &label)| (write.key, label)).zip(0..).collect(),
+            labels,
+            writes_of: PackedLists::grouped(transactions.len(), writes.iter().map(|write| write.writer).zip(0..)),
+            active: 0,
+            queue: BinaryHeap::new(),
+            watches: Vec::new(),
+            watchers: vec![Vec::new(); writes.len() + transactions.keys.len()],
+            dependents: vec![Vec::new(); transactions.len()],
+            constraints,
+            trouble: 0,
+            patience: PATIENCE_STEPS * points.known.len() as u64,
+            touched: None,
+            pruned: None,
+        };
+        made.deactivate_all();
+        made
+    }
+
+    /// Activates the remaining constraints one by one, and repairs the order after each.
+    pub(super) fn satisfy_all(&mut self, meter: &mut Meter<'_>) -> Result<(), Stop> {
+        meter.hold(self.bytes())?;
+        while self.active < self.constraints.all.len() {
+            self.activate();
+            let (start, conflicts) = (meter.steps(), self.solver.conflicts);
+            let mut restart_at = conflicts + 1;
+            self.touched = None;
+            while let Some((_, constraint)) = self.queue.pop() {
+                let before = meter.steps();
+                self.repair(constraint, meter)?;
+                if self.solver.conflicts > conflicts || before - start > EASY_STEPS {
+                    self.trouble += meter.steps() - before;
+                }
+                // Without restarts, one bad decision that moved a point far can keep the search busy for long.
+                if self.solver.conflicts >= restart_at {
+                    self.solver.restart();
+                    restart_at = self.solver.conflicts + 1 + (self.solver.conflicts - conflicts) / RESTART_GROWTH;
+                }
+                if self.trouble > self.patience {
+                    self.start_over(meter)?;
                 }
             }
-            if node < count && split == 1 {
-                edges.push(known(start(node), commit(node)));
-            }
-            if node < count && rule == Rule::Parallel {
-                made.missed(node, usize::MAX, |writer| {
-                    if places[writer as usize] != NONE {
-                        missed.push((start(node), start(writer)));
-                    }
-                });
-            }
+            self.solver.restart();
         }
-        let (blocks, keys, leading) = blocks(part, places, start, commit, |version| match rule {
-            Rule::Cursor => &[],
-            _ => readers.get(version),
+        Ok(())
+    }
+
+    /// Checks a constraint, and takes one step toward satisfying it if it is violated.
+    fn repair(&mut self, constraint: u32, meter: &mut Meter<'_>) -> Result<(), Stop> {
+        self.watches[constraint as usize].is_queued = false;
+        meter.step(CHECK_STEPS)?;
+        let Some((literals, points)) = self.check(constraint) else { return Ok(()) };
+        for &(first, second) in literals.iter().take(2) {
+            let window = Region { first: self.label(second), last: self.label(first) };
+            self.touched = Some(self.touched.map_or(window, |touched| touched.with(window)));
+        }
+        let conflicts = self.solver.conflicts;
+        self.solver.require(&literals, points)?;
+        if self.solver.conflicts > conflicts {
+            self.watches[constraint as usize].conflict = self.solver.conflicts;
+        }
+        self.enqueue(constraint);
+        let moves = self.follow_moves() as u64;
+        let visits = std::mem::take(&mut self.solver.dag.work) + literals.len() as u64;
+        meter.step(CHECK_STEPS * moves + VISIT_STEPS * visits)?;
+        Ok(meter.hold(self.bytes())?)
+    }
+
+    /// Gives up the current repair and prunes around it. The search then gets at least as long as that took, and longer each
+    /// time.
+    fn start_over(&mut self, meter: &mut Meter<'_>) -> Result<(), Stop> {
+        let Some(touched) = self.touched else { return Ok(()) };
+        let (region, turn) = match self.pruned {
+            Some((last, turn)) if last.widened(turn).overlaps(touched) => (last.with(touched), turn + 1),
+            _ => (touched, 0),
+        };
+        self.pruned = Some((region, turn));
+        let before = meter.steps();
+        self.solver.give_up_decisions();
+        self.prune(region.widened(turn), turn, meter)?;
+        self.trouble = 0;
+        self.patience = (self.patience + self.patience / 2).max(meter.steps() - before);
+        meter.step(CHECK_STEPS * self.follow_moves() as u64)?;
+        // Pruning may have broken many constraints, and one at a time is easier to repair.
+        self.deactivate_all();
+        Ok(())
+    }
+
+    /// Lines up all constraints to be activated in the current order of their transactions.
+    fn deactivate_all(&mut self) {
+        let order = &self.solver.dag.order;
+        self.constraints.all.order_by_number(|constraint| match *constraint {
+            Constraint::Read { reader, .. } => order.label(reader),
+            Constraint::Exclusive(write) => self.labels[write as usize],
+            Constraint::Clause(ref literals, _) => {
+                literals.iter().map(|&(first, _)| order.label(first)).max().unwrap_or(0)
+            }
         });
-        edges.extend(leading);
-        let starts: Vec<(u32, u32)> = (0..)
-            .zip(&blocks)
-            .flat_map(|(at, block): (u32, &Block)| [(block.first.0, at), (block.first.1, at)])
-            .collect();
-        Ok(Self {
-            rule,
-            blocks,
-            keys,
-            starts: PackedLists::of_pairs(points, &starts),
-            missed,
-            edges,
-            closure: Closure::new(points),
-            back: Closure::new(0),
-            saved: Vec::new(),
-            times: times(made, &part.nodes, split),
-            guesses: Vec::new(),
-            guessed: Vec::new(),
-            trail: Vec::new(),
-            dropped: 0,
-            changed: Vec::new(),
-            meter,
-        })
+        self.active = 0;
+        self.queue.clear();
+        self.watches.clear();
+        self.watchers.iter_mut().chain(&mut self.dependents).for_each(Vec::clear);
     }
 
-    /// Whether one block may come before another one.
-    fn fits(&self, earlier: u32, later: u32) -> bool {
-        let (a, b) = (&self.blocks[earlier as usize], &self.blocks[later as usize]);
-        let closes = |reader: &u32| *reader != b.first.0 && self.closure.leads(b.first.1, *reader);
-        !self.closure.leads(b.first.0, a.last) && !a.readers.iter().any(closes)
+    /// The memory that it needs.
+    pub(super) fn bytes(&self) -> u64 {
+        (self.solver.bytes() + 96 * (self.labels.len() + self.constraints.all.len())) as u64
     }
 
-    /// The edges that follow if one block is before another.
-    fn between(&self, earlier: u32, later: u32) -> impl Iterator<Item = (u32, u32)> {
-        let (a, b) = (&self.blocks[earlier as usize], &self.blocks[later as usize]);
-        let anti = if self.rule == Rule::Parallel { &[] } else { &a.readers[..] };
-        let anti = anti.iter().filter(|&&reader| reader != b.first.0).map(|&reader| (reader, b.first.1));
-        std::iter::once((a.last, b.first.0)).chain(anti)
+    fn activate(&mut self) {
+        let constraint = self.active as u32;
+        let mut depend = |transaction: u32| self.dependents[transaction as usize].push(constraint);
+        match &self.constraints.all[self.active] {
+            Constraint::Read { reader, .. } => depend(*reader),
+            Constraint::Exclusive(write) => depend(self.constraints.writes[*write as usize].writer),
+            Constraint::Clause(literals, _) => literals.iter().flat_map(|&(a, b)| [a, b]).for_each(depend),
+        }
+        self.active += 1;
+        self.watches.push(UNWATCHED);
+        self.enqueue(constraint);
     }
 
-    /// All edges.
-    fn graph(&self) -> Digraph {
-        let edges = self.edges.iter().map(|edge| (edge.from, edge.to));
-        Digraph::of_pairs(self.times.len(), edges.chain(self.guessed.iter().copied()))
+    fn enqueue(&mut self, constraint: u32) {
+        let watch = &mut self.watches[constraint as usize];
+        if !std::mem::replace(&mut watch.is_queued, true) {
+            self.queue.push((watch.conflict, constraint));
+        }
     }
 
-    /// Adds everything that follows without a guess, one round at a time.
-    fn settle(&mut self) -> Result<Result<(), Contradiction>, CauseKind> {
-        loop {
-            let graph = self.graph();
-            let order = graph.topological(1);
-            let limit = self.edges.len() as u32;
-            if order.len() < self.times.len() {
-                return Ok(Err(self.cycle(&graph)));
-            }
-            self.closure.fill(&order, |node, to| graph.next(node, 1).for_each(|(next, _)| to(next)));
-            self.meter.step((graph.edges() * self.times.len() / 64) as u64)?;
-            if let Some(&(read, write)) = self.missed.iter().find(|missed| self.closure.leads(missed.1, missed.0)) {
-                return Ok(Err(vec![(write, read, limit)]));
-            }
-            for key in 0..self.keys.len() {
-                if let Err((a, b)) = self.settle_key(key, limit)? {
-                    let mut trace = self.trace();
-                    return Ok(Err([(a, b), (b, a)]
-                        .into_iter()
-                        .filter_map(|(a, b)| trace.blocked(a, b, limit))
-                        .collect()));
+    pub(super) fn label(&self, point: u32) -> u64 {
+        self.solver.dag.order.label(point)
+    }
+
+    pub(super) fn write(&self, write: u32) -> Write {
+        self.constraints.writes[write as usize]
+    }
+
+    /// The last write of a key that is committed before a label.
+    fn write_before(&self, key: u32, label: u64) -> Option<u32> {
+        let found = self.by_key.range(..(key, label)).next_back();
+        found.filter(|((other, _), _)| *other == key).map(|(_, &write)| write)
+    }
+
+    /// The write of a key that follows another one, or the first one.
+    pub(super) fn write_after(&self, key: u32, write: Option<u32>) -> Option<u32> {
+        let label = write.map_or(0, |write| self.labels[write as usize] + 1);
+        let found = self.by_key.range((key, label)..).next();
+        found.filter(|((other, _), _)| *other == key).map(|(_, &write)| write)
+    }
+
+    /// The place in `watchers` of a write, or of the initial state of a key.
+    fn list(&self, key: u32, write: Option<u32>) -> u32 {
+        write.unwrap_or(self.labels.len() as u32 + key)
+    }
+
+    /// If the order violates a constraint: a clause that says so, and the points that this follows from.
+    fn check(&mut self, constraint: u32) -> Option<(Vec<Before>, Vec<u32>)> {
+        let list = match self.constraints.all[constraint as usize] {
+            Constraint::Read { reader, key, source } => {
+                let last = self.write_before(key, self.label(reader));
+                if !self.is_source(source, last) {
+                    return Some((self.ways_to_read(reader, source, last), vec![reader]));
                 }
+                self.list(key, last)
             }
-            if self.edges.len() as u32 == limit {
-                return Ok(Ok(()));
-            }
-        }
-    }
-
-    /// Adds the edges of all pairs of a key that have only one possible order left; fails if a pair has none.
-    fn settle_key(&mut self, key: usize, limit: u32) -> Result<Result<(), (u32, u32)>, CauseKind> {
-        let blocks = self.keys[key].clone();
-        self.meter.step(blocks.len() as u64 * blocks.len() as u64)?;
-        for a in blocks.clone() {
-            for b in a + 1..blocks.end {
-                let pair = match (self.fits(a, b), self.fits(b, a)) {
-                    (false, false) => return Ok(Err((a, b))),
-                    (true, true) => continue,
-                    (true, false) => (a, b),
-                    (false, true) => (b, a),
-                };
-                let new = self.between(pair.0, pair.1).filter(|&(from, to)| !self.closure.leads(from, to));
-                let new: Vec<Edge> = new.map(|(from, to)| Edge { from, to, pair: Some(pair), limit }).collect();
-                self.edges.extend(new);
-            }
-        }
-        Ok(Ok(()))
-    }
-
-    fn trace(&self) -> Trace<'_> {
-        Trace::new(self.times.len(), &self.blocks, &self.edges)
-    }
-
-    fn traced(&self, paths: Contradiction) -> Option<(Vec<u32>, Vec<u32>)> {
-        if paths.is_empty() { None } else { self.trace().back(paths) }
-    }
-
-    /// A cycle, as an edge and the path back.
-    fn cycle(&self, graph: &Digraph) -> Contradiction {
-        let all: Vec<u32> = (0..self.times.len() as u32).collect();
-        let component = graph.components(&all, 1).swap_remove(0);
-        let (from, limit) = (component[0], self.edges.len() as u32);
-        let next = graph.next(from, 1).map(|(next, _)| next).find(|next| component.contains(next));
-        next.map_or(Vec::new(), |next| vec![(from, next, limit), (next, from, limit)])
-    }
-
-    /// Whether a transaction missed a write that has a path to it.
-    fn has_missed(&self) -> bool {
-        self.missed.iter().any(|&(read, write)| self.closure.leads(write, read))
-    }
-
-    /// Guesses until every pair has an order.
-    fn search(&mut self) -> Result<bool, CauseKind> {
-        self.meter.hold(4 * Closure::bytes(self.times.len()))?;
-        self.back = self.closure.reversed();
-        loop {
-            let doubtful = self.doubtful();
-            if doubtful.is_empty() {
-                return Ok(true);
-            }
-            for (earlier, later) in doubtful {
-                // Earlier guesses may have decided this pair.
-                if !self.fits(earlier, later) || !self.fits(later, earlier) {
-                    continue;
+            Constraint::Exclusive(write) => {
+                let Write { key, writer, .. } = self.write(write);
+                let last = self.write_before(key, self.labels[write as usize]);
+                if let Some(last) = last.filter(|&last| self.labels[last as usize] > self.label(writer)) {
+                    let other = self.write(last).writer;
+                    let literals = vec![(self.points.commit(other), writer), (self.points.commit(writer), other)];
+                    return Some((literals, Vec::new()));
                 }
-                self.guesses.push(Guess {
-                    earlier,
-                    later,
-                    trail: self.dropped + self.trail.len(),
-                    guessed: self.guessed.len(),
-                });
-                let mut tried = self.put(earlier, later).and_then(|()| self.follow());
-                while let Err(stop) = tried {
-                    if let Some(kind) = stop {
-                        return Err(kind);
-                    }
-                    let Some(guess) = self.guesses.pop() else { return Ok(false) };
-                    self.guessed.truncate(guess.guessed);
-                    self.restore(guess.trail);
-                    self.changed.clear();
-                    tried = self.put(guess.later, guess.earlier).and_then(|()| self.follow());
-                }
+                self.list(key, last)
+            }
+            Constraint::Clause(ref literals, ref points) => {
+                let holds = literals.iter().any(|&(first, second)| self.solver.dag.is_before(first, second));
+                return (!holds).then(|| (literals.clone(), points.clone()));
+            }
+        };
+        if std::mem::replace(&mut self.watches[constraint as usize].list, list) != list {
+            self.watchers[list as usize].push(constraint);
+        }
+        None
+    }
+
+    /// Whether a read may return this write, or the initial state.
+    fn is_source(&self, source: Source, write: Option<u32>) -> bool {
+        match source {
+            Source::Initial => write.is_none(),
+            Source::Write(own) => write == Some(own),
+            Source::Twins(version) => {
+                let read = self.transactions.version(version);
+                let initial = self.transactions.keys[read.key as usize].initial;
+                self.transactions.version(write.map_or(initial, |write| self.write(write).version)).value == read.value
             }
         }
     }
 
-    /// Undecided pairs of blocks that do not fit a likely order; in each pair, the likely first block comes first.
-    fn doubtful(&self) -> Vec<(u32, u32)> {
-        let places = likely::places(&self.graph(), &self.blocks, &self.starts, &self.times);
-        let before = |(from, to): (u32, u32)| places[from as usize] < places[to as usize];
-        let mut found = Vec::new();
-        for key in &self.keys {
-            let mut blocks: Vec<u32> = key.clone().collect();
-            blocks.order_by_number(|&block| places[self.blocks[block as usize].first.0 as usize]);
-            for pair in blocks.windows(2).filter(|pair| self.fits(pair[1], pair[0])) {
-                if !self.between(pair[0], pair[1]).all(before) {
-                    // Something prevented this order.
-                    found.push((pair[1], pair[0]));
-                } else if self.rule == Rule::Parallel {
-                    // Missed writes are not edges, so an order shows only what is already decided.
-                    found.push((pair[0], pair[1]));
-                }
+    /// The clause for a read that would return the `wrong` write, or wrongly the initial state: the reader starts before
+    /// that write, or a source comes between the two.
+    fn ways_to_read(&self, reader: u32, source: Source, wrong: Option<u32>) -> Vec<Before> {
+        let (transactions, commit) = (self.transactions, |transaction| self.points.commit(transaction));
+        let sources: Vec<u32> = match source {
+            Source::Initial => Vec::new(),
+            Source::Write(write) => vec![self.write(write).writer],
+            Source::Twins(version) => {
+                let twins = transactions.twins[&version].iter().map(|&twin| transactions.version(twin));
+                let last = twins.filter(|twin| !twin.intermediate && twin.writer != NONE && twin.writer != reader);
+                last.map(|twin| twin.writer).collect()
             }
+        };
+        let wrong = wrong.map(|write| self.write(write));
+        let mut literals = Vec::new();
+        if let Some(Write { key, writer, .. }) = wrong {
+            // Two writers of a key do not overlap.
+            let is_writer = self.writes_of.get(reader).iter().any(|&own| self.write(own).key == key);
+            literals.push(if is_writer { (commit(reader), writer) } else { (reader, commit(writer)) });
         }
-        found
-    }
-
-    /// Puts a block before another one. Fails without a reason if that closes a cycle.
-    fn put(&mut self, earlier: u32, later: u32) -> Result<(), Option<CauseKind>> {
-        if !self.fits(earlier, later) {
-            return Err(None);
-        }
-        let edges: Vec<(u32, u32)> = self.between(earlier, later).collect();
-        for (from, to) in edges {
-            if self.closure.leads(to, from) {
-                return Err(None);
+        // Real time rules out most writers of a common value, which saves a search for each.
+        let is_ordered = |first, second| self.scope == LevelScope::Time && transactions.is_before(first, second);
+        for source in sources {
+            if is_ordered(reader, source) || wrong.is_some_and(|wrong| is_ordered(source, wrong.writer)) {
+                continue;
             }
-            if !self.closure.leads(from, to) {
-                self.insert(from, to)?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Adds an edge to both closures.
-    fn insert(&mut self, from: u32, to: u32) -> Result<(), Option<CauseKind>> {
-        self.guessed.push((from, to));
-        let sources: Vec<u32> = self.back.beyond(from, to).chain([from]).collect();
-        let targets: Vec<u32> = self.closure.beyond(to, from).chain([to]).collect();
-        self.meter.step((sources.len() + targets.len()) as u64 * (1 + self.times.len() as u64 / 64)).map_err(Some)?;
-        for &point in &sources {
-            self.save(Direction::Forward, point);
-            self.closure.join(point, to);
-            self.changed.extend(self.starts.get(point));
-        }
-        for &point in &targets {
-            self.save(Direction::Back, point);
-            self.back.join(point, from);
-        }
-        Ok(())
-    }
-
-    fn save(&mut self, direction: Direction, row: u32) {
-        if !self.guesses.is_empty() {
-            let closure = if matches!(direction, Direction::Forward) { &self.closure } else { &self.back };
-            if self.saved.len() > 2 * closure.words() {
-                self.dropped += self.trail.len();
-                self.trail.clear();
-                self.saved.clear();
-            }
-            self.saved.extend_from_slice(closure.row(row));
-            self.trail.push((direction, row));
-        }
-    }
-
-    /// Undoes all changes of the closures after the first `kept` ones.
-    fn restore(&mut self, kept: usize) {
-        if kept < self.dropped {
-            let graph = self.graph();
-            self.closure.fill(&graph.topological(1), |node, to| graph.next(node, 1).for_each(|(next, _)| to(next)));
-            self.back = self.closure.reversed();
-            self.trail.clear();
-            self.saved.clear();
-            self.dropped = kept;
-            return;
-        }
-        let width = self.saved.len().checked_div(self.trail.len()).unwrap_or(0);
-        for (direction, row) in self.trail.drain(kept - self.dropped..).rev() {
-            let closure = if matches!(direction, Direction::Forward) { &mut self.closure } else { &mut self.back };
-            let start = self.saved.len() - width;
-            closure.restore(row, &self.saved[start..]);
-            self.saved.truncate(start);
-        }
-    }
-
-    /// Decides the pairs for which one order has become impossible.
-    fn follow(&mut self) -> Result<(), Option<CauseKind>> {
-        while let Some(block) = self.changed.pop() {
-            let key = self.keys[self.blocks[block as usize].key as usize].clone();
-            self.meter.step(key.len() as u64).map_err(Some)?;
-            for other in key.filter(|&other| other != block) {
-                match (self.fits(block, other), self.fits(other, block)) {
-                    (true, true) => {}
-                    (true, false) => self.put(block, other)?,
-                    (false, true) => self.put(other, block)?,
-                    (false, false) => return Err(None),
-                }
-            }
-        }
-        if self.has_missed() { Err(None) } else { Ok(()) }
-    }
-}
-
-/// By point: when it probably took effect. Additional nodes come as early as they can.
-fn times(made: &Transactions<'_>, nodes: &[u32], split: u32) -> Vec<i64> {
-    let of = |&node: &u32| match ((node as usize) < made.len()).then(|| made.span(node)) {
-        None => [i64::MIN; 2],
-        Some(span) if split == 1 => [span.call, span.ret],
-        Some(span) => [span.call.midpoint(span.ret); 2],
-    };
-    nodes.iter().flat_map(|node| of(node).into_iter().take(1 << split)).collect()
-}
-
-/// The blocks of a part's chains, by key, and the edges from the first chain of a key to the others.
-fn blocks<'r>(
-    part: &Part,
-    places: &[u32],
-    start: impl Fn(u32) -> u32,
-    commit: impl Fn(u32) -> u32,
-    readers: impl Fn(u32) -> &'r [u32],
-) -> (Vec<Block>, Vec<Range<u32>>, Vec<Edge>) {
-    let (mut blocks, mut keys, mut edges) = (Vec::new(), Vec::new(), Vec::new());
-    for chains in part.chains.chunk_by(|a, b| a.key == b.key) {
-        let from = blocks.len() as u32;
-        for chain in chains {
-            let inside = readers(chain.version).iter().filter(|&&reader| places[reader as usize] != NONE);
-            blocks.push(Block {
-                first: (start(chain.first), commit(chain.first)),
-                last: commit(chain.last),
-                readers: inside.map(|&reader| start(reader)).collect(),
-                key: keys.len() as u32,
+            literals.push(match wrong {
+                Some(wrong) if self.solver.dag.is_before(commit(source), reader) => (commit(wrong.writer), source),
+                _ => (commit(source), reader),
             });
         }
-        if let Some(first) = (from..).zip(chains).find(|(_, chain)| chain.leads) {
-            for (place, other) in (from..).zip(chains).filter(|(_, chain)| !chain.leads) {
-                let pair = Some((first.0, place));
-                edges.push(Edge { from: commit(first.1.last), to: start(other.first), pair, limit: 0 });
+        if literals.len() > 2 {
+            literals.order_by_number(|&(first, second)| self.label(first) - self.label(second));
+        }
+        literals
+    }
+
+    /// Updates the order of the writes, and queues the constraints that the last moves may have broken. Returns the number
+    /// of moves.
+    fn follow_moves(&mut self) -> usize {
+        let moved = self.solver.dag.order.take_relabeled();
+        let mut writes: Vec<u32> = Vec::new();
+        for &point in &moved {
+            let Some(transaction) = self.points.transaction(point) else { continue };
+            for at in 0..self.dependents[transaction as usize].len() {
+                self.enqueue(self.dependents[transaction as usize][at]);
+            }
+            if point == self.points.commit(transaction) {
+                writes.extend(self.writes_of.get(transaction));
             }
         }
-        keys.push(from..blocks.len() as u32);
+        // All old labels go first, because one of them may be another write's new label.
+        for &write in &writes {
+            self.by_key.remove(&(self.write(write).key, self.labels[write as usize]));
+        }
+        for &write in &writes {
+            let Write { key, writer, .. } = self.write(write);
+            self.labels[write as usize] = self.label(self.points.commit(writer));
+            self.by_key.insert((key, self.labels[write as usize]), write);
+        }
+        for &write in &writes {
+            let key = self.write(write).key;
+            self.wake(write);
+            self.wake(self.list(key, self.write_before(key, self.labels[write as usize])));
+        }
+        moved.len() + writes.len()
     }
-    (blocks, keys, edges)
+
+    fn wake(&mut self, list: u32) {
+        while let Some(constraint) = self.watchers[list as usize].pop() {
+            if self.watches[constraint as usize].list == list {
+                self.watches[constraint as usize].list = NONE;
+                self.enqueue(constraint);
+            }
+        }
+    }
+
+    fn events(&self) -> Vec<Event> {
+        let mut events = Vec::new();
+        for point in self.solver.dag.order.nodes() {
+            let Some(one) = self.points.transaction(point).filter(|&one| self.transactions.is_committed(one)) else {
+                continue;
+            };
+            events.extend((point == one).then_some(Event::Start(one)));
+            events.extend((point == self.points.commit(one)).then_some(Event::Commit(one)));
+        }
+        events
+    }
 }

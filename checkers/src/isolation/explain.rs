@@ -7,7 +7,7 @@ use super::shrink::shrink;
 use super::transactions::Chain;
 use super::words::{ENGINE, Narrator};
 use crate::budget::{Budget, CheckStage, Meter};
-use crate::verdict::{Because, CauseKind, Counterexample};
+use crate::verdict::{Because, Cause, CauseKind, Counterexample};
 
 /// The maximum number of steps for shrinking a counterexample: about a second.
 const STEPS: u64 = 100_000_000;
@@ -29,15 +29,21 @@ impl<'h> IsolationAnalysis<'h> {
     pub(super) fn explain(&self, level: &Level, mut core: Vec<u32>, budget: &Budget) -> Counterexample {
         let limits = Budget { steps: Some(STEPS), ..budget.clone() };
         let mut meter = limits.meter();
-        let mut fails =
-            |part: &[u32]| match IsolationAnalysis::of(self.transactions.only(part)).decide(level, &mut meter) {
-                Judgement::Unknown(_) => None,
-                Judgement::Holds => Some(false),
-                _ => Some(true),
-            };
-        if fails(&core) != Some(true) {
-            core = (0..self.transactions.len() as u32).filter(|&one| self.transactions.is_committed(one)).collect();
-        }
+        // The last part that was found to be violated. Whatever includes it needs no search.
+        let mut proven: Vec<u32> = Vec::new();
+        core = match self.violated_part(level, core, &mut meter) {
+            Ok(Some(part)) => part,
+            _ => (0..self.transactions.len() as u32).filter(|&one| self.transactions.is_committed(one)).collect(),
+        };
+        let fails = |part: &[u32]| {
+            if !proven.is_empty() && proven.iter().all(|one| part.binary_search(one).is_ok()) {
+                return Some(true);
+            }
+            let found = self.violated_part(level, part.to_vec(), &mut meter).ok()?;
+            let Some(found) = found else { return Some(false) };
+            proven = found;
+            Some(true)
+        };
         let minimal = budget.stages.during(CheckStage::Minimizing, || shrink(&mut core, fails));
         let small = IsolationAnalysis::of(self.transactions.only(&core));
         let mut told = match small.decide(level, &mut budget.meter()) {
@@ -49,16 +55,39 @@ impl<'h> IsolationAnalysis<'h> {
         told
     }
 
+    /// If a part violates a level: that part, or a smaller one that its proof rests on.
+    ///
+    /// # Errors
+    /// Why it is unknown whether the part does.
+    fn violated_part(
+        &self,
+        level: &Level,
+        mut part: Vec<u32>,
+        meter: &mut Meter<'_>,
+    ) -> Result<Option<Vec<u32>>, Cause> {
+        let mut violated = None;
+        loop {
+            match IsolationAnalysis::of(self.transactions.only(&part)).decide(level, meter) {
+                Judgement::Unknown(cause) if violated.is_none() => return Err(cause),
+                Judgement::Unknown(_) | Judgement::Holds => return Ok(violated),
+                Judgement::Disordered(core) if core.len() < part.len() => {
+                    let smaller = core.iter().map(|&at| part[at as usize]).collect();
+                    violated = Some(std::mem::replace(&mut part, smaller));
+                }
+                _ => return Ok(Some(part)),
+            }
+        }
+    }
+
     /// Explains for each order of the writes which anomaly it causes.
     fn tell_cases(&self, level: &Level, budget: &Budget) -> Counterexample {
         let made = &self.transactions;
         let narrator = Narrator::new(made, (0..made.len() as u32).collect());
-        let mut because = vec![Because {
-            kind: "anomaly",
-            from: made.span(0).operation,
-            to: None,
-            text: "no order of the writes avoids a cycle".into(),
-        }];
+        let text = match made.twins.is_empty() {
+            true => "no order of the writes avoids a cycle",
+            false => "values were written more than once, and no order of the writes explains all reads",
+        };
+        let mut because = vec![Because { kind: "anomaly", from: made.span(0).operation, to: None, text: text.into() }];
         because.extend(narrator.introductions());
         let mut cases = Vec::new();
         let limits = Budget { steps: Some(PAIR_STEPS), ..budget.clone() };

@@ -2,27 +2,34 @@
 //!
 //! An [`IsolationAnalysis`] reads the transactions of a history of `txn` operations. `versions` finds the order of the
 //! writes of each key as far as reads show it, `dependencies` and `sights` derive the order of transactions from it,
-//! and `cycles` finds contradictions. [`LEVELS`] defines which level forbids which anomaly.
+//! and `cycles` finds contradictions. Where the order of writes stays open, `ordering` searches for one.
+//! [`LEVELS`] defines which level forbids which anomaly.
 
 mod analysis;
 mod arrange;
 mod chains;
 mod clients;
+mod constraints;
 mod cycles;
 mod dependencies;
 mod dirty_writes;
 mod explain;
 mod findings;
 mod levels;
-mod likely;
 mod links;
+mod ordering;
+mod parallel;
 mod past;
+mod points;
+mod pruning;
 mod reading;
 mod repeated;
+mod replay;
 mod shrink;
 mod sights;
-mod trace;
+mod solver;
 mod transactions;
+mod twins;
 mod version_ids;
 mod versions;
 mod well_formed;

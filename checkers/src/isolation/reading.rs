@@ -338,6 +338,9 @@ impl<'h> Reading<'h> {
         if ambiguous {
             // A write that follows replaces this version, not one that was read before.
             last.reader = NONE;
+            if !self.made.keys[key as usize].list {
+                self.made.ambiguous_reads.push((reader, version));
+            }
             return;
         }
         if writer == reader {

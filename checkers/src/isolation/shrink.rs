@@ -6,6 +6,7 @@
 use super::transactions::{Fate, Key, NONE, Read, Transactions, Version};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
+use std::collections::BTreeSet;
 
 /// Maps the numbers of a history to those of its part.
 struct Renumbering<'a, 'h> {
@@ -23,7 +24,7 @@ impl<'h> Transactions<'h> {
     pub(super) fn only(&self, keep: &[u32]) -> Self {
         let mut made = Renumbering {
             whole: self,
-            part: Transactions::empty(self.history),
+            part: Transactions { is_part: true, ..Transactions::empty(self.history) },
             keep,
             keys: HashMap::default(),
             versions: HashMap::default(),
@@ -59,6 +60,7 @@ impl<'h> Transactions<'h> {
             }
             made.part.updates.close();
         }
+        made.twins();
         for key in made.names.clone() {
             // Without the longest read, the order of a list is unknown.
             let shown = made.transaction(self.shown[key as usize]);
@@ -75,6 +77,31 @@ impl<'h> Transactions<'h> {
         }
         made.part
     }
+
+    /// These transactions and those that show their dependencies, in ascending order: the writers of what one of them
+    /// read and another one replaced, the readers of the lists that they touch, and the writers of twins.
+    pub(super) fn with_evidence(&self, mut core: Vec<u32>) -> Vec<u32> {
+        core.sort_unstable();
+        core.dedup();
+        let mut all = core.clone();
+        for &transaction in &core {
+            for read in self.reads.get(transaction) {
+                let mut next = self.order().after(read.version).iter().map(|&next| self.version(next).writer);
+                if self.keys[read.key as usize].list || next.any(|writer| core.binary_search(&writer).is_ok()) {
+                    all.extend([read.writer, self.shown[read.key as usize]]);
+                }
+            }
+            all.extend(self.writes(transaction).map(|version| self.shown[self.version(version).key as usize]));
+        }
+        let read = self.reads_of_twins().filter(|(reader, _)| core.binary_search(reader).is_ok());
+        for version in read.map(|(_, version)| version).collect::<BTreeSet<u32>>() {
+            all.extend(self.twins[&version].iter().map(|&twin| self.version(twin).writer));
+        }
+        all.retain(|&transaction| transaction != NONE);
+        all.sort_unstable();
+        all.dedup();
+        all
+    }
 }
 
 impl<'h> Renumbering<'_, 'h> {
@@ -87,6 +114,25 @@ impl<'h> Renumbering<'_, 'h> {
     fn has(&self, version: u32) -> bool {
         let writer = self.whole.version(version).writer;
         writer == NONE || self.transaction(writer) != NONE
+    }
+
+    /// Keeps the reads of repeated values that still have all their possible writers.
+    fn twins(&mut self) {
+        let whole = self.whole;
+        let complete = whole.twins.iter().filter(|(_, twins)| twins.iter().all(|&twin| self.has(twin)));
+        let complete: BTreeSet<u32> = complete.map(|(&version, _)| version).collect();
+        for &(reader, old) in &whole.ambiguous_reads {
+            let reader = self.transaction(reader);
+            if reader == NONE || !complete.contains(&old) {
+                continue;
+            }
+            let version = self.version(old);
+            self.part.ambiguous_reads.push((reader, version));
+            if !self.part.twins.contains_key(&version) {
+                let twins = whole.twins[&old].iter().map(|&twin| self.version(twin)).collect();
+                self.part.twins.insert(version, twins);
+            }
+        }
     }
 
     fn version(&mut self, old: u32) -> u32 {

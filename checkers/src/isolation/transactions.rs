@@ -3,8 +3,8 @@
 //! A *version* is the state of a key after one write. In a `list-append` history (`append` and reads of whole lists) a
 //! version is identified by its last element, in an `rw-register` history (`w` and reads of single values) by its
 //! value. Each value should therefore be written only once per key. Reads of a value that was written twice are ignored,
-//! so the verdict may then be "violated", but not "holds" ([`Transactions::unsure`]). For registers, a [`Guess`] of the
-//! right write can still prove that a level holds, and [`super::repeated`] decides small histories.
+//! so the verdict may then be "violated", but not "holds" ([`Transactions::unsure`]). For registers, [`super::twins`] lets the
+//! search choose the writes, a [`Guess`] can prove a weaker level, and [`super::repeated`] decides small histories.
 //!
 //! - A **failed** transaction did not happen; a transaction that read from it read aborted data.
 //! - An **indeterminate** transaction happened if a committed transaction read from it. Otherwise it is ignored:
@@ -18,6 +18,7 @@
 use super::findings::Finding;
 use crate::history::{History, OPEN, Value};
 use crate::order::PackedLists;
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::OnceLock;
 
@@ -161,6 +162,12 @@ pub(super) struct Transactions<'h> {
     pub(super) assumed_initial: Option<(u32, u32)>,
     /// Whether a register's value was read that several transactions wrote.
     pub(super) is_ambiguous: bool,
+    /// The readers and versions of such reads, which are missing from `reads`.
+    pub(super) ambiguous_reads: Vec<(u32, u32)>,
+    /// By such a version: all that have its value. Empty except in [`Transactions::with_twins`].
+    pub(super) twins: BTreeMap<u32, Vec<u32>>,
+    /// Whether transactions and reads of the history were left out.
+    pub(super) is_part: bool,
 }
 
 impl<'h> Transactions<'h> {
@@ -184,6 +191,9 @@ impl<'h> Transactions<'h> {
             unsure: None,
             assumed_initial: None,
             is_ambiguous: false,
+            ambiguous_reads: Vec::new(),
+            twins: BTreeMap::new(),
+            is_part: false,
         }
     }
 

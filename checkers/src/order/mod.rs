@@ -1,13 +1,15 @@
 //! Graphs and orders of numbered nodes, independent of what the nodes represent. `causet` shares
 //! them; they are not part of the API.
 
-mod closure;
+mod dag;
 mod digraph;
+mod list;
 mod lists;
 mod sort;
 
-pub(crate) use closure::Closure;
+pub(crate) use dag::{Checkpoint, Dag, Direction, Shift};
 pub use digraph::component_roots;
 pub(crate) use digraph::{Digraph, Edges};
+pub(crate) use list::OrderedList;
 pub use lists::PackedLists;
 pub use sort::{NumericKey, Sort};

@@ -5,6 +5,7 @@ mod axioms;
 mod generate;
 mod oracle;
 mod random;
+mod search;
 mod uncommitted;
 
 use causet_checkers::isolation::{IsolationAnalysis, LEVELS};

@@ -63,7 +63,7 @@ pub type State = BTreeMap<usize, Vec<i64>>;
 
 impl Txn {
     /// Executes the transaction on a state; returns whether its reads fit, if they are known.
-    fn run(&self, state: &mut State) -> bool {
+    pub fn run(&self, state: &mut State) -> bool {
         self.steps.iter().all(|step| {
             step.apply(state);
             match step {
