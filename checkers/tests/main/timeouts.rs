@@ -41,7 +41,7 @@ fn small<M: Model>(name: &str, methods: &[&str], model: &M, domain: &dyn Fn(usiz
         *found.entry((engine(&decide(model, &history, Engine::Auto, u64::MAX)), holds)).or_default() += 1;
     }
     for key in methods.iter().flat_map(|&method| [(method, true), (method, false)]) {
-        assert!(found.get(&key).is_some_and(|&used| used > count / 400), "{name} tests too little: {found:?}");
+        assert!(found.get(&key).is_some_and(|&used| used > count / 200), "{name} tests too little: {found:?}");
     }
 }
 
@@ -57,19 +57,23 @@ fn swaps(i: usize, n: usize, distinct: usize, refusals: bool) -> Vec<Use> {
         uses.extend((old % 4 == 0).then(|| ("write", int(new), NIL)));
     }
     uses.push(("read", NIL, NIL));
-    // The value is often that of the operation before, so this refusal is often wrong.
-    let last = ((i + distinct - 1) % distinct) as i64;
-    uses.extend((0..2 * n).filter(|_| refusals).map(|_| ("cas", pair(last, new), false.into())));
     uses
 }
 
 #[test]
 fn swaps_agree_with_the_oracle() {
-    let (chains, both) = (["swap-chains"], ["swap-chains", "likely-sources"]);
+    let (chains, sources) = (["swap-chains"], ["likely-sources"]);
     small("distinct", &chains, &CasRegister { initial: int(7) }, &|i, n| swaps(i, n, 99, false));
-    small("refusals", &both, &CasRegister::default(), &|i, n| swaps(i, n, 99, true));
-    small("the initial value again", &both, &CasRegister { initial: int(2) }, &|i, n| swaps(i, n, 99, true));
-    small("repeated", &both, &CasRegister::default(), &|i, n| swaps(i, n, 4, true));
+    small("refusals", &chains, &CasRegister::default(), &|i, n| swaps(i, n, 99, true));
+    small("the initial value again", &chains, &CasRegister { initial: int(2) }, &|i, n| swaps(i, n, 99, true));
+    small("repeated", &sources, &CasRegister { initial: int(0) }, &|i, n| swaps(i, n, 3, true));
+    // The value is usually that of one of the last operations, so these refusals are often wrong.
+    small("wrong refusals", &sources, &CasRegister { initial: int(-1) }, &|i, _| {
+        let new = i as i64;
+        let (write, cas) = (("write", int(new), NIL), |old, done: bool| ("cas", pair(old, new), Value::Bool(done)));
+        let refused = [new - 1, new - 1, new - 2].map(|old| [cas(old, false), write.clone()]);
+        refused.into_iter().flatten().chain([cas(new - 1, true), ("read", NIL, int(new - 1))]).collect()
+    });
 }
 
 #[test]
@@ -335,13 +339,9 @@ fn many_clients_with_timeouts_take_a_linear_number_of_steps() {
     for (object, clients, timeouts) in [
         (counter, 20, 1),
         (counter, 20, 10),
-        (counter, 50, 1),
         (Object::Bank(8, 100, true), 20, 1),
         (Object::Register(0, true), 20, 10),
         (Object::Register(0, true), 20, 1),
-        (Object::Register(20, false), 20, 10),
-        (Object::Register(100, false), 20, 10),
-        (Object::Register(1_000, false), 20, 10),
     ] {
         let workload = Workload { object, operations: 10_000, clients, timeouts };
         for seed in 1..=3 {

@@ -91,8 +91,9 @@ struct Partition<'a> {
 /// limits apply without and with an explanation by the method itself.
 const EXPLAINED: usize = 2_000;
 const ARGUED: usize = 20_000;
-/// The limit if each order of the changes leaves another state, as for appends and transfers.
-const SHORT: usize = 16;
+/// The limits among appends, where each order leaves another state, and among transfers, where each subset does.
+const AMONG_APPENDS: usize = 64;
+const AMONG_TRANSFERS: usize = 16;
 
 /// The memory in bytes for ordering the operations, for each operation.
 const BYTES: u64 = 64;
@@ -198,8 +199,8 @@ impl Partition<'_> {
         let before: Vec<u32> =
             self.indices.iter().copied().filter(|&i| self.history.operation(i).call <= ret).collect();
         let most = match engine {
-            fast::APPEND_CHAINS | fast::TEXT_PAIRS => SHORT,
-            fast::SUBSET_SUMS if core.len() <= because::SHOWN => SHORT,
+            fast::APPEND_CHAINS | fast::TEXT_PAIRS => AMONG_APPENDS,
+            fast::SUBSET_SUMS if core.len() <= because::SHOWN => AMONG_TRANSFERS,
             _ if because.is_empty() => EXPLAINED,
             _ => ARGUED,
         };
