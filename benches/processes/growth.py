@@ -114,7 +114,11 @@ def checks(dimension: str, n: int) -> dict[str, Call]:
         calls[f"check {level}, lists, violated"] = check(replace(lists, flaw="fractured"), level)
     if dimension == "operations":
         registers = replace(lists, model="multi-register")
-        calls["check serializable, registers, valid"] = check(registers, "serializable")
+        for level in ("strict-serializable", "serializable", "snapshot-isolation"):
+            calls[f"check {level}, registers, valid"] = check(registers, level)
+        for level in ("serializable", "snapshot-isolation"):
+            calls[f"check {level}, registers, old snapshots"] = check(replace(registers, lag=50, lost=2), level)
+        calls["check serializable, registers with 100 values"] = check(replace(registers, values=100), "serializable")
         calls["check serializable, registers, violated"] = check(replace(registers, flaw="fractured"), "serializable")
         calls["check linearizable, kv with 5 values, valid"] = check(replace(kv, values=5), "linearizable")
         for shape in (
@@ -180,7 +184,7 @@ def rows() -> Iterator[Row]:
 
 
 def hard_searches() -> dict[str, Call]:
-    registers = History("multi-register", 20_000, 50, 2_000)
+    registers = History("multi-register", 20_000, 1_000, 20, values=10)
     searches = {
         "fifo-queue": (History("fifo-queue", 5_000, 100, values=30, lost=5, flaw="swap"), "linearizable"),
         "stack": (History("stack", 1_000, 20, values=5, lost=2, flaw="swap"), "linearizable"),

@@ -21,6 +21,8 @@ class History:
     operations: int
     clients: int = 10
     keys: int = 10
+    # A transaction that only reads misses up to this many commits. That is serializable, but not in real time.
+    lag: int = 0
     # How many different values are written; 0: each write has its own.
     values: int = 0
     # The percentage of operations that time out.
@@ -148,6 +150,7 @@ def write(shape: History) -> str:
 def database(shape: History, rng: random.Random) -> Object:
     state: dict[int, Any] = {}
     lists = shape.model == "list-append"
+    snapshots: deque[dict[int, Any]] = deque(maxlen=shape.lag)
 
     def invoke(number: int) -> Operation:
         first = number * 3 // (shape.keys * LIST_LIFE) * shape.keys if lists else 0
@@ -156,6 +159,11 @@ def database(shape: History, rng: random.Random) -> Object:
         return {"f": "txn", "input": steps}
 
     def apply(row: Operation) -> list[Any]:
+        if shape.lag:
+            snapshots.append(dict(state))
+            if all(f == "r" for f, _, _ in row["input"]):
+                snapshot = rng.choice(snapshots)
+                return [["r", key, snapshot.get(key)] for _, key, _ in row["input"]]
         for f, key, written in row["input"]:
             if f != "r":
                 state[key] = [*state.get(key, []), written] if lists else written

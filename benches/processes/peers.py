@@ -38,6 +38,7 @@ class Comparison:
     porcupine: Path | None
     test_data: Path | None
     duckdb: Path | None
+    elle: Path | None
     problems: list[str] = field(default_factory=list)
 
     def best(self, command: Command, limit: int = LIMIT, codes: tuple[int, ...] = (0,)) -> tuple[Run, str]:
@@ -171,6 +172,19 @@ def valid(c: Comparison, name: str, *, shape: History, level: str) -> None:
     show(name, run, summary(verdicts))
 
 
+def elle(c: Comparison, name: str, *, shape: History, level: str) -> None:
+    path = c.bench.file(shape)
+    ours, verdicts = c.check(path, shape.model, "--property", level)
+    c.agree(ours, verdicts, ["holds"])
+    if not c.elle:
+        return show(name, ours, summary(verdicts))
+    peer, output = c.best([c.elle, shape.model, path, level], 2 * LIMIT)
+    theirs = json.loads(output)["verdict"] if output else "unknown"
+    if theirs != "unknown":
+        c.agree(ours, verdicts, [theirs])
+    show(name, ours, summary(verdicts), (f"Elle, {theirs}", peer))
+
+
 def strongest(c: Comparison, name: str) -> None:
     (small, _), (large, verdicts) = (
         c.check(c.bench.file(History("kv", n, flaw="stale")), "kv", "--property", "strongest", limit=10)
@@ -227,6 +241,12 @@ def rows() -> dict[str, Callable[[Comparison, str], None]]:
             )
         shape = History(model, 1_000, 3, values=5, flaw="swap")
         result[f"{model}, 5 values, 3 clients, two results swapped"] = partial(generated, shape=shape)
+    for shape, level in (
+        (History("list-append", 10_000), "serializable"),
+        (History("multi-register", 10_000, keys=100), "snapshot-isolation"),
+        (History("multi-register", 100_000, keys=100), "serializable"),
+    ):
+        result[f"{shape.model}, {shape.operations:,} transactions, {level}"] = partial(elle, shape=shape, level=level)
     return result | {
         "sequential, 50 clients, 1,000 keys, 10,000 operations": partial(
             valid, shape=History("kv", 10_000, 50, 1_000), level="sequential"
@@ -248,6 +268,7 @@ def rows() -> dict[str, Callable[[Comparison, str], None]]:
 def main() -> None:
     arguments = parser(__doc__)
     arguments.add_argument("--porcupine", metavar="PATH", type=existing, help="a driver; see benches/README.md")
+    arguments.add_argument("--elle", metavar="PATH", type=existing, help="a driver; see benches/README.md")
     arguments.add_argument("--test-data", metavar="DIR", type=existing, help="the folder test_data of Porcupine")
     arguments.add_argument("--duckdb", metavar="PATH", type=existing, help="DuckDB's command-line program")
     arguments.add_argument("--knossos", metavar="PATH", type=existing, help="a driver; see benches/README.md")
@@ -260,7 +281,7 @@ def main() -> None:
     if not chosen:
         arguments.error(f"no row's name contains {options.only!r}")
     with bench(options) as setting:
-        comparison = Comparison(setting, options.porcupine, options.test_data, options.duckdb)
+        comparison = Comparison(setting, options.porcupine, options.test_data, options.duckdb, options.elle)
         for name, row in chosen.items():
             row(comparison, name)
     if comparison.problems:

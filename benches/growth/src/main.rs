@@ -14,7 +14,10 @@ mod decided;
 #[allow(dead_code, reason = "spoiled histories are for the other bench")]
 #[path = "../../linearizability/generate.rs"]
 mod generate;
+#[path = "../../isolation/generate.rs"]
+mod generate_transactions;
 mod plot;
+mod transactions;
 
 use causet_checkers::budget::{Budget, Stop};
 use causet_checkers::history::{History, Value};
@@ -169,5 +172,8 @@ fn main() {
         let recipe = |clients, operations| Recipe { object, clients, operations, crashed, seed: 1 };
         grow(&family, "operations (5 clients)", &lengths, |length| recipe(5, length));
         grow(&family, "clients (1000 operations)", &clients, |clients| recipe(clients, 1000));
+    }
+    if transactions::TITLE.contains(&only) {
+        transactions::run(&lengths, &clients);
     }
 }
