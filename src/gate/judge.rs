@@ -175,13 +175,27 @@ impl Judge<'_> {
                 };
                 Ok(Judged { answer, detail: inner.detail, exemplars: Vec::new() })
             }
-            NodeKind::Compare(operator, left, right) => self.threshold(*operator, left, right, pass),
+            NodeKind::Compare(operator, left, right) => {
+                let judged = self.threshold(*operator, left, right, pass)?;
+                self.unless_faked(judged, node, left, pass)
+            }
             NodeKind::Call(name, arguments) => {
                 let (judged, is_certain) = self.claim(node, name, arguments)?;
-                self.unless_uncertain(judged, is_certain, pass, arguments)
+                self.unless_faked(self.unless_uncertain(judged, is_certain, pass, arguments)?, node, node, pass)
             }
             NodeKind::Text(_) | NodeKind::Number(..) => check(node).map(|()| empty("")),
         }
+    }
+
+    /// Accepting incomplete traces lets an undecided condition on relatives pass, but never fail: a failure of `node`, whose
+    /// metric or claim is `call`, is judged again with these spans undecided.
+    fn unless_faked(&self, judged: Judged, node: &Node, call: &Node, pass: Answer) -> Result<Judged, SyntaxError> {
+        let is_related = matches!(&call.kind, NodeKind::Call(_, arguments) if arguments.iter().any(concerns_relatives));
+        if !is_related || self.subject.missing.is_some() || judged.answer == pass {
+            return Ok(judged);
+        }
+        let subject = Subject { missing: Some(&[]), ..*self.subject };
+        Judge { subject: &subject, names: Names::new(subject.store) }.node(node, pass)
     }
 
     /// What would pass, but could be otherwise with the spans that are missing or open, is unknown. If one of the arguments is

@@ -187,7 +187,7 @@ fn a_missing_parent_gives_neither_a_pass_nor_an_alarm() {
     // A complete trace proves a violation, whatever another one lacks.
     let both = with(&[span(3, 7, 0, "front"), span(3, 8, 7, "pay")]);
     judge("both", "fail", &both, &all(["violated", "unknown", "violated", "violated", "violated"]));
-    let accepted = judge("accepted", "warn", &calls(), &[(claims[0], "holds")]);
+    let accepted = judge("accepted", "warn", &calls(), &all(["holds", "unknown", "unknown", "unknown", "unknown"]));
     assert!(accepted[0]["detail"].as_str().unwrap().contains("can't tell for 1 span"), "{accepted}");
 }
 

@@ -66,11 +66,38 @@ impl Frame {
 
 /// The critical path of a span, in order of time. O(n log n) in its descendants.
 pub fn critical_path(store: &SpanStore, family: &Family, root: usize) -> Vec<PathSegment> {
-    let (mut path, mut children) = (Vec::with_capacity(64), Waits::with_capacity(16));
+    let mut search = PathSearch::default();
+    search_backwards(store, family, root, &mut search);
+    search.path
+}
+
+/// The memory of a search, which the next one uses again.
+#[derive(Default)]
+pub(super) struct PathSearch {
+    path: Vec<PathSegment>,
+    children: Waits,
+    stack: Vec<Frame>,
+}
+
+impl PathSearch {
+    /// Like [`critical_path`].
+    pub(super) fn path(&mut self, store: &SpanStore, family: &Family, root: usize) -> &[PathSegment] {
+        search_backwards(store, family, root, self);
+        &self.path
+    }
+}
+
+fn search_backwards(
+    store: &SpanStore,
+    family: &Family,
+    root: usize,
+    PathSearch { path, children, stack }: &mut PathSearch,
+) {
+    path.clear();
     let end = store.span(root).start() + store.span(root).duration();
-    let mut stack = vec![Frame::new(store, family, root, [0, end], &mut children)];
+    stack.push(Frame::new(store, family, root, [0, end], children));
     while let Some(frame) = stack.last_mut() {
-        let waited_for = frame.next(&mut children);
+        let waited_for = frame.next(children);
         let from = waited_for.map_or(frame.start, |(_, wait)| wait.end);
         if from < frame.now {
             path.push(PathSegment { span: frame.span, from, to: frame.now });
@@ -80,7 +107,7 @@ pub fn critical_path(store: &SpanStore, family: &Family, root: usize) -> Vec<Pat
                 frame.now = wait.start.max(frame.start);
                 let own = |time: u64| time.wrapping_add_signed(wait.moved.wrapping_neg());
                 let (now, floor) = (own(wait.end), own(frame.now));
-                stack.push(Frame::new(store, family, child, [floor, now], &mut children));
+                stack.push(Frame::new(store, family, child, [floor, now], children));
             }
             None => {
                 stack.pop();
@@ -88,5 +115,4 @@ pub fn critical_path(store: &SpanStore, family: &Family, root: usize) -> Vec<Pat
         }
     }
     path.reverse();
-    path
 }

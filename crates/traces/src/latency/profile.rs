@@ -1,6 +1,6 @@
 //! The critical paths of all traces together: how long they stay in each operation, by call path.
 
-use super::critical_path;
+use super::critical_path::PathSearch;
 use crate::calls::{Family, Operation};
 use crate::store::{FlameStacks, Flames, SpanStore};
 use causet_checkers::order::Sort;
@@ -33,9 +33,9 @@ impl CriticalPaths {
         let (mut paths, operations) = (Self { nodes: Vec::new() }, family.operations(store));
         let mut known: HashMap<(u32, Operation), u32> = HashMap::new();
         let mut node_of = vec![NONE; store.len()];
-        let mut way = Vec::new();
+        let (mut way, mut search) = (Vec::new(), PathSearch::default());
         for root in family.requests(store) {
-            for segment in critical_path(store, family, root.index()) {
+            for segment in search.path(store, family, root.index()) {
                 let mut at = segment.span;
                 while node_of[at] == NONE {
                     way.push(at);

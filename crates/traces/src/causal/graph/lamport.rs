@@ -9,7 +9,6 @@ use super::outline::OrderSize;
 use super::stated::Stated;
 use crate::calls::waiting::ends_inside;
 use crate::store::{Lists, SpanStore};
-use causet_checkers::order::Sort;
 use fixedbitset::FixedBitSet;
 
 /// The size of the causal order; `None` if it has a cycle. O(n log n) in spans, events and links.
@@ -121,9 +120,10 @@ impl<'a> Clocks<'a> {
                     |time, event| if event == first { timed.push((time, event)) } else { later.push((time, event)) };
                 local_events(store.span(span as usize), layout, &mut take);
             }
-            // Spans are usually written in the order of their starts or of their ends, which this sort makes use of.
+            // Spans are usually written in the order of their starts or of their ends, which a stable sort makes use of. This
+            // one moves the pairs themselves, without the keys and positions of `order::Sort`.
             timed.append(&mut later);
-            timed.order_by_number(|(time, _)| *time);
+            timed.sort();
             self.lanes[lane].next = self.order.len() as u32;
             let mut before = 0;
             for group in timed.chunk_by(|a, b| a.0 == b.0) {

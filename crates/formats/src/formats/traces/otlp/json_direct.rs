@@ -12,6 +12,7 @@ use crate::formats::syntax::json_cursor::{JsonCursor, object};
 use crate::store::{
     Any, NewEvent, NewLink, NewSpan, Packed, Part, PositionUnit, Progress, ReadPosition, ResourceId, Rows, ScopeId, Sym,
 };
+use foldhash::HashMap;
 use std::cell::Cell;
 
 /// Maximum nesting depth of values; deeper ones are rare.
@@ -33,14 +34,26 @@ pub(super) struct Recent {
 struct Known<I> {
     texts: [Vec<u8>; 2],
     id: Option<I>,
+    /// The same for earlier ones, by their first text. Each batch of a collector has the same resources again.
+    earlier: HashMap<Vec<u8>, (Vec<u8>, I)>,
 }
 
+/// Limits [`Known::earlier`] for data in which no resource comes again.
+const MAX_KNOWN: usize = 1024;
+
 impl<I: Copy> Known<I> {
-    /// The id; `add` is only called for another text than the last one.
+    /// The id; `add` is only called for texts that are not known.
     fn id_of(&mut self, texts: [&[u8]; 2], add: impl FnOnce() -> Option<I>) -> Option<I> {
-        if self.id.is_none() || self.texts != texts {
-            *self = Self { id: Some(add()?), texts: texts.map(<[u8]>::to_vec) };
+        if self.id.is_some() && self.texts == texts {
+            return self.id;
         }
+        let earlier = self.earlier.get(texts[0]).filter(|(url, _)| url == texts[1]).map(|(_, id)| *id);
+        let id = earlier.or_else(add)?;
+        if earlier.is_none() && self.earlier.len() < MAX_KNOWN {
+            self.earlier.insert(texts[0].to_vec(), (texts[1].to_vec(), id));
+        }
+        self.texts.iter_mut().zip(texts).for_each(|(last, text)| text.clone_into(last));
+        self.id = Some(id);
         self.id
     }
 }
