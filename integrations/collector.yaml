@@ -1,4 +1,4 @@
-# OpenTelemetry Collector: every span goes to causet and to Jaeger.
+# OpenTelemetry Collector: every span goes to causet and to Jaeger, and the logs go to causet.
 receivers:
   otlp:
     protocols:
@@ -23,3 +23,6 @@ service:
     traces:
       receivers: [otlp]
       exporters: [otlp_grpc/causet, otlp_grpc/jaeger]
+    logs:
+      receivers: [otlp]
+      exporters: [otlp_grpc/causet]

@@ -1,4 +1,4 @@
-//! `causet collect`: receives OTLP traces over gRPC and HTTP, and stores them.
+//! `causet collect`: receives OTLP traces and their logs over gRPC and HTTP, and stores them.
 //!
 //! ```text
 //! connection ─ server ─► receiver: read, decompress, decode ─► segments ─► archive (Parquet)
@@ -19,6 +19,8 @@ mod receive;
 mod storage;
 
 pub use live::Publish;
+#[doc(hidden)]
+pub use live::{LiveTraces, Snapshot};
 pub use receive::route::{ClusterConsistency, ClusterOptions, Route};
 pub use receive::tls::TlsOptions;
 pub use storage::segments::{Durability, StoreOptions};
@@ -27,7 +29,7 @@ use crate::detect::Settings;
 use crate::outcome::Report;
 use crate::pipeline::{CheckOptions, Context};
 use counters::Counters;
-use live::{Live, Snapshot};
+use live::Live;
 use page::{Page, Violations};
 use receive::body::Allowance;
 use receive::hosts::Hosts;
@@ -36,7 +38,6 @@ use receive::refusals::Refusals;
 use receive::route::Cluster;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
-use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use storage::segments::Segments;
@@ -170,7 +171,7 @@ impl Collector {
             .build()
             .map_err(|error| format!("can't start threads: {error}"))?;
         let tls = self.options.tls.as_ref().map(receive::tls::acceptor).transpose()?;
-        let latest = Arc::new(Mutex::new(Snapshot { report: Report::new("collect"), ..Snapshot::default() }));
+        let latest = Arc::new(Mutex::new(Snapshot { report: Report::new("collect").into(), ..Snapshot::default() }));
         let violations = Arc::new(Violations::default());
         let (shown, told) = (Arc::clone(&violations), Arc::clone(publish));
         let publish: Publish = Arc::new(move |report| {
@@ -226,7 +227,7 @@ impl Collector {
             token: options.token.clone(),
             origins: options.origins.clone(),
             context: context.clone(),
-            has_warned: AtomicBool::new(false),
+            has_warned: Default::default(),
         })
     }
 

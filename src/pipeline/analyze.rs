@@ -10,7 +10,7 @@ use crate::extract;
 use crate::outcome::{
     Analysis, Finding, FullReport, ProblemCount, Report, RootCause, Severity, Summary, Tables, Unknown,
 };
-use crate::overview::{LinksOfTrace, links_of_trace, missing_links, overview_of, span_events, waterfall};
+use crate::overview::{LinksOfTrace, links_of_trace, missing_links, overview_of, span_events, span_nodes, waterfall};
 use crate::root_cause::{self, Traffic};
 use crate::store::repair::Renaming;
 use crate::store::{SpanStore, StoredSpan};
@@ -93,6 +93,7 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
     }
     if part.links.is_some() {
         report.span_events = span_events(&store);
+        report.span_nodes = span_nodes(&store);
     }
     look(&store, part, &options, context, &mut report);
     let calls = options.calls.as_ref().filter(|_| options.filter.trace.is_none());

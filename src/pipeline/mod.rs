@@ -25,6 +25,7 @@ mod exhibit;
 mod faults;
 mod filter;
 mod gate;
+mod logs;
 mod memory;
 mod merge;
 mod order;

@@ -160,6 +160,7 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
     if !reading.spans.is_empty() {
         context.begin("joining");
     }
+    let logs = std::mem::take(&mut reading.spans.logs);
     let (spans, duplicates) = reading.spans.finish().distinct();
     for (name, count) in spans.inputs().iter().zip(duplicates).filter(|(_, count)| *count > 0) {
         if let Some(account) = data.inputs.iter_mut().find(|account| account.path == *name) {
@@ -168,6 +169,9 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
         context.note(&format!("{name}: {count} spans are duplicates of earlier ones and count once"));
     }
     data.spans = spans;
+    if !context.reading().omits_logs {
+        data.join_logs(logs, context);
+    }
     if context.reading().merges && data.histories.len() > 1 {
         data.merge_histories();
     } else if context.reading().mapping.orders_by_time() {

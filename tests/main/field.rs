@@ -72,6 +72,11 @@ fn histories_of_jepsen_and_others() {
 }
 
 #[test]
+fn spans_with_their_logs() {
+    run("logs");
+}
+
+#[test]
 fn shapes_from_bug_reports() {
     run("reports");
 }

@@ -26,6 +26,7 @@ mod install;
 mod isolation;
 mod jepsen_runs;
 mod licenses;
+mod logs;
 mod looking;
 mod losing;
 mod mixes;

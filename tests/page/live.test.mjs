@@ -31,8 +31,8 @@ collector.stderr.resume();
 const [otlp, live] = addresses;
 
 /** @param {object} request */
-async function send(request) {
-  const answer = await fetch(`${otlp}/v1/traces`, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(request) });
+async function send(request, signal = "traces") {
+  const answer = await fetch(`${otlp}/v1/${signal}`, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(request) });
   assert.equal(answer.status, 200);
 }
 
@@ -45,6 +45,8 @@ test("the live page follows what arrives, and keeps what the reader did", async 
   for (const trace of [1, 2, 3]) await send(order(trace, Date.now()));
   await page.locator(".list button").nth(2).waitFor();
   assert.equal(await page.locator(".service").count(), 4);
+  assert.match(await page.locator("#window").innerText(), /sliding window/);
+  assert.deepEqual(await page.locator("#rates .x i").allTextContents(), ["−120 s", "−60 s", "now"]);
   const register = [["write", "input", "1"], ["write", "input", "2"], ["read", "output", "1"]].map(([f, field, value], at) =>
     single(1001 + at, f, { attributes: attributes({ "causet.op.f": f, "causet.op.process": "client", [`causet.op.${field}`]: value }) }));
   await send({ resourceSpans: register });
@@ -73,12 +75,32 @@ test("the live page follows what arrives, and keeps what the reader did", async 
   for (const path of ["/", `/trace/${"1".padStart(32, "0")}`]) {
     await page.goto(live + path);
     await page.locator(".spans").waitFor();
-    for (const width of [360, 1280, 3840]) {
+    for (const width of [360, 390, 1280, 3840]) {
       await page.setViewportSize({ width, height: 800 });
       await painted(page);
       assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= width, `${path} at ${width}`);
+      const clipped = () => [...document.querySelectorAll("body *")].filter((each) => each.clientWidth > 2 && each.scrollWidth > each.clientWidth + 1 && getComputedStyle(each).overflowX !== "visible").map(({ className, id }) => className || id);
+      if (width === 390) assert.deepEqual(await page.evaluate(clipped), [], path);
     }
   }
+  assert.deepEqual(problems, []);
+});
+
+test("a waterfall names the nodes of a cluster, and shows the logs of a span", async () => {
+  const onNode = (/** @type {number} */ id) => {
+    const group = span({ trace: 4000, id, parent: id - 1, service: "raft", name: "append", from: id, to: 9, epoch: Date.now() });
+    return { ...group, resource: { attributes: attributes({ "service.name": "raft", "service.instance.id": `n${id}` }) } };
+  };
+  const resourceSpans = [onNode(1), onNode(2)];
+  const [{ traceId, spanId }] = resourceSpans[1].scopeSpans[0].spans;
+  const logRecords = [{ traceId, spanId, severityNumber: 13, body: { stringValue: "<b>slow</b> disk" } }];
+  await send({ resourceLogs: [{ scopeLogs: [{ logRecords }] }] }, "logs");
+  await send({ resourceSpans });
+  while (!(await fetch(`${live}/trace/${traceId}`)).ok) await new Promise((done) => setTimeout(done, 200));
+  const { page, problems } = await open(browser, `${live}/trace/${traceId}`);
+  assert.deepEqual(await page.locator(".spans .name b").allTextContents(), ["raft/n1 ", "raft/n2 "]);
+  await page.locator(".spans .name").nth(1).click();
+  assert.match(await page.locator(".detail").innerText(), /Logs \(1\)\s+WARN at .* <b>slow<\/b> disk/);
   assert.deepEqual(problems, []);
 });
 

@@ -4,23 +4,27 @@
 //! rates, only a share of the traces is analyzed, and if a thread still falls behind, spans are omitted and counted. The
 //! thread is told, because missing spans must not look like a fault.
 
+mod analysis;
+mod arrival;
 mod consistency;
 #[cfg(test)]
 mod tests;
 mod traffic;
 
+pub use traffic::LiveTraces;
+
 use super::CollectOptions;
 use super::counters::Counters;
-use crate::outcome::Report;
-use crate::pipeline::{Context, Data};
-use crate::store::SpanStore;
+use crate::outcome::{FullReport, Report};
+use crate::pipeline::Data;
+use crate::store::{SpanLog, SpanStore};
 use consistency::Consistency;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
-use traffic::{LiveTraces, sample};
+use traffic::{hash, sample};
 
 /// Receives violations and findings as they appear.
 pub type Publish = Arc<dyn Fn(&Report) + Send + Sync>;
@@ -29,8 +33,6 @@ pub type Publish = Arc<dyn Fn(&Report) + Send + Sync>;
 const CHECK_PERIOD: Duration = Duration::from_millis(100);
 /// How often traces are analyzed, at most.
 const ANALYZE_PERIOD: Duration = Duration::from_secs(1);
-/// At the end, traces are analyzed as if no late span could come any more.
-const END: Duration = Duration::from_secs(24 * 3600);
 /// Bytes of spans that may wait for one of the threads.
 const WAITING: usize = 32 << 20;
 
@@ -45,14 +47,18 @@ pub(super) struct Live {
 
 /// The traces of the last minute, and their analysis.
 #[derive(Clone, Default)]
-pub(super) struct Snapshot {
+#[doc(hidden)]
+pub struct Snapshot {
     pub data: Arc<Data>,
-    pub report: Report,
+    pub report: FullReport,
+    /// One in this many traces is analyzed.
+    pub one_in: u64,
 }
 
 /// What a thread has to do.
-enum Task<'a> {
-    Add(&'a SpanStore),
+enum Task {
+    Add(Arc<SpanStore>),
+    AddLogs(Vec<SpanLog>),
     /// Some spans were omitted.
     Miss,
     Judge,
@@ -61,8 +67,9 @@ enum Task<'a> {
 }
 
 struct Worker {
-    sender: Sender<Arc<SpanStore>>,
-    /// Bytes of spans that were sent and not yet received.
+    /// Each task with its size in bytes.
+    sender: Sender<(Task, usize)>,
+    /// Bytes that were sent and not yet received.
     waiting: Arc<AtomicUsize>,
     has_missed: Arc<AtomicBool>,
     thread: JoinHandle<()>,
@@ -76,28 +83,28 @@ impl Live {
         publish: &Publish,
         latest: &Arc<Mutex<Snapshot>>,
     ) -> Self {
-        // What was received is judged even if the collector is to stop.
-        let context = Context::default();
         let check = |check| {
             let mut operations = Consistency::new(check, options.delay, counters, Instant::now());
             let publish = Arc::clone(publish);
             Worker::start(CHECK_PERIOD, move |task, now| match task {
-                Task::Add(spans) => operations.add(spans, now),
+                Task::Add(spans) => operations.add(&spans, now),
+                Task::AddLogs(_) => {}
                 Task::Miss => operations.miss(now),
                 // Spans that exporters still hold could explain what can't be judged yet.
                 Task::Judge | Task::End => operations.judge(now).iter().for_each(|report| publish(report)),
             })
         };
         let checks = options.checks.iter().map(check).collect();
-        let share = Arc::new(AtomicU64::new(u64::MAX));
-        let mut traces = LiveTraces::new(options, counters, &share);
+        let mut traces = LiveTraces::new(options, Instant::now());
+        traces.counters = Arc::clone(counters);
+        let share = Arc::clone(&traces.share);
         let (publish, shown) = (Arc::clone(publish), Arc::clone(latest));
         let traces = Worker::start(ANALYZE_PERIOD, move |task, now| match task {
-            Task::Add(spans) => traces.add(spans, now),
+            Task::Add(spans) => traces.add(&spans, now),
+            Task::AddLogs(records) => traces.add_logs(records),
             Task::Miss => traces.miss(now),
             Task::Judge | Task::End => {
-                let now = if matches!(task, Task::End) { now + END } else { now };
-                let Some((snapshot, news)) = traces.judge(now, &context) else { return };
+                let Some((snapshot, news)) = traces.judge(now, matches!(task, Task::End)) else { return };
                 news.iter().for_each(|news| publish(news));
                 *shown.lock().unwrap_or_else(PoisonError::into_inner) = snapshot;
             }
@@ -118,6 +125,19 @@ impl Live {
         }
     }
 
+    /// Joins log records to their spans soon. They must leave room for spans, whose loss would reduce the share.
+    pub(super) fn add_logs(&self, mut records: Vec<SpanLog>) {
+        let (all, share) = (records.len(), self.share.load(Ordering::Relaxed));
+        let has_room = self.traces.waiting.load(Ordering::Relaxed) < WAITING / 2;
+        records.retain(|record| has_room && hash(record.trace_id) <= share);
+        Counters::add(&self.counters.unanalyzed_logs, (all - records.len()) as u64);
+        if !records.is_empty() {
+            let size = records.iter().map(SpanLog::size).sum();
+            self.traces.waiting.fetch_add(size, Ordering::Relaxed);
+            let _ = self.traces.sender.send((Task::AddLogs(records), size));
+        }
+    }
+
     /// Judges what has arrived, and ends.
     pub(super) fn close(self) {
         for Worker { sender, thread, .. } in self.checks.into_iter().chain([self.traces]) {
@@ -129,8 +149,8 @@ impl Live {
 
 impl Worker {
     /// Calls `work` with spans as they arrive, and when it is time to judge.
-    fn start(period: Duration, mut work: impl FnMut(Task<'_>, Instant) + Send + 'static) -> Self {
-        let (sender, arriving): (_, Receiver<Arc<SpanStore>>) = channel();
+    fn start(period: Duration, mut work: impl FnMut(Task, Instant) + Send + 'static) -> Self {
+        let (sender, arriving): (_, Receiver<(Task, usize)>) = channel();
         let (waiting, has_missed) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicBool::new(false)));
         let (left, missed) = (Arc::clone(&waiting), Arc::clone(&has_missed));
         let thread = std::thread::spawn(move || {
@@ -141,9 +161,9 @@ impl Worker {
                     work(Task::Miss, Instant::now());
                 }
                 let is_over = match arrived {
-                    Ok(spans) => {
-                        work(Task::Add(&spans), Instant::now());
-                        left.fetch_sub(spans.size(), Ordering::Relaxed);
+                    Ok((task, size)) => {
+                        work(task, Instant::now());
+                        left.fetch_sub(size, Ordering::Relaxed);
                         false
                     }
                     Err(RecvTimeoutError::Timeout) => false,
@@ -171,7 +191,7 @@ impl Worker {
             Counters::add(&counters.unjudged_spans, spans.len() as u64);
         } else {
             // A thread that ended has no work left.
-            let _ = self.sender.send(Arc::clone(spans));
+            let _ = self.sender.send((Task::Add(Arc::clone(spans)), spans.size()));
         }
     }
 }

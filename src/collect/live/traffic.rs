@@ -1,24 +1,21 @@
-//! Analyzes the traces of the last minute, again and again, and learns what is normal.
+//! The window of the live analysis: the complete traces of the last minute, with their logs.
 //!
-//! A trace is complete when its root span has arrived and no span of it came for a while, or after a deadline. Late spans
-//! join their trace for as long as it is in the window, so that the next analysis corrects the findings. Traces that leave
-//! the window become part of the baseline, unless something serious was wrong meanwhile.
+//! Late spans and logs join their trace for as long as it is in the window, so that the next analysis corrects the findings.
 //!
 //! Memory is bounded: above a number of spans, bytes or operations, only a share of the traces is analyzed, chosen by their
 //! ids; the others are counted. A trace that began before the collector listened to it may have lost its first spans, and
-//! is only analyzed if it looks whole.
+//! is only analyzed if it is whole.
 
 use super::Snapshot;
-use crate::calls::Family;
+use super::analysis::Analyst;
+use super::arrival::{Arrivals, DEADLINE};
 use crate::collect::CollectOptions;
 use crate::collect::counters::Counters;
 use crate::collect::receive::route::{mix, text_hash};
-use crate::detect::{Settings, Tallies};
-use crate::outcome::{Confidence, Report, RootCause, Severity};
-use crate::pipeline::{AnalyzeOptions, Context, Data, analyze};
-use crate::root_cause::{FINDING, Traffic};
-use crate::store::repair::Renaming;
-use crate::store::{SpanKind, SpanStore, StoreBuilder, Sym};
+use crate::outcome::Report;
+use crate::pipeline::Data;
+use crate::store::{SpanLog, SpanLogs, SpanStore, StoreBuilder, Sym};
+use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -26,151 +23,135 @@ use std::time::{Duration, Instant};
 
 /// How long a complete trace is analyzed.
 const WINDOW: Duration = Duration::from_secs(60);
-/// A trace without a root span is complete after this many times the delay.
-const DEADLINE: u32 = 3;
+/// With little traffic, the window is longer, so that it has enough traces to compare.
+const MIN_TRACES: usize = 200;
+const MAX_WINDOW: Duration = Duration::from_secs(600);
 /// Spans, their bytes, and distinct operations in memory; above any of them, fewer traces are analyzed.
 const MOST: [usize; 3] = [200_000, 128 << 20, 10_000];
-/// Operations in the baseline. With more, their names probably contain ids, and the baseline starts anew.
-const MOST_KNOWN: usize = 20_000;
-/// A baseline of fewer traces says nothing.
-const LEARNED: u64 = 200;
 
-/// What is known about the progress of a trace.
-struct Progress {
-    first: Instant,
-    last: Instant,
-    has_root: bool,
-    /// Whether spans of it may have been missed.
-    is_doubtful: bool,
-    complete: Option<Instant>,
-}
-
-/// What is normal, and the operations that it is about.
-struct Baseline {
-    tallies: Tallies,
-    traffic: Traffic,
-    operations: BTreeSet<u64>,
-}
-
-/// The traces of the last minute.
-pub(super) struct LiveTraces {
+/// The traces of the last minute. It reads no clock, so that it also runs in simulated time.
+#[doc(hidden)]
+pub struct LiveTraces {
     /// How late spans may be.
     delay: Duration,
-    thresholds: Settings,
     /// Spans, and their operations.
     batches: Vec<(SpanStore, Vec<u64>)>,
-    traces: BTreeMap<u128, Progress>,
+    arrivals: Arrivals,
     /// Traces that left the window, until no late span is expected.
     gone: BTreeMap<u128, Instant>,
-    normal: Option<Baseline>,
-    /// Severity by fingerprint of the findings that were reported and are still there.
-    active: BTreeMap<String, Severity>,
-    suspects: BTreeSet<String>,
+    logs: SpanLogs,
+    /// When the logs were last searched for those without spans, and their traces.
+    strays: (Instant, BTreeSet<u128>),
+    analyst: Analyst,
+    /// Whether the window has changed since it was analyzed.
+    is_changed: bool,
     /// Traces are analyzed if their hash is at most this.
-    share: Arc<AtomicU64>,
+    pub(super) share: Arc<AtomicU64>,
     /// Traces with a greater hash that begin before this time may have begun earlier.
     doubtful: (u64, Instant),
-    counters: Arc<Counters>,
+    pub(super) counters: Arc<Counters>,
 }
 
 impl LiveTraces {
-    pub(super) fn new(options: &CollectOptions, counters: &Arc<Counters>, share: &Arc<AtomicU64>) -> Self {
+    /// For a collector that starts to listen now.
+    pub fn new(options: &CollectOptions, now: Instant) -> Self {
         Self {
             delay: options.delay,
-            thresholds: options.thresholds.clone(),
             batches: Vec::new(),
-            traces: BTreeMap::new(),
+            arrivals: Arrivals::new(options.delay),
             gone: BTreeMap::new(),
-            normal: None,
-            active: BTreeMap::new(),
-            suspects: BTreeSet::new(),
-            share: Arc::clone(share),
-            doubtful: (0, Instant::now() + options.delay),
-            counters: Arc::clone(counters),
+            logs: SpanLogs::default(),
+            strays: (now, BTreeSet::new()),
+            analyst: Analyst::new(&options.thresholds),
+            is_changed: false,
+            share: Arc::new(AtomicU64::new(u64::MAX)),
+            doubtful: (0, now + options.delay),
+            counters: Arc::default(),
         }
     }
 
     /// Adds spans.
-    pub(super) fn add(&mut self, spans: &SpanStore, now: Instant) {
-        let mut keep = vec![false; spans.len()];
-        for span in spans.iter() {
-            let id = span.trace_id();
-            if self.gone.contains_key(&id) {
-                Counters::add(&self.counters.late_spans, 1);
-                continue;
-            }
-            keep[span.index()] = true;
-            let is_doubtful = now < self.doubtful.1 && hash(id) > self.doubtful.0;
-            let new = Progress { first: now, last: now, has_root: false, is_doubtful, complete: None };
-            let progress = self.traces.entry(id).or_insert(new);
-            progress.last = now;
-            progress.has_root |= span.parent() == 0;
-        }
+    pub fn add(&mut self, spans: &SpanStore, now: Instant) {
+        let keep: Vec<bool> = spans.iter().map(|span| !self.gone.contains_key(&span.trace_id())).collect();
+        Counters::add(&self.counters.late_spans, keep.iter().filter(|kept| !**kept).count() as u64);
         if keep.contains(&true) {
             let spans = if keep.contains(&false) { spans.compact(&keep) } else { spans.clone() };
+            let (share, until) = self.doubtful;
+            self.is_changed |= self.arrivals.add(&spans, now, |id| now < until && hash(id) > share);
             let operations = operations(&spans);
             self.batches.push((spans, operations));
+        }
+    }
+
+    /// Adds log records, before or after their spans.
+    pub fn add_logs(&mut self, records: Vec<SpanLog>) {
+        for record in records {
+            self.is_changed |= self.is_complete(record.trace_id);
+            self.logs.add(record, 0);
         }
     }
 
     /// Some spans were omitted, because they arrived too fast.
     pub(super) fn miss(&mut self, now: Instant) {
         self.doubtful = (0, now + self.delay);
-        self.traces.values_mut().for_each(|trace| trace.is_doubtful |= trace.complete.is_none());
+        self.arrivals.traces.values_mut().for_each(|trace| trace.is_doubtful |= trace.complete.is_none());
         self.analyze_fewer();
     }
 
-    /// Analyzes the complete traces. Returns the whole analysis, and what is new in it.
-    pub(super) fn judge(&mut self, now: Instant, context: &Context) -> Option<(Snapshot, Option<Report>)> {
-        self.complete(now);
+    /// Analyzes the complete traces, or all at the end, if they have changed. Returns the analysis, and what is new in it.
+    pub fn judge(&mut self, now: Instant, is_end: bool) -> Option<(Snapshot, Option<Report>)> {
+        self.complete(now, is_end);
+        self.expire(now);
         self.limit(now);
-        let spans = self.select(|id| self.traces.get(&id).is_some_and(|trace| trace.complete.is_some()));
-        if spans.is_empty() {
+        self.sweep_logs(now);
+        if !std::mem::take(&mut self.is_changed) {
             return None;
         }
-        let normal = self.normal.as_ref().filter(|normal| normal.traffic.traces().traces >= LEARNED);
-        let (reference, normal) = normal.map(|normal| (normal.tallies.clone(), normal.traffic.clone())).unzip();
-        let options =
-            AnalyzeOptions { reference, normal, thresholds: self.thresholds.clone(), ..AnalyzeOptions::default() };
         let mut data = Data::default();
-        data.spans = spans;
-        let report = analyze(&data, &options, context).ok()?;
-        let news = self.news(&report);
-        let report = Report { command: "collect".to_owned(), ..report };
-        Some((Snapshot { data: Arc::new(data), report }, news))
+        data.spans = self.select(|id| self.is_complete(id));
+        if data.spans.is_empty() {
+            return None;
+        }
+        data.spans.join_logs(&mut self.logs);
+        let mut report = self.analyst.analyze(&data, now)?;
+        "collect".clone_into(&mut report.command);
+        let news = self.analyst.news(&report, now);
+        let one_in = (u64::MAX as f64 / self.share.load(Ordering::Relaxed).max(1) as f64).round() as u64;
+        Some((Snapshot { data: Arc::new(data), report, one_in }, news))
     }
 
-    /// Finds the traces that are complete now, and those that have been for long enough.
-    fn complete(&mut self, now: Instant) {
-        let (delay, deadline) = (self.delay, self.delay * DEADLINE);
-        let (mut expired, mut doubtful) = (BTreeSet::new(), BTreeSet::new());
-        for (id, trace) in &mut self.traces {
-            let is_quiet = trace.has_root && now - trace.last >= delay;
-            if trace.complete.is_none() && (is_quiet || now - trace.first >= deadline) {
-                trace.complete = Some(now);
-                if trace.is_doubtful {
-                    doubtful.insert(*id);
-                }
-            }
-            if trace.complete.is_some_and(|complete| now - complete >= WINDOW) {
-                expired.insert(*id);
-            }
-        }
-        if !doubtful.is_empty() {
-            let spans = self.select(|id| doubtful.contains(&id));
-            let known: BTreeSet<(usize, u64)> = spans.iter().map(|span| (span.trace(), span.id())).collect();
-            let parents: BTreeSet<(usize, u64)> = spans.iter().map(|span| (span.trace(), span.parent())).collect();
-            // A call without a server span may have lost it, too.
-            let orphans = spans.iter().filter(|span| match span.kind() {
-                SpanKind::Client if !parents.contains(&(span.trace(), span.id())) => true,
-                _ => span.parent() != 0 && !known.contains(&(span.trace(), span.parent())),
-            });
-            let broken: BTreeSet<u128> = orphans.map(|span| span.trace_id()).collect();
-            let missed = spans.iter().filter(|span| broken.contains(&span.trace_id())).count();
+    fn is_complete(&self, trace: u128) -> bool {
+        self.arrivals.traces.get(&trace).is_some_and(|trace| trace.complete.is_some())
+    }
+
+    /// Finds the traces that are complete now, and removes those among them that have lost spans.
+    fn complete(&mut self, now: Instant, is_end: bool) {
+        let completed = self.arrivals.complete(now, is_end);
+        self.is_changed |= !completed.is_empty();
+        let broken = completed.into_iter().filter(|(id, is_whole)| !is_whole && self.arrivals.traces[id].is_doubtful);
+        let broken: BTreeSet<u128> = broken.map(|(id, _)| id).collect();
+        if !broken.is_empty() {
+            let spans = self.batches.iter().flat_map(|(batch, _)| batch.iter());
+            let missed = spans.filter(|span| broken.contains(&span.trace_id())).count();
             Counters::add(&self.counters.unanalyzed_spans, missed as u64);
             self.remove(&broken, now);
         }
-        self.expire(&expired, now);
+    }
+
+    /// Forgets the logs of traces that have left, and of those that have had no span since the last time.
+    fn sweep_logs(&mut self, now: Instant) {
+        let mut omitted = std::mem::take(&mut self.logs.omitted).above_limits;
+        if now - self.strays.0 >= (self.delay * DEADLINE).max(WINDOW / 2) {
+            let (traces, earlier) = (&self.arrivals.traces, &self.strays.1);
+            let is_stray = |id: &u128| !traces.contains_key(id) && !self.gone.contains_key(id);
+            let strays = self.logs.kept().iter().map(|record| record.trace_id).filter(is_stray);
+            let (lost, new): (Vec<u128>, Vec<u128>) = strays.partition(|id| earlier.contains(id));
+            let new = BTreeSet::from_iter(new);
+            omitted += lost.len() as u64;
+            self.logs.retain_traces(|id| traces.contains_key(&id) || new.contains(&id));
+            self.strays = (now, new);
+        }
+        Counters::add(&self.counters.unanalyzed_logs, omitted);
     }
 
     /// The spans of some traces, in one store. Exporters may send a span again after a timeout; it counts once.
@@ -187,30 +168,17 @@ impl LiveTraces {
         store.finish().distinct().0
     }
 
-    /// Forgets traces that were in the window long enough. They are normal if nothing serious is wrong.
-    fn expire(&mut self, expired: &BTreeSet<u128>, now: Instant) {
+    /// Forgets traces that were in the window long enough.
+    fn expire(&mut self, now: Instant) {
         self.gone.retain(|_, left| now - *left < WINDOW);
-        if expired.is_empty() {
-            return;
+        let ages = self.arrivals.traces.iter().filter_map(|(id, trace)| Some((now - trace.complete?, *id)));
+        let (mut old, young): (Vec<_>, Vec<_>) = ages.partition(|(age, _)| *age >= WINDOW);
+        old.order_by_number(|(age, _)| age.as_millis() as u64);
+        let needed = MIN_TRACES.saturating_sub(young.len()).min(old.partition_point(|(age, _)| *age < MAX_WINDOW));
+        let expired: BTreeSet<u128> = old[needed..].iter().map(|(_, id)| *id).collect();
+        if !expired.is_empty() {
+            self.remove(&expired, now);
         }
-        let is_calm = self.suspects.is_empty() && self.active.values().all(|severity| *severity < Severity::High);
-        if is_calm {
-            let spans = self.select(|id| expired.contains(&id));
-            let known = self.normal.iter().flat_map(|normal| normal.traffic.operations());
-            let spans = spans.repaired().with_names(&Renaming::of(&[&spans]).like(known)).store;
-            let family = Family::new(&spans);
-            let (traffic, tallies) = (Traffic::new(&spans, &family), Tallies::reference(&spans, &family, |_| true));
-            let operations: BTreeSet<u64> = operations(&spans).into_iter().collect();
-            match &mut self.normal {
-                Some(normal) if normal.operations.len() <= MOST_KNOWN => {
-                    normal.tallies.merge(tallies);
-                    normal.traffic.merge(traffic);
-                    normal.operations.extend(operations);
-                }
-                _ => self.normal = Some(Baseline { tallies, traffic, operations }),
-            }
-        }
-        self.remove(expired, now);
     }
 
     /// Removes traces whose late spans are not wanted, either.
@@ -220,8 +188,9 @@ impl LiveTraces {
     }
 
     fn drop_traces(&mut self, is_dropped: impl Fn(u128) -> bool) {
-        self.traces.retain(|id, _| !is_dropped(*id));
-        let traces = &self.traces;
+        self.is_changed = true;
+        self.arrivals.traces.retain(|id, _| !is_dropped(*id));
+        let traces = &self.arrivals.traces;
         self.batches.retain(|(batch, _)| batch.traces().iter().any(|id| traces.contains_key(id)));
     }
 
@@ -267,24 +236,6 @@ impl LiveTraces {
         self.drop_traces(|id| hash(id) > share);
         Counters::add(&self.counters.unanalyzed_spans, (before - count(self)) as u64);
     }
-
-    /// Findings and suspects that were not reported yet.
-    fn news(&mut self, report: &Report) -> Option<Report> {
-        let mut news = Report::new("collect");
-        // Causes are announced as such.
-        let findings = || report.analysis.findings.iter().filter(|finding| finding.rule != FINDING.id);
-        let is_new = |severity: Severity, known: Option<&Severity>| known.is_none_or(|known| *known < severity);
-        let new = findings().filter(|finding| is_new(finding.severity, self.active.get(&finding.fingerprint)));
-        news.analysis.findings = new.cloned().collect();
-        self.active = findings().map(|finding| (finding.fingerprint.clone(), finding.severity)).collect();
-        let causes: Vec<&RootCause> =
-            report.analysis.root_causes.iter().filter(|cause| cause.confidence > Confidence::Low).collect();
-        let new = causes.iter().copied().filter(|cause| !self.suspects.contains(&cause.service));
-        news.analysis.root_causes = new.cloned().collect();
-        self.suspects = causes.iter().map(|cause| cause.service.clone()).collect();
-        let is_empty = news.analysis.findings.is_empty() && news.analysis.root_causes.is_empty();
-        (!is_empty).then_some(news)
-    }
 }
 
 /// The spans of the traces whose hash is at most `share`.
@@ -298,7 +249,7 @@ pub(super) fn sample(spans: &Arc<SpanStore>, share: u64) -> Arc<SpanStore> {
 }
 
 /// Spreads trace ids evenly, also those that are counters.
-fn hash(id: u128) -> u64 {
+pub(super) fn hash(id: u128) -> u64 {
     mix(id as u64 ^ (id >> 64) as u64)
 }
 
@@ -315,7 +266,7 @@ mod tests {
     use crate::store::NewSpan;
 
     fn live() -> LiveTraces {
-        LiveTraces::new(&CollectOptions::default(), &Arc::default(), &Arc::new(AtomicU64::new(u64::MAX)))
+        LiveTraces::new(&CollectOptions::default(), Instant::now())
     }
 
     /// Spans of traces, each with a name of its own.
@@ -338,9 +289,9 @@ mod tests {
         assert!(!live.uses_more_than(1) && live.uses_more_than(4));
         let share = live.share.load(Ordering::Relaxed);
         assert!(share < u64::MAX / 2);
-        assert!(live.traces.keys().all(|id| hash(*id) <= share));
+        assert!(live.arrivals.traces.keys().all(|id| hash(*id) <= share));
         // Later, more traces are analyzed again.
-        live.traces.clear();
+        live.arrivals.traces.clear();
         live.batches.clear();
         live.limit(now + live.delay);
         assert_eq!(live.share.load(Ordering::Relaxed), share * 2);
@@ -348,12 +299,11 @@ mod tests {
 
     #[test]
     fn traces_that_began_before_are_not_faulty() {
-        let context = Context::default();
         for (wait, is_analyzed) in [(0, false), (1, true)] {
             let mut live = live();
             let now = Instant::now() + live.delay * wait;
             live.add(&spans(1..100, 7), now);
-            assert_eq!(live.judge(now + live.delay * DEADLINE, &context).is_some(), is_analyzed);
+            assert_eq!(live.judge(now + live.delay * DEADLINE, false).is_some(), is_analyzed);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The content of the live page: the report of the traces in memory, with the latest violations and the latest traces.
 
 use crate::collect::live::Snapshot;
-use crate::outcome::{Answer, CheckResult, Exhibits, FullReport};
+use crate::outcome::{Answer, CheckResult, Exhibits};
 use crate::overview::{Choice, exhibit_traces};
 use crate::report::{counted, findings_in_words, live, moment};
 use std::collections::BTreeSet;
@@ -31,8 +31,7 @@ impl Drawn {
     }
 }
 
-fn draw(Snapshot { data, report }: Snapshot, results: &Results) -> String {
-    let mut report = FullReport::from(report);
+fn draw(Snapshot { data, mut report, one_in }: Snapshot, results: &Results) -> String {
     // The verdict of a report is about one run; the headline says what is wrong now.
     let violations = results.iter().filter(|(_, result)| result.answer == Answer::Violated).count() as u64;
     let mut headline = Vec::from_iter((violations > 0).then(|| counted(violations, "violation")));
@@ -49,5 +48,5 @@ fn draw(Snapshot { data, report }: Snapshot, results: &Results) -> String {
     report.exhibits = exhibits;
     let known: BTreeSet<u128> = data.spans.traces().iter().copied().collect();
     let is_known = |id: &str| u128::from_str_radix(id, 16).is_ok_and(|id| known.contains(&id));
-    live::content(&report, &headline.join("; "), &is_known)
+    live::content(&report, &headline.join("; "), one_in, &is_known)
 }

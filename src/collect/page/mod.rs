@@ -178,7 +178,9 @@ impl Page {
 
     /// The spans of the last seconds.
     fn chart(&self) -> String {
-        live::rates(lock(&self.rates).make_contiguous(), self.counters.operations.load(Ordering::Relaxed))
+        let Counters { spans, logs, operations, .. } = &*self.counters;
+        let totals = [spans, logs, operations].map(|counter| counter.load(Ordering::Relaxed));
+        live::rates(lock(&self.rates).make_contiguous(), totals)
     }
 
     /// Everything else on the page.

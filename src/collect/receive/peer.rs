@@ -37,8 +37,8 @@ impl Peer {
     }
 
     /// Returns when the instance has stored the message. `rank` is its position among the owners.
-    pub(super) async fn send(&self, message: Bytes, rank: usize) -> Result<(), Failure> {
-        let (refusal, reason) = match tokio::time::timeout(LONGEST, self.post(message, rank)).await {
+    pub(super) async fn send(&self, path: &str, message: Bytes, rank: usize) -> Result<(), Failure> {
+        let (refusal, reason) = match tokio::time::timeout(LONGEST, self.post(path, message, rank)).await {
             Ok(Ok(status)) if status.is_success() => return Ok(()),
             // Another attempt would not help.
             Ok(Ok(status @ StatusCode::PAYLOAD_TOO_LARGE)) => (Refusal::TooLarge, format!("it answered {status}")),
@@ -49,10 +49,10 @@ impl Peer {
         Err(refusal.because(format!("{}: {reason}", self.address)))
     }
 
-    async fn post(&self, message: Bytes, rank: usize) -> Result<StatusCode, AnyError> {
+    async fn post(&self, path: &str, message: Bytes, rank: usize) -> Result<StatusCode, AnyError> {
         let mut sender = self.connect().await?;
         let scheme = if self.tls.is_some() { "https" } else { "http" };
-        let mut request = Request::post(format!("{scheme}://{}/v1/traces", self.address))
+        let mut request = Request::post(format!("{scheme}://{}{path}", self.address))
             .header(CONTENT_TYPE, "application/x-protobuf")
             .header(RANK, rank);
         if let Some(token) = &self.token {

@@ -11,6 +11,7 @@ use crate::collect::counters::Counters;
 use crate::collect::live::Live;
 use crate::collect::storage::segments::Segments;
 use crate::formats::export_request::{ExportRequest, Signal, Wire, count_items, decode_traces_within};
+use crate::formats::traces::otlp::logs_request::LogsRequest;
 use crate::pipeline::Context;
 use hyper::body::{Body as _, Incoming};
 use hyper::header::{AUTHORIZATION, CONTENT_ENCODING, EXPECT, ORIGIN};
@@ -43,14 +44,15 @@ pub(crate) struct Receiver {
     /// The origins whose web pages may send spans.
     pub origins: Vec<String>,
     pub context: Context,
-    /// Whether the warning about other signals was given.
-    pub has_warned: AtomicBool,
+    /// Whether the warnings about metrics, and about logs outside of spans, were given.
+    pub has_warned: [AtomicBool; 2],
 }
 
 /// The content of an accepted request.
 enum Received {
     Spans(Box<ExportRequest>),
-    Ignored(u64),
+    Logs(Box<LogsRequest>),
+    Metrics(u64),
 }
 
 impl Receiver {
@@ -76,7 +78,8 @@ impl Receiver {
             Ok((signal, rejected, reason)) => {
                 let why = reason.as_deref().unwrap_or_default();
                 if rejected > 0 {
-                    self.refusals.log("rejected", &format!("rejected {rejected} of the spans from {sender}: {why}"));
+                    let items = if signal == Signal::Logs { "log records" } else { "spans" };
+                    self.refusals.log("rejected", &format!("rejected {rejected} of the {items} from {sender}: {why}"));
                 } else if reason.is_some() {
                     self.refusals.log("flawed", &format!("accepted a flawed request from {sender}: {why}"));
                 }
@@ -155,24 +158,23 @@ impl Receiver {
         });
         let (received, held) =
             decoded.await.map_err(|_| Refusal::Malformed.because("the request can't be decoded"))??;
-        match received {
-            Received::Spans(request) => {
-                // This future is dropped when the sender gives up. A task of its own judges whatever it has stored.
-                let (receiver, storing) = (Arc::clone(self), Arc::clone(&self.storing).read_owned().await);
-                let stored = tokio::spawn(async move {
-                    let stored = receiver.store(*request, held, forwarded_as).await;
-                    drop((receiver, storing));
-                    stored
-                });
-                let (rejected, reason) =
-                    stored.await.map_err(|_| Refusal::Unavailable.because("the collector is shutting down"))??;
-                Ok((signal, rejected, reason))
-            }
-            Received::Ignored(items) => {
-                self.ignore(signal, items);
-                Ok((signal, 0, None))
-            }
-        }
+        // This future is dropped when the sender gives up. A task of its own judges whatever it has stored.
+        let (receiver, storing) = (Arc::clone(self), Arc::clone(&self.storing).read_owned().await);
+        let stored = tokio::spawn(async move {
+            let stored = match received {
+                Received::Spans(request) => receiver.store(*request, held, forwarded_as).await,
+                Received::Logs(request) => receiver.store_logs(*request, held, forwarded_as).await,
+                Received::Metrics(items) => {
+                    receiver.ignore(signal, items);
+                    Ok((0, None))
+                }
+            };
+            drop((receiver, storing));
+            stored
+        });
+        let (rejected, reason) =
+            stored.await.map_err(|_| Refusal::Unavailable.because("the collector is shutting down"))??;
+        Ok((signal, rejected, reason))
     }
 
     /// Stores and judges spans. `forwarded_as` is set if another instance sent them: whether they are to be judged here.
@@ -193,7 +195,8 @@ impl Receiver {
                 drop(message);
                 let Routed { judged, refused, oversized, reason: why, failure: failed } =
                     cluster.store(&spans, segments.as_ref(), &mut held).await?;
-                (spans, rejected, reason, failure) = (judged, rejected + refused + oversized, reason.or(why), failed);
+                spans = spans.select(&judged);
+                (rejected, reason, failure) = (rejected + refused + oversized, reason.or(why), failed);
                 Counters::add(&self.counters.misrouted_spans, refused);
                 Counters::add(&self.counters.rejected_spans, oversized);
             }
@@ -207,11 +210,47 @@ impl Receiver {
         failure.map_or(Ok((rejected, reason)), Err)
     }
 
+    /// The same for log records.
+    async fn store_logs(
+        &self,
+        mut request: LogsRequest,
+        mut held: Held,
+        forwarded_as: Option<bool>,
+    ) -> Result<(u64, Option<String>), Failure> {
+        let mut routed = Routed { judged: vec![true; request.records.len()], ..Routed::default() };
+        match (&self.cluster, forwarded_as, &self.segments) {
+            _ if request.records.is_empty() => {}
+            (Some(cluster), None, segments) => routed = cluster.store(&request, segments.as_ref(), &mut held).await?,
+            (_, _, Some(segments)) => {
+                // The message is smaller than the request in memory.
+                held.grow(request.size())?;
+                let message = request.encode(&routed.judged);
+                segments.store(held.split_off(message.len()).attach(message)).await?;
+            }
+            (_, _, None) => {}
+        }
+        let mut judged = routed.judged.into_iter();
+        request.records.retain(|_| judged.next() == Some(true));
+        let rejected = request.rejected + routed.refused + routed.oversized;
+        Counters::add(&self.counters.logs, request.records.len() as u64);
+        Counters::add(&self.counters.rejected_logs, rejected);
+        if request.unrelated > 0 {
+            self.ignore(Signal::Logs, request.unrelated);
+        }
+        if forwarded_as != Some(false) {
+            self.live.add_logs(request.records);
+        }
+        routed.failure.map_or(Ok((rejected, request.reason.or(routed.reason))), Err)
+    }
+
     fn ignore(&self, signal: Signal, items: u64) {
-        let counter = if signal == Signal::Metrics { &self.counters.metrics } else { &self.counters.logs };
+        let (counter, has_warned, what) = match signal {
+            Signal::Metrics => (&self.counters.metrics, &self.has_warned[0], "metrics"),
+            _ => (&self.counters.ignored_logs, &self.has_warned[1], "log records without a span id or a message"),
+        };
         Counters::add(counter, items);
-        if !self.has_warned.swap(true, Ordering::Relaxed) {
-            self.context.warn("metrics and logs are accepted and counted, but not stored");
+        if !has_warned.swap(true, Ordering::Relaxed) {
+            self.context.warn(&format!("{what} are accepted and counted, but not stored"));
         }
     }
 }
@@ -249,10 +288,16 @@ fn decode(
     }
     let bytes = compression.decompress(bytes, largest, held)?;
     let malformed = |reason| Refusal::Malformed.because(reason);
-    if signal != Signal::Traces {
-        return count_items(&bytes, protocol.wire(), signal).map(Received::Ignored).map_err(malformed);
+    if signal == Signal::Metrics {
+        return count_items(&bytes, protocol.wire(), signal).map(Received::Metrics).map_err(malformed);
     }
     let length = bytes.len();
+    if signal == Signal::Logs {
+        let request = LogsRequest::decode(&bytes, protocol.wire(), &mut |more| held.resize(length + more), malformed)?;
+        drop(bytes);
+        held.resize(request.size())?;
+        return Ok(Received::Logs(Box::new(request)));
+    }
     let request = decode_traces_within(bytes, protocol.wire(), &mut |more| held.resize(length + more), malformed)?;
     held.resize(request.message.len() + request.spans.size())?;
     Ok(Received::Spans(Box::new(request)))

@@ -2,6 +2,7 @@
 //!
 //! Every instance has the same list of instances and computes the same owners, so that nothing has to be agreed upon. Spans
 //! of others are forwarded over OTLP/HTTP, or refused. A request is acknowledged when a quorum of owners has stored it.
+//! A log record goes to the owners of its span.
 
 use super::body::Held;
 use super::peer::Peer;
@@ -9,7 +10,8 @@ use super::protocol::{Failure, Refusal};
 use super::refusals::Refusals;
 use crate::collect::storage::segments::Segments;
 use crate::formats::export_request::encode;
-use crate::store::{SpanStore, StoredSpan};
+use crate::formats::traces::otlp::logs_request::LogsRequest;
+use crate::store::SpanStore;
 use causet_checkers::order::Sort;
 use hyper::body::Bytes;
 use std::cmp::Reverse;
@@ -100,12 +102,12 @@ impl ClusterOptions {
     }
 
     /// The instances that store a span, by position; the first one also judges it.
-    fn owners(&self, span: StoredSpan<'_>, service: &str) -> Vec<usize> {
-        let (count, trace) = (self.peers.len(), mix(span.trace_id() as u64 ^ (span.trace_id() >> 64) as u64));
+    fn owners(&self, (trace_id, service, time): (u128, &str, u64)) -> Vec<usize> {
+        let (count, trace) = (self.peers.len(), mix(trace_id as u64 ^ (trace_id >> 64) as u64));
         let first = match self.route {
             Route::TraceId => trace,
             Route::Service => text_hash(service),
-            Route::Time => span.start() / HOUR,
+            Route::Time => time / HOUR,
             Route::ConsistentHash => {
                 // The instances with the highest scores: without one of them, all others keep their order.
                 let mut all: Vec<usize> = (0..count).collect();
@@ -129,6 +131,58 @@ pub(crate) fn text_hash(text: &str) -> u64 {
     text.bytes().fold(0, |hash, byte| mix(hash ^ u64::from(byte)))
 }
 
+/// The spans or the log records of a request.
+pub(crate) trait Items: Sync {
+    /// Where other instances receive them.
+    const PATH: &'static str;
+    const PLURAL: &'static str;
+
+    fn count(&self) -> usize;
+    /// Bytes in memory.
+    fn bytes(&self) -> usize;
+    /// What the owners of an item depend on: its trace id, service and time.
+    fn key(&self, item: usize) -> (u128, &str, u64);
+    /// A request with the selected items.
+    fn message(&self, keep: &[bool]) -> Vec<u8>;
+}
+
+impl Items for SpanStore {
+    const PATH: &'static str = "/v1/traces";
+    const PLURAL: &'static str = "spans";
+
+    fn count(&self) -> usize {
+        self.len()
+    }
+    fn bytes(&self) -> usize {
+        self.size()
+    }
+    fn key(&self, item: usize) -> (u128, &str, u64) {
+        let span = self.span(item);
+        (span.trace_id(), span.service_text(), span.start())
+    }
+    fn message(&self, keep: &[bool]) -> Vec<u8> {
+        encode(&self.select(keep))
+    }
+}
+
+impl Items for LogsRequest {
+    const PATH: &'static str = "/v1/logs";
+    const PLURAL: &'static str = "log records";
+
+    fn count(&self) -> usize {
+        self.records.len()
+    }
+    fn bytes(&self) -> usize {
+        self.size()
+    }
+    fn key(&self, item: usize) -> (u128, &str, u64) {
+        (self.records[item].trace_id, self.service(item), self.records[item].time)
+    }
+    fn message(&self, keep: &[bool]) -> Vec<u8> {
+        self.encode(keep)
+    }
+}
+
 /// The instances, as this one sees them.
 pub(crate) struct Cluster {
     options: ClusterOptions,
@@ -137,11 +191,11 @@ pub(crate) struct Cluster {
     refusals: Arc<Refusals>,
 }
 
-/// What became of the spans of a request.
+/// What became of the spans or log records of a request.
 #[derive(Default)]
 pub(crate) struct Routed {
-    /// The spans that this instance has stored and judges, also if the request failed afterwards.
-    pub judged: SpanStore,
+    /// By item: whether this instance has stored it and judges it, also if the request failed afterwards.
+    pub judged: Vec<bool>,
     /// Spans that belong to other instances and were refused.
     pub refused: u64,
     /// Spans that were too large for their owners.
@@ -167,13 +221,13 @@ fn count(keep: &[bool]) -> usize {
 
 impl Part {
     /// Two smaller parts, for owners that accept less than this instance does.
-    fn halves(self, spans: &SpanStore, held: &mut Held) -> Result<[Self; 2], Failure> {
+    fn halves(self, items: &impl Items, held: &mut Held) -> Result<[Self; 2], Failure> {
         let Self { owners, keep: mut first, is_stored_here, .. } = self;
         let (mut second, half) = (vec![false; first.len()], count(&first) / 2);
         let moved = first.iter_mut().zip(&mut second).filter(|(kept, _)| **kept).skip(half);
         moved.for_each(|(first, second)| std::mem::swap(first, second));
         let mut part = |keep: Vec<bool>| {
-            let message = encode(&spans.select(&keep));
+            let message = items.message(&keep);
             held.grow(message.len())?;
             let message = held.split_off(message.len()).attach(message);
             Ok(Self { owners: owners.clone(), keep, message, is_stored_here })
@@ -198,26 +252,26 @@ impl Cluster {
         })
     }
 
-    /// Stores each span on its owners. An error means that nothing was stored, because the copies do not fit in memory.
-    pub(crate) async fn store(
+    /// Stores each item on its owners. An error means that nothing was stored, because the copies do not fit in memory.
+    pub(crate) async fn store<I: Items>(
         &self,
-        spans: &SpanStore,
+        items: &I,
         segments: Option<&Segments>,
         held: &mut Held,
     ) -> Result<Routed, Failure> {
         let mut groups: BTreeMap<Vec<usize>, Vec<bool>> = BTreeMap::new();
-        for span in spans.iter() {
-            let owners = self.options.owners(span, spans.text(span.service()));
-            groups.entry(owners).or_insert_with(|| vec![false; spans.len()])[span.index()] = true;
+        for item in 0..items.count() {
+            groups.entry(self.options.owners(items.key(item))).or_insert_with(|| vec![false; items.count()])[item] =
+                true;
         }
-        let (mut routed, mut encoded, mut bytes) = (Routed::default(), Vec::new(), spans.size());
+        let (mut routed, mut encoded, mut bytes) = (Routed::default(), Vec::new(), items.bytes());
         for (owners, keep) in groups {
             if self.options.refuses && !owners.contains(&self.own) {
                 routed.refused += count(&keep) as u64;
-                routed.reason = Some(format!("some spans belong to {}", self.options.peers[owners[0]]));
+                routed.reason = Some(format!("some {} belong to {}", I::PLURAL, self.options.peers[owners[0]]));
                 continue;
             }
-            let message = encode(&spans.select(&keep));
+            let message = items.message(&keep);
             bytes += message.len();
             held.resize(bytes)?;
             encoded.push((owners, keep, message));
@@ -229,18 +283,18 @@ impl Cluster {
             is_stored_here: false,
         };
         let mut parts: VecDeque<Part> = encoded.into_iter().map(part).collect();
-        let mut judged = vec![false; spans.len()];
+        let mut judged = vec![false; items.count()];
         while let Some(mut part) = parts.pop_front().filter(|_| routed.failure.is_none()) {
             let result;
             let own = segments.filter(|_| !part.is_stored_here);
-            (part.is_stored_here, result) = self.replicate(&part.owners, &part.message, own).await;
+            (part.is_stored_here, result) = self.replicate(I::PATH, &part.owners, &part.message, own).await;
             if part.owners[0] == self.own && (part.is_stored_here || result.is_ok()) {
                 judged.iter_mut().zip(&part.keep).for_each(|(judged, kept)| *judged |= kept);
             }
             match result {
                 Ok(()) => {}
                 Err(failure) if failure.refusal != Refusal::TooLarge => routed.failure = Some(failure),
-                Err(_) if count(&part.keep) > 1 => match part.halves(spans, held) {
+                Err(_) if count(&part.keep) > 1 => match part.halves(items, held) {
                     // Depth first, so that few halves exist at once.
                     Ok(halves) => halves.into_iter().rev().for_each(|half| parts.push_front(half)),
                     Err(failure) => routed.failure = Some(Refusal::Busy.because(failure.message)),
@@ -248,17 +302,19 @@ impl Cluster {
                 // A retry would not help, and refusing the request for good would disown the parts that are stored.
                 Err(failure) => {
                     routed.oversized += 1;
-                    routed.reason = Some(format!("some spans are too large for their owners: {}", failure.message));
+                    routed.reason =
+                        Some(format!("some {} are too large for their owners: {}", I::PLURAL, failure.message));
                 }
             }
         }
-        routed.judged = spans.select(&judged);
+        routed.judged = judged;
         Ok(routed)
     }
 
     /// Returns when enough of the owners have stored a message; the others go on. Also says whether this instance has it.
     async fn replicate(
         &self,
+        path: &'static str,
         owners: &[usize],
         message: &Bytes,
         segments: Option<&Segments>,
@@ -269,7 +325,7 @@ impl Cluster {
                 (Arc::clone(&self.peers[*owner]), message.clone(), Arc::clone(&self.refusals));
             writes.spawn(async move {
                 let log = |failure: &Failure| refusals.log("peer", &format!("can't forward to {}", failure.message));
-                peer.send(message, rank).await.inspect_err(log)
+                peer.send(path, message, rank).await.inspect_err(log)
             });
         }
         let own = match segments {
@@ -339,8 +395,9 @@ mod tests {
             builder.span(NewSpan { trace_id: id, id: 1, ..NewSpan::default() });
         }
         let spans = builder.finish();
-        let first =
-            |options: &ClusterOptions| -> Vec<usize> { spans.iter().map(|span| options.owners(span, "")[0]).collect() };
+        let first = |options: &ClusterOptions| -> Vec<usize> {
+            (0..spans.len()).map(|at| options.owners(spans.key(at))[0]).collect()
+        };
         for route in [Route::TraceId, Route::ConsistentHash] {
             let owners = first(&options(3, route));
             let counts = [0, 1, 2].map(|peer| owners.iter().filter(|owner| **owner == peer).count());

@@ -4,11 +4,15 @@
 //! two leaves both; readers count duplicate spans once, and the next start deletes the segment. A segment that can't be
 //! converted stays as it is: it can be read like any other file. Only the collector's own files (`inventory.rs`) are
 //! converted, counted and deleted.
+//!
+//! Log records may belong to spans in other files, so they are not joined here. They move to a segment of their own, before
+//! the Parquet file appears.
 
 use super::inventory::{self, ARCHIVING, Inventory, Temporary};
 use super::segments::StoreOptions;
 use crate::collect::counters::Counters;
-use crate::formats::traces::otlp::segment::{FileKind, StoreName};
+use crate::formats::traces::otlp::logs;
+use crate::formats::traces::otlp::segment::{FileKind, Records, StoreName, append_record};
 use crate::formats::traces::parquet;
 use crate::pipeline::{Context, Inputs, read};
 use crate::store::SpanStore;
@@ -82,7 +86,8 @@ impl Archive {
 
 /// The readable spans of a file, and its first damage.
 fn read_intact(path: &Path) -> (SpanStore, Option<String>) {
-    let data = read(&Inputs::new([path.display().to_string()]), &Context::default());
+    let context = Context::default().with_reading(|reading| reading.omits_logs = true);
+    let data = read(&Inputs::new([path.display().to_string()]), &context);
     let skipped = data.inputs.iter().flat_map(|input| input.skipped.first()).next();
     let skipped = skipped.map(|skip| format!("{}: {}", skip.position, skip.reason));
     let damage = skipped.or_else(|| data.errors.first().map(ToString::to_string));
@@ -101,7 +106,7 @@ struct Worker {
     options: StoreOptions,
     counters: Arc<Counters>,
     context: Context,
-    /// The own files that the limits may delete: Parquet files, and segments that are damaged or could not be converted.
+    /// The own files that the limits may delete: Parquet files, their logs, and segments that are damaged or could not be converted.
     files: BTreeSet<StoreName>,
     /// Files with the names of a store that are not the collector's. Finding that out may take reading all of one.
     foreign: BTreeSet<StoreName>,
@@ -221,6 +226,8 @@ impl Worker {
             return Err(Trouble::Damage("its Parquet file is damaged, but has more spans; both are kept".to_owned()));
         }
         let is_converted = found.is_some_and(|(found, damage)| damage.is_none() && found.len() >= spans.len());
+        self.keep_logs(segment)?;
+        let folder = &self.options.folder;
         if !is_converted && !spans.is_empty() {
             let content = parquet::encode(&spans, segment.time)?;
             Temporary::create(folder, ARCHIVING)?.publish(&content, &self.path(target))?;
@@ -228,6 +235,31 @@ impl Worker {
             Counters::add(&self.counters.archived_segments, 1);
         }
         Ok(fs::remove_file(self.path(segment))?)
+    }
+
+    /// Copies the records with logs from an intact segment to a file of their own.
+    fn keep_logs(&mut self, segment: StoreName) -> Result<(), Trouble> {
+        let (folder, target) = (&self.options.folder, segment.with(FileKind::Logs));
+        let (mut records, mut content) = (Records::new(fs::File::open(self.path(segment))?, 0), Vec::new());
+        append_record(&mut content, segment.time, &[]);
+        let empty = content.len();
+        while let Some(piece) = records.next_piece()? {
+            if logs::is_message(&piece.message) {
+                append_record(&mut content, segment.time, &piece.message);
+            }
+        }
+        if content.len() == empty {
+            return Ok(());
+        }
+        if inventory::is_taken(folder, target) && !inventory::is_own(folder, target) {
+            return Err(Trouble::Damage("another file has the name for its logs".to_owned()));
+        }
+        // In a copy of a store, the file may have been made from a later state of the segment.
+        if !fs::metadata(self.path(target)).is_ok_and(|about| about.len() > content.len() as u64) {
+            Temporary::create(folder, ARCHIVING)?.publish(&content, &self.path(target))?;
+        }
+        self.files.insert(target);
+        Ok(())
     }
 
     /// Deletes the oldest closed files beyond the limits. Segments that wait for their first conversion count, but stay.

@@ -95,7 +95,8 @@ pub(super) fn take_end_mark(folder: &Path, context: &Context) -> Option<EndMark>
         let name = StoreName { time: file as i64, kind: FileKind::Segment };
         let segment = folder.join(name.file_name());
         let found = fs::metadata(&segment).map_or(0, |about| about.len());
-        let is_elsewhere = [FileKind::Damaged, FileKind::Parquet].iter().any(|kind| is_taken(folder, name.with(*kind)));
+        let kinds = [FileKind::Damaged, FileKind::Parquet, FileKind::Logs];
+        let is_elsewhere = kinds.iter().any(|kind| is_taken(folder, name.with(*kind)));
         if found < length && !is_elsewhere {
             let segment = segment.display();
             context.warn(&format!("{segment}: {found} of its {length} bytes are left, so acknowledged spans are lost"));

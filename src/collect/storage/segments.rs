@@ -1,4 +1,4 @@
-//! The write-ahead log: spans are in a segment file before the request is acknowledged.
+//! The write-ahead log: spans and logs are in a segment file before the request is acknowledged.
 //!
 //! `formats/traces/otlp/segment.rs` has the format, which every verb reads. One thread writes everything that has arrived since the last
 //! write at once (group commit). `inventory.rs` recovers the folder after a crash.
@@ -368,7 +368,8 @@ impl Segment {
         // A file at the end of the calendar must not use up the names.
         let latest = times.filter(|time| *time < Timestamp::MAX.as_millisecond() / 2).max().unwrap_or(0);
         let mut name = StoreName { time: Timestamp::now().as_millisecond().max(latest + 1), kind: FileKind::Segment };
-        while inventory::is_taken(folder, name) || inventory::is_taken(folder, name.with(FileKind::Parquet)) {
+        let kinds = [FileKind::Segment, FileKind::Parquet, FileKind::Logs];
+        while kinds.iter().any(|kind| inventory::is_taken(folder, name.with(*kind))) {
             name.time += 1;
         }
         let mut first = Vec::new();

@@ -5,7 +5,9 @@ mod accounting;
 mod damage;
 mod integrations;
 mod live;
+mod logs;
 mod receiving;
+mod searching;
 mod several;
 mod storing;
 

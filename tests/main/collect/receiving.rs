@@ -39,7 +39,7 @@ fn every_way_of_sending_stores_the_same() {
     assert_eq!(stored(&store), expected, "while it is written");
     let logs = br#"{"resourceLogs":[{"scopeLogs":[{"logRecords":[{}]}]}]}"#;
     assert_eq!(collector.post("/v1/logs", "content-type: application/json\r\n", logs).unwrap().2, b"{}");
-    assert!(collector.stop().contains("metrics and logs are accepted and counted, but not stored"));
+    assert!(collector.stop().contains("log records without a span id or a message are accepted and counted"));
     assert_eq!(stored(&store), expected, "afterwards");
     let files: Vec<_> = std::fs::read_dir(&store).unwrap().map(|file| file.unwrap().path()).collect();
     assert!(files.iter().any(|file| file.extension().is_some_and(|end| end == "parquet")), "{files:?}");

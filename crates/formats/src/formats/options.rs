@@ -18,6 +18,9 @@ pub struct ReadOptions {
     /// the other fields of its records are kept.
     #[doc(hidden)]
     pub is_literal: bool,
+    /// Whether spans stay as they were sent, without the log records that name them.
+    #[doc(hidden)]
+    pub omits_logs: bool,
 }
 
 /// Limits far above ordinary inputs, so that a hostile or broken file is refused before it takes all memory or hours.

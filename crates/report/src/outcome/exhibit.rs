@@ -181,6 +181,8 @@ pub struct ShownSpan {
     pub id: String,
     pub depth: u32,
     pub service: String,
+    /// The instance or host, if the service has several.
+    pub node: Option<String>,
     pub name: String,
     pub kind: &'static str,
     /// `None` if it was not recorded.

@@ -41,6 +41,9 @@ pub struct FullReport {
     /// The events of the spans of the selected trace, by span id.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub span_events: BTreeMap<String, Vec<TimedEvent>>,
+    /// The instances or hosts on which the spans of the selected trace ran, by span id, if their service has several in it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub span_nodes: BTreeMap<String, String>,
     /// Why the violations happened.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub why: Vec<Why>,
@@ -66,6 +69,9 @@ pub struct TimedEvent {
     pub name: String,
     /// The time since the start of the span.
     pub offset_ns: u64,
+    /// If the event is a log record, whose message is its name: `TRACE`, `DEBUG`, `INFO`, `WARN`, `ERROR` or `FATAL`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub severity: Option<String>,
 }
 
 /// Something that a reader of the verdicts on an input should know. It does not affect the exit code.

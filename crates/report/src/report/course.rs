@@ -1,14 +1,15 @@
 //! Traces, failures and durations over time: as sparklines in text, and as a chart in HTML.
 
 use super::Look;
-use super::numbers::{count, duration, moment};
+use super::html::chart::{Series, chart};
+use super::numbers::{clock, count, duration, moment};
 use super::text::DIM;
 use crate::outcome::{Interval, Report, Severity, Timeline};
-use std::fmt::Write;
 
 const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 /// Terminals with fewer lines have no room for it.
 const HEIGHT: u16 = 40;
+const DAY_NS: u64 = 86_400_000_000_000;
 
 /// A line of the chart: its name, its values, and the greatest one, also in words.
 type Row = (&'static str, Vec<Option<f64>>, f64, String);
@@ -69,34 +70,22 @@ pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
 /// As a section of a page.
 pub(super) fn page(out: &mut String, report: &Report) {
     let Some(timeline) = timeline(report) else { return };
-    const ROW: usize = 46;
-    let rows = rows(timeline);
-    let width = 100.0 / timeline.intervals.len().max(1) as f64;
-    let height = rows.len() * ROW;
-    let _ = write!(out, "<svg width=\"100%\" height=\"{height}\" role=\"img\" aria-label=\"traces over time\">");
-    for (number, (name, values, top, most)) in rows.iter().enumerate() {
-        let bottom = (number + 1) * ROW - 4;
-        for (at, value) in values.iter().enumerate() {
-            let high = value.unwrap_or(0.0) / top * (ROW - 22) as f64;
-            if high > 0.0 {
-                let class = if *name == "failed" { "wf" } else { "wb" };
-                let (x, y) = (at as f64 * width, bottom as f64 - high);
-                let _ = write!(
-                    out,
-                    "<rect class=\"{class}\" x=\"{x:.2}%\" y=\"{y:.1}\" width=\"{:.2}%\" height=\"{high:.1}\"/>",
-                    width * 0.9
-                );
-            }
-        }
-        let _ = write!(out, "<text class=\"t\" x=\"0\" y=\"{}\">{name}, up to {most}</text>", number * ROW + 14);
-    }
-    let onset = onset(report, timeline);
-    if let Some((_, at)) = onset {
-        let x = at as f64 * width;
-        let _ = write!(out, "<rect class=\"wf\" x=\"{x:.2}%\" y=\"0\" width=\"2\" height=\"{height}\"/>");
-    }
-    out.push_str("</svg>\n");
-    let end = timeline.start_ns + timeline.step_ns * timeline.intervals.len() as u64;
+    let (rows, onset) = (rows(timeline), onset(report, timeline));
+    let series = rows.iter().map(|(name, values, top, most)| {
+        let class = if *name == "failed" { "wf" } else { "wb" };
+        Series { name, values, top: (*top, most), class }
+    });
+    let length = timeline.step_ns * timeline.intervals.len() as u64;
+    let end = timeline.start_ns + length;
+    let label = if length < DAY_NS { clock } else { moment };
+    let ticks = [timeline.start_ns, timeline.start_ns + length / 2, end].map(label);
+    out.push_str(&chart("traces over time", &series.collect::<Vec<_>>(), &ticks, onset.map(|(_, at)| at)));
     let since = onset.map_or_else(String::new, |(since, _)| format!("; the problem began at {}", moment(since)));
-    put!(out, "<p class=\"dim\">{} to {} UTC{since}</p>", moment(timeline.start_ns), moment(end));
+    put!(
+        out,
+        "<p class=\"dim\">{} to {} UTC, {} for each bar{since}</p>",
+        moment(timeline.start_ns),
+        moment(end),
+        duration(timeline.step_ns)
+    );
 }

@@ -1,6 +1,6 @@
 //! Which spans failed.
 
-use crate::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
+use crate::store::{Any, LogKeys, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
 use fixedbitset::FixedBitSet;
 use std::borrow::Cow;
 
@@ -15,6 +15,7 @@ pub struct Failures {
     echo: Option<Sym>,
     /// The type and the message of an exception.
     descriptions: Vec<Sym>,
+    logs: LogKeys,
 }
 
 /// The gRPC codes that semantic conventions call errors of a server, as numbers and names.
@@ -39,6 +40,7 @@ impl Failures {
             escaped: store.key("exception.escaped"),
             echo: store.key("asgi.event.type"),
             descriptions: find(&["exception.type", "exception.message"]),
+            logs: LogKeys::new(store),
         }
     }
 
@@ -70,18 +72,20 @@ impl Failures {
         has(&self.http, 504, "504") || has(&self.grpc, 4, "DEADLINE_EXCEEDED")
     }
 
-    /// Why a span failed: the message of its status, and its last exception unless that says the same. May be empty.
+    /// Why a span failed: the message of its status, and unless that says the same, its last exception or else the error
+    /// that it logged. May be empty.
     pub(crate) fn reason<'a>(&self, span: StoredSpan<'a>) -> Cow<'a, str> {
         let store = span.store();
         let status = store.text(span.status_message());
-        let Some(event) = span.events().filter(|event| Some(event.name) == self.exception).last() else {
-            return status.into();
-        };
-        let text = |key: &Sym| match store.attributes().find(event.attributes, *key) {
+        let event = span.events().filter(|event| Some(event.name) == self.exception).last();
+        let text = |key: &Sym| match store.attributes().find(event?.attributes, *key) {
             Some(Any::Str(text)) if text != Sym::EMPTY => Some(store.text(text)),
             _ => None,
         };
-        let parts: Vec<&str> = self.descriptions.iter().filter_map(text).collect();
+        let mut parts: Vec<&str> = self.descriptions.iter().filter_map(text).collect();
+        if parts.is_empty() {
+            parts.extend(self.logs.error(span));
+        }
         match parts.join(": ") {
             _ if parts.last().is_none_or(|message| status.contains(message)) => status.into(),
             exception if exception.contains(status) => exception.into(),

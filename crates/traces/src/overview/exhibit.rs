@@ -1,6 +1,7 @@
 //! Chooses the traces that the `html` page shows, and copies them with their attributes, events and critical paths.
 
 use super::extent;
+use super::nodes::Nodes;
 use crate::calls::waiting::aligned;
 use crate::calls::{Failures, Family};
 use crate::latency::{critical_path, self_times};
@@ -41,6 +42,7 @@ pub fn exhibit_traces(store: &SpanStore, report: &FullReport, choice: Choice, ex
         store,
         family: &family,
         failures: Failures::new(store),
+        nodes: Nodes::new(store),
         selves: self_times(store, &family),
         marked,
         resources: BTreeMap::new(),
@@ -122,6 +124,7 @@ struct Copier<'a> {
     store: &'a SpanStore,
     family: &'a Family,
     failures: Failures,
+    nodes: Nodes,
     selves: Vec<u64>,
     /// The ids of the spans that the report names.
     marked: BTreeSet<u64>,
@@ -207,6 +210,7 @@ impl Copier<'_> {
         let mut shown = ShownSpan {
             id: format!("{:016x}", span.id()),
             service: cut(span.service_text()),
+            node: self.nodes.of(span).map(cut),
             name: cut(span.name_text()),
             kind: span.kind().id(),
             start: (span.start() > 0).then(|| since(span.start())),
@@ -229,7 +233,9 @@ impl Copier<'_> {
             .collect();
         let links = span.links().take(ITEMS);
         shown.links = links.map(|link| (format!("{:032x}", link.trace_id), format!("{:016x}", link.span_id))).collect();
-        shown.notes.extend(missing(span.events().len() - shown.events.len(), "events"));
+        shown
+            .notes
+            .extend(missing(span.events().len() - shown.events.len() + span.dropped()[1] as usize, "events and logs"));
         shown.notes.extend(missing(span.links().len() - shown.links.len(), "links"));
         shown
     }

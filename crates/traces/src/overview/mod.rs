@@ -1,15 +1,16 @@
 //! An overview of some traces: the tables that `analyze` shows.
 
 mod exhibit;
+mod nodes;
 mod timeline;
 mod waterfall;
 
 #[doc(hidden)]
 pub use exhibit::{Choice, exhibit_traces};
 pub use timeline::timeline;
-#[doc(hidden)]
-pub use waterfall::span_events;
 pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
+#[doc(hidden)]
+pub use waterfall::{span_events, span_nodes};
 
 use crate::calls::waiting::{aligned, ends_inside};
 use crate::calls::{Call, Operation, Sampling, ServiceCalls, ServiceGraph};

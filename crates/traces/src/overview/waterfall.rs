@@ -1,12 +1,13 @@
 //! The waterfall view of one trace: its spans with their depth, times, critical path and links.
 
+use super::nodes::Nodes;
 use super::{extent, path_steps};
 use crate::calls::Failures;
 use crate::calls::waiting::aligned;
 use crate::causal::{CausalOutline, Diagnosis, TraceProblem, span_ref};
 use crate::latency::critical_path;
 use crate::outcome::{LinkDirection, ProblemCount, SpanRef, TimedEvent, Waterfall, WaterfallLink, WaterfallRow};
-use crate::store::{Event, SpanId, SpanStore, StoredSpan};
+use crate::store::{Event, LogKeys, SpanId, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 use foldhash::{HashMap, HashMapExt, HashSet};
 use std::collections::BTreeMap;
@@ -123,11 +124,13 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
 /// The events of the spans of a store that has one trace, by span id and in order of time.
 #[doc(hidden)]
 pub fn span_events(store: &SpanStore) -> BTreeMap<String, Vec<TimedEvent>> {
+    let logs = LogKeys::new(store);
     let events = |span: StoredSpan<'_>| {
         let timed = |event: Event| {
             filled!(TimedEvent {
                 name: store.text(event.name).to_owned(),
                 offset_ns: event.time.saturating_sub(span.start()),
+                severity: logs.severity(store, event).map(str::to_owned),
             })
         };
         let mut events: Vec<TimedEvent> = span.events().map(timed).collect();
@@ -135,6 +138,13 @@ pub fn span_events(store: &SpanStore) -> BTreeMap<String, Vec<TimedEvent>> {
         (format!("{:016x}", span.id()), events)
     };
     store.iter().filter(|span| span.events().len() > 0 && span.start() > 0).map(events).collect()
+}
+
+/// Where the spans of a store that has one trace ran, by span id; only for services with several nodes in it.
+#[doc(hidden)]
+pub fn span_nodes(store: &SpanStore) -> BTreeMap<String, String> {
+    let nodes = Nodes::new(store);
+    store.iter().filter_map(|span| Some((format!("{:016x}", span.id()), nodes.of(span)?.to_owned()))).collect()
 }
 
 /// All spans with their depths: parents before their children, siblings by start.

@@ -1,6 +1,7 @@
 //! [`StoreBuilder`]: builds a span store span by span, or by appending other builders.
 
 use super::attributes::{Any, Attribute, AttributesMark, Packed, Rows};
+use super::logs::{LogsMark, SpanLogs};
 use super::position::ReadPosition;
 use super::repeated::{Progress, Repeated};
 use super::spans::{Event, Resource, ResourceId, Scope, ScopeId, SpanId, SpanLink, SpanStore, SpanTraits};
@@ -78,6 +79,9 @@ pub struct StoreBuilder {
     /// Attributes that are likely to come again.
     #[doc(hidden)]
     pub repeated: Repeated,
+    /// Log records, for [`SpanStore::join_logs`]. They are not part of the finished store.
+    #[doc(hidden)]
+    pub logs: SpanLogs,
 }
 
 /// The sizes of a builder's columns, to remove what was added since ([`StoreBuilder::reset`]).
@@ -92,6 +96,7 @@ pub struct StoreMark {
     spans: usize,
     events: usize,
     links: usize,
+    logs: LogsMark,
 }
 
 impl Default for StoreBuilder {
@@ -113,6 +118,7 @@ impl StoreBuilder {
             scopes: HashTable::new(),
             hasher: RandomState::default(),
             repeated: Repeated::default(),
+            logs: SpanLogs::default(),
         };
         builder.resource(NewResource::default());
         builder.scope(NewScope::default());
@@ -326,12 +332,14 @@ impl StoreBuilder {
             spans: store.len(),
             events: store.events.len(),
             links: store.links.len(),
+            logs: self.logs.mark(),
         }
     }
 
     /// Removes everything that was added since `mark`. O(size of what is removed).
     pub fn reset(&mut self, mark: &StoreMark) {
         self.repeated.truncate(&mark.attributes);
+        self.logs.reset(&mark.logs);
         let (store, hasher) = (&mut self.store, &self.hasher);
         let forget = |table: &mut HashTable<u32>, hash: u64, at: usize| {
             if let Ok(entry) = table.find_entry(hash, |known| *known as usize == at) {
@@ -366,6 +374,7 @@ impl StoreBuilder {
     pub fn clear(&mut self) {
         static EMPTY: LazyLock<StoreMark> = LazyLock::new(|| StoreBuilder::new().mark());
         self.strings.clear(&mut self.store.strings);
+        self.logs = SpanLogs::default();
         self.reset(&EMPTY);
     }
 
@@ -402,6 +411,7 @@ impl StoreBuilder {
 
     /// Appends all spans of another builder. O(size of the other builder).
     pub fn append(&mut self, other: &StoreBuilder) {
+        self.logs.append(&other.logs, self.store.inputs.len());
         self.append_indexed(&other.store, Some(&other.strings));
     }
 

@@ -14,6 +14,7 @@ mod compact;
 mod duplicates;
 pub mod frames;
 mod lists;
+mod logs;
 mod order;
 mod outline;
 mod position;
@@ -30,6 +31,9 @@ pub use attributes::Packed;
 pub use attributes::{Any, Attribute, Attributes, BytesId, Rows};
 pub use builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilder, StoreMark};
 pub use lists::Lists;
+pub(crate) use logs::LogKeys;
+#[doc(hidden)]
+pub use logs::{OmittedLogs, SpanLog, SpanLogs};
 pub use order::{Drawing, DrawnEdge, EventName, FlameStacks, Flames, OrderedEvent};
 #[doc(hidden)]
 pub use outline::{OUTLINE_RULES, OutlineBuilder};

@@ -52,7 +52,9 @@ fn timed(name: &str) -> Option<(String, String)> {
     let is_reason = reason.is_empty() || reason.starts_with('-');
     // `causet collect` converts the files that it has finished; all of them are one series.
     let extension = if extension == ".parquet" { ".otlp" } else { extension };
-    is_reason.then(|| (format!("{}{extension}", &name[..at]), name[at + 1..at + PATTERN.len()].to_owned()))
+    // The logs of a converted file follow its spans.
+    let end = at + PATTERN.len() + if rest == "-logs.otlp" { reason.len() } else { 0 };
+    is_reason.then(|| (format!("{}{extension}", &name[..at]), name[at + 1..end].to_owned()))
 }
 
 /// Groups the files of each series, oldest first, at the position of the series' first file. Returns the index of each

@@ -9,6 +9,7 @@ import { one } from "./dom.js";
  * @property {string} id
  * @property {number} depth
  * @property {string} service
+ * @property {string | null} node
  * @property {string} name
  * @property {string} kind
  * @property {number | null} start

@@ -39,7 +39,7 @@ function spanTest(query, resources) {
 export class TraceView {
   search = html("input", { type: "search", placeholder: "Search: text, key=value, error, >9ms", "aria-label": "Search spans" });
   list = html("div", { class: "list" });
-  plot = svg("svg", { class: "plot", "aria-hidden": "true" });
+  plot = html("div", { class: "chart scatter", "aria-hidden": "true" });
   note = html("p", { class: "dim note", "aria-live": "polite" });
   stage = html("div", { class: "stage" });
   /** The filter of the whole page. */
@@ -109,7 +109,7 @@ export class TraceView {
       html("small", {}, about, trace.errors > 0 && html("span", { class: "error" }, ` · ${counted(trace.errors, "error")}`)), html("small", { class: "num" }, trace.reason));
   }
 
-  /** Each trace as a dot: its start, and the root of its duration. @param {Trace[]} traces @param {number} longest */
+  /** Each trace as a dot: its start and its duration. @param {Trace[]} traces @param {number} longest */
   scatter(traces, longest) {
     const starts = this.data.traces.flatMap(({ start }) => start ?? []);
     const [first, last] = [Math.min(...starts), Math.max(...starts)];
@@ -117,10 +117,14 @@ export class TraceView {
     this.plot.style.display = isUseful ? "" : "none";
     if (!isUseful) return;
     const dots = traces.flatMap((trace) => (trace.start === null ? [] : [svg("circle", {
-      cx: `${3 + (94 * (trace.start - first)) / (last - first)}%`, cy: `${92 - 72 * Math.sqrt(trace.duration / longest)}%`, onclick: () => this.choose(trace),
+      cx: `${(100 * (trace.start - first)) / (last - first)}%`, cy: `${100 - 100 * Math.sqrt(trace.duration / longest)}%`, onclick: () => this.choose(trace),
       class: `${trace.errors > 0 ? "failed" : ""}${trace.id === this.waterfall?.trace.id ? " selected" : ""}`, r: 3,
     })]));
-    fill(this.plot, [...dots, svg("text", { x: 6, y: 14 }, `up to ${duration(longest)}, over ${duration((last - first) * 1e6)}`)]);
+    // The scale is that of the square root, so that one slow trace does not flatten the others.
+    const durations = [duration(longest), duration(longest / 4), "0"].map((label) => html("span", {}, label));
+    const isLong = last - first >= 86_400_000;
+    const times = [first, last].map((time) => html("span", {}, html("i", {}, new Date(time).toISOString().slice(isLong ? 0 : 11, isLong ? 10 : 19))));
+    fill(this.plot, [html("b", {}, "duration"), html("p", { class: "y" }, ...durations), svg("svg", { class: "plot" }, ...dots), html("p", { class: "x" }, ...times)]);
   }
 
   /** @param {Trace | undefined} trace */

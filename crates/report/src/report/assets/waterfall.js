@@ -18,6 +18,12 @@ export function hue(service) {
   return `--hue:${hues.get(service)?.toFixed(0)}`;
 }
 
+/** The service of a span, with its node if it has several. @param {Span} span */
+const serviceAndNode = ({ service, node }) => (node === null ? service : `${service}/${node}`);
+
+/** The severity of an event that was a log record. @param {import("./data.js").Pairs} pairs */
+const logSeverity = (pairs) => pairs.find(([key]) => key === "log.severity")?.[1];
+
 export class Waterfall {
   view = new Viewport(() => this.place());
   axis = html("div", { class: "axis" });
@@ -57,7 +63,7 @@ export class Waterfall {
     const folds = html("span", { class: "group" }, button("Fold", foldAll(true)), button("Unfold", foldAll(false)));
     const tools = html("div", { class: "tools" }, folds, critical, this.found, html("span", { class: "gap" }), this.view.buttons());
     this.board = html("div", { class: "board spans" }, html("div", { class: "row ruler" }, html("span", {}, "service and operation"), this.axis), this.tree);
-    const legend = html("p", { class: "legend" }, html("span", { class: "crit" }, "critical path"), trace.spans.some(({ events }) => events.length > 0) && html("span", { class: "dot" }, "event"),
+    const legend = html("p", { class: "legend" }, html("span", { class: "crit" }, "critical path"), trace.spans.some(({ events }) => events.length > 0) && html("span", { class: "dot" }, "event or log"),
       data.normal.some(({ slower }) => slower) && html("span", { class: "usual" }, "median of the reference, if it is slower now"));
     this.element = html("div", { class: "waterfall" }, this.heading(), tools, this.board, legend, html("p", { class: "dim note" }, WATERFALL_KEYS));
     this.listen();
@@ -146,8 +152,8 @@ export class Waterfall {
       event.stopPropagation();
       this.fold(row);
     } });
-    const name = html("span", { class: "name", title: `${span.service} ${span.name}` }, twist, span.error !== null && html("b", { class: "error" }, "✗ "),
-      row.parent?.span.service !== span.service && html("b", {}, `${span.service} `), span.name,
+    const name = html("span", { class: "name", title: `${serviceAndNode(span)} ${span.name}` }, twist, span.error !== null && html("b", { class: "error" }, "✗ "),
+      (!row.parent || serviceAndNode(row.parent.span) !== serviceAndNode(span)) && html("b", {}, `${serviceAndNode(span)} `), span.name,
       row.below > 0 && html("small", { class: row.hidesError ? "error" : "dim" }, ` +${count(row.below)}`));
     const line = html("div", { class: "row", onclick: () => this.explain(row) }, name, html("span", { class: "track" }, ...track));
     return html("div", { role: "treeitem", "aria-level": span.depth + 1, class: span.error === null ? "" : "failed", style: `${hue(span.service)};--depth:${Math.min(span.depth, 24)}`, onfocus: () => this.select(row) }, line);
@@ -189,13 +195,17 @@ export class Waterfall {
     ];
     /** @param {string} title @param {number} number @param {boolean} open @param {import("./dom.js").Child[]} content */
     const part = (title, number, open, ...content) => number > 0 && html("details", { open }, html("summary", {}, `${title} (${number})`), ...content);
-    const events = span.events.map(([time, name, pairs]) => html("div", {}, html("b", {}, name), ` at ${duration(time)}`, facts(pairs)));
+    const logs = span.events.filter(([, , pairs]) => logSeverity(pairs)).map(([time, message, pairs]) => {
+      const level = logSeverity(pairs) ?? "";
+      return html("p", {}, html("b", { class: ["ERROR", "FATAL"].includes(level) ? "error" : level === "WARN" ? "medium" : "dim" }, level), html("span", { class: "dim" }, ` at ${duration(time)} `), message);
+    });
+    const events = span.events.filter(([, , pairs]) => !logSeverity(pairs)).map(([time, name, pairs]) => html("div", {}, html("b", {}, name), ` at ${duration(time)}`, facts(pairs)));
     const links = span.links.map(([trace, id]) => html("p", {}, html("a", { "data-trace": trace, "data-span": id }, `span ${id} of trace ${trace}`)));
     const element = html("div", { class: "detail" },
-      html("p", {}, html("b", {}, `${span.service} ${span.name}`), html("span", { class: "dim" }, ` ${span.kind} · span ${span.id} `),
+      html("p", {}, html("b", {}, `${serviceAndNode(span)} ${span.name}`), html("span", { class: "dim" }, ` ${span.kind} · span ${span.id} `),
         span.start !== null && button("Zoom to it", () => this.view.show(span.start ?? 0, (span.start ?? 0) + (span.duration ?? this.trace.duration) * 1.15))),
       html("p", {}, times.filter(Boolean).join(" · ")), span.error !== null && html("p", { class: "error" }, span.error || "failed"),
-      ...span.notes.map((note) => html("p", { class: "medium" }, note)), part("Attributes", span.attributes.length, true, facts(span.attributes)),
+      ...span.notes.map((note) => html("p", { class: "medium" }, note)), part("Logs", logs.length, true, ...logs), part("Attributes", span.attributes.length, true, facts(span.attributes)),
       part("Events", events.length, events.length <= 5, ...events), part("Links", links.length, true, ...links), part("Resource", resource.length, false, facts(resource)));
     this.link(element);
     return element;

@@ -1,11 +1,12 @@
 //! The pages of the collector: the same page as that of a report, with what only a running collector knows.
 
+use super::chart::{Series, chart};
 use super::frame::{self, Home};
 use super::parts::{Links, name, table};
 use super::{Setting, main};
-use crate::outcome::FullReport;
+use crate::outcome::{Comparison, FullReport, TimeWindow};
 use crate::report::headline::headline;
-use crate::report::numbers::{count, counted, duration, moment};
+use crate::report::numbers::{clock, count, counted, duration, moment};
 use causet_checkers::order::Sort;
 
 /// Seconds in the chart of rates.
@@ -20,14 +21,56 @@ pub fn policy() -> String {
     frame::policy() + "; connect-src 'self'; frame-ancestors 'none'"
 }
 
-/// The content of the live page without its rates. `served` tells whether a trace is in memory.
+/// The content of the live page without its rates. One in `one_in` traces was analyzed, and `served`
+/// tells whether a trace is in memory.
 #[doc(hidden)]
-pub fn content(report: &FullReport, headline: &str, served: &dyn Fn(&str) -> bool) -> String {
+pub fn content(report: &FullReport, headline: &str, one_in: u64, served: &dyn Fn(&str) -> bool) -> String {
     if report.analysis.summary.is_none() && report.results.is_empty() {
         return waiting();
     }
     let links = Links { served: Some(served) };
-    main(report, &Setting { headline: Some(headline), lead: "", traces: &latest(report, links), links })
+    main(
+        report,
+        &Setting { headline: Some(headline), lead: &window(report, one_in), traces: &latest(report, links), links },
+    )
+}
+
+/// Which traces the counts are about, and what they were compared with.
+fn window(report: &FullReport, one_in: u64) -> String {
+    let Some(summary) = report.analysis.summary else { return String::new() };
+    let period = |start, end| format!("{} to {}", clock(start), clock(end));
+    let when =
+        if summary.timed { format!(", {} UTC", period(summary.start_ns, summary.end_ns)) } else { String::new() };
+    let sample = match one_in {
+        ..2 => String::new(),
+        _ => format!(" At this rate, 1 in {} traces is analyzed.", count(one_in)),
+    };
+    let traces = |TimeWindow { traces, start_ns, end_ns }, noun| {
+        format!("{} ({})", counted(traces, noun), period(start_ns, end_ns))
+    };
+    let compared = match report.analysis.compared.clone() {
+        Some(Comparison { reference, searched: false, .. }) => {
+            format!("Compared the window with {} from before the incident.", traces(reference, "normal trace"))
+        }
+        Some(Comparison { suspect, reference, .. }) if reference.traces == 0 => {
+            format!("Looked at {}; no request like them succeeds.", traces(suspect, "failed request"))
+        }
+        Some(Comparison { suspect, reference, .. }) if suspect == reference => {
+            "Compared the instances of each service with each other.".to_owned()
+        }
+        Some(Comparison { suspect, reference, .. }) => {
+            format!("Compared {} with {}.", traces(suspect, "trace"), traces(reference, "normal one"))
+        }
+        None if report.analysis.steady => {
+            "Compared each period of the window with the rest, instances with each other, and \
+            slow or failed requests with the others: nothing stands out."
+                .to_owned()
+        }
+        None => "There are too few traces to compare periods with each other.".to_owned(),
+    };
+    format!(
+        "<p id=\"window\" class=\"dim\">These counts are a sliding window: the latest complete traces{when}.{sample} {compared}</p>\n"
+    )
 }
 
 fn waiting() -> String {
@@ -50,25 +93,19 @@ pub fn trace(report: &FullReport) -> String {
     frame::document(&format!("causet: {}", headline(report)), &main(report, &setting), Home::Server { follows: false })
 }
 
-/// The spans of each of the last seconds as bars, and the number of operations in all spans.
+/// The spans of each of the last seconds as bars, and the numbers of all spans, log records and operations.
 #[doc(hidden)]
-pub fn rates(rates: &[u64], operations: u64) -> String {
-    let (now, most) = (rates.last().copied().unwrap_or(0), rates.iter().copied().max().unwrap_or(0));
-    let bar = |(rate, x): (&u64, usize)| {
-        let height = *rate as f64 * 20.0 / most.max(1) as f64;
-        format!("<rect x=\"{x}\" y=\"{:.1}\" width=\".8\" height=\"{height:.1}\"/>", 20.0 - height)
-    };
-    let bars = rates.iter().zip(SECONDS.saturating_sub(rates.len())..).filter(|(rate, _)| **rate > 0);
-    let checked =
-        if operations == 0 { String::new() } else { format!("; {} in all", counted(operations, "operation")) };
-    format!(
-        "<aside id=\"rates\"><svg viewBox=\"0 0 {SECONDS} 20\" preserveAspectRatio=\"none\" aria-hidden=\"true\">{}</svg>\
-         <p>{} per second, at most {} in {} s{checked}</p></aside>\n",
-        bars.map(bar).collect::<String>(),
-        counted(now, "span"),
-        count(most),
-        rates.len(),
-    )
+pub fn rates(rates: &[u64], [spans, logs, operations]: [u64; 3]) -> String {
+    let most = rates.iter().copied().max().unwrap_or(0).max(1);
+    let before = std::iter::repeat_n(None, SECONDS.saturating_sub(rates.len()));
+    let values: Vec<Option<f64>> = before.chain(rates.iter().map(|rate| Some(*rate as f64))).collect();
+    let series = Series { name: "spans per second", values: &values, top: (most as f64, &count(most)), class: "wc" };
+    let ticks = [format!("−{SECONDS} s"), format!("−{} s", SECONDS / 2), "now".to_owned()];
+    let others = [(logs, "log record"), (operations, "operation")].into_iter().filter(|(number, _)| *number > 0);
+    let totals: Vec<String> =
+        [(spans, "span")].into_iter().chain(others).map(|(number, of)| counted(number, of)).collect();
+    let chart = chart("spans received per second", &[series], &ticks, None);
+    format!("<aside id=\"rates\">{chart}<p>Since the start: {}</p></aside>\n", totals.join(", "))
 }
 
 /// The traces that began last.

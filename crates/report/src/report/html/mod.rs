@@ -5,6 +5,7 @@
 
 mod argument;
 mod cards;
+pub(super) mod chart;
 mod data;
 mod frame;
 #[doc(hidden)]

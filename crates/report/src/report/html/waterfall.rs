@@ -48,7 +48,7 @@ pub(super) fn waterfall(out: &mut String, report: &FullReport, trace: &Waterfall
             out,
             "<tr style=\"--depth:{}\"><td>{}{mark}</td><td class=\"num\">{took}</td><td class=\"num\">{own}</td><td>{}</td>{}</tr>",
             row.depth.min(DEEPEST),
-            text(&name(row)),
+            text(&name(report, row)),
             bar(row, trace),
             notes.concat()
         );

@@ -5,6 +5,7 @@ use super::{BAD, DIM, GOOD, HEAD, ODD, shortened};
 use crate::outcome::{FullReport, LinkDirection, TimedEvent, Waterfall, WaterfallLink, WaterfallRow};
 use crate::report::Look;
 use crate::report::numbers::{counted, duration, moment};
+use causet_checkers::order::Sort;
 use std::fmt::Write;
 
 /// Width of the columns for duration and self time.
@@ -12,6 +13,9 @@ const TIMES: usize = 22;
 
 /// Minimum number of lines for spans.
 const LINES: usize = 4;
+
+/// Maximum number of logged warnings and errors below a span.
+const LOGS: usize = 2;
 
 /// The waterfall; it fits in `room` lines if that is given.
 pub(crate) fn text(out: &mut String, report: &FullReport, trace: &Waterfall, look: &Look, room: Option<usize>) {
@@ -58,7 +62,7 @@ pub(crate) fn timed(trace: &Waterfall) -> bool {
 
 fn rows(out: &mut String, report: &FullReport, trace: &Waterfall, look: &Look, lines: usize) {
     let rows = fitting(report, trace, look.waterfall.unwrap_or(usize::MAX), lines);
-    let longest = rows.iter().map(|(_, row)| indent(row) + name(row).chars().count() + 2).max().unwrap_or(0);
+    let longest = rows.iter().map(|(_, row)| indent(row) + name(report, row).chars().count() + 2).max().unwrap_or(0);
     let names = longest.clamp(16, (look.width.min(240) * 45 / 100).max(16));
     let bars = look.width.min((names + TIMES + 42).max(120)).saturating_sub(names + TIMES + 2).clamp(10, 80);
     let timed = timed(trace);
@@ -75,7 +79,7 @@ fn rows(out: &mut String, report: &FullReport, trace: &Waterfall, look: &Look, l
             put!(line, " {:indent$}{DIM}… {}{DIM:#}", "", counted(folded as u64, "span"));
         }
         let mark = if row.error { " ✗" } else { "" };
-        let name = shortened(&name(row), if look.is_terminal() { names - indent - 2 } else { usize::MAX });
+        let name = shortened(&name(report, row), if look.is_terminal() { names - indent - 2 } else { usize::MAX });
         let pad = names.saturating_sub(indent + name.chars().count() + mark.chars().count());
         let [took, own] = if timed { times(row) } else { Default::default() };
         let _ = write!(line, " {:indent$}{name}{BAD}{mark}{BAD:#}{:pad$}", "", "");
@@ -135,11 +139,13 @@ pub(crate) fn times(row: &WaterfallRow) -> [String; 2] {
     [took, duration(row.self_ns)]
 }
 
-pub(crate) fn name(row: &WaterfallRow) -> String {
-    format!("{} {}", row.span.service, row.span.operation)
+pub(crate) fn name(report: &FullReport, row: &WaterfallRow) -> String {
+    let node = report.span_nodes.get(&row.span.span_id).map_or_else(String::new, |node| format!("/{node}"));
+    format!("{}{node} {}", row.span.service, row.span.operation)
 }
 
-/// Lines below a span with their style: the error, a missing parent, links, and the events of a long span.
+/// Lines below a span with their style: the error, a missing parent, links, logged warnings and errors, and the other
+/// events of a long span.
 pub(crate) fn details(report: &FullReport, row: &WaterfallRow, trace: &Waterfall) -> Vec<(anstyle::Style, String)> {
     let mut lines = Vec::new();
     if row.error && !row.message.is_empty() {
@@ -159,14 +165,26 @@ pub(crate) fn details(report: &FullReport, row: &WaterfallRow, trace: &Waterfall
         let missing = if *present { "" } else { ", not in the data" };
         lines.push((DIM, format!("{direction} {named}span {}{place}{missing}", other.span_id)));
     }
-    let events =
-        report.span_events.get(&row.span.span_id).filter(|_| timed(trace) && row.critical_ns > trace.root_ns / 10);
-    lines.extend(events.and_then(|events| around_longest_pause(events)).map(|events| (DIM, events)));
+    let events = report.span_events.get(&row.span.span_id).into_iter().flatten();
+    let is_serious = |event: &&TimedEvent| matches!(event.severity.as_deref(), Some("WARN" | "ERROR" | "FATAL"));
+    let (mut logs, others): (Vec<&TimedEvent>, Vec<&TimedEvent>) = events.partition(is_serious);
+    logs.retain(|log| !(row.error && row.message.contains(&log.name)));
+    let is_warning = |log: &TimedEvent| log.severity.as_deref() == Some("WARN");
+    logs.order_by_number(|log| is_warning(log));
+    for TimedEvent { name, offset_ns, severity, .. } in logs.iter().take(LOGS) {
+        lines.push((ODD, format!("{} at {}: {name}", severity.as_deref().unwrap_or_default(), duration(*offset_ns))));
+    }
+    if logs.len() > LOGS {
+        lines.push((DIM, format!("warnings and errors: {} more", logs.len() - LOGS)));
+    }
+    if timed(trace) && row.critical_ns > trace.root_ns / 10 {
+        lines.extend(around_longest_pause(&others).map(|events| (DIM, events)));
+    }
     lines
 }
 
 /// The events of a span with their times; of many, those around the longest pause. An exception alone is shown as the error.
-fn around_longest_pause(events: &[TimedEvent]) -> Option<String> {
+fn around_longest_pause(events: &[&TimedEvent]) -> Option<String> {
     const SHOWN: usize = 4;
     let pause = |at: &usize| events[*at].offset_ns.saturating_sub(events[at - 1].offset_ns);
     let after_pause = (1..events.len()).max_by_key(pause).unwrap_or(0);

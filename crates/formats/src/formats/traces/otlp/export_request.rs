@@ -11,11 +11,11 @@ use crate::formats::syntax::json_cursor::JsonCursor;
 use crate::store::SpanStore;
 
 /// Bytes that the general decoders hold for each value of a span, resource or scope while they decode or encode it.
-const DECODED_VALUE_BYTES: usize = 128;
+pub(super) const DECODED_VALUE_BYTES: usize = 128;
 /// Bytes that a value of JSON takes at most in the store, without its text.
 const STORED_VALUE_BYTES: usize = 24;
 /// Parts up to this size are not weighed: decoding them takes a few megabytes at most, on each of a few threads.
-const SMALL_PART_BYTES: usize = 64 << 10;
+pub(super) const SMALL_PART_BYTES: usize = 64 << 10;
 
 /// How a request is encoded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -85,9 +85,7 @@ pub fn decode_traces_within<E>(
         if wire == Wire::Json && !is_span {
             misplaced += json_spans(part);
         }
-        if part.len() > SMALL_PART_BYTES {
-            values = values.max(if wire == Wire::Json { json_values(part) } else { protobuf_values(part, 0) });
-        }
+        values = values.max(values_of(part, wire));
     };
     parts(&bytes, wire, Signal::Traces, &mut weigh).map_err(malformed)?;
     let transient = values * DECODED_VALUE_BYTES;
@@ -139,7 +137,12 @@ pub fn count_items(bytes: &[u8], wire: Wire, signal: Signal) -> Result<u64, Stri
 }
 
 /// Calls `part` with each span, metric or log record (`true`), and with each resource, scope or other field (`false`).
-fn parts(bytes: &[u8], wire: Wire, signal: Signal, part: &mut impl FnMut(&[u8], bool)) -> Result<(), String> {
+pub(super) fn parts(
+    bytes: &[u8],
+    wire: Wire,
+    signal: Signal,
+    part: &mut impl FnMut(&[u8], bool),
+) -> Result<(), String> {
     if wire == Wire::Protobuf {
         return protobuf_parts(bytes, 0, 0, part);
     }
@@ -168,6 +171,15 @@ fn protobuf_parts(bytes: &[u8], offset: usize, level: u8, part: &mut impl FnMut(
         _ => part(&bytes[range], level == 2 && tag == list),
     });
     end.map_err(|(at, reason)| format!("byte {}: {reason}", offset + at)).and(inner)
+}
+
+/// About the number of values in a part; 0 if it is too small to matter.
+pub(super) fn values_of(part: &[u8], wire: Wire) -> usize {
+    match wire {
+        _ if part.len() <= SMALL_PART_BYTES => 0,
+        Wire::Json => json_values(part),
+        Wire::Protobuf => protobuf_values(part, 0),
+    }
 }
 
 /// An upper bound of the nested messages and texts in a message: a text may look like a message, too.

@@ -29,7 +29,8 @@ pub(crate) const FORMAT: Format = Format {
 
 fn recognises(head: &[u8]) -> bool {
     let text = head.strip_prefix(BOM).unwrap_or(head).trim_ascii_start();
-    let known = ["\"resourceSpans\"", "\"resource_spans\"", "\"resourceLogs\"", "\"resourceMetrics\""];
+    let known =
+        ["\"resourceSpans\"", "\"resource_spans\"", "\"resourceLogs\"", "\"resource_logs\"", "\"resourceMetrics\""];
     let names_otlp = known.iter().any(|name| memchr::memmem::find(head, name.as_bytes()).is_some());
     names_otlp
         || json_wrapped::recognises(head)

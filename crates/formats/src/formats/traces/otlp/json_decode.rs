@@ -3,6 +3,7 @@
 //! The outer levels are decoded element by element into a [`Sink`], so that documents of any size can be streamed and
 //! spans before damaged data are kept. Each span is decoded completely, and then stored or skipped.
 
+use super::logs_json::{LOG_LISTS, LogGroup};
 use crate::formats::Reading;
 use crate::formats::syntax::json::{At, Decode, KeyValue, List, Scalar, Seed, Text, message};
 use crate::store::{PositionUnit, ReadPosition};
@@ -129,8 +130,6 @@ impl<const LISTED: bool> Level for Document<LISTED> {
 struct DocumentFields<'s, 'a>(&'s mut Sink<'a>, bool);
 
 message! {
-    ScopeLogs { records: List<IgnoredAny> = "logRecords" | "log_records", }
-    ResourceLogs { scopes: List<ScopeLogs<'de>> = "scopeLogs" | "scope_logs" | "instrumentationLibraryLogs", }
     ScopeMetrics { metrics: List<IgnoredAny> = "metrics", }
     ResourceMetrics { scopes: List<ScopeMetrics<'de>> = "scopeMetrics" | "scope_metrics" | "instrumentationLibraryMetrics", }
 }
@@ -157,11 +156,7 @@ impl<'de> Visitor<'de> for DocumentFields<'_, '_> {
             let fault = Cell::new(None);
             match &*field {
                 "resourceSpans" | "resource_spans" => map.next_value_seed(each::<ResourceSpans>(self.0))?,
-                "resourceLogs" | "resource_logs" => {
-                    let logs: List<ResourceLogs<'de>> = map.next_value_seed(Seed::at(At::top(&fault)))?;
-                    let records = logs.0.iter().flat_map(|resource| &resource.scopes.0);
-                    self.0.into.ignored.logs += records.map(|scope| scope.records.0.len() as u64).sum::<u64>();
-                }
+                "resourceLogs" | "resource_logs" => map.next_value_seed(each::<LogGroup<0>>(self.0))?,
                 "resourceMetrics" | "resource_metrics" => {
                     let metrics: List<ResourceMetrics<'de>> = map.next_value_seed(Seed::at(At::top(&fault)))?;
                     let scopes = metrics.0.iter().flat_map(|resource| &resource.scopes.0);
@@ -239,13 +234,13 @@ message! {
 
 /// The fields of a `ResourceSpans` or a `ScopeSpans`: a list, and the owner of its elements with its schema URL. They come in
 /// any order, so the spans get their owner at the end.
-struct Group<'s, 'a, 'de, O, L> {
-    name: &'static str,
+pub(super) struct Group<'s, 'a, 'de, O, L> {
+    pub name: &'static str,
     /// The names of the owner and of the list, the current one first.
-    fields: [&'static [&'static str]; 2],
-    sink: &'s mut Sink<'a>,
-    seen: &'s mut (O, Text<'de>),
-    level: PhantomData<L>,
+    pub fields: [&'static [&'static str]; 2],
+    pub sink: &'s mut Sink<'a>,
+    pub seen: &'s mut (O, Text<'de>),
+    pub level: PhantomData<L>,
 }
 
 impl<'de, O: Decode<'de>, L: Level> Visitor<'de> for Group<'_, '_, 'de, O, L> {
@@ -268,10 +263,10 @@ impl<'de, O: Decode<'de>, L: Level> Visitor<'de> for Group<'_, '_, 'de, O, L> {
                 }
                 name if owner.contains(&name) => self.seen.0 = map.next_value_seed(Seed::at(At::top(&fault)))?,
                 // Java's logging exporters write all signals to one log.
-                "scopeLogs" | "scopeMetrics" if owner == ["resource"] => {
+                "scopeLogs" if owner == ["resource"] => map.next_value_seed(each::<LogGroup<1>>(self.sink))?,
+                "scopeMetrics" if owner == ["resource"] => {
                     map.next_value::<IgnoredAny>()?;
-                    let ignored = &mut self.sink.into.ignored;
-                    *(if field == "scopeLogs" { &mut ignored.logs } else { &mut ignored.metrics }) += 1;
+                    self.sink.into.ignored.metrics += 1;
                 }
                 "schemaUrl" | "schema_url" => self.seen.1 = map.next_value_seed(Seed::at(At::top(&fault)))?,
                 _ => {
@@ -282,7 +277,7 @@ impl<'de, O: Decode<'de>, L: Level> Visitor<'de> for Group<'_, '_, 'de, O, L> {
             self.sink.tell(&fault);
         }
         // Spans under an unknown name would vanish.
-        if unknown && !listed {
+        if unknown && !listed && self.sink.place.lists != LOG_LISTS {
             self.sink.skip(format!("expected `{}`, found only fields with other names", list[0]));
         }
         Ok(())

@@ -28,12 +28,12 @@ pub(super) const LOGS: ListNames = [
     &["logRecords", "log_records"],
 ];
 
-fn is_among(name: &[u8], names: &[&str]) -> bool {
+pub(super) fn is_among(name: &[u8], names: &[&str]) -> bool {
     names.iter().any(|known| known.as_bytes() == name)
 }
 
 /// An object or `null`: `field` consumes the value of each name.
-fn fields<'t>(
+pub(super) fn fields<'t>(
     cursor: &mut JsonCursor<'t>,
     mut field: impl FnMut(&[u8], &mut JsonCursor<'t>) -> Option<()>,
 ) -> Option<()> {
@@ -48,7 +48,10 @@ fn fields<'t>(
 }
 
 /// A list or `null`.
-fn items<'t>(cursor: &mut JsonCursor<'t>, item: impl FnMut(&mut JsonCursor<'t>) -> Option<()>) -> Option<()> {
+pub(super) fn items<'t>(
+    cursor: &mut JsonCursor<'t>,
+    item: impl FnMut(&mut JsonCursor<'t>) -> Option<()>,
+) -> Option<()> {
     if took_null(cursor) { Some(()) } else { cursor.list(item) }
 }
 
@@ -68,6 +71,11 @@ pub(super) fn walk<'t>(
         true => items(cursor, |cursor| walk(cursor, inner, part)),
         false => cursor.skip().map(|text| part(text, false)),
     })
+}
+
+/// Whether a list has groups of this form.
+fn walk_list(cursor: &mut JsonCursor<'_>, lists: &[&[&str]]) -> Option<()> {
+    items(cursor, |cursor| walk(cursor, lists, &mut |_, _| {}))
 }
 
 /// Decodes the spans of the document at the start of `text`, and returns its length. `None` if [`walk`] fails on it; then
@@ -97,6 +105,10 @@ fn group(cursor: &mut JsonCursor<'_>, level: usize, sink: &mut Sink<'_>) -> Opti
             sink.place.indices[level] = 0;
             return items(cursor, |cursor| group(cursor, level + 1, sink).map(|()| sink.place.indices[level] += 1));
         }
+        if level == 0 && is_among(name, LOGS[0]) && walk_list(&mut JsonCursor { ..*cursor }, &LOGS[1..]).is_some() {
+            is_listed = true;
+            return super::logs_json::read_list(cursor, 0, sink);
+        }
         let text = cursor.skip()?;
         match name {
             _ if is_among(name, OWNERS[level]) => owner = text,
@@ -123,7 +135,7 @@ fn group(cursor: &mut JsonCursor<'_>, level: usize, sink: &mut Sink<'_>) -> Opti
     Some(())
 }
 
-fn deserializer(text: &[u8]) -> serde_json::Deserializer<serde_json::de::SliceRead<'_>> {
+pub(super) fn deserializer(text: &[u8]) -> serde_json::Deserializer<serde_json::de::SliceRead<'_>> {
     let mut json = serde_json::Deserializer::from_slice(text);
     json.disable_recursion_limit();
     json

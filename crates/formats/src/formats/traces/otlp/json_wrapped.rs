@@ -21,14 +21,21 @@ fn has_scopes(head: &[u8]) -> bool {
 }
 
 fn is_bare(head: &[u8]) -> bool {
-    matches!(first_name(head), b"resource" | b"scopeSpans" | b"instrumentationLibrarySpans" | b"schemaUrl")
+    matches!(
+        first_name(head),
+        b"resource" | b"scopeSpans" | b"scopeLogs" | b"instrumentationLibrarySpans" | b"schemaUrl"
+    )
 }
 
 /// Whether the first bytes of a file have one of these forms.
 pub(super) fn recognises(head: &[u8]) -> bool {
     match first_name(head) {
         b"batches" | b"trace" | b"result" | b"traces" | b"data" | b"metrics" => has_scopes(head),
-        _ => is_bare(head) && has_scopes(head) && memmem::find(head, b"\"resourceSpans\"").is_none(),
+        _ => {
+            let has = |name: &str| memmem::find(head, format!("\"{name}\"").as_bytes()).is_some();
+            let has_bare_logs = has("scopeLogs") && !has("resourceLogs");
+            is_bare(head) && (has_scopes(head) || has_bare_logs) && !has("resourceSpans")
+        }
     }
 }
 

@@ -10,6 +10,11 @@ pub(super) mod json_sink;
 mod json_wrapped;
 #[doc(hidden)]
 pub mod json_write;
+#[doc(hidden)]
+pub mod logs;
+mod logs_json;
+#[doc(hidden)]
+pub mod logs_request;
 pub(crate) mod proto;
 mod proto_direct;
 mod proto_write;

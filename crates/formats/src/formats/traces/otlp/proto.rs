@@ -5,10 +5,10 @@
 //! length prefix, and `segment.rs` the records of `causet collect`; this module handles varint prefixes.
 //!
 //! A protobuf message does not identify its type. A group without valid spans that is well-formed as logs or metrics is
-//! counted as logs or metrics.
+//! taken for logs or metrics.
 
 use super::frames::{self, Encoding};
-use super::{proto_direct, segment};
+use super::{logs, proto_direct, segment};
 use crate::formats::input::blocks::{BLOCK, Block, Blocks};
 use crate::formats::input::in_order;
 use crate::formats::{Format, Layout, Reading, Source, Writes};
@@ -319,15 +319,18 @@ pub(crate) fn scopes_field(group: &[u8]) -> u32 {
 
 /// One group: spans of a resource, or logs, or metrics.
 fn group(offset: u64, bytes: &[u8], into: &mut Reading) {
+    if logs::is_group(bytes) {
+        return logs::read_group(offset, bytes, into);
+    }
     let mark = into.spans.mark();
     let skipped = std::mem::take(&mut into.skipped);
     let before = into.spans.len();
     resource_spans(offset, bytes, into, &mut |_| true);
     let new = std::mem::replace(&mut into.skipped, skipped);
     if into.spans.len() == before && !new.is_empty() {
-        if let Ok(logs) = ResourceLogs::decode(bytes) {
-            into.ignored.logs += logs.scope_logs.iter().map(|scope| scope.log_records.len() as u64).sum::<u64>();
-            return into.spans.reset(&mark);
+        if ResourceLogs::decode(bytes).is_ok() {
+            into.spans.reset(&mark);
+            return logs::read_group(offset, bytes, into);
         }
         if let Ok(metrics) = ResourceMetrics::decode(bytes)
             && metrics.scope_metrics.iter().flat_map(|scope| &scope.metrics).all(|metric| !metric.name.is_empty())

@@ -1,4 +1,4 @@
-//! The segments of `causet collect`: OTLP protobuf messages in records with a format version and checksums.
+//! The segments of `causet collect`: OTLP protobuf messages, of spans or logs, in records with a format version and checksums.
 //!
 //! ```text
 //! record = magic (8) version (4) segment time (8) length (4) CRC-32C of the message (4) CRC-32C of these 28 bytes (4) message
@@ -43,6 +43,8 @@ pub enum FileKind {
     /// A segment that was set aside.
     Damaged,
     Parquet,
+    /// The records with logs of a segment that was converted to Parquet.
+    Logs,
 }
 
 /// The name of a file in a store. Others use such names, too: a name proves nothing.
@@ -58,7 +60,7 @@ impl StoreName {
     #[doc(hidden)]
     pub fn of(path: &Path) -> Option<Self> {
         let name = path.file_name()?.to_str()?;
-        [FileKind::Damaged, FileKind::Segment, FileKind::Parquet].into_iter().find_map(|kind| {
+        [FileKind::Damaged, FileKind::Logs, FileKind::Segment, FileKind::Parquet].into_iter().find_map(|kind| {
             let time = name.strip_prefix("traces-")?.strip_suffix(kind.suffix())?;
             let time = DateTime::strptime(TIME, time).ok()?.to_zoned(TimeZone::UTC).ok()?.timestamp().as_millisecond();
             Some(Self { time, kind }).filter(|parsed| parsed.file_name() == name)
@@ -84,6 +86,7 @@ impl FileKind {
             Self::Segment => ".otlp",
             Self::Damaged => "-damaged.otlp",
             Self::Parquet => ".parquet",
+            Self::Logs => "-logs.otlp",
         }
     }
 }

@@ -1,0 +1,342 @@
+//! Log records that name a span: they wait in bounded memory until all spans are read, and then become events of theirs.
+//!
+//! As in OpenTracing's span logs, the message is the name of the event. So whatever shows or quotes events also does so
+//! with logs, and every format that holds events holds them. A log never changes whether its span failed.
+
+use super::attributes::{Any, Rows};
+use super::spans::{Event, SpanId, SpanKind, SpanStore, StoredSpan};
+use super::strings::Sym;
+use crate::statistics::mixed;
+use causet_checkers::order::Sort;
+use foldhash::HashMap;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+/// The attribute of an event that was a log record: one of [`SEVERITIES`].
+const SEVERITY: &str = "log.severity";
+/// The attribute that is true if the record had an exception.
+const EXCEPTION: &str = "log.exception";
+/// OpenTelemetry's severities; each has four numbers, from 1.
+const SEVERITIES: [&str; 6] = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
+const INFO: u8 = 2;
+const ERROR: u8 = 4;
+/// Fewer bytes are not worth sorting.
+const MIN_UNSORTED_BYTES: usize = 8 << 20;
+
+/// What analyses use of a log record.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct SpanLog {
+    pub trace_id: u128,
+    pub span_id: SpanId,
+    /// In nanoseconds since the Unix epoch.
+    pub time: u64,
+    message: Box<str>,
+    /// Position in [`SEVERITIES`].
+    severity: u8,
+    has_exception: bool,
+    /// The number of inputs that had begun when it was read.
+    inputs: u32,
+    /// Other records of the span that were omitted.
+    omitted: u32,
+}
+
+impl SpanLog {
+    /// Bytes of a message that are kept.
+    const MAX_MESSAGE_BYTES: usize = 500;
+
+    /// A record with OTLP's `severity_number` and `severity_text`. The first line of its message is kept.
+    #[doc(hidden)]
+    pub fn new(ids: (u128, SpanId), time: u64, severity: (i32, &str), message: &str, has_exception: bool) -> Self {
+        let line = message.trim().lines().next().unwrap_or_default();
+        let message = match line.floor_char_boundary(Self::MAX_MESSAGE_BYTES) {
+            end if end < line.len() => format!("{}…", &line[..end]).into(),
+            // An event with this name would make its span fail.
+            _ if line == "exception" => "exception (logged)".into(),
+            _ => line.into(),
+        };
+        let severity = match severity {
+            (number @ 1..=24, _) => (number as u8 - 1) / 4,
+            (_, text) => severity_named(text).unwrap_or(if has_exception { ERROR } else { INFO }),
+        };
+        Self { trace_id: ids.0, span_id: ids.1, time, message, severity, has_exception, inputs: 0, omitted: 0 }
+    }
+
+    /// The approximate size in memory, in bytes.
+    #[doc(hidden)]
+    pub fn size(&self) -> usize {
+        size_of::<Self>() + self.message.len().next_multiple_of(16)
+    }
+
+    fn ids(&self) -> (u128, SpanId) {
+        (self.trace_id, self.span_id)
+    }
+
+    /// Instrumentation logs the exceptions of clients as warnings, although they say why a call failed.
+    fn importance(&self) -> Reverse<u8> {
+        Reverse(self.severity.max(if self.has_exception { ERROR } else { 0 }))
+    }
+
+    /// By span, and the most important first. Copies of a record have the same key.
+    fn key(&self) -> ((u128, SpanId), Reverse<u8>, u64, &str) {
+        (self.ids(), self.importance(), self.time, &self.message)
+    }
+}
+
+/// The severity of a level as logging libraries name it.
+fn severity_named(text: &str) -> Option<u8> {
+    let names: [&[&str]; 6] = [
+        &["TRACE", "FINER", "FINEST"],
+        &["DEBUG", "FINE"],
+        &["INFO", "NOTICE"],
+        &["WARN"],
+        &["ERR", "SEVERE"],
+        &["FATAL", "CRIT", "PANIC", "ALERT", "EMERG"],
+    ];
+    let text = text.to_ascii_uppercase();
+    names.iter().position(|names| names.iter().any(|name| text.starts_with(name))).map(|at| at as u8)
+}
+
+/// Numbers of log records that can't be joined, by reason.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct OmittedLogs {
+    /// Without a trace id, a span id or a message.
+    pub unrelated: u64,
+    pub malformed: u64,
+    pub duplicates: u64,
+    pub above_limits: u64,
+}
+
+/// Log records that wait for their spans. At most twice [`SpanLogs::MAX_BYTES`] are in memory.
+#[derive(Debug, Default)]
+#[doc(hidden)]
+pub struct SpanLogs {
+    records: Vec<SpanLog>,
+    bytes: usize,
+    /// The number and the bytes of the first records, which are sorted and within the limits.
+    settled: (usize, usize),
+    /// The number of records that were ever added.
+    added: u64,
+    pub omitted: OmittedLogs,
+    /// The first malformed record: the number of inputs that had begun, and its position with the reason.
+    pub first_malformed: Option<(usize, String)>,
+}
+
+/// The state of [`SpanLogs`], to remove what was added since.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LogsMark {
+    added: u64,
+    omitted: OmittedLogs,
+}
+
+impl SpanLogs {
+    /// Records that are kept for one span.
+    #[doc(hidden)]
+    pub const MAX_PER_SPAN: usize = 10;
+    /// Bytes that are kept of all records.
+    #[doc(hidden)]
+    pub const MAX_BYTES: usize = 32 << 20;
+
+    /// Adds a record that was read after this number of inputs had begun. Amortized O(log n).
+    #[doc(hidden)]
+    pub fn add(&mut self, record: SpanLog, inputs: usize) {
+        self.bytes += record.size();
+        self.added += 1;
+        self.records.push(SpanLog { inputs: record.inputs + inputs as u32, ..record });
+        if self.bytes > self.settled.1 + self.settled.1.max(MIN_UNSORTED_BYTES) {
+            self.settle();
+        }
+    }
+
+    /// The number of records that were read, whatever became of them.
+    #[doc(hidden)]
+    pub fn total(&self) -> u64 {
+        let OmittedLogs { unrelated, malformed, duplicates, above_limits } = self.omitted;
+        self.records.len() as u64 + unrelated + malformed + duplicates + above_limits
+    }
+
+    /// The records within the limits, by span.
+    #[doc(hidden)]
+    pub fn kept(&mut self) -> &[SpanLog] {
+        if self.records.len() > self.settled.0 {
+            self.settle();
+        }
+        &self.records
+    }
+
+    /// Forgets the records of some traces.
+    #[doc(hidden)]
+    pub fn retain_traces(&mut self, is_kept: impl Fn(u128) -> bool) {
+        self.kept();
+        self.records.retain(|record| is_kept(record.trace_id));
+        self.count_as_settled();
+    }
+
+    /// Adds the records of a later part of the same input, in their order, so that it does not matter how it was divided.
+    pub(super) fn append(&mut self, other: &Self, inputs: usize) {
+        other.records.iter().for_each(|record| self.add(record.clone(), inputs));
+        self.omitted.unrelated += other.omitted.unrelated;
+        self.omitted.malformed += other.omitted.malformed;
+        self.omitted.duplicates += other.omitted.duplicates;
+        self.omitted.above_limits += other.omitted.above_limits;
+        if let (None, Some((theirs, reason))) = (&self.first_malformed, &other.first_malformed) {
+            self.first_malformed = Some((inputs + theirs, reason.clone()));
+        }
+    }
+
+    pub(super) fn mark(&self) -> LogsMark {
+        LogsMark { added: self.added, omitted: self.omitted }
+    }
+
+    /// Records that were sorted since the mark stay; if they are read again, they are duplicates.
+    pub(super) fn reset(&mut self, mark: &LogsMark) {
+        let new = self.added.saturating_sub(mark.added) as usize;
+        let first = self.records.len().saturating_sub(new).max(self.settled.0);
+        self.bytes -= self.records.drain(first..).map(|record| record.size()).sum::<usize>();
+        self.added = mark.added;
+        (self.omitted.unrelated, self.omitted.malformed) = (mark.omitted.unrelated, mark.omitted.malformed);
+        self.first_malformed.take_if(|_| mark.omitted.malformed == 0);
+    }
+
+    /// Applies the limits. Above that of all records, the less severe ones go first, and those of a trace go together.
+    fn settle(&mut self) {
+        self.records.order_by(|a, b| a.key().cmp(&b.key()));
+        let before = self.records.len();
+        self.records.dedup_by(|copy, first| {
+            let is_copy = copy.key() == first.key();
+            first.omitted += if is_copy { copy.omitted } else { 0 };
+            is_copy
+        });
+        self.omitted.duplicates += (before - self.records.len()) as u64;
+        let spans = self.records.chunk_by(|a, b| a.ids() == b.ids());
+        let mut keep: Vec<bool> = spans.flat_map(|span| (0..span.len()).map(|at| at < Self::MAX_PER_SPAN)).collect();
+        let mut ranked: Vec<usize> = (0..keep.len()).filter(|at| keep[*at]).collect();
+        if ranked.iter().map(|at| self.records[*at].size()).sum::<usize>() > Self::MAX_BYTES {
+            ranked.order_by_number(|at| (self.records[*at].importance(), mixed(self.records[*at].trace_id as u64)));
+            let mut bytes = 0;
+            for at in ranked {
+                bytes += self.records[at].size();
+                keep[at] = bytes <= Self::MAX_BYTES;
+            }
+        }
+        // The first record of a span is its most important one, so it is the last to go.
+        let mut first = 0;
+        for (at, is_kept) in keep.iter().enumerate() {
+            if self.records[at].ids() != self.records[first].ids() {
+                first = at;
+            } else if !is_kept {
+                let omitted = self.records[at].omitted.saturating_add(1);
+                self.records[first].omitted = self.records[first].omitted.saturating_add(omitted);
+            }
+            self.omitted.above_limits += u64::from(!is_kept);
+        }
+        let mut keep = keep.into_iter();
+        self.records.retain(|_| keep.next() == Some(true));
+        self.count_as_settled();
+    }
+
+    fn count_as_settled(&mut self) {
+        self.bytes = self.records.iter().map(SpanLog::size).sum();
+        self.settled = (self.records.len(), self.bytes);
+    }
+}
+
+impl SpanStore {
+    /// Adds the records to the events of their spans; those above the limits count as dropped events. Returns the number
+    /// of joined records by the position of their input. O(spans + events + strings) if there is any record.
+    #[doc(hidden)]
+    pub fn join_logs(&mut self, logs: &mut SpanLogs) -> BTreeMap<usize, u64> {
+        let by_span = self.spans_of(logs.kept());
+        let mut joined = BTreeMap::new();
+        if by_span.is_empty() {
+            return joined;
+        }
+        let records = || by_span.values().copied().flatten();
+        let texts = [SEVERITY, EXCEPTION].into_iter().chain(SEVERITIES).chain(records().map(|record| &*record.message));
+        let symbols = self.strings.intern_all(&texts.collect::<Vec<_>>());
+        let (names, messages) = symbols.split_at(2 + SEVERITIES.len());
+        let (mut messages, mut attributes) = (messages.iter(), BTreeMap::<(u8, bool), Rows>::new());
+        let mut dropped: BTreeMap<u32, [u32; 3]> = self.spans.dropped.iter().copied().collect();
+        let (mut events, mut ends) = (Vec::with_capacity(self.events.len() + messages.len()), Vec::new());
+        for at in 0..self.len() {
+            let (first, mut logged) = (events.len(), Vec::new());
+            events.extend(self.span(at).events());
+            for (record, &name) in by_span.get(&at).copied().unwrap_or_default().iter().zip(&mut messages) {
+                *joined.entry(record.inputs.saturating_sub(1) as usize).or_default() += 1;
+                let time = within(self.span(at), record.time);
+                // `causet convert` has joined it before.
+                if events[first..].iter().any(|event| (event.time, event.name) == (time, name)) {
+                    continue;
+                }
+                let rows = *attributes.entry((record.severity, record.has_exception)).or_insert_with(|| {
+                    let pairs =
+                        [(names[0], Any::Str(names[2 + record.severity as usize])), (names[1], Any::Bool(true))];
+                    let pairs = pairs.into_iter().take(1 + usize::from(record.has_exception));
+                    self.attributes.push_rows(pairs.map(|(key, value)| (key, value.into())))
+                });
+                logged.push(Event { time, name, attributes: rows, dropped_attributes: 0 });
+                if record.omitted > 0 {
+                    let counts = dropped.entry(at as u32).or_default();
+                    counts[1] = counts[1].saturating_add(record.omitted);
+                }
+            }
+            // The span's own events keep their order, also if their times contradict it.
+            for event in logged {
+                let later = events[first..].iter().position(|other| other.time > event.time);
+                events.insert(later.map_or(events.len(), |later| first + later), event);
+            }
+            ends.push(events.len() as u32);
+        }
+        (self.events, self.spans.events_end, self.spans.dropped) = (events, ends, dropped.into_iter().collect());
+        joined
+    }
+
+    /// The records of each span, by its position. Of a client and a server that share an id, the server does the logging.
+    fn spans_of<'a>(&self, records: &'a [SpanLog]) -> BTreeMap<usize, &'a [SpanLog]> {
+        let spans = records.chunk_by(|a, b| a.ids() == b.ids());
+        let mut found: HashMap<_, _> = spans.clone().map(|span| (span[0].ids(), None)).collect();
+        for span in self.iter().take_while(|_| !records.is_empty()) {
+            if let Some(known) = found.get_mut(&(span.trace_id(), span.id()))
+                && (known.is_none() || span.kind() == SpanKind::Server)
+            {
+                *known = Some(span.index());
+            }
+        }
+        spans.filter_map(|span| Some((found[&span[0].ids()]?, span))).collect()
+    }
+}
+
+/// Loggers often have a coarser clock than tracers, which must not look like an event outside of its span.
+fn within(span: StoredSpan<'_>, time: u64) -> u64 {
+    if span.is_timed() { time.clamp(span.start(), span.end()) } else { time.max(span.start()) }
+}
+
+/// Tells the events of a store that were log records.
+pub(crate) struct LogKeys {
+    severity: Option<Sym>,
+    exception: Option<Sym>,
+}
+
+impl LogKeys {
+    pub(crate) fn new(store: &SpanStore) -> Self {
+        Self { severity: store.key(SEVERITY), exception: store.key(EXCEPTION) }
+    }
+
+    /// The severity of an event, if it was a log record.
+    pub(crate) fn severity<'a>(&self, store: &'a SpanStore, event: Event) -> Option<&'a str> {
+        let Any::Str(name) = store.attributes().find(event.attributes, self.severity?)? else { return None };
+        Some(store.text(name))
+    }
+
+    /// The message of the last exception that a span logged, or else of its last error.
+    pub(crate) fn error<'a>(&self, span: StoredSpan<'a>) -> Option<&'a str> {
+        let store = span.store();
+        let rank = |event: Event| {
+            let is_error = SEVERITIES[ERROR as usize..].contains(&self.severity(store, event)?);
+            let has_exception = self.exception.and_then(|key| store.attributes().find(event.attributes, key)).is_some();
+            (is_error || has_exception).then_some(((has_exception, is_error), event.name))
+        };
+        span.events().filter_map(rank).max_by_key(|(rank, _)| *rank).map(|(_, name)| store.text(name))
+    }
+}

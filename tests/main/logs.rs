@@ -1,0 +1,183 @@
+//! OTLP log records become events of their spans, in bounded memory, and reports quote them.
+
+use causet::pipeline::{Context, Data, Inputs, read};
+use causet::store::{SpanLog, SpanLogs};
+use opentelemetry_proto::tonic::common::v1::{AnyValue, any_value};
+use opentelemetry_proto::tonic::logs::v1::{LogRecord, LogsData, ResourceLogs, ScopeLogs};
+use prost::Message;
+use serde_json::{Value, json};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+const START: u64 = 1_700_000_000_000_000_000;
+const MS: u64 = 1_000_000;
+
+fn folder(name: &str, files: &[(&str, &[u8])]) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("logs").join(name);
+    let _ = std::fs::remove_dir_all(&folder);
+    std::fs::create_dir_all(&folder).unwrap();
+    files.iter().for_each(|(name, content)| std::fs::write(folder.join(name), content).unwrap());
+    folder
+}
+
+fn text(key: &str, value: &str) -> Value {
+    json!({"key": key, "value": {"stringValue": value}})
+}
+
+/// Trace 1: span 1 on one node, and its child 2 on another, which fails. Both take 100 ms.
+fn spans() -> String {
+    let group = |id: u64, node: &str| {
+        let span = json!({
+            "traceId": format!("{:032x}", 1), "spanId": format!("{id:016x}"), "parentSpanId": format!("{:016x}", id - 1),
+            "name": "append", "startTimeUnixNano": START, "endTimeUnixNano": START + 100 * MS, "status": {"code": 2 * (id - 1)},
+        });
+        let attributes = [text("service.name", "raft"), text("service.instance.id", node)];
+        json!({"resource": {"attributes": attributes}, "scopeSpans": [{"spans": [span]}]})
+    };
+    format!("{}\n", json!({"resourceSpans": [group(1, "n1"), group(2, "n2")]}))
+}
+
+fn record(span: u64, ms: u64, severity: i32, body: &str) -> Value {
+    json!({
+        "traceId": format!("{:032x}", 1), "spanId": format!("{span:016x}"), "timeUnixNano": (START + ms * MS).to_string(),
+        "severityNumber": severity, "body": {"stringValue": body},
+    })
+}
+
+fn with(mut record: Value, fields: &Value) -> Value {
+    record.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+    record
+}
+
+fn document(records: &[Value]) -> String {
+    format!("{}\n", json!({"resourceLogs": [{"scopeLogs": [{"logRecords": records}]}]}))
+}
+
+/// A `LogsData` with a record for each trace id and span id, severity and message.
+pub(crate) fn protobuf(records: &[((u128, u64), i32, &str)]) -> Vec<u8> {
+    let record = |&((trace, span), severity_number, body): &((u128, u64), i32, &str)| LogRecord {
+        time_unix_nano: START + MS,
+        trace_id: trace.to_be_bytes().to_vec(),
+        span_id: span.to_be_bytes().to_vec(),
+        severity_number,
+        body: Some(AnyValue { value: Some(any_value::Value::StringValue(body.to_owned())) }),
+        ..LogRecord::default()
+    };
+    let scope = ScopeLogs { log_records: records.iter().map(record).collect(), ..ScopeLogs::default() };
+    LogsData { resource_logs: vec![ResourceLogs { scope_logs: vec![scope], ..ResourceLogs::default() }] }
+        .encode_to_vec()
+}
+
+pub(crate) fn load(folder: &Path) -> Data {
+    let data = read(&Inputs::new([folder.to_str().unwrap()]), &Context::default());
+    assert!(data.errors.is_empty() && data.inputs.iter().all(|input| input.skipped.is_empty()), "{:?}", data.inputs);
+    data
+}
+
+/// The names of the events of a span.
+pub(crate) fn events(data: &Data, id: u64) -> Vec<&str> {
+    let span = data.spans.iter().find(|span| span.id() == id).unwrap();
+    span.events().map(|event| data.spans.text(event.name)).collect()
+}
+
+/// Standard output and standard error.
+fn causet(folder: &Path, arguments: &[&str]) -> (String, String) {
+    let output = Command::new(env!("CARGO_BIN_EXE_causet")).args(arguments).current_dir(folder).output().unwrap();
+    let [out, notes] = [output.stdout, output.stderr].map(|text| String::from_utf8(text).unwrap());
+    assert!(output.status.success(), "{out}{notes}");
+    (out, notes)
+}
+
+#[test]
+fn records_find_their_spans_in_any_file_and_encoding() {
+    let records = [record(2, 1, 17, "disk full")];
+    let (spans, line, message) = (spans(), document(&records), protobuf(&[((1, 2), 17, "disk full")]));
+    let pretty = serde_json::to_string_pretty(&serde_json::from_str::<Value>(&line).unwrap()).unwrap();
+    let framed = [&(message.len() as u32).to_be_bytes()[..], &message].concat().repeat(2);
+    let bare = json!({"resource": {}, "scopeLogs": [{"logRecords": records}]}).to_string();
+    let snake = line.replace("resourceLogs", "resource_logs").replace("scopeLogs", "scope_logs");
+    let forms = [line.as_bytes(), pretty.as_bytes(), &message, &framed, bare.as_bytes(), snake.as_bytes()];
+    for (form, logs) in forms.into_iter().enumerate() {
+        for name in ["a-before", "z-after"] {
+            let data = load(&folder("forms", &[("spans", spans.as_bytes()), (name, logs)]));
+            assert_eq!((events(&data, 1), events(&data, 2)), (vec![], vec!["disk full"]), "form {form}");
+        }
+    }
+    for both in [format!("{line}{spans}"), format!("{spans}{line}")] {
+        let data = load(&folder("forms", &[("both", both.as_bytes())]));
+        assert_eq!((events(&data, 2), data.inputs[0].ignored.logs), (vec!["disk full"], 0));
+    }
+}
+
+#[test]
+fn the_reason_of_a_failure_is_its_logged_exception_or_error() {
+    let exception = json!({"attributes": [text("exception.type", "Timeout"), text("exception.message", "no quorum")]});
+    let structured = json!({"body": {"kvlistValue": {"values": [text("user", "7"), text("msg", "refused")]}}});
+    let cases = [
+        (vec![record(2, 1, 17, "first"), record(2, 2, 17, "last\n  at line 3"), record(2, 3, 9, "done")], "last"),
+        (vec![record(2, 1, 13, "deprecated")], ""),
+        (vec![with(record(2, 1, 13, ""), &exception), record(2, 2, 17, "gave up")], "Timeout: no quorum"),
+        (vec![with(record(2, 1, 17, "can't commit"), &exception)], "can't commit: Timeout: no quorum"),
+        (vec![with(record(2, 1, 0, "by name"), &json!({"severityText": "severe"}))], "by name"),
+        (vec![with(record(2, 1, 0, "enum"), &json!({"severityNumber": "SEVERITY_NUMBER_FATAL"}))], "enum"),
+        (vec![with(record(2, 1, 17, ""), &structured)], "refused"),
+    ];
+    for (mut records, expected) in cases {
+        // A span that has handled its error has not failed.
+        records.extend([with(record(1, 1, 17, ""), &exception), record(1, 500, 21, "exception")]);
+        let folder = folder("reasons", &[("all", (spans() + &document(&records)).as_bytes())]);
+        let (report, _) =
+            causet(&folder, &["analyze", "all", "--trace-id", &format!("{:032x}", 1), "--report", "json"]);
+        let report: Value = serde_json::from_str(&report).unwrap();
+        let rows = &report["trace"]["spans"];
+        assert_eq!((&rows[0]["error"], &rows[1]["message"]), (&json!(false), &json!(expected)));
+        assert!(!report.to_string().contains("event-outside-span"), "{report}");
+    }
+}
+
+#[test]
+fn a_waterfall_quotes_logs_and_names_nodes() {
+    let records = [record(1, 5, 13, "follower lags"), record(2, 7, 9, "syncing"), record(2, 90, 17, "disk full")];
+    let folder = folder("waterfall", &[("all", (spans() + &document(&records)).as_bytes())]);
+    let (out, notes) = causet(&folder, &["analyze", "all", "--trace-id", &format!("{:032x}", 1)]);
+    let parts =
+        ["raft/n1 append", "WARN at 5.00 ms: follower lags", "raft/n2 append ✗", "events: syncing at 7.00 ms\n"];
+    assert!(parts.iter().all(|part| out.contains(part)) && notes.is_empty(), "{out}{notes}");
+    assert!(out.contains("     disk full\n") && !out.contains("ERROR at"), "{out}");
+}
+
+#[test]
+fn every_record_is_joined_or_counted() {
+    let mut records: Vec<Value> = (0..100).map(|at| record(2, at, 5, &format!("step {at}"))).collect();
+    records.extend([record(2, 99, 17, "disk full"), record(2, 0, 5, "step 0"), record(9, 0, 17, "elsewhere")]);
+    records.push(json!({"body": {"stringValue": "started"}}));
+    let malformed = [with(record(1, 0, 9, "x"), &json!({"spanId": 5})), record(1, 0, 9, "kept")];
+    let logs = document(&records) + &document(&malformed);
+    let folder = folder("counted", &[("spans", spans().as_bytes()), ("logs", logs.as_bytes())]);
+    let data = load(&folder);
+    let expected: Vec<String> = (0..9).map(|at| format!("step {at}")).chain(["disk full".to_owned()]).collect();
+    assert_eq!(events(&data, 2), expected);
+    assert_eq!((events(&data, 1), data.spans.span(1).dropped()), (vec!["kept"], [0, 91, 0]));
+    assert_eq!(data.inputs[0].ignored.logs, 106 - 11);
+    let (_, notes) = causet(&folder, &["convert", "spans", "logs", "--to", "parquet=joined"]);
+    let said = "11 of 106 log records joined to spans; omitted: 1 without a span id or a message, 1 whose span is not in the \
+                data, 1 repeated, 91 above the limits";
+    assert!(notes.contains(said) && notes.contains("1 malformed (the first: logs, line 2, "), "{notes}");
+    // Joining them again changes nothing.
+    std::fs::remove_file(folder.join("spans")).unwrap();
+    let again = load(&folder);
+    assert_eq!((events(&again, 2), again.spans.span(1).dropped()), (events(&data, 2), [0, 91, 0]));
+}
+
+#[test]
+fn above_the_limit_of_memory_errors_are_kept() {
+    let (mut logs, message) = (SpanLogs::default(), "x".repeat(480));
+    for at in 1..=70_000 {
+        logs.add(SpanLog::new((at.into(), 1), at, (if at % 100 == 0 { 17 } else { 9 }, ""), &message, false), 0);
+    }
+    let kept = logs.kept();
+    let bytes: usize = kept.iter().map(SpanLog::size).sum();
+    assert!((SpanLogs::MAX_BYTES - 1000..=SpanLogs::MAX_BYTES).contains(&bytes), "{bytes}");
+    assert_eq!(kept.iter().filter(|record| record.time % 100 == 0).count(), 700);
+    assert_eq!(logs.total(), 70_000);
+}
