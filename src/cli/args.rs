@@ -3,7 +3,7 @@
 use super::commands;
 use super::ids::Ids;
 use crate::config::{self, Loaded};
-use crate::formats::input::IgnoreRules;
+use crate::formats::input::{IgnoreRules, is_backend};
 use crate::formats::{Format, InputLimits, KeyMode};
 use crate::outcome::{InputError, Severity};
 use crate::pipeline::{self, Filter, Moment, Plan, TracePrefix};
@@ -143,7 +143,7 @@ pub(super) enum Color {
 /// Options of verbs that read inputs.
 #[derive(Clone, Debug, Args)]
 pub(super) struct Inputs {
-    /// Files, folders, archives, globs, or - for standard input; they may be compressed
+    /// Files, folders, archives, globs, - for standard input, or backends: jaeger+URL, tempo+URL, zipkin+URL
     #[arg(required = true, value_name = "INPUT")]
     pub inputs: Vec<String>,
     /// Format of the inputs [default: recognized by content; see `causet list formats`]
@@ -193,7 +193,7 @@ impl Inputs {
 #[derive(Clone, Debug, Args)]
 pub(super) struct Period {
     /// Only traces that start at this time or later: 2026-01-31, 2026-01-31T12:00:00Z, nanoseconds since 1970, or relative
-    /// to the latest span in the data: -90s, -1h, -2d
+    /// to the latest span in the data (for a backend: to now): -90s, -1h, -2d
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     pub since: Option<Moment>,
     /// Only traces that start before this time
@@ -260,6 +260,15 @@ impl Configuration {
         config::find(&folder).map(|path| config::load(&path)).transpose()
     }
 
+    /// The context in which inputs are read with `[history]` and `[spans]`. A mistake in a file that nobody named is a warning.
+    pub(super) fn reading(&self, context: &pipeline::Context) -> Result<pipeline::Context, String> {
+        let loaded = match self.load() {
+            Err(error) if self.config.is_some() => return Err(error.to_string()),
+            loaded => loaded.inspect_err(|error| context.warn(&error.to_string())).ok().flatten().unwrap_or_default(),
+        };
+        Ok(context.clone().with_reading(|reading| loaded.set_mappings(reading)))
+    }
+
     /// The configuration, which must exist.
     pub(super) fn plan(&self) -> Result<Plan, Vec<InputError>> {
         let none = || {
@@ -268,6 +277,29 @@ impl Configuration {
             vec![InputError { path: config::FILE_NAME.to_owned(), position: None, message }]
         };
         Plan::new(self.load().map_err(|error| vec![error])?.ok_or_else(none)?)
+    }
+}
+
+/// The window of backends, for verbs that have no filters.
+#[derive(Clone, Debug, Default, Args)]
+#[command(next_help_heading = "Backends")]
+pub(super) struct BackendWindow {
+    /// Read the traces that start at this time or later, such as 2026-01-31T12:00:00Z or -10m [default: an hour before --until]
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    since: Option<Moment>,
+    /// Read the traces that start before this time [default: now]
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    until: Option<Moment>,
+}
+
+impl BackendWindow {
+    /// The context in which the backends among some inputs are read.
+    pub(super) fn searching(&self, context: pipeline::Context, inputs: &[String]) -> Result<pipeline::Context, String> {
+        let mut filter = pipeline::Filter { since: self.since, until: self.until, ..pipeline::Filter::default() };
+        if !filter.is_empty() && !inputs.iter().any(|input| is_backend(input)) {
+            return Err("--since and --until are the window of a backend, but no input is one".to_owned());
+        }
+        Ok(context.searching(&mut filter, inputs))
     }
 }
 

@@ -37,6 +37,9 @@ fn replacements(argument: &str) -> Vec<(String, String)> {
         }
         let parameters = url.split(['?', '&']).skip(1).filter_map(|parameter| parameter.split_once("password="));
         secrets.extend(parameters.map(|(_, password)| ("password=", password, "")));
+        // A backend refuses it, but other messages repeat the command line.
+        let tokens = url.split(['?', '&']).skip(1).filter_map(|parameter| parameter.strip_prefix("token="));
+        secrets.extend(tokens.map(|token| ("token=", token, "")));
     }
     // In a connection string of libpq, a value has quotes or ends at a space.
     for (at, keyword) in argument.match_indices("password").filter(|(at, _)| !argument[..*at].contains("://")) {

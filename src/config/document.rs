@@ -1,19 +1,20 @@
 //! What happens to the document before it is deserialized as a [`Config`].
 //!
 //! `Config` and [`Check`](super::Check) can't get another field without breaking programs that construct them, so later keys
-//! are taken out first: `[history]`, and [`LaterCheckKeys`]. Words are put in lower case.
+//! are taken out first: `[history]`, `[spans]`, and [`LaterCheckKeys`]. Words are put in lower case.
 
 use super::Config;
 use crate::external::ModelProgram;
-use crate::formats::HistoryMapping;
+use crate::formats::{HistoryMapping, SpanMapping};
 use crate::units::Duration;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue, Deserializer, Error, ValueDeserializer};
 
 /// The later keys of the file and of a check, each after a key that only that table has.
-pub(super) const LATER_KEYS: [(&str, &str); 5] = [
+pub(super) const LATER_KEYS: [(&str, &str); 6] = [
     ("extract", "history"),
+    ("extract", "spans"),
     ("property", "at-least"),
     ("property", "merge"),
     ("property", "model-command"),
@@ -21,7 +22,8 @@ pub(super) const LATER_KEYS: [(&str, &str); 5] = [
 ];
 
 /// The keys whose values are words of a fixed list, by their section.
-const WORDS: [(&str, &[&str]); 6] = [
+const WORDS: [(&str, &[&str]); 7] = [
+    ("spans", &["time-unit", "duration-unit"]),
     ("traces", &["incomplete"]),
     ("check", &["model", "property", "at-least", "key", "shrink", "fail-on"]),
     ("analyze", &["fail-on", "severity"]),
@@ -33,6 +35,7 @@ const WORDS: [(&str, &[&str]); 6] = [
 pub(super) struct Document {
     pub(super) config: Config,
     pub(super) history: HistoryMapping,
+    pub(super) spans: SpanMapping,
     /// By check.
     pub(super) later: Vec<LaterCheckKeys>,
 }
@@ -56,6 +59,7 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
         document.get_mut().get_mut(section).into_iter().for_each(|section| lower(section.get_mut(), keys, false));
     }
     let history = document.get_mut().remove("history").map(value).transpose()?.unwrap_or_default();
+    let spans = document.get_mut().remove("spans").map(value).transpose()?.unwrap_or_default();
     let later = |check: &mut DeValue<'_>| -> Result<LaterCheckKeys, Error> {
         let DeValue::Table(check) = check else { return Ok(LaterCheckKeys::default()) };
         Ok(LaterCheckKeys {
@@ -82,7 +86,7 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
         }
         check.property.push(level);
     }
-    Ok(Document { config, history, later })
+    Ok(Document { config, history, spans, later })
 }
 
 fn value<'t, T: Deserialize<'t>>(value: Spanned<DeValue<'t>>) -> Result<T, Error> {

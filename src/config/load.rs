@@ -3,7 +3,7 @@
 use super::Config;
 use super::document::{self, Document, LATER_KEYS, LaterCheckKeys};
 use crate::external::ModelProgram;
-use crate::formats::{HistoryMapping, Source};
+use crate::formats::{HistoryMapping, ReadOptions, Source, SpanMapping};
 use crate::outcome::InputError;
 use std::io::Read;
 use std::ops::Range;
@@ -23,6 +23,8 @@ pub struct Loaded {
     pub config: Config,
     /// `[history]`.
     pub history: HistoryMapping,
+    /// `[spans]`.
+    pub spans: SpanMapping,
     /// By check.
     pub(crate) later: Vec<LaterCheckKeys>,
 }
@@ -58,7 +60,7 @@ pub fn parse(path: &Path, text: String) -> Result<Loaded, InputError> {
     let text = if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text };
     let loaded = Loaded { path: path.to_owned(), text, ..Loaded::default() };
     match document::parse(&loaded.text) {
-        Ok(Document { config, history, later }) => Ok(Loaded { config, history, later, ..loaded }),
+        Ok(Document { config, history, spans, later }) => Ok(Loaded { config, history, spans, later, ..loaded }),
         Err(error) => {
             let span = error.span().unwrap_or(0..0);
             let at = loaded.text.get(span.start..).unwrap_or_default();
@@ -124,6 +126,12 @@ fn explain(message: &str, at: &str) -> String {
 }
 
 impl Loaded {
+    /// Makes inputs be read with `[history]` and `[spans]`.
+    pub(crate) fn set_mappings(&self, reading: &mut ReadOptions) {
+        reading.mapping = self.history.clone();
+        reading.spans = self.spans.clone();
+    }
+
     /// Whether the inputs of the `[[check]]` with this index are one history.
     pub fn merges(&self, check: usize) -> bool {
         self.later.get(check).is_some_and(|later| later.merge == Some(true))

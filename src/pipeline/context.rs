@@ -5,6 +5,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "limits need a clock and a thread that watches it")]
 
+use super::filter::Filter;
 use super::memory::resident;
 use crate::formats::ReadOptions;
 use crate::outcome::{Exhibits, Unknown};
@@ -69,6 +70,8 @@ pub struct Context {
     progress: Arc<dyn Progress>,
     now: fn() -> Duration,
     reading: Arc<ReadOptions>,
+    /// What backends are asked for, and the time that its relative times count from.
+    search: Arc<(Filter, Option<u64>)>,
     /// Collects what the `html` page shows, if there will be one.
     exhibits: Option<Arc<Mutex<Exhibits>>>,
     /// The watching thread exits when the last clone is dropped.
@@ -78,8 +81,8 @@ pub struct Context {
 impl Default for Context {
     fn default() -> Self {
         let now = || SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-        let (limits, reading, watched) = Default::default();
-        Self { limits, stop: Stop::new(), progress: Arc::new(Silent), now, reading, exhibits: None, watched }
+        let (limits, reading, search, watched) = Default::default();
+        Self { limits, stop: Stop::new(), progress: Arc::new(Silent), now, reading, search, exhibits: None, watched }
     }
 }
 
@@ -106,6 +109,28 @@ impl Context {
     pub fn with_reading(mut self, change: impl FnOnce(&mut ReadOptions)) -> Self {
         change(Arc::make_mut(&mut self.reading));
         self
+    }
+
+    /// The same context, in which backends among the inputs are asked for the traces that a filter selects. Relative times count
+    /// from now; if one of the `paths` is a backend, the filter is changed so that they do so when it is applied.
+    #[must_use]
+    pub fn searching(self, filter: &mut Filter, paths: &[String]) -> Self {
+        let now = self.search_time();
+        let search = Arc::new((filter.clone(), Some(now)));
+        if paths.iter().any(|path| crate::formats::input::is_backend(path)) {
+            filter.count_from(now);
+        }
+        Self { search, ..self }
+    }
+
+    #[cfg(feature = "backends")]
+    pub(super) fn search(&self) -> &Filter {
+        &self.search.0
+    }
+
+    /// The same time for all backends of a run, in nanoseconds since 1970.
+    pub(super) fn search_time(&self) -> u64 {
+        self.search.1.unwrap_or_else(|| self.now().as_nanos() as u64)
     }
 
     /// The same context, in which checks and analyses keep the histories and traces that the `html` page shows.

@@ -46,6 +46,13 @@ impl FromStr for TracePrefix {
     }
 }
 
+#[cfg(feature = "backends")]
+impl TracePrefix {
+    pub(super) fn digits(&self) -> &str {
+        &self.0
+    }
+}
+
 /// A time: absolute, or relative to the start of the latest span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Moment {
@@ -53,6 +60,16 @@ pub enum Moment {
     At(u64),
     /// Nanoseconds before the start of the latest span.
     Before(u64),
+}
+
+impl Moment {
+    /// Nanoseconds since 1970, if a relative time counts from this one.
+    pub(super) fn counted_from(self, latest: u64) -> u64 {
+        match self {
+            Self::At(time) => time,
+            Self::Before(back) => latest.saturating_sub(back),
+        }
+    }
 }
 
 impl FromStr for Moment {
@@ -93,6 +110,14 @@ impl Filter {
         self.trace.is_some() || !self.services.is_empty() || !self.operations.is_empty()
     }
 
+    /// Makes the relative times absolute.
+    pub(super) fn count_from(&mut self, now: u64) {
+        let reference = self.reference.iter_mut().flat_map(|(from, to)| [from, to]);
+        for moment in self.since.iter_mut().chain(&mut self.until).chain(reference) {
+            *moment = Moment::At(moment.counted_from(now));
+        }
+    }
+
     /// Whether everything is selected.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
@@ -117,10 +142,7 @@ impl Filter {
     /// If a time range is empty, several traces match the id, or no span has the given service or name.
     pub(super) fn select(&self, store: &SpanStore) -> Result<Selection, String> {
         let latest = store.iter().map(StoredSpan::start).max().unwrap_or_default();
-        let resolve = |moment: Moment| match moment {
-            Moment::At(time) => time,
-            Moment::Before(back) => latest.saturating_sub(back),
-        };
+        let resolve = |moment: Moment| moment.counted_from(latest);
         let (since, until) = (self.since.map(resolve), self.until.map(resolve));
         let window = self.reference.map(|(from, to)| (resolve(from), resolve(to)));
         let is_empty = |from: Option<u64>, to: Option<u64>| from.zip(to).is_some_and(|(from, to)| from >= to);

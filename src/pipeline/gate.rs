@@ -26,6 +26,13 @@ const AMONG_TRACES: &str =
     "a history among the inputs of [traces] is not checked; name it in the inputs of a [[check]]";
 
 impl Plan {
+    /// The inputs of all sections, as they are written.
+    pub(crate) fn inputs(&self) -> Vec<String> {
+        let config = &self.loaded.config;
+        let of_checks = config.checks.iter().flat_map(|check| &check.inputs);
+        config.traces.inputs.iter().chain(of_checks).map(|input| input.as_ref().clone()).collect()
+    }
+
     /// Runs the plan. If `inputs` has paths, they replace the inputs of the configuration; of its other fields, only
     /// `strict` and `ignore` are used.
     pub fn run(&self, inputs: &Inputs, context: &Context) -> FullReport {
@@ -38,7 +45,7 @@ fn gate(plan: &Plan, inputs: &Inputs, context: &Context) -> FullReport {
     let mut report = FullReport::from(Report { fail_on: plan.fail_on, ..Report::new("gate") });
     report.gate = Some(Gate { config, ..Gate::default() });
     let inputs = &Inputs { ignore: plan.ignore.and(&inputs.ignore), ..inputs.clone() };
-    let context = &context.clone().with_reading(|reading| reading.mapping = plan.loaded.history.clone());
+    let context = &context.clone().with_reading(|reading| plan.loaded.set_mappings(reading));
     let mut run = Run { plan, inputs, context, report, checked: BTreeSet::new() };
     run.warn_of_weak_checks();
     let data = if inputs.paths.is_empty() { run.configured() } else { run.given() };
@@ -101,7 +108,7 @@ impl Run<'_> {
             let go_on = || self.context.stopped().is_none();
             let (found, errors) = input::expand(std::slice::from_ref(&name), &self.inputs.ignore, &go_on);
             let exists = |place: &InputPlace| match place {
-                InputPlace::File { path, .. } => path.exists() || path.is_symlink(),
+                InputPlace::File { path, .. } => path.exists() || path.is_symlink() || place.backend().is_some(),
                 InputPlace::Stdin | InputPlace::Memory { .. } | InputPlace::Ignored { .. } => true,
             };
             if found.is_empty() || !found.iter().all(exists) {
@@ -177,6 +184,7 @@ impl Run<'_> {
         for input in &config.traces.inputs {
             let path = beside(plan.loaded.folder(), input.as_ref());
             if data.inputs.iter().any(|input| input.path == path && input.state == InputState::Read && input.bytes == 0)
+                && !input::is_backend(&path)
             {
                 self.gap(Answer::Empty, path, "the file is empty".to_owned());
             }

@@ -10,6 +10,8 @@
 //! warnings.
 
 mod analyze;
+#[cfg(feature = "backends")]
+mod backend;
 mod baseline;
 mod check;
 mod check_results;

@@ -319,6 +319,14 @@ fn read_baseline(loaded: &Loaded) -> Result<Option<KnownIssues>, InputError> {
 /// The path of a configured input, relative to the working folder. For a glob, special characters in the folder's name
 /// are escaped.
 pub(super) fn beside(folder: &Path, input: &str) -> String {
+    if crate::formats::input::is_backend(input) {
+        let prefix = folder.join("").display().to_string().replace('%', "%25").replace('&', "%26").replace('#', "%23");
+        let parameter = |part: &str| match part.split_once("-file=") {
+            Some((name, path)) if Path::new(path).is_relative() => format!("{name}-file={prefix}{path}"),
+            _ => part.to_owned(),
+        };
+        return input.split_inclusive(['?', '&']).map(parameter).collect();
+    }
     if folder.as_os_str().is_empty() || Path::new(input).is_absolute() || input == "-" {
         return input.to_owned();
     }

@@ -1,5 +1,7 @@
 //! Reads paths: returns spans, histories, and an account of each input.
 
+#[cfg(feature = "backends")]
+use super::backend::load as load_backend;
 use super::context::{Context, Done};
 use super::workload::Origin;
 use crate::formats::input::jepsen_run::JepsenRun;
@@ -135,7 +137,11 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
     for (at, place) in places.iter().enumerate() {
         let cut = Arc::new(AtomicBool::new(false));
         let (watch, rest) = (watch(place, cut.clone(), context.clone()), input::continuation(&places[at + 1..]));
-        let (loaded, errors) = input::load_all(place, &rest, &mut stream, &loading, &mut reading, watch);
+        let (loaded, errors) = match place.backend().map(|url| load_backend(url, context, &mut reading)) {
+            Some(Ok(loaded)) => (vec![loaded], Vec::new()),
+            Some(Err(error)) => (Vec::new(), Vec::from_iter(context.stopped().is_none().then_some(error))),
+            None => input::load_all(place, &rest, &mut stream, &loading, &mut reading, watch),
+        };
         // If a limit ended the reading, the incomplete end of the input is not damage, and its format may be unknown.
         let cut = cut.load(Ordering::Relaxed);
         data.errors.extend(errors.into_iter().filter(|_| !cut));
@@ -166,8 +172,8 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
         if let Some(account) = data.inputs.iter_mut().find(|account| account.path == *name) {
             account.ignored.duplicates += count;
         }
-        context.note(&format!("{name}: {count} spans are duplicates of earlier ones and count once"));
     }
+    note_duplicates(&data.inputs, context);
     data.spans = spans;
     if !context.reading().omits_logs {
         data.join_logs(logs, context);
@@ -178,6 +184,25 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
         data.order_by_time();
     }
     data
+}
+
+#[cfg(not(feature = "backends"))]
+fn load_backend(url: &str, _: &Context, _: &mut Reading) -> Result<Loaded, InputError> {
+    let message = "this build of causet reads no backends; it needs the cargo feature `backends`".to_owned();
+    // The rest may have a password.
+    Err(InputError { path: url.split(':').next().unwrap_or_default().to_owned(), position: None, message })
+}
+
+/// One note for all inputs: traces that were saved for each service overlap in many files.
+fn note_duplicates(inputs: &[InputAccount], context: &Context) {
+    let repeating: Vec<&InputAccount> = inputs.iter().filter(|input| input.ignored.duplicates > 0).collect();
+    let count: u64 = repeating.iter().map(|input| input.ignored.duplicates).sum();
+    let place = match repeating[..] {
+        [] => return,
+        [only] => only.path.clone(),
+        _ => format!("{} inputs", repeating.len()),
+    };
+    context.note(&format!("{place}: {count} spans are duplicates of earlier ones and count once"));
 }
 
 fn origin(place: &InputPlace) -> Option<Origin> {

@@ -180,6 +180,9 @@ pub(super) fn files_with_traces(places: &[InputPlace]) -> impl Iterator<Item = S
 }
 
 fn has_traces(path: &Path) -> bool {
+    if path.to_str().is_some_and(input::is_backend) {
+        return true;
+    }
     let head =
         path.is_file().then(|| Source::open(path).and_then(|mut source| source.peek(formats::HEAD)).ok()).flatten();
     head.and_then(|head| formats::recognise(&head)).is_some_and(formats::Format::has_traces)

@@ -62,6 +62,11 @@ fn recordings_of_databases() {
 }
 
 #[test]
+fn exports_of_stores() {
+    run("sources");
+}
+
+#[test]
 fn everyday_use() {
     run("everyday");
 }

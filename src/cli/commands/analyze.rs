@@ -11,6 +11,7 @@ use crate::store::SpanStore;
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
   causet analyze traces.jsonl.zst
+  causet analyze jaeger+http://localhost:16686 --since -1h
   cat traces.jsonl | causet analyze -
   causet analyze traces.jsonl --trace-id 5b8efff798038103d269b633813fc60c
   causet analyze traces.jsonl --service checkout --since -1h
@@ -42,7 +43,7 @@ pub(in crate::cli) struct Arguments {
 impl Arguments {
     pub(super) fn options(&self) -> Result<AnalyzeOptions, String> {
         let mut options = AnalyzeOptions { fail_on: self.fail_on, search: true, ..AnalyzeOptions::default() };
-        // Of the configuration, only the names of a consensus system are used.
+        // Of the configuration, only [spans] and the names of a consensus system are used.
         if let Some(loaded) = self.configuration.load().map_err(|error| error.to_string())? {
             pipeline::consensus_names(&loaded, &mut options.thresholds);
         }
@@ -58,9 +59,13 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     let mut options = args.options()?;
     limits::report("analyze", &args.reporting, global, |context, known| {
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
+        let mut of_reference = options.filter.clone();
+        let context = &args.configuration.reading(context)?.searching(&mut options.filter, &inputs.paths);
         let mut data = pipeline::read(&inputs, context);
         if !args.reference.is_empty() {
             let paths = args.reference.clone();
+            of_reference.trace = None;
+            let context = &context.clone().searching(&mut of_reference, &paths);
             options.compare_with(&reference(&Inputs { paths, ..inputs }, context, &mut data)?, |_| true);
         }
         known.keep(data.report("analyze"));
@@ -91,14 +96,23 @@ fn next(args: &Arguments, report: &Report) -> Vec<String> {
     let mut read: Vec<String> = inputs.iter().map(|input| quoted(input)).collect();
     read.extend(args.inputs.input_format.iter().map(|format| format!("--input-format {}", quoted(format))));
     read.extend(args.inputs.log_regex.iter().map(|regex| format!("--log-regex {}", quoted(regex.as_str()))));
+    // These commands would read another window of a backend.
+    let has_backend = inputs.iter().any(|input| crate::formats::input::is_backend(input));
+    let window = report
+        .filtered
+        .iter()
+        .flat_map(|filtered| &filtered.asked)
+        .filter(|asked| ["since", "until"].contains(&&*asked.flag));
+    let window: String =
+        window.filter(|_| has_backend).map(|asked| format!(" --{} {}", asked.flag, asked.value)).collect();
     let read = read.join(" ");
     let analysis = &report.analysis;
-    let check = analysis.summary.filter(|summary| summary.operations > 0).map(|_| format!("causet check {read}"));
+    let check =
+        analysis.summary.filter(|summary| summary.operations > 0).map(|_| format!("causet check {read}{window}"));
     let closer = match &analysis.trace {
-        Some(trace) => trace
-            .critical_path
-            .first()
-            .map(|step| format!("causet order {read} --concurrent-with {}:{}", trace.trace_id, step.span.span_id)),
+        Some(trace) => trace.critical_path.first().map(|step| {
+            format!("causet order {read}{window} --concurrent-with {}:{}", trace.trace_id, step.span.span_id)
+        }),
         None => {
             let slowest = analysis.tables.iter().flat_map(|tables| &tables.slowest).map(|trace| &trace.trace_id);
             let suspects = analysis.root_causes.iter().flat_map(|cause| &cause.exemplars);

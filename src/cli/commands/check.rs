@@ -5,7 +5,6 @@ use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::cli::model::ModelArguments;
 use crate::config::{KeyOption, Loaded};
-use crate::formats::HistoryMapping;
 use crate::gate::rules;
 use crate::outcome::{InputError, Report};
 use crate::pipeline::{self, CheckOptions, CheckRequest, Context, Inputs, OperationOrder, clocks_within};
@@ -55,6 +54,8 @@ pub(in crate::cli) struct Arguments {
     /// Check a history although some of its lines are unreadable; the verdict may be wrong
     #[arg(long)]
     lenient: bool,
+    #[command(flatten)]
+    window: args::BackendWindow,
     #[command(flatten)]
     pub(super) configuration: args::Configuration,
     #[command(flatten)]
@@ -106,21 +107,23 @@ pub(super) type Request = Result<(Inputs, CheckRequest, Context), Vec<InputError
 impl Arguments {
     pub(super) fn request(&self, context: &Context) -> Result<Request, String> {
         let mut inputs = self.inputs.inputs(pipeline::key_mode(self.key))?;
-        // Of the configuration, only the extraction rules, the ignored files and [history] are used.
+        // Of the configuration, only the extraction rules, the ignored files, [history] and [spans] are used.
         let loaded = self.configuration.load().map_err(|error| vec![error]);
         let of = |loaded: Option<Loaded>| match &loaded {
-            Some(loaded) => Ok((rules::rules(loaded)?, pipeline::ignore_rules(loaded)?, loaded.history.clone())),
+            Some(loaded) => Ok((rules::rules(loaded)?, pipeline::ignore_rules(loaded)?, loaded.clone())),
             None => Ok(Default::default()),
         };
-        let (rules, ignored, mapping): (_, _, HistoryMapping) = match loaded.and_then(of) {
+        let (rules, ignored, loaded): (_, _, Loaded) = match loaded.and_then(of) {
             Ok(rules) => rules,
             Err(errors) => return Ok(Err(errors)),
         };
         inputs.ignore = inputs.ignore.and(&ignored);
-        let context = context.clone().with_reading(|reading| {
+        let context = self.window.searching(context.clone(), &inputs.paths)?.with_reading(|reading| {
             reading.merges = self.merge;
-            reading.mapping =
-                if matches!(self.order, Some(OrderArgument::Time)) { mapping.ordered_by_time() } else { mapping };
+            loaded.set_mappings(reading);
+            if matches!(self.order, Some(OrderArgument::Time)) {
+                reading.mapping = loaded.history.ordered_by_time();
+            }
         });
         let options = CheckOptions {
             properties: properties(self),

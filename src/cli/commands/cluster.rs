@@ -89,7 +89,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             limits::report("analyze", &args.reporting, global, |context, _| {
                 let (inputs, division) =
                     (args.inputs.inputs(KeyMode::Auto)?, Division { sample_spans: *sample, ..division });
-                let engine = &mut engine(&args.configuration)?;
+                let (engine, context) = (&mut engine(&args.configuration)?, &args.configuration.reading(context)?);
                 let mut report = cluster::analyze(&options, (&inputs, &args.reference), (engine, division), context)?;
                 rows::limit(&mut report, args.reporting.limit, &SpanStore::default());
                 let all =
@@ -153,7 +153,8 @@ fn run_task(verb: Verb, header: &Header, task: &Task<'_>) -> Result<Output, Stri
         Verb::Analyze { mut args, .. } => {
             enter(&[&args.inputs.inputs[..], &args.reference].concat())?;
             args.configuration = configuration;
-            Worker::Analyze(&args.options()?).run(&Task { inputs: &args.inputs.inputs(KeyMode::Auto)?, ..*task })
+            let (inputs, context) = (&args.inputs.inputs(KeyMode::Auto)?, &args.configuration.reading(task.context)?);
+            Worker::Analyze(&args.options()?).run(&Task { inputs, context, ..*task })
         }
     }
 }

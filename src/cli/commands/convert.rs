@@ -9,7 +9,7 @@ use crate::config::KeyOption;
 use crate::formats::input::{self, InputPlace};
 use crate::formats::{self, Format, Writes};
 use crate::outcome::Skip;
-use crate::pipeline::{self, Context, Data, Inputs, OutputFile};
+use crate::pipeline::{self, Context, Data, Filter, Inputs, OutputFile};
 use crate::registry::no_such;
 use std::io::{self, Write};
 use std::path::PathBuf;
@@ -18,6 +18,7 @@ use std::path::PathBuf;
 #[command(after_help = "Examples:
   causet convert traces.jsonl.zst --to parquet=traces.parquet
   causet convert store/ --service checkout --since -1h --to otlp-json=checkout.jsonl
+  causet convert jaeger+http://localhost:16686 --since -1h --to parquet=hour.parquet
   causet convert history.edn --to jsonl
   causet convert traces.jsonl --to causal-jsonl=order.jsonl
   causet convert traces.jsonl --to perfetto=trace.json --to dot=order.dot
@@ -62,15 +63,10 @@ fn writer(id: &str) -> Result<&'static Format, String> {
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     let targets = outputs(&args.to, ("format", "--to parquet=FILE"), |id, _| writer(id))?;
     let inputs = args.inputs.inputs(pipeline::key_mode(args.key))?;
-    // Of the configuration, only [history] is used. A mistake elsewhere in a file that nobody named must not stop a conversion.
-    let mapping = match args.configuration.load() {
-        Err(error) if args.configuration.config.is_some() => return Err(error.to_string()),
-        loaded => {
-            loaded.inspect_err(|error| note(&format!("warning: {error}"))).ok().flatten().unwrap_or_default().history
-        }
-    };
     limits::within(global, limits::stopped, |context| {
-        convert(args, &inputs, &targets, &context.clone().with_reading(|reading| reading.mapping = mapping))
+        let mut filter = args.filters.filter(None);
+        let context = args.configuration.reading(context)?.searching(&mut filter, &inputs.paths);
+        convert(args, (&inputs, &filter), &targets, &context)
     })
 }
 
@@ -86,7 +82,12 @@ fn overwritten(inputs: &Inputs, targets: &[Target], context: &Context) -> Option
     })
 }
 
-fn convert(args: &Arguments, inputs: &Inputs, targets: &[Target], context: &Context) -> Result<u8, String> {
+fn convert(
+    args: &Arguments,
+    (inputs, filter): (&Inputs, &Filter),
+    targets: &[Target],
+    context: &Context,
+) -> Result<u8, String> {
     if let Some(path) = overwritten(inputs, targets, context) {
         return Err(format!("{} is an input; write to another file", path.display()));
     }
@@ -96,7 +97,7 @@ fn convert(args: &Arguments, inputs: &Inputs, targets: &[Target], context: &Cont
         complain(&format!("{}: {}; nothing was written", cause.kind, cause.detail));
         return Ok(3);
     }
-    let (filter, read) = (args.filters.filter(None), data.spans.traces().len());
+    let read = data.spans.traces().len();
     if !filter.is_empty() {
         if let Some((input, _)) = data.histories.first() {
             return Err(format!("{} is a history, but filters select traces", data.inputs[*input].path));

@@ -8,7 +8,7 @@ use crate::pipeline::{self, Data, DiffOptions, Division, Inputs, Moment};
 use crate::query::SpanField;
 
 const INPUTS: &str = "BASE, the traces to compare with, and HEAD, those that may have changed; or the inputs that \
-    --reference-window or --by divides. Each is a file, a folder, an archive, a glob, or - for standard input";
+    --reference-window or --by divides. Each is a file, a folder, an archive, a glob, a backend, or - for standard input";
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Severity of a change for the worse:
@@ -48,6 +48,8 @@ pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     filters: args::Filters,
     #[command(flatten)]
+    configuration: args::Configuration,
+    #[command(flatten)]
     reporting: args::Reporting,
 }
 
@@ -82,9 +84,10 @@ impl Arguments {
 }
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    let (options, groups) = (args.options()?, args.groups()?);
+    let (mut options, groups) = (args.options()?, args.groups()?);
     limits::report("diff", &args.reporting, global, |context, known| {
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
+        let context = &args.configuration.reading(context)?.searching(&mut options.filter, &inputs.paths);
         let read = |paths: &&[String]| {
             let data = pipeline::read(&Inputs { paths: paths.to_vec(), ..inputs.clone() }, context);
             known.keep(data.report("diff"));

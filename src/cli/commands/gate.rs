@@ -11,7 +11,7 @@ use crate::pipeline::Inputs;
   causet gate --report junit=causet.xml --report sarif=causet.sarif --report html=causet.html
   causet gate traces/run-7.jsonl histories/run-7.jsonl")]
 pub(in crate::cli) struct Arguments {
-    /// Traces and histories to use instead of the inputs in causet.toml: files, folders, globs, or -
+    /// Traces and histories to use instead of the inputs in causet.toml: files, folders, globs, backends, or -
     #[arg(value_name = "INPUT")]
     inputs: Vec<String>,
     /// Fail if any part of an input is unreadable
@@ -22,6 +22,8 @@ pub(in crate::cli) struct Arguments {
     /// Fail if there is a finding of at least this severity, instead of `fail-on` in [analyze]
     #[arg(long, value_name = "SEVERITY", value_parser = args::severity)]
     fail_on: Option<Severity>,
+    #[command(flatten)]
+    window: args::BackendWindow,
     #[command(flatten)]
     configuration: Configuration,
     #[command(flatten)]
@@ -36,6 +38,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         };
         plan.fail_on = args.fail_on.or(plan.fail_on);
         let inputs = Inputs { strict: args.strict, ignore: args.ignored.rules()?, ..Inputs::new(&args.inputs) };
-        Ok(plan.run(&inputs, context))
+        let paths = if args.inputs.is_empty() { plan.inputs() } else { args.inputs.clone() };
+        Ok(plan.run(&inputs, &args.window.searching(context.clone(), &paths)?))
     })
 }

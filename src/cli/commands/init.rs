@@ -8,6 +8,7 @@ use std::path::Path;
 
 const REVIEW: &str =
     "# Proposed from the first records. Review it: `causet convert FILE --to jsonl` shows the operations.";
+const REVIEW_SPANS: &str = "# Proposed from the first records. Review it: `causet analyze FILE` shows the spans.";
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
@@ -22,20 +23,22 @@ pub(in crate::cli) struct Arguments {
     /// File, folder or glob of the histories; without --traces, the sections for traces are commented out
     #[arg(long, value_name = "INPUT")]
     histories: Option<String>,
-    /// Propose [history] for a history with its own field names; if causet.toml exists, only print that section
+    /// Propose [history] or [spans] for a file with its own field names; if causet.toml exists, only print that section
     #[arg(long, value_name = "FILE")]
     from: Option<String>,
 }
 
 pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
     let propose = |path: &String| proposed_mapping(Path::new(path)).map_err(|message| format!("{path}: {message}"));
-    let mapping = args.from.as_ref().map(propose).transpose()?.map(|section| format!("\n{REVIEW}\n{section}"));
+    let mapping = args.from.as_ref().map(propose).transpose()?;
+    let has_spans = mapping.as_ref().is_some_and(|section| section.lines().any(|line| line == "[spans]"));
+    let mapping = mapping.map(|section| format!("\n{}\n{section}", if has_spans { REVIEW_SPANS } else { REVIEW }));
     if let Some(section) = mapping.as_ref().filter(|_| Path::new(FILE_NAME).exists()) {
         return Ok(print(&format!("# {FILE_NAME} exists; add this to it.{section}")));
     }
     let mapping = mapping.unwrap_or_default();
     let file = std::fs::OpenOptions::new().write(true).create_new(true).open(FILE_NAME);
-    let written = file.and_then(|mut file| file.write_all((text(args) + &mapping).as_bytes()));
+    let written = file.and_then(|mut file| file.write_all((text(args, has_spans) + &mapping).as_bytes()));
     written.map_err(|error| match error.kind() {
         ErrorKind::AlreadyExists => format!("{FILE_NAME} already exists; edit it, or delete it first"),
         _ => format!("{FILE_NAME}: {error}"),
@@ -44,8 +47,9 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
 }
 
 /// The template with the given inputs; sections that are not needed are commented out.
-fn text(args: &Arguments) -> String {
-    let (traces, histories) = (args.traces.as_deref(), args.histories.as_deref().or(args.from.as_deref()));
+fn text(args: &Arguments, has_spans: bool) -> String {
+    let traces = args.traces.as_deref().or(args.from.as_deref().filter(|_| has_spans));
+    let histories = args.histories.as_deref().or(args.from.as_deref().filter(|_| !has_spans));
     let quoted = |text: &str| toml::Value::String(text.to_owned()).to_string();
     let mut out = String::new();
     let mut wanted = true;

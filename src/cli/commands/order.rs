@@ -36,6 +36,10 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "SPAN", conflicts_with_all = ["from", "to"])]
     concurrent_with: Option<SpanName>,
     #[command(flatten)]
+    window: args::BackendWindow,
+    #[command(flatten)]
+    configuration: args::Configuration,
+    #[command(flatten)]
     reporting: args::Reporting,
 }
 
@@ -46,6 +50,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         (None, None) => return Err("expected --from and --to, or --concurrent-with".to_owned()),
     };
     limits::report("order", &args.reporting, global, |context, known| {
+        let context = &args.window.searching(args.configuration.reading(context)?, &args.inputs.inputs)?;
         let data = pipeline::read(&args.inputs.inputs(KeyMode::Auto)?, context);
         known.keep(data.report("order"));
         let mut report = pipeline::order(&data, &question, context)?;

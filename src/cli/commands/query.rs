@@ -35,6 +35,8 @@ pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     filters: Filters,
     #[command(flatten)]
+    configuration: args::Configuration,
+    #[command(flatten)]
     reporting: args::Reporting,
 }
 
@@ -61,7 +63,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     let Filters { conditions, trace_id, service, operation, period: args::Period { since, until } } =
         args.filters.clone();
     let fields = |lists: &[String]| lists.iter().flat_map(|list| split_fields(list)).collect::<Vec<_>>();
-    let options = QueryOptions {
+    let mut options = QueryOptions {
         conditions,
         by: fields(&args.by),
         sums: fields(&args.sum),
@@ -70,6 +72,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         limit: args.reporting.limit.filter(|limit| *limit > 0),
     };
     limits::report("query", &args.reporting, global, |context, known| {
+        let context = &args.configuration.reading(context)?.searching(&mut options.filter, &args.inputs.inputs);
         let data = pipeline::read_for_query(&args.inputs.inputs(KeyMode::Auto)?, &options, context)?;
         known.keep(data.report("query"));
         pipeline::query(&data, &options, context)

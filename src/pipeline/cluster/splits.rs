@@ -125,6 +125,11 @@ impl Splits {
             let mut files = Vec::new();
             for place in stream {
                 match place {
+                    _ if place.backend().is_some() => {
+                        return Err(
+                            "executors don't read backends; save the traces with `causet convert` first".to_owned()
+                        );
+                    }
                     InputPlace::File { path, named, .. } => files.push((path.clone(), *named)),
                     InputPlace::Ignored { rule, .. } if !is_reference => {
                         self.ignored.push(InputAccount::ignored(place.name(), rule));

@@ -1,12 +1,18 @@
 //! Files as tools, terminals and people write them give the result of a clean file, or a message that names the cause.
 
 pub(crate) mod archives;
+#[cfg(feature = "backends")]
+mod backend_server;
+#[cfg(feature = "backends")]
+mod backends;
 mod exporters;
 mod limits;
 mod logs;
 mod recorders;
 mod shapes;
+mod tables;
 mod unread;
+mod vendors;
 
 use causet::formats::by_id;
 use causet::pipeline::{Context, Data, read_bytes};

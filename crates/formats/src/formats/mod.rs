@@ -23,6 +23,7 @@ pub use histories::{UNNAMED_PROCESS, proposed_mapping};
 pub use input::source::Source;
 pub use options::{InputLimits, ReadOptions};
 pub use traces::otlp::export_request;
+pub use traces::records::mapping::SpanMapping;
 pub use traces::shiviz::log_regex;
 
 use crate::registry::Entry;
@@ -38,6 +39,7 @@ pub static ALL: &[Format] = &[
     histories::jepsen_edn::FORMAT,
     histories::plume::FORMAT,
     histories::awdit::FORMAT,
+    export::perfetto::FORMAT,
     histories::etcd::FORMAT,
     histories::jepsen_json::FORMAT,
     histories::dbcop::FORMAT,
@@ -55,7 +57,6 @@ pub static ALL: &[Format] = &[
     traces::shiviz::FORMAT,
     traces::otlp::proto::FORMAT,
     export::causal_jsonl::FORMAT,
-    export::perfetto::FORMAT,
     export::dot::FORMAT,
     export::folded::FORMAT,
     export::speedscope::FORMAT,
@@ -109,7 +110,7 @@ pub enum Writes {
     History(fn(&History, &mut dyn io::Write) -> io::Result<()>),
     /// The causal order of spans.
     Order(fn(&mut dyn Iterator<Item = OrderedEvent<'_>>, &mut (dyn io::Write + Send)) -> io::Result<()>),
-    /// Spans for a viewer; causet can't read them back.
+    /// Spans for a viewer, with only what it shows.
     Picture(Write<SpanStore>),
     /// The causal graph of spans.
     Graph(Write<Drawing>),

@@ -1,6 +1,6 @@
 //! Options of reading that every format shares.
 
-use super::HistoryMapping;
+use super::{HistoryMapping, SpanMapping};
 use crate::registry::suggest;
 use crate::units::size;
 
@@ -12,6 +12,8 @@ pub struct ReadOptions {
     pub limits: InputLimits,
     /// The names and words of a recorder: `[history]` in causet.toml.
     pub mapping: HistoryMapping,
+    /// The names of a table of spans: `[spans]` in causet.toml.
+    pub spans: SpanMapping,
     /// Whether all histories are parts of one, such as a file for each client.
     pub merges: bool,
     /// Whether histories are read for a model of the user's: the name of an operation implies nothing about its values, and

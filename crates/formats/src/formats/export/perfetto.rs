@@ -1,8 +1,9 @@
-//! `perfetto`: Chrome's trace event JSON, for ui.perfetto.dev and chrome://tracing. Output only.
+//! `perfetto`: Chrome's trace event JSON, for ui.perfetto.dev and chrome://tracing. `traces/chrome.rs` reads it.
 //!
 //! Slices on one track must nest, but spans of one process can overlap. Each process therefore gets as many tracks as
 //! its spans need, and a span is placed on its parent's track if it fits.
 
+use crate::formats::traces::chrome;
 use crate::formats::traces::otlp::json_write::{Plain, span_hex, trace_hex};
 use crate::formats::{Format, Writes};
 use crate::store::{Any, SpanStore, StatusCode, StoredSpan, Sym};
@@ -14,8 +15,10 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::io::{self, Write};
 
-pub(crate) const FORMAT: Format =
-    Format::output("perfetto", include_str!("../docs/perfetto.md"), Writes::Picture(write_spans));
+pub(crate) const FORMAT: Format = Format {
+    writes: Writes::Picture(write_spans),
+    ..Format::traces("perfetto", include_str!("../docs/perfetto.md"), chrome::recognises, chrome::read)
+};
 
 fn write_spans(spans: &SpanStore, to: &mut (dyn Write + Send)) -> io::Result<()> {
     let origin = spans.iter().map(StoredSpan::start).filter(|&start| start > 0).min().unwrap_or(0);

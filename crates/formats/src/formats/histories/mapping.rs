@@ -132,7 +132,7 @@ pub(super) enum Meaning {
 /// Several paths make a list, such as `[old, new]` of a `cas`. Several words mean the same.
 #[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 #[serde(untagged, expecting = "expected a text in quotes, or a list of them")]
-pub(super) enum OneOrMore {
+pub(crate) enum OneOrMore {
     One(String),
     More(Vec<String>),
 }
@@ -154,7 +154,7 @@ pub(super) enum OperationMapping {
 }
 
 impl OneOrMore {
-    pub(super) fn all(&self) -> &[String] {
+    pub(crate) fn all(&self) -> &[String] {
         match self {
             Self::One(one) => std::slice::from_ref(one),
             Self::More(more) => more,

@@ -17,7 +17,11 @@ use std::path::Path;
 pub fn proposed_mapping(path: &Path) -> Result<String, String> {
     let records = first_records(path).map_err(|error| error.to_string())?;
     if records.is_empty() {
-        return Err("expected a history in JSON, CSV or Parquet; other formats need no [history]".to_owned());
+        return Err("expected a history or spans in JSON, CSV or Parquet; other formats need no mapping".to_owned());
+    }
+    let spans = crate::formats::traces::records::propose::proposed(&records);
+    if let Some(section) = spans.filter(|_| !records.iter().any(is_operation)) {
+        return Ok(section);
     }
     let mapping = propose(&records);
     let is_used = |name: &&str| mapping.paths().any(|path| path.split('.').next() == Some(name) || path == name);

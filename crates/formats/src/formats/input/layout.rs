@@ -80,6 +80,7 @@ impl Detection<'_> {
         match self.given {
             Some(given) => Some(given).filter(|given| fits(given) && (given.recognises)(text)),
             None => formats::mapped(text, &self.options.mapping)
+                .or_else(|| formats::traces::records::mapped(text, &self.options.spans))
                 .filter(fits)
                 .or_else(|| formats::ALL.iter().filter(fits).find(|format| (format.recognises)(text))),
         }
@@ -98,6 +99,14 @@ impl Detection<'_> {
         match plain {
             Some(format) if format.layout == Layout::Log => return Some(Detected { format, filter }),
             Some(format) if format.layout == Layout::Records && is_record => return Some(Detected { format, filter }),
+            // No console prints its spans in a list.
+            Some(format)
+                if format.layout == Layout::PrintedRecords
+                    && is_record
+                    && text.trim_ascii_start().starts_with(b"[") =>
+            {
+                return Some(Detected { format, filter });
+            }
             _ => {}
         }
         let filter = LineFilter::of(head, true);

@@ -34,6 +34,8 @@ pub(super) use filter::is_indented;
 pub use ignore::{HIDDEN, IgnoreRules};
 use jepsen_run::JepsenRun;
 use layout::Detected;
+#[doc(hidden)]
+pub use search::is_backend;
 use search::is_segment;
 pub use search::{expand, not_a_glob};
 use source::Watch;
@@ -72,6 +74,13 @@ pub enum InputPlace {
 }
 
 impl InputPlace {
+    /// The URL, if the input is a backend. Only `pipeline::read` reads those.
+    #[doc(hidden)]
+    pub fn backend(&self) -> Option<&str> {
+        let Self::File { path, .. } = self else { return None };
+        path.to_str().filter(|path| is_backend(path))
+    }
+
     /// The input's name in reports.
     pub fn name(&self) -> String {
         match self {

@@ -12,7 +12,7 @@ use std::path::{Component, Path, PathBuf};
 
 /// Returns the inputs in the order of the arguments. Files from folders and globs are sorted by path, without hidden
 /// files; files of a rotated stream are in the order in which they were written. An argument that matches nothing
-/// yields an error and does not affect the others. Ignored files and folders come last. The search stops when `go_on`
+/// yields an error and does not affect the others. Backends follow the files, and ignored files and folders come last. The search stops when `go_on`
 /// returns `false`.
 pub fn expand(
     arguments: &[String],
@@ -21,6 +21,8 @@ pub fn expand(
 ) -> (Vec<InputPlace>, Vec<InputError>) {
     let (mut places, mut errors, mut ignored) = (Vec::new(), Vec::new(), Vec::new());
     let mut seen = BTreeSet::new();
+    let (backends, arguments): (Vec<&String>, Vec<&String>) =
+        arguments.iter().partition(|argument| is_backend(argument));
     for argument in arguments {
         let path = Path::new(argument);
         let mut search =
@@ -57,7 +59,20 @@ pub fn expand(
     };
     let ignored = ignored.into_iter().map(|(path, rule)| InputPlace::Ignored { path, rule });
     let found = rotation::in_order(&files).into_iter().map(place).collect();
-    (etcd_report::join(cobra::join_sessions(found)).into_iter().chain(ignored).collect(), errors)
+    let mut named = BTreeSet::new();
+    let backends = backends.into_iter().filter(|url| named.insert(*url));
+    let backends = backends.map(|url| InputPlace::File { path: url.into(), named: true, goes_on: false });
+    (etcd_report::join(cobra::join_sessions(found)).into_iter().chain(backends).chain(ignored).collect(), errors)
+}
+
+/// Whether an input is a server such as `jaeger+http://localhost:16686`, and no path.
+#[doc(hidden)]
+pub fn is_backend(input: &str) -> bool {
+    let is_word = |word: &str| !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_alphabetic());
+    let is_web = |scheme: &str| scheme == "http" || scheme == "https";
+    input.split_once("://").is_some_and(|(scheme, _)| {
+        is_web(scheme) || scheme.split_once('+').is_some_and(|(product, rest)| is_word(product) && is_word(rest))
+    })
 }
 
 /// Whether a file is a segment in the store of `causet collect`, by its name.
@@ -68,7 +83,7 @@ pub(super) fn is_segment(path: &Path) -> bool {
 
 /// The error in a malformed glob; `None` if the argument is a valid glob, an existing file, or not a glob.
 pub fn not_a_glob(argument: &str) -> Option<String> {
-    if !is_glob(argument) || Path::new(argument).exists() {
+    if !is_glob(argument) || is_backend(argument) || Path::new(argument).exists() {
         return None;
     }
     matcher(argument).err()

@@ -7,12 +7,20 @@ use regex::bytes::Regex;
 use std::sync::LazyLock;
 
 /// Output that people take for data, by a text in it, and what to do instead.
-const MISTAKEN: [(&str, &str); 4] = [
+const MISTAKEN: [(&str, &str); 7] = [
+    ("\"rootServiceName\":", TEMPO_SEARCH),
+    ("\"spanSets\":", TEMPO_SEARCH),
+    (
+        "\"TraceSummaries\":",
+        "these are summaries of X-Ray; `aws xray batch-get-traces` prints the traces with their ids",
+    ),
     (" [tracer: ", "Java's `console` exporter prints no times and no parents; set OTEL_TRACES_EXPORTER=logging-otlp"),
     ("\"resource spans\":", "the Collector's debug exporter prints spans only with `verbosity: detailed`"),
     ("ARROW1\0", "this is an Arrow file; export the table as Parquet, CSV or JSON lines"),
     ("\u{7a}\u{bc}\u{af}'\u{1c}", "this is a 7z archive; unpack it first"),
 ];
+
+const TEMPO_SEARCH: &str = "these are summaries from Tempo's search, not traces; the input tempo+URL reads the traces";
 
 /// What is known about a text of unknown format.
 pub(super) fn diagnosis(head: &[u8]) -> Option<String> {
@@ -56,6 +64,11 @@ fn field_names(head: &[u8]) -> Vec<String> {
 
 /// The format with most of these names, and the first of its own that is missing.
 pub(crate) fn closest(names: &[String]) -> Option<String> {
+    let listed = || names.iter().take(8).map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
+    if let Some(missing) = crate::formats::traces::records::span::lacks(names) {
+        let advice = "for spans with other names, run `causet init --from FILE`";
+        return Some(format!("the closest is span-json: expected the field `{missing}`, found {}; {advice}", listed()));
+    }
     let is_near = |name: &str, expected: &str| strsim::osa_distance(name, expected) <= expected.len() / 5;
     let near = |expected: &str| names.iter().find(|name| same_name(name, expected) || is_near(name, expected));
     let score = |format: &&Format| {
@@ -66,15 +79,15 @@ pub(crate) fn closest(names: &[String]) -> Option<String> {
     let candidates = ALL.iter().rev().filter(|format| !format.fields.is_empty());
     let format = candidates.max_by_key(score).filter(|_| !names.is_empty())?;
     let missing = format.fields.iter().find(|field| !names.iter().any(|name| name == *field));
-    let found = missing.and_then(|missing| near(missing)).map_or_else(
-        || names.iter().take(8).map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", "),
-        |name| format!("`{name}`"),
-    );
+    let found = missing.and_then(|missing| near(missing)).map_or_else(listed, |name| format!("`{name}`"));
     let departure = match missing {
         Some(missing) => format!("expected the field `{missing}`, found {found}"),
         None => format!("expected `{}` at the top level, found {found}", format.fields[0]),
     };
-    let advice =
-        if format.has_histories { "; for a history with other names, run `causet init --from FILE`" } else { "" };
+    let advice = match format.entry.id {
+        "span-json" => "; for spans with other names, run `causet init --from FILE`",
+        _ if format.has_histories => "; for a history with other names, run `causet init --from FILE`",
+        _ => "",
+    };
     Some(format!("the closest is {}: {departure}{advice}", format.entry.id))
 }

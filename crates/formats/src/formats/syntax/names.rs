@@ -52,3 +52,26 @@ pub(crate) fn word(value: &Value) -> Option<String> {
         _ => None,
     }
 }
+
+/// The words of a name in lower case: `hasError`, `HAS_ERROR` and `has.error` have the same.
+pub(crate) fn words_of(name: &str) -> Vec<String> {
+    let mut text = String::new();
+    for (before, letter) in " ".chars().chain(name.chars()).zip(name.chars()) {
+        text.extend((before.is_lowercase() && letter.is_uppercase()).then_some(' '));
+        text.extend(if letter.is_alphanumeric() { letter } else { ' ' }.to_lowercase());
+    }
+    text.split_whitespace().map(str::to_owned).collect()
+}
+
+/// The fields of a record and of the maps in it, each under its path.
+pub(crate) fn leaves<'v>(fields: impl Iterator<Item = (&'v str, &'v Value)>) -> Vec<(String, &'v Value)> {
+    fn add<'v>(path: String, value: &'v Value, found: &mut Vec<(String, &'v Value)>) {
+        match value {
+            Value::Map(_) => self::fields(value).for_each(|(name, inner)| add(format!("{path}.{name}"), inner, found)),
+            _ => found.push((path, value)),
+        }
+    }
+    let mut found = Vec::new();
+    fields.for_each(|(name, value)| add(name.to_owned(), value, &mut found));
+    found
+}

@@ -34,12 +34,26 @@ pub(crate) struct Records<'s> {
     /// The number of bytes that were read since the last line feed, if they are all blank.
     indentation: usize,
     is_torn: bool,
+    /// Whether the records end with the outermost list, whatever follows it.
+    pub(crate) ends_with_list: bool,
+    /// Whether a list may lack its end.
+    pub(crate) may_stay_open: bool,
 }
 
 impl<'s> Records<'s> {
     pub(crate) fn new(source: &'s mut Source, notation: Notation) -> Self {
         let (at, limits) = (source.at(), source.options().limits);
-        Self { window: Window::new(source, at.byte), at, notation, limits, arrays: 0, indentation: 0, is_torn: false }
+        Self {
+            window: Window::new(source, at.byte),
+            at,
+            notation,
+            limits,
+            arrays: 0,
+            indentation: 0,
+            is_torn: false,
+            ends_with_list: false,
+            may_stay_open: false,
+        }
     }
 
     fn advance(&mut self, length: usize) {
@@ -53,7 +67,8 @@ impl<'s> Records<'s> {
             self.window.fill(BOM.len())?;
             let rest = self.window.rest();
             let length = match rest {
-                [] if self.arrays == 0 || self.is_torn => return Ok(None),
+                [] if self.arrays == 0 || self.is_torn || self.may_stay_open => return Ok(None),
+                [b']', ..] if self.arrays == 1 && self.ends_with_list => return Ok(None),
                 [] => {
                     self.arrays = 0;
                     return Ok(Some((self.at, Err("the file is cut: it ends within an array".to_owned()))));

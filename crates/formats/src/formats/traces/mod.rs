@@ -1,5 +1,6 @@
 //! The formats of traces.
 
+pub(super) mod chrome;
 pub(super) mod jaeger;
 #[doc(hidden)]
 pub mod otlp;

@@ -48,7 +48,9 @@ pub(crate) const DROPPED: [&str; 3] =
 fn recognises(head: &[u8]) -> bool {
     let has = |name: &str| memchr::memmem::find(head, name.as_bytes()).is_some();
     let starts = head.trim_ascii_start().first().is_some_and(|byte| b"{[\xef".contains(byte));
-    starts && has("\"traceID\"") && (has("\"spans\"") || has("\"processes\""))
+    // Tempo's search returns such summaries.
+    let is_search = has("\"rootServiceName\":") || has("\"spanSets\":") || has("\"spanSet\":");
+    starts && has("\"traceID\"") && (has("\"spans\"") || has("\"processes\"")) && !is_search
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {

@@ -8,7 +8,8 @@ use crate::formats::input::unknown;
 use crate::formats::syntax::names::{field, fields};
 use crate::formats::syntax::records::SAMPLE;
 use crate::formats::syntax::{parquet_rows, times};
-use crate::formats::traces::records::span::{Place, SpanRecords, is_span};
+use crate::formats::traces::records::is_mapped_span;
+use crate::formats::traces::records::span::{Place, SpanRecords};
 use crate::formats::{Reading, Source, json_text};
 use crate::store::frames::{Column, ColumnTable};
 use causet_checkers::history::Value;
@@ -19,8 +20,8 @@ pub(super) fn read(bytes: &[u8], source: &mut Source, into: &mut Reading) -> Res
     let columns = parquet_rows::columns(bytes)?;
     if COLUMNS.iter().all(|(name, _)| fields(&columns).any(|(column, _)| column == *name)) {
         parquet_rows::read(bytes, |first, rows| take(first, rows.and_then(|rows| own_table(&rows)), into))
-    } else if is_span(&columns) {
-        let mut spans = SpanRecords::of_table();
+    } else if is_mapped_span(&columns, &source.options().spans) {
+        let mut spans = SpanRecords::of_table(source, &columns, into);
         parquet_rows::read(bytes, |first, rows| match rows {
             Ok(rows) => (first..).zip(&rows).for_each(|(row, record)| spans.add(Place::Row(row), record, None, into)),
             Err(error) => into.skipped.push(format!("row {first}"), error),

@@ -48,7 +48,7 @@ struct Printed {
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let (mut spans, mut printed) = (SpanRecords::default(), Printed::default());
+    let (mut spans, mut printed) = (SpanRecords::of_exporter(), Printed::default());
     read_lines(source, into, |at, line, into| {
         let line = String::from_utf8_lossy(line);
         let Some(section) = heading(&line) else { return printed.line(at, &line, into) };

@@ -48,7 +48,7 @@ struct Activity {
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let (mut spans, mut current) = (SpanRecords::default(), None::<Activity>);
+    let (mut spans, mut current) = (SpanRecords::of_exporter(), None::<Activity>);
     read_lines(source, into, |at, line, into| {
         let line = String::from_utf8_lossy(line);
         let text = line.trim_start();

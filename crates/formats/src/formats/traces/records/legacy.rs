@@ -121,6 +121,7 @@ fn xray(segment: &Value, trace: &Value, parent: Option<(&Value, &Value)>, spans:
     let has_failed =
         ["fault", "throttle"].into_iter().chain(is_part.then_some("error")).any(|flag| get(flag) == true.into());
     span.set("status", if has_failed { "error" } else { "unset" }.into());
+    span.set("statusMessage", if has_failed { get("cause.exceptions.0.message") } else { Value::Nil });
     let mut attributes = copy(
         segment,
         &[

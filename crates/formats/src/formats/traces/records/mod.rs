@@ -4,15 +4,23 @@
 
 mod collector_debug;
 mod dotnet;
+mod failures;
 mod legacy;
+pub(crate) mod mapping;
+mod parents;
+pub(crate) mod propose;
+mod responses;
 pub(crate) mod span;
 mod values;
+mod vendors;
 
-use crate::formats::syntax::names::{field, fields};
+use crate::formats::syntax::names::field;
 use crate::formats::syntax::records::{self, Notation, Records};
 use crate::formats::syntax::table::{self, Header, TableRows};
-use crate::formats::{Format, Layout, Reading, Source};
+use crate::formats::{Format, HEAD, Layout, Reading, Source};
 use causet_checkers::history::Value;
+use mapping::SpanMapping;
+use responses::Contents;
 use span::{SpanRecords, is_span};
 use std::io;
 
@@ -52,12 +60,46 @@ pub(crate) const CSV: Format = Format {
 
 fn has_spans(head: &[u8], notation: Notation) -> bool {
     let begins = head.trim_ascii_start().first().is_some_and(|byte| b"{[\xef".contains(byte));
-    begins && records::leading(head, notation, 3, &is_span).iter().any(is_span)
+    let has = |name: &&str| memchr::memmem::find(head, format!("\"{name}\"").as_bytes()).is_some();
+    begins
+        && (leads_to(head, notation, &is_span) || head.len() >= HEAD && LARGE.iter().any(|names| names.iter().all(has)))
+}
+
+/// The fields by which a response is recognized whose first span ends beyond the first bytes, or has its names elsewhere.
+const LARGE: [&[&str]; 4] = [
+    &["projectId", "traceId", "spanId", "startTime"],
+    &["tables", "columns", "operation_Id", "duration"],
+    &["tables", "columns", "OperationId", "DurationMs"],
+    &["root_id", "span_id", "resource"],
+];
+
+fn leads_to(head: &[u8], notation: Notation, is_span: &dyn Fn(&Value) -> bool) -> bool {
+    let has_span = |document: &Value| Contents::of(document, is_span).records.iter().any(is_span);
+    records::leading(head, notation, 3, &has_span).iter().any(has_span)
+}
+
+/// Whether a record or a header is that of a span, perhaps under the names of a mapping.
+pub(crate) fn is_mapped_span(record: &Value, mapping: &SpanMapping) -> bool {
+    is_span(record) || !mapping.is_empty() && is_span(&mapping.apply(record))
+}
+
+/// The format of a table that only the mapping makes one of spans.
+pub(crate) fn mapped(head: &[u8], mapping: &SpanMapping) -> Option<&'static Format> {
+    let needs_mapping = |record: &Value| !is_span(record) && is_mapped_span(record, mapping);
+    if mapping.is_empty() {
+        None
+    } else if leads_to(head, Notation::Json, &needs_mapping) {
+        crate::formats::by_id(JSON.entry.id)
+    } else {
+        Header::find(head, &needs_mapping).and_then(|_| crate::formats::by_id(CSV.entry.id))
+    }
 }
 
 fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> io::Result<()> {
-    let (mut spans, mut objects) = (SpanRecords::default(), Records::new(source, notation));
-    let mut is_legacy = false;
+    let options = source.options().clone();
+    let is_span = |record: &Value| is_mapped_span(record, &options.spans);
+    let (mut spans, mut objects) = (SpanRecords::new(source), Records::new(source, notation));
+    let (mut is_legacy, mut has_next_page) = (false, false);
     while let Some((at, document)) = objects.next()? {
         let document = match document {
             Ok(document) => document,
@@ -66,9 +108,12 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
                 continue;
             }
         };
-        for record in records::unwrapped(&document, &is_span) {
+        let contents = Contents::of(&document, &is_span);
+        contents.gaps.into_iter().for_each(|gap| into.skipped.push(at, gap));
+        has_next_page = contents.has_next_page;
+        for record in &contents.records {
             // The same console has the logs and metrics of the SDK, the program's own objects, and the headers of a bulk request.
-            if !is_span(record) && !span::may_be_span(record) {
+            if !is_span(record) && !span::may_be_span(&options.spans.apply(record)) {
                 into.ignored.logs += 1;
             } else if let Some(parts) = legacy::spans(record) {
                 is_legacy = true;
@@ -78,26 +123,27 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
             }
         }
     }
+    if has_next_page {
+        source.assume(
+            "the response has a token for a further page; the spans of that page must be an input too".to_owned(),
+        );
+    }
     spans.finish(source, into, is_legacy);
     Ok(())
 }
 
 fn read_csv(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let Some((header, _)) = table::open(source, &is_span)? else {
+    let options = source.options().clone();
+    let Some((header, head)) = table::open(source, &|columns| is_mapped_span(columns, &options.spans))? else {
         into.skipped.push(source.at(), "expected a header with the columns trace_id, span_id, name and start_time");
         return Ok(());
     };
-    let (mut spans, start) = (SpanRecords::of_table(), source.at());
+    let start = source.at();
+    let mut spans = SpanRecords::of_table(source, &TableRows::new(&*head, &header, start)?.columns(), into);
     let mut rows = TableRows::new(&mut *source, &header, start)?;
     while let Some((at, row)) = rows.next()? {
-        // Ids and names stay text, also if they look like numbers.
-        let cell = |(name, cell): (&str, &Value)| match cell.as_str().filter(|_| !span::is_text(name)) {
-            Some(text) if span::is_time(name) => Ok((Value::str(name), header.typed(text)?)),
-            Some(text) => Ok((Value::str(name), header.typed(text).unwrap_or_else(|_| cell.clone()))),
-            None => Ok((Value::str(name), cell.clone())),
-        };
-        match row.and_then(|row| fields(&row).map(cell).collect::<Result<_, String>>()) {
-            Ok(row) => spans.add(at.into(), &Value::Map(row), None, into),
+        match row {
+            Ok(row) => spans.add_row(at, &row, &header, into),
             Err(reason) => into.skipped.push(at, reason),
         }
     }
@@ -107,10 +153,10 @@ fn read_csv(source: &mut Source, into: &mut Reading) -> io::Result<()> {
 
 /// A record that is built line by line.
 #[derive(Clone, Default)]
-struct Draft(Vec<(Value, Value)>);
+pub(super) struct Draft(Vec<(Value, Value)>);
 
 impl Draft {
-    fn set(&mut self, name: &str, value: Value) {
+    pub(super) fn set(&mut self, name: &str, value: Value) {
         self.0.push((Value::str(name), value));
     }
 
@@ -123,7 +169,13 @@ impl Draft {
         }
     }
 
-    fn into_value(self) -> Value {
+    /// Removes a field.
+    fn take(&mut self, name: &str) -> Option<Value> {
+        let at = self.0.iter().position(|(known, _)| known.as_str() == Some(name))?;
+        Some(self.0.remove(at).1)
+    }
+
+    pub(super) fn into_value(self) -> Value {
         Value::Map(self.0.into())
     }
 }

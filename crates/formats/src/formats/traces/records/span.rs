@@ -1,19 +1,25 @@
 //! Finds the fields of a span in a record, by the names that exporters give them, and stores it like a span of OTLP.
 
+use super::failures::FailureFields;
+use super::mapping::SpanMapping;
+use super::parents::ParentCandidates;
 use super::values::{attribute_pairs, attributes, id, items, parsed, text_of, trace_id};
+use super::vendors;
 use crate::formats::input::lines::At;
 use crate::formats::syntax::json::{KeyValue, List, Scalar, Text};
-use crate::formats::syntax::names::{field, fields, plain_name};
+use crate::formats::syntax::names::{field, fields, leaves, plain_name};
+use crate::formats::syntax::table::Header;
 use crate::formats::syntax::times::{self, TimeUnit};
-use crate::formats::traces::jaeger::{self, KINDS, STATUS_CODES, text};
+use crate::formats::traces::jaeger::{self, KINDS, text};
 use crate::formats::traces::otlp::json_decode::{EventFields, LinkFields, ResourceFields, Sink, SpanFields};
-use crate::formats::{Reading, Source};
+use crate::formats::{ReadOptions, Reading, Source};
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
+use std::sync::{Arc, LazyLock};
 
 /// What a field of a record is.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Role {
+pub(super) enum Role {
     TraceId,
     SpanId,
     /// An object with both ids.
@@ -43,19 +49,41 @@ const NAMES: [(Role, &[&str]); 21] = [
     (Role::TraceId, &["traceid", "traceidlow", "tracetraceid", "contexttraceid"]),
     (Role::SpanId, &["spanid", "tracespanid", "contextspanid", "id"]),
     (Role::Context, &["context", "spancontext"]),
-    (Role::Parent, &["parentspanid", "parentid", "parent", "parentspancontext", "traceparentid"]),
+    (Role::Parent, &["parentspanid", "parentid", "parentspan", "parent", "parentspancontext", "traceparentid"]),
     (Role::References, &["references"]),
     (Role::TraceState, &["tracestate"]),
     (Role::Name, &["name", "spanname", "operationname", "operation", "displayname"]),
-    (Role::Service, &["servicename", "service", "processservicename", "resourceservicename"]),
-    (Role::Kind, &["kind", "spankind"]),
-    (Role::Start, &["starttime", "start", "starttimestamp", "startedat", "timestamp", "time"]),
+    (
+        Role::Service,
+        &["servicename", "service", "processservicename", "resourceservicename", "resourcestringservicename"],
+    ),
+    (Role::Kind, &["kind", "spankind", "kindstring"]),
+    (Role::Start, &["starttime", "start", "starttimestamp", "startedat", "timestamp", "timestamputc", "time"]),
     (Role::End, &["endtime", "end", "endtimestamp", "endedat", "finishtime"]),
     (Role::Duration, &["duration", "elapsed", "latency"]),
-    (Role::Status, &["status", "statuscode", "statusstatuscode", "otelstatuscode"]),
+    (Role::Status, &["status", "statuscode", "statusstatuscode", "otelstatuscode", "statuscodestring"]),
     (Role::Message, &["statusmessage", "statusdescription"]),
-    (Role::Attributes, &["attributes", "spanattributes", "tags", "tag"]),
-    (Role::Resource, &["resource", "resourceattributes", "process", "servicetags"]),
+    (
+        Role::Attributes,
+        &[
+            "attributes",
+            "spanattributes",
+            "tags",
+            "tag",
+            "meta",
+            "labels",
+            "attributesstring",
+            "attributesnumber",
+            "attributesbool",
+            "stringtagmap",
+            "numbertagmap",
+            "booltagmap",
+        ],
+    ),
+    (
+        Role::Resource,
+        &["resource", "resourceattributes", "process", "servicetags", "resourcesstring", "resourcetagsmap"],
+    ),
     (
         Role::Scope,
         &["instrumentationscope", "instrumentationlibrary", "scope", "scopename", "instrumentationlibraryname"],
@@ -63,25 +91,50 @@ const NAMES: [(Role, &[&str]); 21] = [
     (Role::ScopeVersion, &["scopeversion", "instrumentationlibraryversion"]),
     (Role::Events, &["events", "logs"]),
     (Role::Links, &["links"]),
-    (Role::Other, &["", "unnamed0", "indexlevel0", "traceidhigh", "flags", "traceflags"]),
+    (
+        Role::Other,
+        &[
+            "",
+            "unnamed0",
+            "indexlevel0",
+            "traceidhigh",
+            "flags",
+            "traceflags",
+            "droppedattributes",
+            "droppedevents",
+            "droppedlinks",
+            "childspancount",
+            "processid",
+            "warnings",
+        ],
+    ),
 ];
 
 /// The role of a field, the rank of its name among those of the role, and the unit that the name states.
 fn role(name: &str) -> Option<(Role, usize, Option<TimeUnit>)> {
+    static BY_NAME: LazyLock<foldhash::HashMap<&str, (Role, usize)>> = LazyLock::new(|| {
+        NAMES
+            .iter()
+            .flat_map(|(role, names)| names.iter().enumerate().map(|(rank, name)| (*name, (*role, rank))))
+            .collect()
+    });
     let name = plain_name(name);
-    let exact =
-        NAMES.iter().find_map(|(role, names)| Some((*role, names.iter().position(|known| *known == name)?, None)));
+    let exact = BY_NAME.get(&*name).map(|(role, rank)| (*role, *rank, None));
     let mut timed = NAMES.iter().filter(|(role, _)| matches!(role, Role::Start | Role::End | Role::Duration));
     exact.or_else(|| timed.find_map(|(role, names)| Some((*role, names.len(), TimeUnit::after(&name, names)?))))
 }
 
+pub(super) fn role_of(name: &str) -> Option<Role> {
+    role(name).map(|(role, ..)| role)
+}
+
 /// Whether the cells of a column are never numbers or lists.
-pub(super) fn is_text(name: &str) -> bool {
+fn is_text(name: &str) -> bool {
     use Role::{Message, Name, Parent, ScopeVersion, Service, SpanId, TraceId, TraceState};
     matches!(role(name), Some((TraceId | SpanId | Parent | TraceState | Name | Service | Message | ScopeVersion, ..)))
 }
 
-pub(super) fn is_time(name: &str) -> bool {
+fn is_time(name: &str) -> bool {
     matches!(role(name), Some((Role::Start | Role::End | Role::Duration, ..)))
 }
 
@@ -92,17 +145,30 @@ type Slot<'r> = (usize, &'r str, &'r Value, Option<TimeUnit>);
 struct Found<'r> {
     record: &'r Value,
     slots: [Option<Slot<'r>>; NAMES.len()],
+    /// A record may have several of these, and each counts.
+    statuses: Vec<(&'r str, &'r Value)>,
+    attributes: Vec<(&'r str, &'r Value)>,
     others: Vec<(&'r str, &'r Value)>,
 }
 
 impl<'r> Found<'r> {
     fn of(record: &'r Value) -> Self {
-        let mut found = Self { record, slots: [None; NAMES.len()], others: Vec::new() };
+        let (statuses, attributes, others) = Default::default();
+        let mut found = Self { record, slots: [None; NAMES.len()], statuses, attributes, others };
         for (name, value) in fields(record) {
             let Some((role, rank, unit)) = role(name) else {
                 found.others.push((name, value));
                 continue;
             };
+            match role {
+                Role::Status if matches!(value, Value::Map(_)) => {
+                    let code = ["code", "statuscode"].into_iter().find_map(|name| field(value, name));
+                    found.statuses.extend(code.map(|code| (name, code)));
+                }
+                Role::Status => found.statuses.push((name, value)),
+                Role::Attributes => found.attributes.push((name, value)),
+                _ => {}
+            }
             let slot = &mut found.slots[role as usize];
             if slot.is_none_or(|(known, ..)| rank < known) {
                 *slot = Some((rank, name, value, unit));
@@ -127,9 +193,24 @@ impl<'r> Found<'r> {
 
 /// Whether a record, or the header of a table, has the ids, the name and the time of a span. A line of a log has ids too.
 pub(crate) fn is_span(record: &Value) -> bool {
+    has_usual_fields(record) || super::legacy::is_legacy(record) || vendors::is_record(record)
+}
+
+fn has_usual_fields(record: &Value) -> bool {
     let found = Found::of(record);
     let has_times = found.has(Role::Start) && (found.has(Role::End) || found.has(Role::Duration));
-    found.has_ids() && found.has(Role::Name) && has_times || super::legacy::is_legacy(record)
+    found.has_ids() && found.has(Role::Name) && has_times
+}
+
+/// The field that a table with the ids of spans lacks under any of its names.
+pub(crate) fn lacks(names: &[String]) -> Option<&'static str> {
+    let has = |wanted: Role| names.iter().any(|name| role_of(name) == Some(wanted) && name != "id");
+    let needed = [
+        (has(Role::Name), "name"),
+        (has(Role::Start), "start_time"),
+        (has(Role::End) || has(Role::Duration), "end_time"),
+    ];
+    needed.iter().find(|(is_there, _)| !is_there && has(Role::TraceId) && has(Role::SpanId)).map(|(_, what)| *what)
 }
 
 /// Whether a record that is no span may be a damaged one.
@@ -156,63 +237,110 @@ impl From<At> for Place {
 /// Stores the spans of one input.
 #[derive(Default)]
 pub(crate) struct SpanRecords {
-    /// Whether other fields are attributes, as the other columns of a table are.
-    keeps_others: bool,
+    options: Arc<ReadOptions>,
+    is_table: bool,
     first: Option<usize>,
     assumptions: BTreeSet<String>,
+    failures: FailureFields,
+    parents: ParentCandidates,
+    /// The fields of the mapping that no record had yet.
+    unseen: Vec<String>,
 }
 
 impl SpanRecords {
-    pub(crate) fn of_table() -> Self {
-        Self { keeps_others: true, ..Self::default() }
+    /// For the records of an exporter, to which no mapping applies.
+    pub(crate) fn of_exporter() -> Self {
+        Self { parents: ParentCandidates::unneeded(), ..Self::default() }
+    }
+
+    pub(crate) fn new(source: &Source) -> Self {
+        let options = Arc::clone(source.options());
+        Self { unseen: options.spans.paths().cloned().collect(), options, ..Self::default() }
+    }
+
+    /// For a table with these columns. If the mapping names one that it lacks, a failure or a parent may be lost.
+    pub(crate) fn of_table(source: &Source, columns: &Value, into: &mut Reading) -> Self {
+        let mapping = &source.options().spans;
+        let has = |path: &str| field(columns, path).or_else(|| field(columns, path.split('.').next()?)).is_some();
+        for path in mapping.paths().filter(|path| !has(path)) {
+            let similar = crate::registry::suggest(path, fields(columns).map(|(name, _)| name));
+            into.skipped.push("the header", format!("[spans] names the column `{path}`, which is missing{similar}"));
+        }
+        Self { is_table: true, unseen: Vec::new(), ..Self::new(source) }
     }
 
     /// Stores a span, or reports why not. `process` is the resource of all spans of a batch.
     pub(crate) fn add(&mut self, place: Place, record: &Value, process: Option<&Value>, into: &mut Reading) {
+        self.add_record(place, record, (process, None), into);
+    }
+
+    /// The same for a row whose cells are text.
+    pub(super) fn add_row(&mut self, at: At, row: &Value, header: &Header, into: &mut Reading) {
+        self.add_record(at.into(), row, (None, Some(header)), into);
+    }
+
+    fn add_record(
+        &mut self,
+        place: Place,
+        record: &Value,
+        (process, header): (Option<&Value>, Option<&Header>),
+        into: &mut Reading,
+    ) {
         self.first.get_or_insert(into.spans.len());
+        self.unseen.retain(|path| field(record, path).is_none());
+        let options = Arc::clone(&self.options);
+        let mapped = if options.spans.is_empty() { record.clone() } else { options.spans.apply(record) };
+        // A mapping that is meant for another table may name some fields of a vendor too.
+        let is_mapped = || options.spans.paths().any(|path| field(record, path).is_some()) && has_usual_fields(&mapped);
+        let Some(record) = vendors::span(record).filter(|_| !is_mapped()).unwrap_or(Some(mapped)) else {
+            into.ignored.logs += 1;
+            return;
+        };
         let mut sink = match place {
             Place::Line(at) => Sink::of_document(into, at.byte, at.line),
             Place::Row(row) => Sink::of_row(into, row),
         };
         sink.place.lists = &[];
-        if let Err(reason) = self.store(&Found::of(record), process, &mut sink) {
-            sink.skip(format!("span skipped: {reason}"));
+        let typed = header.map_or_else(|| Ok(record.clone()), |header| typed(&record, header));
+        let stored = typed.and_then(|typed| {
+            let found = Found::of(&typed);
+            self.parents.are_named |= found.get(Role::Parent).or(found.get(Role::References)).is_some();
+            self.store(&found, process, &mut sink).map_err(|reason| format!("span skipped: {reason}"))
+        });
+        match stored {
+            // Before the cells were typed, an id of digits is still hexadecimal.
+            Ok(span) if !self.parents.are_named => {
+                self.parents.see(span, unsettled(&Found::of(&record), &options.spans))
+            }
+            Ok(_) => {}
+            Err(reason) => sink.skip(reason),
         }
     }
 
     /// With `shares_ids`, a client and a server may have reported the two sides of a call under one id.
     pub(crate) fn finish(self, source: &mut Source, into: &mut Reading, shares_ids: bool) {
+        if let Some(doubt) = self.failures.last_doubt() {
+            into.skipped.push("the status", doubt);
+        }
+        let mapping = &self.options.spans;
+        for path in self.unseen.iter().filter(|_| self.first.is_some() && self.unseen.len() < mapping.paths().count()) {
+            source.assume(format!("no span has a value in `{path}`, which [spans] names"));
+        }
+        self.parents.settle(self.first.unwrap_or(into.spans.len()), source, into);
         self.assumptions.into_iter().for_each(|text| source.assume(text));
         if let Some(first) = self.first.filter(|_| shares_ids) {
             crate::formats::traces::zipkin::part_shared(into, first);
         }
     }
 
-    fn store(&mut self, found: &Found<'_>, process: Option<&Value>, sink: &mut Sink<'_>) -> Result<(), String> {
+    fn store(&mut self, found: &Found<'_>, process: Option<&Value>, sink: &mut Sink<'_>) -> Result<usize, String> {
         let context = found.get(Role::Context).unwrap_or(found.record);
         let trace =
             trace_id(context).or_else(|| found.get(Role::TraceId).map(|trace| id(trace, 32))).unwrap_or_default();
         let own = field(context, "spanid").or(found.get(Role::SpanId));
         let (start, end, unit) = self.times(found)?;
         let (parent, links) = relations(found, &trace);
-        let mut pairs: Vec<(String, Value)> = ["attributes", "spanattributes", "tags", "tag"]
-            .into_iter()
-            .filter_map(|name| field(found.record, name))
-            .flat_map(attribute_pairs)
-            .collect();
-        let is_column = |name: &str| !["events", "links"].iter().any(|list| plain_name(name).starts_with(list));
-        let others = found.others.iter().filter(|(name, _)| self.keeps_others && is_column(name));
-        // A table that was flattened has a column for each attribute.
-        let key = |name: &str| match name.split_once('.') {
-            Some((list, key)) if matches!(role(list), Some((Role::Attributes, ..))) => key.to_owned(),
-            _ => name.to_owned(),
-        };
-        pairs.extend(others.map(|(name, value)| (key(name), (*value).clone())));
-        let mut tags = jaeger::Tags::of_attributes(attributes(pairs));
-        if let Some(kind) = found.get(Role::Kind) {
-            tags.kind = self::kind(found, kind)?;
-        }
-        status(found, &mut tags)?;
+        let mut tags = self.tags(found, sink);
         let scope = found.get(Role::Scope);
         for (name, value) in [
             ("otel.scope.name", scope.map(|scope| field(scope, "name").unwrap_or(scope))),
@@ -227,7 +355,8 @@ impl SpanRecords {
                 *slot = text_of(value);
             }
         }
-        let events = items(found.record, found.get(Role::Events), "events");
+        // SigNoz has each event as text.
+        let events: Vec<Value> = items(found.record, found.get(Role::Events), "events").iter().map(parsed).collect();
         let fields = SpanFields {
             trace_id: trace,
             span_id: own.map(|own| id(own, 16)).unwrap_or_default(),
@@ -239,7 +368,39 @@ impl SpanRecords {
             links: List(links),
             ..SpanFields::default()
         };
-        tags.store(fields, Some(resource(found, process)), sink).map(drop)
+        tags.store(fields, Some(resource(found, process)), sink)
+    }
+
+    /// The attributes, the kind and the status.
+    fn tags(&mut self, found: &Found<'_>, sink: &mut Sink<'_>) -> jaeger::Tags<'static> {
+        let mut pairs = attribute_fields(found);
+        let kind = found.get(Role::Kind).map(|kind| self::kind(found, kind).ok_or(kind));
+        pairs.extend(kind.and_then(Result::err).map(|other| ("kind".to_owned(), other.clone())));
+        let kind = kind.and_then(Result::ok);
+        let is_server = kind.is_some_and(|kind| KINDS[kind] == "server");
+        let mut ending = self.failures.read(&found.statuses, &unsettled(found, &self.options.spans), is_server);
+        for (key, value) in std::mem::take(&mut ending.attributes) {
+            let is_same = |known: &str| known == key || known == "http.status_code" && key.starts_with("http.");
+            if !pairs.iter().any(|(known, _)| is_same(known)) {
+                pairs.push((key, value));
+            }
+        }
+        let doubts = self.failures.doubts(&ending, &pairs);
+        let mut tags = jaeger::Tags::of_attributes(attributes(pairs));
+        tags.kind = kind.unwrap_or(tags.kind);
+        tags.code = if ending.has_failed {
+            2
+        } else if ending.is_ok {
+            1
+        } else {
+            tags.code
+        };
+        doubts.into_iter().for_each(|doubt| sink.skip(doubt));
+        let inner = ["description", "message"].into_iter().find_map(|name| field(found.get(Role::Status)?, name));
+        if let Some(message) = inner.or(found.get(Role::Message)).or(ending.message.as_ref()) {
+            tags.message = text_of(message);
+        }
+        tags
     }
 
     /// The start, the end or 0, and the unit of times that are numbers.
@@ -249,7 +410,9 @@ impl SpanRecords {
         // Every unit of a time since 1970 has its own magnitude, from 1973 on.
         let unit = stated.or_else(|| times::magnitude(value).filter(|time| *time >= 1e8).map(TimeUnit::of_magnitude));
         let wrong = |name: &str, value: &Value| match times::magnitude(value) {
-            Some(_) => format!("the unit of `{name}` ({value}) is unknown; state it in the name, such as `{name}_ms`"),
+            Some(_) => format!(
+                "the unit of `{name}` ({value}) is unknown; state it in the name, such as `{name}_ms`, or in [spans]"
+            ),
             None => format!("`{name}` is {value}, expected a number or a time like 2026-01-31T12:00:00Z"),
         };
         let start = moment(value, unit).ok_or_else(|| wrong(name, value))?;
@@ -266,7 +429,7 @@ impl SpanRecords {
             Some(_) => of_duration.and_then(|unit| unit.nanoseconds(value)),
         };
         if let Some(unit) =
-            like_start.filter(|_| self.keeps_others && stated.is_none() && !is_clickhouse && value.as_str().is_none())
+            like_start.filter(|_| self.is_table && stated.is_none() && !is_clickhouse && value.as_str().is_none())
         {
             self.assumptions.insert(format!(
                 "`{name}` is in {}, like the start; a name such as `{name}_ms` states the unit",
@@ -290,55 +453,62 @@ fn moment(value: &Value, unit: Option<TimeUnit>) -> Option<u64> {
     nanos?.try_into().ok()
 }
 
-/// The position among `names` of the last word of `SPAN_KIND_SERVER`, `SpanKind.SERVER` or `Server`.
-fn named(value: &str, names: &[&str]) -> Option<usize> {
-    let word = value.rsplit(['_', '.']).next()?.trim();
-    names
-        .iter()
-        .position(|name| name.eq_ignore_ascii_case(word))
-        .or(word.eq_ignore_ascii_case("unspecified").then_some(0))
-}
-
-fn kind(found: &Found<'_>, kind: &Value) -> Result<usize, String> {
-    // JavaScript's API has no number for an unspecified kind.
-    let is_javascript = field(found.record, "id").is_some() && field(found.record, "status.code").is_some();
-    let number = match kind {
-        Value::Int(number) => {
-            usize::try_from(*number).ok().map(|number| number.saturating_add(usize::from(is_javascript)))
-        }
-        other => other.as_str().and_then(|name| named(name, &KINDS)),
+/// A row with its cells as the values that they spell. Ids and names stay text, also if they look like numbers.
+fn typed(row: &Value, header: &Header) -> Result<Value, String> {
+    let cell = |(name, cell): (&str, &Value)| match cell.as_str().filter(|_| !is_text(name)) {
+        Some(text) if is_time(name) => Ok((Value::str(name), header.typed(text)?)),
+        Some(text) => Ok((Value::str(name), header.typed(text).unwrap_or_else(|_| cell.clone()))),
+        None => Ok((Value::str(name), cell.clone())),
     };
-    number
-        .filter(|number| *number < KINDS.len())
-        .ok_or_else(|| format!("the kind is {kind}, expected one of{}", KINDS.join(" ")))
+    fields(row).map(cell).collect::<Result<_, String>>().map(Value::Map)
 }
 
-fn status(found: &Found<'_>, tags: &mut jaeger::Tags<'static>) -> Result<(), String> {
-    let status = found.get(Role::Status);
-    let inner = |names: [&str; 2]| names.into_iter().find_map(|name| field(status?, name));
-    if let Some(message) = inner(["description", "message"]).or(found.get(Role::Message)) {
-        tags.message = text_of(message);
+/// The key of the attribute that a field is, if a table that was flattened has a column for each.
+fn flattened(name: &str) -> Option<&str> {
+    name.split_once('.').filter(|(list, _)| role_of(list) == Some(Role::Attributes)).map(|(_, key)| key)
+}
+
+/// The other fields, but for those that belong to events and links.
+fn other_fields<'r>(found: &Found<'r>) -> Vec<(String, &'r Value)> {
+    let is_part = |name: &str| ["events", "links"].iter().any(|list| plain_name(name).starts_with(list));
+    leaves(found.others.iter().copied().filter(|(name, _)| !is_part(name)))
+}
+
+/// The other fields that neither the record nor the mapping declares to be attributes.
+fn unsettled<'r>(found: &Found<'r>, mapping: &SpanMapping) -> Vec<(String, &'r Value)> {
+    let mut others = other_fields(found);
+    others.retain(|(name, _)| flattened(name).is_none() && !mapping.settles(name));
+    others
+}
+
+/// The attributes of a record, and its other fields.
+fn attribute_fields(found: &Found<'_>) -> Vec<(String, Value)> {
+    let of_list = |(name, list): &(&str, &Value)| match parsed(list) {
+        Value::Str(text) if !text.is_empty() => vec![((*name).to_owned(), Value::Str(text))],
+        list => attribute_pairs(&list),
+    };
+    let other = |(name, value): (String, &Value)| (flattened(&name).unwrap_or(&name).to_owned(), value.clone());
+    found.attributes.iter().flat_map(of_list).chain(other_fields(found).into_iter().map(other)).collect()
+}
+
+/// The number of a kind such as `SPAN_KIND_SERVER`, `SpanKind.SERVER`, `Server` or SkyWalking's `Entry`.
+fn kind(found: &Found<'_>, kind: &Value) -> Option<usize> {
+    if let Value::Int(number) = kind {
+        // JavaScript's API has no number for an unspecified kind.
+        let is_javascript = field(found.record, "id").is_some() && field(found.record, "status.code").is_some();
+        let number = usize::try_from(*number).ok()?.saturating_add(usize::from(is_javascript));
+        return Some(number).filter(|number| *number < KINDS.len());
     }
-    let code = match inner(["code", "statuscode"]).or(status.filter(|status| !matches!(status, Value::Map(_)))) {
-        None => None,
-        Some(Value::Int(code @ 0..=2)) => Some(*code as usize),
-        Some(code @ Value::Int(100..600)) => {
-            tags.attributes.extend(attributes(vec![("http.response.status_code".to_owned(), code.clone())]));
-            None
-        }
-        Some(other) => {
-            let code = other.as_str().and_then(|name| named(name, &STATUS_CODES));
-            Some(code.ok_or_else(|| format!("the status is {other}, expected unset, ok or error"))?)
-        }
-    };
-    tags.code = code.filter(|code| *code != 0).unwrap_or(tags.code);
-    Ok(())
+    let word = kind.as_str()?.rsplit(['_', '.']).next()?.trim();
+    let position = |names: &[&str]| names.iter().position(|name| name.eq_ignore_ascii_case(word));
+    position(&KINDS).or_else(|| position(&["unspecified", "local", "entry", "exit"]))
 }
 
 /// The parent and the links. Jaeger has both among its references.
 fn relations(found: &Found<'_>, trace: &Text<'_>) -> (Text<'static>, Vec<LinkFields<'static>>) {
-    let mut parent =
-        found.get(Role::Parent).map(|parent| id(field(parent, "spanid").unwrap_or(parent), 16)).unwrap_or_default();
+    let parent = found.get(Role::Parent).filter(|parent| parent.as_str() != Some("-1") && parent.as_int() != Some(-1));
+    let parent = parent.map(|parent| field(parent, "spanid").or_else(|| field(parent, "id")).unwrap_or(parent));
+    let mut parent = parent.map(|parent| id(parent, 16)).unwrap_or_default();
     let references = items(found.record, found.get(Role::References), "references");
     let mut links = Vec::new();
     for (at, link) in references.iter().chain(&items(found.record, found.get(Role::Links), "links")).enumerate() {
@@ -359,6 +529,10 @@ fn relations(found: &Found<'_>, trace: &Text<'_>) -> (Text<'static>, Vec<LinkFie
             }
             pairs.push((jaeger::REFERENCE_TYPE.to_owned(), Value::str(&kind.to_lowercase())));
         }
+        // SigNoz has the parent among the links.
+        if at >= references.len() && field(link, "reftype").is_some() && span_id.0 == parent.0 {
+            continue;
+        }
         let trace_state =
             field(context, "tracestate").filter(|state| state.as_str().is_some_and(|state| !state.starts_with('[')));
         let trace_state = trace_state.map(text_of).unwrap_or_default();
@@ -378,7 +552,8 @@ fn event(event: &Value, start: u64, unit: Option<TimeUnit>) -> EventFields<'stat
     let any = |names: &[&str]| names.iter().find_map(|name| field(event, name));
     let time = any(&["timeunixnano", "timestamp", "time"]);
     let time = time.and_then(|time| moment(time, times::magnitude(time).map(TimeUnit::of_magnitude).or(unit)));
-    let mut pairs = any(&["attributes", "fields"]).map(attribute_pairs).unwrap_or_default();
+    let time = time.or_else(|| moment(any(&["timens"])?, Some(TimeUnit::Nanoseconds)));
+    let mut pairs = any(&["attributes", "fields", "attributemap"]).map(attribute_pairs).unwrap_or_default();
     let logged = pairs.iter().position(|(key, value)| key == "event" && value.as_str().is_some());
     let name = any(&["name"]).cloned().or_else(|| logged.map(|at| pairs.remove(at).1));
     EventFields {

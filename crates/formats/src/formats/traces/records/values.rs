@@ -26,10 +26,30 @@ pub(super) fn id(value: &Value, digits: usize) -> Text<'static> {
         Value::Str(id) if matches!(&**id, "null" | "None" | "NULL" | "\\N" | "NaN" | "nan" | "-") => String::new(),
         Value::Str(id) if id.ends_with('=') => base64(id.as_bytes()).map_or_else(|_| id.to_string(), hex::encode),
         Value::Str(id) if id.len() == 36 => id.replace('-', ""),
+        // Too long to be hexadecimal.
+        Value::Str(id)
+            if id.len() > digits
+                && !id.starts_with('0')
+                && let Ok(number) = id.parse::<u64>() =>
+        {
+            format!("{number:x}")
+        }
         Value::Str(id) => id.trim().trim_start_matches("0x").to_owned(),
         other => return text_of(other),
     };
     padded(&text(hex), digits)
+}
+
+/// An id as text. One that is not hexadecimal or too long, such as `|4bf9.a1.` or a UUID for a span, gets an id of its own.
+pub(super) fn any_id(value: &Value, digits: usize) -> Value {
+    if matches!(value, Value::Map(_)) || matches!(value.as_str(), Some("-1")) || value.as_int() == Some(-1) {
+        return value.clone();
+    }
+    let id = id(value, digits);
+    match id.0.len() <= digits && id.0.iter().all(u8::is_ascii_hexdigit) {
+        true => Value::str(&id.as_str()),
+        false => Value::str(&format!("{:0digits$x}", crate::statistics::fnv1a(id.0.iter().copied()))),
+    }
 }
 
 /// The id of the trace in a span, a context or a reference. Thrift has it in two halves.

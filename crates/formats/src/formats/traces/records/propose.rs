@@ -1,0 +1,108 @@
+//! Proposes `[spans]` for a table, for `causet init --from`. It guesses from names and values, because a person reviews the result.
+
+use super::failures::{Indicator, is_clear};
+use super::mapping::{SpanMapping, stated_unit};
+use super::parents::is_parent_like;
+use super::span::{Role, role_of};
+use super::vendors;
+use crate::formats::histories::mapping::OneOrMore;
+use crate::formats::syntax::names::{field, fields, leaves, words_of};
+use crate::formats::syntax::times::magnitude;
+use causet_checkers::history::Value;
+use std::collections::BTreeSet;
+
+/// The first records, and their fields that have no meaning yet.
+struct Columns<'r> {
+    records: &'r [Value],
+    free: Vec<String>,
+}
+
+impl<'r> Columns<'r> {
+    fn values(&self, path: &str) -> Vec<&'r Value> {
+        self.records.iter().filter_map(|record| field(record, path)).filter(|value| !value.is_nil()).collect()
+    }
+
+    fn take(&mut self, fits: impl Fn(&Self, &str) -> bool) -> Option<String> {
+        let at = self.free.iter().position(|path| fits(self, path))?;
+        Some(self.free.remove(at))
+    }
+
+    /// The field with a usual name of the role, or else with the first of some words that any has.
+    fn named(&mut self, role: Role, words: &str) -> Option<String> {
+        self.take(|_, path| role_of(path) == Some(role)).or_else(|| {
+            let has = |path: &str, word: &str| words_of(path).iter().any(|own| own == word);
+            words.split(' ').find_map(|word| self.take(|_, path| has(path, word) && !is_parent_like(path)))
+        })
+    }
+}
+
+/// The section for these records; `None` if they have no ids of traces and spans.
+pub(crate) fn proposed(records: &[Value]) -> Option<String> {
+    if records.first().is_some_and(vendors::is_record) {
+        return Some("# The fields of this export are known.\n[spans]\n".to_owned());
+    }
+    let mut columns = Columns { records, free: Vec::new() };
+    for (path, _) in records.iter().flat_map(|record| leaves(fields(record))) {
+        if !columns.free.contains(&path) {
+            columns.free.push(path);
+        }
+    }
+    let trace = columns.named(Role::TraceId, "trace traceid correlation tid request req")?;
+    let own = columns.named(Role::SpanId, "span spanid sid rpcid id")?;
+    let ids: BTreeSet<&Value> = columns.values(&own).into_iter().collect();
+    let has_ids = |columns: &Columns<'_>, path: &str| {
+        let values = columns.values(path);
+        2 * values.iter().filter(|value| ids.contains(**value)).count() > values.len()
+    };
+    let mut mapping = SpanMapping::with_ids(trace, own);
+    mapping.parent = columns
+        .take(|_, path| role_of(path) == Some(Role::Parent))
+        .or_else(|| columns.take(|columns, path| is_parent_like(path) && has_ids(columns, path)))
+        .or_else(|| columns.take(has_ids))
+        .or_else(|| columns.take(|_, path| is_parent_like(path)));
+    mapping.service = columns.named(Role::Service, "service svc app application component role pod host");
+    mapping.name = columns.named(Role::Name, "name operation op endpoint route url uri path api rpc method resource");
+    mapping.duration = columns.named(Role::Duration, "duration dur latency elapsed took rt cost");
+    mapping.end = columns.named(Role::End, "end ended finish finished stop");
+    mapping.start = columns.named(Role::Start, "start started begin began timestamp ts time");
+    mapping.kind = columns.take(|_, path| role_of(path) == Some(Role::Kind));
+    let mut indicator = |kinds: &[Indicator]| {
+        kinds
+            .iter()
+            .find_map(|kind| columns.take(|_, path| role_of(path).is_none() && Indicator::of(path) == Some(*kind)))
+    };
+    mapping.error = indicator(&[Indicator::Error, Indicator::MaybeError]).map(OneOrMore::One);
+    mapping.success = indicator(&[Indicator::Success, Indicator::MaybeSuccess]);
+    mapping.status = columns.named(Role::Status, "status outcome result");
+    // With one of these missing, the fields are more likely those of a history.
+    (mapping.start.is_some() && (mapping.name.is_some() || mapping.service.is_some())).then(|| {
+        let notes = to_do(&mapping, &columns).into_iter().map(|task| format!("# To do: {task}.\n"));
+        let rest = (!columns.free.is_empty()).then(|| format!("# Other fields: {:?}\n", columns.free));
+        notes.chain(rest).chain([mapping.to_toml()]).collect()
+    })
+}
+
+fn to_do(mapping: &SpanMapping, columns: &Columns<'_>) -> Vec<String> {
+    let needed = [
+        ("`name`", mapping.name.is_some()),
+        ("`parent`", mapping.parent.is_some()),
+        ("`service`", mapping.service.is_some()),
+        ("`end` or `duration`", mapping.end.is_some() || mapping.duration.is_some()),
+    ];
+    let missing = needed.iter().filter(|(_, is_there)| !is_there);
+    let mut tasks: Vec<String> = missing.map(|(key, _)| format!("no field looks like {key}; name it")).collect();
+    let is_bare = |path: &&String| {
+        stated_unit(path).is_none() && columns.values(path).iter().any(|value| magnitude(value).is_some())
+    };
+    if let Some(path) = mapping.duration.as_ref().filter(|_| mapping.end.is_none()).filter(is_bare) {
+        tasks.push(format!("`{path}` does not state its unit; set `duration-unit` to s, ms, us or ns"));
+    }
+    let statuses = mapping.status.iter().flat_map(|path| columns.values(path));
+    let unclear: BTreeSet<String> = statuses.filter(|value| !is_clear(value)).map(Value::to_string).collect();
+    if !unclear.is_empty() {
+        let values: Vec<String> = unclear.into_iter().take(8).collect();
+        tasks
+            .push(format!("list the values of the status that mean failure in `failed`; it has {}", values.join(", ")));
+    }
+    tasks
+}

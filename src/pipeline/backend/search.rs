@@ -1,0 +1,361 @@
+//! Gets all traces of a window from a search that silently cuts its result: divides the window until no part is cut.
+//!
+//! A response with fewer traces than were asked for may be cut too, by a limit of the server or its database. So a part is only
+//! complete if it found nothing that the search around it had not, or if the server has shown that it returns many more.
+
+use super::api::{Api, Listed, Page};
+use super::http::Failure;
+use super::sample::Sample;
+use super::show_window;
+use crate::formats::{Format, Reading, Source, by_id};
+use crate::outcome::Skipped;
+use crate::pipeline::{Context, Done, Filter};
+use crate::statistics::sorted;
+use crate::store::SpanStore;
+use crate::units::counted;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::io;
+use std::ops::Range;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+/// The most traces that one search asks for, where dividing its time does not help.
+const MAX_LIMIT: usize = 100_000;
+/// How long after the start of a trace its span of a given service is looked for.
+const MAX_SPAN_DELAY_NS: u64 = 60_000_000_000;
+/// After so many divisions, the traces that were seen show in which time the window has traffic.
+const SURVEY_DEPTH: u32 = 2;
+
+/// A part of the window, for one service.
+#[derive(Clone)]
+struct Slice {
+    service: Option<Arc<str>>,
+    time: Range<u64>,
+    limit: usize,
+    depth: u32,
+    /// The largest limit that a search around it has reached.
+    proven_limit: usize,
+    /// What the search around it returned, and whether that was all that it asked for.
+    known: Arc<BTreeSet<u128>>,
+    was_full: bool,
+}
+
+/// A trace that will be part of the result.
+struct Kept {
+    listed: Listed,
+    /// The chunk that has its spans.
+    chunk: Option<usize>,
+}
+
+/// The traces that were read so far. A trace counts once, in the version with the most spans.
+pub(super) struct Harvest<'a> {
+    api: &'a Api<'a>,
+    filter: &'a Filter,
+    context: &'a Context,
+    stage: &'a str,
+    now: u64,
+    /// Those of the window that is being searched, and those that are settled.
+    found: BTreeMap<u128, Kept>,
+    settled: BTreeMap<u128, Kept>,
+    sample: Option<Sample>,
+    /// The new traces of each response, as OTLP. A store would keep the strings of all others.
+    chunks: Vec<Vec<u8>>,
+    /// The sizes of responses that were smaller than asked for, and yet incomplete.
+    silent_limits: BTreeSet<usize>,
+    /// Positions and reasons.
+    gaps: BTreeSet<(String, String)>,
+    pub(super) has_searched: bool,
+}
+
+fn chunk_format() -> &'static Format {
+    by_id("otlp-proto").expect("it is in the registry")
+}
+
+/// The spans of some traces, as a chunk.
+fn chunk_of(spans: &SpanStore, is_wanted: impl Fn(u128) -> bool) -> io::Result<Vec<u8>> {
+    let wanted: Vec<bool> = spans.traces().iter().map(|id| is_wanted(*id)).collect();
+    let keep: Vec<bool> = spans.iter().map(|span| wanted[span.trace()]).collect();
+    let mut bytes = Vec::new();
+    chunk_format().write_spans(&spans.select(&keep), &mut bytes)?;
+    Ok(bytes)
+}
+
+impl<'a> Harvest<'a> {
+    pub(super) fn new(
+        api: &'a Api<'a>,
+        filter: &'a Filter,
+        (context, stage): (&'a Context, &'a str),
+        now: u64,
+    ) -> Self {
+        let (found, settled, chunks, silent_limits, gaps) = Default::default();
+        Self {
+            api,
+            filter,
+            context,
+            stage,
+            now,
+            found,
+            settled,
+            sample: None,
+            chunks,
+            silent_limits,
+            gaps,
+            has_searched: false,
+        }
+    }
+
+    /// Reads the trace of the filter or else the first window, and the reference window. After a failure, the traces until then
+    /// remain.
+    pub(super) fn run(&mut self, windows: &[Range<u64>]) -> Result<(), String> {
+        let prefix = self.filter.trace.as_ref().map_or("", |prefix| prefix.digits());
+        let mut is_settled = false;
+        if let Ok(id) = u128::from_str_radix(prefix, 16) {
+            let page = if id == 0 { Page::default() } else { self.api.lookup(id)? };
+            // Fewer digits may be the beginning of an id, which no server looks up.
+            is_settled = !page.traces.is_empty() || prefix.len() == 32;
+            self.take(&page, |_| true)?;
+            self.note_gaps(&page);
+            self.settled.append(&mut self.found);
+        }
+        for (at, window) in windows.iter().enumerate().skip(usize::from(is_settled)) {
+            self.has_searched = true;
+            let searched = self.search(window, if at == 0 { prefix } else { "" });
+            self.limit_to_sample();
+            if let Some(Sample { share, .. }) = self.sample.take().filter(|sample| sample.share < 1.0) {
+                let (traces, most) = (self.found.len(), self.api.client.address.max_traces);
+                let reason = format!(
+                    "the window has more than {most} traces, so only an even sample of {traces} was read, about 1 in {:.1}; \
+                     ?max-traces=N raises the limit",
+                    1.0 / share
+                );
+                self.context.warn(&reason);
+                self.gaps.insert(("the rest of the window".to_owned(), reason));
+            }
+            let fetched = searched.and_then(|()| self.fetch());
+            self.settled.append(&mut self.found);
+            fetched?;
+        }
+        Ok(())
+    }
+
+    /// Finds the traces that start in a window, and whose ids begin with some digits.
+    fn search(&mut self, window: &Range<u64>, prefix: &str) -> Result<(), String> {
+        let (api, tick) = (self.api, self.api.tick());
+        let is_late = api.finds_by_span() && !self.filter.services.is_empty();
+        let delay = if is_late { MAX_SPAN_DELAY_NS.min(window.end - window.start) } else { 0 };
+        // To Tempo and Jaeger, a start of 0 is none.
+        let start = (window.start / tick).max(1) * tick;
+        let end = api.await_end(window.end, self.context)?.saturating_add(delay).min(i64::MAX as u64);
+        let time = start..(end.div_ceil(tick) * tick).max(start + tick);
+        let whole = |service: Option<String>| Slice {
+            service: service.map(Arc::from),
+            time: time.clone(),
+            limit: api.client.address.page_size,
+            depth: 0,
+            proven_limit: 0,
+            known: Arc::default(),
+            was_full: true,
+        };
+        let mut queue: VecDeque<Slice> = api.searches(&self.filter.services)?.into_iter().map(whole).collect();
+        let is_wanted = |trace: &Listed| {
+            (window.contains(&trace.start) || trace.start == 0) && format!("{:032x}", trace.id).starts_with(prefix)
+        };
+        let mut done = 0;
+        while !queue.is_empty() {
+            self.context.at(self.stage, Done::Items(done as u64, (done + queue.len()) as u64));
+            let slices: Vec<Slice> = queue.drain(..queue.len().min(self.batch())).collect();
+            done += slices.len();
+            let pages =
+                self.in_parallel(&slices, |slice| api.search(slice.service.as_deref(), &slice.time, slice.limit));
+            for (slice, page) in slices.iter().zip(pages) {
+                let page = page?;
+                self.take(&page, is_wanted)?;
+                let parts = self.divide(slice, &page);
+                if parts.is_empty() {
+                    self.note_gaps(&page);
+                }
+                queue.extend(parts);
+            }
+            if queue.front().is_some_and(|next| next.depth > SURVEY_DEPTH) && self.limit_to_sample() {
+                queue = queue.iter().flat_map(|slice| self.sampled_parts(slice)).collect();
+            }
+        }
+        Ok(())
+    }
+
+    fn sampled_parts(&self, slice: &Slice) -> Vec<Slice> {
+        let times = self.sample.iter().flat_map(|sample| sample.parts(&slice.time, self.api.tick()));
+        times.map(|time| Slice { time, ..slice.clone() }).collect()
+    }
+
+    /// The searches that must follow one whose response may be cut.
+    fn divide(&mut self, slice: &Slice, page: &Page) -> Vec<Slice> {
+        let (count, tick, time) = (page.traces.len(), self.api.tick(), &slice.time);
+        let is_full = count >= slice.limit;
+        // Traces that began after the reading did, such as those of Jaeger about these searches, would never end it.
+        let has_news = page.traces.iter().any(|trace| trace.start < self.now && !slice.known.contains(&trace.id));
+        // The limits that a server applies without a word are round numbers.
+        if has_news && !slice.was_full && slice.known.len().is_multiple_of(10) {
+            self.silent_limits.insert(slice.known.len());
+        }
+        let may_be_capped =
+            count > slice.proven_limit / 4 * 3 && (count.is_multiple_of(100) || self.silent_limits.contains(&count));
+        if !is_full && !may_be_capped && (!has_news || count <= slice.proven_limit / 4 * 3) {
+            return Vec::new();
+        }
+        let part = Slice {
+            depth: slice.depth + 1,
+            proven_limit: if is_full { count.max(slice.proven_limit) } else { slice.proven_limit },
+            known: Arc::new(page.traces.iter().map(|trace| trace.id).collect()),
+            was_full: is_full,
+            ..slice.clone()
+        };
+        let ticks = (time.end - time.start) / tick;
+        let most = |test: &dyn Fn(&Listed) -> bool| 2 * page.traces.iter().filter(|trace| test(trace)).count() > count;
+        let is_ignored = most(&|trace| trace.end.saturating_add(tick) < time.start || trace.start > time.end + tick);
+        let is_covered = most(&|trace| trace.found_at <= time.start && trace.end >= time.end);
+        let is_indivisible = ticks < 2 || is_ignored;
+        if is_full && (is_indivisible || is_covered) && slice.limit < MAX_LIMIT {
+            return vec![Slice { limit: (10 * slice.limit).min(MAX_LIMIT), ..part }];
+        }
+        if is_indivisible {
+            // It was asked for more than it has, and no limit of its own explains the number.
+            if is_full || may_be_capped {
+                let reason =
+                    format!("the server returns at most {}, and there may be more", counted(count as u64, "trace"));
+                self.gaps.insert((format!("the time {}", show_window(time)), reason));
+            }
+            return Vec::new();
+        }
+        // The median divides what was returned, wherever in the time it is. The quarters divide what was not.
+        let times = sorted(page.traces.iter().map(|trace| trace.found_at));
+        let median = times[count / 2].saturating_sub(time.start);
+        // Both sides must lack it: a side that has all that was returned is cut in the same way, and seems to confirm it.
+        let around_median = [median.div_ceil(tick).saturating_sub(1), median / tick + 1];
+        let quarters = (1..4).map(|quarter| ticks * quarter / 4).filter(|_| is_full || may_be_capped);
+        let inner = quarters
+            .chain(around_median.into_iter().take(if is_full { 1 } else { 2 }))
+            .map(|cut| cut.clamp(1, ticks - 1));
+        let cuts: Vec<u64> = BTreeSet::from_iter(inner.chain([0, ticks])).into_iter().collect();
+        let at = |cut: u64| time.start + cut * tick;
+        cuts.windows(2).map(|pair| Slice { time: at(pair[0])..at(pair[1]), ..part.clone() }).collect()
+    }
+
+    /// Keeps the wanted traces of a response that are new, or have grown.
+    fn take(&mut self, page: &Page, is_wanted: impl Fn(&Listed) -> bool) -> Result<(), String> {
+        let (chunk, mut new) = (self.chunks.len(), BTreeSet::new());
+        // Whether a trace is in the sample must not depend on which of the services found it.
+        let mut times: Vec<Option<u64>> = vec![None; page.traces.len()];
+        let is_asked = |service: &str| {
+            self.filter.services.iter().any(|asked| asked.rsplit('/').next() == Some(service) || asked == service)
+        };
+        for span in page.spans.iter().filter(|span| self.api.finds_by_span() && is_asked(span.service_text())) {
+            let time = times[span.trace()].get_or_insert(span.start());
+            *time = span.start().min(*time);
+        }
+        let traces = page.traces.iter().zip(times);
+        for (trace, time) in traces.filter(|(trace, _)| is_wanted(trace) && !self.settled.contains_key(&trace.id)) {
+            let found_at = time.unwrap_or(trace.start);
+            let known = self.found.get(&trace.id).map(|known| known.listed);
+            let is_better = match known {
+                Some(known) => trace.spans > known.spans,
+                None => self.sample.as_ref().is_none_or(|sample| sample.contains(trace.id, found_at)),
+            };
+            if is_better {
+                let listed = Listed { found_at: known.map_or(found_at, |known| known.found_at), ..*trace };
+                self.found.insert(trace.id, Kept { listed, chunk: (trace.spans > 0).then_some(chunk) });
+                new.insert(trace.id);
+            }
+        }
+        if !new.is_empty() && !page.spans.is_empty() {
+            self.chunks.push(chunk_of(&page.spans, |id| new.contains(&id)).map_err(|error| error.to_string())?);
+        }
+        Ok(())
+    }
+
+    fn note_gaps(&mut self, page: &Page) {
+        self.gaps.extend(page.gaps.iter().map(|reason| ("a part of a response".to_owned(), reason.clone())));
+    }
+
+    /// Drops traces until they are within the limit; returns whether there is a sample.
+    fn limit_to_sample(&mut self) -> bool {
+        while self.found.len() > self.api.client.address.max_traces {
+            let sample = self.sample.get_or_insert_with(|| {
+                let times = || self.found.values().map(|kept| kept.listed.found_at).filter(|time| *time > 0);
+                Sample::new(times().max().unwrap_or(0) - times().min().unwrap_or(0), self.api.tick())
+            });
+            sample.shrink();
+            self.found.retain(|id, kept| sample.contains(*id, kept.listed.found_at));
+        }
+        self.sample.is_some()
+    }
+
+    /// Reads the traces of which a search has only returned the id.
+    fn fetch(&mut self) -> Result<(), String> {
+        let ids: Vec<u128> = self.found.iter().filter(|(_, kept)| kept.chunk.is_none()).map(|(id, _)| *id).collect();
+        let (api, batch) = (self.api, 4 * self.batch());
+        for (at, some) in ids.chunks(batch).enumerate() {
+            self.context.at(self.stage, Done::Items((at * batch) as u64, ids.len() as u64));
+            for (id, page) in some.iter().zip(self.in_parallel(some, |id| api.lookup(*id))) {
+                let page = page?;
+                self.take(&page, |trace| trace.id == *id)?;
+                self.note_gaps(&page);
+                if self.found[id].chunk.is_none() {
+                    self.gaps
+                        .insert((format!("trace {id:032x}"), "the search lists it, but it was not found".to_owned()));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The number of responses that are in memory at a time.
+    fn batch(&self) -> usize {
+        4 * self.api.client.address.concurrency
+    }
+
+    /// The responses to some requests, in their order. After a failure, the requests that had not begun are omitted.
+    fn in_parallel<T: Sync>(
+        &self,
+        requests: &[T],
+        send: impl Fn(&T) -> Result<Page, Failure> + Sync,
+    ) -> Vec<Result<Page, Failure>> {
+        let next = AtomicUsize::new(0);
+        let work = || {
+            let mut pages = Vec::new();
+            loop {
+                let at = next.fetch_add(1, Ordering::Relaxed);
+                let Some(request) = requests.get(at) else { return pages };
+                let page = send(request);
+                if page.is_err() {
+                    next.store(requests.len(), Ordering::Relaxed);
+                }
+                pages.push((at, page));
+            }
+        };
+        let pages: BTreeMap<usize, _> = std::thread::scope(|scope| {
+            let threads = self.api.client.address.concurrency.min(requests.len());
+            let threads: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
+            threads
+                .into_iter()
+                .flat_map(|thread| thread.join().unwrap_or_else(|bug| std::panic::resume_unwind(bug)))
+                .collect()
+        });
+        pages.into_values().collect()
+    }
+
+    /// Appends the spans; returns the number of traces, and what is missing.
+    pub(super) fn finish(self, into: &mut Reading) -> io::Result<(usize, Skipped)> {
+        let used: BTreeSet<usize> = self.settled.values().filter_map(|kept| kept.chunk).collect();
+        for (at, chunk) in self.chunks.into_iter().enumerate().filter(|(at, _)| used.contains(at)) {
+            let mut part = Reading::default();
+            chunk_format().read(&mut Source::plain(chunk), &mut part)?;
+            let is_current = |id: u128| self.settled.get(&id).is_some_and(|kept| kept.chunk == Some(at));
+            chunk_format().read(&mut Source::plain(chunk_of(&part.spans.finish(), is_current)?), into)?;
+            into.skipped.append(part.skipped);
+        }
+        let mut gaps = std::mem::take(&mut into.skipped);
+        self.gaps.into_iter().for_each(|(position, reason)| gaps.push(position, reason));
+        Ok((self.settled.values().filter(|kept| kept.chunk.is_some()).count(), gaps))
+    }
+}

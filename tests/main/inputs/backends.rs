@@ -1,0 +1,331 @@
+//! A backend gives the traces that a file with the same traces gives, or the result says that it is incomplete.
+
+use super::backend_server::{Backend, Kind, MILLISECOND, Request, SECOND, Server, Stored, ok, refusal};
+use super::{expect, folder};
+use causet::pipeline::{Context, Data, Inputs, read};
+use serde_json::json;
+use std::collections::BTreeSet;
+use std::process::Command;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+const BEGIN: u64 = 1_790_000_000 * SECOND;
+const HOUR: u64 = 3600 * SECOND;
+
+fn random(seed: u64) -> impl FnMut(u64) -> u64 {
+    let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1;
+    move |bound| {
+        state ^= state << 13;
+        state ^= state >> 7;
+        state ^= state << 17;
+        (state >> 8) % bound
+    }
+}
+
+/// Traces at these times, of which every third fails and every second calls `stock`.
+fn traces(starts: impl IntoIterator<Item = u64>) -> Vec<Stored> {
+    let trace = |(start, at): (u64, u128)| Stored {
+        id: (at + 1).wrapping_mul(0x0123_4567_89ab_cdef_0fed_cba9_8765_4321),
+        start: start / 1000 * 1000,
+        has_failed: at % 3 == 0,
+        calls_stock: at % 2 == 0,
+    };
+    starts.into_iter().zip(0..).map(trace).collect()
+}
+
+/// One trace a minute, for the last half hour.
+fn recent() -> Vec<Stored> {
+    let now = Context::default().now().as_nanos() as u64;
+    traces((0..30).map(|minute| now - (60 * minute + 30) * SECOND))
+}
+
+fn fetch(server: &Server, parameters: &str) -> Data {
+    let input = format!("{}?since={BEGIN}&until={}&{parameters}", server.url, BEGIN + HOUR);
+    read(&Inputs::new([input]), &Context::default())
+}
+
+fn ids(data: &Data) -> BTreeSet<u128> {
+    data.spans.traces().iter().copied().collect()
+}
+
+/// The first error or gap.
+fn problem(data: &Data) -> String {
+    data.errors.first().map(ToString::to_string).or_else(|| data.inputs[0].lost()).unwrap_or_default()
+}
+
+#[test]
+fn every_trace_of_the_window_is_read_once_whatever_the_server_cuts() {
+    let seeds = if crate::stride() == 1 { 200 } else { 4 };
+    for (seed, kind) in (0..seeds).flat_map(|seed| Kind::ALL.map(|kind| (seed, kind))) {
+        let mut random = random(seed * 5 + kind as u64);
+        // Sparse traffic around the window, a burst, several traces at one moment, and traces at both edges.
+        let (burst, moment) = (BEGIN + random(HOUR), BEGIN + random(3600) * SECOND);
+        let mut starts: Vec<u64> = (0..25).map(|_| BEGIN - HOUR / 8 + random(HOUR + HOUR / 4)).collect();
+        starts.extend((0..20).map(|_| burst + random(20 * SECOND)));
+        starts.extend([moment; 7].into_iter().chain([
+            BEGIN - MILLISECOND,
+            BEGIN,
+            BEGIN + HOUR - MILLISECOND,
+            BEGIN + HOUR,
+        ]));
+        let all = traces(starts);
+        // The limit that is asked for, or one that the server applies without a word.
+        let (cap, page) = if seed % 2 == 0 { (usize::MAX, 6) } else { (12 + random(8) as usize, 100) };
+        let server = Backend { cap, ..Backend::new(kind, &all) }.start();
+        let of_stock = seed % 4 > 1;
+        let data =
+            fetch(&server, &format!("page-size={page}&concurrency=3{}", if of_stock { "&service=stock" } else { "" }));
+        let is_wanted =
+            |trace: &&Stored| (BEGIN..BEGIN + HOUR).contains(&trace.start) && (trace.calls_stock || !of_stock);
+        let wanted: Vec<&Stored> = all.iter().filter(is_wanted).collect();
+        assert_eq!(problem(&data), "", "{kind:?}, seed {seed}");
+        assert_eq!(ids(&data), wanted.iter().map(|trace| trace.id).collect(), "{kind:?}, seed {seed}");
+        let spans: usize = wanted.iter().map(|trace| 1 + usize::from(trace.calls_stock)).sum();
+        assert_eq!((data.spans.len(), data.inputs[0].ignored.duplicates), (spans, 0), "{kind:?}, seed {seed}");
+        assert!(server.record.most_active.load(Ordering::SeqCst) <= 3);
+        let names_stock =
+            |request: &Request| request.query.is_empty() || request.query.values().any(|value| value.contains("stock"));
+        assert!(!of_stock || server.requests().iter().all(names_stock));
+    }
+}
+
+#[test]
+fn what_no_search_can_reach_is_reported() {
+    let all = traces([BEGIN + SECOND; 130]);
+    let data = fetch(&Backend { cap: 100, ..Backend::new(Kind::Tempo, &all) }.start(), "");
+    assert!(problem(&data).contains("returns at most 100 traces"), "{}", problem(&data));
+    // A server that ignores the window.
+    let all = traces((0..30).map(|at| BEGIN + at * 100 * SECOND));
+    let summary =
+        |trace: &Stored| json!({"traceID": format!("{:x}", trace.id), "startTimeUnixNano": trace.start.to_string()});
+    let (found, backend) =
+        (json!({"traces": Vec::from_iter(all[..10].iter().map(summary))}), Backend::new(Kind::Tempo, &all));
+    let server = Server::start(Kind::Tempo, move |request| match &*request.path {
+        "/api/search" => ok(&found),
+        _ => backend.respond(request),
+    });
+    assert_eq!(ids(&fetch(&server, "page-size=10")).len(), 10);
+    assert!(server.requests().len() < 100, "{}", server.requests().len());
+}
+
+#[test]
+fn the_seconds_that_tempo_does_not_search_yet_are_awaited() {
+    let now = || Context::default().now().as_nanos() as u64;
+    let start = now() - 29_900 * MILLISECOND;
+    let backend = Backend::new(Kind::Tempo, &traces([start]));
+    let server = Server::start(Kind::Tempo, move |request| match &*request.path {
+        "/api/status/buildinfo" => ok(&json!({"version": "3.0.0"})),
+        "/api/search" if now() - 30 * SECOND < start => ok(&json!({"metrics": {}})),
+        _ => backend.respond(request),
+    });
+    let input = format!("{}?until={}", server.url, start + MILLISECOND);
+    assert_eq!(ids(&read(&Inputs::new([input]), &Context::default())).len(), 1);
+}
+
+#[test]
+fn a_sample_is_even_and_cheaper_than_the_window() {
+    // The second half of the time has three quarters of the traffic.
+    let mut random = random(1);
+    let all = traces((0..4000).map(|at| BEGIN + random(HOUR / 2) + if at % 4 > 0 { HOUR / 2 } else { 0 }));
+    let server = Backend::new(Kind::Tempo, &all).start();
+    let data = fetch(&server, "max-traces=200&page-size=20");
+    assert!(problem(&data).contains("an even sample"), "{}", problem(&data));
+    let starts: Vec<u64> = data.spans.trace_starts().into_iter().flatten().collect();
+    assert!((150..=200).contains(&starts.len()), "{}", starts.len());
+    for (quarter, expected) in [0.125, 0.125, 0.375, 0.375].into_iter().enumerate() {
+        let share = starts.iter().filter(|start| (**start - BEGIN) * 4 / HOUR == quarter as u64).count() as f64
+            / starts.len() as f64;
+        assert!((share - expected).abs() < 0.09, "quarter {quarter}: {share}");
+    }
+    // Every trace of the sample was asked for, and no other.
+    assert_eq!(server.requests().iter().filter(|request| request.query.is_empty()).count(), starts.len());
+    let searches = server.requests().len() - starts.len();
+    assert!(searches < all.len() / 20 * 2, "{searches}");
+}
+
+#[test]
+fn a_gate_passes_only_on_a_whole_window() {
+    let server = Backend::new(Kind::Jaeger, &recent()).start();
+    let gate = |parameters: &str, limit: &str, more: &str| {
+        format!(
+            "[traces]\ninputs = \"{}{parameters}\"\n{more}\n[[expect]]\nthat = \"errors.rate < {limit}%\"\n",
+            server.url
+        )
+    };
+    let files = [
+        ("whole.toml", gate("", "90", "")),
+        ("strict.toml", gate("?since=-40m", "1", "")),
+        ("sample.toml", gate("?max-traces=20", "90", "")),
+        ("accepted.toml", gate("?max-traces=20", "90", "incomplete = \"warn\"")),
+    ];
+    let folder = folder("backend-gate", &files.each_ref().map(|(name, text)| (*name, text.as_bytes())));
+    expect(&folder, "gate --config whole.toml", 0, &["30 traces"]);
+    expect(&folder, "gate --config whole.toml --since -10m", 0, &["10 traces"]);
+    expect(&folder, "gate --config whole.toml --until -1h", 4, &["0 traces"]);
+    expect(&folder, "gate --config strict.toml", 1, &[]);
+    expect(&folder, "gate --config sample.toml", 3, &["an even sample"]);
+    expect(&folder, "gate --config accepted.toml", 0, &["an even sample"]);
+    expect(&folder, "gate --config whole.toml --since -10m whole.toml", 2, &["no input is one"]);
+}
+
+#[test]
+fn verbs_push_their_filters_down_and_count_times_from_now() {
+    let all = recent();
+    let server = Backend::new(Kind::Zipkin, &all).start();
+    let (url, folder) = (&server.url, folder("backend-verbs", &[]));
+    // From the latest span, which is 30 s old, the window would have another trace.
+    expect(&folder, &format!("analyze {url} --since -615s --until -2m"), 0, &["12 spans", "8 traces"]);
+    expect(&folder, &format!("analyze {url} --since -10m --reference-window -30m..-10m"), 0, &["30 traces from"]);
+    expect(
+        &folder,
+        &format!("analyze {url} --since -10m --reference {url}?until=-10m"),
+        0,
+        &["10 traces from", "20 traces from"],
+    );
+    expect(&folder, &format!("diff {url}?until=-15m {url}?since=-15m"), 0, &["15 traces from"]);
+    expect(&folder, &format!("order {url} --since -1m --concurrent-with 0000000000000002"), 0, &["1 trace from"]);
+    expect(&folder, &format!("check {url} --since -1m"), 4, &["1 trace from"]);
+    expect(&folder, &format!("diff {url} --since -10m --reference-window -30m..-10m"), 0, &["30 traces from"]);
+    expect(
+        &folder,
+        &format!("convert {url} --since -615s --until -2m --service stock --to otlp-json=saved"),
+        0,
+        &["4 of 4 traces"],
+    );
+    expect(
+        &folder,
+        &format!("query {url} --since -615s --until -2m --by service --report csv"),
+        0,
+        &["web,8,", "stock,4,"],
+    );
+    expect(&folder, &format!("convert {url}?max-traces=10 --to otlp-json=sample"), 3, &["an even sample"]);
+    let before = server.requests().len();
+    expect(&folder, &format!("analyze {url} --trace-id {:032x}", all[0].id), 0, &["stock"]);
+    assert_eq!(server.requests().len(), before + 1);
+    expect(&folder, &format!("analyze {url} --trace-id {}", &format!("{:032x}", all[1].id)[..8]), 0, &["1 trace from"]);
+    expect(&folder, &format!("analyze {url} --trace-id {:032x}", 5), 4, &["no trace has this id"]);
+    let jaeger = Backend::new(Kind::JaegerV3, &all).start().url;
+    expect(&folder, &format!("analyze {jaeger}/trace/{:032x}", all[0].id), 0, &["2 spans"]);
+    expect(&folder, &format!("analyze {jaeger} --service stok"), 2, &["no service `stok`; did you mean `stock`?"]);
+}
+
+#[test]
+fn failures_are_retried_and_what_stays_missing_is_reported() {
+    let all = traces((0..12).map(|at| BEGIN + at * 100 * SECOND));
+    let flaky = |failures: std::ops::Range<usize>, status: &'static str| {
+        let (backend, count) = (Backend::new(Kind::Zipkin, &all), AtomicUsize::new(0));
+        Server::start(Kind::Zipkin, move |request| match failures.contains(&count.fetch_add(1, Ordering::SeqCst)) {
+            true => refusal(status, "busy"),
+            false => backend.respond(request),
+        })
+    };
+    for status in
+        ["429 Too Many Requests\r\nretry-after: 0", "503 Service Unavailable\r\nretry-after: 0", "502 Bad Gateway"]
+    {
+        let data = fetch(&flaky(0..1, status), "");
+        assert_eq!((ids(&data).len(), problem(&data)), (12, String::new()), "{status}");
+    }
+    for date in ["3600", "Fri, 31 Dec 2100 23:59:59 GMT"] {
+        let server =
+            Server::start(Kind::Zipkin, move |_| refusal(&format!("429 Too Many Requests\r\nretry-after: {date}"), ""));
+        assert!(problem(&fetch(&server, "")).contains("the server asks to wait"));
+        assert_eq!(server.requests().len(), 1);
+    }
+    let data = fetch(&flaky(0..99, "500 Internal Server Error\r\nretry-after: 0"), "retries=2");
+    assert!(data.errors[0].message.ends_with("500 Internal Server Error: busy (3 attempts)"), "{}", problem(&data));
+    let data = fetch(&flaky(1..99, "400 Bad Request"), "page-size=5");
+    assert!(
+        data.errors.is_empty() && ids(&data).len() == 5 && problem(&data).contains("400 Bad Request"),
+        "{}",
+        problem(&data)
+    );
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let input = format!("zipkin+http://{}?timeout=50ms&retries=0", silent.local_addr().unwrap());
+    assert!(problem(&read(&Inputs::new([input]), &Context::default())).contains("no response within 50"));
+}
+
+#[test]
+fn a_response_that_is_partial_or_foreign_is_never_taken_for_all() {
+    let all = traces([BEGIN + SECOND]);
+    let changed = |kind: Kind, from: &'static str, to: &'static str| {
+        let backend = Backend::new(kind, &all);
+        problem(&fetch(
+            &Server::start(kind, move |request| {
+                let (status, body) = backend.respond(request);
+                (status, body.replace(from, to))
+            }),
+            "",
+        ))
+    };
+    for (problem, expected) in [
+        (
+            changed(Kind::Jaeger, "\"errors\":null", r#""errors":[{"msg":"shard failed"}]"#),
+            "Jaeger reports: shard failed",
+        ),
+        (changed(Kind::Tempo, "\"metrics\":{}", "\"status\":\"PARTIAL\""), "only a part of the trace"),
+        (changed(Kind::Tempo, "\"totalJobs\":1", "\"totalJobs\":9"), "before all its jobs"),
+        (changed(Kind::Tempo, "\"traceID\":\"", "\"traceID\":\"1"), "the search lists it, but it was not found"),
+        (changed(Kind::Zipkin, "}]]", "}"), "a part of a response"),
+    ] {
+        assert!(problem.contains(expected), "{expected}: {problem}");
+    }
+    for (kind, body) in
+        Kind::ALL.into_iter().flat_map(|kind| ["<html>Log in", r#"{"message":"hello"}"#].map(|body| (kind, body)))
+    {
+        let data = fetch(&Server::start(kind, move |_| refusal("200 OK", body)), "");
+        assert!(problem(&data).contains("expected a response of"), "{kind:?}, {body}: {}", problem(&data));
+    }
+}
+
+#[test]
+fn secrets_go_to_their_server_and_nowhere_else() {
+    const TOKEN: &str = "s3cret-of-the-test";
+    let backend = Backend::new(Kind::Zipkin, &recent());
+    let other = Backend::new(Kind::Zipkin, &[]).start();
+    let elsewhere = other.url.replace("zipkin+", "");
+    let server = Server::with_tls(Kind::Zipkin, move |request| match request.path.split('/').nth(1).unwrap() {
+        "away" => refusal(&format!("302 Found\r\nlocation: {elsewhere}/api/v2/traces"), ""),
+        "moved" => refusal("307 Temporary Redirect\r\nlocation: /echo", ""),
+        "echo" => refusal("401 Unauthorized", &format!("{:?}", request.headers)),
+        _ => backend.respond(request),
+    });
+    let issuer = std::fs::read("testdata/tls/issuer.pem").unwrap();
+    let (line, headers) = (format!("{TOKEN}\n"), format!("X-Api-Key: {TOKEN}\n"));
+    let config = format!("[traces]\ninputs = \"{}?ca-file=ca.pem&token-file=token\"\n[analyze]\n", server.url);
+    let files = [
+        ("ca.pem", &*issuer),
+        ("token", line.as_bytes()),
+        ("headers", headers.as_bytes()),
+        ("gate.toml", config.as_bytes()),
+    ];
+    let folder = folder("backend-secrets", &files);
+    let run = |input: &str, code: i32, text: &str| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+        let output = command
+            .args(["analyze", input, "--report", "json"])
+            .env("TOKEN", TOKEN)
+            .current_dir(&folder)
+            .output()
+            .unwrap();
+        let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(output.status.code() == Some(code) && said.contains(text) && !said.contains(TOKEN), "{input}: {said}");
+    };
+    let header = |name: &str| server.requests().last().unwrap().headers[name].clone();
+    let url = &server.url;
+    run(&format!("{url}?token-env=TOKEN"), 2, "ca-file=PATH");
+    assert!(server.requests().is_empty());
+    run(&format!("{url}?ca-file=ca.pem&token-env=TOKEN&tenant=shop&header-file=headers"), 0, "30 traces");
+    assert_eq!(
+        ["authorization", "x-scope-orgid", "x-api-key"].map(header),
+        [&format!("Bearer {TOKEN}"), "shop", TOKEN]
+    );
+    run(&format!("{url}/moved?ca-file=ca.pem&token-file=token&user=ann"), 2, "Basic ***");
+    assert_eq!(header("authorization"), "Basic YW5uOnMzY3JldC1vZi10aGUtdGVzdA==");
+    run(&format!("{url}/away?ca-file=ca.pem&token-env=TOKEN"), 2, "redirected to another server");
+    assert!(other.requests().is_empty());
+    run(&url.replace("://", &format!("://ann:{TOKEN}@")), 2, "a login in the URL");
+    run(&format!("{url}?token={TOKEN}"), 2, "unknown parameter `token`");
+    run(&format!("{url}?token-env={TOKEN}"), 2, "no such variable");
+    run(&url.replace("zipkin+", ""), 2, "expected jaeger+URL");
+    // Files are relative to the configuration.
+    expect(folder.parent().unwrap(), "gate --config backend-secrets/gate.toml", 0, &["30 traces"]);
+}

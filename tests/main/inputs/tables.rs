@@ -1,0 +1,158 @@
+//! Tables of spans: a field that marks failures or parents is understood, or no gate passes.
+
+use super::{content, expect, folder, read};
+use causet::pipeline::Data;
+
+/// Four spans of one trace, with one more column; as CSV and as JSON lines.
+fn tables(column: &str, cells: [&str; 4]) -> [String; 2] {
+    let rows = || cells.iter().zip(1..).map(|(cell, id)| (cell, id, if id > 1 { "a1" } else { "" }));
+    let csv = rows().map(|(cell, id, parent)| format!("b1,a{id},{parent},GET,1790000000000,5,{cell}\n"));
+    let json = rows().map(|(cell, id, parent)| {
+        let value = serde_json::from_str(cell).unwrap_or_else(|_| serde_json::Value::from(*cell));
+        let fields =
+            format!(r#""trace_id":"b1","span_id":"a{id}","parent_id":"{parent}","name":"GET","start":1790000000000"#);
+        format!("{{{fields},\"duration_ms\":5,\"{column}\":{value}}}\n")
+    });
+    [format!("trace_id,span_id,parent_id,name,start,duration_ms,{column}\n{}", csv.collect::<String>()), json.collect()]
+}
+
+fn failed(data: &Data) -> Vec<bool> {
+    data.spans.iter().map(|span| span.has_failed()).collect()
+}
+
+#[test]
+fn flags_and_statuses_are_understood() {
+    for (column, cells) in [
+        ("has_error", ["true", "false", "", "1"]),
+        ("isError", ["True", "False", "0", "yes"]),
+        ("error", ["connection refused", "", "null", "1"]),
+        ("FAILED", ["Y", "N", "0.0", "1.0"]),
+        ("success", ["false", "true", "", "0"]),
+        ("status", ["FAILED", "success", "completed", "timeout"]),
+        ("status", ["STATUS_CODE_ERROR", "StatusCode.OK", "Unset", "internal_error"]),
+        ("status", ["503 Service Unavailable", "200 OK", "404", "500.0"]),
+        ("statusCode", ["14.0", "0.0", "", "4"]),
+        ("status_code", ["UNAVAILABLE", "OK", "", "DEADLINE_EXCEEDED"]),
+        ("status_code", ["2", "1", "0", "2"]),
+        ("event.outcome", ["failure", "success", "", "failure"]),
+        ("http_status", ["500", "200", "404", "503"]),
+        ("response_status_code", ["14", "0", "200", "502"]),
+    ] {
+        for table in tables(column, cells) {
+            let data = read(&table);
+            assert_eq!((content(&data).err(), failed(&data)), (None, vec![true, false, false, true]), "{table}");
+        }
+    }
+}
+
+#[test]
+fn what_may_be_a_failure_keeps_its_row_and_is_reported_once() {
+    for (column, cells) in [
+        ("status", ["ok", "degraded", "degraded", "NOT_OK"]),
+        ("status", ["true", "false", "true", "true"]),
+        ("status", ["0", "-1", "0", "1001"]),
+        ("status", ["0", "1", "14", "0"]),
+        ("db_error_count", ["0", "2", "1", "0"]),
+        ("errorMessage", ["", "refused", "", ""]),
+        ("call_succeeded", ["true", "false", "true", "true"]),
+        ("rpc_result", ["ok", "failed", "ok", "ok"]),
+        ("upstream_code", ["200", "503", "200", "200"]),
+    ] {
+        for table in tables(column, cells) {
+            let data = read(&table);
+            assert_eq!((data.spans.len(), data.inputs[0].skipped.total()), (4, 1), "{table}");
+            assert!(content(&data).unwrap_err().contains(&format!("`{column}`")), "{table}");
+        }
+    }
+    for (column, cells) in [
+        ("error_rate", ["0.1", "0", "0", "0"]),
+        ("error_count", ["0", "0", "", "0"]),
+        ("timeout", ["30", "30", "30", "30"]),
+        ("country_code", ["de", "fr", "us", "49"]),
+        ("result", ["42", "cached", "ok", "7"]),
+        ("kind", ["LLM", "Entry", "tool", "server"]),
+        ("attributes.error_count", ["1", "0", "0", "0"]),
+    ] {
+        for table in tables(column, cells) {
+            let data = read(&table);
+            assert_eq!((content(&data).err(), failed(&data)), (None, vec![false; 4]), "{table}");
+        }
+    }
+}
+
+#[test]
+fn parents_are_found_by_their_values() {
+    let table = |column: &str, [first, second, third]: [&str; 3]| {
+        let rows = [("1234567890123456", first), ("2234567890123456", second), ("aa34567890123456", third)];
+        let rows = rows.map(|(id, cell)| format!("b1,{id},{cell},GET,1790000000000,5\n"));
+        read(format!("trace_id,span_id,{column},name,start,duration_ms\n{}", rows.concat()))
+    };
+    let expected = content(&table("parent_id", ["", "1234567890123456", "2234567890123456"])).unwrap();
+    assert!(expected.contains(r#""parentSpanId":"2234567890123456""#));
+    for (column, root) in [("caller_span", ""), ("ParentSpan", "-1"), ("from", "root"), ("psid", "0")] {
+        let data = table(column, [root, "1234567890123456", "2234567890123456"]);
+        let parents: Vec<u64> = data.spans.iter().map(|span| span.parent()).collect();
+        assert_eq!(
+            (content(&data).err(), parents),
+            (None, vec![0, 0x1234_5678_9012_3456, 0x2234_5678_9012_3456]),
+            "{column}"
+        );
+    }
+    assert!(content(&table("parent_name", ["", "GET /a", "GET /b"])).unwrap_err().contains("may have the parents"));
+    assert!(table("retries", ["1", "2", "3"]).spans.iter().all(|span| span.parent() == 0));
+}
+
+const OWN: &str = "req,hop,via,app,endpoint,begin,took,verdict,db_errors
+order-17-berlin,0.1,,web,/order,1790000000000,40,red,0
+order-17-berlin,0.1.1,0.1,stock,/reserve,1790000000005,30,red,0
+order-18-berlin,0.1,,web,/order,1790000001000,20,green,1
+order-18-berlin,0.1.1,0.1,stock,/reserve,1790000001005,10,green,0
+";
+
+#[test]
+fn a_mapping_names_the_fields_for_every_verb() {
+    let mapping = "[traces]\ninputs = \"own.csv\"\n[[expect]]\nthat = 'errors.rate == 50% and latency.max == \"40ms\"'\n[spans]\n\
+        trace-id = \"req\"\nspan-id = \"hop\"\nparent = \"via\"\nservice = \"app\"\nname = \"endpoint\"\nstart = \"begin\"\n\
+        duration = \"took\"\nduration-unit = \"ms\"\nstatus = \"verdict\"\n";
+    let nested = r#"{"at":{"req":"order-19"},"hop":"x","endpoint":"/order","begin":"2026-09-21T14:13:20Z","took":7,"verdict":"red"}"#;
+    let complete = format!("{mapping}failed = \"red\"\nignore = \"db_errors\"\n");
+    let files = [
+        ("own.csv", OWN.to_owned()),
+        ("own.jsonl", nested.to_owned()),
+        ("nested.toml", complete.replace("\"req\"", "\"at.req\"")),
+        ("words.toml", mapping.to_owned()),
+        ("flag.toml", format!("{mapping}ok = \"green\"\n")),
+        ("typo.toml", format!("{complete}error = \"db_erors\"\n")),
+        ("causet.toml", complete),
+    ];
+    let folder = folder("span-mapping", &files.each_ref().map(|(name, text)| (*name, text.as_bytes())));
+    expect(&folder, "gate", 0, &[]);
+    expect(&folder, "analyze own.csv", 0, &["4 spans", "2 traces", "2 (50.0 %) failed"]);
+    expect(&folder, "analyze own.jsonl --config nested.toml", 0, &["1 span", "(100.0 %) failed"]);
+    expect(&folder, "query own.csv --by service --report csv", 0, &["stock,2,1,"]);
+    expect(&folder, "diff own.csv own.csv", 0, &[]);
+    expect(&folder, "convert own.csv --to zipkin-json", 0, &["/reserve"]);
+    expect(&folder, "analyze own.csv --no-config", 2, &["unknown format"]);
+    expect(&folder, "config show", 0, &["[spans]\ntrace-id = \"req\""]);
+    expect(&folder, "analyze own.csv --config words.toml --strict", 2, &["`status` is \"red\""]);
+    expect(&folder, "gate --config flag.toml", 3, &["`db_errors` is 1"]);
+    expect(&folder, "gate --config typo.toml", 3, &["did you mean `db_errors`?"]);
+}
+
+#[test]
+fn init_proposes_a_mapping_that_reads_the_table() {
+    let table = OWN.replace("hop", "rpc_id").replace("took", "took_ms").replace(",verdict", ",outcome");
+    let folder = folder("span-proposal", &[("own.csv", table.as_bytes())]);
+    let keys = [
+        "trace-id = \"req\"",
+        "span-id = \"rpc_id\"",
+        "parent = \"via\"",
+        "error = \"db_errors\"",
+        "it has \"green\", \"red\"",
+    ];
+    expect(&folder, "init --from own.csv", 0, &keys);
+    let config = std::fs::read_to_string(folder.join("causet.toml")).unwrap();
+    std::fs::write(folder.join("causet.toml"), config + "failed = \"red\"\n").unwrap();
+    expect(&folder, "analyze own.csv --strict", 0, &["4 spans", "3 (75.0 %) failed"]);
+    expect(&folder, "gate", 1, &[]);
+}
