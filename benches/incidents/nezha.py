@@ -100,7 +100,9 @@ def spans(trace: Trace) -> Iterator[Span]:
         yield Span(trace_id, span, parent, services[span], pod, name, kind, int(start), int(end))
 
 
-def convert_day(checkout: Path, day: str, out: Path, samplers: dict[str, random.Random]) -> Iterator[Incident]:
+def convert_day(
+    checkout: Path, day: str, out: Path, samplers: dict[str, random.Random], farther: bool
+) -> Iterator[Incident]:
     system, faults, traces = SYSTEMS[day], read_faults(checkout, day), read_traces(checkout, day)
     calm = [trace for trace in traces if not any(-BEFORE <= trace.start - fault.time < AFTER for fault in faults)]
     for position, fault in enumerate(faults):
@@ -109,7 +111,8 @@ def convert_day(checkout: Path, day: str, out: Path, samplers: dict[str, random.
             continue
         half = "tuned" if position in TUNED[day] else "others"
         faulty = samplers[half].sample(faulty, min(MOST_FAULTY, len(faulty)))
-        normal = sorted(calm, key=lambda trace: abs(trace.start - fault.time))[: NORMAL[system]]
+        skipped = NORMAL[system] if farther else 0
+        normal = sorted(calm, key=lambda trace: abs(trace.start - fault.time))[skipped : skipped + NORMAL[system]]
         file = out / half / f"{system}-{day[5:]}-{fault.time // SECOND}.jsonl"
         file.write_text(otlp_line(span for trace in normal + faulty for span in spans(trace)))
         # On this day, early returns and exceptions change neither the calls nor their times by much.
@@ -121,13 +124,15 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("checkout", type=Path)
     parser.add_argument("out", type=Path)
+    parser.add_argument("--farther", action="store_true", help="skip the nearest normal traces, and take the next ones")
     args = parser.parse_args()
     if not (args.checkout / "rca_data").is_dir():
         parser.error(f"{args.checkout} has no folder rca_data")
     samplers = {half: random.Random(1) for half in ("tuned", "others")}
     for half in samplers:
         (args.out / half).mkdir(parents=True, exist_ok=True)
-    incidents = [incident for day in SYSTEMS for incident in convert_day(args.checkout, day, args.out, samplers)]
+    days = (convert_day(args.checkout, day, args.out, samplers, args.farther) for day in SYSTEMS)
+    incidents = [incident for day in days for incident in day]
     for half in samplers:
         write_index(args.out / half, [incident for incident in incidents if incident.file.parent.name == half])
 

@@ -181,6 +181,7 @@ fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) 
             }
         },
     );
+    findings.append(&mut analysis.findings);
     insert_causes(&mut findings, &analysis.root_causes);
     Analysis { findings, ..analysis }
 }

@@ -114,7 +114,9 @@ fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Contex
     let normal = Traffic::new(base, &families[0]);
     root_cause::compare(head, &families[1], Some(&normal), &mut report.analysis);
     let causes = report.analysis.root_causes.iter().filter(|_| !is_shown);
-    report.analysis.findings = causes.filter_map(root_cause::finding).filter(|cause| filter.shows(cause)).collect();
+    let causes: Vec<_> = causes.filter_map(root_cause::finding).collect();
+    report.analysis.findings.splice(..0, causes);
+    report.analysis.findings.retain(|finding| filter.shows(finding));
     report.note_losses();
     context.exhibit_traces(head, report);
 }

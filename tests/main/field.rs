@@ -57,6 +57,11 @@ fn spans_that_follow_the_conventions() {
 }
 
 #[test]
+fn patterns_of_failure() {
+    run("causes");
+}
+
+#[test]
 fn recordings_of_databases() {
     run("databases");
 }

@@ -1,5 +1,6 @@
 //! The integration tests, in a single binary.
 
+mod blame;
 mod calls;
 mod ci;
 mod circles;

@@ -8,7 +8,7 @@ use crate::cli::{exit, limits};
 use crate::lab::incidents::{Accuracy, Incident, Label, Placing, searched};
 use crate::lab::locate::{FAULTS, locate};
 use crate::node::System;
-use crate::outcome::RootCause;
+use crate::outcome::{Confidence, RootCause};
 use crate::pipeline::{self, Context, Inputs};
 use crate::store::SpanStore;
 use crate::store::repair::Renaming;
@@ -103,13 +103,42 @@ fn simulated(systems: &[&'static dyn System], seeds: u64, misses: bool, context:
 fn incidents(folder: &Path, misses: bool, context: &Context) -> Result<u8, String> {
     let incidents: BTreeMap<String, Incident> = read(folder, "cases.json")?;
     let labels: BTreeMap<String, Label> = read(folder, "labels.json")?;
+    if let Ok(mode) = std::env::var("DEV") { // DEVBEGIN
+        use crate::root_cause::{Traffic, scores, suspects};
+        let mut all = Vec::new();
+        for (id, incident) in &incidents {
+            let store = spans(&folder.join(&incident.file), context)?;
+            let full = |store: &SpanStore| { let mut a = crate::outcome::Analysis::default(); crate::root_cause::compare(store, &crate::calls::Family::new(store), None, &mut a); a };
+            let starts = store.trace_starts();
+            let [a, b] = incident.window_ns;
+            let t: [Traffic; 2] = Traffic::split(&store, &crate::calls::Family::new(&store), |t| Some(usize::from(starts[t].is_some_and(|s| (a..b).contains(&s)))));
+            if mode.contains('s') { println!("{}", serde_json::json!({"k": "s", "id": id, "a": full(&store)})); }
+            if mode.contains('q') { for q in incident.quiet(&store) { println!("{}", serde_json::json!({"k": "q", "id": id, "a": full(&q)})); } }
+            all.push((id, t));
+        }
+        for (at, (id, [_, now])) in all.iter().enumerate().filter(|_| mode.contains('r')) {
+            let mut seen = Vec::new();
+            for (other, [normal, _]) in all[at..=at].iter().chain(all.iter().filter(|(o, _)| o[..8] == id[..8] && mode.contains('x')).step_by(3)) {
+                if seen.contains(&normal.traces()) { continue; }
+                seen.push(normal.traces());
+                let mut s = scores(normal, now); s.truncate(3);
+                println!("{}", serde_json::json!({"k": if other == id { "r" } else { "x" }, "id": id, "o": other, "s": s, "c": suspects(normal, now)}));
+            }
+        }
+        return Ok(0);
+    } // DEVEND
     let (mut judged, mut text) = (Vec::new(), String::new());
-    let mut seconds = 0.0;
+    // By confidence, from medium on: the first suspects that are right, and all.
+    let (mut seconds, mut firsts) = (0.0, [[0; 2]; 2]);
     for (id, incident) in &incidents {
         let label = labels.get(id).ok_or_else(|| format!("labels.json: no label for {id}"))?;
         let begin = ProcessTime::now();
         let spans = spans(&folder.join(&incident.file), context)?;
-        drop(incident.suspects(&spans));
+        if let Some(first) = incident.suspects(&spans).first() {
+            let [right, all] = &mut firsts[usize::from(first.confidence == Confidence::High)];
+            *right += u64::from(first.service == label.service);
+            *all += 1;
+        }
         seconds += begin.elapsed().as_secs_f64();
         let placing = incident.judge(&spans, label);
         if misses {
@@ -131,7 +160,9 @@ fn incidents(folder: &Path, misses: bool, context: &Context) -> Result<u8, Strin
             "| {name} | {incidents} | {one:.2} | {three:.2} | {five:.2} | {average:.2} | {reciprocal:.2} | {thinned:.2} | {reported:.2} | {searched:.2} | {alarms:.3} | {searched_alarms:.3} | {quiet_alarms:.3} |"
         );
     }
-    put!(text, "\n{seconds:.2} CPU seconds for each incident, with reading");
+    let [medium, high] = firsts.map(|[right, all]| format!("{right} of {all}"));
+    put!(text, "\nWith a reference, the first suspect is right in {high} at high confidence, and in {medium} at medium.");
+    put!(text, "{seconds:.2} CPU seconds for each incident, with reading");
     Ok(print(&text))
 }
 

@@ -41,7 +41,13 @@ pub(in crate::cli) const ALL: [Registry; 10] = [
     Registry { id: "detectors", pages: || detect::ALL.iter().map(detector_page).collect() },
     Registry {
         id: "rankers",
-        pages: || root_cause::RANKERS.iter().chain([&root_cause::FINDING]).map(|entry| page(entry, "")).collect(),
+        pages: || {
+            root_cause::RANKERS
+                .iter()
+                .chain([&root_cause::FINDING, &root_cause::PASSING])
+                .map(|entry| page(entry, ""))
+                .collect()
+        },
     },
     Registry { id: "rule-sets", pages: || extract::RULE_SETS.iter().map(|set| page(&set.entry, "")).collect() },
     Registry { id: "reports", pages: || report::ALL.iter().map(|renderer| page(&renderer.entry, "")).collect() },
@@ -49,7 +55,10 @@ pub(in crate::cli) const ALL: [Registry; 10] = [
 
 /// Descriptions of the rules that results and findings refer to.
 pub(in crate::cli) fn rules() -> Vec<Entry> {
-    properties().chain(detect::ALL.iter().map(|detector| detector.entry)).chain([root_cause::FINDING]).collect()
+    properties()
+        .chain(detect::ALL.iter().map(|detector| detector.entry))
+        .chain([root_cause::FINDING, root_cause::PASSING])
+        .collect()
 }
 
 fn properties() -> impl Iterator<Item = Entry> {

@@ -57,6 +57,12 @@ pub struct Finding {
     pub fingerprint: String,
 }
 
+impl Finding {
+    /// The rule for a warm-up or a brief slowdown, which the headline mentions if there is no cause.
+    #[doc(hidden)]
+    pub const PASSING: &str = "passing-slowdown";
+}
+
 /// A number that supports a finding or a root cause.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Evidence {

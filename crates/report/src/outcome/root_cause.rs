@@ -25,7 +25,7 @@ pub struct RootCause {
     pub score: f64,
     /// How likely the service is the cause.
     pub confidence: Confidence,
-    /// The kind of fault: `cpu`, `network`, `dependency`, `load`, `more-calls`, `sequential-calls`, `error`, `early-return` or `unavailable`.
+    /// The kind of fault: `cpu`, `network`, `dependency`, `load`, `more-calls`, `more-work`, `sequential-calls`, `error`, `early-return` or `unavailable`.
     pub fault: Option<String>,
     /// What changed, as a sentence whose subject is the service.
     pub reason: String,
@@ -42,6 +42,15 @@ pub struct RootCause {
     pub exemplars: Vec<SpanRef>,
     /// The numbers behind it.
     pub evidence: Vec<Evidence>,
+}
+
+impl RootCause {
+    /// The name of the evidence that says how many seconds it lasted. Only a cause that is over has it.
+    #[doc(hidden)]
+    pub const LASTED: &str = "lasted";
+    /// The fault of a service that is not slower, but asks for more or is asked for more.
+    #[doc(hidden)]
+    pub const MORE_WORK: &str = "more-work";
 }
 
 /// The slow or failed traces that a suspect explains, of the root operation with the most of them.
@@ -89,6 +98,12 @@ pub struct Comparison {
     /// The share of the spans to explain whose operation the reference does not have, from 0 to 1.
     #[serde(default)]
     pub new: f64,
+}
+
+impl Comparison {
+    /// Fewer traces are not searched for a period with an incident.
+    #[doc(hidden)]
+    pub const MIN_SEARCHED_TRACES: u64 = 20;
 }
 
 /// A number of traces and the time in which they start.

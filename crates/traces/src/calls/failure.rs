@@ -10,6 +10,7 @@ pub struct Failures {
     grpc: Vec<Sym>,
     /// OpenTracing's `error`.
     flag: Option<Sym>,
+    error_type: Option<Sym>,
     exception: Option<Sym>,
     escaped: Option<Sym>,
     echo: Option<Sym>,
@@ -17,6 +18,26 @@ pub struct Failures {
     descriptions: Vec<Sym>,
     logs: LogKeys,
 }
+
+/// How a span with an error ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Ending {
+    Error,
+    /// Its caller no longer wanted the result.
+    Cancelled,
+    /// A deadline passed, which its callers may share.
+    Deadline,
+    TimedOut,
+    /// It does not say why, but its callee was still working.
+    GaveUp,
+}
+
+/// What errors say in these cases, in lower case. Timeouts come first: PostgreSQL is "canceling statement due to statement timeout".
+const ENDINGS: [(Ending, &[&str]); 3] = [
+    (Ending::Deadline, &["deadline"]),
+    (Ending::TimedOut, &["timeout", "timed out", "timedout", "time-out"]),
+    (Ending::Cancelled, &["cancel", "aborterror", "was aborted", "request aborted", "interruptedexception"]),
+];
 
 /// The gRPC codes that semantic conventions call errors of a server, as numbers and names.
 const GRPC_ERRORS: [(i64, &str); 6] = [
@@ -36,6 +57,7 @@ impl Failures {
             http: find(&["http.response.status_code", "http.status_code"]),
             grpc: find(&["rpc.grpc.status_code", "rpc.response.status_code", "rpc.status_code"]),
             flag: store.key("error"),
+            error_type: store.key("error.type"),
             exception: store.event_name("exception"),
             escaped: store.key("exception.escaped"),
             echo: store.key("asgi.event.type"),
@@ -50,7 +72,7 @@ impl Failures {
     }
 
     /// By the status. Where none was set: by the codes that semantic conventions call errors of a server, a rate limit
-    /// (HTTP 429), `error=true`, or an exception that was not handled.
+    /// (HTTP 429), `error=true`, an `error.type`, or an exception that was not handled.
     pub fn has_failed(&self, store: &SpanStore, span: StoredSpan<'_>) -> bool {
         let is_error = match span.status() {
             StatusCode::Error => true,
@@ -62,18 +84,60 @@ impl Failures {
 
     /// Whether the code of a span says that it ran out of time: HTTP 504, or gRPC's `DEADLINE_EXCEEDED`.
     pub(crate) fn is_deadline(&self, span: StoredSpan<'_>) -> bool {
+        self.has_code(span, 504, (4, "DEADLINE_EXCEEDED"))
+    }
+
+    /// Whether it says that the caller left: nginx's 499, or gRPC's `CANCELLED`.
+    pub(super) fn has_cancel_code(&self, span: StoredSpan<'_>) -> bool {
+        self.has_code(span, 499, (1, "CANCELLED"))
+    }
+
+    pub(super) fn has_http_code(&self, span: StoredSpan<'_>) -> bool {
+        self.http_codes(span).any(|code| code >= 100)
+    }
+
+    /// Whether the error is a proper response to a wrong request, which no retry would change.
+    pub(crate) fn is_rejection(&self, span: StoredSpan<'_>) -> bool {
+        self.http_codes(span).any(|code| (400..500).contains(&code) && ![408, 409, 423, 425, 429, 499].contains(&code))
+            || self.has_code(span, 404, (5, "NOT_FOUND"))
+            || ["not found", "redis: nil", "cache miss"].iter().any(|text| self.reason(span).contains(text))
+    }
+
+    /// By its codes, or else by its message.
+    pub(super) fn ending(&self, span: StoredSpan<'_>) -> Ending {
+        if self.is_deadline(span) {
+            return Ending::Deadline;
+        }
+        if self.has_cancel_code(span) {
+            return Ending::Cancelled;
+        }
+        let text = format!("{} {}", self.reason(span), self.error_type(span)).to_ascii_lowercase();
+        let said = ENDINGS.iter().find(|(_, words)| words.iter().any(|word| text.contains(word)));
+        said.map_or(Ending::Error, |(ending, _)| *ending)
+    }
+
+    fn http_codes(&self, span: StoredSpan<'_>) -> impl Iterator<Item = i64> {
+        self.http.iter().filter_map(move |key| span.store().integer(span.attribute(*key)?))
+    }
+
+    fn has_code(&self, span: StoredSpan<'_>, http: i64, (grpc, name): (i64, &str)) -> bool {
         let store = span.store();
-        let has = |keys: &[Sym], code: i64, name: &str| {
-            let mut values = keys.iter().filter_map(|key| span.attribute(*key));
-            values.any(|value| {
-                store.integer(value) == Some(code) || matches!(value, Any::Str(text) if store.text(text) == name)
-            })
-        };
-        has(&self.http, 504, "504") || has(&self.grpc, 4, "DEADLINE_EXCEEDED")
+        let is_it =
+            |value| store.integer(value) == Some(grpc) || matches!(value, Any::Str(of) if store.text(of) == name);
+        self.http_codes(span).any(|code| code == http)
+            || self.grpc.iter().filter_map(|key| span.attribute(*key)).any(is_it)
+    }
+
+    /// Empty if the span has none.
+    fn error_type<'a>(&self, span: StoredSpan<'a>) -> &'a str {
+        match self.error_type.and_then(|key| span.attribute(key)) {
+            Some(Any::Str(name)) => span.store().text(name),
+            _ => "",
+        }
     }
 
     /// Why a span failed: the message of its status, and unless that says the same, its last exception or else the error
-    /// that it logged. May be empty.
+    /// that it logged; without any of these, its `error.type`. May be empty.
     pub(crate) fn reason<'a>(&self, span: StoredSpan<'a>) -> Cow<'a, str> {
         let store = span.store();
         let status = store.text(span.status_message());
@@ -85,6 +149,9 @@ impl Failures {
         let mut parts: Vec<&str> = self.descriptions.iter().filter_map(text).collect();
         if parts.is_empty() {
             parts.extend(self.logs.error(span));
+        }
+        if parts.is_empty() && status.is_empty() {
+            parts.extend(Some(self.error_type(span)).filter(|name| name.parse::<u16>().is_err()));
         }
         match parts.join(": ") {
             _ if parts.last().is_none_or(|message| status.contains(message)) => status.into(),
@@ -100,7 +167,7 @@ impl Failures {
     }
 
     fn shows_failure(&self, store: &SpanStore, span: StoredSpan<'_>) -> bool {
-        let http = self.http.iter().filter_map(|key| store.integer(span.attribute(*key)?));
+        let http = self.http_codes(span);
         let grpc = self.grpc.iter().filter_map(|key| span.attribute(*key));
         let codes = http.map(|code| code >= 500 || code == 429).chain(grpc.map(|code| is_grpc_error(store, code)));
         let by_code = codes.reduce(|one, other| one || other);
@@ -110,7 +177,12 @@ impl Failures {
             let escaped = |attributes| truth(store, store.attributes().find(attributes, self.escaped?)?);
             span.events().any(|event| event.name == name && escaped(event.attributes).unwrap_or(by_code.is_none()))
         };
-        by_code == Some(true) || by_flag() || self.exception.is_some_and(by_exception)
+        // Some servers give the 4xx of a wrong request as the type, although the conventions say that they have not failed.
+        let is_wrong_request = |name: &str| {
+            span.kind() == SpanKind::Server && name.parse::<u16>().is_ok_and(|code| code < 500 && code != 429)
+        };
+        let by_type = || Some(self.error_type(span)).is_some_and(|name| !name.is_empty() && !is_wrong_request(name));
+        by_code == Some(true) || by_flag() || by_type() || self.exception.is_some_and(by_exception)
     }
 }
 

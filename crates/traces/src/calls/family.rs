@@ -1,6 +1,6 @@
 //! The parents and children of spans.
 
-use super::Operations;
+use super::{Account, Operations};
 use crate::store::{Lists, SpanId, SpanStore, StoredSpan};
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
@@ -21,6 +21,7 @@ pub struct Family {
     /// Spans that name themselves or a descendant as their parent, ascending.
     pub(crate) circular: Vec<u32>,
     pub(super) operations: OnceLock<Operations>,
+    pub(super) account: OnceLock<Account>,
 }
 
 impl Family {
@@ -40,7 +41,16 @@ impl Family {
         };
         let roots = by_trace.iter().map(root).collect();
         let children = Lists::new(parent.len(), children);
-        Self { children, parent, by_trace, roots, duplicates, circular, operations: OnceLock::new() }
+        Self {
+            children,
+            parent,
+            by_trace,
+            roots,
+            duplicates,
+            circular,
+            operations: OnceLock::new(),
+            account: OnceLock::new(),
+        }
     }
 
     /// The position of a span's parent, if it is in the store (and not part of a cycle).

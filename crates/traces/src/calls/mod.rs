@@ -7,22 +7,34 @@
 //! - A *call* is a span whose parent belongs to another process. It takes as long as its client span, and fails if either
 //!   end fails. [`ServiceGraph`] has the calls between services.
 //! - A span *failed* if its status says so, or else its codes or an exception do ([`Failures`]).
+//! - Each failure, and each stretch of a request's time, belongs to one span (`account.rs`).
 
+mod account;
+mod amounts;
+mod blame;
 mod call;
 mod conventions;
+mod devices;
 mod failure;
 mod family;
+mod idle;
 mod operation;
 mod request;
+mod retries;
 mod sampling;
 mod service_graph;
 mod statement;
+mod timeouts;
 #[doc(hidden)]
 pub mod waiting;
 
+pub(crate) use account::Account;
+pub(crate) use amounts::Amounts;
+pub(crate) use blame::Because;
 #[doc(hidden)]
 pub use call::{Call, got_response};
 pub use conventions::Peers;
+pub(crate) use devices::Devices;
 pub use failure::Failures;
 pub(crate) use family::SpanIndex;
 pub use family::{Family, linked_spans};

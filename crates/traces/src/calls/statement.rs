@@ -10,7 +10,7 @@ pub(crate) struct Statements(Vec<Sym>);
 
 impl Statements {
     pub(crate) fn new(store: &SpanStore) -> Self {
-        Self(["db.query.text", "db.statement"].iter().filter_map(|name| store.key(name)).collect())
+        Self(["db.query.text", "db.statement", "sql.query"].iter().filter_map(|name| store.key(name)).collect())
     }
 
     /// The statement of a span on one line, with `?` for numbers and quoted texts.

@@ -60,7 +60,7 @@ pub fn distinctions(store: &SpanStore, family: &Family) -> Vec<Distinction> {
     let by_operation =
         grouped(family.requests(store).step_by(step).map(|root| (Operation::of(root), root.index() as u32)));
     let slow = |traces: &[u32]| {
-        let duration = |root: u32| store.span(root as usize).duration();
+        let duration = |root: u32| family.account(store).busy(store.span(root as usize));
         let durations = sorted(traces.iter().map(|root| duration(*root)));
         let limit = quantile(&durations, 0.5).unwrap_or(0).saturating_mul(2);
         traces.iter().map(|root| (*root, duration(*root) > limit)).collect()

@@ -144,9 +144,14 @@ fn made<'a>(family: &Family, span: StoredSpan<'a>) -> impl Iterator<Item = (Call
     // The name of a client span is often that of the protocol. It counts as a call of what it calls.
     let mut children = family.children(span.index()).iter().map(|&child| span.store().span(child as usize));
     let is_caller = span.kind() == SpanKind::Client && children.any(|child| between(child).is_some());
-    let own = (!is_caller).then(|| made(None, span.is_timed().then(|| span.duration()), span.has_failed()));
+    let account = family.account(span.store());
+    let own = (!is_caller).then(|| made(None, span.is_timed().then(|| account.busy(span)), span.has_failed()));
     own.into_iter()
         .chain(between(span).map(|call| made(Some(call.caller.service()), call.latency(), call.has_failed())))
+        .filter({
+            let is_idle = account.is_idle(span);
+            move |(_, made)| !is_idle || made.failed
+        })
 }
 
 fn group(

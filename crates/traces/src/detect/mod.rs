@@ -56,6 +56,7 @@ pub static ALL: &[Detector] = &[
     latency::fan_out::DETECTOR,
     latency::cyclic_calls::DETECTOR,
     latency::hot_key::DETECTOR,
+    latency::repeated_tool_call::DETECTOR,
     consensus::two_leaders::DETECTOR,
     consensus::stale_leader_reads::DETECTOR,
     consensus::commit_stall::DETECTOR,

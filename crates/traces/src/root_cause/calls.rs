@@ -9,7 +9,8 @@ use super::request::{Request, Requests};
 use super::setting::Setting;
 use super::targets::Targets;
 use crate::calls::waiting::is_leaked;
-use crate::calls::{Call, Failures, Family, Operation, Peers, Sampling, Shapes, linked_spans};
+use crate::calls::{Account, Amounts, Call, Failures, Family, Operation, Peers, Sampling, Shapes, linked_spans};
+use crate::statistics::sorted;
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use std::cmp::Reverse;
 use std::num::NonZeroU32;
@@ -18,6 +19,8 @@ use std::num::NonZeroU32;
 pub(super) struct Calls<'a> {
     pub store: &'a SpanStore,
     pub family: &'a Family,
+    pub account: &'a Account,
+    pub amounts: Amounts,
     peers: Peers,
     pub messages: Messages,
     pub parties: Parties,
@@ -50,13 +53,20 @@ pub(super) struct Step<'a> {
     pub span: StoredSpan<'a>,
     pub request: Request,
     pub operation: Operation<Sym>,
-    /// By start.
+    /// By start. Of several attempts, only the last one is a call.
     pub children: Vec<StoredSpan<'a>>,
+    /// From the start of each other attempt to that of the next.
+    pub refused: Vec<(u64, u64)>,
     /// The first child that belongs to another service.
     pub callee: Option<StoredSpan<'a>>,
 }
 
 impl Step<'_> {
+    /// When its calls ran, by their clocks.
+    pub(super) fn intervals(&self) -> impl Iterator<Item = (u64, u64)> {
+        self.children.iter().map(|child| (child.start(), child.start() + child.duration()))
+    }
+
     /// Whether the span handles a request, and calls other services without client spans.
     pub(super) fn calls_directly(&self) -> bool {
         self.span.kind() == SpanKind::Server && self.callee.is_some_and(|callee| callee.kind() == SpanKind::Server)
@@ -100,6 +110,8 @@ impl<'a> Calls<'a> {
         wait_starts.push(waits.len() as u32);
         visit.iter_mut().for_each(|visit| *visit = numbers[*visit as usize]);
         let mut calls = Self {
+            account: family.account(store),
+            amounts: Amounts::new(store),
             failures: Failures::new(store),
             requests: Requests::new(store),
             sampling: Sampling::new(store),
@@ -124,6 +136,11 @@ impl<'a> Calls<'a> {
         self.sampling.max_weight() > 1.0
     }
 
+    /// The request that begins with a span.
+    pub(super) fn request(&self, head: StoredSpan<'_>) -> Request {
+        self.requests.of(self.account, head)
+    }
+
     /// Visits the spans of a trace, request after request.
     pub(super) fn visit(&self, trace: usize, mut visit: impl FnMut(Request, StoredSpan<'a>)) {
         self.requests.visit((self.store, self.family), trace, &mut visit);
@@ -134,8 +151,14 @@ impl<'a> Calls<'a> {
         // As a call, an echo would always be the last one, and hide an early end.
         let mut children: Vec<StoredSpan<'a>> =
             self.children(span).filter(|child| !self.failures.is_echo(*child) && !is_leaked(span, *child)).collect();
+        let mut refused = Vec::new();
+        children.retain(|child| {
+            let next = self.account.retried_at(*child);
+            refused.extend(next.map(|next| (child.start(), next.max(child.start()))));
+            next.is_none() && !self.account.is_pause(*child)
+        });
         children.sort_by_key(|child| (child.start(), Reverse(child.end())));
-        Step { span, request, operation: self.operation(span), callee: self.callee(span), children }
+        Step { span, request, operation: self.operation(span), callee: self.callee(span), children, refused }
     }
 
     pub(super) fn children(&self, span: StoredSpan<'_>) -> impl Iterator<Item = StoredSpan<'a>> {
@@ -172,18 +195,22 @@ impl<'a> Calls<'a> {
         }
     }
 
-    /// The self time of a span: no child was running, and its visit did not wait for another service. Without the
-    /// second condition, asynchronous wrappers, which end before the calls that they started, would look slow.
+    /// The self time of a span: no child was running, no attempt had been refused, and its visit did not wait for another service. Without the
+    /// last condition, asynchronous wrappers, which end before the calls that they started, would look slow.
     pub(super) fn own_time(&self, step: &Step<'_>) -> u64 {
         let (start, end) = (step.span.start(), step.span.start() + step.span.duration());
         let visit = self.visit[step.span.index()] as usize;
         let waits = &self.waits[self.wait_starts[visit] as usize..self.wait_starts[visit + 1] as usize];
         let (mut busy, mut reached) = (waited(waits, start, end), start);
-        for child in &step.children {
-            let from = child.start().clamp(reached, end);
-            let to = (child.start() + child.duration()).clamp(from, end);
-            busy += to - from - waited(waits, from, to);
-            reached = to;
+        let mut add = |(from, to): (u64, u64)| {
+            let from = from.clamp(reached, end);
+            reached = to.clamp(from, end);
+            busy += reached - from - waited(waits, from, reached);
+        };
+        if step.refused.is_empty() {
+            step.intervals().for_each(&mut add);
+        } else {
+            sorted(step.intervals().chain(step.refused.iter().copied())).into_iter().for_each(&mut add);
         }
         (end - start).saturating_sub(busy)
     }

@@ -1,8 +1,10 @@
 //! From the suspects of a comparison to the causes that are reported: services, instances, nodes of clusters, and hosts.
 
-use super::clue::{Change, Clue, Scope};
-use super::contrast::{Baseline, Contrast};
-use super::evidence::{host, load};
+use super::clue::{Change, Clue, SYMPTOM, Scope};
+use super::contrast::{Baseline, Contrast, is_fluctuation};
+use super::evidence::early_end::MANY_REQUESTS;
+use super::evidence::timing::End;
+use super::evidence::{host, load, work};
 use super::score::{self, Suspect};
 use super::shift::MAX_WEIGHT;
 use super::{MAX_CAUSES, explain};
@@ -17,6 +19,8 @@ const NODE_LEAD: f64 = 1.5;
 pub(super) struct Cause<'a> {
     pub reported: RootCause,
     pub clue: Clue<'a>,
+    /// The number of operations that stop early because of its service.
+    pub early_ends: usize,
 }
 
 /// The causes that a comparison proves, the most likely first.
@@ -31,13 +35,28 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
             reported.confidence = confidence(at, &proven, clue);
             reported.connection = score::connection(clue, &all).map(str::to_owned);
             reported.instance = instance;
-            if contrast.is_over_time()
+            if let Change::Timing(place, shift) = &clue.change
+                && let Some(work) = work::explaining(contrast, place)
+            {
+                // Both ends of a call are suspects, but only the caller decides how much it asks for.
+                if causes
+                    .iter()
+                    .any(|known: &Cause<'_>| matches!(&known.clue.change, Change::Timing(at, _) if at == place))
+                {
+                    continue;
+                }
+                reported.service.clone_from(place.service(End::Caller));
+                reported.score = explain::rounded(SYMPTOM * reported.score);
+                reported.confidence = reported.confidence.min(Confidence::Medium);
+                explain::as_more_work(&mut reported, (place, shift), &work, contrast.baseline);
+            } else if contrast.is_over_time()
                 && matches!(clue.change, Change::Timing(..) | Change::Load(..))
                 && let Some(rates) = load::surge(suspect.service, contrast.normal, contrast.now)
             {
                 explain::add_load(&mut reported, rates);
             }
-            causes.push(Cause { reported, clue: clue.clone() });
+            let early_ends = suspect.proven().filter(|clue| matches!(clue.change, Change::EarlyEnd(..))).count();
+            causes.push(Cause { reported, clue: clue.clone(), early_ends });
         }
     }
     for host in host::find(contrast, proven.iter().flat_map(Suspect::proven)) {
@@ -54,7 +73,8 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
         causes.retain(|cause| cause.reported.host.is_some() || !is_there(cause));
         let is_same = |clue: &&Clue<'_>| std::ptr::eq(*clue, host.clues[0]);
         let Some(clue) = suspect.clues.iter().find(is_same) else { continue };
-        causes.insert(0, Cause { reported: explain::of_host(contrast, &host, suspect, score), clue: clue.clone() });
+        let reported = explain::of_host(contrast, &host, suspect, score);
+        causes.insert(0, Cause { reported, clue: clue.clone(), early_ends: 0 });
     }
     causes.order_by(|a, b| b.reported.score.total_cmp(&a.reported.score));
     causes.truncate(MAX_CAUSES);
@@ -125,6 +145,13 @@ fn confidence(at: usize, suspects: &[Suspect<'_>], clue: &Clue<'_>) -> Confidenc
         Change::Failures(_, [normal, _]) if normal.all == 0 => Confidence::Medium,
         // An operation that always stops there may have been changed on purpose.
         Change::EarlyEnd(_, [_, now]) if now.value() > 0.95 => Confidence::Medium,
+        // A few requests may just have other data.
+        Change::EarlyEnd(point, [_, now])
+            if point.of.peer.is_empty() && (now.affected_requests as f64) < MANY_REQUESTS =>
+        {
+            Confidence::Medium
+        }
+        Change::Timing(_, shift) if is_fluctuation(shift) => Confidence::Medium,
         // Calls may have been removed on purpose too, and more traces may be due to sampling.
         Change::Vanished(..) | Change::Load(..) => Confidence::Medium,
         _ if is_strong && suspects[0].score >= 2.0 * second.map_or(0.0, |second| second.score) => Confidence::High,

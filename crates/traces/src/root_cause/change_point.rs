@@ -1,7 +1,8 @@
-//! Finds the period in which something was wrong, for traces without a reference.
+//! Finds the periods in which something was wrong, for traces without a reference.
 //!
 //! The traces are counted in slices of equal size, in order of time. Of all periods that consist of whole slices, the one is
-//! taken that differs most from the rest in durations, early ends and failures. Whether that period or the rest is normal
+//! taken that differs most from the rest in failures, one for durations, and one for early ends, so that none hides
+//! another. A period at the beginning may be a warm-up, so the traces after it are searched again. Whether that period or the rest is normal
 //! is decided by which of them is slower or fails more often.
 //!
 //! The best of many periods and operations always differs a little. Therefore the same search runs on the same traces in
@@ -9,14 +10,16 @@
 //! operation changes as much in any period. This accounts for the number of periods and operations, and for how much the
 //! system usually varies, without assumptions about distributions.
 
-use super::causes;
+use super::causes::{self, Cause};
 use super::census::{BLOCKS, Blocks, Compared, Moments, Period, Poll, Series, Sides, Survey};
 use super::clue::Change;
 use super::contrast::{Baseline, Contrast};
 use super::share::Share;
 use super::shift::MAX_WEIGHT;
 use super::traffic::Traffic;
+use crate::outcome::Comparison;
 use crate::statistics::mixed;
+use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
 
 /// A change is found to a 16th of the traces. With more slices, the best of many short periods is more often chance.
@@ -26,48 +29,90 @@ const SLICES: usize = 16;
 const PARTS: usize = BLOCKS / SLICES;
 /// Number of random orders. By chance, the real order differs more than all of them in 1 of 50 cases.
 const SHUFFLES: usize = 49;
-/// Fewer traces are no sample of normal operation.
+/// A period has at least this many traces, or a quarter of all. Shorter ones are bursts, which all traffic has.
 const FEWEST: f64 = 30.0;
+
+/// Slices from and to.
+type Slices = (usize, usize);
 
 /// Whether this number of traces can be searched.
 pub(super) fn is_enough(traces: u64) -> bool {
-    traces as f64 >= 2.0 * FEWEST
+    traces >= Comparison::MIN_SEARCHED_TRACES
 }
 
-/// The incident in the traces of a survey, if there is one.
-pub(super) fn find<E>(survey: &Survey, poll: &mut Poll<'_, E>) -> Result<Option<Compared>, E> {
+/// The incidents in the traces of a survey, the worst first.
+pub(super) fn find<E>(survey: &Survey, poll: &mut Poll<'_, E>) -> Result<Vec<Compared>, E> {
     if !is_enough(survey.timed()) {
-        return Ok(None);
+        return Ok(Vec::new());
     }
-    let least = (FEWEST * SLICES as f64 / survey.timed() as f64).ceil();
+    let least = ((FEWEST * SLICES as f64 / survey.timed() as f64).ceil() as usize).min(SLICES / 4);
     let timeline = survey.timeline();
     let blocks = poll.blocks(&timeline, survey.thinning())?;
-    let Some((from, to)) = incident(&blocks, least as usize) else { return Ok(None) };
-    let period = Period { timeline, blocks: from * PARTS..to * PARTS, is_inside: true };
-    let found = poll.compared(vec![Sides::Period(period.clone())])?.pop();
-    Ok(found.and_then(|mut found| {
-        let is_inside = is_worse_inside(&found.counted.traffic, (from, to))?;
-        if !is_inside {
-            found.counted.traffic.reverse();
-            found.counted.requests.reverse();
+    let failing = of_shares(blocks.failures.values(), Periods::new(least, 0));
+    let slow = of_times(&blocks, Periods::new(least, 0));
+    let stopping = of_shares(blocks.stops.values(), Periods::new(least, 0));
+    let mut periods: Vec<Slices> = Vec::new();
+    for period in [failing, slow, stopping].into_iter().flatten() {
+        if !periods.iter().any(|known| is_alike(*known, period)) {
+            periods.push(period);
         }
-        Some(Compared { sides: Sides::Period(Period { is_inside, ..period }), ..found })
-    }))
+    }
+    let mut judged = |periods: &[Slices], first: usize| {
+        let period = |&(from, to): &Slices, is_inside| {
+            let (timeline, first) = (timeline.clone(), first * PARTS);
+            Sides::Period(Period { timeline, blocks: from * PARTS..to * PARTS, is_inside, first })
+        };
+        let compared = poll.compared(periods.iter().map(|slices| period(slices, true)).collect())?;
+        let directed = compared.into_iter().zip(periods).filter_map(|(mut found, slices)| {
+            let (score, is_inside) = worse_side(&found.counted.traffic, *slices, failing == Some(*slices))?;
+            if !is_inside {
+                found.counted.traffic.reverse();
+                found.counted.requests.reverse();
+            }
+            let warm_up = match (*slices, is_inside) {
+                ((0, end), true) | ((end, SLICES), false) => Some(end).filter(|end| 2 * end <= SLICES),
+                _ => None,
+            };
+            Some((score, warm_up, Compared { sides: period(slices, is_inside), ..found }))
+        });
+        Ok::<Vec<_>, E>(directed.collect())
+    };
+    let mut incidents = judged(&periods, 0)?;
+    if let Some(first) = incidents.iter().filter_map(|(_, warm_up, _)| *warm_up).max() {
+        incidents.extend(judged(of_times(&blocks, Periods::new(least, first)).as_slice(), first)?);
+    }
+    incidents.order_by(|(a, ..), (b, ..)| b.total_cmp(a));
+    Ok(incidents.into_iter().map(|(.., incident)| incident).collect())
 }
 
-/// Whether a period of slices is worse than the rest; nothing if neither is worth a report.
-fn is_worse_inside([outside, inside]: &[Traffic; 2], (from, to): (usize, usize)) -> Option<bool> {
-    Some(match [harm(outside, inside), harm(inside, outside)] {
-        [None, None] => return None,
+/// Whether two periods divide the traces in nearly the same way.
+fn is_alike(one: Slices, other: Slices) -> bool {
+    let differing = (0..SLICES).filter(|slice| (one.0..one.1).contains(slice) != (other.0..other.1).contains(slice));
+    !(2..=SLICES - 2).contains(&differing.count())
+}
+
+/// The score of the worse side of a period, and whether that is its inside; nothing if neither is worth a report.
+fn worse_side([outside, inside]: &[Traffic; 2], (from, to): Slices, is_of_errors: bool) -> Option<(f64, bool)> {
+    let causes = [[inside, outside], [outside, inside]]
+        .map(|[normal, now]| causes::find(Contrast { normal, now, baseline: Baseline::Period }));
+    let (harms, is_last) = (causes.each_ref().map(|causes| harm(causes)), to == SLICES);
+    let fails = |cause: &Cause<'_>| matches!(cause.clue.change, Change::Failures(..));
+    let is_inside = match harms {
+        // Errors that last matter more than whatever else happened before them.
+        _ if is_of_errors && causes[usize::from(is_last)].iter().any(fails) => is_last,
         // Calls that one period adds are missing in the other. Then a much longer period is normal, or else the earlier one.
         [Some((_, Harm::Calls)), Some((_, Harm::Calls))] => {
             4 * (to - from) <= SLICES || from > 0 && 4 * (to - from) < 3 * SLICES
         }
-        // Retries are missing where nothing fails.
-        [Some((_, Harm::Errors)), Some((_, Harm::Calls))] => true,
-        [Some((_, Harm::Calls)), Some((_, Harm::Errors))] => false,
-        [inside, outside] => inside.map(|(score, _)| score) >= outside.map(|(score, _)| score),
-    })
+        // What follows an error, such as a fallback, is missing where nothing fails. And calls are rarely added in several
+        // places at once, but an exception removes them.
+        [Some((_, Harm::Calls)), Some((_, Harm::Errors | Harm::EarlyEnds))] => true,
+        [Some((_, Harm::Errors | Harm::EarlyEnds)), Some((_, Harm::Calls))] => false,
+        [Some((_, Harm::EarlyEnds)), Some((_, Harm::Errors))] => true,
+        [Some((_, Harm::Errors)), Some((_, Harm::EarlyEnds))] => false,
+        [outside, inside] => inside.map(|(score, _)| score) >= outside.map(|(score, _)| score),
+    };
+    harms[usize::from(is_inside)].map(|(score, _)| (score, is_inside))
 }
 
 /// What is worse in a period.
@@ -75,14 +120,16 @@ fn is_worse_inside([outside, inside]: &[Traffic; 2], (from, to): (usize, usize))
 enum Harm {
     /// Calls are missing, or were added.
     Calls,
+    /// Several operations stop early.
+    EarlyEnds,
     Errors,
     Other,
 }
 
 /// How much worse some traces are than others, and in what; nothing if it is not worth a report.
-fn harm(normal: &Traffic, now: &Traffic) -> Option<(f64, Harm)> {
-    let causes = causes::find(Contrast { normal, now, baseline: Baseline::Period });
+fn harm(causes: &[Cause<'_>]) -> Option<(f64, Harm)> {
     let harm = match causes.first()?.clue.change {
+        Change::EarlyEnd(..) if causes[0].early_ends > 1 => Harm::EarlyEnds,
         Change::EarlyEnd(..) | Change::MoreCalls(..) | Change::Vanished(..) => Harm::Calls,
         Change::Failures(..) => Harm::Errors,
         _ => Harm::Other,
@@ -90,38 +137,86 @@ fn harm(normal: &Traffic, now: &Traffic) -> Option<(f64, Harm)> {
     Some((causes[0].reported.score, harm))
 }
 
-/// The period, as slices from and to, that differs most from the rest; nothing if that can be chance.
-fn incident(blocks: &Blocks, least: usize) -> Option<(usize, usize)> {
-    let periods = (0..SLICES).flat_map(|from| (from + least..=SLICES).map(move |to| (from, to)));
-    let periods: Vec<(usize, usize)> = periods.filter(|(from, to)| SLICES - (to - from) >= least).collect();
-    let order: [usize; BLOCKS] = std::array::from_fn(|block| block);
-    let (mut groups, mut differences) = (Vec::new(), vec![0.0; periods.len()]);
-    for blocks in telling(blocks).chain(blocks.roots.values()).map(dense) {
-        let sums = running(&blocks, &order, Moments::plus);
-        add(&mut differences, &periods, &sums, Moments::minus, Moments::change);
-        groups.push(blocks);
+/// The periods to choose from, with the sum of the changes in each.
+struct Periods {
+    /// The slices before this one are ignored.
+    first: usize,
+    all: Vec<Slices>,
+    differences: Vec<f64>,
+    /// What was compared.
+    groups: Vec<[Moments; BLOCKS]>,
+}
+
+impl Periods {
+    /// Both a period and the rest have `least` slices.
+    fn new(least: usize, first: usize) -> Self {
+        let all = (first..SLICES).flat_map(|from| (from + least..=SLICES).map(move |to| (from, to)));
+        let all: Vec<Slices> = all.filter(|(from, to)| SLICES - first - (to - from) >= least).collect();
+        Self { first, differences: vec![0.0; all.len()], all, groups: Vec::new() }
     }
-    for blocks in blocks.stops.values().chain(blocks.failures.values()).map(dense) {
-        let sums = running(&blocks, &order, Share::plus);
+
+    fn dense<V: Copy + Default>(&self, series: &Series<V>) -> [V; BLOCKS] {
+        std::array::from_fn(|block| {
+            series.get(&block).filter(|_| block >= self.first * PARTS).copied().unwrap_or_default()
+        })
+    }
+
+    /// Adds for each period how much a group changed in it. Squares keep many small changes, which the course of the day
+    /// brings, from outweighing a large one. They count as a share of all variance (Otsu's method): a difference between two
+    /// halves explains more than one of a short period.
+    fn add<V: Copy>(&mut self, sums: &[V; SLICES + 1], minus: fn(V, V) -> V, change: impl Fn([V; 2]) -> f64) {
+        let insides = self.all.iter().map(|(from, to)| minus(sums[*to], sums[*from]));
+        let changes: Vec<f64> = insides.map(|inside| change([inside, minus(sums[SLICES], inside)])).collect();
+        // If large changes were capped instead of scaled, a period that is too long would score higher than the right one.
+        let scale = MAX_WEIGHT / changes.iter().copied().fold(MAX_WEIGHT, f64::max);
+        for ((difference, change), (from, to)) in self.differences.iter_mut().zip(changes).zip(&self.all) {
+            *difference += (scale * change).powi(2) * ((to - from) * (SLICES - self.first - (to - from))) as f64;
+        }
+    }
+
+    /// The period that differs most from the rest; nothing if that can be chance.
+    fn most_different(&self) -> Option<Slices> {
+        let most = self.differences.iter().zip(&self.all).max_by(|(a, _), (b, _)| a.total_cmp(b));
+        most.filter(|(difference, _)| **difference > 0.0 && !is_chance(self)).map(|(_, period)| *period)
+    }
+}
+
+/// The order in which the blocks were recorded.
+fn recorded() -> [usize; BLOCKS] {
+    std::array::from_fn(|block| block)
+}
+
+fn of_times(blocks: &Blocks, mut periods: Periods) -> Option<Slices> {
+    for series in telling(blocks).chain(blocks.roots.values()) {
+        let blocks = periods.dense(series);
+        periods.add(&running(&blocks, &recorded(), Moments::plus), Moments::minus, Moments::change);
+        periods.groups.push(blocks);
+    }
+    periods.most_different()
+}
+
+fn of_shares<'a>(all: impl Iterator<Item = &'a Series<Share>>, mut periods: Periods) -> Option<Slices> {
+    for series in all {
+        let blocks = periods.dense(series);
+        let sums = running(&blocks, &recorded(), Share::plus);
         // A share that is always 0 or 1 does not change in any order.
         if (1..sums[SLICES].all).contains(&sums[SLICES].some) {
             let change =
                 |[inside, outside]: [Share; 2]| 2.0 * MAX_WEIGHT * inside.rise(outside).max(outside.rise(inside));
-            add(&mut differences, &periods, &sums, Share::minus, change);
-            groups.push(blocks.map(Moments::of_share));
+            periods.add(&sums, Share::minus, change);
+            periods.groups.push(blocks.map(Moments::of_share));
         }
     }
-    let most = differences.iter().zip(&periods).max_by(|(a, _), (b, _)| a.total_cmp(b));
-    most.filter(|_| !is_chance(&groups, &periods)).map(|(_, period)| *period)
+    periods.most_different()
 }
 
 /// Whether in some random order, a group changes in some period as much as any does in the real order. The evidence for a
 /// change is compared with the usual one of the same group: in groups with many spans of each trace, there is always some.
-fn is_chance(groups: &[[Moments; BLOCKS]], periods: &[(usize, usize)]) -> bool {
+fn is_chance(Periods { groups, all: periods, first, .. }: &Periods) -> bool {
     let order = |seed: usize| {
-        let mut order: [usize; BLOCKS] = std::array::from_fn(|block| block);
+        let mut order = recorded();
         if seed > 0 {
-            order.sort_unstable_by_key(|block| mixed((seed << 32 | *block) as u64));
+            order[first * PARTS..].sort_unstable_by_key(|block| mixed((seed << 32 | *block) as u64));
         }
         order
     };
@@ -141,10 +236,6 @@ fn is_chance(groups: &[[Moments; BLOCKS]], periods: &[(usize, usize)]) -> bool {
             .for_each(|(strongest, of_group)| *strongest = strongest.max(of_group / usual));
     }
     strongest[1..].iter().any(|other| *other >= strongest[0])
-}
-
-fn dense<V: Copy + Default>(series: &Series<V>) -> [V; BLOCKS] {
-    std::array::from_fn(|block| series.get(&block).copied().unwrap_or_default())
 }
 
 /// The durations at each place, and those of each instance that shares it with others and has enough spans there for two periods.
@@ -167,23 +258,4 @@ fn running<V: Copy + Default>(blocks: &[V; BLOCKS], order: &[usize; BLOCKS], plu
         sums[slice + 1] = parts.iter().fold(sums[slice], |sum, block| plus(sum, blocks[*block]));
     }
     sums
-}
-
-/// Adds for each period how much a group changed in it. Squares keep many small changes, which the course of the day
-/// brings, from outweighing a large one. They count as a share of all variance (Otsu's method): a difference between two
-/// halves explains more than one of a short period.
-fn add<V: Copy>(
-    differences: &mut [f64],
-    periods: &[(usize, usize)],
-    sums: &[V; SLICES + 1],
-    minus: fn(V, V) -> V,
-    change: impl Fn([V; 2]) -> f64,
-) {
-    let insides = periods.iter().map(|(from, to)| minus(sums[*to], sums[*from]));
-    let changes: Vec<f64> = insides.map(|inside| change([inside, minus(sums[SLICES], inside)])).collect();
-    // If large changes were capped instead of scaled, a period that is too long would score higher than the right one.
-    let scale = MAX_WEIGHT / changes.iter().copied().fold(MAX_WEIGHT, f64::max);
-    for ((difference, change), (from, to)) in differences.iter_mut().zip(changes).zip(periods) {
-        *difference += (scale * change).powi(2) * ((to - from) * (SLICES - (to - from))) as f64;
-    }
 }

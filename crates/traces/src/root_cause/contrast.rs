@@ -30,6 +30,13 @@ pub(super) struct Contrast<'a> {
 /// Requests are slow if they take this many times the median of their kind.
 pub(super) const SLOW_REQUEST_FACTOR: f64 = 10.0;
 
+/// Whether the worst period of any recording could look like this: it is only a few times slower, and many calls of the other
+/// periods are as slow; or a few calls stall, and requests hardly notice.
+pub(super) fn is_fluctuation(shift: &Shift) -> bool {
+    let (statistic, [before, now]) = shift.calls.telling;
+    now < 5.0 * before && shift.calls.usual > 0.2 || statistic != "median" && shift.harm() < f64::ln(1.25)
+}
+
 impl<'a> Contrast<'a> {
     /// Whether the two groups are from different times, so that what they do can be compared too.
     pub(super) fn is_over_time(&self) -> bool {
@@ -48,7 +55,8 @@ impl<'a> Contrast<'a> {
         };
         // A place that became e times slower has a fault, even if it adds only a hundredth to requests so far.
         let is_drastic = self.is_over_time() && shift.effect >= 1.0 && shift.harm() >= 0.01;
-        is_drastic || shift.effect >= f64::ln(factor) && shift.harm() >= f64::ln(request_factor)
+        let is_large = is_drastic || shift.effect >= f64::ln(factor) && shift.harm() >= f64::ln(request_factor);
+        is_large && (self.baseline != Baseline::Period || !is_fluctuation(shift))
     }
 
     /// Service and name of the instances that can't be judged: they have no past, and their peers have another role.

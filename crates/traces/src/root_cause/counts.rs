@@ -74,7 +74,7 @@ impl Counts {
             Basis::Reference(sides) => add_differences(census.calls, sides.each_ref(), analysis),
             Basis::Unaided(search) => unaided::add_causes(search, census, analysis),
         });
-        name_examples(&sample, &mut analysis.root_causes);
+        name_examples(&sample, analysis);
     }
 }
 

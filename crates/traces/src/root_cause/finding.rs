@@ -7,10 +7,15 @@ use crate::registry::Entry;
 #[doc(hidden)]
 pub const FINDING: Entry = Entry::documented("root-cause", include_str!("docs/root-cause.md"));
 
+/// The rule of the findings about slowdowns that are no incidents.
+#[doc(hidden)]
+pub const PASSING: Entry = Entry::documented(Finding::PASSING, include_str!("docs/passing-slowdown.md"));
+
 /// The factors by which requests are slower, and the rises of the share of failed calls, for severity medium and high. They are
 /// those of `diff`.
-const SLOWER: [f64; 2] = [1.5, 3.0];
+const SLOWER: [f64; 2] = [1.5, HIGH_SLOWDOWN];
 const FAILING: [f64; 2] = [0.05, 0.5];
+pub(super) const HIGH_SLOWDOWN: f64 = 3.0;
 
 /// Nothing for an unlikely cause.
 #[doc(hidden)]
@@ -28,18 +33,27 @@ pub fn finding(cause: &RootCause) -> Option<Finding> {
         }
         _ => Severity::Medium,
     };
+    let count = number("failed").or(number("stopped-early")).unwrap_or(spans).value as u64;
+    Some(Finding { severity, count, since_ns: cause.onset_ns, ..of_cause(FINDING.id, cause, &cause.reason) })
+}
+
+/// A warm-up, or a brief slowdown.
+pub(super) fn passing(cause: &RootCause, title: &str) -> Finding {
+    let spans = cause.evidence.iter().find(|number| number.name == "spans");
+    Finding { count: spans.map_or(0, |spans| spans.value as u64), ..of_cause(PASSING.id, cause, title) }
+}
+
+fn of_cause(rule: &str, cause: &RootCause, title: &str) -> Finding {
     let place = cause.instance.as_ref().map_or_else(String::new, |instance| format!("on {instance}, "));
     let [service, operation] = [cause.service.clone(), cause.operation.clone().unwrap_or_default()];
-    Some(Finding {
-        rule: FINDING.id.to_owned(),
-        severity,
-        title: format!("{place}{}", cause.reason),
-        fingerprint: fingerprint(&[FINDING.id, &service, cause.instance.as_deref().unwrap_or_default()]),
+    Finding {
+        rule: rule.to_owned(),
+        severity: Severity::Low,
+        title: format!("{place}{title}"),
+        fingerprint: fingerprint(&[rule, &service, cause.instance.as_deref().unwrap_or_default()]),
         span: SpanRef { service, operation, ..cause.exemplars.first().cloned().unwrap_or_default() },
-        count: number("failed").or(number("stopped-early")).unwrap_or(spans).value as u64,
-        since_ns: cause.onset_ns,
-        cause: None,
         exemplars: cause.exemplars.clone(),
         evidence: cause.evidence.clone(),
-    })
+        ..Finding::default()
+    }
 }

@@ -6,7 +6,7 @@
 
 use super::parties::{Parties, Party};
 use super::setting::Setting;
-use crate::calls::Family;
+use crate::calls::{Devices, Family};
 use crate::store::{Lists, SpanKind, SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
@@ -37,6 +37,7 @@ impl Messages {
         parties: &Parties,
         known: Option<&Setting<Sym>>,
     ) -> Self {
+        let devices = Devices::new(store);
         let sender = |handler: StoredSpan<'a>| {
             let is_sender =
                 |sender: &StoredSpan<'_>| sender.kind() == SpanKind::Producer || sender.process() != handler.process();
@@ -44,6 +45,7 @@ impl Messages {
             let parent = family.parent(handler.index()).map(|parent| store.span(parent)).filter(is_sender);
             // Of a batch, the last message counts: the others also waited until the batch was complete.
             let last = linked.chain(parent).max_by_key(|sender| sender.start());
+            let last = last.filter(|sender| devices.are_comparable(*sender, handler));
             last.filter(|sender| sender.start() > 0 && handler.start() > 0).map(|sender| [sender, handler])
         };
         let sent: Vec<_> = store.iter().filter(|span| span.kind() == SpanKind::Consumer).filter_map(sender).collect();

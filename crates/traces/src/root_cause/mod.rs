@@ -8,13 +8,14 @@
 //! - *Compared with what?* `contrast` lists the baselines. Without a reference, `unaided` finds them in the traces, with
 //!   the questions of `census`.
 //!
-//! `score` then decides whose fault the changes are. Since only changes count, no knowledge about the system is needed.
+//! `score` then decides whose fault the changes are, and `conclusion` which of them are incidents. Since only changes count, no knowledge about the system is needed.
 
 mod calls;
 mod causes;
 mod census;
 mod change_point;
 mod clue;
+mod conclusion;
 mod contrast;
 mod counts;
 mod draw;
@@ -40,19 +41,18 @@ pub use census::Answer;
 #[doc(hidden)]
 pub use counts::{Counts, Question};
 #[doc(hidden)]
-pub use finding::{FINDING, finding};
+pub use finding::{FINDING, PASSING, finding};
 pub use traffic::Traffic;
 
 use crate::calls::Family;
 use crate::causal::span_ref;
-use crate::outcome::{Analysis, Comparison, RootCause, SpanRef};
+use crate::outcome::{Analysis, RootCause, SpanRef};
 use crate::registry::Entry;
 use crate::store::SpanStore;
 use calls::Calls;
-use causes::Cause;
 use census::Census;
+use conclusion::Conclusion;
 use contrast::{Baseline, Contrast};
-use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The kinds of evidence, for `causet list` and `causet explain`.
@@ -63,6 +63,7 @@ pub static RANKERS: &[Entry] = &[
     Entry::documented("vanished", include_str!("docs/vanished.md")),
     Entry::documented("idle", include_str!("docs/idle.md")),
     Entry::documented("more-calls", include_str!("docs/more-calls.md")),
+    Entry::documented("more-work", include_str!("docs/more-work.md")),
     Entry::documented("serialized", include_str!("docs/serialized.md")),
     Entry::documented("load", include_str!("docs/load.md")),
     Entry::documented("host", include_str!("docs/host.md")),
@@ -81,27 +82,9 @@ fn reported(contrast: Contrast<'_>) -> Vec<RootCause> {
     causes::find(contrast).into_iter().map(|cause| cause.reported).collect()
 }
 
-/// The causes of a comparison, with what the spans of the traces to explain add to the counts.
-fn explained(calls: &Calls<'_>, contrast: Contrast<'_>, is_now: impl Fn(usize) -> bool) -> Vec<RootCause> {
-    let usual = if contrast.baseline == Baseline::Peers { contrast.now } else { contrast.normal };
-    let bad = LazyCell::new(|| explain::impact::bad_traces(calls, usual, &is_now));
-    let complete = |Cause { mut reported, clue }: Cause<'_>| {
-        explain::details::complete(&mut reported, &clue, calls, (contrast, &is_now));
-        explain::impact::complete(&mut reported, &clue, calls, &bad);
-        reported
-    };
-    causes::find(contrast).into_iter().map(complete).collect()
-}
-
-fn comparison(Contrast { normal, now, baseline }: Contrast<'_>) -> Comparison {
-    // Peers are in the same traces.
-    let normal = if baseline == Baseline::Peers { now } else { normal };
-    let searched = baseline != Baseline::Reference;
-    Comparison { reference: normal.traces, suspect: now.traces, searched, new: now.new_calls(normal) }
-}
-
 /// Adds the suspected root causes to the analysis of a store. Without normal traffic, it compares the traces with each other:
-/// periods, instances, and bad requests with good ones. It adds nothing if none of these differ.
+/// periods, instances, and bad requests with good ones. It adds nothing if none of these differ. A warm-up is no cause, but a
+/// finding.
 pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, analysis: &mut Analysis) {
     let calls = Calls::new(store, family);
     if let Some(normal) = normal {
@@ -111,30 +94,33 @@ pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, ana
         let census = Census { calls: &calls, starts: &store.trace_starts() };
         unaided::add_causes(&census.polled(unaided::search), &census, analysis);
     }
-    name_examples(store, &mut analysis.root_causes);
+    name_examples(store, analysis);
 }
 
 fn add_differences(calls: &Calls<'_>, [normal, now]: [&Traffic; 2], analysis: &mut Analysis) {
     let contrast = Contrast { normal, now, baseline: Baseline::Reference };
-    analysis.root_causes = explained(calls, contrast, |_| true);
-    analysis.compared = Some(comparison(contrast));
+    let mut conclusion = Conclusion::default();
+    conclusion.add(calls, contrast, |_| true, |_| Some(1.0));
+    conclusion.write(analysis);
+    analysis.compared = Some(conclusion::comparison(contrast));
 }
 
 /// The suspects of an incident that is searched for in the traces of a store; empty if nothing happened. `starts` has the
 /// time of each trace, so that the search can be tried on traces in another order.
 pub fn search(store: &SpanStore, family: &Family, starts: &[Option<u64>]) -> Vec<RootCause> {
     let census = Census { calls: &Calls::new(store, family), starts };
-    let incident = census.polled(|poll| change_point::find(&poll.survey(None, false)?, poll));
-    incident.map_or_else(Vec::new, |incident| {
+    let incidents = census.polled(|poll| change_point::find(&poll.survey(None, false)?, poll));
+    incidents.first().map_or_else(Vec::new, |incident| {
         let [normal, now] = &incident.counted.traffic;
         reported(Contrast { normal, now, baseline: Baseline::Period })
     })
 }
 
 /// Completes the examples. The counts only have span ids.
-fn name_examples(store: &SpanStore, causes: &mut [RootCause]) {
+fn name_examples(store: &SpanStore, analysis: &mut Analysis) {
     let mut examples: BTreeMap<[String; 2], Vec<&mut SpanRef>> = BTreeMap::new();
-    for span in causes.iter_mut().flat_map(|cause| &mut cause.exemplars) {
+    let causes = analysis.root_causes.iter_mut().flat_map(|cause| &mut cause.exemplars);
+    for span in causes.chain(analysis.findings.iter_mut().flat_map(|finding| &mut finding.exemplars)) {
         examples.entry([span.trace_id.clone(), span.span_id.clone()]).or_default().push(span);
     }
     let wanted: BTreeSet<u128> =

@@ -3,7 +3,7 @@
 //! A request is a trace. But a span with a link handles a message from elsewhere, and begins a request of its own: some
 //! systems record all that a process does in a single trace.
 
-use crate::calls::{Family, RequestKinds};
+use crate::calls::{Account, Family, RequestKinds};
 use crate::statistics::{hashed, mixed};
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 
@@ -17,6 +17,7 @@ pub(super) struct Request {
     pub key: u64,
     /// A hash of its name and route, which is the same in all stores.
     pub kind: u32,
+    /// Without the time in which it was idle.
     pub duration_ns: u64,
 }
 
@@ -33,12 +34,12 @@ impl Requests {
     }
 
     /// The request that begins with a span.
-    pub(super) fn of(&self, head: StoredSpan<'_>) -> Request {
+    pub(super) fn of(&self, account: &Account, head: StoredSpan<'_>) -> Request {
         let trace = head.trace_id();
         Request {
             key: mixed(trace as u64 ^ mixed((trace >> 64) as u64 ^ mixed(head.id()))),
             kind: self.kinds.of(head),
-            duration_ns: head.duration(),
+            duration_ns: account.busy(head),
         }
     }
 
@@ -50,7 +51,8 @@ impl Requests {
         mut visit: impl FnMut(Request, StoredSpan<'a>),
     ) {
         let Some(root) = family.roots()[trace] else { return };
-        let (request, spans) = (self.of(store.span(root as usize)), family.by_trace().of(trace as u32));
+        let account = family.account(store);
+        let (request, spans) = (self.of(account, store.span(root as usize)), family.by_trace().of(trace as u32));
         let span = |at: &u32| store.span(*at as usize);
         let is_head = |at: &u32| *at != root && span(at).links().len() > 0;
         if !store.has_links() || !spans.iter().any(is_head) {
@@ -64,7 +66,7 @@ impl Requests {
             }
         };
         walk(request, tops.copied().collect());
-        spans.iter().filter(|at| is_head(at)).for_each(|head| walk(self.of(span(head)), vec![*head]));
+        spans.iter().filter(|at| is_head(at)).for_each(|head| walk(self.of(account, span(head)), vec![*head]));
     }
 
     /// A hash of what a span says about a cache; 0 if nothing.

@@ -144,7 +144,15 @@ pub(super) fn weigh(contrast: Contrast<'_>) -> Vec<Suspect<'_>> {
     };
     let scale = if best(true) > 0.0 { (SYMPTOM * best(true) / best(false)).min(1.0) } else { 1.0 };
     suspects.iter_mut().filter(|suspect| suspect.proven().next().is_none()).for_each(|suspect| suspect.score *= scale);
-    suspects.order_by(|a, b| b.score.total_cmp(&a.score));
+    // Scores have an upper limit, so they can be equal. Then the service that made more requests fail, or added more time, leads.
+    let extent = |suspect: &Suspect<'_>| {
+        let of_clue = |clue: &Clue<'_>| match &clue.change {
+            Change::Failures(of, [_, now]) => (contrast.now.failures.get(of).map_or(0, |of| of.decisive), now.some),
+            change => (0, change.shift().map_or(0, |shift| (shift.added_ms * shift.requests[1] as f64) as u64)),
+        };
+        suspect.proven().map(of_clue).max()
+    };
+    suspects.order_by(|a, b| b.score.total_cmp(&a.score).then_with(|| extent(b).cmp(&extent(a))));
     suspects
 }
 

@@ -2,7 +2,7 @@
 
 use super::calls::Calls;
 use super::evidence::early_end::{self, Point, Reached};
-use super::evidence::error_origin::{self, Failing};
+use super::evidence::error_origin::Failing;
 use super::evidence::more_calls::Runs;
 use super::evidence::timing::{self, Place, Times};
 use super::odds::Evening;
@@ -157,6 +157,11 @@ impl Traffic {
         distances.into_iter().filter(|(_, distance)| *distance >= 0.25).map(|(node, _)| node).collect()
     }
 
+    /// Whether a service has spans of its own.
+    pub(super) fn records(&self, service: &str) -> bool {
+        self.failures.keys().any(|operation| operation.service == service)
+    }
+
     /// The share of spans whose operation the normal traffic does not have.
     pub(super) fn new_calls(&self, normal: &Self) -> f64 {
         let known: BTreeSet<[&str; 2]> = normal.failures.keys().map(|of| [&*of.service, &*of.name]).collect();
@@ -198,8 +203,8 @@ impl Traffic<Sym> {
                 continue;
             };
             let root = calls.store.span(root as usize);
-            let request = calls.requests.of(root);
-            traffic.roots.entry([root.service(), root.name()]).or_default().add(request, root, root.duration());
+            let request = calls.request(root);
+            traffic.roots.entry([root.service(), root.name()]).or_default().add(request, root, request.duration_ns);
             traffic.arrivals.add(request, root, root.start());
             traffic.represented = traffic.represented.saturating_add((weights[trace] * 1000.0).round() as u64);
             counted[window].add_trace(calls, trace, purpose);
@@ -237,9 +242,9 @@ impl Counted {
             }
             let (runs, failing) = self.operations.entry(step.operation).or_default();
             if matches!(purpose, Purpose::Comparison | Purpose::Outcomes) {
-                runs.add(&step);
+                runs.add(calls, &step);
             }
-            let (worker, began_here) = (calls.worker(&step), error_origin::begins(calls, &step));
+            let (worker, began_here) = (calls.worker(&step), calls.account.is_origin(span));
             failing.add_span(calls, &step, worker, began_here);
             self.service_failures.entry(worker.service).or_default().add(request, span, began_here);
             self.all_failures.add(request, span, began_here);

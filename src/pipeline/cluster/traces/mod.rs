@@ -108,6 +108,7 @@ pub(crate) fn analyze(
         return Err(format!("the cluster counted {} of {read} spans", totals.spans));
     }
     let mut findings = totals.tallies.judge(agreed.has_reference.then_some(&normal), &options.thresholds);
+    findings.extend(report.analysis.findings.drain(..).filter(|finding| finding.rule == crate::root_cause::PASSING.id));
     insert_causes(&mut findings, &report.analysis.root_causes);
     report.analysis.findings = findings;
     totals.replace_in(&mut report);

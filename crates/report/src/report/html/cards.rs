@@ -113,13 +113,11 @@ fn counterexample(out: &mut String, title: &str, example: &Violation, most: usiz
 /// Suspected root causes, the most likely first.
 pub(super) fn causes(out: &mut String, report: &Report, links: Links<'_>) {
     for (at, cause) in report.analysis.root_causes.iter().take(SUSPECTS).enumerate() {
-        let (class, likely) = match cause.confidence {
-            Confidence::High => ("error", "likely"),
-            Confidence::Medium | Confidence::Low => ("warning", "possible"),
-        };
+        let class = if cause.confidence == Confidence::High { "error" } else { "warning" };
+        let verdict = root_causes::verdict(cause);
         put!(
             out,
-            "<details class=\"card cause {class}\" id=\"cause-{}\"{}><summary><h3>{} is the {likely} cause \
+            "<details class=\"card cause {class}\" id=\"cause-{}\"{}><summary><h3>{} {verdict} \
              <small>confidence {}</small></h3>\n<p>{}</p></summary>",
             at + 1,
             if at == 0 { " open" } else { "" },
@@ -127,7 +125,8 @@ pub(super) fn causes(out: &mut String, report: &Report, links: Links<'_>) {
             cause.confidence.id(),
             prose(&cause.reason)
         );
-        root_causes::effects(cause).for_each(|effect| put!(out, "<p>{}</p>", prose(&effect)));
+        let shared = root_causes::shared(report, Some(cause)).filter(|_| at == 0);
+        shared.into_iter().chain(root_causes::effects(cause)).for_each(|effect| put!(out, "<p>{}</p>", prose(&effect)));
         put!(out, "<dl class=\"versus\">{}</dl>", cause.evidence.iter().filter_map(versus).collect::<String>());
         links.examples(out, &cause.exemplars);
         out.push_str("</details>\n");

@@ -1,29 +1,32 @@
 //! The suspected root causes, with which a text report begins.
 
-use super::overview::wrapped;
+use super::overview::{distinction, wrapped};
 use super::{BAD, DIM, GOOD, ODD};
-use crate::outcome::{Changes, Confidence, Impact, Report, RootCause, Severity, TimeWindow};
+use crate::outcome::{
+    Changes, Comparison, Confidence, Finding, Impact, Report, RootCause, Severity, TimeWindow, TraceGroup,
+};
 use crate::report::Look;
 use crate::report::changes::what;
 use crate::report::markup::shorten;
 use crate::report::numbers::{clock, count, counted, moment};
+use anstyle::Style;
 
 /// Minimum score of further suspects that are shown, relative to the first.
 const RIVAL: f64 = 0.25;
 /// With a greater share of spans of new operations, it means little that none of the others changed.
 const NEW: f64 = 0.5;
+/// Among fewer traces, a small change can't be told from chance.
+const FEW_TRACES: u64 = 60;
 
 /// The most likely cause and the reason, or a line that nothing changed; empty if nothing was compared.
 pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
-    if report.analysis.steady && report.analysis.findings.iter().all(|finding| finding.severity == Severity::Low) {
-        put!(out, "no period stands out; {DIM}use --reference to compare with normal operation{DIM:#}");
-    }
-    let Some(compared) = &report.analysis.compared else { return };
+    let Some(compared) = &report.analysis.compared else { return no_cause(out, report, look) };
     let causes = &report.analysis.root_causes;
     let changes = report.diff.as_ref().or(report.analysis.changes.as_ref());
     let mut changed = changes.into_iter().flat_map(|changes| &changes.calls);
     match causes.first() {
         Some(first) => suspect(out, report, first, look),
+        None if let Some(line) = passing(report) => headline(out, (ODD, "no incident"), &line, look),
         None if compared.new > NEW => {
             let known = ((1.0 - compared.new) * 100.0).floor();
             put!(
@@ -44,7 +47,11 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
         None => put!(out, "{GOOD}✓{GOOD:#} no significant change of latency, errors or calls"),
     }
     for other in causes.iter().skip(1).filter(|other| other.score >= RIVAL * causes[0].score) {
-        let likely = if other.confidence == Confidence::Low { "unlikely" } else { "possible" };
+        let likely = match other.confidence {
+            _ if other.score >= causes[0].score => "as likely",
+            Confidence::Low => "unlikely",
+            Confidence::Medium | Confidence::High => "possible",
+        };
         let line = format!("{}. {} ({likely}): {}", other.rank, name(other), other.reason);
         let line = if look.height.is_some() { shorten(&line, look.width) } else { line };
         put!(out, "{line}");
@@ -52,7 +59,9 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
     let (now, normal) = (compared.suspect, compared.reference);
     if normal.traces == 0 {
         let requests = counted(now.traces, "request");
-        return put!(out, "{DIM}no reference given: looked at {requests} that failed{DIM:#}\n");
+        let have_failed = causes.first().is_some_and(|cause| cause.impact.is_some());
+        let which = if have_failed { "that failed" } else { "with errors" };
+        return put!(out, "{DIM}no reference given: looked at {requests} {which}{DIM:#}\n");
     }
     if compared.searched && now == normal {
         return put!(
@@ -65,10 +74,82 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
     let (traces, others) = (counted(now.traces, "trace"), count(normal.traces));
     let sentence =
         format!("{searched}compared {traces} ({}) with {others} normal ones ({})", period(now), period(normal));
-    for line in wrapped(&sentence, if look.height.is_some() { look.width } else { usize::MAX }) {
+    for line in wrapped(&sentence, width(look)) {
         put!(out, "{DIM}{line}{DIM:#}");
     }
     put!(out);
+}
+
+/// What was compared without a reference, if that named no cause; or why it was not.
+fn no_cause(out: &mut String, report: &Report, look: &Look) {
+    let analysis = &report.analysis;
+    let Some(traces) = analysis.summary.map(|summary| summary.traces).filter(|_| analysis.trace.is_none()) else {
+        return;
+    };
+    let hint = "use --reference to compare with normal operation";
+    if !analysis.steady {
+        let least = Comparison::MIN_SEARCHED_TRACES;
+        if (2..least).contains(&traces) && report.command == "analyze" {
+            let rest = format!(": {traces} of at least {least}; {hint}");
+            headline(out, (DIM, "too few traces to search for a cause"), &rest, look);
+        }
+        return;
+    }
+    match passing(report) {
+        Some(line) => headline(out, (ODD, "no incident"), &line, look),
+        None if analysis.findings.iter().all(|finding| finding.severity == Severity::Low) => {
+            put!(out, "no period stands out; {DIM}{hint}{DIM:#}");
+        }
+        None => put!(out, "no cause found, and no period stands out; {DIM}{hint}{DIM:#}"),
+    }
+    shared(report, None).into_iter().for_each(|line| put!(out, "  {line}"));
+    let few = if traces < FEW_TRACES { "; so few show only large changes" } else { "" };
+    let compared =
+        format!("compared periods, instances, and failed and slow requests in {}{few}", counted(traces, "trace"));
+    for line in wrapped(&compared, width(look)) {
+        put!(out, "{DIM}{line}{DIM:#}");
+    }
+}
+
+/// The rest of a line about a warm-up or a brief slowdown, unless something worse was found.
+fn passing(report: &Report) -> Option<String> {
+    let findings = &report.analysis.findings;
+    let is_calm = findings.iter().all(|finding| finding.severity < Severity::High);
+    let finding = findings.iter().find(|finding| finding.rule == Finding::PASSING).filter(|_| is_calm)?;
+    Some(format!(" was found; in {}, {}", finding.span.service, finding.title))
+}
+
+/// The attribute that the slow or failed requests share most clearly. With a cause, only those that it is about count.
+pub(crate) fn shared(report: &Report, cause: Option<&RootCause>) -> Option<String> {
+    let analyzed = report.analysis.tables.iter().flat_map(|tables| &tables.distinctions);
+    let all = analyzed.chain(report.diff.iter().flat_map(|diff| &diff.distinctions));
+    let is_error = |cause: &RootCause| cause.evidence.iter().all(|number| number.name != "request-time");
+    let is_about = |group| cause.is_none_or(|cause| is_error(cause) == (group == TraceGroup::Failed));
+    let [name, facts] = all.filter(|of| is_about(of.group) && 2 * of.with > of.of).map(distinction).next()?;
+    Some(format!("in common: {name} ({facts})"))
+}
+
+fn width(look: &Look) -> usize {
+    if look.height.is_some() { look.width } else { usize::MAX }
+}
+
+/// A sentence whose beginning stands out, with its further lines indented.
+fn headline(out: &mut String, (style, start): (Style, &str), rest: &str, look: &Look) {
+    for (at, line) in wrapped(&format!("{start}{rest}"), width(look).saturating_sub(2)).into_iter().enumerate() {
+        match line.strip_prefix(start) {
+            Some(rest) if at == 0 => put!(out, "{style}{start}{style:#}{rest}"),
+            _ => put!(out, "{}{line}", if at == 0 { "" } else { "  " }),
+        }
+    }
+}
+
+/// What a suspect is said to be; the subject is its name.
+pub(crate) fn verdict(cause: &RootCause) -> &'static str {
+    match cause.confidence {
+        _ if cause.fault.as_deref() == Some(RootCause::MORE_WORK) => "has more work, not slower work",
+        Confidence::High => "is the likely cause",
+        Confidence::Medium | Confidence::Low => "is the possible cause",
+    }
 }
 
 /// When some traces started. The end has a date only if it is on another day.
@@ -90,20 +171,20 @@ pub(crate) fn name(cause: &RootCause) -> String {
 }
 
 fn suspect(out: &mut String, report: &Report, cause: &RootCause, look: &Look) {
-    let (style, likely) = if cause.confidence == Confidence::High { (BAD, "likely") } else { (ODD, "possible") };
-    let start = format!("{} is the {likely} cause", name(cause));
+    let style = if cause.confidence == Confidence::High { BAD } else { ODD };
     let timed = report.analysis.summary.is_some_and(|summary| summary.timed);
-    let since = cause.onset_ns.filter(|_| timed).map_or_else(String::new, |onset| format!(", since {}", clock(onset)));
-    let sentence = format!("{start} (confidence {}): {}{since}", cause.confidence.id(), cause.reason);
-    let width = if look.height.is_some() { look.width } else { usize::MAX };
-    for (at, line) in wrapped(&sentence, width.saturating_sub(2)).into_iter().enumerate() {
-        match line.strip_prefix(&*start) {
-            Some(rest) if at == 0 => put!(out, "{style}{start}{style:#}{rest}"),
-            _ => put!(out, "{}{line}", if at == 0 { "" } else { "  " }),
+    let lasted = cause.evidence.iter().find(|number| number.name == RootCause::LASTED);
+    let when = match (cause.onset_ns.filter(|_| timed), lasted) {
+        (Some(onset), Some(lasted)) => {
+            format!(" ({} to {})", clock(onset), clock(onset.saturating_add((lasted.value * 1e9) as u64)))
         }
-    }
-    for line in effects(cause) {
-        put!(out, "  {}", if width < usize::MAX { shorten(&line, width - 2) } else { line });
+        (Some(onset), None) => format!(", since {}", clock(onset)),
+        (None, _) => String::new(),
+    };
+    let rest = format!(" (confidence {}): {}{when}", cause.confidence.id(), cause.reason);
+    headline(out, (style, &format!("{} {}", name(cause), verdict(cause))), &rest, look);
+    for line in shared(report, Some(cause)).into_iter().chain(effects(cause)) {
+        put!(out, "  {}", if look.height.is_some() { shorten(&line, look.width - 2) } else { line });
     }
     if let Some(command) = closer(report).filter(|_| look.verbosity >= 0) {
         put!(out, "  {DIM}look closer:{DIM:#} {command}");
@@ -146,7 +227,7 @@ fn waiting(services: &[String], slow: bool, cause: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::outcome::{Aspect, CallChange, Comparison};
+    use crate::outcome::{Aspect, CallChange};
 
     #[test]
     fn the_tick_is_only_for_good_news() {

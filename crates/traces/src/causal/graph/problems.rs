@@ -1,7 +1,7 @@
 //! Finds problems of single spans and of traces.
 
 use super::diagnose::{Diagnoses, TraceProblem};
-use crate::calls::Family;
+use crate::calls::{Devices, Family};
 use crate::causal::clocks::recorded::Reader;
 use crate::store::{Any, SpanStore, Sym};
 use crate::trace_context::MalformedHeader;
@@ -75,6 +75,7 @@ fn quoted(text: &str) -> String {
 /// Notes problems of single spans and of traces.
 fn look_at_spans(store: &SpanStore, family: &Family, problems: &mut Diagnoses) {
     let mut roots = vec![0u32; store.traces().len()];
+    let devices = Devices::new(store);
     let mut first_span = vec![None; store.traces().len()];
     for span in store.iter() {
         let at = span.index();
@@ -87,7 +88,8 @@ fn look_at_spans(store: &SpanStore, family: &Family, problems: &mut Diagnoses) {
         } else if span.end() < span.start() {
             problems.note(TraceProblem::NegativeDuration, at);
         }
-        if span.start() > 0 && family.parent(at).is_some_and(|parent| span.start() < store.span(parent).start()) {
+        let is_later = |parent| devices.are_comparable(parent, span) && span.start() < parent.start();
+        if span.start() > 0 && family.parent(at).is_some_and(|parent| is_later(store.span(parent))) {
             problems.note(TraceProblem::StartsBeforeParent, at);
         }
         let outside = |time: u64| time < span.start() || (span.end() >= span.start() && time > span.end());

@@ -5,8 +5,8 @@
 use super::EdgeKind;
 use super::diagnose::{Diagnoses, TraceProblem};
 use super::problems::look_at_all;
-use crate::calls::{Family, SpanIndex};
-use crate::store::{SpanStore, Sym};
+use crate::calls::{Devices, Family, SpanIndex};
+use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::order::component_roots;
 use foldhash::{HashMap, HashMapExt};
 
@@ -140,7 +140,8 @@ impl Layout {
     }
 }
 
-/// By span: its process, identified by service, instance and host.
+/// By span: its process, identified by service, instance and host. Browsers and phones without an instance are one in each
+/// trace, because nothing says that two traces have the same clock.
 fn processes(store: &SpanStore) -> (Vec<u32>, usize) {
     let mut numbers: HashMap<[Sym; 3], u32> = HashMap::new();
     let of_resource: Vec<u32> = store
@@ -151,5 +152,16 @@ fn processes(store: &SpanStore) -> (Vec<u32>, usize) {
             *numbers.entry([resource.service, resource.instance, resource.host]).or_insert(next)
         })
         .collect();
-    (store.iter().map(|span| of_resource[span.resource_id().index()]).collect(), numbers.len())
+    let (devices, mut count, mut of_trace) = (Devices::new(store), numbers.len(), HashMap::new());
+    let process = |span: StoredSpan<'_>| match of_resource[span.resource_id().index()] {
+        process if devices.has(span) && span.process().1 == Sym::EMPTY => {
+            *of_trace.entry((process, span.trace())).or_insert_with(|| {
+                count += 1;
+                count as u32 - 1
+            })
+        }
+        process => process,
+    };
+    let by_span = store.iter().map(process).collect();
+    (by_span, count)
 }

@@ -1,6 +1,6 @@
 //! `error-status`: operations whose calls fail, and where those errors began.
 
-use crate::calls::{Failures, Sampling};
+use crate::calls::{Because, Failures, Sampling};
 use crate::causal::span_ref;
 use crate::detect::prelude::*;
 use crate::store::StoredSpan;
@@ -19,7 +19,7 @@ pub(crate) const DETECTOR: Detector = Detector {
     judge,
 };
 
-/// Index in [`Counts::sums`] of errors that were not caused by a failed child.
+/// Index in [`Counts::sums`] of errors that no other failed span explains.
 const ORIGINS: usize = 0;
 /// Indices of the calls and errors that sampling left out, in thousandths.
 const UNRECORDED_CALLS: usize = 1;
@@ -28,29 +28,31 @@ const THOUSAND: f64 = 1000.0;
 /// Name of the number of errors that began here in the evidence.
 pub(crate) const ORIGINS_NAME: &str = "errors-that-began-here";
 
-/// Maximum depth to which an error is followed. Real traces are less deep; the limit avoids quadratic time on
-/// artificial ones.
-const DEEPEST: usize = 1000;
-
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
     let (store, family) = (view.store, view.graph.family());
-    let failed = |span: &u32| store.span(*span as usize).has_failed();
-    let failures = Failures::new(store);
+    let (failures, account) = (Failures::new(store), family.account(store));
+    let failed_way = |span: usize| account.way(store.span(span)).filter(|span| span.has_failed());
     let note = |span| {
-        let path: Vec<usize> =
-            std::iter::successors(Some(span), |span| decisive_child(view, *span)).take(DEEPEST).collect();
+        let path: Vec<StoredSpan<'_>> = failed_way(span).collect();
         // Use the message of the error that caused the others, because it is the most specific.
-        let mut messages = path.iter().rev().map(|&span| failures.reason(store.span(span)));
+        let mut messages = path.iter().rev().map(|&span| failures.reason(span));
         let text = messages.find(|text| !text.is_empty()).unwrap_or_default().into_owned();
-        Note { text, cause: path[1..].last().map(|&origin| span_ref(store, origin)) }
+        Note { text, cause: path[1..].last().map(|origin| span_ref(store, origin.index())) }
     };
-    let caused = |span: u32| family.children(span as usize).iter().any(failed);
-    let errors = store.failed_spans().ones().map(|span| (span as u32, caused(span as u32)));
+    // If the span that a timeout waited for did not fail, the timeout is the first error.
+    let because = |span: usize| match account.because(store.span(span)) {
+        Some(Because::Waited(_)) if failed_way(span).nth(1).is_none() => None,
+        because => because,
+    };
+    let errors = store.failed_spans().ones().map(|span| (span as u32, because(span)));
     let mut tally = Tally::by_operation(view, errors, |errors| {
-        let origins = errors.iter().filter(|(_, caused)| !caused).count() as u64;
+        let origins = errors.iter().filter(|(_, because)| because.is_none()).count() as u64;
+        let is_fallout = |(span, _): &(u32, _)| account.is_fallout(store.span(*span as usize));
+        let has_fallout = errors.iter().any(is_fallout).then_some(1);
         // Prefer an example in which the error began.
-        let found = Examples::noted(store, errors.iter().map(|(span, caused)| (i64::from(*caused), *span)), note);
-        Counts { found, sums: [origins, 0, 0], ..Counts::default() }
+        let ranked = errors.iter().map(|(span, because)| (i64::from(because.is_some()), *span));
+        let found = Examples::noted(store, ranked, note);
+        Counts { found, sums: [origins, 0, 0], peaks: [has_fallout, None, None, None], ..Counts::default() }
     });
     let sampling = Sampling::new(store);
     if sampling.max_weight() > 1.0 {
@@ -68,16 +70,6 @@ fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
     tally
 }
 
-/// The failed child that explains the failure of a span: the first that no successful call follows. The span got over earlier
-/// errors, and later ones may be its fallout.
-fn decisive_child(view: &View<'_>, span: usize) -> Option<usize> {
-    let children = || view.graph.family().children(span).iter().map(|&child| view.store.span(child as usize));
-    let last_success = children().filter(|child| !child.has_failed()).map(StoredSpan::start).max().unwrap_or(0);
-    let failed = || children().filter(|child| child.has_failed());
-    let first = failed().filter(|child| child.end() >= last_success).min_by_key(|child| child.end());
-    first.or_else(|| failed().max_by_key(|child| child.end())).map(StoredSpan::index)
-}
-
 fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
     of_operations(&DETECTOR, tally, |_, counts| {
         let Counts { calls, found, sums, .. } = counts;
@@ -89,10 +81,14 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         if (share / (errors as f64 / *calls as f64)).ln().abs() > 0.01 {
             title += &format!(" ({:.2} % before sampling)", share * 100.0);
         }
+        let caused = match counts.peaks[0] {
+            Some(_) => "caused by other calls that failed or timed out",
+            None => "caused by failed downstream calls",
+        };
         if origins == 0 {
-            title += ", all caused by failed downstream calls";
+            title += &format!(", all {caused}");
         } else if origins < errors {
-            title += &format!(", {} of them caused by failed downstream calls", errors - origins);
+            title += &format!(", {} of them {caused}", errors - origins);
         }
         if !message.is_empty() {
             title += &format!(": {message}");

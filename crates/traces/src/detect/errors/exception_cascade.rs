@@ -29,11 +29,13 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let mut cascades: Vec<(u32, Vec<Sym>)> = Vec::new();
     let failed = |span: usize| store.span(span).has_failed();
     let mut spreads_far: HashMap<Sym, bool> = HashMap::default();
-    for span in store.failed_spans().ones() {
+    let account = view.graph.family().account(store);
+    for origin in account.origins().map(|span| store.span(span)) {
+        // A span that only took too long has no error; the first one is the timeout.
+        let span = account.timed_out(origin).filter(|_| !origin.has_failed()).unwrap_or(origin).index();
         let service = store.span(span).service();
         let is_far = || view.services.affected_by(store.text(service)).nth(least as usize - 2).is_some();
-        let children = view.graph.family().children(span);
-        if !*spreads_far.entry(service).or_insert_with(is_far) || children.iter().any(|&child| failed(child as usize)) {
+        if !*spreads_far.entry(service).or_insert_with(is_far) {
             continue;
         }
         let callers = std::iter::successors(Some(span), |&at| view.graph.family().parent(at));

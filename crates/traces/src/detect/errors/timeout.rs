@@ -1,6 +1,6 @@
 //! `timeout`: calls whose caller gave up while the callee was still working.
 
-use crate::calls::{Call, Failures};
+use crate::calls::{Because, Call, Failures};
 use crate::detect::prelude::*;
 use crate::statistics::Histogram;
 use crate::store::{SpanKind, StoredSpan};
@@ -23,12 +23,21 @@ pub(crate) const DETECTOR: Detector = Detector {
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let excess = (thresholds.get("least-excess") * 1e6) as u64;
     let found = given_up(view).filter(|(.., over)| *over >= excess).map(|(caller, callee, _)| (caller, callee));
-    let found = found.chain(at_deadline(view));
+    let account = view.graph.family().account(view.store);
+    let is_cancelled = |caller| matches!(account.because(caller), Some(Because::Cancelled(_)));
+    let found = found.chain(at_deadline(view)).filter(|(caller, _)| !is_cancelled(*caller));
     // Of several callees, the last one is named.
     let found: BTreeMap<u32, _> = found.map(|(caller, callee)| (caller.index() as u32, (caller, callee))).collect();
     Tally::by_operation(view, found, |found| {
         let durations = Histogram::of(found.iter().map(|(_, (caller, _))| (caller.duration(), 0)));
-        let callee = |span| Note { text: known(found, span).1.service_text().to_owned(), cause: None };
+        let callee = |span| {
+            let (caller, callee) = *known(found, span);
+            let doing = match account.origin(caller).service_text() {
+                holder if [caller, callee].iter().any(|end| end.service_text() == holder) => "working".to_owned(),
+                holder => format!("waiting for {holder}"),
+            };
+            Note { text: format!("{} was still {doing}", callee.service_text()), cause: None }
+        };
         let found = Examples::noted(view.store, found.iter().map(|(span, _)| (0, *span)), callee);
         Counts { found, durations, ..Counts::default() }
     })
@@ -39,7 +48,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         let Counts { calls, found, durations, .. } = counts;
         let (callee, after) = (&found.spans.first()?.note.text, durations.quantile(0.5)?);
         let title = format!(
-            "{} gave up after {} (median) while {callee} was still working",
+            "{} gave up after {} (median) while {callee}",
             some_of(found.count, *calls, "call"),
             duration(after)
         );

@@ -5,6 +5,7 @@
 //! the server span should also end first, which gives an upper bound. The upper bound is weaker, because servers may
 //! continue after they responded, so it is only shown if it is consistent with the lower one.
 
+use crate::calls::Devices;
 use crate::detect::prelude::*;
 use crate::outcome::fingerprint;
 use crate::statistics::collected;
@@ -27,11 +28,11 @@ pub(crate) const DETECTOR: Detector = Detector {
 };
 
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
-    let hosts = Hosts::new(view.store);
+    let (hosts, devices) = (Hosts::new(view.store), Devices::new(view.store));
     let least = least_skew(thresholds);
     let calls = view.calls().filter_map(|call| {
         let [from, to] = [call.caller, call.callee].map(|span| hosts.of[span.resource_id().index()]);
-        let bounds = call.skew_bounds().filter(|_| from != to)?;
+        let bounds = call.skew_bounds().filter(|_| from != to && devices.are_comparable(call.caller, call.callee))?;
         Some(((from.min(to), from.max(to)), (call.callee, usize::from(from < to), bounds)))
     });
     let calls = collected(calls, |(counts, early): &mut (Counts, Candidates), (callee, server, bounds)| {

@@ -72,12 +72,15 @@ fn by_callee(
     counts: impl Fn(usize) -> bool,
     self_time: impl Fn(usize) -> u64,
 ) -> Tally {
-    let spans = store.iter().filter(|span| counts(span.index())).map(|span| (span.index(), span));
+    let account = family.account(store);
+    let spans =
+        store.iter().filter(|span| counts(span.index()) && !account.is_idle(*span)).map(|span| (span.index(), span));
     let calls = family.operations(store).collected(spans, |calls: &mut Calls, span: StoredSpan<'_>| {
         calls.period.add(span);
         if span.end() > 0 {
-            calls.times.push((span.duration(), self_time(span.index())));
-            calls.longest.add(descending(span.duration()), span);
+            let duration = account.busy(span);
+            calls.times.push((duration, self_time(span.index()).min(duration)));
+            calls.longest.add(descending(duration), span);
         }
     });
     let counts = calls.map(|(Operation { service, name, peer }, Calls { period, times, longest })| {

@@ -8,4 +8,5 @@ pub(super) mod high_latency;
 pub(super) mod hot_key;
 pub(super) mod n_plus_one;
 pub(super) mod queueing;
+pub(super) mod repeated_tool_call;
 pub(super) mod sequential_calls;

@@ -6,7 +6,6 @@ use crate::calls::Operation;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::draw::Thinning;
 use crate::root_cause::evidence::early_end::{self, Point};
-use crate::root_cause::evidence::error_origin;
 use crate::root_cause::evidence::timing::{self, Place};
 use crate::root_cause::request::Request;
 use crate::root_cause::share::Share;
@@ -79,7 +78,7 @@ impl Block {
         for (point, is_last) in early_end::reached(calls, &step).filter(|(_, is_last)| !(*is_last && has_reason)) {
             self.stops.entry(point).or_default().add(request, span, is_last);
         }
-        self.failures.entry(step.operation).or_default().add(request, span, error_origin::begins(calls, &step));
+        self.failures.entry(step.operation).or_default().add(request, span, calls.account.is_origin(span));
     }
 }
 
@@ -90,7 +89,8 @@ impl Blocks {
         let mut counted: [Block; BLOCKS] = std::array::from_fn(|_| Block::default());
         for root in calls.family.requests(store).filter(|root| sample[root.trace()] && weights[root.trace()] > 0.0) {
             let Some(block) = timeline.block(census, root.trace()).map(|at| &mut counted[at]) else { continue };
-            block.roots.entry([root.service(), root.name()]).or_default().add(calls.requests.of(root), root.duration());
+            let request = calls.request(root);
+            block.roots.entry([root.service(), root.name()]).or_default().add(request, request.duration_ns);
             calls.visit(root.trace(), |request, span| block.add(calls, request, span));
         }
         let (mut blocks, text) = (Self::default(), |sym: Sym| store.text(sym).to_owned());

@@ -33,11 +33,14 @@ pub(in crate::root_cause) struct Period {
     pub blocks: Range<usize>,
     /// Whether the incident is in these blocks, or in the rest.
     pub is_inside: bool,
+    /// The blocks before this one are not compared.
+    pub first: usize,
 }
 
 impl Period {
     pub(super) fn is_now(&self, census: &Census<'_>, trace: usize) -> Option<bool> {
-        self.timeline.block(census, trace).map(|block| self.blocks.contains(&block) == self.is_inside)
+        let block = self.timeline.block(census, trace).filter(|block| *block >= self.first);
+        block.map(|block| self.blocks.contains(&block) == self.is_inside)
     }
 }
 
@@ -53,6 +56,8 @@ pub(in crate::root_cause) enum Sides {
     Failed {
         beside: Option<Period>,
     },
+    /// The successful requests that had an error nevertheless, and the other successful ones.
+    Masked,
     /// The successful requests that are far above the median of their kind, and the others of these kinds.
     Slow {
         beside: Option<Period>,
@@ -66,7 +71,7 @@ impl Sides {
             Self::All => Baseline::Reference,
             Self::Period(_) => Baseline::Period,
             Self::Peers(_) => Baseline::Peers,
-            Self::Failed { .. } => Baseline::Successes,
+            Self::Failed { .. } | Self::Masked => Baseline::Successes,
             Self::Slow { .. } => Baseline::FastRequests,
         }
     }
@@ -82,12 +87,14 @@ impl Sides {
             |beside: &Option<Period>, trace| census.root(trace).filter(|_| census.is_beside(beside.as_ref(), trace));
         let is_slow = |medians: &ByKind<u64>, root: StoredSpan<'_>| {
             let median = medians.get(root.service_text())?.get(&census.calls.requests.kinds.of(root))?;
-            (!root.has_failed()).then(|| is_slow(root.duration(), *median))
+            (!root.has_failed()).then(|| is_slow(census.calls.account.busy(root), *median))
         };
+        let has_error = if matches!(self, Self::Masked) { census.with_errors() } else { Vec::new() };
         let side = |trace: usize| match self {
             Self::All | Self::Peers(_) => Some(true),
             Self::Period(period) => period.is_now(census, trace),
             Self::Failed { beside } => root(beside, trace).map(|root| root.has_failed()),
+            Self::Masked => (!census.has_failed(trace)).then(|| has_error[trace]),
             Self::Slow { beside, medians } => is_slow(medians, root(beside, trace)?),
         };
         (0..census.starts.len()).map(side).collect()

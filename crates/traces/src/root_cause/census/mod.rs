@@ -72,7 +72,7 @@ impl<E> Poll<'_, E> {
     }
 
     pub(super) fn blocks(&mut self, timeline: &Timeline, thinning: Thinning) -> Result<Blocks, E> {
-        let all = Sides::Period(Period { timeline: timeline.clone(), blocks: 0..0, is_inside: true });
+        let all = Sides::Period(Period { timeline: timeline.clone(), blocks: 0..0, is_inside: true, first: 0 });
         let evening = self.evenings(&[all])?.pop().unwrap_or_default();
         Ok((self.ask)(Asked::Blocks(timeline.clone(), thinning, evening))?.blocks)
     }
@@ -164,7 +164,7 @@ impl<'a> Census<'a> {
         let purpose = match sides {
             Sides::All | Sides::Period(_) => Purpose::Comparison,
             Sides::Peers(_) => Purpose::PeerSearch(&sample),
-            Sides::Failed { .. } | Sides::Slow { .. } => Purpose::Outcomes,
+            Sides::Failed { .. } | Sides::Masked | Sides::Slow { .. } => Purpose::Outcomes,
         };
         let mut requests = [0.0; 2];
         for root in calls.family.requests(calls.store) {
@@ -182,6 +182,15 @@ impl<'a> Census<'a> {
 
     fn has_failed(&self, trace: usize) -> bool {
         self.root(trace).is_some_and(|root| root.has_failed())
+    }
+
+    /// By trace: whether an error begins in it that is no proper response, as "not found" is.
+    fn with_errors(&self) -> Vec<bool> {
+        let (calls, mut traces) = (self.calls, vec![false; self.starts.len()]);
+        for origin in calls.account.origins().map(|span| calls.store.span(span)) {
+            traces[origin.trace()] = traces[origin.trace()] || !calls.failures.is_rejection(origin);
+        }
+        traces
     }
 
     /// Whether a trace is no part of the incident, if there is one.

@@ -24,6 +24,8 @@ pub(crate) struct Survey {
     requests: BTreeMap<[String; 2], u64>,
     /// The requests that succeeded, and those that failed, before sampling.
     pub outcomes: [f64; 2],
+    /// The successful requests that had an error nevertheless, before sampling.
+    pub masked: f64,
     /// Of those that succeeded, by service and name.
     durations: BTreeMap<[String; 2], Durations>,
     /// Whether any service has several instances.
@@ -39,16 +41,20 @@ impl Survey {
         let starts = Drawn::new(traces.filter_map(|(_, (start, id))| Some((*id, ((*start)?, *id)))));
         let mut survey = Self { starts, without_failed, has_peers: calls.parties.has_peers(), ..Self::default() };
         let duration = |root: &StoredSpan<'_>| {
-            (root.trace_id(), (calls.requests.kinds.of(*root), root.duration(), calls.sampling.weight(*root).to_bits()))
+            let weight = calls.sampling.weight(*root).to_bits();
+            (root.trace_id(), (calls.requests.kinds.of(*root), calls.account.busy(*root), weight))
         };
         let roots = calls.family.requests(store).filter(|root| is_counted(root.trace()));
+        let has_error = census.with_errors();
         for (names, roots) in grouped(roots.map(|root| ([root.service(), root.name()], root))) {
             let names = names.map(|name| store.text(name).to_owned());
             survey.requests.insert(names.clone(), roots.len() as u64);
             survey.durations.insert(names, Drawn::new(roots.iter().filter(|root| !root.has_failed()).map(duration)));
-            roots
-                .iter()
-                .for_each(|root| survey.outcomes[usize::from(root.has_failed())] += calls.sampling.weight(*root));
+            for root in roots {
+                let weight = calls.sampling.weight(root);
+                survey.outcomes[usize::from(root.has_failed())] += weight;
+                survey.masked += if has_error[root.trace()] && !root.has_failed() { weight } else { 0.0 };
+            }
         }
         survey
     }
@@ -58,6 +64,7 @@ impl Survey {
         add_all(&mut self.requests, other.requests, |names| names, |ours, theirs| *ours += theirs);
         self.outcomes = [0, 1].map(|at| self.outcomes[at] + other.outcomes[at]);
         add_all(&mut self.durations, other.durations, |names| names, Drawn::merge);
+        self.masked += other.masked;
         self.has_peers |= other.has_peers;
         self.without_failed |= other.without_failed;
     }
@@ -88,7 +95,11 @@ impl Survey {
             let all: Vec<(u64, f64)> = kind.iter().map(|(_, ns, bits)| (*ns, f64::from_bits(*bits))).collect();
             let median = weighted_quantile(&all, 0.5)?;
             let slow = all.iter().filter(|(ns, _)| is_slow(*ns, median)).count();
-            (all.len() >= MIN_REQUESTS_OF_KIND && slow as f64 >= share * all.len() as f64).then_some(median)
+            let above = |factor: u64| all.iter().filter(|(ns, _)| *ns > median.saturating_mul(factor)).count();
+            let is_enough = |count: usize| count as f64 >= share * all.len() as f64;
+            // Durations always have a tail, which thins out. A fault makes a group of its own, or one far out.
+            let is_apart = above(4) - above(8) < slow || is_enough(above(30));
+            (all.len() >= MIN_REQUESTS_OF_KIND && is_enough(slow) && is_apart).then_some(median)
         };
         let mut tails = ByKind::new();
         for ([service, _], drawn) in &self.durations {

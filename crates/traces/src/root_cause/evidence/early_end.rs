@@ -3,14 +3,13 @@
 //! For each operation and each of its calls, this counts how often no further call followed. It does not need recorded
 //! errors.
 
-use super::error_origin::passes_on;
 use super::repertoire::Repertoires;
 use super::timing::Place;
 use super::{direct, failures};
 use crate::calls::Operation;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::clue::{Change, Clue, SYMPTOM, Scope, weight_of_rise};
-use crate::root_cause::contrast::Contrast;
+use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::discoveries;
 use crate::store::{StoredSpan, Sym};
@@ -20,6 +19,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// It matters if at least this share of the runs stops early.
 const MIN_RISE: f64 = 0.04;
+/// Without a reference, early ends have their full weight from this number of requests on.
+pub(crate) const MANY_REQUESTS: f64 = 50.0;
 /// A variant that normal traffic lacks is a new kind of request if it has this many spans.
 const MIN_SPANS_OF_VARIANT: u64 = 10;
 
@@ -90,9 +91,12 @@ pub(crate) fn reached<'a>(calls: &'a Calls<'_>, step: &'a Step<'_>) -> impl Iter
     })
 }
 
-/// If an operation fails because its last call did, its end says nothing: the error has an origin of its own.
+/// Whether the end of a span says nothing about it: it failed because of a call, it was cancelled, or it found nothing to do.
 pub(crate) fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
-    step.children.last().is_some_and(|last| passes_on(calls, *last)) && step.span.has_failed()
+    let (account, span) = (calls.account, step.span);
+    span.has_failed() && account.because(span).is_some()
+        || account.is_interrupted(span)
+        || step.children.last().is_some_and(|last| account.is_idle(*last))
 }
 
 pub(crate) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>) {
@@ -172,6 +176,10 @@ pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -
         let is_unanswered = point.after[0].is_empty() && service != point.of.service;
         let weight =
             if is_unanswered { weight_of_rise(rise).max(failures::MIN_WEIGHT) } else { SYMPTOM * weight_of_rise(rise) };
+        // Within one recording, a few requests that end early are more often a test or a user with other data.
+        let is_guess = contrast.baseline == Baseline::Period && !is_unanswered;
+        let weight =
+            weight * if is_guess { (shares[1].affected_requests as f64 / MANY_REQUESTS).min(1.0) } else { 1.0 };
         let called =
             normal.failures.get(&point.of).filter(|_| !point.of.peer.is_empty()).and_then(|of| of.instance(service));
         let scope = called.map_or(Scope::All, |instance| Scope::Only(instance.to_owned()));

@@ -1,4 +1,4 @@
-//! The origin of errors: the deepest failed span. Its callers only propagate the error.
+//! The spans in which errors begin, as the account of `calls` says.
 //!
 //! If a call fails without a response, such as a refused connection, the error belongs to the called service. That
 //! service is known from the attributes of the client span, or from other calls of the same operation.
@@ -8,7 +8,7 @@ use crate::root_cause::parties::Party;
 use crate::root_cause::share::Share;
 use crate::root_cause::targets::remote_address;
 use crate::root_cause::traffic::add_all;
-use crate::store::{SpanKind, StatusCode, StoredSpan, Sym};
+use crate::store::Sym;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -17,10 +17,16 @@ use std::net::Ipv4Addr;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Failing<T: Ord> {
     pub share: Share,
-    /// How many of the failures the request survived; see [`is_survived`].
+    /// How many of the failures the request survived without much delay.
     survived: u64,
-    /// How many of the failures are timeouts: the callee worked longer than the caller waited.
+    /// How many of the failures are timeouts: the work took longer than a caller waited.
     timeouts: u64,
+    /// The spans that did not fail themselves, but made a caller time out: their number and total duration.
+    overlong: [u64; 2],
+    /// The attempts that were repeated: their number, and the total time until the next.
+    retried: [u64; 2],
+    /// How many of the failures are the reason why their request failed.
+    pub decisive: u64,
     /// By who did the work: the operation's own service, or the one that it called; empty if unknown.
     pub workers: BTreeMap<Party<T>, Share>,
     /// By the instance that made the call, if another one was to do the work.
@@ -28,10 +34,6 @@ pub(crate) struct Failing<T: Ord> {
     /// The failures whose instance is only known from the error message, by service and address.
     pub addresses: BTreeMap<(T, Ipv4Addr), Share>,
 }
-
-/// Maximum number of callers of a failed span, and of calls of each, that are followed. Real traces rarely have more; the limit
-/// avoids quadratic time on artificial ones.
-const FAR: usize = 32;
 
 impl Failing<Sym> {
     pub(crate) fn add_span<'a>(&mut self, calls: &Calls<'a>, step: &Step<'a>, worker: Party<Sym>, began_here: bool) {
@@ -44,8 +46,15 @@ impl Failing<Sym> {
         if !began_here {
             return;
         }
-        self.survived += u64::from(is_survived(calls, span));
-        self.timeouts += u64::from(step.callee.is_some_and(|callee| callee.duration() > span.duration()));
+        let (account, delay) = (calls.account, calls.account.delay(calls.family, span));
+        self.survived += u64::from(delay <= request.duration_ns / 10 && account.is_survived(calls.family, span));
+        self.timeouts += u64::from(account.timed_out(span).is_some());
+        if !span.has_failed() {
+            add(&mut self.overlong, [1, span.duration()]);
+        }
+        add(&mut self.retried, [u64::from(delay > 0), delay]);
+        let root = calls.family.roots()[span.trace()].map(|root| calls.store.span(root as usize));
+        self.decisive += u64::from(root.is_some_and(|root| account.origin(root).index() == span.index()));
         if worker.instance == Sym::EMPTY
             && let Some(address) = remote_address(&calls.failures.reason(span))
         {
@@ -59,6 +68,9 @@ impl Failing<String> {
         self.share.merge(other.share);
         self.survived += other.survived;
         self.timeouts += other.timeouts;
+        self.decisive += other.decisive;
+        add(&mut self.overlong, other.overlong);
+        add(&mut self.retried, other.retried);
         add_all(&mut self.workers, other.workers, |worker| worker.map(name), Share::merge);
         add_all(&mut self.callers, other.callers, name, Share::merge);
         add_all(&mut self.addresses, other.addresses, |(service, address)| (name(service), address), Share::merge);
@@ -67,6 +79,16 @@ impl Failing<String> {
     /// Whether the callee is usually just too slow.
     pub(crate) fn times_out(&self) -> bool {
         self.timeouts * 2 > self.share.some
+    }
+
+    /// The mean duration of the spans, if most of them did not fail, but took too long for a caller.
+    pub(crate) fn overlong_ns(&self) -> Option<u64> {
+        (self.overlong[0] * 2 > self.share.some).then(|| self.overlong[1] / self.overlong[0])
+    }
+
+    /// The mean time from a failed attempt to the next, if most of them are repeated.
+    pub(crate) fn retry_ns(&self) -> Option<u64> {
+        (self.retried[0] * 2 > self.share.some).then(|| self.retried[1] / self.retried[0])
     }
 
     /// Whether requests usually go on after the failure.
@@ -101,29 +123,6 @@ impl Failing<String> {
     }
 }
 
-/// Whether an error begins in a span: it failed, and no child explains it.
-pub(crate) fn begins(calls: &Calls<'_>, step: &Step<'_>) -> bool {
-    step.span.has_failed() && !step.children.iter().any(|child| passes_on(calls, *child))
-}
-
-/// Whether an error comes from a span, or through it: some libraries set no status on the caller's side.
-pub(crate) fn passes_on(calls: &Calls<'_>, span: StoredSpan<'_>) -> bool {
-    let is_silent = span.kind() == SpanKind::Client && span.status() == StatusCode::Unset;
-    span.has_failed() || is_silent && calls.children(span).take(FAR).any(|child| child.has_failed())
-}
-
-/// Whether the request went on after the error: a caller did not fail, or failed later because of another call.
-fn is_survived<'a>(calls: &Calls<'a>, mut span: StoredSpan<'a>) -> bool {
-    let end = |span: StoredSpan<'_>| span.start() + span.duration();
-    for _ in 0..FAR {
-        let Some(caller) = calls.family.parent(span.index()).map(|caller| calls.store.span(caller)) else { break };
-        let is_next = |other: &StoredSpan<'_>| other.start() >= end(span) && other.name() != span.name();
-        if !passes_on(calls, caller)
-            || calls.children(caller).take(FAR).any(|other| is_next(&other) && passes_on(calls, other))
-        {
-            return true;
-        }
-        span = caller;
-    }
-    false
+fn add(sums: &mut [u64; 2], more: [u64; 2]) {
+    *sums = [0, 1].map(|at| sums[at].saturating_add(more[at]));
 }

@@ -41,7 +41,11 @@ pub(crate) fn clues(contrast: Contrast<'_>, slowest: f64) -> Vec<Clue<'_>> {
         Baseline::Reference | Baseline::Period => [of_services(contrast), of_instances(contrast)],
         Baseline::Successes => [of_services(contrast), Vec::new()],
         Baseline::Peers => [of_instances(contrast), Vec::new()],
-        Baseline::FastRequests => return Vec::new(),
+        // Requests are also slow because of the pauses after refused attempts.
+        Baseline::FastRequests => {
+            let is_delay = |of: &Candidate<'_>| of.failing.retry_ns().is_some() && !of.failing.is_tolerated();
+            [of_services(contrast).into_iter().filter(is_delay).collect(), Vec::new()]
+        }
     };
     let mut found = Vec::new();
     for family in families {

@@ -13,3 +13,4 @@ pub(super) mod slowdowns;
 pub(super) mod statements;
 pub(super) mod timing;
 pub(super) mod vanished;
+pub(super) mod work;

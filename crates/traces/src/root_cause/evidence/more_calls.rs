@@ -6,16 +6,16 @@
 use super::early_end::Point;
 use super::repertoire::{Repertoire, Repertoires};
 use super::statements;
-use super::timing::{End, Place, running};
+use super::timing::{End, Place};
 use crate::calls::Operation;
-use crate::root_cause::calls::Step;
+use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::contrast::Contrast;
 use crate::root_cause::samples::Samples;
 use crate::root_cause::share::Share;
 use crate::root_cause::shift::Shift;
 use crate::root_cause::significance::discoveries;
-use crate::statistics::at_once;
+use crate::statistics::{at_once, covered};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -58,15 +58,14 @@ impl Overlap {
 }
 
 impl Runs {
-    pub(crate) fn add(&mut self, step: &Step<'_>) {
-        self.durations.add(step.request, step.span, step.span.duration());
+    pub(crate) fn add(&mut self, calls: &Calls<'_>, step: &Step<'_>) {
+        self.durations.add(step.request, step.span, calls.account.busy(step.span));
         let durations = || step.children.iter().map(|child| child.duration());
         let longest = durations().max().unwrap_or(0);
         let others = durations().fold(0, u64::saturating_add) - longest;
         if others > 0 {
-            let beyond_longest = running(step).saturating_sub(longest);
-            let intervals = step.children.iter().map(|child| (child.start(), child.start() + child.duration()));
-            self.at_once += if beyond_longest == others { 1 } else { at_once(intervals) as u64 };
+            let beyond_longest = covered(&mut step.intervals().collect::<Vec<_>>()).saturating_sub(longest);
+            self.at_once += if beyond_longest == others { 1 } else { at_once(step.intervals()) as u64 };
             self.sequential.add(step.request, step.span, beyond_longest > others / 2);
             self.sequential_ns = self.sequential_ns.saturating_add(beyond_longest);
         }

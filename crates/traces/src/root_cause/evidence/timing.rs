@@ -71,6 +71,8 @@ pub(crate) struct Times<T: Ord> {
     /// By end and instance, for services with several instances.
     pub sites: BTreeMap<(End, T), Samples>,
     pub statements: ByStatement,
+    /// By attribute: the amounts of work, in the place of durations.
+    pub amounts: BTreeMap<T, Samples>,
 }
 
 impl Times<String> {
@@ -78,6 +80,7 @@ impl Times<String> {
         self.all.merge(other.all);
         self.statements.merge(other.statements);
         add_all(&mut self.sites, other.sites, |(end, instance)| (end, name(instance)), Samples::merge);
+        add_all(&mut self.amounts, other.amounts, name, Samples::merge);
     }
 
     pub(crate) fn trim(&mut self) {
@@ -88,7 +91,8 @@ impl Times<String> {
     }
 
     pub(crate) fn samples(&mut self) -> impl Iterator<Item = &mut Samples> {
-        self.sites.values_mut().chain([&mut self.all]).chain(self.statements.samples())
+        let parts = self.sites.values_mut().chain(self.amounts.values_mut());
+        parts.chain([&mut self.all]).chain(self.statements.samples())
     }
 
     /// The instances at one end.
@@ -107,10 +111,11 @@ pub(crate) struct Measurement {
     pub caller: Sym,
 }
 
-/// Where a span spent the time that no other span accounts for, and how long; nothing if it did not end.
+/// Where a span spent the time that no other span accounts for, and how long; nothing if it did not end, or if the time is
+/// not its own.
 pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement> {
     let span = step.span;
-    if !span.is_timed() {
+    if !span.is_timed() || calls.account.is_idle(span) || calls.account.is_pause(span) {
         return None;
     }
     let party = calls.party(span);
@@ -123,11 +128,14 @@ pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement>
         Measurement { place, ns, worker, caller: party.instance }
     };
     let is_message = |child: &StoredSpan<'_>| child.kind() == SpanKind::Consumer;
-    let rest = || span.duration().saturating_sub(running(step));
+    let waits = || step.intervals().chain(step.refused.iter().copied()).collect::<Vec<_>>();
+    let rest = || span.duration().saturating_sub(covered(&mut waits()));
+    // Some tracers give the client span of a database the name of the database as its service.
+    let has_peer = ![Sym::EMPTY, party.service].contains(&step.operation.peer);
     Some(match step.callee.filter(|callee| !is_message(callee)) {
         Some(callee) if step.calls_directly() => own(Some([callee.service(), callee.name()]), rest()),
         Some(callee) => gap(callee.service(), callee.name(), calls.party(callee).instance, rest()),
-        None if step.operation.peer != Sym::EMPTY && step.children.iter().all(is_message) => {
+        None if has_peer && step.children.iter().all(is_message) => {
             gap(step.operation.peer, span.name(), Sym::EMPTY, span.duration())
         }
         None => own(None, calls.own_time(step)),
@@ -151,9 +159,12 @@ pub(crate) fn all(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Me
     measure(calls, step).into_iter().chain(waited(calls, step.span))
 }
 
-/// The same, unless it failed: that says nothing about how long it usually takes.
+/// The same, unless it failed or was cancelled: that says nothing about how long it usually takes.
 pub(crate) fn usual(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Measurement> {
-    (!step.span.has_failed()).then(|| all(calls, step)).into_iter().flatten()
+    (!step.span.has_failed() && !calls.account.is_interrupted(step.span))
+        .then(|| all(calls, step))
+        .into_iter()
+        .flatten()
 }
 
 pub(crate) fn add(
@@ -169,14 +180,13 @@ pub(crate) fn add(
         if is_compared && let Some(statement) = calls.shapes.of(step.span) {
             times.statements.add(statement, step, ns);
         }
+        if is_compared && !matches!(place, Place::Gap { is_message: true, .. }) {
+            for (attribute, amount) in calls.amounts.of(calls.family, step.span) {
+                times.amounts.entry(attribute).or_default().add(step.request, step.span, amount);
+            }
+        }
         for site in [(End::Worker, worker), (End::Caller, caller)].into_iter().filter(|site| site.1 != Sym::EMPTY) {
             times.sites.entry(site).or_default().add(step.request, step.span, ns);
         }
     }
-}
-
-/// The time in which at least one child ran, by the clock of the children.
-pub(crate) fn running(step: &Step<'_>) -> u64 {
-    let interval = |child: &StoredSpan<'_>| (child.start(), child.start() + child.duration());
-    covered(&mut step.children.iter().map(interval).collect::<Vec<_>>())
 }

@@ -1,12 +1,13 @@
 //! The slow or failed traces that a suspect explains, and the services that wait for it.
 
 use super::details::is_operation;
+use crate::calls::Because;
 use crate::latency::critical_path;
 use crate::outcome::{Impact, RootCause};
 use crate::root_cause::calls::Calls;
 use crate::root_cause::clue::{Change, Clue};
+use crate::root_cause::evidence::timing;
 use crate::root_cause::evidence::timing::Place;
-use crate::root_cause::evidence::{error_origin, timing};
 use crate::root_cause::traffic::Traffic;
 use crate::store::{StoredSpan, Sym};
 use causet_checkers::order::Sort;
@@ -23,6 +24,8 @@ pub(crate) fn complete(cause: &mut RootCause, clue: &Clue<'_>, calls: &Calls<'_>
         _ => return,
     };
     (cause.impact, cause.waiting) = impact(calls, clue, bad.iter().filter(|bad| bad.failed == failed));
+    // A caller that asks for more work is the suspect itself.
+    cause.waiting.retain(|service| *service != cause.service);
 }
 
 /// A trace that is slower than 95 % of the normal ones with the same root, or whose root failed.
@@ -41,7 +44,7 @@ pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl F
     let mut bad = Vec::new();
     for root in calls.family.requests(calls.store).filter(|root| is_now(root.trace())) {
         let limit = limits.get(&[root.service_text(), root.name_text()]);
-        if limit.is_some_and(|limit| root.duration() > *limit) {
+        if limit.is_some_and(|limit| calls.account.busy(root) > *limit) {
             let path = critical_path(calls.store, calls.family, root.index());
             let mut times: BTreeMap<usize, u64> = BTreeMap::new();
             path.into_iter().for_each(|part| *times.entry(part.span).or_default() += part.to - part.from);
@@ -55,14 +58,14 @@ pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl F
     bad
 }
 
-/// The deepest failed spans below a failed one.
+/// The spans in which the errors below a failed one began.
 fn first_errors<'a>(calls: &Calls<'a>, root: StoredSpan<'a>) -> Vec<(StoredSpan<'a>, u64)> {
-    let (mut next, mut first) = (vec![root], Vec::new());
+    let (account, mut next, mut first) = (calls.account, vec![root], Vec::new());
     while let Some(span) = next.pop() {
-        let before = next.len();
-        next.extend(calls.children(span).filter(|child| error_origin::passes_on(calls, *child)));
-        if next.len() == before {
-            first.push((span, 1));
+        match account.because(span) {
+            Some(Because::Call(_)) => next.extend(calls.children(span).filter(|child| account.carries_error(*child))),
+            Some(Because::Cancelled(_) | Because::Abandoned(_)) => {}
+            Some(Because::Waited(_)) | None => first.push((account.origin(span), 1)),
         }
     }
     first
@@ -127,7 +130,7 @@ fn impact<'a>(
 /// Whether a suspect is responsible for the time that a path spends in a span, or for its error.
 fn is_at(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> bool {
     let span = calls.store.span(span.index());
-    let step = calls.step(calls.requests.of(span), span);
+    let step = calls.step(calls.request(span), span);
     let is_instance = |instance: Sym| clue.scope.instance().is_none_or(|name| name == calls.store.text(instance));
     if span.service_text() == clue.service && is_instance(calls.party(span).instance) {
         return true;

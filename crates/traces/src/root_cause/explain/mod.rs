@@ -1,7 +1,9 @@
 //! Describes why a service is suspect.
 
+pub(super) mod course;
 pub(super) mod details;
 pub(super) mod impact;
+mod quotes;
 
 use super::clue::{Change, Clue, Scope};
 use super::contrast::{Baseline, Contrast};
@@ -9,6 +11,7 @@ use super::evidence::early_end::Point;
 use super::evidence::host::BadHost;
 use super::evidence::more_calls::Overlap;
 use super::evidence::timing::Place;
+use super::evidence::work::MoreWork;
 use super::score::Suspect;
 use super::share::Share;
 use super::shift::Shift;
@@ -59,6 +62,39 @@ pub(super) fn add_load(cause: &mut RootCause, rates @ [before, now]: [f64; 2]) {
     cause.evidence.push(evidence("rate", rates, "calls/s"));
 }
 
+/// Says that more work explains the time at a place.
+pub(super) fn as_more_work(
+    cause: &mut RootCause,
+    (place, shift): (&Place<String>, &Shift),
+    &MoreWork { attribute, means: means @ [before, now] }: &MoreWork<'_>,
+    baseline: Baseline,
+) {
+    let (operation, time) = match place {
+        Place::Own { operation, .. } => (operation, format!("its own time in `{operation}`")),
+        Place::Gap { service, operation, .. } => {
+            (operation, format!("the time of its `{operation}` calls to {service}"))
+        }
+    };
+    let factor = now / before.max(1.0);
+    let amount = format!("`{attribute}` is {now:.0} on average instead of {before:.0} (×{factor:.1})");
+    cause.reason = format!("{amount}, which explains why {time} {}", change(shift, baseline));
+    cause.operation = Some(operation.clone());
+    cause.fault = Some(RootCause::MORE_WORK.to_owned());
+    (cause.instance, cause.connection) = (None, None);
+    cause.evidence.push(evidence("amount", means, attribute));
+}
+
+/// A reason about a slowdown at the beginning, in the order of time.
+pub(super) fn fallen(reason: &str, shift: &Shift, baseline: Baseline) -> String {
+    let (name, durations) = shift.calls.telling;
+    let [usual, first] = durations.map(milliseconds);
+    reason.replacen(&change(shift, baseline), &format!("fell from {first} to {usual} ({name})"), 1)
+}
+
+fn milliseconds(ms: f64) -> String {
+    show_duration((ms * 1e6).round() as u64)
+}
+
 /// A score, as it is reported.
 pub(super) fn rounded(score: f64) -> f64 {
     (score * 1000.0).round() / 1000.0
@@ -104,7 +140,7 @@ fn unnamed((trace, span): (u128, u64)) -> SpanRef {
 fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (String, Option<String>, Vec<Evidence>) {
     let (suspect, change) = (known.service, |shift: &Shift| change(shift, contrast.baseline));
     let whose = |service: &str| if service == suspect { String::new() } else { format!(" of {service}") };
-    let statement = clue.change.shift().and_then(|shift| shift.statement.as_deref()).map(details::quoted);
+    let statement = clue.change.shift().and_then(|shift| shift.statement.as_deref()).map(quotes::quoted);
     let called = |operation: &str| statement.clone().unwrap_or_else(|| operation.to_owned());
     match &clue.change {
         Change::Timing(Place::Own { service, operation, .. }, shift) if service != suspect => {
@@ -120,8 +156,10 @@ fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (Stri
             let text = match service == suspect {
                 true if *is_message => format!("the wait of `{operation}` messages from {caller}"),
                 true if !known.is_recorded => format!("`{operation}` calls from {caller}"),
-                true => format!("the time between `{caller}` and its `{operation}`"),
-                false => format!("the time between it and `{operation}` of {service}"),
+                true => format!("the network and queue time of `{operation}` calls from {caller}"),
+                false if *is_message => format!("the wait of its `{operation}` messages to {service}"),
+                false if !contrast.now.records(service) => format!("its `{operation}` calls to {service}"),
+                false => format!("the network and queue time of its `{operation}` calls to {service}"),
             };
             (format!("{text} {}", change(shift)), (service == suspect).then(|| name.clone()), timing("call-gap", shift))
         }
@@ -131,14 +169,7 @@ fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (Stri
             let operation = if service == suspect { operation } else { call };
             (text, Some(operation.clone()), counts("stopped-early", shares))
         }
-        Change::Failures(Operation { service, name: operation, .. }, shares @ [before, now]) => {
-            // That the calls of failed requests fail says nothing, so all calls are counted.
-            let all = [Share::default(), before.plus(*now)];
-            let shares = if contrast.baseline == Baseline::Successes { &all } else { shares };
-            let usual = if clue.scope == Scope::All { "normally" } else { "on other instances" };
-            let text = format!("`{operation}`{} fails in {}", whose(service), rise(shares, usual));
-            (text, (service == suspect).then(|| operation.clone()), counts("failed", shares))
-        }
+        Change::Failures(of, shares) => failures(contrast, clue, of, shares),
         Change::Idle(shares) => (format!("it handles {}", rise(shares, "normally")), None, counts("handled", shares)),
         Change::MoreCalls(Point { of, after: [_, call] }, calls @ [before, now], shift) => {
             let number = format!("calls `{}` {now:.1} times on average, normally {before:.1}", called(call));
@@ -168,6 +199,25 @@ fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (Stri
     }
 }
 
+fn failures(
+    contrast: Contrast<'_>,
+    clue: &Clue<'_>,
+    of @ Operation { service, name, .. }: &Operation<String>,
+    shares @ [before, now]: &[Share; 2],
+) -> (String, Option<String>, Vec<Evidence>) {
+    // That the calls of failed requests fail says nothing, so all calls are counted.
+    let all = [Share::default(), before.plus(*now)];
+    let shares = if matches!(contrast.baseline, Baseline::Successes | Baseline::FastRequests) { &all } else { shares };
+    let often = rise(shares, if clue.scope == Scope::All { "normally" } else { "on other instances" });
+    let (failing, is_own) = (contrast.now.failures.get(of), service == clue.service);
+    let subject = if is_own { format!("`{name}`") } else { format!("`{name}` of {service}") };
+    let text = match failing.and_then(|failing| failing.overlong_ns()) {
+        Some(ns) => format!("{subject} takes {} on average, so that callers time out, in {often}", show_duration(ns)),
+        None => format!("{subject} fails in {often}"),
+    };
+    (text, is_own.then(|| name.clone()), counts("failed", shares))
+}
+
 /// Names in a sentence; of many, the first three.
 fn listed(names: &[&str]) -> String {
     match names {
@@ -181,7 +231,7 @@ fn change(shift: &Shift, baseline: Baseline) -> String {
     let (name, [before, now]) = shift.calls.telling;
     let factor = now / before.max(0.001);
     let size = format!("({name}, ×{factor:.0$})", usize::from(factor < 10.0));
-    let [before, now] = [before, now].map(|ms| show_duration((ms * 1e6).round() as u64));
+    let [before, now] = [before, now].map(milliseconds);
     match baseline {
         Baseline::Peers => format!("is {now}, on other instances {before} {size}"),
         Baseline::FastRequests => format!("is {now} in the slowest requests, otherwise {before} {size}"),

@@ -1,0 +1,164 @@
+//! Who waited for whom: says once, for each failure and for each stretch of a request's time, whose it is.
+//!
+//! | what | belongs to | where |
+//! |---|---|---|
+//! | the error of a caller | the call that failed first | `blame` |
+//! | a cancelled call | the call beside it whose failure ended it | `blame` |
+//! | a timeout | the span that used most of the time until then, however deep | `blame`, `timeouts` |
+//! | a failed attempt, and the pause until the next | the callee that refused | `retries` |
+//! | a blocking receive outside of a request | nobody | `idle` |
+//! | the time in which a child runs | that child | `waiting` |
+//!
+//! Each trace is judged alone, so the account does not depend on how traces are divided, and needs no healthy ones.
+
+use super::Family;
+use super::blame::{Because, Blame, FAR};
+use super::idle::IdleTimes;
+use super::retries::Retries;
+use crate::store::{SpanKind, SpanStore, StatusCode, StoredSpan};
+use fixedbitset::FixedBitSet;
+
+/// Maximum number of spans through which an error is followed. Real traces are less deep; the limit avoids quadratic time on
+/// artificial ones.
+const DEEPEST: usize = 1000;
+
+/// Whose the failures and the times of a store are.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Account {
+    /// The spans that [carry an error](Self::carries_error).
+    erring: FixedBitSet,
+    blame: Blame,
+    retries: Retries,
+    idle: IdleTimes,
+}
+
+impl Family {
+    /// The account of the store that this is about, computed once. O(n log n) in the traces with errors.
+    pub(crate) fn account(&self, store: &SpanStore) -> &Account {
+        self.account.get_or_init(|| {
+            let erring = erring(store, self);
+            let retries = Retries::new(store, self, &erring);
+            let blame = Blame::new(store, self, &erring, &retries);
+            Account { erring, blame, retries, idle: IdleTimes::new(store, self) }
+        })
+    }
+
+    /// The children of a span.
+    pub(crate) fn children_of<'a>(&self, span: StoredSpan<'a>) -> impl Iterator<Item = StoredSpan<'a>> + Clone {
+        self.children(span.index()).iter().map(move |&child| span.store().span(child as usize))
+    }
+
+    /// A span and its ancestors.
+    pub(crate) fn upwards<'a>(&self, span: StoredSpan<'a>) -> impl Iterator<Item = StoredSpan<'a>> {
+        std::iter::successors(Some(span), |span| Some(span.store().span(self.parent(span.index())?)))
+    }
+}
+
+impl Account {
+    /// Whether an error comes from a span, or through it: some libraries set no status on the caller's side.
+    #[inline]
+    pub(crate) fn carries_error(&self, span: StoredSpan<'_>) -> bool {
+        self.erring.contains(span.index())
+    }
+
+    /// Whether an error begins in a span: it failed and no other span explains that, or a caller timed out because of it.
+    #[inline]
+    pub(crate) fn is_origin(&self, span: StoredSpan<'_>) -> bool {
+        self.blame.origins.contains(span.index())
+    }
+
+    /// The positions of all such spans.
+    pub(crate) fn origins(&self) -> impl Iterator<Item = usize> {
+        self.blame.origins.ones()
+    }
+
+    /// The span that explains the error of another one, and how.
+    pub(crate) fn because(&self, span: StoredSpan<'_>) -> Option<Because> {
+        self.blame.because.get(&span.index()).copied()
+    }
+
+    /// The spans that explain each other's errors, from this one to the origin.
+    pub(crate) fn way<'a>(&self, span: StoredSpan<'a>) -> impl Iterator<Item = StoredSpan<'a>> {
+        let next = |span: &StoredSpan<'a>| Some(span.store().span(self.because(*span)?.span()));
+        std::iter::successors(Some(span), next).take(DEEPEST)
+    }
+
+    /// The span in which the error of another one began.
+    pub(crate) fn origin<'a>(&self, span: StoredSpan<'a>) -> StoredSpan<'a> {
+        self.way(span).last().unwrap_or(span)
+    }
+
+    /// Whether a span only failed because it was cancelled, or because its caller had left.
+    pub(crate) fn is_fallout(&self, span: StoredSpan<'_>) -> bool {
+        matches!(self.because(span), Some(Because::Cancelled(_) | Because::Abandoned(_)))
+    }
+
+    /// Whether a span belongs to a cancelled call. Its duration and its missing calls then say nothing about it.
+    #[inline]
+    pub(crate) fn is_interrupted(&self, span: StoredSpan<'_>) -> bool {
+        self.blame.interrupted.contains(span.index())
+    }
+
+    /// The span that timed out because this one took so long.
+    pub(crate) fn timed_out<'a>(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        self.blame.timed_out.get(&span.index()).map(|waiting| span.store().span(*waiting))
+    }
+
+    /// Whether the request went on after an error: a caller did not fail, or failed later because of another call.
+    pub(crate) fn is_survived(&self, family: &Family, origin: StoredSpan<'_>) -> bool {
+        let first = self.timed_out(origin).unwrap_or(origin);
+        let mut calls = family.upwards(first).zip(family.upwards(first).skip(1)).take(FAR);
+        calls.any(|(call, caller)| {
+            let is_next =
+                |other: &StoredSpan<'_>| other.start() >= call.start() + call.duration() && other.name() != call.name();
+            let mut later = family.children_of(caller).take(FAR).filter(is_next);
+            !self.carries_error(caller) || later.any(|other| self.carries_error(other) && !self.is_fallout(other))
+        })
+    }
+
+    /// When the next attempt began, if a span is a failed attempt that was repeated.
+    #[inline]
+    pub(crate) fn retried_at(&self, span: StoredSpan<'_>) -> Option<u64> {
+        self.retries.next(span)
+    }
+
+    /// The time that an error cost a caller who tried again: the attempt, and the pause after it.
+    pub(crate) fn delay(&self, family: &Family, origin: StoredSpan<'_>) -> u64 {
+        let delay = |attempt: StoredSpan<'_>| Some(self.retried_at(attempt)?.saturating_sub(attempt.start()));
+        family.upwards(origin).take(FAR).find_map(delay).unwrap_or(0)
+    }
+
+    /// Whether a span only records the pause between two attempts.
+    #[inline]
+    pub(crate) fn is_pause(&self, span: StoredSpan<'_>) -> bool {
+        self.retries.pauses.contains(span.index())
+    }
+
+    /// Whether a span waits for work to arrive, and no request waits for it.
+    #[inline]
+    pub(crate) fn is_idle(&self, span: StoredSpan<'_>) -> bool {
+        self.idle.spans.contains(span.index())
+    }
+
+    /// The duration of a span without the time in which it was idle.
+    #[inline]
+    pub(crate) fn busy(&self, span: StoredSpan<'_>) -> u64 {
+        span.duration().saturating_sub(self.idle.within(span))
+    }
+}
+
+/// The failed spans, and the client spans without a status whose last attempt failed.
+fn erring(store: &SpanStore, family: &Family) -> FixedBitSet {
+    let mut erring = store.failed_spans().clone();
+    erring.grow(store.len());
+    for failed in store.failed_spans().ones().map(|span| store.span(span)) {
+        let Some(caller) = family.upwards(failed).nth(1) else { continue };
+        let is_retry =
+            |other: StoredSpan<'_>| other.name() == failed.name() && other.start() > failed.start() + failed.duration();
+        let is_silent = caller.kind() == SpanKind::Client && caller.status() == StatusCode::Unset;
+        if is_silent && !family.children_of(caller).take(FAR).any(is_retry) {
+            erring.insert(caller.index());
+        }
+    }
+    erring
+}

@@ -1,0 +1,64 @@
+//! How much work a span did: tokens, rows, bytes. More work is not slower work.
+
+use super::Family;
+use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+
+/// An attribute with one of these words in its name measures work …
+const AMOUNTS: [&str; 11] =
+    ["tokens", "rows", "bytes", "size", "length", "count", "items", "records", "documents", "results", "pages"];
+/// … unless it is a limit, or counts what went wrong or what others do.
+const OTHERS: [&str; 16] = [
+    "max",
+    "limit",
+    "retry",
+    "retries",
+    "resend",
+    "attempt",
+    "delivery",
+    "error",
+    "dropped",
+    "queue",
+    "backlog",
+    "pool",
+    "thread",
+    "connection",
+    "waiting",
+    "gc",
+];
+
+/// The attributes that measure work, as symbols of a store.
+pub(crate) struct Amounts(Vec<Sym>);
+
+impl Amounts {
+    pub(crate) fn new(store: &SpanStore) -> Self {
+        let is_amount = |key: &Sym| {
+            let name = store.text(*key).to_ascii_lowercase();
+            let words = || name.split(|letter: char| !letter.is_ascii_alphabetic());
+            words().any(|word| AMOUNTS.iter().any(|amount| word.ends_with(amount)) && !word.ends_with("account"))
+                && !words().any(|word| OTHERS.iter().any(|other| word.starts_with(other)))
+        };
+        let mut keys = crate::statistics::sorted(store.attributes().keys().filter(is_amount));
+        keys.dedup();
+        Self(keys)
+    }
+
+    /// The amounts of a span. Either end of a call may have recorded them.
+    pub(crate) fn of<'a>(
+        &'a self,
+        family: &Family,
+        span: StoredSpan<'a>,
+    ) -> impl Iterator<Item = (Sym, u64)> + use<'a> {
+        let other_end = match span.kind() {
+            _ if self.0.is_empty() => None,
+            SpanKind::Client => family.children_of(span).next(),
+            _ => family.upwards(span).nth(1).filter(|caller| caller.kind() == SpanKind::Client),
+        };
+        self.0.iter().filter_map(move |key| {
+            let amount = match span.attribute(*key).or_else(|| other_end?.attribute(*key))? {
+                Any::Double(amount) => amount as i64,
+                amount => span.store().integer(amount)?,
+            };
+            Some((*key, u64::try_from(amount).ok()?))
+        })
+    }
+}

@@ -1,0 +1,119 @@
+//! Blocking receives. A worker that waits longer for its next job has less to do; it is not slower.
+//!
+//! A receive within a request or within the handling of a message is not idle, because somebody waits for its result.
+
+use super::Family;
+use crate::statistics::covered;
+use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+use fixedbitset::FixedBitSet;
+use foldhash::HashMap;
+
+/// The commands of Redis, and the methods of SQS, Pub/Sub and Temporal, that return when there is something to do.
+const BLOCKING: [&str; 17] = [
+    "BLMOVE",
+    "BLMPOP",
+    "BLPOP",
+    "BRPOP",
+    "BRPOPLPUSH",
+    "BZMPOP",
+    "BZPOPMAX",
+    "BZPOPMIN",
+    "XREAD",
+    "XREADGROUP",
+    "ReceiveMessage",
+    "ReceiveMessages",
+    "StreamingPull",
+    "PollActivityTaskQueue",
+    "PollWorkflowTaskQueue",
+    "PollForActivityTask",
+    "PollForDecisionTask",
+];
+/// Attributes whose first word is the command.
+const COMMANDS: [&str; 5] = ["db.operation.name", "db.operation", "db.query.text", "db.statement", "rpc.method"];
+/// Attributes with the kind of a messaging operation, the most reliable first.
+const MESSAGING: [&str; 3] = ["messaging.operation.type", "messaging.operation", "messaging.operation.name"];
+
+/// The idle times of a store, by the positions of spans.
+#[derive(Clone, Debug, Default)]
+pub(super) struct IdleTimes {
+    /// The blocking receives, and the spans that serve them.
+    pub spans: FixedBitSet,
+    /// The idle time of these and of the spans around them.
+    ns: HashMap<usize, u64>,
+}
+
+impl IdleTimes {
+    /// O(spans above the first server span of each trace).
+    pub(super) fn new(store: &SpanStore, family: &Family) -> Self {
+        let (mut idle, receives) = (Self::default(), Receives::new(store));
+        let mut next: Vec<StoredSpan<'_>> = store.iter().filter(|span| family.parent(span.index()).is_none()).collect();
+        while let Some(span) = next.pop() {
+            let is_handling = |child: StoredSpan<'_>| child.kind() == SpanKind::Consumer;
+            // Some libraries call the span around the handler of a message `receive`.
+            let only_waits = || span.kind() == SpanKind::Client || family.children_of(span).all(is_handling);
+            match span.kind() {
+                SpanKind::Server => {}
+                _ if receives.has(span) && only_waits() => idle.add(family, span),
+                SpanKind::Consumer => {}
+                _ => next.extend(family.children_of(span).filter(|child| child.resource_id() == span.resource_id())),
+            }
+        }
+        idle
+    }
+
+    fn add(&mut self, family: &Family, receive: StoredSpan<'_>) {
+        let (mut next, mut handling) = (vec![receive], Vec::new());
+        while let Some(span) = next.pop() {
+            self.spans.grow_and_insert(span.index());
+            self.ns.insert(span.index(), span.duration());
+            for child in family.children_of(span) {
+                match child.kind() {
+                    SpanKind::Consumer => {
+                        handling.extend(super::waiting::wait(receive, child).map(|at| (at.start, at.end)))
+                    }
+                    _ => next.push(child),
+                }
+            }
+        }
+        let ns = receive.duration() - covered(&mut handling);
+        self.ns.insert(receive.index(), ns);
+        for around in family.upwards(receive).skip(1).take(super::blame::FAR) {
+            let sum = self.ns.entry(around.index()).or_default();
+            *sum = sum.saturating_add(ns);
+        }
+    }
+
+    #[inline]
+    pub(super) fn within(&self, span: StoredSpan<'_>) -> u64 {
+        if self.ns.is_empty() { 0 } else { self.ns.get(&span.index()).copied().unwrap_or(0) }
+    }
+}
+
+/// The attributes that tell a blocking receive, as symbols of a store.
+struct Receives {
+    commands: Vec<Sym>,
+    messaging: Vec<Sym>,
+    system: Option<Sym>,
+}
+
+impl Receives {
+    fn new(store: &SpanStore) -> Self {
+        let find = |names: &[&str]| names.iter().filter_map(|name| store.key(name)).collect();
+        Self { commands: find(&COMMANDS), messaging: find(&MESSAGING), system: store.key("messaging.system") }
+    }
+
+    fn has(&self, span: StoredSpan<'_>) -> bool {
+        let text = |key: &Sym| match span.attribute(*key) {
+            Some(Any::Str(text)) => Some(span.store().text(text)),
+            _ => None,
+        };
+        let is_blocking = |word: &str| BLOCKING.iter().any(|command| command.eq_ignore_ascii_case(word));
+        let is_receive = |word: &str| ["receive", "poll", "pull"].iter().any(|name| name.eq_ignore_ascii_case(word));
+        let words = || span.name_text().split(|letter: char| !letter.is_ascii_alphanumeric());
+        match self.messaging.iter().find_map(text) {
+            Some(operation) => is_receive(operation) || is_blocking(operation),
+            None if self.system.as_ref().and_then(text).is_some() && words().any(is_receive) => true,
+            None => words().chain(self.commands.iter().filter_map(|key| text(key)?.split(' ').next())).any(is_blocking),
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! Failed attempts that were repeated. The pause until the next attempt belongs to the callee that refused.
+
+use super::blame::FAR;
+use super::waiting::precedes;
+use super::{Failures, Family, Peers};
+use crate::statistics::sorted;
+use crate::store::{SpanKind, SpanStore, StoredSpan};
+use causet_checkers::order::Sort;
+use fixedbitset::FixedBitSet;
+use foldhash::HashMap;
+
+/// The repeated attempts of a store, by the positions of spans.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Retries {
+    /// By attempt: the start of the next one.
+    next: HashMap<usize, u64>,
+    /// The spans between two attempts that call nobody, such as `sleep`.
+    pub pauses: FixedBitSet,
+}
+
+impl Retries {
+    /// `erring` are the spans that carry an error.
+    pub(super) fn new(store: &SpanStore, family: &Family, erring: &FixedBitSet) -> Self {
+        let mut retries = Self::default();
+        let mut callers = sorted(erring.ones().filter_map(|span| family.parent(span)));
+        callers.dedup();
+        callers.retain(|caller| family.children(*caller).len() > 1);
+        if callers.is_empty() {
+            return retries;
+        }
+        let (peers, failures) = (Peers::new(store), Failures::new(store));
+        for caller in callers.into_iter().map(|caller| store.span(caller)) {
+            let mut calls: Vec<StoredSpan<'_>> = family.children_of(caller).filter(|call| call.is_timed()).collect();
+            calls.order_by_key(|call| (call.start(), call.id()));
+            for (at, &attempt) in calls.iter().enumerate().filter(|(_, call)| erring.contains(call.index())) {
+                let (later, interval) = (&calls[at + 1..], (attempt.start(), attempt.start() + attempt.duration()));
+                let is_retry = |next: &StoredSpan<'_>| {
+                    precedes(caller.duration(), interval, next.start())
+                        && is_same_call(family, &peers, [attempt, *next])
+                };
+                let Some(between) = later.iter().take(FAR).position(is_retry) else { continue };
+                // What follows "not found" is the caller's own work.
+                if failures.is_rejection(attempt) {
+                    continue;
+                }
+                retries.next.insert(attempt.index(), later[between].start());
+                let is_pause = |span: &&StoredSpan<'_>| {
+                    matches!(span.kind(), SpanKind::Internal | SpanKind::Unspecified)
+                        && span.resource_id() == caller.resource_id()
+                        && span.start() >= interval.1
+                        && family.children(span.index()).is_empty()
+                };
+                retries.pauses.extend(later[..between].iter().filter(is_pause).map(|span| span.index()));
+            }
+        }
+        retries
+    }
+
+    /// When the attempt after a failed one began.
+    #[inline]
+    pub(super) fn next(&self, attempt: StoredSpan<'_>) -> Option<u64> {
+        if self.next.is_empty() { None } else { self.next.get(&attempt.index()).copied() }
+    }
+}
+
+/// Whether two spans ask the same of the same service, perhaps of another one of its instances.
+fn is_same_call(family: &Family, peers: &Peers, calls @ [one, other]: [StoredSpan<'_>; 2]) -> bool {
+    if (one.service(), one.name()) != (other.service(), other.name()) {
+        return false;
+    }
+    let store = one.store();
+    // `GET` and `HTTP GET` do not say what is asked for.
+    let is_method = one.name_text().bytes().all(|byte| byte.is_ascii_uppercase() || byte == b' ');
+    let named = calls.map(|call| peers.named(store, call).map(|peer| store.text(peer).replace(char::is_numeric, "")));
+    match calls.map(|call| peers.called(store, family, call)) {
+        _ if !is_method || named[0].is_some() && named[0] == named[1] => true,
+        [one, other] => one == other || one.is_none(),
+    }
+}

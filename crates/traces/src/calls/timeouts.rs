@@ -1,0 +1,67 @@
+//! Whose time was it? A span that only waits passes the blame for a timeout down.
+
+use super::Family;
+use super::blame::FAR;
+use super::retries::Retries;
+use crate::statistics::{covered, grouped};
+use crate::store::{SpanKind, StoredSpan};
+
+const MS: u64 = 1_000_000;
+
+/// The first two digits of the durations that people set timers to.
+const ROUND: [u64; 15] = [10, 12, 15, 20, 25, 30, 35, 40, 45, 50, 60, 70, 75, 80, 90];
+
+/// Whether a span took as long as a timer would: a round duration of at least 100 ms. Spans do not record their deadline; about
+/// one in ten other durations passes too.
+pub(super) fn is_timer(span: StoredSpan<'_>) -> bool {
+    let mut limits = [10, 100, 1000, 10_000].into_iter().flat_map(|unit| ROUND.map(|digits| digits * unit * MS));
+    limits.any(|limit| (limit - limit / 200..=limit + limit / 100 + 2 * MS).contains(&span.duration()))
+}
+
+/// The time within which a span notices that it should end.
+pub(super) fn promptly(span: StoredSpan<'_>) -> u64 {
+    span.duration() / 20 + 5 * MS
+}
+
+/// From the start of a span to that of its child. The other end of a call has another clock, and is taken to begin at once.
+pub(super) fn offset(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> u64 {
+    let is_remote = parent.kind() == SpanKind::Client && child.resource_id() != parent.resource_id();
+    if is_remote { 0 } else { child.start().saturating_sub(parent.start()) }
+}
+
+/// Whether a span was still waiting for a child when it ended, or just before.
+pub(super) fn ends_with(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
+    let (start, duration) = (offset(parent, child), child.duration());
+    child.kind() != SpanKind::Consumer
+        && start < parent.duration()
+        && start.saturating_add(duration).saturating_add(promptly(parent)) >= parent.duration()
+}
+
+/// The span that used most of the time of one that timed out. From each span, the search goes on to the calls that took longer
+/// than its own work, as far as they ran before the time was up.
+pub(super) fn holder<'a>(family: &Family, retries: &Retries, expired: StoredSpan<'a>) -> StoredSpan<'a> {
+    let (mut span, mut time) = (expired, expired.duration());
+    for _ in 0..FAR {
+        let stretch = |call: StoredSpan<'a>| {
+            let ns = retries.next(call).map_or(call.duration(), |next| next.saturating_sub(call.start()));
+            let start = offset(span, call).min(time);
+            ((call.service(), call.name()), (call, (start, start.saturating_add(ns).min(time))))
+        };
+        let calls = family.children_of(span).filter(|call| call.kind() != SpanKind::Consumer);
+        let kinds = grouped(calls.filter(|call| !retries.pauses.contains(call.index())).map(stretch));
+        let mut all: Vec<(u64, u64)> = kinds.iter().flat_map(|(_, calls)| calls).map(|(_, at)| *at).collect();
+        let own = time - covered(&mut all);
+        // Many short calls of one kind count together; the longest stands for them.
+        let together = kinds.into_iter().filter_map(|(_, calls)| {
+            let sum = covered(&mut calls.iter().map(|(_, at)| *at).collect::<Vec<_>>());
+            let lengths = calls.into_iter().map(|(call, (start, end))| (call, end - start));
+            lengths.max_by_key(|(call, ns)| (*ns, call.duration(), call.id())).map(|(call, ns)| (sum, call, ns))
+        });
+        match together.max_by_key(|(sum, call, _)| (*sum, call.duration(), call.id())) {
+            Some((sum, call, _)) if sum > own && retries.next(call).is_some() => return call,
+            Some((sum, call, ns)) if sum > own => (span, time) = (call, ns),
+            _ => break,
+        }
+    }
+    span
+}

@@ -1,0 +1,153 @@
+//! What the report says of the causes of one or several comparisons: each cause once, what lasts before what is over, and a
+//! warm-up not as an incident.
+
+use super::calls::Calls;
+use super::causes::{self, Cause};
+use super::clue::{Change, Clue, SYMPTOM};
+use super::contrast::{Baseline, Contrast};
+use super::explain::course::Course;
+use super::finding::{self, HIGH_SLOWDOWN};
+use super::{MAX_CAUSES, explain};
+use crate::outcome::{Analysis, Comparison, Confidence, Evidence, Finding, RootCause};
+use crate::units::show_duration;
+use causet_checkers::order::Sort;
+use std::cell::LazyCell;
+
+/// A slowdown that is over after this time is brief.
+const BRIEF_NS: u64 = 30_000_000_000;
+/// Two comparisons see the same slowdown if their durations differ by less than this factor.
+const SAME_DURATION: f64 = 1.5;
+
+/// A cause, with what decides its place among those of other comparisons.
+struct Told {
+    cause: RootCause,
+    comparison: Comparison,
+    is_error: bool,
+    is_over: bool,
+    /// The duration that it is about, in milliseconds.
+    ms: Option<f64>,
+}
+
+/// The results of the comparisons so far.
+#[derive(Default)]
+pub(super) struct Conclusion {
+    told: Vec<Told>,
+    passing: Vec<Finding>,
+}
+
+impl Conclusion {
+    /// Adds the causes of a comparison that are not known from a more reliable one. `is_now` selects the traces to explain, and
+    /// `weigh` gives the factor for the score of a cause, or nothing to omit it.
+    pub(super) fn add(
+        &mut self,
+        calls: &Calls<'_>,
+        contrast: Contrast<'_>,
+        is_now: impl Fn(usize) -> bool,
+        weigh: impl Fn(&Clue<'_>) -> Option<f64>,
+    ) {
+        let usual = if contrast.baseline == Baseline::Peers { contrast.now } else { contrast.normal };
+        let bad = LazyCell::new(|| explain::impact::bad_traces(calls, usual, &is_now));
+        let (known, mut harmless) = (self.told.len(), Vec::<String>::new());
+        for Cause { mut reported, clue, .. } in causes::find(contrast) {
+            let Some(factor) = weigh(&clue) else { continue };
+            reported.score = explain::rounded(reported.score * factor);
+            let course = explain::details::complete(&mut reported, &clue, calls, (contrast, &is_now));
+            let lasted = course.and_then(|course| course.lasted_ns);
+            let is_echo = harmless.iter().any(|service| lasted.is_some() && clue.is_timing() || clue.touches(service));
+            if reported.confidence == Confidence::Low && is_echo {
+                continue;
+            }
+            if let Some(title) = course.and_then(|course| passing(&reported, &clue, course, contrast.baseline)) {
+                if !self.passing.iter().any(|known| known.span.service == reported.service) {
+                    self.passing.push(finding::passing(&reported, &title));
+                }
+                harmless.push(reported.service);
+                continue;
+            }
+            if contrast.is_over_time() || lasted.is_some() {
+                reported.onset_ns = course.map(|course| course.start_ns);
+            }
+            if let Some(ns) = lasted {
+                reported.reason += &format!("; this lasted {} and is over", show_duration(ns));
+                let name = RootCause::LASTED.to_owned();
+                reported.evidence.push(Evidence { name, value: ns as f64 / 1e9, baseline: None, unit: "s".to_owned() });
+            }
+            explain::impact::complete(&mut reported, &clue, calls, &bad);
+            let new = Told {
+                cause: reported,
+                comparison: comparison(contrast),
+                is_error: matches!(clue.change, Change::Failures(..)),
+                is_over: lasted.is_some(),
+                ms: clue.change.shift().map(|shift| shift.calls.telling.1[1]),
+            };
+            match self.told[..known].iter_mut().find(|known| known.is_same(&new)) {
+                // After a restart, the new instance differs from the old one, and the new period from the old one.
+                Some(known) if known.cause.instance.is_none() => known.cause.instance = new.cause.instance,
+                Some(_) => {}
+                None => self.told.push(new),
+            }
+        }
+    }
+
+    /// Ranks the causes. The report describes the comparison of the first one.
+    pub(super) fn write(mut self, analysis: &mut Analysis) {
+        let lasting = self.told.iter().filter(|told| told.is_error && !told.is_over).map(|told| told.cause.score);
+        if let Some(least) = lasting.reduce(f64::min) {
+            for told in self.told.iter_mut().filter(|told| told.is_over) {
+                told.cause.score = told.cause.score.min(explain::rounded(SYMPTOM * least));
+            }
+        }
+        self.told.order_by(|a, b| b.cause.score.total_cmp(&a.cause.score).then(a.is_over.cmp(&b.is_over)));
+        analysis.compared = self.told.first().map(|first| first.comparison.clone());
+        analysis.findings.extend(self.passing);
+        let mut causes: Vec<RootCause> = Vec::new();
+        for Told { mut cause, .. } in self.told {
+            // Findings are known by service and instance.
+            if causes.iter().any(|known| (&known.service, &known.instance) == (&cause.service, &cause.instance)) {
+                continue;
+            }
+            cause.rank = causes.len() as u64 + 1;
+            cause.confidence = match cause.rank {
+                1 => cause.confidence.max(Confidence::Medium),
+                _ => cause.confidence.min(Confidence::Medium),
+            };
+            causes.push(cause);
+        }
+        causes.truncate(MAX_CAUSES);
+        analysis.root_causes = causes;
+    }
+}
+
+impl Told {
+    /// Whether another comparison has only found this cause again.
+    fn is_same(&self, new: &Self) -> bool {
+        let (known, other) = (&self.cause, &new.cause);
+        if known.host.is_some() || other.host.is_some() {
+            return known.host == other.host;
+        }
+        let is_as_slow = self.ms.zip(new.ms).is_none_or(|(a, b)| a.max(b) <= SAME_DURATION * a.min(b));
+        let is_one_change = known.instance.is_none() && known.operation == other.operation && is_as_slow;
+        known.service == other.service
+            && self.is_error == new.is_error
+            && (other.instance.is_none() || known.instance == other.instance || is_one_change)
+    }
+}
+
+/// The title for a slowdown that is no incident; nothing for other causes.
+fn passing(cause: &RootCause, clue: &Clue<'_>, course: Course, baseline: Baseline) -> Option<String> {
+    let (shift, ns) = (clue.change.shift()?, course.lasted_ns?);
+    let is_brief = ns <= BRIEF_NS && baseline != Baseline::Reference;
+    if course.is_from_the_start && (course.fades || is_brief) {
+        let fell = explain::fallen(&cause.reason, shift, baseline);
+        return Some(format!("a warm-up, over after {}: {fell}", show_duration(ns)));
+    }
+    let is_mild = shift.harm() < HIGH_SLOWDOWN.ln();
+    (is_brief && is_mild).then(|| format!("a brief slowdown, over after {}: {}", show_duration(ns), cause.reason))
+}
+
+pub(super) fn comparison(Contrast { normal, now, baseline }: Contrast<'_>) -> Comparison {
+    // Peers are in the same traces.
+    let normal = if baseline == Baseline::Peers { now } else { normal };
+    let searched = baseline != Baseline::Reference;
+    Comparison { reference: normal.traces, suspect: now.traces, searched, new: now.new_calls(normal) }
+}

@@ -1,0 +1,83 @@
+//! When a change began, and whether it is over.
+
+use crate::root_cause::request::Request;
+use crate::root_cause::share::Share;
+use crate::statistics::quantiles;
+use crate::store::StoredSpan;
+
+/// A change is over if so many spans would show it no longer only with this chance.
+const CHANCE: f64 = 0.001;
+/// A slowdown fades if the spans of its first third take this many times as long as those of its last.
+const FADING: f64 = 1.5;
+
+/// A span that a clue is about.
+pub(super) struct Sighting<'a> {
+    pub span: StoredSpan<'a>,
+    pub request: Request,
+    /// Whether the span shows the change.
+    pub shows: bool,
+}
+
+/// The period in which more spans than usual show a change.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Course {
+    pub start_ns: u64,
+    /// How long it lasted, if it is over.
+    pub lasted_ns: Option<u64>,
+    /// Whether it began with the first spans.
+    pub is_from_the_start: bool,
+    pub fades: bool,
+}
+
+impl Course {
+    /// `seen` is in order of time, and `usual` is the share of normal spans that show the change too.
+    pub(super) fn new(seen: &[Sighting<'_>], usual: f64) -> Option<Self> {
+        let period = period(seen, usual)?;
+        let (before, inside, after) = (&seen[..period.start], &seen[period.clone()], &seen[period.end..]);
+        let (first, last) = (inside.first()?.span, inside.last()?.span);
+        let (during, since) = (share(inside), share(after));
+        // Bursts that come back are not over.
+        let expected = usual * since.all as f64;
+        let is_calm = since.some as f64 <= expected + 2.0 * expected.sqrt() + during.some as f64 / 10.0;
+        let is_over = is_calm && during.test(since).p_value <= CHANCE;
+        let median = |part: &[Sighting<'_>]| {
+            quantiles(&mut part.iter().map(|of| of.span.duration()).collect::<Vec<_>>(), [0.5])[0] as f64
+        };
+        let third = inside.len() / 3;
+        Some(Self {
+            start_ns: first.start(),
+            lasted_ns: is_over.then(|| (last.start() + last.duration()).saturating_sub(first.start())),
+            is_from_the_start: before.len() <= 2 + inside.len() / 10,
+            fades: third >= 3 && median(&inside[..third]) >= FADING * median(&inside[inside.len() - third..]),
+        })
+    }
+}
+
+fn share(seen: &[Sighting<'_>]) -> Share {
+    let mut share = Share::default();
+    seen.iter().for_each(|of| share.add(of.request, of.span, of.shows));
+    share
+}
+
+/// The spans with the largest sum of differences between each and a level (Kadane's algorithm). The level is the middle between
+/// the usual share of spans that show the change and that in the period, which is known better after each of a few rounds.
+fn period(seen: &[Sighting<'_>], usual: f64) -> Option<std::ops::Range<usize>> {
+    let mut period = 0..seen.len();
+    for _ in 0..3 {
+        let level = f64::midpoint(usual, share(&seen[period.clone()]).value());
+        let (mut sum, mut start, mut most) = (0.0, 0, 0.0);
+        for (at, sighting) in seen.iter().enumerate() {
+            if sum <= 0.0 {
+                (sum, start) = (0.0, at);
+            }
+            sum += f64::from(u8::from(sighting.shows)) - level;
+            if sum > most {
+                (most, period) = (sum, start..at + 1);
+            }
+        }
+        if most <= 0.0 {
+            return None;
+        }
+    }
+    Some(period)
+}
