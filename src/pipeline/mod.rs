@@ -39,6 +39,7 @@ mod query;
 mod read;
 mod released;
 mod repair;
+mod replays;
 mod sealed;
 pub(crate) mod shrink_run;
 mod simulate;

@@ -21,7 +21,8 @@ use causet_checkers::history::History;
 use causet_checkers::order::Sort;
 use std::path::Path;
 
-/// The maximum number of counterexamples of a history that are explained; the earliest ones.
+/// The maximum number of counterexamples of a history that are examined, the earliest ones; and of different explanations.
+const MAX_EXAMINED: usize = 8;
 const MAX_EXPLAINED: usize = 3;
 
 /// Where to look for the run behind a history.
@@ -95,6 +96,9 @@ impl Surroundings<'_> {
             {
                 problems.push("the traces or the journal do not have the operation with the wrong result".to_owned());
             }
+            if let Some((path, _)) = self.file.filter(|_| self.is_always) {
+                problems.extend(super::replays::add_needed_faults(path, checked.history, &mut found, context).err());
+            }
             report.add_why(found);
             spans.filter(|_| given.is_none()).into_iter().for_each(|spans| context.exhibit_traces(spans, report));
         }
@@ -154,8 +158,9 @@ impl Surroundings<'_> {
             [path.to_owned()].into_iter().chain(is_of_run.then(|| path.with_file_name(MANIFEST_FILE))).collect();
         problems.extend(rereading(context).each(&files, &mut read).err());
         if let Some(run) = manifest {
-            notes.faults = run.faults;
+            (notes.faults, notes.has_all_faults) = (run.faults, true);
         } else if format != "jsonl" {
+            notes.has_all_faults = self.run.is_some_and(|run| run.has_maelstrom_files);
             let is_node = |word: &&String| word.contains(|letter: char| letter.is_ascii_digit());
             let nodes = |words: &[String]| words.iter().take_while(is_node).cloned().collect::<Vec<_>>();
             let named = self.run.into_iter().flat_map(|run| run.after("nodes")).map(nodes);
@@ -204,7 +209,17 @@ fn explanations(inquiry: &Inquiry<'_>, results: &[CheckResult], how: &CheckedAs<
         why.input.clone_from(&result.input);
         Some(why)
     };
-    examples.into_iter().take(MAX_EXPLAINED).filter_map(explain).collect()
+    let mut found: Vec<Why> = Vec::new();
+    for why in examples.into_iter().take(MAX_EXAMINED).filter_map(explain) {
+        let is_same =
+            |known: &&mut Why| (known.mechanism, &known.node, &known.fault) == (why.mechanism, &why.node, &why.fault);
+        match found.iter_mut().find(is_same) {
+            Some(known) => known.keys.extend(why.keys.iter().find(|key| !known.keys.contains(key)).cloned()),
+            None => found.push(why),
+        }
+    }
+    found.truncate(MAX_EXPLAINED);
+    found
 }
 
 /// Explains the violations of the promises of an included system by the spans of the run.

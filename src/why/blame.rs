@@ -3,10 +3,11 @@
 
 use super::clues::Clues;
 use super::disturbances::{Disturbance, Trouble};
+use super::ending::{Ending, Place};
 use super::execution::{Act, EventId, MILLISECOND, Party};
 use super::route::Route;
-use super::rules::Ruling;
-use crate::outcome::{FaultWindow, Mechanism, WhyBasis};
+use crate::formats::sidenotes::Sidenotes;
+use crate::outcome::{FaultWindow, WhyBasis};
 
 /// A fault acts some time after the nemesis has asked for it.
 const LAG: i64 = 50 * MILLISECOND;
@@ -27,22 +28,30 @@ pub(super) struct Blame<'c> {
     pub period: (i64, i64),
 }
 
-pub(super) fn blame<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, recorded: &'c [FaultWindow]) -> Blame<'c> {
-    let execution = clues.execution;
-    let routes = || [Some(&clues.wrong), ruling.write, clues.shown.as_ref()].into_iter().flatten();
+pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Sidenotes) -> Blame<'c> {
+    let (execution, recorded) = (clues.execution, &notes.faults);
+    let routes = || ending.routes(clues);
     let (since, until) = (routes().map(|route| execution.time(route.begin)).min().unwrap_or(0), clues.until());
     let nodes: Vec<Party> = routes().flat_map(|route| route.witnesses.iter().copied().chain(route.server)).collect();
-    let write = ruling.write.unwrap_or(&clues.wrong);
+    let write = ending.write.as_ref().unwrap_or(&clues.wrong);
     let is_near = |disturbance: &&Disturbance| {
         let is_involved = nodes.iter().any(|node| disturbance.involves(execution, *node));
         let is_grave = matches!(disturbance.trouble, Trouble::Crash | Trouble::Loss | Trouble::Pause);
         disturbance.overlaps(since, until)
+            && may_be_injected(disturbance, notes)
             && (hit(disturbance, write).is_some()
-                || is_involved && (is_grave || weight(disturbance, clues, ruling) > JITTER))
+                || is_involved && (is_grave || weight(disturbance, clues, ending) > JITTER))
     };
     let near = clues.disturbances.iter().filter(is_near);
-    let disturbance =
-        ruling.restart.or_else(|| near.max_by_key(|found| (weight(found, clues, ruling), found.messages.len())));
+    let is_quiet = near.clone().next().is_none();
+    let disturbance = match ending.place {
+        Place::Crash(crash, _) => Some(crash),
+        Place::Undelivered(Some(send)) => clues.disturbances.iter().find(|found| found.messages.contains(&send)),
+        // These happen whatever the network does.
+        Place::Overwritten(_) | Place::Refused(_) | Place::ReadTooEarly(..) => None,
+        Place::HandedOutTwice if clues.are_servers_apart() => None,
+        _ => near.max_by_key(|found| (weight(found, clues, ending), found.messages.len())),
+    };
     let is_blind =
         clues.wrong.witnesses.is_empty() && (execution.basis == WhyBasis::History || clues.wrong.end.is_some());
     // A presumed message that never arrived is too little for a fault, and too much to rule one out.
@@ -78,13 +87,26 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, recorded: &'c
         recorded,
         message: disturbance.and_then(|found| hit(found, write)),
         is_undisturbed: disturbance.is_none()
+            && is_quiet
             && recorded.is_none()
             && !is_blind
             && !has_gap
             && !write.witnesses.is_empty()
-            && ruling.mechanism != Mechanism::Unknown,
+            && !matches!(ending.place, Place::Unseen),
         period: (since, until),
     }
+}
+
+/// Where a test has recorded all its faults, a message that is late without one is late because the machine is busy.
+fn may_be_injected(disturbance: &Disturbance, notes: &Sidenotes) -> bool {
+    let is_behind = |window: &FaultWindow| {
+        let (from, until) =
+            (window.start_ns.saturating_sub(LAG), window.end_ns.unwrap_or(i64::MAX).saturating_add(LAG));
+        disturbance.overlaps(from, until) && can_cause(&window.kind, disturbance.trouble)
+    };
+    !notes.has_all_faults
+        || matches!(disturbance.trouble, Trouble::Crash | Trouble::Loss)
+        || notes.faults.iter().any(is_behind)
 }
 
 /// Whether a recorded fault can be behind a trouble. One of an unknown kind can be behind any.
@@ -104,12 +126,12 @@ fn hit(disturbance: &Disturbance, route: &Route) -> Option<EventId> {
 }
 
 /// How likely a disturbance is the cause. The weights are rounded from a fit to the bugs that are not held out.
-fn weight(disturbance: &Disturbance, clues: &Clues<'_>, ruling: &Ruling<'_>) -> i32 {
-    let (execution, write) = (clues.execution, ruling.write.unwrap_or(&clues.wrong));
+fn weight(disturbance: &Disturbance, clues: &Clues<'_>, ending: &Ending<'_>) -> i32 {
+    let (execution, write) = (clues.execution, ending.write.as_ref().unwrap_or(&clues.wrong));
     let is_at = |event: EventId| disturbance.overlaps(execution.time(event), execution.time(event) + SOON);
     let first = write.attempts_at_work(execution).first().copied();
     let by_kind = match disturbance.trouble {
-        Trouble::Duplicate if ruling.mechanism == Mechanism::AppliedTwice => 3,
+        Trouble::Duplicate if matches!(ending.place, Place::Repeated) => 3,
         Trouble::Crash => 3,
         Trouble::Loss | Trouble::Pause => 2,
         Trouble::Delay | Trouble::Duplicate => 0,

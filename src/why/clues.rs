@@ -1,20 +1,28 @@
-//! The routes of the operations behind a violation, and the questions that rules ask about them.
+//! All that is known about the operations behind a violation: their routes, the trail of the value, and shared state.
 
 use super::anomaly::{Anomaly, OperationId};
 use super::disturbances::{Disturbance, Disturbances, Trouble};
 use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
+use super::from_history::interval;
 use super::route::Route;
-use causet_checkers::history::{History, Operation, Status};
+use super::shared_state::{SharedState, is_service};
+use super::trail::{Holding, Tracker, Trail};
+use super::values::Writers;
+use crate::outcome::WhyBasis;
+use causet_checkers::history::{History, Status, Value};
 use causet_checkers::order::Sort;
 use std::collections::BTreeSet;
 
-/// The time before a reply in which the traffic shows who leads.
-const RECENT: i64 = 100 * MILLISECOND;
-
+/// The number of other writes that show how many servers keep a value.
+const MAX_SAMPLE: usize = 6;
+/// How far a value is followed after the wrong result, or after the call of another write.
+const AFTERMATH: i64 = 1000 * MILLISECOND;
 /// News take at most so many times the latency of a message.
 const FRESH: i64 = 40;
-/// The maximum number of other operations that are followed.
-const MAX_SAMPLE: usize = 40;
+/// The maximum number of later reads that are searched for one at the same server.
+const MAX_QUESTIONS: usize = 40;
+/// How far back the events of a node are searched.
+const MAX_EVENTS: usize = 2000;
 
 pub(super) struct Clues<'c> {
     pub history: &'c History,
@@ -29,6 +37,11 @@ pub(super) struct Clues<'c> {
     pub shown: Option<Route>,
     /// The writes that explain the result if they happened twice.
     pub repeatable: Vec<Route>,
+    /// `None` if the records do not say what messages carry.
+    pub tracker: Option<Tracker<'c>>,
+    /// The way of the value of the anomaly.
+    pub trail: Option<Trail>,
+    pub shared: SharedState,
 }
 
 impl<'c> Clues<'c> {
@@ -41,17 +54,22 @@ impl<'c> Clues<'c> {
     ) -> Option<Self> {
         let route = |operation: OperationId| Route::of(history, execution, operation, false);
         let of_read = |operation: OperationId| Route::of(history, execution, operation, true);
+        let wrong = Route::of(history, execution, anomaly.wrong, anomaly.is_read)?;
+        let write =
+            anomaly.halved.or(anomaly.missed).or(anomaly.rival).or(anomaly.others.first().copied()).and_then(route);
+        let tracker = Tracker::new(history, execution);
+        let until = execution.during(i64::MIN, execution.time(wrong.decision()) + AFTERMATH).end - 1;
+        let followed = tracker.as_ref().zip(anomaly.value.as_ref());
+        let last = write.as_ref().map_or(0, Route::decision).max(wrong.decision());
         Some(Self {
             history,
             execution,
             disturbances: &disturbances.0,
-            wrong: Route::of(history, execution, anomaly.wrong, anomaly.is_read)?,
-            write: anomaly
-                .halved
-                .or(anomaly.missed)
-                .or(anomaly.rival)
-                .or(anomaly.others.first().copied())
-                .and_then(route),
+            shared: SharedState::of(execution, last),
+            trail: followed.and_then(|(tracker, value)| tracker.follow(value, &route(value.operation)?, until)),
+            tracker,
+            wrong,
+            write,
             shown: anomaly.obstacle.filter(|obstacle| Some(*obstacle) != anomaly.missed).and_then(of_read),
             repeatable: anomaly.doubled.iter().chain(&anomaly.repeatable).copied().filter_map(route).collect(),
             anomaly: anomaly.clone(),
@@ -66,61 +84,6 @@ impl<'c> Clues<'c> {
     /// Whether the other operation is no missed write, but one that changes the object and has a contradicting result.
     pub(super) fn is_rival(&self) -> bool {
         !self.anomaly.is_read && self.anomaly.missed.is_none() && self.anomaly.rival.is_some()
-    }
-
-    /// Whether a server did more for an operation than look into its memory.
-    pub(super) fn has_worked(&self, route: &Route) -> bool {
-        self.missed().is_some() || !route.attempts_at_work(self.execution).is_empty()
-    }
-
-    /// When the first of the operations was called.
-    pub(super) fn since(&self) -> i64 {
-        self.execution.time(self.write.as_ref().unwrap_or(&self.wrong).begin.min(self.wrong.begin))
-    }
-
-    /// Whether the wrong result came so soon after a write that news of it may still have been on their way.
-    pub(super) fn is_fresh(&self, write: &Route) -> bool {
-        let [written, read] = [write, &self.wrong].map(|route| self.execution.time(route.decision()));
-        read - written < FRESH * self.execution.latency
-    }
-
-    /// The routes of the operations that succeeded, in the order of their calls, among those that a filter passes.
-    fn routes(&self, wanted: impl Fn(&Operation) -> bool) -> impl DoubleEndedIterator<Item = Route> {
-        let operation = |id: OperationId| self.history.operation(id as u32);
-        let mut ids: Vec<OperationId> = (0..self.history.len())
-            .filter(|id| operation(*id).status == Status::Ok && wanted(operation(*id)))
-            .collect();
-        ids.order_by_number(|id| operation(*id).call);
-        ids.into_iter().filter_map(|id| Route::of(self.history, self.execution, id, false))
-    }
-
-    /// Whether the server gave the wrong result again when it was asked the same a little later; `None` if it was not.
-    pub(super) fn is_wrong_again(&self) -> Option<bool> {
-        let wrong = self.history.operation(self.wrong.operation as u32);
-        let is_same_question = |later: &Operation| {
-            (later.function, &later.key, &later.input) == (wrong.function, &wrong.key, &wrong.input)
-                && later.call > wrong.ret
-        };
-        let settled = self.until() + FRESH * self.execution.latency;
-        let is_there = |later: &Route| later.server == self.wrong.server && self.execution.time(later.begin) > settled;
-        let later = self.routes(is_same_question).take(MAX_SAMPLE).find(is_there)?;
-        Some(self.history.operation(later.operation as u32).output == wrong.output)
-    }
-
-    /// Whether the same server led for most consecutive operations with an input.
-    pub(super) fn has_leaders(&self) -> bool {
-        let called = self.history.operation(self.wrong.operation as u32).call;
-        let writes = self.routes(|write| !write.input.is_nil() && write.call <= called);
-        let hubs: Vec<Option<Party>> = writes.rev().take(MAX_SAMPLE).map(|write| self.hub(&write)).collect();
-        let changes = hubs.windows(2).filter(|pair| pair[0] != pair[1]).count();
-        changes <= 2 + hubs.len() / 4
-    }
-
-    /// Who led for the last operation like the wrong one that returned before a write did.
-    pub(super) fn earlier_hub(&self, write: &Route) -> Option<Party> {
-        let [wrong, write] = [&self.wrong, write].map(|route| self.history.operation(route.operation as u32));
-        let is_alike = |other: &Operation| other.function == wrong.function && other.ret < write.ret.min(wrong.call);
-        self.hub(&self.routes(is_alike).next_back()?)
     }
 
     /// When the wrong result was decided; for an operation without one, a second after its call.
@@ -140,48 +103,140 @@ impl<'c> Clues<'c> {
         self.history.operation(route.operation as u32).status == Status::Fail
     }
 
+    /// Whether an operation succeeded with an input that changes something.
+    pub(super) fn has_input(&self, route: &Route) -> bool {
+        let operation = self.history.operation(route.operation as u32);
+        operation.status == Status::Ok && ![Value::Nil, Value::Int(0)].contains(&operation.input)
+    }
+
+    /// Whether an operation with this input was in progress at an event.
+    pub(super) fn is_in_progress(&self, input: &Value, event: EventId) -> bool {
+        let time = self.execution.time(event);
+        let is_during = |(call, ret): (i64, Option<i64>)| call <= time && ret.is_none_or(|ret| time <= ret);
+        let operations = (0..self.history.len()).filter(|id| self.history.operation(*id as u32).input == *input);
+        operations.map(|id| interval(self.history, id)).any(is_during)
+    }
+
+    /// Whether a server worked on one request of a client from one event to another.
+    pub(super) fn was_serving(&self, node: Party, from: EventId, until: EventId) -> bool {
+        let (execution, lane) = (self.execution, &self.execution.lanes[node]);
+        let is_request = |id: &&EventId| execution.sender(**id).is_some_and(|sender| !execution.is_server(sender));
+        let mut requests =
+            lane[..lane.partition_point(|id| *id < from)].iter().rev().take(MAX_EVENTS).filter(is_request);
+        requests.any(|request| execution.within(execution.events[*request].activity).any(|id| id > until))
+    }
+
     /// The servers that had sent a message to another one by the time of the wrong result.
     pub(super) fn servers(&self) -> usize {
-        let is_active = |lane: &&Vec<EventId>| {
-            lane.iter()
-                .take_while(|event| **event <= self.wrong.decision())
-                .any(|event| self.execution.is_between_servers(*event))
+        let execution = self.execution;
+        let own =
+            || (0..execution.nodes.len()).filter(|node| execution.is_server(*node) && !is_service(execution, *node));
+        let is_active = |node: &Party| {
+            let mut before = execution.lanes[*node].iter().take_while(|event| **event <= self.wrong.decision());
+            before.any(|event| execution.is_between_servers(*event))
         };
-        let asked = |node: &Party| self.execution.is_server(*node) && !self.execution.lanes[*node].is_empty();
-        match self.execution.lanes.iter().filter(is_active).count() {
-            0 => (0..self.execution.nodes.len()).filter(asked).count(),
+        match own().filter(is_active).count() {
+            0 => own().filter(|node| !execution.lanes[*node].is_empty()).count(),
             active => active,
         }
     }
 
-    /// The witness of the wrong result that takes part in all messages between servers, and gets none from a client.
-    pub(super) fn store(&self) -> Option<Party> {
-        let events = &self.execution.events;
-        let is_store = |node: &Party| {
-            let is_own = |id: EventId| events[id].node == *node || events[id].to == Some(*node);
-            let is_request = |id: EventId| events[id].act == Act::Send && !self.execution.is_server(events[id].node);
-            (0..events.len()).all(|id| {
-                if is_request(id) { !is_own(id) } else { is_own(id) || !self.execution.is_between_servers(id) }
-            })
-        };
-        self.wrong.witnesses.iter().copied().find(is_store)
+    /// Whether the records prove that no server ever sent a message to another one.
+    pub(super) fn are_servers_apart(&self) -> bool {
+        let execution = self.execution;
+        self.tracker.is_some() && !(0..execution.events.len()).any(|event| execution.is_between_servers(event))
     }
 
-    /// The witness of an operation that addressed the most servers shortly before its reply.
-    pub(super) fn hub(&self, route: &Route) -> Option<Party> {
-        let (execution, time) = (self.execution, self.execution.time(route.decision()));
-        let sends: Vec<EventId> =
-            execution.during(time - RECENT, time).filter(|send| execution.is_between_servers(*send)).collect();
-        let addressed = |node: Party| {
-            let own = sends.iter().map(|send| &execution.events[*send]).filter(|send| send.node == node);
-            own.map(|send| send.to).collect::<BTreeSet<_>>().len()
+    /// Whether the records prove that no chain of messages between servers leads from a write to the wrong result.
+    pub(super) fn is_cut_off(&self, write: &Route) -> bool {
+        let (execution, Some(&first)) = (self.execution, write.deliveries.first()) else { return false };
+        let mut reached: BTreeSet<Party> = write.deliveries.iter().map(|id| execution.events[*id].node).collect();
+        let mut is_complete = execution.basis > WhyBasis::Spans;
+        for id in first..=self.wrong.decision() {
+            let event = &execution.events[id];
+            let is_told = event.peer > Some(first) && execution.sender(id).is_some_and(|from| reached.contains(&from));
+            reached.extend((is_told && execution.is_server(event.node)).then_some(event.node));
+            is_complete &= !event.follows_gap && (event.act != Act::Receive || event.peer.is_some());
+        }
+        is_complete && self.wrong.server.is_some_and(|server| !reached.contains(&server))
+    }
+
+    /// The servers that had the value, and from which word can have reached the end of an operation. Without a trail, all
+    /// that can have taken part in it.
+    pub(super) fn confirmers(&self, route: &Route) -> BTreeSet<Party> {
+        let Some(trail) = &self.trail else { return route.witnesses.iter().copied().collect() };
+        let (execution, end) = (self.execution, route.end.unwrap_or(route.decision()));
+        let since = trail.holdings.first().map_or(route.begin, |first| first.got.min(route.begin));
+        let heard = execution.heard_by(end, since);
+        let had = |(node, last): (Party, EventId)| {
+            let is_unclear = trail.unclear.iter().any(|id| *id <= last && execution.events[*id].node == node);
+            let is_kept = trail.at(node, last).is_some() && trail.keepers(EventId::MAX).contains(&node);
+            (is_kept || is_unclear && !trail.has_disks()).then_some(node)
         };
-        route
-            .witnesses
-            .iter()
-            .copied()
-            .max_by_key(|node| (addressed(*node), Some(*node) == route.server))
-            .or(route.server)
+        // The sender of a message whose own records are lost may have had it.
+        let is_orphan = |id: &EventId| {
+            let event = &execution.events[*id];
+            event.act == Act::Receive && event.peer.is_none() && heard.get(&event.node).is_none_or(|last| id <= last)
+        };
+        let unrecorded = (since..=end).filter(is_orphan).filter_map(|id| execution.events[id].to);
+        let recorded = heard.iter().map(|(node, last)| (*node, *last)).filter_map(had);
+        recorded.chain(unrecorded.filter(|node| execution.is_server(*node))).chain(route.server).collect()
+    }
+
+    /// Whether a time is so soon after an operation that news of it may still have been on their way.
+    pub(super) fn is_fresh(&self, route: &Route, time: i64) -> bool {
+        time - self.execution.time(route.decision()) < FRESH * self.execution.latency
+    }
+
+    /// Whether the server gave the wrong result again when it was asked the same a little later; `None` if it was not.
+    pub(super) fn is_wrong_again(&self) -> Option<bool> {
+        let (history, wrong) = (self.history, self.history.operation(self.wrong.operation as u32));
+        let is_same_question = |id: &OperationId| {
+            let later = history.operation(*id as u32);
+            (later.status, later.function, &later.key, &later.input)
+                == (Status::Ok, wrong.function, &wrong.key, &wrong.input)
+                && later.call > wrong.ret
+        };
+        let mut questions: Vec<OperationId> = (0..history.len()).filter(is_same_question).collect();
+        questions.order_by_number(|id| history.operation(*id as u32).call);
+        let is_there = |later: &Route| {
+            later.server == self.wrong.server && !self.is_fresh(&self.wrong, self.execution.time(later.begin))
+        };
+        let routes = questions.into_iter().take(MAX_QUESTIONS);
+        let later = routes.filter_map(|id| Route::of(history, self.execution, id, true)).find(is_there)?;
+        Some(history.operation(later.operation as u32).output == wrong.output)
+    }
+
+    /// The first time that each server had the value of a trail, before the wrong result.
+    pub(super) fn holders<'t>(&self, trail: &'t Trail) -> Vec<&'t Holding> {
+        let mut seen = BTreeSet::new();
+        trail.holdings.iter().filter(|of| of.got <= self.wrong.decision() && seen.insert(of.node)).collect()
+    }
+
+    /// How many servers keep a value of the object: all, unless the values of other writes reach only a part.
+    pub(super) fn replicas(&self) -> usize {
+        let (Some(tracker), Some(trail)) = (&self.tracker, &self.trail) else { return self.servers() };
+        let (history, execution) = (self.history, self.execution);
+        let own = history.operation(trail.written.operation as u32);
+        let is_alike = |id: &OperationId| {
+            let other = history.operation(*id as u32);
+            (other.status, other.function, &other.key) == (Status::Ok, own.function, &own.key)
+        };
+        let mut writes: Vec<OperationId> = (0..history.len()).filter(is_alike).collect();
+        writes.order_by_number(|id| history.operation(*id as u32).call.abs_diff(own.call));
+        let writers = Writers::new(history, std::iter::empty(), &[]);
+        let keepers = |id: &OperationId| {
+            let (value, route) = (writers.made_by(*id).into_iter().next()?, Route::of(history, execution, *id, false)?);
+            let until = execution.during(i64::MIN, execution.time(route.begin) + AFTERMATH).end - 1;
+            let trail = tracker.follow(&value, &route, until)?;
+            let addressed = trail.lost.iter().filter_map(|send| execution.events[*send].to);
+            Some(trail.keepers(until).into_iter().chain(addressed).collect::<BTreeSet<_>>().len())
+        };
+        let mut counts: Vec<usize> = writes.iter().take(MAX_SAMPLE).filter_map(keepers).collect();
+        counts.sort_unstable();
+        // One server that is down, or one that is cut off from all others, does not make the replication partial.
+        let servers = self.servers();
+        counts.get(counts.len() / 2).copied().filter(|count| *count > 1 && count + 1 < servers).unwrap_or(servers)
     }
 
     /// The crashes after a time from which the node came back before the wrong result.
@@ -189,6 +244,23 @@ impl<'c> Clues<'c> {
         let until = self.until();
         let is_between = move |crash: &&Disturbance| crash.end.is_some_and(|end| since <= end && end <= until);
         self.disturbances.iter().filter(|disturbance| disturbance.trouble == Trouble::Crash).filter(is_between)
+    }
+
+    /// A message about a write that a node sent before it crashed, and before that write was on its disk: the send, or the
+    /// receive if the node's own record of it is lost.
+    pub(super) fn spoke_too_early(&self, crash: &Disturbance, write: &Route) -> Option<EventId> {
+        let (execution, node) = (self.execution, crash.nodes[0]);
+        let is_about_it = |send: &EventId| {
+            let holding = self.trail.as_ref().and_then(|trail| trail.at(node, *send));
+            write.flow.contains(send) || holding.is_some_and(|of| of.persist.is_some() && of.durable.is_none())
+        };
+        // The value was sent to it, and it answered, but all its records of that ended with the crash.
+        let is_answer = |receive: &EventId| {
+            let is_before = |send: &EventId| send < receive && execution.events[*send].to == Some(node);
+            self.trail.as_ref().is_some_and(|trail| trail.lost.iter().any(is_before))
+                && *receive <= write.end.unwrap_or(*receive)
+        };
+        self.sent_before_durable(crash).filter(is_about_it).or_else(|| self.last_word(crash).filter(is_answer))
     }
 
     /// A message that a node sent after it had begun to write, and that arrived, although the node crashed before the
@@ -214,7 +286,7 @@ impl<'c> Clues<'c> {
     }
 
     /// The receive of a message that a node sent so shortly before a crash that its own record of it is lost.
-    pub(super) fn last_word(&self, crash: &Disturbance) -> Option<EventId> {
+    fn last_word(&self, crash: &Disturbance) -> Option<EventId> {
         let is_orphan = |id: &EventId| {
             let event = &self.execution.events[*id];
             event.act == Act::Receive

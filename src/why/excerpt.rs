@@ -2,8 +2,8 @@
 
 use super::blame::Blame;
 use super::clues::Clues;
+use super::ending::{Ending, Place};
 use super::execution::{Act, EventId, Execution, Party};
-use super::rules::Ruling;
 use crate::outcome::{ExcerptEvent, ExcerptMessage, ExcerptNode, FaultWindow, RunExcerpt};
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,22 +16,27 @@ const MAX_CAUSED: usize = 12;
 pub(super) fn cut(
     labels: &[(EventId, String)],
     clues: &Clues<'_>,
-    ruling: &Ruling<'_>,
+    ending: &Ending<'_>,
     blame: &Blame<'_>,
     marked: &[EventId],
     recorded: &[FaultWindow],
 ) -> (RunExcerpt, BTreeMap<EventId, u32>) {
     let execution = clues.execution;
-    let routes = || [Some(&clues.wrong), ruling.write, clues.shown.as_ref()].into_iter().flatten();
+    let routes = || ending.routes(clues);
     let ends = labels.iter().map(|(event, _)| *event).chain(routes().filter_map(|route| route.reply));
     let requests = routes().flat_map(|route| route.requests.iter().rev().take(3).copied());
     let disturbed = blame.disturbance.iter().flat_map(|found| found.messages.iter().take(MAX_DISTURBED).copied());
-    let caused = routes().flat_map(|route| {
-        let last = route.attempts_at_work(execution).last().copied();
-        route.flow.iter().copied().filter(move |send| Some(*send) > last).take(MAX_CAUSED)
-    });
+    let way = way(clues, ending);
+    // What an operation caused is only a guess at the way of its value.
+    let caused =
+        routes().filter(|route| way.is_empty() || route.operation == clues.wrong.operation).flat_map(|route| {
+            let last = route.attempts_at_work(execution).last().copied();
+            route.flow.iter().copied().filter(move |send| Some(*send) > last).take(MAX_CAUSED)
+        });
     let mut chosen = BTreeSet::new();
-    for event in marked.iter().copied().chain(ends).chain(requests).chain(disturbed).chain(caused) {
+    for event in
+        marked.iter().copied().chain(ends).chain(requests).chain(way.iter().copied()).chain(disturbed).chain(caused)
+    {
         let send =
             execution.events[event].peer.filter(|_| execution.events[event].act == Act::Receive).unwrap_or(event);
         let whole: Vec<EventId> = [event, send].into_iter().chain(execution.receipts(send).take(2)).collect();
@@ -41,6 +46,15 @@ pub(super) fn cut(
     }
     let places: BTreeMap<EventId, u32> = chosen.iter().copied().zip(0..).collect();
     let mut excerpt = diagram(execution, &places, labels);
+    if let Some((tracker, trail)) = clues.tracker.as_ref().zip(ending.trail(clues)) {
+        let value = super::story::short(&trail.written.value);
+        let is_of_way =
+            |id: &EventId| way.contains(id) || execution.receipts(*id).any(|receive| way.contains(&receive));
+        let is_plain = |id: &EventId| labels.iter().all(|(known, _)| known != id);
+        for id in chosen.iter().filter(|id| is_of_way(id) && is_plain(id) && tracker.carries(trail, **id)) {
+            excerpt.events[places[id] as usize].label += &format!(" with {value}");
+        }
+    }
     let (first, last) = (chosen.first().copied().unwrap_or(0), chosen.last().copied().unwrap_or(0));
     excerpt.omitted_events = ((last + 1 - first).saturating_sub(chosen.len())) as u64;
     let (from, until) = (execution.time(first), execution.time(last));
@@ -50,6 +64,24 @@ pub(super) fn cut(
     excerpt.faults =
         blame.recorded.cloned().into_iter().chain(inferred).chain(others).take(RunExcerpt::MAX_FAULTS).collect();
     (excerpt, places)
+}
+
+/// The events on the way of the value, the most important first.
+fn way(clues: &Clues<'_>, ending: &Ending<'_>) -> Vec<EventId> {
+    let accesses = match ending.place {
+        Place::Overwritten(found) => [found.read, Some(found.lost), Some(found.write)],
+        Place::Refused(access) => [Some(access), None, None],
+        Place::ReadTooEarly(read, write) => [Some(read), Some(write), None],
+        _ => [None; 3],
+    };
+    let mut way: Vec<EventId> = accesses.into_iter().flatten().flat_map(|of| [of.request, of.reply]).collect();
+    if let Some(trail) = ending.trail(clues) {
+        let until = clues.wrong.decision();
+        way.extend(trail.lost.iter().rev().filter(|send| **send < until).take(MAX_DISTURBED));
+        let holdings = trail.holdings.iter().filter(|of| of.got <= until).take(MAX_CAUSED);
+        way.extend(holdings.flat_map(|of| [Some(of.got), of.persist, of.durable]).flatten());
+    }
+    way
 }
 
 fn diagram(execution: &Execution<'_>, places: &BTreeMap<EventId, u32>, labels: &[(EventId, String)]) -> RunExcerpt {
@@ -71,6 +103,7 @@ fn diagram(execution: &Execution<'_>, places: &BTreeMap<EventId, u32>, labels: &
             (None, Act::Send) => format!("send {label}").trim_end().to_owned(),
             (None, Act::Receive) => format!("receive {label}").trim_end().to_owned(),
             (None, Act::Persist) => "write to disk".to_owned(),
+            (None, Act::Durable) => "on disk".to_owned(),
             (None, _) => label.clone(),
         };
         let (trace_id, span_id) = execution.span(id).unzip();

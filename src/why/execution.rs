@@ -6,6 +6,7 @@ use super::go_on;
 use crate::outcome::WhyBasis;
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
@@ -45,6 +46,8 @@ pub(super) struct Event<'a> {
     pub activity: ActivityId,
     /// The name of the message or of the step.
     pub label: &'a str,
+    /// The attribute `causet.values`: what the message or the write carries.
+    pub values: Cow<'a, str>,
     /// The send of a receive, or the persist of a durable.
     pub peer: Option<EventId>,
     /// The receiver of a send; or the sender of a receive whose send is missing from the records.
@@ -298,6 +301,27 @@ impl<'a> Execution<'a> {
     /// The first consequence of an event that is a write to disk or a message to another server.
     pub(super) fn work_after(&self, cause: EventId) -> Option<EventId> {
         self.consequences(cause).find(|id| self.events[*id].act == Act::Persist || self.is_between_servers(*id))
+    }
+
+    /// The values of an event; for a receive without any, those of its send.
+    pub(super) fn content(&self, id: EventId) -> &str {
+        let event = &self.events[id];
+        let send = event.peer.filter(|_| event.act == Act::Receive && event.values.is_empty());
+        &self.events[send.unwrap_or(id)].values
+    }
+
+    /// By server: its last event since another one from which a chain of messages leads to the target.
+    pub(super) fn heard_by(&self, target: EventId, since: EventId) -> BTreeMap<Party, EventId> {
+        let mut last = BTreeMap::from([(self.events[target].node, target)]);
+        for id in (since..=target).rev() {
+            let event = &self.events[id];
+            let is_heard = event.act == Act::Receive && last.get(&event.node).is_some_and(|last| id <= *last);
+            if let Some(send) = event.peer.filter(|send| is_heard && *send >= since) {
+                last.entry(self.events[send].node).and_modify(|last| *last = send.max(*last)).or_insert(send);
+            }
+        }
+        last.retain(|node, _| self.is_server(*node));
+        last
     }
 
     /// The node that sent what an event received.

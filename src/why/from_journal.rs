@@ -44,7 +44,8 @@ pub(super) fn execution<'a>(history: &'a History, journal: &'a [JournalEvent], s
         let follows_gap = known_gaps.insert(node, gaps).unwrap_or(0) != gaps;
         let event = Event { node, seq, time, activity, label: &entry.kind, follows_gap, ..Event::default() };
         if entry.is_send {
-            let send = draft.push(Event { act: Act::Send, to: Some(to), ..event });
+            let send =
+                draft.push(Event { act: Act::Send, to: Some(to), values: entry.content.as_str().into(), ..event });
             sends.insert(entry.message, send);
             asked.extend(entry.number.map(|number| ((node, other, number), activity)));
             requests.extend(is_client.then_some((entry, send)));

@@ -13,6 +13,8 @@ use crate::store::{Any, Rows, SpanKind, SpanStore, StoredSpan};
 use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
 use causet_checkers::order::Sort;
+use causet_traces::carried;
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A client that waits this much longer than its server works, and then asks again, did not get the reply.
@@ -159,7 +161,33 @@ impl<'a> Reader<'a> {
     fn event(&self, span: StoredSpan<'a>, act: Act) -> Event<'a> {
         let Place { node, incarnation, .. } = self.place(span);
         let (time, activity, label) = (signed(span.start()), span.index(), span.name_text());
-        Event { node, incarnation, time, act, activity, label, ..Event::default() }
+        Event {
+            node,
+            incarnation,
+            time,
+            act,
+            activity,
+            label,
+            values: self.values(span.attributes()),
+            ..Event::default()
+        }
+    }
+
+    /// The attribute `causet.values` as a text.
+    fn values(&self, rows: Rows) -> Cow<'a, str> {
+        let spans = self.spans;
+        let word = |value: Any| match value {
+            Any::Str(text) => Cow::Borrowed(spans.text(text)),
+            Any::Int(number) => number.to_string().into(),
+            _ => carried::ANY.into(),
+        };
+        match self.find(rows, carried::ATTRIBUTE) {
+            None | Some(Any::Empty) => "".into(),
+            Some(Any::List(items)) => {
+                spans.attributes().pairs(items).map(|(_, item)| word(item)).collect::<Vec<_>>().join(" ").into()
+            }
+            Some(value) => word(value),
+        }
     }
 
     fn exact_events(&mut self) -> Option<()> {
@@ -187,7 +215,8 @@ impl<'a> Reader<'a> {
             let to = addressee.and_then(|to| self.draft.find(to));
             let label = self.text(rows, "message").unwrap_or(span.name_text());
             let (seq, time) = (seq.unsigned_abs(), signed(recorded.time));
-            let id = self.draft.push(Event { seq, time, to, label, ..self.event(span, act) });
+            let id =
+                self.draft.push(Event { seq, time, to, label, values: self.values(rows), ..self.event(span, act) });
             ids.extend(name(self.find(rows, "causet.event.id")).map(|name| (name, id)));
             addressees.extend(addressee.filter(|_| !self.guests.is_empty()).map(|to| (id, to)));
             if matches!(act, Act::Receive | Act::Durable) {
@@ -262,10 +291,13 @@ impl<'a> Reader<'a> {
             let sources: BTreeSet<usize> =
                 caller.into_iter().chain(linked.of(span.index() as u32).iter().map(|at| *at as usize)).collect();
             for source in sources.iter().map(|source| spans.span(*source)) {
+                // Only the span of a call is about a single message.
+                let is_caller = matches!(source.kind(), SpanKind::Client | SpanKind::Producer);
                 let sent = Event {
                     to: Some(node),
                     slack: signed(source.duration()),
                     label: span.name_text(),
+                    values: self.values(if is_caller { source.attributes() } else { span.attributes() }),
                     ..self.event(source, Act::Send)
                 };
                 // A request is sent once, however often it arrives.

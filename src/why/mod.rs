@@ -3,19 +3,21 @@
 //! Nothing here knows a protocol or what a message means. Happens-before alone explains little, because any message
 //! carries it, so the method follows data:
 //!
-//! 1. `anomaly` asks the checker which small change would make the history valid. That names the operations: the result
-//!    that is wrong, and the write that it missed, saw too early or saw twice.
+//! 1. `anomaly` names the result that is wrong, and the value that it missed, doubled or invented. `probe` asks the checker.
 //! 2. `execution` is the run as events and messages on one clock, from spans, from a journal or from the history alone.
-//! 3. `route` follows these operations through it: who answered, and which servers can have taken part.
-//! 4. `disturbances` finds crashes, pauses, and lost, late and duplicated messages.
-//! 5. `rules` names the mechanism and the node, and `blame` the fault. These are judgments, with a confidence.
-//! 6. `story` tells what the records show, and `excerpt` cuts it out for a diagram. These are observations.
+//! 3. `route` finds who answered an operation, `trail` which servers had the value, and `shared_state` what they stored in
+//!    a service. `disturbances` finds crashes, pauses, and lost, late and duplicated messages.
+//! 4. `ending` and `replicas` find where the way of the value ended, which gives the mechanism and the node; `blame` chooses
+//!    the fault. These are judgments, with a confidence.
+//! 5. `story` and `wording` tell what the records show, and `excerpt` cuts it out for a diagram. These are observations.
 
 mod anomaly;
 mod blame;
 mod clocks;
 mod clues;
+mod content;
 mod disturbances;
+mod ending;
 mod excerpt;
 mod execution;
 mod from_history;
@@ -23,11 +25,15 @@ mod from_journal;
 mod from_spans;
 mod matching;
 mod places;
+mod probe;
+mod replicas;
 mod route;
-mod rules;
+mod shared_state;
 mod silence;
 mod story;
+mod trail;
 mod values;
+mod wording;
 
 use crate::formats::journal::JournalEvent;
 use crate::formats::sidenotes::Sidenotes;
@@ -88,10 +94,11 @@ impl<'a> Inquiry<'a> {
         go_on(&self.stop)?;
         let explain = |execution: &Execution<'_>, disturbances: &Disturbances| {
             let clues = Clues::new(self.history, execution, disturbances, &anomaly)?;
-            let ruling = rules::ruling(&clues);
-            let blame = blame::blame(&clues, &ruling, &self.notes.faults);
-            let why = story::tell(&clues, &ruling, &blame, self.notes);
-            Some(filled!(Why { fingerprint: violation.fingerprint.clone(), ..why }))
+            let ending = ending::Ending::of(&clues);
+            let blame = blame::blame(&clues, &ending, self.notes);
+            let why = story::tell(&clues, &ending, &blame, self.notes);
+            let keys = violation.partition.iter().map(ToString::to_string).collect();
+            Some(filled!(Why { fingerprint: violation.fingerprint.clone(), keys, ..why }))
         };
         let alone = || from_history::execution(self.history, self.notes, &anomaly.operations());
         let found = self.run.as_ref().and_then(|(execution, disturbances)| explain(execution, disturbances));

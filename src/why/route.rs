@@ -169,13 +169,6 @@ impl Route {
         self.reply == self.end || last.is_some_and(|last| execution.events[last].peer == self.reply)
     }
 
-    /// The first receive of a node among the messages of the operation.
-    pub(super) fn arrival_at(&self, execution: &Execution<'_>, node: Party) -> Option<EventId> {
-        let receives =
-            self.flow.iter().flat_map(|send| execution.receipts(*send)).chain(self.attempts_at_work(execution));
-        receives.filter(|receive| execution.events[*receive].node == node).min()
-    }
-
     /// The event at which the result was decided, as far as that is known.
     pub(super) fn decision(&self) -> EventId {
         self.reply.or(self.deliveries.last().copied()).or(self.end).unwrap_or(self.begin)

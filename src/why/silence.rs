@@ -79,6 +79,7 @@ pub(super) fn presume_losses(draft: &mut Draft<'_>) -> Option<()> {
         let missing =
             expected.difference(&exchange.receivers).filter(|to| **to != start.node && habit.spans >= MIN_SPANS);
         let send = Event { act: Act::Send, peer: None, label: habit.message, is_presumed: true, ..start.clone() };
+        let send = Event { values: "".into(), ..send };
         lost.extend(missing.map(|to| Event { to: Some(*to), ..send.clone() }));
     }
     draft.events.extend(lost);

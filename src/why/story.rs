@@ -8,13 +8,14 @@ use super::anomaly::OperationId;
 use super::blame::Blame;
 use super::clues::Clues;
 use super::disturbances::{Disturbance, Trouble};
+use super::ending::{Ending, Place};
 use super::excerpt;
 use super::execution::{Act, EventId, Execution, Party};
 use super::from_history::interval;
 use super::route::Route;
-use super::rules::Ruling;
+use super::trail::Holding;
 use crate::formats::sidenotes::Sidenotes;
-use crate::outcome::{FaultWindow, Mechanism, Why, WhyBasis, WhyStep};
+use crate::outcome::{FaultWindow, ValueHolder, Why, WhyBasis, WhyStep};
 use crate::units::{counted, show_duration};
 use causet_checkers::explain::etcd_words;
 use causet_checkers::history::Status;
@@ -24,27 +25,27 @@ use causet_checkers::order::Sort;
 const MAX_VALUE: usize = 32;
 
 /// A step, and the event that shows it.
-struct Line {
+pub(super) struct Line {
     text: String,
     event: Option<EventId>,
     time: i64,
 }
 
-struct Teller<'c> {
-    clues: &'c Clues<'c>,
-    execution: &'c Execution<'c>,
+pub(super) struct Teller<'c> {
+    pub clues: &'c Clues<'c>,
+    pub execution: &'c Execution<'c>,
     notes: &'c Sidenotes,
 }
 
-pub(super) fn tell<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, blame: &Blame<'c>, notes: &'c Sidenotes) -> Why {
+pub(super) fn tell<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, blame: &Blame<'c>, notes: &'c Sidenotes) -> Why {
     let (execution, teller) = (clues.execution, Teller { clues, execution: clues.execution, notes });
     let has_times = execution.basis > WhyBasis::History || clues.history.time_ns(clues.wrong.operation).is_some();
-    let mut lines = teller.lines(ruling, blame);
+    let mut lines = teller.lines(ending, blame);
     lines.truncate(Why::MAX_STEPS - 1);
     lines.order_by_number(|line| (line.time, line.event));
-    lines.extend(teller.conclusion(ruling));
+    lines.extend(teller.conclusion(ending));
     let marked: Vec<EventId> = lines.iter().filter_map(|line| line.event).collect();
-    let (excerpt, places) = excerpt::cut(&teller.labels(ruling), clues, ruling, blame, &marked, &notes.faults);
+    let (excerpt, places) = excerpt::cut(&teller.labels(ending), clues, ending, blame, &marked, &notes.faults);
     let step = |Line { text, event, time }| {
         let (trace_id, span_id) = event.and_then(|event| teller.span(event)).unzip();
         filled!(WhyStep {
@@ -56,25 +57,36 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ruling: &Ruling<'c>, blame: &Blame<
             event: event.and_then(|event| places.get(&event).copied()),
         })
     };
+    let trail = ending.trail(clues);
+    let holder = |holding: &Holding| {
+        let lives = trail.into_iter().flat_map(|trail| &trail.holdings).filter(|of| of.node == holding.node);
+        filled!(ValueHolder {
+            node: execution.name(holding.node).to_owned(),
+            since_ns: execution.time(holding.got),
+            durable_ns: lives.filter_map(|of| of.durable).next().map(|event| execution.time(event)),
+        })
+    };
     filled!(Why {
-        mechanism: ruling.mechanism,
-        node: ruling.node.map(|node| execution.name(node).to_owned()),
+        value: trail.map(|trail| trail.written.value.to_string()),
+        holders: trail.into_iter().flat_map(|trail| clues.holders(trail)).map(holder).collect(),
+        mechanism: ending.place.mechanism(),
+        node: ending.node.map(|node| execution.name(node).to_owned()),
         fault: blame.recorded.cloned().or(blame.disturbance.map(|disturbance| disturbance.window(execution))),
         undisturbed: blame.is_undisturbed,
-        confidence: ruling.confidence,
+        confidence: ending.confidence,
         basis: execution.basis,
-        summary: teller.summary(ruling),
+        summary: teller.summary(ending),
         steps: lines.into_iter().map(step).collect(),
         excerpt
     })
 }
 
-fn time_span(nanos: i64) -> String {
+pub(super) fn time_span(nanos: i64) -> String {
     show_duration(nanos.unsigned_abs())
 }
 
 /// Shortens a value at its beginning, since the latest data is mostly at the end.
-fn short(value: &dyn std::fmt::Display) -> String {
+pub(super) fn short(value: &dyn std::fmt::Display) -> String {
     let text = value.to_string();
     match text.chars().count().checked_sub(MAX_VALUE) {
         Some(excess @ 1..) => ['…'].into_iter().chain(text.chars().skip(excess + 1)).collect(),
@@ -82,7 +94,7 @@ fn short(value: &dyn std::fmt::Display) -> String {
     }
 }
 
-fn listed(names: &[&str]) -> String {
+pub(super) fn listed(names: &[&str]) -> String {
     match names {
         [] => String::new(),
         [only] => (*only).to_owned(),
@@ -93,20 +105,13 @@ fn listed(names: &[&str]) -> String {
 
 impl Teller<'_> {
     /// The steps but the last, the most important first.
-    fn lines(&self, ruling: &Ruling<'_>, blame: &Blame<'_>) -> Vec<Line> {
-        let clues = self.clues;
-        let write = ruling.write.filter(|write| write.operation != clues.wrong.operation);
-        let shown = clues.shown.as_ref().filter(|_| ruling.mechanism != Mechanism::AppliedTwice);
-        let mut lines: Vec<Line> =
-            [Some(&clues.wrong), write, shown].into_iter().flatten().map(|route| self.outcome(route)).collect();
-        lines.extend(blame.disturbance.map(|disturbance| self.disturbance(disturbance, blame)));
-        match (ruling.mechanism, ruling.write) {
-            (Mechanism::AppliedTwice, Some(write)) => lines.extend(self.attempts(write)),
-            (Mechanism::LostInRestart, _) => lines.extend(ruling.restart.and_then(|crash| self.before_crash(crash))),
-            _ => {}
-        }
-        let arrival = write.zip(ruling.node).filter(|_| ruling.mechanism != Mechanism::AppliedTwice);
-        lines.extend(arrival.and_then(|(write, node)| self.arrival(write, node)));
+    fn lines(&self, ending: &Ending<'_>, blame: &Blame<'_>) -> Vec<Line> {
+        let mut lines: Vec<Line> = ending.routes(self.clues).map(|route| self.outcome(route, ending)).collect();
+        lines.extend(self.way(ending));
+        // A single lost message has been told with its value.
+        let is_told = |found: &&Disturbance| matches!(found.messages[..], [only] if found.trouble == Trouble::Loss && lines.iter().any(|line| line.event == Some(only)));
+        let disturbance = blame.disturbance.filter(|found| !is_told(found));
+        lines.extend(disturbance.map(|disturbance| self.disturbance(disturbance, blame)));
         let (since, until) = blame.period;
         let is_active =
             |window: &&FaultWindow| window.start_ns <= until && window.end_ns.is_none_or(|end| end >= since);
@@ -115,15 +120,15 @@ impl Teller<'_> {
         lines
     }
 
-    fn at(&self, event: EventId, text: String) -> Line {
+    pub(super) fn at(&self, event: EventId, text: String) -> Line {
         Line { text, event: Some(event), time: self.execution.time(event) }
     }
 
-    fn node_of(&self, event: EventId) -> &str {
+    pub(super) fn node_of(&self, event: EventId) -> &str {
         self.execution.name(self.execution.events[event].node)
     }
 
-    fn names(&self, nodes: &[Party]) -> String {
+    pub(super) fn names(&self, nodes: &[Party]) -> String {
         let mut names: Vec<&str> = nodes.iter().map(|node| self.execution.name(*node)).collect();
         names.sort_unstable();
         listed(&names)
@@ -136,7 +141,7 @@ impl Teller<'_> {
     }
 
     /// The reservation for a claim that something did not happen.
-    fn as_recorded(&self) -> &'static str {
+    pub(super) fn as_recorded(&self) -> &'static str {
         match self.execution.basis {
             WhyBasis::Messages => "as far as the journal shows",
             _ => "as far as the traces show",
@@ -144,7 +149,7 @@ impl Teller<'_> {
     }
 
     /// An operation as in a timeline: `put 4`, `get → 3`.
-    fn label(&self, id: OperationId) -> String {
+    pub(super) fn label(&self, id: OperationId) -> String {
         let (operation, mut text) =
             (self.clues.history.operation(id as u32), self.clues.history.function(id).to_owned());
         if let Some(words) = etcd_words(&text, &operation.input, operation.status, &operation.output) {
@@ -165,8 +170,8 @@ impl Teller<'_> {
     }
 
     /// The labels of the first and last events of the operations.
-    fn labels(&self, ruling: &Ruling<'_>) -> Vec<(EventId, String)> {
-        let routes = [Some(&self.clues.wrong), ruling.write, self.clues.shown.as_ref()].into_iter().flatten();
+    fn labels(&self, ending: &Ending<'_>) -> Vec<(EventId, String)> {
+        let routes = ending.routes(self.clues);
         let ends = |route: &Route| {
             let (function, label) = (self.clues.history.function(route.operation), self.label(route.operation));
             [Some((route.begin, format!("call {function}"))), route.end.map(|end| (end, label))]
@@ -175,7 +180,7 @@ impl Teller<'_> {
     }
 
     /// Who answered an operation, or how far it got.
-    fn outcome(&self, route: &Route) -> Line {
+    fn outcome(&self, route: &Route, ending: &Ending<'_>) -> Line {
         let (history, execution, id) = (self.clues.history, self.execution, route.operation);
         let operation = format!("`{}` of process {}", self.label(id), history.process(id));
         let guess = if self.notes.servers_are_presumed && execution.basis == WhyBasis::History {
@@ -188,7 +193,14 @@ impl Teller<'_> {
             // A span does not tell whether its server, or another one, sent the reply.
             let verb = if execution.basis == WhyBasis::Spans { "handled" } else { "answered" };
             let part = if route.is_reply_final(execution) { "" } else { " a request for" };
-            let text = format!("{}{guess} {verb}{part} {operation}{}", self.node_of(reply), self.support(route));
+            let support = match ending.place {
+                Place::Overwritten(_) | Place::Refused(_) | Place::ReadTooEarly(..) => String::new(),
+                _ if route.operation != self.clues.wrong.operation && ending.trail(self.clues).is_some() => {
+                    self.copies(route)
+                }
+                _ => self.support(route),
+            };
+            let text = format!("{}{guess} {verb}{part} {operation}{support}", self.node_of(reply));
             // Of a server that recorded nothing, only the arrival of the reply has a time.
             let time = execution.time(if execution.events[reply].is_presumed { end } else { reply });
             return Line { text, event: Some(reply), time };
@@ -215,6 +227,17 @@ impl Teller<'_> {
                 Some(end) => self.at(end, format!("{operation} {fate}")),
                 None => self.at(route.begin, format!("{operation} was called, and {fate}")),
             },
+        }
+    }
+
+    /// Which other servers had the value, and can have got word to the server of an operation before its reply.
+    fn copies(&self, route: &Route) -> String {
+        let others: Vec<Party> =
+            self.clues.confirmers(route).into_iter().filter(|node| Some(*node) != route.server).collect();
+        match others.is_empty() {
+            true if self.clues.servers() <= 1 => String::new(),
+            true => format!("; {}, it had heard from no other server that had the value", self.as_recorded()),
+            false => format!("; {} may have confirmed the value", self.names(&others)),
         }
     }
 
@@ -258,7 +281,7 @@ impl Teller<'_> {
     }
 
     /// A message in words.
-    fn message(&self, send: EventId) -> String {
+    pub(super) fn message(&self, send: EventId) -> String {
         let event = &self.execution.events[send];
         let name = if event.label.is_empty() { "a message".to_owned() } else { format!("`{}`", short(&event.label)) };
         let to = event.to.map_or_else(String::new, |to| format!(" to {}", self.execution.name(to)));
@@ -275,29 +298,8 @@ impl Teller<'_> {
         }
     }
 
-    /// When the messages of a write reached a node.
-    fn arrival(&self, write: &Route, node: Party) -> Option<Line> {
-        if write.witnesses.is_empty() || Some(node) == write.server {
-            return None;
-        }
-        let execution = self.execution;
-        let receive = write.arrival_at(execution, node).filter(|receive| !execution.events[*receive].is_presumed)?;
-        let (label, name) = (self.label(write.operation), self.node_of(receive));
-        if write.deliveries.contains(&receive) {
-            return Some(self.at(receive, format!("{name} received `{label}`{}", self.work(receive))));
-        }
-        let message = self.message(execution.events[receive].peer?);
-        // Only on one node is the order certain.
-        let when = match self.clues.wrong.reply.filter(|reply| execution.events[*reply].node == node) {
-            Some(reply) if reply < receive => " after it had given the wrong result",
-            Some(_) => " before it gave the wrong result",
-            None => "",
-        };
-        Some(self.at(receive, format!("`{label}` was followed by {message}, which {name} received{when}")))
-    }
-
     /// The first and the last time that a server worked on a write.
-    fn attempts(&self, write: &Route) -> Vec<Line> {
+    pub(super) fn attempts(&self, write: &Route) -> Vec<Line> {
         let (label, events) = (self.label(write.operation), &self.execution.events);
         let mut attempts = write.attempts_at_work(self.execution);
         attempts.retain(|attempt| *attempt <= self.clues.wrong.decision());
@@ -307,17 +309,6 @@ impl Teller<'_> {
             self.at(first, format!("{} received `{label}`{}", self.node_of(first), self.work(first))),
             self.at(last, format!("{} received `{label}` in {again}{}", self.node_of(last), self.work(last))),
         ]
-    }
-
-    fn before_crash(&self, crash: &Disturbance) -> Option<Line> {
-        if let Some(send) = self.clues.sent_before_durable(crash) {
-            let (message, hedge) = (self.message(send), self.as_recorded());
-            return Some(self.at(send, format!("{message} left during a write to disk that, {hedge}, never finished")));
-        }
-        let receive = self.clues.last_word(crash)?;
-        let (label, from) = (short(&self.execution.events[receive].label), self.names(&crash.nodes));
-        let text = format!("{} received `{label}` from {from}, whose own traces do not have it", self.node_of(receive));
-        Some(self.at(receive, text))
     }
 
     /// The messages of a disturbance as the subject of a sentence, with its verb.
@@ -390,14 +381,24 @@ impl Teller<'_> {
     }
 
     /// What is wrong with the result, as the checker has confirmed it.
-    fn conclusion(&self, ruling: &Ruling<'_>) -> Option<Line> {
+    fn conclusion(&self, ending: &Ending<'_>) -> Option<Line> {
         let (anomaly, history) = (&self.clues.anomaly, self.clues.history);
         let wrong = self.label(anomaly.wrong);
-        let text = match (ruling.write, anomaly.halved, anomaly.obstacle, anomaly.missed) {
+        let is_due =
+            |write: OperationId| history.operation(write as u32).ret <= history.operation(anomaly.wrong as u32).call;
+        let text = match (ending.write.as_ref(), anomaly.halved, anomaly.obstacle, anomaly.missed) {
+            (Some(first), ..) if anomaly.twin.is_some() => {
+                let what = anomaly.twin.as_ref().map(|(_, what)| short(what)).unwrap_or_default();
+                format!(
+                    "`{wrong}` was given {what}, and so was `{}` of process {}",
+                    self.label(first.operation),
+                    history.process(first.operation)
+                )
+            }
             (Some(write), ..) if Some(write.operation) == anomaly.doubled => {
                 format!("`{wrong}` has the value of `{}` twice", self.label(write.operation))
             }
-            (Some(write), ..) if ruling.mechanism == Mechanism::AppliedTwice => {
+            (Some(write), ..) if matches!(ending.place, Place::Repeated) => {
                 format!("`{wrong}` would be right if `{}` had taken effect twice", self.label(write.operation))
             }
             (Some(write), ..) if self.clues.has_failed(write) && anomaly.repeatable.contains(&write.operation) => {
@@ -424,9 +425,11 @@ impl Teller<'_> {
                 format!("`{wrong}` {verdict}: `{}` had returned{gap} before it was called", self.label(obstacle))
             }
             (.., Some(missed)) if anomaly.is_skipped => {
-                format!("`{wrong}` lacks the value of `{}`, which had returned before", self.label(missed))
+                let value = anomaly.value.as_ref().map_or("the value".to_owned(), |written| short(&written.value));
+                let when = if is_due(missed) { ", which had returned before" } else { "" };
+                format!("`{wrong}` lacks {value} of `{}`{when}", self.label(missed))
             }
-            (.., Some(missed)) => {
+            (.., Some(missed)) if is_due(missed) => {
                 format!("`{wrong}` would be right, other reads aside, if `{}` had not returned yet", self.label(missed))
             }
             _ if anomaly.is_incomplete => format!("`{wrong}` lacks fields that other results have"),
@@ -434,26 +437,5 @@ impl Teller<'_> {
             _ => return None,
         };
         Some(self.at(self.clues.wrong.end?, text))
-    }
-
-    fn summary(&self, ruling: &Ruling<'_>) -> String {
-        let node = ruling.node.map_or("a server", |node| self.execution.name(node));
-        let write = ruling.write.map_or("a write".to_owned(), |write| format!("`{}`", self.label(write.operation)));
-        match ruling.mechanism {
-            Mechanism::UnconfirmedRead => {
-                format!("{node} answered from its own copy without making sure that it was current")
-            }
-            Mechanism::UncommittedRead => format!("{node} showed {write} before it was settled"),
-            Mechanism::EarlyAck => format!("{node} acknowledged {write} before enough servers had it"),
-            Mechanism::AppliedTwice => format!("{write} took effect twice"),
-            Mechanism::LostInRestart => format!("{node} forgot something when it restarted"),
-            Mechanism::LostInHandover => format!("{write} was lost when another server took over"),
-            Mechanism::BrokenTransaction => "a transaction took effect in part, or was not isolated".to_owned(),
-            Mechanism::WrongLocalState => format!("{node} gave a wrong answer from its own state"),
-            Mechanism::Unknown if self.execution.basis == WhyBasis::History => {
-                "a history alone does not show what the servers did".to_owned()
-            }
-            _ => "the records do not show a mechanism".to_owned(),
-        }
     }
 }

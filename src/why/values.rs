@@ -2,9 +2,10 @@
 //! identifies it.
 
 use super::anomaly::OperationId;
+use super::content;
 use causet_checkers::history::{History, Operation, Status, Value};
 use causet_checkers::order::Sort;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The values of one object in an input or output, in order.
 struct Shown<'h> {
@@ -18,7 +19,8 @@ fn parts<'h>(operation: &'h Operation, value: &'h Value) -> Vec<Shown<'h>> {
         Some([_, object, value]) => Some(Shown { object, values: items(value) }),
         _ => None,
     };
-    let steps = value.as_list().filter(|_| operation.key.is_nil()).and_then(|steps| steps.iter().map(step).collect());
+    let steps = value.as_list().filter(|steps| operation.key.is_nil() && !steps.is_empty());
+    let steps = steps.and_then(|steps| steps.iter().map(step).collect());
     steps.unwrap_or_else(|| vec![Shown { object: &operation.key, values: items(value) }])
 }
 
@@ -31,16 +33,84 @@ fn items(value: &Value) -> Vec<Value> {
     }
 }
 
+/// A value that a write made.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Written {
+    pub operation: OperationId,
+    pub object: Value,
+    pub value: Value,
+    /// Whether no other write gave the object this value.
+    pub is_unique: bool,
+    /// Whether results show several values of the object at once, so that a write does not replace the others.
+    pub accumulates: bool,
+    /// Whether it is the only number in a map, which moves it from one object to another.
+    pub is_amount: bool,
+}
+
+/// The numbers and words in the input of an operation.
+pub(super) fn named_by(operation: &Operation) -> Vec<Value> {
+    let values = parts(operation, &operation.input).into_iter().flat_map(|part| part.values);
+    values.chain(amount(operation)).collect()
+}
+
+fn amount(operation: &Operation) -> Option<Value> {
+    let Value::Map(fields) = &operation.input else { return None };
+    let mut numbers = fields.iter().filter(|(_, value)| value.as_int().is_some());
+    numbers.next().filter(|_| numbers.next().is_none()).map(|(_, value)| value.clone())
+}
+
+/// Whether a value is anywhere in a state of a service, where long lists have ranges.
+pub(super) fn contains(state: &Value, value: &Value) -> bool {
+    let (word, mut is_found) = (content::word(value), false);
+    content::atoms(state, &Value::Nil, &mut |atom| is_found |= content::has_word(&content::word(atom.value), &word));
+    is_found
+}
+
+/// Whether the result of another operation has a value.
+pub(super) fn shows(history: &History, result: OperationId, written: &Written) -> bool {
+    let operation = history.operation(result as u32);
+    let key = if operation.key == written.object { &Value::Nil } else { &written.object };
+    let mut is_found = false;
+    content::atoms(&operation.output, key, &mut |atom| {
+        is_found |= atom.is_of_key && items(atom.value).contains(&written.value);
+    });
+    is_found && result != written.operation && operation.status == Status::Ok
+}
+
+/// What an operation was given that should be its own, by object: a result without an input, or the position of a value.
+pub(super) fn granted(operation: &Operation) -> Vec<(&Value, Value)> {
+    if operation.input.is_nil() {
+        let is_value = !matches!(operation.output, Value::Nil | Value::Bool(_));
+        return is_value.then(|| (&operation.key, operation.output.clone())).into_iter().collect();
+    }
+    let steps = parts(operation, &operation.input).into_iter().zip(parts(operation, &operation.output));
+    let positions = steps.filter_map(|(asked, answered)| match (&asked.values[..], &answered.values[..]) {
+        ([value], [position, same]) if value == same && !asked.object.is_nil() => {
+            Some((asked.object, position.clone()))
+        }
+        _ => None,
+    });
+    positions.collect()
+}
+
 /// The writes of some operations, by object and value; `None` if several wrote it.
 pub(super) struct Writers<'h> {
     history: &'h History,
     by_value: BTreeMap<(&'h Value, Value), Option<OperationId>>,
+    /// The objects of which a result shows several values.
+    collections: BTreeSet<&'h Value>,
+    /// Writes whose values are in results, one of each function. A removal names its value too, and is never shown.
+    visible: Vec<OperationId>,
 }
 
 impl<'h> Writers<'h> {
     /// The value of a write is the last one of each part of its input: a compare-and-set names the old one first.
-    pub(super) fn new(history: &'h History, writes: impl Iterator<Item = OperationId>) -> Self {
-        let mut by_value = BTreeMap::new();
+    pub(super) fn new(
+        history: &'h History,
+        writes: impl Iterator<Item = OperationId>,
+        results: &[OperationId],
+    ) -> Self {
+        let mut by_value: BTreeMap<(&'h Value, Value), Option<OperationId>> = BTreeMap::new();
         for id in writes {
             let operation = history.operation(id as u32);
             for Shown { object, mut values } in parts(operation, &operation.input) {
@@ -48,7 +118,17 @@ impl<'h> Writers<'h> {
                 by_value.entry((object, value)).and_modify(|writer| *writer = None).or_insert(Some(id));
             }
         }
-        Self { history, by_value }
+        let (mut collections, mut visible) = (BTreeSet::new(), BTreeMap::new());
+        for result in results.iter().map(|id| history.operation(*id as u32)) {
+            let steps = parts(result, &result.input).into_iter().zip(parts(result, &result.output));
+            for (_, Shown { object, values }) in steps.filter(|(asked, _)| asked.values.is_empty()) {
+                collections.extend((values.len() > 1).then_some(object));
+                let ends = values.first().into_iter().chain(values.last());
+                let writes = ends.filter_map(|value| *by_value.get(&(object, value.clone()))?);
+                visible.extend(writes.map(|write: OperationId| (history.function(write), write)));
+            }
+        }
+        Self { history, by_value, collections, visible: visible.into_values().collect() }
     }
 
     fn operation(&self, id: OperationId) -> &'h Operation {
@@ -61,6 +141,55 @@ impl<'h> Writers<'h> {
         parts(operation, &operation.output).into_iter().map(move |Shown { object, values }| {
             let writers = values.into_iter().filter_map(|value| *self.by_value.get(&(object, value))?);
             (object, writers.filter(|writer| *writer != result).collect())
+        })
+    }
+
+    /// The values that a write made.
+    pub(super) fn made_by(&self, write: OperationId) -> Vec<Written> {
+        let operation = self.operation(write);
+        let last = |Shown { object, mut values }: Shown<'h>| Some((object, values.pop()?, false));
+        let values = parts(operation, &operation.input).into_iter().filter_map(last);
+        let values = values.chain(amount(operation).map(|amount| (&operation.key, amount, true)));
+        let written = |(object, value, is_amount): (&'h Value, Value, bool)| Written {
+            operation: write,
+            object: object.clone(),
+            is_unique: is_amount || self.by_value.get(&(object, value.clone())) == Some(&Some(write)),
+            accumulates: self.collections.contains(object),
+            value,
+            is_amount,
+        };
+        values.filter(|(_, value, _)| matches!(value, Value::Int(_) | Value::Str(_))).map(written).collect()
+    }
+
+    /// The values in a result that a single write made.
+    pub(super) fn shown_by(&self, result: OperationId) -> impl Iterator<Item = Written> {
+        let writes = self.behind(result).flat_map(|(_, writes)| writes).collect::<BTreeSet<_>>();
+        let values = writes.into_iter().flat_map(|write| self.made_by(write));
+        let (operation, mut shown) = (self.operation(result), BTreeSet::new());
+        for Shown { object, values } in parts(operation, &operation.output) {
+            shown.extend(values.into_iter().map(|value| (object.clone(), value)));
+        }
+        values.filter(move |written| shown.contains(&(written.object.clone(), written.value.clone())))
+    }
+
+    /// Whether a result read the object of a value, and shows neither that value nor one that may have replaced it.
+    pub(super) fn lacks(&self, result: OperationId, written: &Written) -> bool {
+        let operation = self.operation(result);
+        let is_older = |value: &Value| match self.by_value.get(&(&written.object, value.clone())) {
+            Some(Some(write)) => self.operation(*write).ret < self.operation(written.operation).call,
+            _ => false,
+        };
+        let is_read = |(asked, _): &(Shown<'_>, Shown<'_>)| *asked.object == written.object && asked.values.is_empty();
+        let steps = parts(operation, &operation.input).into_iter().zip(parts(operation, &operation.output));
+        let is_alike =
+            |write: &OperationId| self.operation(*write).function == self.operation(written.operation).function;
+        let is_number = |value: &Value| value.as_int().is_some();
+        let is_list = written.accumulates || operation.output.as_list().is_some_and(|all| all.iter().any(is_number));
+        let is_known = !matches!(operation.output, Value::Bool(_) | Value::Map(_))
+            && !written.is_amount
+            && (self.visible.is_empty() || self.visible.iter().any(is_alike));
+        steps.filter(is_read).any(|(_, Shown { values, .. })| {
+            is_known && !values.contains(&written.value) && (is_list || values.iter().all(is_older))
         })
     }
 

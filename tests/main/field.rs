@@ -105,3 +105,8 @@ fn files_as_tools_write_them() {
 fn conditions_versions_and_results() {
     run("semantics");
 }
+
+#[test]
+fn explanations_of_wrong_nodes() {
+    run("why");
+}

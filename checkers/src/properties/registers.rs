@@ -88,6 +88,8 @@ struct Accesses<'h> {
     calls: Vec<i64>,
     /// By place and value.
     sources: HashMap<(u32, Value), Vec<usize>, FixedState>,
+    /// By place: its element, if reads return all elements of a set.
+    elements: Vec<Value>,
     /// Why some reads are missing.
     doubt: Option<Cause>,
 }
@@ -150,6 +152,7 @@ impl<'h> Accesses<'h> {
             let detail = format!("{} reads of up to {} values each need too much memory", members.len(), names.len());
             Cause { kind, detail }
         })?;
+        let elements = if members.is_empty() { Vec::new() } else { names.clone() };
         for (op, mut seen) in members {
             seen.sort_unstable();
             reads.extend((0..names.len() as u32).map(|place| {
@@ -158,7 +161,7 @@ impl<'h> Accesses<'h> {
             }));
         }
         let (places, latest, calls, sources) = (Vec::new(), Vec::new(), Vec::new(), HashMap::with_hasher(HASHER));
-        let mut made = Self { history, blank, reads, writes, places, latest, calls, sources, doubt };
+        let mut made = Self { history, blank, reads, writes, places, latest, calls, sources, elements, doubt };
         made.sort(names.len());
         Ok(made)
     }
@@ -280,8 +283,11 @@ impl<'h> Accesses<'h> {
     fn violation(&self, key: &Value, read: &Touch, register: Register) -> Counterexample {
         let history = self.history;
         let source = self.sources(read).last();
-        let returned =
-            if read.is_other { format!("a value other than {}", read.value) } else { read.value.to_string() };
+        let returned = match self.elements.get(read.place as usize) {
+            _ if read.is_other => format!("a value other than {}", read.value),
+            Some(element) if read.value == Value::Bool(true) => format!("the element {element}"),
+            _ => read.value.to_string(),
+        };
         let name = format!("`{}`", words(history, read.op));
         let mut operations = vec![read.op];
         let (kind, to, text) = match source {

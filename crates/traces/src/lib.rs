@@ -8,6 +8,8 @@
 extern crate causet_report;
 
 pub mod calls;
+#[doc(hidden)]
+pub mod carried;
 pub mod causal;
 pub mod compare;
 pub mod conditions;

@@ -172,6 +172,19 @@ fn table(text: &mut String, title: &str, runs: &[&Scored]) {
     let any_node: Guess<'_> = ("random", &|run| 1.0 / run.truth.servers.max(1) as f64);
     let answering: Guess<'_> = ("the node that answered", &|run| f64::from(run.truth.answered_by == run.truth.node));
     row("node", &|run| run.truth.node.is_some(), |marks| marks.node, &[answering, any_node]);
+    row(
+        "node, if exact events name one",
+        &|run| run.truth.node.is_some() && run.whys[0].node.is_some(),
+        |marks| marks.node,
+        &[answering],
+    );
+    let is_sure_of_both = |run: &Scored| is_sure(run) && run.truth.node.is_some();
+    row(
+        "mechanism and node, if exact events give high confidence",
+        &is_sure_of_both,
+        |marks| marks.mechanism && marks.node,
+        &[],
+    );
     let is_elsewhere = |run: &Scored| run.truth.node.is_some() && run.truth.node != run.truth.answered_by;
     row("node, if another one answered", &is_elsewhere, |marks| marks.node, &[any_node]);
     let any_fault: Guess<'_> = ("random", &|run| run.truth.chance_of_fault().unwrap_or(0.0));

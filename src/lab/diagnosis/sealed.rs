@@ -8,7 +8,7 @@ use crate::store::{Any, NewEvent, NewLink, NewResource, NewSpan, Rows, SpanStore
 use std::collections::BTreeMap;
 
 /// The attributes of events that are kept, beside their ids.
-const KEPT: [&str; 5] = ["causet.seq", "causet.event.kind", "message", "to", "from"];
+const KEPT: [&str; 6] = ["causet.seq", "causet.event.kind", "causet.values", "message", "to", "from"];
 
 /// The traces of a simulated run without leaks; with its exact events, or as spans and links alone.
 pub fn sealed_traces(spans: &SpanStore, with_events: bool) -> SpanStore {

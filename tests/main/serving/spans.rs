@@ -52,6 +52,16 @@ fn a_complete_recording_is_a_history_with_an_exact_order() {
             )
         })
         .collect();
+    // The last value went into messages and onto disks; heartbeats carry none.
+    let carrying = |kind: &str| {
+        let of_kind = events().filter(|event| attribute(event, "causet.event.kind") == kind);
+        of_kind.filter(|event| attribute(event, "causet.values") == "49 k").count()
+    };
+    assert!(carrying("send") >= 2 && carrying("persist") >= 2);
+    assert!(
+        events()
+            .all(|event| attribute(event, "message") != "heartbeat" || attribute(event, "causet.values").is_empty())
+    );
     // The order that is rebuilt from sends and receives gives the clocks that the servers have kept.
     let rebuilt = causet().args(["convert", "--to", "causal-jsonl"]).args(&files).output().unwrap();
     let rebuilt = String::from_utf8(rebuilt.stdout).unwrap();

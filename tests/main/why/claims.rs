@@ -14,14 +14,20 @@ const MILLISECOND: u64 = 1_000_000;
 /// The function, the value and the call of each operation. It takes 10 ms, and its span has its number, from 1.
 const STALE_READ: [(&str, u64, u64); 3] = [("write", 1, 10), ("write", 2, 30), ("read", 1, 100)];
 
-fn attributes(pairs: &Value) -> Vec<Value> {
+pub(super) fn attributes(pairs: &Value) -> Vec<Value> {
     let typed =
         |value: &Value| if value.is_string() { json!({"stringValue": value}) } else { json!({"intValue": value}) };
     pairs.as_object().unwrap().iter().map(|(key, value)| json!({"key": key, "value": typed(value)})).collect()
 }
 
 /// A span in the trace of an operation, as a line of OTLP. Times are in milliseconds, and its events follow its start.
-fn span(resource: &Value, [trace, id, parent]: [u64; 3], kind: u8, [start, end]: [u64; 2], events: &[Value]) -> Value {
+pub(super) fn span(
+    resource: &Value,
+    [trace, id, parent]: [u64; 3],
+    kind: u8,
+    [start, end]: [u64; 2],
+    events: &[Value],
+) -> Value {
     let event = |(at, pairs): (u64, &Value)| json!({"name": "event", "timeUnixNano": start * MILLISECOND + at * 1000, "attributes": attributes(pairs)});
     let span = json!({
         "traceId": format!("{trace:032x}"), "spanId": format!("{id:016x}"), "name": "work", "kind": kind,
@@ -32,7 +38,7 @@ fn span(resource: &Value, [trace, id, parent]: [u64; 3], kind: u8, [start, end]:
     json!({"resourceSpans": [{"resource": {"attributes": attributes(resource)}, "scopeSpans": [{"spans": [span]}]}]})
 }
 
-fn node(name: &str) -> Value {
+pub(super) fn node(name: &str) -> Value {
     json!({"service.name": if name == "c" { "client" } else { "store" }, "service.instance.id": name})
 }
 

@@ -10,8 +10,8 @@ use std::fs;
 
 /// Writes events as Maelstrom does, with its caches.
 #[derive(Default)]
-struct Writer {
-    bytes: Vec<u8>,
+pub(super) struct Writer {
+    pub bytes: Vec<u8>,
     cached: Vec<(bool, String)>,
     tags: Vec<&'static str>,
 }
@@ -71,7 +71,12 @@ impl Writer {
         self.int(4);
     }
 
-    fn event(&mut self, [order, time, message]: [i64; 3], [what, from, to, kind]: [&str; 4], body: &[(&str, i64)]) {
+    pub(super) fn event(
+        &mut self,
+        [order, time, message]: [i64; 3],
+        [what, from, to, kind]: [&str; 4],
+        body: &[(&str, i64)],
+    ) {
         self.tag("ev");
         self.int(order);
         self.int(time);
@@ -183,7 +188,7 @@ fn a_maelstrom_run_is_explained_by_its_journal() {
     );
     assert_eq!(why.fault.as_ref().map(|fault| (&*fault.kind, fault.start_ns / 1_000_000)), Some(("drop", 201)));
     assert!(
-        texts(why).contains("`copy` from n0 to n2 was not received, as far as the journal shows"),
+        texts(why).contains("`copy` from n0 to n2 carried 2 and, as far as the journal shows, was not received"),
         "{}",
         texts(why)
     );

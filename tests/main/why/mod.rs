@@ -4,6 +4,7 @@ mod claims;
 mod journals;
 mod simulated;
 mod truth;
+mod values;
 
 use crate::inputs::archives::zip;
 use causet::outcome::{FullReport, Mechanism, RunExcerpt, Why, WhyBasis};
@@ -166,5 +167,7 @@ fn a_run_of_real_processes_is_explained() {
     let why = &report.why[0];
     assert!(why.basis == WhyBasis::ExactEvents && why.node.is_some(), "{why:?}");
     assert!(texts(why).contains("; no other server confirmed it"), "{}", texts(why));
+    // However busy the machine is, no fault was injected.
+    assert_eq!(why.fault, None);
     assert_eq!(violated(&folder, "why run").why[0].steps, why.steps);
 }

@@ -68,14 +68,15 @@ fn steps_are_where_and_when_they_say() {
         ("multi-paxos", "ack-before-chosen", 1, Mechanism::EarlyAck),
         ("zab", "no-dedup", 3, Mechanism::AppliedTwice),
         ("chain", "dirty-read", 11, Mechanism::UncommittedRead),
-        // Reads and writes have different leaders, without any handover.
         ("chain", "no-sequence-check", 20, Mechanism::WrongLocalState),
     ] {
         let run = diagnosed(system, bug, seed);
         let record = run.run.observed.record.as_ref().unwrap();
         let whys = explain_sealed(&run, None).unwrap();
         assert_eq!(whys.each_ref().map(|why| why.basis), [WhyBasis::ExactEvents, WhyBasis::Spans]);
-        for why in &whys {
+        // Only values show that the server which answered had the write.
+        let without_values = if mechanism == Mechanism::WrongLocalState { Mechanism::Unknown } else { mechanism };
+        for (why, mechanism) in whys.iter().zip([mechanism, without_values]) {
             assert_well_formed(why);
             assert_eq!(why.mechanism, mechanism, "{bug}: {}", texts(why));
         }

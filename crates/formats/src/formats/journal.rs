@@ -3,14 +3,19 @@
 //! Each object is `ev`(id, time, `:send` or `:recv`, `msg`(id, src, dest, body)); in the single file of early versions,
 //! `ev`(type, time, message).
 
-use super::Source;
 use super::input::again::Rereading;
 use super::syntax::fressian::{Object, Objects};
+use super::{Source, bodies};
 use causet_checkers::history::Value;
 use causet_checkers::order::Sort;
+use causet_traces::carried;
+use serde_json::Value as Json;
 use std::io::Read;
 use std::path::Path;
 use std::rc::Rc;
+
+/// The maximum number of objects in a body. Through the cache, a few bytes can stand for any number.
+const MAX_OBJECTS: usize = 50_000;
 
 /// A message was sent or received.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,6 +41,8 @@ pub struct JournalEvent {
     pub in_reply_to: Option<i64>,
     /// The other integers of the body, if a client sent it.
     pub values: Vec<Value>,
+    /// Of a send: the rest of the body, in the form of the attribute `causet.values`.
+    pub content: String,
 }
 
 impl JournalEvent {
@@ -91,7 +98,31 @@ fn event(object: &Object) -> Option<JournalEvent> {
             _ => {}
         }
     }
+    if is_send {
+        let mut room = MAX_OBJECTS;
+        event.content = json(body, &mut room).map_or_else(|| carried::ANY.to_owned(), |body| bodies::carried(&body));
+    }
     Some(event)
+}
+
+/// `None` if there is no room for all its parts.
+fn json(object: &Object, room: &mut usize) -> Option<Json> {
+    let size = if let Object::Text(text) = object { 1 + text.len() / 8 } else { 1 };
+    *room = room.checked_sub(size)?;
+    let field = |pair: &[Object]| {
+        let name = json(&pair[0], room)?;
+        Some((
+            name.as_str().map_or_else(|| name.as_i64().unwrap_or(0).to_string(), str::to_owned),
+            json(&pair[1], room)?,
+        ))
+    };
+    Some(match object {
+        Object::Other => Json::Null,
+        Object::Int(number) => Json::from(*number),
+        Object::Text(text) => Json::from(&**text),
+        Object::Map(_) => Json::Object(object.items().chunks_exact(2).map(field).collect::<Option<_>>()?),
+        _ => Json::Array(object.items().iter().map(|item| json(item, room)).collect::<Option<_>>()?),
+    })
 }
 
 /// The events of the journal in the folder of a run, in order; none if it has no journal, or if the work was stopped.

@@ -4,6 +4,8 @@
 //! and their positions; it fails only on I/O errors. Formats are recognized by content ([`recognise`]), never by file
 //! name.
 
+#[doc(hidden)]
+pub mod bodies;
 mod export;
 mod histories;
 pub mod input;

@@ -19,6 +19,8 @@ const MAX_OPEN: usize = 64;
 pub struct Sidenotes {
     /// The faults, by the clock of the operations.
     pub faults: Vec<FaultWindow>,
+    /// Whether a test recorded all faults that it injected, so that there were no others.
+    pub has_all_faults: bool,
     /// Whether the nodes of the operations follow from Jepsen's rule, and are not recorded.
     pub servers_are_presumed: bool,
     /// By process, and by the time of the call.

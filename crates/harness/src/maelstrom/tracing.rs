@@ -7,9 +7,11 @@
 //! that is linked to the sender. Why a node sends any other message is unknown, so each has a span of its own.
 
 use super::message::{Message, excerpt};
+use crate::formats::bodies;
 use crate::harness::{LiveEvent, LiveSpan, RunClock, SpanValue, TraceFile};
 use crate::node::record::SpanRole;
 use crate::trace_context::TraceParent;
+use causet_traces::carried;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -96,6 +98,8 @@ impl MessageTracer {
             ("to", SpanValue::Text(excerpt(&message.dest))),
             ("content", SpanValue::Text(excerpt(&message.line))),
         ]);
+        let values = bodies::carried(&message.body);
+        event.attributes.extend((!values.is_empty()).then_some((carried::ATTRIBUTE, SpanValue::Text(values))));
         let process = self.lifetime(process).root.resource.1.clone();
         (event, Sent { process, event: self.last_event, span, is_attempt: true })
     }

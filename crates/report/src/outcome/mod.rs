@@ -62,7 +62,7 @@ pub use simulation::{
 pub use span::{Place, Position, SpanRef};
 pub use value::OperationValue;
 pub use waterfall::{LinkDirection, Waterfall, WaterfallLink, WaterfallRow};
-pub use why::{ExcerptEvent, ExcerptMessage, ExcerptNode, Mechanism, RunExcerpt, Why, WhyBasis, WhyStep};
+pub use why::{ExcerptEvent, ExcerptMessage, ExcerptNode, Mechanism, RunExcerpt, ValueHolder, Why, WhyBasis, WhyStep};
 
 /// The values of operations.
 pub use causet_checkers::history::Value;

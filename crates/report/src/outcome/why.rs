@@ -32,6 +32,30 @@ pub struct Why {
     pub steps: Vec<WhyStep>,
     /// The part of the run that the steps are about.
     pub excerpt: RunExcerpt,
+    /// The keys whose counterexamples have this mechanism, node and fault; first that of the steps.
+    #[serde(default)]
+    pub keys: Vec<String>,
+    /// The value that was followed; null if the records do not say which messages carry it.
+    #[serde(default)]
+    pub value: Option<String>,
+    /// The nodes that had this value before the wrong result, the earliest first.
+    #[serde(default)]
+    pub holders: Vec<ValueHolder>,
+    /// The faults without which the violation disappears in a replay; null if the run was not replayed.
+    #[serde(default)]
+    pub needed_faults: Option<Vec<FaultWindow>>,
+}
+
+/// A node that had the value which an explanation follows.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ValueHolder {
+    /// The name.
+    pub node: String,
+    /// When it first had the value.
+    pub since_ns: i64,
+    /// When the value was on its disk; null if the records do not show that.
+    pub durable_ns: Option<i64>,
 }
 
 impl Why {
@@ -63,12 +87,19 @@ pub enum Mechanism {
     /// The records do not tell.
     #[default]
     Unknown,
+    /// A node replaced shared state with a copy that lacked a write.
+    LostUpdate,
+    /// The messages that carried a value to a node were lost and none followed, or none was sent.
+    NeverDelivered,
+    /// Two nodes each decided alone what must be unique.
+    Uncoordinated,
 }
 
 words! { Mechanism:
     UnconfirmedRead = "unconfirmed-read", UncommittedRead = "uncommitted-read", EarlyAck = "early-ack",
     AppliedTwice = "applied-twice", LostInRestart = "lost-in-restart", LostInHandover = "lost-in-handover",
     BrokenTransaction = "broken-transaction", WrongLocalState = "wrong-local-state", Unknown = "unknown",
+    LostUpdate = "lost-update", NeverDelivered = "never-delivered", Uncoordinated = "uncoordinated",
 }
 
 /// The records that an explanation rests on, the poorest first.

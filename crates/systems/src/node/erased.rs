@@ -3,7 +3,7 @@
 
 use super::algorithm::{Algorithm, Broken, Setup, SystemInfo, Watch};
 use super::host::HostInput;
-use super::{Effect, Effects, Hand, NodeId, NodeInput, Note, Process, Recovered, codec};
+use super::{Effect, Effects, Hand, NodeId, NodeInput, Note, Process, Recovered, Values, codec};
 use serde::de::DeserializeOwned;
 use std::any::Any;
 use std::fmt::{self, Write};
@@ -35,6 +35,14 @@ pub trait AnyNode: Send {
 
     /// Describes a frame: the name of the message and, if requested, its whole content.
     fn describe(&self, frame: &[u8], whole: bool) -> (&'static str, String);
+
+    /// Adds the values of clients that the frame of a message carries.
+    #[doc(hidden)]
+    fn find_in_message(&self, _frame: &[u8], _values: &mut Values) {}
+
+    /// The same for the frame of a record.
+    #[doc(hidden)]
+    fn find_in_record(&self, _frame: &[u8], _values: &mut Values) {}
 }
 
 /// The invariants of any system.
@@ -128,6 +136,14 @@ impl<P: Process> AnyNode for P {
             }
             Err(_) => ("?", String::new()),
         }
+    }
+
+    fn find_in_message(&self, frame: &[u8], values: &mut Values) {
+        values.add_frame::<P::Message>(frame);
+    }
+
+    fn find_in_record(&self, frame: &[u8], values: &mut Values) {
+        values.add_frame::<P::Record>(frame);
     }
 }
 

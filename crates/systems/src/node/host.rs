@@ -8,7 +8,7 @@
 use super::record::{EventDetail, Incarnation, RecordedId, RecordedKind, Recorder, Recording};
 use super::{
     AnyNode, AnyWatch, Barrier, Broken, Bytes, ClientOperation, Effect, Hand, NodeId, Note, Operations, PANIC, Part,
-    Performed, Random, Response, Role, Setup, SpanToken, Stamp, System, Timer, guarded,
+    Performed, Random, Response, Role, Setup, SpanToken, Stamp, System, Timer, Values, guarded,
 };
 use std::collections::VecDeque;
 use std::fmt::{self, Write};

@@ -18,6 +18,8 @@
 //! - **A state machine of its own** under Raft, Multi-Paxos or Zab: `algorithms::common::StateMachine`.
 //! - **Roles.** [`Process::roles`] says what a server is at the moment (`leader`, `head`, `shard 2`);
 //!   [`SystemInfo::roles`] documents them. Faults can aim at them: `--faults crash@leader`.
+//! - **Values** of clients are `i64`s and texts in messages and records, and the numbers of the protocol are unsigned. Traces
+//!   then say which values each message carries, and `causet why` follows them.
 //! - **Blobs** beside the log, without checksums: [`Effects::store_blob`], [`Effects::load_blob`].
 //! - **Time with uncertainty:** [`Effects::interval`] contains the true time, as in Spanner's TrueTime API.
 
@@ -38,6 +40,7 @@ mod operation;
 mod quorum;
 mod random;
 pub mod record;
+mod values;
 
 pub use algorithm::{
     Algorithm, Allowed, Broken, Draw, Mutant, NoWatch, PANIC, Promise, Setup, SystemInfo, SystemOption, Watch,
@@ -54,6 +57,8 @@ pub use nested::{Carries, Part};
 pub use operation::{ClientOperation, Response};
 pub use quorum::{Quorum, majority};
 pub use random::Random;
+#[doc(hidden)]
+pub use values::Values;
 
 /// A millisecond in the unit of all times, the nanosecond.
 pub const MILLISECOND: u64 = 1_000_000;

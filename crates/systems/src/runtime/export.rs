@@ -10,6 +10,7 @@ use crate::node::record::{RecordedKind, SpanRole};
 use crate::node::{Cluster, Stamp};
 use crate::sim::export::{event_pairs, int_pair, operation_pairs, text_pair};
 use crate::store::{Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, SpanStore, StoreBuilder};
+use causet_traces::carried;
 use http_body_util::Full;
 use hyper::body::Bytes;
 use hyper::header::{CONTENT_TYPE, HOST, HeaderName, HeaderValue};
@@ -245,6 +246,7 @@ fn add_event(event: &Event, cluster: Cluster, store: &mut StoreBuilder) {
         }
         clock_pairs(stamp, &mut pairs, store);
     }
+    pairs.extend((!event.values.is_empty()).then(|| text_pair(store, carried::ATTRIBUTE, &event.values)));
     let name = event_pairs(event.kind, &event.about, cluster, &mut pairs, store);
     let (name, attributes) = (store.string(name), store.rows(&pairs));
     store.event(NewEvent { time: event.time, name, attributes, dropped_attributes: 0 });

@@ -81,7 +81,7 @@ impl Environment for Surroundings {
 
     fn write(&mut self, _: Incarnation, write: NewWrite) {
         self.unwritten += weight(&write.data);
-        let traced = self.tracer.as_mut().and_then(|tracer| tracer.persist(write.barrier));
+        let traced = self.tracer.as_mut().and_then(|tracer| tracer.persist(&write));
         self.jobs.push(Job::Write(write, traced));
     }
 

@@ -12,11 +12,11 @@ use super::index::Life;
 use super::secret::random_number;
 use super::surroundings::wall_clock;
 use crate::node::envelope::{self, MessageContext};
-use crate::node::host::{HostInput, Parcel, SpanUse};
+use crate::node::host::{HostInput, NewWrite, Parcel, SpanUse};
 use crate::node::record::{EventDetail, RecordedKind, SpanRole};
 use crate::node::{
     AnyNode, Barrier, ClientOperation, MILLISECOND, NodeClocks, NodeId, Note, Random, Response, Setup, SpanToken,
-    Stamp, System,
+    Stamp, System, Values,
 };
 use crate::trace_context::{Flags, TraceParent};
 use std::borrow::Cow;
@@ -36,6 +36,8 @@ pub(super) struct Event {
     pub(super) about: EventDetail,
     /// In a complete recording: its id, its position in the lane, the id of its peer or 0, and its clocks.
     pub(super) exact: Option<(u64, u64, u64, Stamp)>,
+    /// In a complete recording: the values of clients that its message or its write carries.
+    pub(super) values: String,
 }
 
 /// A span.
@@ -65,7 +67,7 @@ pub(super) fn context_of(parcel: &Parcel) -> Option<(u64, u8, MessageContext)> {
 }
 
 pub(super) struct Tracer {
-    /// A server that is never started, to name messages.
+    /// A server that is never started, to name messages and to find their values.
     names: Box<dyn AnyNode>,
     me: NodeId,
     servers: u16,
@@ -166,8 +168,15 @@ impl Tracer {
         self.seq += 1;
         let id = u64::from(self.lane) << 40 | self.seq;
         let exact = is_complete.then(|| (id, self.seq, peer, self.clocks.tick().clone()));
-        span.events.push(Event { kind, time: self.now, about, exact });
+        span.events.push(Event { kind, time: self.now, about, exact, values: String::new() });
         id
+    }
+
+    /// Gives the event that was just recorded its values.
+    fn carries(&mut self, values: String) {
+        if let Some(event) = self.open.get_mut(&self.current).and_then(|span| span.events.last_mut()) {
+            event.values = values;
+        }
     }
 
     fn name(&self, parcel: &Parcel) -> &'static str {
@@ -281,6 +290,9 @@ impl Tracer {
         }
         let name = if self.is_complete() { self.name(parcel) } else { "" };
         let event = self.event(RecordedKind::Send, 0, EventDetail::Message(name, parcel.to));
+        if self.is_complete() {
+            self.carries(Values::of_message(&*self.names, &parcel.frame));
+        }
         if let Some(span) = self.open.get(&self.current) {
             let context = envelope::encode(&span.context, "", self.clocks.stamp());
             parcel.context = [&event.to_le_bytes()[..], &[span.hops], &context].concat().into();
@@ -288,10 +300,11 @@ impl Tracer {
     }
 
     /// Returns the event and the clocks to be saved with the data.
-    pub(super) fn persist(&mut self, barrier: Barrier) -> Option<(u64, Stamp)> {
+    pub(super) fn persist(&mut self, write: &NewWrite) -> Option<(u64, Stamp)> {
         self.is_complete().then(|| {
             let event = self.event(RecordedKind::Persist, 0, EventDetail::Nothing);
-            self.persists.push_back((barrier, event));
+            self.carries(Values::of_write(&*self.names, &write.data));
+            self.persists.push_back((write.barrier, event));
             (event, self.clocks.stamp().clone())
         })
     }

@@ -7,6 +7,7 @@ use crate::store::{
 };
 use causet_checkers::history::Value;
 use causet_checkers::order::Sort;
+use causet_traces::carried;
 use std::fmt::Write;
 
 /// The start of simulated time in exported traces: 1 January 2026, 00:00 UTC.
@@ -63,6 +64,7 @@ impl Recorder {
         let vector = self.vector_text(&event.own);
         pairs.push(text_pair(store, "causet.clock.vector", &vector));
         pairs.push(int_pair(store, "causet.clock.lamport", event.own.lamport));
+        pairs.extend(self.values(at + 1).map(|values| text_pair(store, carried::ATTRIBUTE, values)));
         let name = event_pairs(event.kind, &event.about, self.cluster(), &mut pairs, store);
         let (name, attributes) = (store.string(name), store.rows(&pairs));
         store.event(NewEvent { time: instant(event.local_ns), name, attributes, dropped_attributes: 0 });

@@ -16,8 +16,10 @@ pub(crate) enum Object {
     Int(i64),
     /// A string, a keyword or a symbol, without its namespace.
     Text(Rc<str>),
-    /// A list, a set, or the keys and values of a map in turn; and its depth.
+    /// A list or a set, and its depth.
     List(Rc<[Object]>, usize),
+    /// The list of the keys and values of a map, in turn.
+    Map(Rc<Object>),
     /// A structure with its tag, and the list of its fields.
     Tagged(Rc<str>, Rc<Object>),
 }
@@ -26,7 +28,7 @@ impl Object {
     pub(crate) fn items(&self) -> &[Object] {
         match self {
             Self::List(items, _) => items,
-            Self::Tagged(_, fields) => fields.items(),
+            Self::Tagged(_, fields) | Self::Map(fields) => fields.items(),
             _ => &[],
         }
     }
@@ -34,7 +36,7 @@ impl Object {
     fn depth(&self) -> usize {
         match self {
             Self::List(_, depth) => *depth,
-            Self::Tagged(_, fields) => fields.depth(),
+            Self::Tagged(_, fields) | Self::Map(fields) => fields.depth(),
             _ => 0,
         }
     }
@@ -122,7 +124,11 @@ impl<'a> Objects<'a> {
             0xe4..=0xeb => self.list(usize::from(code - 0xe4), depth),
             0xec | 0xb0..=0xb5 => self.count(depth).and_then(|count| self.list(count, depth)),
             0xed | 0xee => self.closed_list(code == 0xee, depth),
-            0xc0 | 0xc1 | 0xc3..=0xc6 | 0xc8 => self.object(depth),
+            0xc0 => self.object(depth).map(|pairs| match pairs {
+                Object::List(..) => Object::Map(Rc::new(pairs)),
+                other => other,
+            }),
+            0xc1 | 0xc3..=0xc6 | 0xc8 => self.object(depth),
             0xc7 | 0xc9 | 0xca | 0xf1 => self.object(depth).and_then(|_| self.object(depth)),
             0xa0..=0xaf | 0xef | 0xf0 => self.structure(code, depth),
             _ => Err("an unknown code"),

@@ -53,7 +53,14 @@ fn tags(why: &Why) -> String {
         ("confidence", why.confidence.id()),
         ("from", &*why.basis.id().replace('-', " ")),
     ];
-    tags.map(|(title, value)| format!("<span>{title} <b>{}</b></span>", name(value))).join(" ")
+    let needed = why.needed_faults.as_ref().map(|needed| match needed.is_empty() {
+        true => "no fault".to_owned(),
+        false => needed.iter().map(fault_in_words).collect::<Vec<_>>().join("; "),
+    });
+    let keys = (why.keys.len() > 1).then(|| why.keys.join(", "));
+    let more = [needed.as_deref().map(|needed| ("replays need", needed)), keys.as_deref().map(|keys| ("keys", keys))];
+    let tag = |(title, value): (&str, &str)| format!("<span>{title} <b>{}</b></span>", name(value));
+    tags.map(tag).into_iter().chain(more.into_iter().flatten().map(tag)).collect::<Vec<_>>().join(" ")
 }
 
 fn fault_in_words(FaultWindow { kind, nodes, start_ns, end_ns }: &FaultWindow) -> String {

@@ -25,6 +25,13 @@ pub(in crate::report) fn text(out: &mut String, why: &Why, look: &Look) {
     };
     let (node, confidence) = (why.node.as_deref().unwrap_or("unknown"), why.confidence.id());
     put!(out, "    node: {node}; fault: {fault} {DIM}(confidence {confidence}, from {basis}){DIM:#}");
+    if let Some(needed) = &why.needed_faults {
+        let needed = needed.iter().map(window).collect::<Vec<_>>().join("; ");
+        put!(out, "    in replays, the violation needs {}", if needed.is_empty() { "no fault" } else { &needed });
+    }
+    if why.keys.len() > 1 {
+        put!(out, "    the same for the keys {}", why.keys.join(", "));
+    }
     let mut last_trace = None;
     for (number, step) in (1..).zip(&why.steps).filter(|_| look.verbosity >= 0) {
         let time = step.time_ns.map_or_else(String::new, |time| format!("{:>9}  ", moment(time)));

@@ -29,10 +29,11 @@ impl Host<'_> {
                 Effect::SetTimer { timer, after } => self.set_timer(env, node, timer, after, current),
                 Effect::CancelTimer(timer) => self.nodes[node.index()].timers.retain(|set| set.timer != timer),
                 Effect::Persist { barrier, log, records, replace } => {
-                    self.persist(env, by, barrier, DiskWrite::Log { log, frames: records, replace }, current);
+                    let data = DiskWrite::Log { log, frames: records, replace };
+                    self.persist(env, (by, process), barrier, data, current);
                 }
                 Effect::StoreBlob { barrier, name, bytes } => {
-                    self.persist(env, by, barrier, DiskWrite::Blob { name, bytes }, current);
+                    self.persist(env, (by, process), barrier, DiskWrite::Blob { name, bytes }, current);
                 }
                 Effect::LoadBlob(name) => env.load_blob(by, name),
                 Effect::Attempt(server) => current = self.attempt(node, server, current),
@@ -90,6 +91,7 @@ impl Host<'_> {
             Some(recorder) => {
                 let name = process.describe(&frame, false).0;
                 let sent = recorder.event(from, RecordedKind::Send, 0, EventDetail::Message(name, to), span);
+                recorder.carries(sent, Values::of_message(process, &frame));
                 (name, sent, recorder.context(from, span))
             }
             None => ("", 0, Bytes::default()),
@@ -115,7 +117,7 @@ impl Host<'_> {
     fn persist(
         &mut self,
         env: &mut impl Environment,
-        by: Incarnation,
+        (by, process): (Incarnation, &dyn AnyNode),
         barrier: Barrier,
         data: DiskWrite,
         span: SpanToken,
@@ -124,6 +126,7 @@ impl Host<'_> {
         let mut stamp = None;
         let event = self.recorder.as_mut().map_or(0, |recorder| {
             let event = recorder.event(by.node, RecordedKind::Persist, 0, EventDetail::Nothing, span);
+            recorder.carries(event, Values::of_write(process, &data));
             stamp = Some(recorder.stamp(by.node).into());
             event
         });

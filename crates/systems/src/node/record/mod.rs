@@ -128,6 +128,8 @@ pub struct Recorder {
     nodes: Vec<NodeRecord>,
     events: Vec<EventRow>,
     vectors: Vec<u32>,
+    /// The events that carry values of clients, in order, each with the text of its attribute.
+    values: Vec<(RecordedId, String)>,
     spans: Spans,
     causes: TrueCauses,
     now: u64,
@@ -146,6 +148,7 @@ impl Recorder {
             nodes: cluster.nodes().map(node).collect(),
             events: Vec::new(),
             vectors: Vec::new(),
+            values: Vec::new(),
             spans: Spans::new(cluster.len(), seed),
             causes: TrueCauses::default(),
             now: 0,
@@ -281,6 +284,16 @@ impl Recorder {
             vector,
         });
         self.events.len() as RecordedId
+    }
+
+    /// Records the values of clients that the latest event carries.
+    pub(in crate::node) fn carries(&mut self, event: RecordedId, values: String) {
+        self.values.extend((!values.is_empty()).then_some((event, values)));
+    }
+
+    /// The values of clients that an event carries, if there are any.
+    pub(crate) fn values(&self, event: RecordedId) -> Option<&str> {
+        self.values.binary_search_by_key(&event, |(id, _)| *id).ok().map(|at| self.values[at].1.as_str())
     }
 
     /// The encoded context of a message that the node sends now in this span.

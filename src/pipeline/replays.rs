@@ -1,0 +1,59 @@
+//! Finds the faults that the violation of a simulated run needs, by replaying the run without the others.
+
+use super::Context;
+use crate::algorithms;
+use crate::lab::diagnosis::{DiagnosedRun, marks};
+use crate::lab::files;
+use crate::outcome::{FaultWindow, RunExcerpt, Why};
+use causet_checkers::history::History;
+use std::path::Path;
+
+/// The maximum number of events of a run times its faults. Each fault takes a few replays.
+const MAX_WORK: u64 = 5_000_000;
+/// How far the last step of an explanation may be from the wrong result that the replays keep.
+const TOLERANCE: u64 = 3_000_000;
+
+/// If `run.toml` is beside a history, gives the explanation of its first violation the needed faults. They correct the fault
+/// that the traces suggest.
+///
+/// # Errors
+/// Why a run that has this file was not replayed.
+pub(super) fn add_needed_faults(
+    file: &Path,
+    history: &History,
+    whys: &mut [Why],
+    context: &Context,
+) -> Result<(), String> {
+    let path = file.with_file_name("run.toml");
+    let is_run = file.file_name().is_some_and(|name| name == "history.jsonl") && path.is_file() && !whys.is_empty();
+    let text = is_run.then(|| std::fs::read_to_string(&path).ok()).flatten();
+    let Some(text) = text.filter(|text| files::is_run_file(text) && context.stopped().is_none()) else { return Ok(()) };
+    let located = |problem: &str| format!("{}: {problem}", path.display());
+    let experiment = files::read_run_file(&text, algorithms::by_id).map_err(|problem| located(&problem))?;
+    context.begin("replaying");
+    let has_result =
+        |time: u64| (0..history.len()).any(|id| history.time_ns(id).is_some_and(|(_, ret)| ret as u64 == time));
+    let run = DiagnosedRun::new(&experiment).filter(|run| has_result(run.onset_ns));
+    let run = run.ok_or_else(|| located("its replay does not have this violation"))?;
+    let is_about_it = |why: &&mut Why| {
+        why.steps
+            .last()
+            .and_then(|step| step.time_ns)
+            .is_some_and(|time| time.abs_diff(run.onset_ns as i64) <= TOLERANCE)
+    };
+    let Some(why) = whys.iter_mut().find(is_about_it) else { return Ok(()) };
+    if run.run.events.saturating_mul(run.run.faults.len() as u64) > MAX_WORK {
+        return Err(located("too long to be replayed for each fault; `simulate --shrink` makes it smaller"));
+    }
+    let truth = run.true_answers();
+    let needed = truth.windows.iter().filter(|window| window.is_needed).map(|needed| needed.window.clone());
+    let needed: Vec<FaultWindow> = needed.collect();
+    if !marks(why, why.mechanism, &truth).fault {
+        why.fault = needed.last().cloned();
+        why.excerpt.faults.splice(..0, why.fault.clone());
+        why.excerpt.faults.truncate(RunExcerpt::MAX_FAULTS);
+    }
+    why.undisturbed = needed.is_empty();
+    why.needed_faults = Some(needed);
+    Ok(())
+}

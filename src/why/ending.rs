@@ -1,0 +1,224 @@
+//! Finds where the way of a value ended. The mechanism, the node and the confidence follow from that place.
+//!
+//! Without a trail, the same questions are asked of the routes. These only limit who can have had the value, so fewer
+//! questions have an answer.
+
+use super::anomaly::OperationId;
+use super::clues::Clues;
+use super::disturbances::Disturbance;
+use super::execution::{EventId, Party};
+use super::route::Route;
+use super::shared_state::{Access, Overwrite, is_service};
+use super::trail::Trail;
+use crate::outcome::{Confidence, Mechanism, WhyBasis};
+use Confidence::{High, Low, Medium};
+
+/// The maximum number of additions that are searched for one that was refused.
+const MAX_ADDITIONS: usize = 5_000;
+
+#[derive(Clone, Copy, Default)]
+pub(super) enum Place<'c> {
+    /// The write took effect again.
+    Repeated,
+    /// A result has the value of a write that failed.
+    Invented,
+    /// Two servers handed out the same.
+    HandedOutTwice,
+    /// A node wrote back a state without it.
+    Overwritten(Overwrite<'c>),
+    /// A service refused it, and the node acknowledged it.
+    Refused(&'c Access),
+    /// A service answered a read, the first access, from a state before the second one.
+    ReadTooEarly(&'c Access, &'c Access),
+    /// A node restarted. Before that, it had sent this message without waiting for its disk.
+    Crash(&'c Disturbance, Option<EventId>),
+    /// It did not reach the node that answered; this was the last attempt.
+    Undelivered(Option<EventId>),
+    /// It was acknowledged when at most so many of so many servers had it.
+    TooFew(usize, usize),
+    /// It was acknowledged, and a later transaction still read from a state before it.
+    NotYetVisible,
+    /// A result showed it before the write had returned.
+    ShownEarly,
+    /// The node that answered was behind, and others had it.
+    Behind,
+    /// Another server went on without it.
+    Superseded,
+    /// The node that answered had it.
+    Held,
+    /// A transaction is seen in part, or out of order.
+    Torn,
+    /// The records do not show it.
+    #[default]
+    Unseen,
+}
+
+impl Place<'_> {
+    pub(super) fn mechanism(&self) -> Mechanism {
+        match self {
+            Self::Repeated => Mechanism::AppliedTwice,
+            Self::Invented | Self::ShownEarly => Mechanism::UncommittedRead,
+            Self::HandedOutTwice => Mechanism::Uncoordinated,
+            Self::Overwritten(_) => Mechanism::LostUpdate,
+            Self::Refused(_) | Self::TooFew(..) | Self::NotYetVisible => Mechanism::EarlyAck,
+            Self::ReadTooEarly(..) | Self::Behind => Mechanism::UnconfirmedRead,
+            Self::Crash(..) => Mechanism::LostInRestart,
+            Self::Undelivered(_) => Mechanism::NeverDelivered,
+            Self::Superseded => Mechanism::LostInHandover,
+            Self::Held => Mechanism::WrongLocalState,
+            Self::Torn => Mechanism::BrokenTransaction,
+            Self::Unseen => Mechanism::Unknown,
+        }
+    }
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Ending<'c> {
+    pub place: Place<'c>,
+    pub node: Option<Party>,
+    pub confidence: Confidence,
+    /// The other operation that it is about.
+    pub write: Option<Route>,
+}
+
+impl<'c> Ending<'c> {
+    pub(super) fn of(clues: &'c Clues<'c>) -> Self {
+        let (anomaly, execution) = (&clues.anomaly, clues.execution);
+        let ending = match &anomaly.twin {
+            Some(_) => handed_out_twice(clues),
+            None => in_shared_state(clues).or_else(|| in_excess(clues)).or_else(|| missing(clues)),
+        };
+        let ending = ending.unwrap_or_else(|| at(clues, Place::Unseen, None, Low));
+        // Ordinary spans may be sampled, and a value that is written twice may be that of the other write.
+        let is_doubtful = execution.basis == WhyBasis::Spans && !matches!(ending.place, Place::Repeated)
+            || clues.trail.as_ref().is_some_and(|trail| !trail.written.is_unique);
+        let node = ending.node.filter(|node| !is_service(execution, *node) && !clues.wrong.witnesses.is_empty());
+        let confidence = if is_doubtful { ending.confidence.min(Medium) } else { ending.confidence };
+        Self { node, confidence, ..ending }
+    }
+
+    /// The operations that it is about: the wrong one, the write, and a result that showed the write.
+    pub(super) fn routes<'r>(&'r self, clues: &'r Clues<'r>) -> impl Iterator<Item = &'r Route> {
+        let write = self.write.as_ref().filter(|write| write.operation != clues.wrong.operation);
+        let shown = clues.shown.as_ref().filter(|_| !matches!(self.place, Place::Repeated));
+        [Some(&clues.wrong), write, shown].into_iter().flatten()
+    }
+
+    /// The trail, if it is that of the write.
+    pub(super) fn trail<'r>(&self, clues: &'r Clues<'r>) -> Option<&'r Trail> {
+        let operation = |route: &Option<Route>| route.as_ref().map(|route| route.operation);
+        clues.trail.as_ref().filter(|_| operation(&self.write) == operation(&clues.write))
+    }
+}
+
+pub(super) fn at<'c>(clues: &Clues<'_>, place: Place<'c>, node: Option<Party>, confidence: Confidence) -> Ending<'c> {
+    Ending { place, node, confidence, write: clues.write.clone() }
+}
+
+/// Two operations were given the same id or position.
+fn handed_out_twice<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
+    let (first, second) = (clues.write.as_ref()?, &clues.wrong);
+    let (since, until) = (first.begin.min(second.begin), first.decision().max(second.decision()));
+    let is_theirs = |found: &Overwrite<'_>| [first.server, second.server].contains(&Some(found.write.by));
+    if let Some(found) = clues.shared.interleaved(clues, since, until).filter(is_theirs) {
+        return Some(at(clues, Place::Overwritten(found), Some(found.write.by), Medium));
+    }
+    if let Some((route, (read, write))) =
+        [second, first].into_iter().find_map(|route| Some((route, clues.shared.stale_read(route)?)))
+    {
+        return Some(at(clues, Place::ReadTooEarly(read, write), route.server, Medium));
+    }
+    let node = second.server.filter(|_| !second.witnesses.is_empty())?;
+    if first.server != Some(node) {
+        let later = if first.decision() > second.decision() { first } else { second };
+        let confidence = if first.is_local() && second.is_local() { High } else { Medium };
+        return Some(at(clues, Place::HandedOutTwice, later.server, confidence));
+    }
+    let crash = clues.restarts(clues.execution.time(first.decision())).find(|crash| crash.nodes[0] == node);
+    Some(at(clues, crash.map_or(Place::Held, |crash| Place::Crash(crash, None)), Some(node), Medium))
+}
+
+/// The servers keep their state in a service.
+fn in_shared_state<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
+    let (anomaly, shared) = (&clues.anomaly, &clues.shared);
+    if shared.is_empty() || anomaly.doubled.is_some() {
+        return None;
+    }
+    let writes: Vec<OperationId> = match anomaly.is_sum {
+        true => (0..clues.history.len().min(MAX_ADDITIONS)).collect(),
+        false => anomaly.missed.into_iter().collect(),
+    };
+    if let Some((route, refusal)) = shared.ignored_refusal(clues, &writes) {
+        let confidence = if anomaly.is_sum { Medium } else { High };
+        return Some(Ending { place: Place::Refused(refusal), node: route.server, confidence, write: Some(route) });
+    }
+    let overwritten =
+        |found: Overwrite<'c>, confidence| at(clues, Place::Overwritten(found), Some(found.write.by), confidence);
+    let shown = match &clues.trail {
+        Some(trail) => shared.dropped(clues, trail),
+        None => shared.interleaved(clues, 0, clues.wrong.decision()).filter(|_| anomaly.is_sum),
+    };
+    let stale = || {
+        let (read, write) = shared.stale_read(&clues.wrong)?;
+        Some(at(
+            clues,
+            Place::ReadTooEarly(read, write),
+            clues.wrong.server,
+            if anomaly.is_read { High } else { Medium },
+        ))
+    };
+    // Two writes interleaved at the time, but the value was not seen in them.
+    let suspected = || {
+        let since = clues.write.as_ref().map_or(clues.wrong.begin, |write| write.begin.min(clues.wrong.begin));
+        let found = shared.interleaved(clues, since, clues.wrong.decision())?;
+        Some(Ending { write: None, ..overwritten(found, Low) })
+    };
+    let ending = shown.map(|found| overwritten(found, High)).or_else(stale).or_else(suspected)?;
+    Some(Ending { write: ending.write.filter(|_| !anomaly.is_sum), ..ending })
+}
+
+/// The result has more than it may: a write twice, or one that failed.
+fn in_excess<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
+    let (execution, anomaly) = (clues.execution, &clues.anomaly);
+    let effective = || clues.repeatable.iter().filter(|write| !clues.has_failed(write));
+    let is_repeated = |write: &&Route| {
+        let attempts = write.attempts_at_work(execution);
+        let Some((last, earlier)) = attempts.split_last() else { return false };
+        // A repetition hides a later write only if it came after that.
+        let is_hiding =
+            |missed: &Route| !anomaly.is_transactional && clues.is_earlier(missed) && *last > missed.decision();
+        let is_late = clues.missed().is_none_or(is_hiding);
+        is_late && earlier.iter().any(|first| execution.events[*first].label == execution.events[*last].label)
+    };
+    let is_only = anomaly.missed.is_none() && anomaly.obstacle.is_none() && anomaly.halved.is_none();
+    let certain = effective().find(|write| Some(write.operation) == anomaly.doubled);
+    let only = || effective().rev().max_by_key(|write| write.deliveries.len()).filter(|_| is_only && !anomaly.is_sum);
+    let Some(write) = certain.or_else(|| effective().find(is_repeated)).or_else(only) else {
+        let write =
+            clues.repeatable.iter().find(|write| clues.has_failed(write)).filter(|_| anomaly.missed.is_none())?;
+        let place = if anomaly.is_transactional { Place::Torn } else { Place::Invented };
+        return Some(Ending { place, node: clues.wrong.server, confidence: Medium, write: Some(write.clone()) });
+    };
+    // The repetition is right if the node has lost its record of the first time.
+    let lost = |crash: &'c Disturbance| {
+        Some((crash, clues.sent_before_durable(crash).filter(|send| write.flow.contains(send))?))
+    };
+    let (place, node, confidence) = match clues.restarts(execution.time(write.begin)).find_map(lost) {
+        Some((crash, send)) if anomaly.is_transactional => {
+            (Place::Crash(crash, Some(send)), Some(crash.nodes[0]), Medium)
+        }
+        _ => {
+            let node = if anomaly.is_transactional { write.server } else { clues.wrong.server };
+            (Place::Repeated, node, if certain.is_some() && is_repeated(&write) { High } else { Medium })
+        }
+    };
+    Some(Ending { place, node, confidence, write: Some(write.clone()) })
+}
+
+/// The result lacks a value, or a part of a transaction.
+fn missing<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
+    if clues.wrong.witnesses.is_empty() {
+        return clues.anomaly.halved.map(|_| at(clues, Place::Torn, None, Low));
+    }
+    super::replicas::ending(clues)
+}

@@ -1,0 +1,259 @@
+//! Where the way of a value ended among servers that each keep a copy.
+
+use super::clues::Clues;
+use super::disturbances::Disturbance;
+use super::ending::{Ending, Place, at};
+use super::execution::{EventId, Party};
+use super::route::Route;
+use super::trail::Holding;
+use crate::outcome::Confidence::{self, High, Low, Medium};
+
+/// The way of a value that the wrong result lacks.
+struct Way<'c> {
+    clues: &'c Clues<'c>,
+    /// The operation that wrote or decided the value.
+    write: &'c Route,
+    /// The server that gave the wrong result.
+    answering: Party,
+}
+
+pub(super) fn ending<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
+    let (anomaly, answering) = (&clues.anomaly, clues.wrong.server?);
+    let is_about_a_value = anomaly.missed.or(anomaly.halved).is_some() || clues.is_rival();
+    let Some(write) = clues.write.as_ref().filter(|_| is_about_a_value) else { return without_value(clues, answering) };
+    let way = Way { clues, write, answering };
+    if let Some(crash) = way.before_the_disk().or_else(|| way.in_restart()) {
+        return Some(crash);
+    }
+    if anomaly.is_convergent || clues.are_servers_apart() {
+        return way.on_the_network();
+    }
+    if anomaly.is_transactional {
+        return Some(way.in_transaction());
+    }
+    way.at_acknowledgment().or_else(|| way.at_forgetful_witness()).or_else(|| way.at_answer())
+}
+
+/// No single write is missing.
+fn without_value<'c>(clues: &'c Clues<'c>, answering: Party) -> Option<Ending<'c>> {
+    let (anomaly, execution) = (&clues.anomaly, clues.execution);
+    let alone = |place, node, confidence| Some(Ending { place, node, confidence, write: None });
+    if anomaly.is_transactional {
+        return alone(Place::Torn, Some(answering).filter(|_| anomaly.is_incomplete), Low);
+    }
+    let is_alone = !execution.lanes[answering].iter().any(|event| execution.is_between_servers(*event));
+    if let Some(crash) = clues.restarts(i64::MIN).rfind(|crash| is_alone && crash.nodes[0] == answering) {
+        return alone(Place::Crash(crash, None), Some(answering), Medium);
+    }
+    // An addition can't be followed, but it can't be in a sum if no message led from it to there.
+    let routes = anomaly.others.iter().filter_map(|other| Route::of(clues.history, execution, *other, false));
+    let is_due = |route: &Route| anomaly.is_sum && clues.has_input(route) && clues.is_earlier(route);
+    if let Some(write) = routes.filter(is_due).find(|write| clues.is_cut_off(write)) {
+        return Some(Ending {
+            place: Place::Undelivered(None),
+            node: write.server,
+            confidence: Medium,
+            write: Some(write),
+        });
+    }
+    // The result is one that no write and no order of writes explains, so some server made it up.
+    let is_made_up = anomaly.is_examined && !anomaly.is_sum && clues.tracker.is_some();
+    alone(Place::Held, Some(answering).filter(|_| clues.wrong.is_local()), Low).filter(|_| is_made_up)
+}
+
+impl<'c> Way<'c> {
+    fn at(&self, place: Place<'c>, node: impl Into<Option<Party>>, confidence: Confidence) -> Ending<'c> {
+        at(self.clues, place, node.into(), confidence)
+    }
+
+    /// Whether a server had the value when the wrong result was decided; `None` if the records do not tell.
+    fn had(&self, node: Party) -> Option<bool> {
+        let (execution, until) = (self.clues.execution, self.clues.wrong.decision());
+        if Some(node) == self.write.server && self.write.decision() <= until && self.write.reply.is_some() {
+            return Some(true);
+        }
+        let trail = self.clues.trail.as_ref()?;
+        if trail.keepers(until).contains(&node) {
+            return Some(true);
+        }
+        let is_unclear = |receive: &EventId| *receive <= until && execution.events[*receive].node == node;
+        (trail.has_disks() || !trail.unclear.iter().any(is_unclear)).then_some(false)
+    }
+
+    /// The other servers that had the value, and took part in the wrong result.
+    fn keepers_asked(&self) -> Vec<Party> {
+        let (clues, Some(trail)) = (self.clues, &self.clues.trail) else { return Vec::new() };
+        let is_asked = |node: &Party| *node != self.answering && clues.wrong.witnesses.contains(node);
+        trail.keepers(clues.wrong.decision()).into_iter().filter(is_asked).collect()
+    }
+
+    /// The restarts of a server between the call of the write and the wrong result.
+    fn restarts(&self, node: Party) -> impl DoubleEndedIterator<Item = &'c Disturbance> + use<'c> {
+        let since = self.clues.execution.time(self.write.begin);
+        self.clues.restarts(since).filter(move |crash| crash.nodes[0] == node)
+    }
+
+    /// The last restart of a server that had the value before it, and showed no sign of it afterwards.
+    fn forgetting(&self, node: Party) -> Option<&'c Disturbance> {
+        let until = self.clues.wrong.decision();
+        let holdings = self.clues.trail.as_ref().map_or(&[][..], |trail| &trail.holdings[..]);
+        let last = holdings.iter().rfind(|of| of.node == node && of.got <= until).map(|of| of.got);
+        let since = last.or(self.write.reply.filter(|_| Some(node) == self.write.server))?;
+        self.restarts(node).rfind(|crash| since < crash.event)
+    }
+
+    /// A server spoke of the value, and crashed before that was on its disk.
+    fn before_the_disk(&self) -> Option<Ending<'c>> {
+        let (clues, execution) = (self.clues, self.clues.execution);
+        let is_gone = clues.anomaly.is_lasting != Some(false);
+        let spoke = |crash: &'c Disturbance| {
+            let send = clues.spoke_too_early(crash, self.write)?;
+            (is_gone || crash.nodes[0] == self.answering).then_some((crash, send))
+        };
+        let (crash, send) = clues.restarts(execution.time(self.write.begin)).find_map(spoke)?;
+        let is_of_value = |of: &Holding| of.node == crash.nodes[0] && of.persist.is_some() && of.durable.is_none();
+        let is_sure = is_gone && clues.trail.as_ref().is_some_and(|trail| trail.holdings.iter().any(is_of_value));
+        Some(self.at(Place::Crash(crash, Some(send)), crash.nodes[0], if is_sure { High } else { Medium }))
+    }
+
+    /// The server that answered alone, or the only one that had the value, has restarted since.
+    fn in_restart(&self) -> Option<Ending<'c>> {
+        let (clues, anomaly) = (self.clues, &self.clues.anomaly);
+        let has_disks = clues.trail.as_ref().is_none_or(|trail| trail.has_disks());
+        // A value on its disk is not forgotten if the server only has to catch up.
+        let is_lost = anomaly.is_lasting == Some(true) || !has_disks || anomaly.is_convergent || clues.servers() <= 1;
+        let own = self.forgetting(self.answering).filter(|_| is_lost && clues.wrong.is_local());
+        // If servers keep values only in memory, one that was still to be passed on is gone too.
+        let is_unsent = !has_disks && self.had(self.answering) == Some(false) && clues.shared.is_empty();
+        let sender = self.write.server.filter(|_| is_unsent).and_then(|node| self.forgetting(node));
+        let crash = own.or(sender)?;
+        Some(self.at(Place::Crash(crash, None), crash.nodes[0], Medium))
+    }
+
+    /// The server that answered never got the value, and those that should have told it had restarted. For two results that
+    /// contradict each other, one server that took part in both is enough.
+    fn at_forgetful_witness(&self) -> Option<Ending<'c>> {
+        let clues = self.clues;
+        let trail = clues.trail.as_ref().filter(|trail| trail.at(self.answering, clues.wrong.decision()).is_none())?;
+        let asked = self.keepers_asked();
+        let crashes: Vec<&'c Disturbance> = asked.iter().filter_map(|node| self.forgetting(*node)).collect();
+        let is_all = crashes.len() == asked.len() && clues.anomaly.is_lasting != Some(false);
+        let mut common = clues.wrong.witnesses.iter().filter(|node| trail.at(**node, EventId::MAX).is_some());
+        let since = clues.execution.time(self.write.begin.min(clues.wrong.begin));
+        let of_both = common.find_map(|node| clues.restarts(since).find(|crash| crash.nodes[0] == *node));
+        let crash = crashes.first().copied().filter(|_| is_all).or(of_both.filter(|_| clues.is_rival()))?;
+        Some(self.at(Place::Crash(crash, None), Some(crash.nodes[0]).filter(|_| crashes.len() <= 1), Low))
+    }
+
+    /// The servers may acknowledge at once, and must pass the value on.
+    fn on_the_network(&self) -> Option<Ending<'c>> {
+        let (clues, execution) = (self.clues, self.clues.execution);
+        let is_complete = clues.wrong.is_fully_recorded(execution);
+        let confidence = if is_complete { High } else { Medium };
+        let Some(had) = self.had(self.answering) else {
+            return clues.is_cut_off(self.write).then(|| self.at(Place::Undelivered(None), self.write.server, Medium));
+        };
+        // A server that asks others for their copies has the value if one of them does.
+        let asked = self.keepers_asked();
+        if had || !asked.is_empty() && clues.trail.as_ref().is_some_and(|trail| trail.has_disks()) {
+            return Some(self.at(Place::Held, Some(self.answering).filter(|_| asked.is_empty()), Medium));
+        }
+        let trail = clues.trail.as_ref()?;
+        if trail.at(self.answering, EventId::MAX).is_some() || !clues.shared.is_empty() && trail.source.is_some() {
+            return Some(self.at(Place::Behind, self.answering, Medium));
+        }
+        let to = |send: &&EventId| execution.events[**send].to;
+        let direct = trail.lost.iter().rfind(|send| to(send) == Some(self.answering));
+        let is_final = |send: &&EventId| to(send).is_some_and(|to| trail.at(to, EventId::MAX).is_none());
+        Some(match direct.or_else(|| trail.lost.iter().rfind(is_final)) {
+            // It was still being repeated.
+            Some(send) if *send > clues.wrong.decision() => self.at(Place::Behind, self.answering, Low),
+            Some(send) => self.at(Place::Undelivered(Some(*send)), execution.events[*send].node, confidence),
+            None if trail.holdings.len() == 1 => self.at(Place::Undelivered(None), self.write.server, confidence),
+            // Any of those that had it may have been the one to pass it on.
+            None => self.at(Place::Undelivered(None), None, Medium),
+        })
+    }
+
+    fn in_transaction(&self) -> Ending<'c> {
+        let (clues, write) = (self.clues, self.write);
+        if clues.anomaly.halved.is_some() {
+            // A participant had stored its part, and crashed while the outcome was on its way.
+            let keepers = clues.trail.iter().flat_map(|trail| &trail.holdings).filter(|of| of.persist.is_some());
+            let is_undecided =
+                |of: &Holding, crash: &Disturbance| of.got < crash.event && clues.is_fresh(write, crash.start);
+            let crash = keepers.filter_map(|of| self.restarts(of.node).rfind(|crash| is_undecided(of, crash))).next();
+            return match crash {
+                Some(crash) => self.at(Place::Crash(crash, None), crash.nodes[0], Low),
+                None => self.at(Place::Torn, write.server, Low),
+            };
+        }
+        let is_only_old =
+            clues.anomaly.obstacle.is_some() && clues.is_earlier(write) && clues.anomaly.shown_again.is_some();
+        match is_only_old {
+            // The client may have chosen the state that it read.
+            true if clues.wrong.is_local() => self.at(Place::Behind, None, Low),
+            true => self.at(Place::NotYetVisible, write.server, Low),
+            false => self.at(Place::Torn, write.server, Low),
+        }
+    }
+
+    /// The value became due before enough servers had it. That is no mistake if only the order of a session is promised.
+    fn at_acknowledgment(&self) -> Option<Ending<'c>> {
+        let (clues, write) = (self.clues, self.write);
+        let shown = clues.shown.as_ref().filter(|_| !clues.is_earlier(write));
+        let due = shown.unwrap_or(write);
+        if clues.anomaly.is_of_own_order || due.witnesses.is_empty() || !clues.shared.is_empty() {
+            return None;
+        }
+        let (confirmed, replicas) = (clues.confirmers(due).len(), clues.replicas());
+        if shown.is_some() {
+            let is_early = 2 * confirmed <= replicas || clues.trail.is_none() && clues.anomaly.is_lasting != Some(true);
+            return is_early.then(|| self.at(Place::ShownEarly, due.server, Medium));
+        }
+        if 2 * confirmed >= replicas.max(3) || replicas <= 1 {
+            return None;
+        }
+        let own = clues.trail.as_ref().zip(write.server).and_then(|(trail, node)| trail.at(node, write.decision()));
+        let is_unstored = own.is_some_and(|of| of.durable.is_none_or(|durable| durable > write.decision()));
+        let is_certain = is_unstored || write.server == Some(self.answering);
+        let confidence =
+            if is_certain && confirmed == 1 && write.is_fully_recorded(clues.execution) { High } else { Medium };
+        // Two servers that each act alone make the same mistake.
+        let node = write.server.filter(|_| is_certain || !clues.wrong.is_local() || clues.trail.is_none());
+        Some(self.at(Place::TooFew(confirmed, replicas), node, confidence))
+    }
+
+    /// Enough servers had the value, and the result lacks it.
+    fn at_answer(&self) -> Option<Ending<'c>> {
+        let (clues, anomaly, answering) = (self.clues, &self.clues.anomaly, self.answering);
+        let is_elsewhere = Some(answering) != self.write.server;
+        let is_fresh = clues.is_fresh(self.write, clues.execution.time(clues.wrong.decision()));
+        let is_old =
+            anomaly.is_read && anomaly.obstacle.is_some() && anomaly.is_lasting != Some(true) && clues.servers() > 1;
+        if is_old && (clues.wrong.is_local() || anomaly.is_of_own_order) {
+            let is_sure = is_elsewhere && clues.trail.is_some() && anomaly.shown_again.is_some();
+            let is_sure = is_sure && clues.wrong.is_local() && clues.wrong.is_fully_recorded(clues.execution);
+            return Some(self.at(Place::Behind, answering, if is_sure { High } else { Medium }));
+        }
+        let trail = clues.trail.as_ref()?;
+        let (had, is_kept) = (self.had(answering)?, anomaly.is_lasting == Some(false));
+        let has_caught_up = is_old && (is_kept || is_fresh) && clues.is_wrong_again() == Some(false);
+        if has_caught_up || !had && (is_old && is_kept || !clues.shared.is_empty()) {
+            return Some(self.at(Place::Behind, answering, Low));
+        }
+        // Where clients take their values to the servers themselves, nobody leads, and a client may be at fault.
+        let is_led = trail.source.is_some();
+        let has_moved = is_elsewhere && is_led && trail.source != Some(answering) && !is_fresh && !is_kept;
+        if had && !has_moved && !clues.is_rival() {
+            return Some(self.at(Place::Held, Some(answering).filter(|_| is_led || clues.wrong.is_local()), Low));
+        }
+        // If it was never told, those that had the value and let it go on are as suspect.
+        let was_told = trail.at(answering, clues.wrong.decision()).is_some();
+        Some(self.at(
+            Place::Superseded,
+            Some(answering).filter(|_| was_told || self.keepers_asked().is_empty()),
+            Medium,
+        ))
+    }
+}

@@ -1,0 +1,195 @@
+//! The reads and writes of the key-value services that Maelstrom's nodes build on.
+//!
+//! A service keeps its promise, however weak that is. So a mistake is always that of a node: it writes back what it read
+//! before another write, trusts a read that may be old, or ignores a refusal.
+
+use super::anomaly::OperationId;
+use super::clues::Clues;
+use super::execution::{Act, EventId, Execution, Party};
+use super::route::Route;
+use super::trail::Trail;
+use crate::formats::json_value;
+use causet_checkers::history::{Status, Value};
+use std::collections::BTreeMap;
+
+const SERVICES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
+/// How many of the last reads of a node can be behind its write, since it serves several clients at once.
+const MAX_CONCURRENT: usize = 16;
+
+pub(super) fn is_service(execution: &Execution<'_>, node: Party) -> bool {
+    SERVICES.contains(&execution.name(node))
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Kind {
+    Read,
+    Write,
+    /// A compare-and-set that succeeded.
+    Swap,
+    /// A write or a compare-and-set that failed.
+    Refused,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Access {
+    pub kind: Kind,
+    pub by: Party,
+    pub service: Party,
+    pub key: Value,
+    /// What was read or written; nil if the key was absent.
+    pub value: Value,
+    /// When the service received the request, and when it replied.
+    pub request: EventId,
+    pub reply: EventId,
+    /// The last write to the key before it.
+    previous: Option<usize>,
+}
+
+impl Access {
+    /// The event whose content has the value.
+    fn content(&self) -> EventId {
+        if self.kind == Kind::Read { self.reply } else { self.request }
+    }
+
+    fn is_change(&self) -> bool {
+        matches!(self.kind, Kind::Write | Kind::Swap)
+    }
+}
+
+/// A node read a key, and its write then replaced one that the read did not show.
+#[derive(Clone, Copy)]
+pub(super) struct Overwrite<'a> {
+    pub read: Option<&'a Access>,
+    pub lost: &'a Access,
+    pub write: &'a Access,
+}
+
+/// The accesses of a run, in the order of the services.
+pub(super) struct SharedState(Vec<Access>);
+
+fn field(execution: &Execution<'_>, event: EventId, name: &str) -> Option<Value> {
+    let Value::Map(fields) = json_value(execution.content(event))? else { return None };
+    fields.iter().find(|(known, _)| known.as_str() == Some(name)).map(|(_, value)| value.clone())
+}
+
+fn access(execution: &Execution<'_>, request: EventId) -> Option<Access> {
+    let event = &execution.events[request];
+    let reply = execution.within(event.activity).find(|id| execution.events[*id].act == Act::Send)?;
+    let (kind, value) = match (event.label, execution.events[reply].label) {
+        ("read", "read_ok") => (Kind::Read, field(execution, reply, "value")?),
+        ("read", _) => (Kind::Read, Value::Nil),
+        ("write", "write_ok") => (Kind::Write, field(execution, request, "value")?),
+        ("cas", "cas_ok") => (Kind::Swap, field(execution, request, "to")?),
+        ("write" | "cas", _) => (Kind::Refused, Value::Nil),
+        _ => return None,
+    };
+    let (by, key) = (execution.sender(request)?, field(execution, request, "key")?);
+    Some(Access { kind, by, service: event.node, key, value, request, reply, previous: None })
+}
+
+impl SharedState {
+    /// The accesses up to an event. They end at the first one that can't be read, since it may have changed any key.
+    pub(super) fn of(execution: &Execution<'_>, until: EventId) -> Self {
+        let is_request = |id: &EventId| {
+            let event = &execution.events[*id];
+            event.act == Act::Receive
+                && matches!(event.label, "read" | "write" | "cas")
+                && is_service(execution, event.node)
+        };
+        let mut accesses: Vec<Access> = (0..=until).filter(is_request).map_while(|id| access(execution, id)).collect();
+        let mut latest = BTreeMap::new();
+        for (at, access) in accesses.iter_mut().enumerate() {
+            let last = latest.entry((access.service, access.key.clone())).or_insert(None);
+            access.previous = *last;
+            *last = if access.is_change() { Some(at) } else { *last };
+        }
+        Self(accesses)
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// The last reads of a key by the node that wrote it, the latest first.
+    fn reads_before(&self, at: usize) -> impl Iterator<Item = &Access> {
+        let write = &self.0[at];
+        let is_own = move |read: &&Access| {
+            (read.kind, read.by, read.service, &read.key) == (Kind::Read, write.by, write.service, &write.key)
+        };
+        self.0[..at].iter().rev().take(100 * MAX_CONCURRENT).filter(is_own).take(MAX_CONCURRENT)
+    }
+
+    /// The last write that replaced a state with the value of a trail by one without it. Where values are meant to
+    /// replace each other, its node must also have read the key and not seen the value.
+    pub(super) fn dropped(&self, clues: &Clues<'_>, trail: &Trail) -> Option<Overwrite<'_>> {
+        let tracker = clues.tracker.as_ref()?;
+        let has_it = |access: &Access| {
+            // A compare-and-set also names the state that it replaces.
+            tracker.carries(trail, access.content()) && super::values::contains(&access.value, &trail.written.value)
+        };
+        let since = trail.holdings.first()?.got;
+        let changes = self.0.iter().enumerate().rev().filter(|(_, write)| write.is_change() && write.request > since);
+        let drops = changes.filter_map(|(at, write)| Some((at, write, &self.0[write.previous?])));
+        drops.filter(|(_, write, lost)| has_it(lost) && !has_it(write)).find_map(|(at, write, mut lost)| {
+            while let Some(earlier) = lost.previous.map(|at| &self.0[at]).filter(|earlier| has_it(earlier)) {
+                lost = earlier;
+            }
+            if trail.written.accumulates {
+                return Some(Overwrite { read: self.reads_before(at).find(|read| !has_it(read)), lost, write });
+            }
+            self.interleaving(clues, at)
+        })
+    }
+
+    /// The first plain write between two events whose node had last read something else than it replaces.
+    pub(super) fn interleaved(&self, clues: &Clues<'_>, from: EventId, until: EventId) -> Option<Overwrite<'_>> {
+        let within = (0..self.0.len()).filter(|at| (from..=until).contains(&self.0[*at].request));
+        within.into_iter().find_map(|at| self.interleaving(clues, at))
+    }
+
+    fn interleaving(&self, clues: &Clues<'_>, at: usize) -> Option<Overwrite<'_>> {
+        let write = Some(&self.0[at]).filter(|write| write.kind == Kind::Write)?;
+        let (lost, read) = (&self.0[write.previous?], self.reads_before(at).next()?);
+        // A node may know its own last write without a read. Then only the sums tell what it started from.
+        let is_sum_of = |start: &Value| {
+            let amount = write.value.as_int()?.checked_sub(start.as_int().unwrap_or(0))?;
+            Some(clues.is_in_progress(&Value::Int(amount), write.request))
+        };
+        let is_unseen = read.value != lost.value
+            && (lost.by != write.by || is_sum_of(&read.value) == Some(true) && is_sum_of(&lost.value) == Some(false));
+        // A read that was long before is that of another request.
+        let is_recent = clues.was_serving(write.by, read.request, write.request);
+        (is_unseen && is_recent).then_some(Overwrite { read: Some(read), lost, write })
+    }
+
+    /// What the server of an operation asked between its request and its reply.
+    fn during<'s>(&'s self, route: &Route) -> impl Iterator<Item = &'s Access> + use<'s> {
+        let (from, until, server) = (route.deliveries.first().copied(), route.decision(), route.server);
+        let start = from.map_or(self.0.len(), |from| self.0.partition_point(|access| access.request < from));
+        self.0[start..].iter().take_while(move |access| access.reply < until).filter(move |of| Some(of.by) == server)
+    }
+
+    /// A read for an operation that did not return the last write, and that write.
+    pub(super) fn stale_read(&self, route: &Route) -> Option<(&Access, &Access)> {
+        let reads = self.during(route).filter(|read| read.kind == Kind::Read);
+        let mut last_reads: BTreeMap<(Party, &Value), &Access> = BTreeMap::new();
+        last_reads.extend(reads.map(|read| ((read.service, &read.key), read)));
+        let with_write = last_reads.into_values().filter_map(|read| Some((read, &self.0[read.previous?])));
+        with_write.into_iter().find(|(read, write)| read.value != write.value)
+    }
+
+    /// The first of some writes that was acknowledged although the service refused all that its server wrote meanwhile.
+    pub(super) fn ignored_refusal(&self, clues: &Clues<'_>, writes: &[OperationId]) -> Option<(Route, &Access)> {
+        self.0.iter().find(|access| access.kind == Kind::Refused)?;
+        writes.iter().find_map(|id| {
+            let operation = clues.history.operation(*id as u32);
+            let is_change = operation.status == Status::Ok
+                && operation.output != Value::Bool(false)
+                && ![Value::Nil, Value::Int(0)].contains(&operation.input);
+            let route = Route::of(clues.history, clues.execution, *id, false).filter(|_| is_change)?;
+            let last = self.during(&route).filter(|access| access.kind == Kind::Refused).last()?;
+            let is_stored = self.during(&route).any(Access::is_change);
+            (!is_stored).then_some((route, last))
+        })
+    }
+}

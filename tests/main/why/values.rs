@@ -1,0 +1,260 @@
+//! The way of a value: through journals, through the spans of users, and through simulated runs.
+
+use super::claims::{attributes, node, span};
+use super::journals::Writer;
+use super::{folder, output, texts, violated};
+use causet::outcome::{Confidence, FullReport, Mechanism, Why};
+use serde_json::{Value, json};
+use std::fs;
+use std::path::PathBuf;
+
+const MILLISECOND: i64 = 1_000_000;
+
+/// A Maelstrom run, message by message. Client N has process N and talks to node N.
+#[derive(Default)]
+struct Run {
+    journal: Writer,
+    history: String,
+    /// The number of events, and the time in milliseconds.
+    events: i64,
+    time: i64,
+    last_id: i64,
+}
+
+impl Run {
+    fn post(&mut self, [from, to, kind]: [&str; 3], body: &[(&str, i64)], events: usize) {
+        let id = self.events;
+        for what in ["send", "recv"].into_iter().take(events) {
+            self.events += 1;
+            self.time += 1;
+            self.journal.event([self.events, self.time * MILLISECOND, id], [what, from, to, kind], body);
+        }
+    }
+
+    fn request(&mut self, ends: [&str; 3], body: &[(&str, i64)]) -> i64 {
+        self.last_id += 1;
+        self.post(ends, &[body, &[("msg_id", self.last_id)]].concat(), 2);
+        self.last_id
+    }
+
+    fn log(&mut self, kind: &str, process: u8, function: &str, value: &str) {
+        let time = self.time * MILLISECOND;
+        self.history +=
+            &format!("{{:time {time}, :type :{kind}, :process {process}, :f :{function}, :value {value}}}\n");
+    }
+
+    fn call(&mut self, process: u8, function: &str, body: &[(&str, i64)]) -> i64 {
+        self.time += 1;
+        self.log("invoke", process, function, &body.first().map_or("nil".to_owned(), |(_, value)| value.to_string()));
+        self.request([&format!("c{process}"), &format!("n{process}"), function], body)
+    }
+
+    fn answer(&mut self, process: u8, function: &str, request: i64, value: &str) {
+        self.post(
+            [&format!("n{process}"), &format!("c{process}"), &format!("{function}_ok")],
+            &[("in_reply_to", request)],
+            2,
+        );
+        self.log("ok", process, function, value);
+    }
+
+    /// A round trip to a service about key 0.
+    fn store(&mut self, node: &str, [asked, answered]: [&str; 2], question: &[(&str, i64)], answer: &[(&str, i64)]) {
+        let id = self.request([node, "seq-kv", asked], &[question, &[("key", 0)]].concat());
+        self.post(["seq-kv", node, answered], &[answer, &[("in_reply_to", id)]].concat(), 2);
+    }
+
+    fn load(&mut self, node: &str, value: i64) {
+        self.store(node, ["read", "read_ok"], &[], &[("value", value)]);
+    }
+
+    fn save(&mut self, node: &str, value: i64) {
+        self.store(node, ["write", "write_ok"], &[("value", value)], &[]);
+    }
+
+    fn why(mut self, name: &str, model: &str) -> Why {
+        self.time += 500;
+        self.post(["c9", "n0", "end"], &[], 2);
+        let folder = folder(name);
+        fs::create_dir(folder.join("net-journal")).unwrap();
+        fs::write(folder.join("history.edn"), self.history).unwrap();
+        fs::write(folder.join("net-journal/0.fressian"), self.journal.bytes).unwrap();
+        violated(&folder, &format!("why history.edn --model {model} --property durable")).why.remove(0)
+    }
+}
+
+fn verdict(why: &Why) -> (Mechanism, Option<&str>) {
+    (why.mechanism, why.node.as_deref())
+}
+
+/// n0 adds 3 and n1 adds 4 to a counter in a service, and then n0 reads the sum.
+fn counter(name: &str, work: fn(&mut Run), sum: i64) -> Why {
+    let mut run = Run::default();
+    let (first, second) = (run.call(0, "add", &[("delta", 3)]), run.call(1, "add", &[("delta", 4)]));
+    work(&mut run);
+    run.answer(0, "add", first, "3");
+    run.answer(1, "add", second, "4");
+    let read = run.call(0, "read", &[]);
+    run.load("n0", sum);
+    run.answer(0, "read", read, &sum.to_string());
+    run.why(name, "counter")
+}
+
+#[test]
+fn a_wrong_sum_is_the_mistake_of_a_node_and_never_of_the_service() {
+    let interleaved = |run: &mut Run| {
+        run.load("n0", 0);
+        run.load("n1", 0);
+        run.save("n0", 3);
+        run.save("n1", 4);
+    };
+    let why = counter("interleaved", interleaved, 4);
+    assert_eq!(verdict(&why), (Mechanism::LostUpdate, Some("n1")), "{}", texts(&why));
+    let steps = "n1 read 0 from 0 of seq-kv\nn0 wrote 3 to 0 of seq-kv\nn1 wrote 4 to 0 of seq-kv\n";
+    assert!(texts(&why).starts_with(steps), "{}", texts(&why));
+
+    let in_turn = |run: &mut Run| {
+        run.load("n0", 0);
+        run.save("n0", 3);
+        run.load("n1", 3);
+        run.save("n1", 7);
+    };
+    let why = counter("stale", in_turn, 3);
+    assert_eq!(verdict(&why), (Mechanism::UnconfirmedRead, Some("n0")), "{}", texts(&why));
+
+    let refused = |run: &mut Run| {
+        run.store("n0", ["cas", "cas_ok"], &[("from", 0), ("to", 3)], &[]);
+        run.store("n1", ["cas", "error"], &[("from", 0), ("to", 4)], &[("code", 22)]);
+    };
+    let why = counter("refused", refused, 3);
+    assert_eq!(verdict(&why), (Mechanism::EarlyAck, Some("n1")), "{}", texts(&why));
+}
+
+/// n0 takes the value 7, and the last read at n2 lacks it.
+fn broadcast(name: &str, work: fn(&mut Run)) -> Why {
+    let mut run = Run::default();
+    // The rounds are no values, since they are there before any client names them.
+    (5..7).for_each(|round| run.post(["n0", "n2", "beat"], &[("round", round)], 2));
+    let write = run.call(0, "broadcast", &[("message", 7)]);
+    run.answer(0, "broadcast", write, "7");
+    run.post(["n0", "n1", "spread"], &[("message", 7)], 2);
+    work(&mut run);
+    run.post(["n0", "n2", "beat"], &[("round", 7)], 2);
+    let read = run.call(2, "read", &[]);
+    run.answer(2, "read", read, "[]");
+    run.why(name, "broadcast")
+}
+
+#[test]
+fn only_a_message_that_carries_the_value_delivers_it() {
+    let why = broadcast("lost", |run| run.post(["n1", "n2", "spread"], &[("message", 7)], 1));
+    assert_eq!((verdict(&why), why.confidence), ((Mechanism::NeverDelivered, Some("n1")), Confidence::High));
+    let holders: Vec<&str> = why.holders.iter().map(|holder| &*holder.node).collect();
+    assert_eq!((why.value.as_deref(), holders), (Some("7"), vec!["n0", "n1"]));
+    let lost = why.excerpt.messages.iter().find(|message| message.to.is_none()).unwrap();
+    assert_eq!(why.excerpt.events[lost.from as usize].label, "send spread with 7");
+
+    assert_eq!(verdict(&broadcast("unsent", |_| {})), (Mechanism::NeverDelivered, None));
+    let why = broadcast("ignored", |run| run.post(["n1", "n2", "spread"], &[("message", 7)], 2));
+    assert_eq!(verdict(&why), (Mechanism::WrongLocalState, Some("n2")));
+}
+
+/// Ordinary spans: n1 takes `add 7` and passes a message on to n2, whose read lacks the value.
+fn with_attribute(name: &str, carried: Option<Value>) -> Why {
+    let mut spans = vec![
+        span(&node("c"), [1, 1, 0], 3, [10, 20], &[]),
+        span(&node("n1"), [1, 11, 1], 2, [11, 19], &[]),
+        span(&node("n2"), [1, 12, 11], 5, [25, 26], &[]),
+        span(&node("c"), [2, 2, 0], 3, [100, 110], &[]),
+        span(&node("n2"), [2, 21, 2], 2, [101, 109], &[]),
+    ];
+    if let Some(value) = carried {
+        let [first, second] = [1, 2].map(|at| format!("/{at}/resourceSpans/0/scopeSpans/0/spans/0"));
+        let mut all = Value::from(spans);
+        all.pointer_mut(&first).unwrap()["attributes"] = attributes(&json!({"causet.values": 7})).into();
+        all.pointer_mut(&second).unwrap()["attributes"] = json!([{"key": "causet.values", "value": value}]);
+        spans = all.as_array().unwrap().clone();
+    }
+    let line = |id: i64, function: &str, value: Value, call: i64| {
+        let (call, ret, span) = (call * MILLISECOND, (call + 10) * MILLISECOND, format!("{id:016x}"));
+        json!({"process": id, "f": function, "value": value, "call": call, "return": ret, "span_id": span})
+    };
+    let folder = folder(name);
+    let lines = |lines: &[Value]| lines.iter().map(|line| format!("{line}\n")).collect::<String>();
+    fs::write(folder.join("history.jsonl"), lines(&[line(1, "add", json!(7), 10), line(2, "read", json!([]), 100)]))
+        .unwrap();
+    fs::write(folder.join("traces.otlp.jsonl"), lines(&spans)).unwrap();
+    violated(&folder, "why history.jsonl --model g-set --property durable").why.remove(0)
+}
+
+#[test]
+fn spans_say_what_they_carry_in_any_form() {
+    let texts = ["7", "k 3..9", r#"{"elements": [2, 7]}"#].map(|text| json!({"stringValue": text}));
+    let others = [json!({"intValue": 7}), json!({"arrayValue": {"values": [{"intValue": 2}, {"intValue": 7}]}})];
+    for value in texts.into_iter().chain(others) {
+        let why = with_attribute("carried", Some(value.clone()));
+        assert_eq!(verdict(&why), (Mechanism::WrongLocalState, Some("n2")), "{value}");
+    }
+    let why = with_attribute("other", Some(json!({"stringValue": "17 8..9"})));
+    assert_eq!((verdict(&why), why.confidence), ((Mechanism::NeverDelivered, Some("n1")), Confidence::Medium));
+    assert_eq!(with_attribute("opaque", Some(json!({"stringValue": "*"}))).mechanism, Mechanism::Unknown);
+    let why = with_attribute("bare", None);
+    assert!(why.mechanism == Mechanism::Unknown && why.summary.ends_with("record `causet.values`"), "{why:?}");
+}
+
+fn simulated(name: &str, options: &str) -> (PathBuf, FullReport) {
+    let folder = folder(name);
+    let report = violated(&folder, &format!("simulate {options} --out run"));
+    (folder, report)
+}
+
+/// Against the history: the value is one of the counterexample, and it is lost only if no later result has it.
+#[test]
+fn an_explanation_is_about_its_counterexample_and_agrees_with_the_history() {
+    let (folder, report) = simulated(
+        "keys",
+        "raft --mutant follower-read --faults none --ops 200 --keys 3 --duration 1s --workload append",
+    );
+    let history = fs::read_to_string(folder.join("run/history.jsonl")).unwrap();
+    let operations: Vec<Value> = history.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let examples: Vec<_> = report.results.iter().flat_map(|result| &result.counterexamples).collect();
+    for why in &report.why {
+        let value = why.value.as_ref().unwrap().trim_matches('"');
+        let has = |text: &str| text.split(|letter: char| !letter.is_alphanumeric()).any(|word| word == value);
+        let example = examples.iter().find(|example| example.fingerprint == why.fingerprint).unwrap();
+        let mut named = example.operations.iter().map(|of| serde_json::to_value(of).unwrap());
+        assert!(named.any(|of| has(&format!("{} {}", of["input"], of["output"]))), "{why:?}");
+        let is_later = |of: &&Value| of["call"].as_i64() > why.steps.last().unwrap().time_ns;
+        let is_shown = operations.iter().filter(is_later).any(|of| has(&of["output"].to_string()));
+        assert!(is_shown && why.summary.ends_with("; a later result has it"), "{}", why.summary);
+    }
+    let keys: usize = report.why.iter().map(|why| why.keys.len()).sum();
+    assert!(keys == examples.len() && report.why.len() < keys, "{:?}", report.why);
+}
+
+#[test]
+fn replays_find_the_faults_that_a_simulated_violation_needs() {
+    let options =
+        "raft --mutant local-read --faults partition --nodes 3 --clients 3 --ops 40 --keys 1 --duration 2s --seed 13";
+    let (folder, report) = simulated("replayed", options);
+    assert_eq!(report.why[0].needed_faults, None);
+    let needed = violated(&folder, "why run").why.remove(0).needed_faults.unwrap();
+    let needed: Vec<_> = needed.iter().map(|fault| (&*fault.kind, fault.start_ns / MILLISECOND)).collect();
+    assert!(matches!(needed[..], [("partition", 595..=596)]), "{needed:?}");
+
+    let path = folder.join("run/run.toml");
+    fs::write(&path, fs::read_to_string(&path).unwrap().replace("local-read", "no-dedup")).unwrap();
+    let report = violated(&folder, "why run");
+    assert_eq!(report.why[0].needed_faults, None);
+    assert!(report.remarks.iter().any(|remark| remark.text.ends_with("its replay does not have this violation")));
+}
+
+#[test]
+fn an_element_that_nobody_added_is_named() {
+    let folder = folder("element");
+    let write = r#"{"process":0,"f":"broadcast","input":0,"call":0,"return":1,"status":"ok"}"#;
+    let read = r#"{"process":0,"f":"read","output":["0"],"call":2,"return":3,"status":"ok"}"#;
+    fs::write(folder.join("h.jsonl"), format!("{write}\n{read}\n")).unwrap();
+    let text = output(&folder, "check h.jsonl --model broadcast --property eventual").1;
+    assert!(text.contains(r#"returned the element "0", which was never written"#), "{text}");
+}
