@@ -57,10 +57,14 @@ pub(super) struct Anomaly {
     pub others: Vec<OperationId>,
     /// The value to follow: that of the missed or halved write, or the one that the rival returned.
     pub value: Option<Written>,
-    /// The first result after the wrong one that has this value.
+    /// A result after the wrong one that has this value.
     pub shown_again: Option<OperationId>,
-    /// An operation that was given the same as the wrong one, although that must be unique; and what it is.
-    pub twin: Option<(OperationId, Value)>,
+    /// An operation that was given the same as the wrong one, although that must be unique; its object, and what it is.
+    pub twin: Option<(OperationId, Value, Value)>,
+    /// Another result, and the values that the wrong one and it have in the same place of a list.
+    pub clash: Option<(OperationId, [Written; 2])>,
+    /// Whether a list of steps is wrong whatever the other operations did.
+    pub is_wrong_alone: bool,
     /// Whether the property lets replicas lag.
     pub is_convergent: bool,
     /// Whether writes add up.
@@ -71,8 +75,9 @@ impl Anomaly {
     pub(super) fn of(history: &History, violation: &Violation, how: &CheckedAs<'_>) -> Option<Self> {
         let mut probe = Probe::new(history, violation, how);
         let (wrong, cut) = probe.wrong_of_example(violation)?;
-        let mut others: Vec<OperationId> = of_example(violation).filter(|other| *other != wrong).collect();
-        others.retain(|other| probe.operation(*other).call <= probe.operation(wrong).ret);
+        let (mut others, later): (Vec<OperationId>, Vec<OperationId>) = of_example(violation)
+            .filter(|other| *other != wrong)
+            .partition(|other| probe.operation(*other).call <= probe.operation(wrong).ret);
         others.order_by_number(|other| std::cmp::Reverse(probe.operation(*other).call));
         let is_read = probe.only_reads(wrong);
         let is_transactional = probe.scope.iter().any(|id| touches_several(probe.operation(*id)));
@@ -92,12 +97,42 @@ impl Anomaly {
             anomaly.examine(&probe, &writers, cut);
         }
         anomaly.choose_value(&probe, &writers);
+        if steps(probe.operation(wrong)) > 0 {
+            // Of two results that contradict each other, it may be the later one that lacks a value.
+            if anomaly.missed.or(anomaly.doubled).is_none() && anomaly.repeatable.is_empty() {
+                anomaly.others.extend(later);
+                anomaly.choose_value(&probe, &writers);
+            }
+            let with = |other: &OperationId| Some((*other, writers.clash([anomaly.wrong, *other])?));
+            anomaly.clash = anomaly.others.iter().take(MAX_CANDIDATES).find_map(with);
+            anomaly.is_wrong_alone = violation.operations.len() == 1;
+        }
         probe.unmute_after(probe.operation(anomaly.wrong).ret);
-        anomaly.is_lasting = match anomaly.shown_again {
-            Some(_) => Some(false),
-            None => anomaly.missed.and_then(|missed| probe.is_lasting(missed, anomaly.wrong)),
-        };
+        anomaly.find_fate(&probe);
         Some(anomaly)
+    }
+
+    /// What the later results say about the missed write. The whole history counts, also where the probes see only a part.
+    fn find_fate(&mut self, probe: &Probe<'_>) {
+        let wrong = probe.operation(self.wrong);
+        let has_it = |id: &OperationId| {
+            let later = probe.operation(*id);
+            later.ret > wrong.ret
+                && later.key == wrong.key
+                && self.value.as_ref().is_some_and(|value| shows(probe.history, *id, value))
+        };
+        let mut showing = (0..probe.history.len()).filter(has_it).peekable();
+        let is_shown = showing.peek().is_some();
+        self.shown_again = showing.find(|id| probe.operation(*id).call > wrong.ret);
+        // While the system takes no writes, as during an election, the reads after an old result may be just as old.
+        let earlier = probe.scope.iter().rev().map(|id| probe.operation(*id).call).filter(|call| *call <= wrong.call);
+        let recently = earlier.take(MAX_CANDIDATES / 2).last().unwrap_or(wrong.call);
+        let since = match self.obstacle.filter(|_| self.is_read) {
+            Some(obstacle) => probe.next_write(recently.max(probe.operation(obstacle).ret)).map(|at| at.max(wrong.ret)),
+            None => Some(wrong.ret),
+        };
+        let by_probes = || probe.is_lasting(self.missed?, self.wrong, since?).filter(|is_gone| !is_gone || !is_shown);
+        self.is_lasting = self.shown_again.map(|_| false).or_else(by_probes);
     }
 
     /// All operations that it names.
@@ -132,11 +167,16 @@ impl Anomaly {
         };
         let is_due =
             |write: &OperationId| probe.operation(*write).status == Status::Ok && probe.operation(*write).ret < called;
+        let alone = Change { only_read: Some(wrong), ..base.clone() };
         self.missed = match self.obstacle {
             Some(obstacle) => probe.write_behind(obstacle, wrong, cut),
-            None => writes.iter().copied().filter(is_due).find(|write| {
-                probe.is_valid(&Change { unanswered: Some(*write), only_read: Some(wrong), ..base.clone() })
-            }),
+            // If only other reads contradict it, any write would pass for the missed one.
+            None if probe.is_valid(&alone) => None,
+            None => writes
+                .iter()
+                .copied()
+                .filter(is_due)
+                .find(|write| probe.is_valid(&Change { unanswered: Some(*write), ..alone.clone() })),
         };
         self.keep_to_example(probe, cut);
         let skipped = writers.skipped(wrong);
@@ -194,7 +234,8 @@ impl Anomaly {
     fn choose_value(&mut self, probe: &Probe<'_>, writers: &Writers<'_>) {
         let mut lacked = self.lacked(probe, writers, self.wrong);
         // In a cycle, the result that lacks a value need not be the last one.
-        let is_open = lacked.is_empty() && self.is_transactional && self.missed.is_none() && self.doubled.is_none();
+        let has_steps = self.is_transactional || steps(probe.operation(self.wrong)) > 0;
+        let is_open = lacked.is_empty() && has_steps && self.missed.is_none() && self.doubled.is_none();
         let with_lacked = |other: &OperationId| Some((*other, self.lacked(probe, writers, *other)));
         let other = self
             .others
@@ -215,6 +256,11 @@ impl Anomaly {
             self.obstacle = self.obstacle.filter(|_| self.missed == Some(first.operation));
             self.missed = Some(first.operation);
         }
+        // A report names the earliest of the values that a last read lacks.
+        let earliest = lacked.iter().map(|written| written.operation).filter(|write| self.others.contains(write));
+        if let Some(write) = earliest.min_by_key(|write| probe.operation(*write).call).filter(|_| self.is_convergent) {
+            (self.obstacle, self.missed) = (None, Some(write));
+        }
         let of_missed = lacked.into_iter().find(|written| Some(written.operation) == self.missed);
         self.is_skipped = of_missed.as_ref().is_some_and(|written| written.accumulates || self.obstacle.is_none());
         // Where operations return the value that was agreed on, that counts, and not the one that they proposed.
@@ -225,9 +271,6 @@ impl Anomaly {
         });
         let made = || writers.made_by(self.halved.or(self.missed)?).into_iter().next();
         self.value = agreed.or(of_missed).or_else(made).filter(|_| !self.is_sum);
-        let returned = probe.operation(self.wrong).ret;
-        let mut later = probe.scope.iter().copied().filter(|id| probe.operation(*id).call > returned);
-        self.shown_again = self.value.as_ref().and_then(|value| later.find(|id| shows(probe.history, *id, value)));
     }
 
     /// Finds two operations that were given the same, one of which the counterexample has or returns.
@@ -243,7 +286,12 @@ impl Anomaly {
             for (object, grant) in granted(probe.operation(id)) {
                 let twin = *first.entry((object, grant.clone())).or_insert(id);
                 if twin != id && is_named(twin, &writers) && is_named(id, &writers) {
-                    *self = Self { wrong: id, others: vec![twin], twin: Some((twin, grant)), ..Self::default() };
+                    *self = Self {
+                        wrong: id,
+                        others: vec![twin],
+                        twin: Some((twin, object.clone(), grant)),
+                        ..Self::default()
+                    };
                     return;
                 }
             }
@@ -260,12 +308,13 @@ pub(super) fn of_example(violation: &Violation) -> impl Iterator<Item = Operatio
     violation.operations.iter().map(|operation| operation.index as usize)
 }
 
+/// The number of steps in the input of a transaction; 0 for other operations.
+fn steps(operation: &Operation) -> usize {
+    let steps = operation.input.as_list().filter(|steps| steps.iter().all(|step| step.as_list().is_some()));
+    steps.filter(|_| operation.key.is_nil()).map_or(0, <[Value]>::len)
+}
+
 /// Whether an operation has no key of its own, and names several in its input.
 fn touches_several(operation: &Operation) -> bool {
-    operation.key.is_nil()
-        && match &operation.input {
-            Value::Map(fields) => fields.len() > 1,
-            Value::List(steps) => steps.len() > 1 && steps.iter().all(|step| step.as_list().is_some()),
-            _ => false,
-        }
+    steps(operation) > 1 || operation.key.is_nil() && matches!(&operation.input, Value::Map(fields) if fields.len() > 1)
 }

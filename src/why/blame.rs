@@ -45,8 +45,10 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
     let near = clues.disturbances.iter().filter(is_near);
     let is_quiet = near.clone().next().is_none();
     let disturbance = match ending.place {
-        Place::Crash(crash, _) => Some(crash),
-        Place::Undelivered(Some(send)) => clues.disturbances.iter().find(|found| found.messages.contains(&send)),
+        Place::Crash(crash, _) | Place::Unsynced(crash, _) => Some(crash),
+        Place::Undelivered(Some(send)) | Place::Shortfall(send, _) => {
+            clues.disturbances.iter().find(|found| found.messages.contains(&send))
+        }
         // These happen whatever the network does.
         Place::Overwritten(_) | Place::Refused(_) | Place::ReadTooEarly(..) => None,
         Place::HandedOutTwice if clues.are_servers_apart() => None,

@@ -13,8 +13,8 @@ use super::trail::Trail;
 use crate::outcome::{Confidence, Mechanism, WhyBasis};
 use Confidence::{High, Low, Medium};
 
-/// The maximum number of additions that are searched for one that was refused.
-const MAX_ADDITIONS: usize = 5_000;
+/// The maximum number of additions to a counter that are looked at.
+pub(super) const MAX_ADDITIONS: usize = 5_000;
 
 #[derive(Clone, Copy, Default)]
 pub(super) enum Place<'c> {
@@ -24,6 +24,8 @@ pub(super) enum Place<'c> {
     Invented,
     /// Two servers handed out the same.
     HandedOutTwice,
+    /// The copies of two servers have the same values in different orders.
+    OrderedApart,
     /// A node wrote back a state without it.
     Overwritten(Overwrite<'c>),
     /// A service refused it, and the node acknowledged it.
@@ -32,6 +34,12 @@ pub(super) enum Place<'c> {
     ReadTooEarly(&'c Access, &'c Access),
     /// A node restarted. Before that, it had sent this message without waiting for its disk.
     Crash(&'c Disturbance, Option<EventId>),
+    /// The same with a message that was not about the value, such as a vote.
+    Unsynced(&'c Disturbance, EventId),
+    /// The server adds up messages like this lost one, of which so many were lost.
+    Shortfall(EventId, usize),
+    /// The server adds up messages like this received one, and got so many for so many additions at other servers.
+    Surplus(EventId, usize, usize),
     /// It did not reach the node that answered; this was the last attempt.
     Undelivered(Option<EventId>),
     /// It was acknowledged when at most so many of so many servers had it.
@@ -56,14 +64,14 @@ pub(super) enum Place<'c> {
 impl Place<'_> {
     pub(super) fn mechanism(&self) -> Mechanism {
         match self {
-            Self::Repeated => Mechanism::AppliedTwice,
+            Self::Repeated | Self::Surplus(..) => Mechanism::AppliedTwice,
             Self::Invented | Self::ShownEarly => Mechanism::UncommittedRead,
-            Self::HandedOutTwice => Mechanism::Uncoordinated,
+            Self::HandedOutTwice | Self::OrderedApart => Mechanism::Uncoordinated,
             Self::Overwritten(_) => Mechanism::LostUpdate,
             Self::Refused(_) | Self::TooFew(..) | Self::NotYetVisible => Mechanism::EarlyAck,
             Self::ReadTooEarly(..) | Self::Behind => Mechanism::UnconfirmedRead,
-            Self::Crash(..) => Mechanism::LostInRestart,
-            Self::Undelivered(_) => Mechanism::NeverDelivered,
+            Self::Crash(..) | Self::Unsynced(..) => Mechanism::LostInRestart,
+            Self::Undelivered(_) | Self::Shortfall(..) => Mechanism::NeverDelivered,
             Self::Superseded => Mechanism::LostInHandover,
             Self::Held => Mechanism::WrongLocalState,
             Self::Torn => Mechanism::BrokenTransaction,
@@ -92,8 +100,13 @@ impl<'c> Ending<'c> {
         // Ordinary spans may be sampled, and a value that is written twice may be that of the other write.
         let is_doubtful = execution.basis == WhyBasis::Spans && !matches!(ending.place, Place::Repeated)
             || clues.trail.as_ref().is_some_and(|trail| !trail.written.is_unique);
+        // A client that has a part in the protocol is as suspect as the server that did what it asked.
+        let is_shared = !anomaly.is_transactional
+            && ending.place.mechanism() != Mechanism::LostInRestart
+            && ending.routes(clues).any(|route| route.is_led_by_client(execution));
         let node = ending.node.filter(|node| !is_service(execution, *node) && !clues.wrong.witnesses.is_empty());
-        let confidence = if is_doubtful { ending.confidence.min(Medium) } else { ending.confidence };
+        let node = node.filter(|_| !is_shared);
+        let confidence = if is_doubtful || is_shared { ending.confidence.min(Medium) } else { ending.confidence };
         Self { node, confidence, ..ending }
     }
 
@@ -104,10 +117,15 @@ impl<'c> Ending<'c> {
         [Some(&clues.wrong), write, shown].into_iter().flatten()
     }
 
+    pub(super) fn is_about(&self, route: &Route) -> bool {
+        self.write.as_ref().is_some_and(|write| write.operation == route.operation)
+    }
+
     /// The trail, if it is that of the write.
     pub(super) fn trail<'r>(&self, clues: &'r Clues<'r>) -> Option<&'r Trail> {
         let operation = |route: &Option<Route>| route.as_ref().map(|route| route.operation);
-        clues.trail.as_ref().filter(|_| operation(&self.write) == operation(&clues.write))
+        let is_of_write = operation(&self.write) == operation(&clues.write);
+        clues.trail.as_ref().filter(|_| is_of_write && !matches!(self.place, Place::OrderedApart))
     }
 }
 
@@ -173,7 +191,8 @@ fn in_shared_state<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
         let found = shared.interleaved(clues, since, clues.wrong.decision())?;
         Some(Ending { write: None, ..overwritten(found, Low) })
     };
-    let ending = shown.map(|found| overwritten(found, High)).or_else(stale).or_else(suspected)?;
+    let replaced = || Some(overwritten(shared.replaced(clues, clues.missed()?)?, Medium));
+    let ending = shown.map(|found| overwritten(found, High)).or_else(stale).or_else(replaced).or_else(suspected)?;
     Some(Ending { write: ending.write.filter(|_| !anomaly.is_sum), ..ending })
 }
 
@@ -220,5 +239,13 @@ fn missing<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
     if clues.wrong.witnesses.is_empty() {
         return clues.anomaly.halved.map(|_| at(clues, Place::Torn, None, Low));
     }
-    super::replicas::ending(clues)
+    ordered_apart(clues).or_else(|| super::replicas::ending(clues))
+}
+
+/// Two servers each answered alone, and have a list in different orders.
+fn ordered_apart<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
+    let (other, _) = clues.anomaly.clash.as_ref().filter(|_| clues.wrong.is_local())?;
+    let other = Route::of(clues.history, clues.execution, *other, false)?;
+    let is_apart = other.is_local() && other.server != clues.wrong.server;
+    is_apart.then(|| Ending { write: Some(other), ..at(clues, Place::OrderedApart, clues.wrong.server, Medium) })
 }

@@ -7,8 +7,8 @@
 //! 2. `execution` is the run as events and messages on one clock, from spans, from a journal or from the history alone.
 //! 3. `route` finds who answered an operation, `trail` which servers had the value, and `shared_state` what they stored in
 //!    a service. `disturbances` finds crashes, pauses, and lost, late and duplicated messages.
-//! 4. `ending` and `replicas` find where the way of the value ended, which gives the mechanism and the node; `blame` chooses
-//!    the fault. These are judgments, with a confidence.
+//! 4. `ending`, `replicas` and `sums` find where the way of the value ended, which gives the mechanism and the node; `blame`
+//!    chooses the fault. These are judgments, with a confidence.
 //! 5. `story` and `wording` tell what the records show, and `excerpt` cuts it out for a diagram. These are observations.
 
 mod anomaly;
@@ -31,6 +31,7 @@ mod route;
 mod shared_state;
 mod silence;
 mod story;
+mod sums;
 mod trail;
 mod values;
 mod wording;

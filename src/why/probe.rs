@@ -229,16 +229,23 @@ impl<'a> Probe<'a> {
         self.muted.retain(|id| history.operation(*id as u32).call <= position);
     }
 
-    /// Whether the results that follow the wrong one need the missed write to be gone, or to be there.
-    pub(super) fn is_lasting(&self, missed: OperationId, wrong: OperationId) -> Option<bool> {
+    /// The first return of a write, to any object, that was called after a position.
+    pub(super) fn next_write(&self, position: i64) -> Option<i64> {
+        let is_write = |id: &OperationId| {
+            let Operation { call, status, output, .. } = self.operation(*id);
+            *call > position && *status == Status::Ok && *output != Value::Bool(false) && !self.only_reads(*id)
+        };
+        (0..self.history.len()).filter(is_write).map(|id| self.operation(id).ret).min()
+    }
+
+    /// Whether the results after a position need the write that the wrong one missed to be gone, or to be there.
+    pub(super) fn is_lasting(&self, missed: OperationId, wrong: OperationId, since: i64) -> Option<bool> {
         let later = self.scope.iter().map(|id| self.operation(*id));
-        let later = later.filter(|later| later.call > self.operation(wrong).ret && later.ret != OPEN);
+        let later = later.filter(|later| later.call > since && later.ret != OPEN);
         let cut = later.take(MAX_CANDIDATES).map(|later| later.ret).max()?;
         let between = |id: &OperationId| {
             let call = self.operation(*id).call;
-            self.only_reads(*id)
-                && call <= self.operation(wrong).ret
-                && self.operation(*id).ret >= self.operation(missed).call
+            self.only_reads(*id) && call <= since && self.operation(*id).ret >= self.operation(missed).call
         };
         let removed: Vec<OperationId> = self.scope.iter().copied().filter(between).chain([wrong]).collect();
         let with = self.verdict(&Change { cut, removed: removed.clone(), ..Change::default() })?;

@@ -3,10 +3,14 @@
 use super::clues::Clues;
 use super::disturbances::Disturbance;
 use super::ending::{Ending, Place, at};
-use super::execution::{EventId, Party};
+use super::execution::{EventId, MILLISECOND, Party};
 use super::route::Route;
 use super::trail::Holding;
+use super::values::shows;
 use crate::outcome::Confidence::{self, High, Low, Medium};
+
+/// How long before a write a forgotten vote or promise can still decide its fate.
+const BALLOT: i64 = 1000 * MILLISECOND;
 
 /// The way of a value that the wrong result lacks.
 struct Way<'c> {
@@ -22,6 +26,11 @@ pub(super) fn ending<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
     let is_about_a_value = anomaly.missed.or(anomaly.halved).is_some() || clues.is_rival();
     let Some(write) = clues.write.as_ref().filter(|_| is_about_a_value) else { return without_value(clues, answering) };
     let way = Way { clues, write, answering };
+    // The write is in the way of a result that has its value, so that value has not gone astray.
+    let is_shown = anomaly.value.as_ref().is_some_and(|value| shows(clues.history, anomaly.wrong, value));
+    if is_shown && !anomaly.is_skipped && !anomaly.is_transactional {
+        return way.at_acknowledgment().or_else(|| without_value(clues, answering));
+    }
     if let Some(crash) = way.before_the_disk().or_else(|| way.in_restart()) {
         return Some(crash);
     }
@@ -31,19 +40,29 @@ pub(super) fn ending<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
     if anomaly.is_transactional {
         return Some(way.in_transaction());
     }
-    way.at_acknowledgment().or_else(|| way.at_forgetful_witness()).or_else(|| way.at_answer())
+    way.at_acknowledgment().or_else(|| {
+        let ending = way.at_forgetful_witness().or_else(|| way.at_answer());
+        let is_open = ending.as_ref().is_none_or(|ending| !matches!(ending.place, Place::Behind));
+        way.after_unsynced_word().filter(|_| is_open).or(ending)
+    })
 }
 
 /// No single write is missing.
 fn without_value<'c>(clues: &'c Clues<'c>, answering: Party) -> Option<Ending<'c>> {
     let (anomaly, execution) = (&clues.anomaly, clues.execution);
     let alone = |place, node, confidence| Some(Ending { place, node, confidence, write: None });
+    if anomaly.is_wrong_alone {
+        return alone(Place::Held, Some(answering).filter(|_| clues.wrong.is_local()), Medium);
+    }
     if anomaly.is_transactional {
         return alone(Place::Torn, Some(answering).filter(|_| anomaly.is_incomplete), Low);
     }
     let is_alone = !execution.lanes[answering].iter().any(|event| execution.is_between_servers(*event));
     if let Some(crash) = clues.restarts(i64::MIN).rfind(|crash| is_alone && crash.nodes[0] == answering) {
         return alone(Place::Crash(crash, None), Some(answering), Medium);
+    }
+    if let Some(ending) = super::sums::ending(clues, answering) {
+        return Some(ending);
     }
     // An addition can't be followed, but it can't be in a sum if no message led from it to there.
     let routes = anomaly.others.iter().filter_map(|other| Route::of(clues.history, execution, *other, false));
@@ -114,6 +133,19 @@ impl<'c> Way<'c> {
         let is_of_value = |of: &Holding| of.node == crash.nodes[0] && of.persist.is_some() && of.durable.is_none();
         let is_sure = is_gone && clues.trail.as_ref().is_some_and(|trail| trail.holdings.iter().any(is_of_value));
         Some(self.at(Place::Crash(crash, Some(send)), crash.nodes[0], if is_sure { High } else { Medium }))
+    }
+
+    /// The value is gone although enough servers had it, and a server has forgotten something that it had told another one.
+    fn after_unsynced_word(&self) -> Option<Ending<'c>> {
+        let clues = self.clues;
+        let since = clues.execution.time(self.write.begin.min(clues.wrong.begin)) - BALLOT;
+        // Values of clients may be passed on while they are written.
+        let is_value = |word: &str| word.starts_with(|letter: char| letter.is_ascii_digit());
+        let is_bare = |send: &EventId| !clues.execution.content(*send).split_whitespace().any(is_value);
+        let with_word = |crash: &'c Disturbance| Some((crash, clues.sent_before_durable(crash).filter(is_bare)?));
+        let (crash, send) = clues.restarts(since).rev().find_map(with_word)?;
+        let is_gone = clues.anomaly.is_lasting != Some(false) || clues.is_rival();
+        is_gone.then(|| self.at(Place::Unsynced(crash, send), crash.nodes[0], Medium))
     }
 
     /// The server that answered alone, or the only one that had the value, has restarted since.
@@ -217,8 +249,11 @@ impl<'c> Way<'c> {
         let own = clues.trail.as_ref().zip(write.server).and_then(|(trail, node)| trail.at(node, write.decision()));
         let is_unstored = own.is_some_and(|of| of.durable.is_none_or(|durable| durable > write.decision()));
         let is_certain = is_unstored || write.server == Some(self.answering);
-        let confidence =
-            if is_certain && confirmed == 1 && write.is_fully_recorded(clues.execution) { High } else { Medium };
+        // If the value had reached the other server in time all the same, something else went wrong too.
+        let has_arrived = write.server != Some(self.answering)
+            && clues.trail.as_ref().is_some_and(|trail| trail.keepers(clues.wrong.begin).contains(&self.answering));
+        let is_sure = is_certain && !has_arrived && confirmed == 1 && write.is_fully_recorded(clues.execution);
+        let confidence = if is_sure { High } else { Medium };
         // Two servers that each act alone make the same mistake.
         let node = write.server.filter(|_| is_certain || !clues.wrong.is_local() || clues.trail.is_none());
         Some(self.at(Place::TooFew(confirmed, replicas), node, confidence))
@@ -233,10 +268,12 @@ impl<'c> Way<'c> {
             anomaly.is_read && anomaly.obstacle.is_some() && anomaly.is_lasting != Some(true) && clues.servers() > 1;
         if is_old && (clues.wrong.is_local() || anomaly.is_of_own_order) {
             let is_sure = is_elsewhere && clues.trail.is_some() && anomaly.shown_again.is_some();
+            // After a restart, it may as well have lost the value.
+            let is_sure = is_sure && self.restarts(answering).next().is_none();
             let is_sure = is_sure && clues.wrong.is_local() && clues.wrong.is_fully_recorded(clues.execution);
             return Some(self.at(Place::Behind, answering, if is_sure { High } else { Medium }));
         }
-        let trail = clues.trail.as_ref()?;
+        let Some(trail) = &clues.trail else { return self.at_own_word() };
         let (had, is_kept) = (self.had(answering)?, anomaly.is_lasting == Some(false));
         let has_caught_up = is_old && (is_kept || is_fresh) && clues.is_wrong_again() == Some(false);
         if has_caught_up || !had && (is_old && is_kept || !clues.shared.is_empty()) {
@@ -248,12 +285,18 @@ impl<'c> Way<'c> {
         if had && !has_moved && !clues.is_rival() {
             return Some(self.at(Place::Held, Some(answering).filter(|_| is_led || clues.wrong.is_local()), Low));
         }
-        // If it was never told, those that had the value and let it go on are as suspect.
+        // If it was never told, those that let it go on are as suspect.
         let was_told = trail.at(answering, clues.wrong.decision()).is_some();
-        Some(self.at(
-            Place::Superseded,
-            Some(answering).filter(|_| was_told || self.keepers_asked().is_empty()),
-            Medium,
-        ))
+        Some(self.at(Place::Superseded, Some(answering).filter(|_| was_told), Medium))
+    }
+
+    /// Without a trail, only its own reply proves that a server had the value.
+    fn at_own_word(&self) -> Option<Ending<'c>> {
+        let clues = self.clues;
+        let is_own = |route: &&Route| route.server == Some(self.answering) && route.reply.is_some();
+        let own = clues.shown.iter().chain([self.write]).filter(is_own).find(|route| clues.is_earlier(route))?;
+        let crash = self.restarts(self.answering).rfind(|crash| own.decision() < crash.event);
+        let place = crash.map_or(Place::Held, |crash| Place::Crash(crash, None));
+        clues.shared.is_empty().then(|| self.at(place, self.answering, Low))
     }
 }

@@ -174,6 +174,14 @@ impl Route {
         self.reply.or(self.deliveries.last().copied()).or(self.end).unwrap_or(self.begin)
     }
 
+    /// Whether the client took it through several phases, and so has a part in the protocol.
+    pub(super) fn is_led_by_client(&self, execution: &Execution<'_>) -> bool {
+        let label = |request: &EventId| execution.events[*request].label;
+        // The name of a span need not be that of its request.
+        execution.basis > WhyBasis::Spans
+            && self.requests.iter().any(|request| Some(label(request)) != self.requests.first().map(label))
+    }
+
     /// Whether one server decided the result alone.
     pub(super) fn is_local(&self) -> bool {
         self.witnesses.len() == 1

@@ -36,7 +36,7 @@ pub(super) struct Access {
     pub by: Party,
     pub service: Party,
     pub key: Value,
-    /// What was read or written; nil if the key was absent.
+    /// What was read or written, nil if the key was absent; or what a refused compare-and-set expected.
     pub value: Value,
     /// When the service received the request, and when it replied.
     pub request: EventId,
@@ -62,6 +62,8 @@ pub(super) struct Overwrite<'a> {
     pub read: Option<&'a Access>,
     pub lost: &'a Access,
     pub write: &'a Access,
+    /// Whether the followed value is in the lost write, and not in the one that replaced it.
+    pub is_of_value: bool,
 }
 
 /// The accesses of a run, in the order of the services.
@@ -80,7 +82,7 @@ fn access(execution: &Execution<'_>, request: EventId) -> Option<Access> {
         ("read", _) => (Kind::Read, Value::Nil),
         ("write", "write_ok") => (Kind::Write, field(execution, request, "value")?),
         ("cas", "cas_ok") => (Kind::Swap, field(execution, request, "to")?),
-        ("write" | "cas", _) => (Kind::Refused, Value::Nil),
+        ("write" | "cas", _) => (Kind::Refused, field(execution, request, "from").unwrap_or_default()),
         _ => return None,
     };
     let (by, key) = (execution.sender(request)?, field(execution, request, "key")?);
@@ -135,9 +137,25 @@ impl SharedState {
                 lost = earlier;
             }
             if trail.written.accumulates {
-                return Some(Overwrite { read: self.reads_before(at).find(|read| !has_it(read)), lost, write });
+                let read = self.reads_before(at).find(|read| !has_it(read));
+                return Some(Overwrite { read, lost, write, is_of_value: true });
             }
-            self.interleaving(clues, at)
+            Some(Overwrite { is_of_value: true, ..self.interleaving(clues, at)? })
+        })
+    }
+
+    /// A plain write that replaced the last change for an operation, by a node that had last read the key before that. The
+    /// key need not have the value: it may point to it.
+    pub(super) fn replaced(&self, clues: &Clues<'_>, route: &Route) -> Option<Overwrite<'_>> {
+        let lost = self.during(route).filter(|access| access.is_change()).last()?;
+        let is_after = |(_, write): &(usize, &Access)| {
+            (write.kind, write.service, &write.key) == (Kind::Write, lost.service, &lost.key)
+                && write.request > lost.request
+        };
+        self.0.iter().enumerate().filter(is_after).take(MAX_CONCURRENT).find_map(|(at, write)| {
+            let read = self.reads_before(at).next().filter(|read| read.request < lost.request)?;
+            let found = Overwrite { read: Some(read), lost, write, is_of_value: false };
+            clues.was_serving(write.by, read.request, write.request).then_some(found)
         })
     }
 
@@ -159,7 +177,7 @@ impl SharedState {
             && (lost.by != write.by || is_sum_of(&read.value) == Some(true) && is_sum_of(&lost.value) == Some(false));
         // A read that was long before is that of another request.
         let is_recent = clues.was_serving(write.by, read.request, write.request);
-        (is_unseen && is_recent).then_some(Overwrite { read: Some(read), lost, write })
+        (is_unseen && is_recent).then_some(Overwrite { read: Some(read), lost, write, is_of_value: false })
     }
 
     /// What the server of an operation asked between its request and its reply.
@@ -169,13 +187,18 @@ impl SharedState {
         self.0[start..].iter().take_while(move |access| access.reply < until).filter(move |of| Some(of.by) == server)
     }
 
-    /// A read for an operation that did not return the last write, and that write.
+    /// A read or a refusal for an operation that did not go by the last write, and that write.
     pub(super) fn stale_read(&self, route: &Route) -> Option<(&Access, &Access)> {
-        let reads = self.during(route).filter(|read| read.kind == Kind::Read);
+        let is_stale = |(read, write): &(&Access, &Access)| (read.value == write.value) == (read.kind == Kind::Refused);
+        let is_telling = |read: &&Access| match read.kind {
+            Kind::Refused => read.previous.is_some_and(|at| is_stale(&(*read, &self.0[at]))),
+            kind => kind == Kind::Read,
+        };
+        let reads = self.during(route).filter(is_telling);
         let mut last_reads: BTreeMap<(Party, &Value), &Access> = BTreeMap::new();
         last_reads.extend(reads.map(|read| ((read.service, &read.key), read)));
         let with_write = last_reads.into_values().filter_map(|read| Some((read, &self.0[read.previous?])));
-        with_write.into_iter().find(|(read, write)| read.value != write.value)
+        with_write.into_iter().find(is_stale)
     }
 
     /// The first of some writes that was acknowledged although the service refused all that its server wrote meanwhile.

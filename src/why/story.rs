@@ -7,6 +7,7 @@
 use super::anomaly::OperationId;
 use super::blame::Blame;
 use super::clues::Clues;
+use super::content::word;
 use super::disturbances::{Disturbance, Trouble};
 use super::ending::{Ending, Place};
 use super::excerpt;
@@ -18,11 +19,13 @@ use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::{FaultWindow, ValueHolder, Why, WhyBasis, WhyStep};
 use crate::units::{counted, show_duration};
 use causet_checkers::explain::etcd_words;
-use causet_checkers::history::Status;
+use causet_checkers::history::{Status, Value};
 use causet_checkers::order::Sort;
 
 /// The maximum length of a value in a step, in characters.
 const MAX_VALUE: usize = 32;
+/// The maximum number of parts of a long transaction in a step.
+const MAX_PARTS: usize = 3;
 
 /// A step, and the event that shows it.
 pub(super) struct Line {
@@ -155,6 +158,9 @@ impl Teller<'_> {
         if let Some(words) = etcd_words(&text, &operation.input, operation.status, &operation.output) {
             return words;
         }
+        if let Some(steps) = self.steps_about_the_value(id) {
+            return format!("{text} {steps}");
+        }
         if !(operation.input.is_nil() || operation.input.as_list().is_some() && operation.output.as_list().is_some()) {
             text += &format!(" {}", short(&operation.input));
         }
@@ -167,6 +173,23 @@ impl Teller<'_> {
             text += &format!(" {}", short(&operation.output));
         }
         text
+    }
+
+    /// Of a transaction that is too long for a step: what it did to the object of the value.
+    fn steps_about_the_value(&self, id: OperationId) -> Option<String> {
+        let (anomaly, operation) = (&self.clues.anomaly, self.clues.history.operation(id as u32));
+        let object = &anomaly.clash.as_ref().map(|(_, values)| &values[0]).or(anomaly.value.as_ref())?.object;
+        let all = if operation.output.as_list().is_some() { &operation.output } else { &operation.input };
+        let steps = all.as_list().filter(|_| operation.key.is_nil() && all.to_string().len() > MAX_VALUE)?;
+        let about = |step: &Value| match step.as_list()? {
+            [function, key, value] if key == object => {
+                Some(format!("{} {} {}", short(&word(function)), short(&word(key)), short(value)))
+            }
+            _ => None,
+        };
+        let shown: Vec<String> = steps.iter().filter_map(about).take(MAX_PARTS).collect();
+        let rest = if shown.len() < steps.len() { "; …" } else { "" };
+        (!shown.is_empty()).then(|| format!("({}{rest})", shown.join("; ")))
     }
 
     /// The labels of the first and last events of the operations.
@@ -194,7 +217,9 @@ impl Teller<'_> {
             let verb = if execution.basis == WhyBasis::Spans { "handled" } else { "answered" };
             let part = if route.is_reply_final(execution) { "" } else { " a request for" };
             let support = match ending.place {
-                Place::Overwritten(_) | Place::Refused(_) | Place::ReadTooEarly(..) => String::new(),
+                // A service confirms nothing, and where replicas may lag, nobody has to.
+                _ if !self.clues.shared.is_empty() && !route.is_local() => String::new(),
+                _ if self.clues.anomaly.is_convergent && route.operation != self.clues.wrong.operation => String::new(),
                 _ if route.operation != self.clues.wrong.operation && ending.trail(self.clues).is_some() => {
                     self.copies(route)
                 }
@@ -388,12 +413,17 @@ impl Teller<'_> {
             |write: OperationId| history.operation(write as u32).ret <= history.operation(anomaly.wrong as u32).call;
         let text = match (ending.write.as_ref(), anomaly.halved, anomaly.obstacle, anomaly.missed) {
             (Some(first), ..) if anomaly.twin.is_some() => {
-                let what = anomaly.twin.as_ref().map(|(_, what)| short(what)).unwrap_or_default();
+                let what = anomaly.twin.as_ref().map(|(.., what)| short(what)).unwrap_or_default();
                 format!(
                     "`{wrong}` was given {what}, and so was `{}` of process {}",
                     self.label(first.operation),
                     history.process(first.operation)
                 )
+            }
+            _ if matches!(ending.place, Place::OrderedApart) => {
+                let (other, values) = anomaly.clash.as_ref()?;
+                let [own, theirs] = values.each_ref().map(|written| short(&written.value));
+                format!("`{wrong}` has {own} where `{}` has {theirs}", self.label(*other))
             }
             (Some(write), ..) if Some(write.operation) == anomaly.doubled => {
                 format!("`{wrong}` has the value of `{}` twice", self.label(write.operation))

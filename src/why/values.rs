@@ -193,6 +193,24 @@ impl<'h> Writers<'h> {
         })
     }
 
+    /// Two values that two results have in the same place of a list, if one of the results has both.
+    pub(super) fn clash(&self, results: [OperationId; 2]) -> Option<[Written; 2]> {
+        let [first, second] = results.map(|result| {
+            let operation = self.operation(result);
+            let steps = parts(operation, &operation.input).into_iter().zip(parts(operation, &operation.output));
+            steps.filter(|(asked, _)| asked.values.is_empty()).map(|(_, read)| read).collect::<Vec<_>>()
+        });
+        let pairs = first.iter().flat_map(|one| second.iter().map(move |other| (one, other)));
+        pairs.filter(|(one, other)| one.object == other.object).find_map(|(one, other)| {
+            let (a, b) = one.values.iter().zip(&other.values).find(|(a, b)| a != b)?;
+            let written = |value: &Value| {
+                let made = self.made_by((*self.by_value.get(&(one.object, value.clone()))?)?);
+                made.into_iter().find(|written| (&written.object, &written.value) == (one.object, value))
+            };
+            Some([written(a)?, written(b)?]).filter(|_| one.values.contains(b) || other.values.contains(a))
+        })
+    }
+
     /// A write whose value is in one part of a result twice, and more often than it wrote it.
     pub(super) fn doubled(&self, result: OperationId) -> Option<OperationId> {
         let operation = self.operation(result);

@@ -8,6 +8,7 @@ use super::shared_state::{Access, Kind, Overwrite};
 use super::story::{Line, Teller, listed, short, time_span};
 use super::trail::{Holding, Trail};
 use crate::outcome::WhyBasis;
+use crate::units::counted;
 use std::collections::BTreeSet;
 
 /// The maximum number of servers that a step gives with their times.
@@ -23,9 +24,25 @@ impl Teller<'_> {
             Place::Overwritten(found) => return self.overwrite(found, trail),
             Place::Refused(access) => return vec![self.access(access, "")],
             Place::ReadTooEarly(read, write) => {
-                return vec![self.access(write, ""), self.access(read, ", an earlier state")];
+                let remark = if read.kind == Kind::Read {
+                    ", an earlier state"
+                } else {
+                    ", although the key had the expected value"
+                };
+                return vec![self.access(write, ""), self.access(read, remark)];
             }
-            Place::Crash(_, Some(event)) if self.execution.events[event].act == Act::Send => {
+            Place::Shortfall(send, count) => {
+                let others =
+                    if count > 1 { format!(", nor were {} more of that name", count - 1) } else { String::new() };
+                lines.push(self.at(send, format!("{} was not received, {hedge}{others}", self.message(send))));
+            }
+            Place::Surplus(receive, count, _) => {
+                let (node, label) = (self.node_of(receive), short(&self.execution.events[receive].label));
+                lines.push(self.at(receive, format!("{node} received the last of {count} messages `{label}`")));
+            }
+            Place::Crash(_, Some(event)) | Place::Unsynced(_, event)
+                if self.execution.events[event].act == Act::Send =>
+            {
                 let message = self.message(event);
                 lines.push(
                     self.at(event, format!("{message} left during a write to disk that, {hedge}, never finished")),
@@ -97,8 +114,9 @@ impl Teller<'_> {
         Some(self.at(last, format!("{message} carried {value} and, {hedge}, was not received{others}{sequel}")))
     }
 
-    fn overwrite(&self, Overwrite { read, lost, write }: Overwrite<'_>, trail: Option<&Trail>) -> Vec<Line> {
-        let value = trail.map(|trail| short(&trail.written.value));
+    fn overwrite(&self, found: Overwrite<'_>, trail: Option<&Trail>) -> Vec<Line> {
+        let Overwrite { read, lost, write, is_of_value } = found;
+        let value = trail.filter(|_| is_of_value).map(|trail| short(&trail.written.value));
         let [with, without] = ["with", "without"]
             .map(|word| value.as_ref().map_or_else(String::new, |value| format!(", {word} {value}")));
         let read = read.map(|read| self.access(read, &without));
@@ -111,99 +129,175 @@ impl Teller<'_> {
             Kind::Read => format!("{node} read {value} from {place}{remark}"),
             Kind::Write => format!("{node} wrote {value} to {place}{remark}"),
             Kind::Swap => format!("{node} changed {place} to {value}{remark}"),
-            Kind::Refused => format!("the change of {place} by {node} was refused"),
+            Kind::Refused => format!("the change of {place} by {node} was refused{remark}"),
         };
         self.at(access.request, text)
     }
 
     fn stored(&self, access: &Access) -> String {
-        format!("{} of {}", short(&access.key), self.execution.name(access.service))
+        format!("key {} of {}", short(&access.key), self.execution.name(access.service))
     }
 
     pub(super) fn summary(&self, ending: &Ending<'_>) -> String {
         let (clues, anomaly) = (self.clues, &self.clues.anomaly);
-        let name = |node: Option<Party>| node.map_or("a server", |node| self.execution.name(node));
-        let (node, answering) = (name(ending.node), name(clues.wrong.server));
         let write =
             ending.write.as_ref().map_or("a write".to_owned(), |write| format!("`{}`", self.label(write.operation)));
-        let writing = name(ending.write.as_ref().and_then(|write| write.server));
         let trail = ending.trail(clues);
         let value = trail.map_or_else(|| write.clone(), |trail| format!("the value {}", short(&trail.written.value)));
-        if let Some(sentence) = self.twice(ending).or_else(|| self.in_service(ending, &write, &value)) {
-            return sentence;
-        }
+        // A value that was written twice tells nothing about one of these writes.
         let fate = match (anomaly.shown_again, anomaly.is_lasting) {
+            _ if ending.write.is_none() || anomaly.value.as_ref().is_some_and(|value| !value.is_unique) => "",
             (Some(_), _) => "; a later result has it",
             (None, Some(true)) => "; it was lost",
             _ => "",
         };
-        match ending.place {
-            Place::Repeated if ending.write.as_ref().map(|write| write.operation) == anomaly.doubled => {
-                format!("{write} took effect twice")
-            }
+        let with_fate = |sentence: String| sentence + fate;
+        self.twice(ending)
+            .or_else(|| self.in_service(ending, &write, &value))
+            .or_else(|| self.of_result(ending, &write, &value))
+            .or_else(|| self.on_the_network(ending, &value))
+            .or_else(|| self.in_restart(ending, &value).map(with_fate))
+            .or_else(|| self.at_server(ending, &write, &value).map(with_fate))
+            .unwrap_or_else(|| self.advice())
+    }
+
+    fn server(&self, node: Option<Party>) -> &str {
+        node.map_or("a server", |node| self.execution.name(node))
+    }
+
+    /// The summary if the result has too much, a part, or a wrong order.
+    fn of_result(&self, ending: &Ending<'_>, write: &str, value: &str) -> Option<String> {
+        let (anomaly, answering) = (&self.clues.anomaly, self.server(self.clues.wrong.server));
+        let operation = ending.write.as_ref().map(|write| write.operation);
+        let is_half = operation.is_some() && operation == anomaly.halved;
+        Some(match ending.place {
+            Place::Repeated if operation == anomaly.doubled => format!("{write} took effect twice"),
             Place::Repeated => format!("the result is as if {write} had taken effect twice"),
-            Place::Invented => format!("{node} showed {write}, which failed"),
-            Place::Crash(_, Some(_)) => {
-                format!("{node} spoke of {value} before it was on its disk, and restarted{fate}")
-            }
-            Place::Crash(..) if ending.write.is_none() => format!("{node} gave the wrong result after a restart"),
-            Place::Crash(crash, _) if anomaly.halved.is_some() => {
+            Place::Invented => format!("{answering} showed {write}, which failed"),
+            Place::OrderedApart => {
+                let other = self.server(ending.write.as_ref()?.server);
+                let key = short(&anomaly.clash.as_ref()?.1[0].object);
                 format!(
-                    "{} had stored its part of {write} and restarted, and the result shows only a part",
-                    self.names(&crash.nodes)
+                    "{other} and {answering} each answered from its own copy of key {key}, and these differ in order"
                 )
             }
-            Place::Crash(crash, _) => {
+            Place::Crash(crash, None) if is_half => {
+                let node = self.names(&crash.nodes);
+                format!("{node} restarted while {write} was under way, and the result is as if it had happened in part")
+            }
+            Place::ShownEarly => {
+                let showing = self.server(self.clues.shown.as_ref().and_then(|shown| shown.server));
                 format!(
-                    "{} took part in {write} and restarted, and the result of {answering} lacks it{fate}",
-                    self.names(&crash.nodes)
+                    "{showing} showed {value} before its write had returned, and {answering} then answered without it"
                 )
             }
+            Place::Held if operation.is_none() => format!("no order of the writes explains the result of {answering}"),
+            Place::Torn if is_half => format!("the result is as if {write} had happened in part"),
+            Place::Torn if anomaly.is_incomplete => format!("{answering} answered with only a part of the result"),
+            Place::Torn => "no valid order of whole transactions explains the result".to_owned(),
+            _ => return None,
+        })
+    }
+
+    /// The summary if messages were lost, repeated or never sent.
+    fn on_the_network(&self, ending: &Ending<'_>, value: &str) -> Option<String> {
+        let (events, answering) = (&self.execution.events, self.server(self.clues.wrong.server));
+        let adds = |event: EventId| {
+            let label = short(&events[event].label);
+            format!(
+                "the result of {answering} is the sum of its own additions and of the messages `{label}` that it got"
+            )
+        };
+        let sentence = match ending.place {
             Place::Undelivered(Some(send)) => {
-                let to = name(self.execution.events[send].to);
-                format!("the last message that carried {value} to {to}, from {node}, was lost, and none followed")
+                let (to, from) = (self.server(events[send].to), self.node_of(send));
+                format!("the last message that carried {value} to {to}, from {from}, was lost, and none followed")
             }
-            Place::Undelivered(None) => {
-                format!("no message carried {value} to {answering} before it answered")
+            Place::Undelivered(None) => format!("no message carried {value} to {answering} before it answered"),
+            Place::Shortfall(send, count) => format!("{}; {count} more never arrived", adds(send)),
+            Place::Surplus(receive, count, due) => {
+                format!("{}: {count}, for {} at other servers", adds(receive), counted(due as u64, "addition"))
             }
+            _ => return None,
+        };
+        let is_proven = self.execution.basis > WhyBasis::Spans;
+        Some(if is_proven { sentence } else { format!("{}, {sentence}", self.as_recorded()) })
+    }
+
+    /// The summary if the way ended in a crash.
+    fn in_restart(&self, ending: &Ending<'_>, value: &str) -> Option<String> {
+        let (Place::Crash(crash, _) | Place::Unsynced(crash, _)) = ending.place else { return None };
+        let (node, answering) = (self.names(&crash.nodes), self.server(self.clues.wrong.server));
+        let is_missed = self.clues.missed().is_some_and(|missed| ending.is_about(missed));
+        let sequel = match is_missed {
+            true => format!("{answering} then answered without {value}"),
+            false => format!("{answering} then gave the wrong result"),
+        };
+        Some(match ending.place {
+            Place::Crash(_, Some(event)) if self.execution.events[event].act == Act::Send => {
+                format!("{node} spoke of {value} before its write to disk had finished, and restarted")
+            }
+            Place::Crash(_, Some(_)) => {
+                format!("{node} was sent {value}, answered, and restarted before any record of a write to its disk")
+            }
+            Place::Unsynced(_, send) => {
+                let label = short(&self.execution.events[send].label);
+                format!("{node} sent `{label}` before its write to disk had finished, and restarted; {sequel}")
+            }
+            _ if ending.write.is_none() => format!("{node} gave the wrong result after a restart"),
+            _ if is_missed && node == answering => format!("{node} had {value}, restarted, and answered without it"),
+            _ => format!("{node} had {value} and restarted; {sequel}"),
+        })
+    }
+
+    /// The summary if a server acknowledged too early, or answered without the value.
+    fn at_server(&self, ending: &Ending<'_>, write: &str, value: &str) -> Option<String> {
+        let (clues, until) = (self.clues, self.clues.wrong.decision());
+        let (trail, answering) = (ending.trail(clues), self.server(clues.wrong.server));
+        let writing = self.server(ending.write.as_ref().and_then(|write| write.server));
+        let was_told = trail.zip(clues.wrong.server).is_none_or(|(trail, node)| trail.at(node, until).is_some());
+        Some(match ending.place {
             Place::TooFew(confirmed, replicas) => {
                 format!(
-                    "{writing} acknowledged {write} when it can have known of only {confirmed} of {replicas} copies{fate}"
+                    "{writing} acknowledged {write} when it can have known of only {confirmed} of {replicas} copies"
                 )
             }
             Place::NotYetVisible => {
-                format!("{writing} acknowledged {write} before later transactions were sure to see it{fate}")
-            }
-            Place::ShownEarly => {
-                format!("{node} showed {value} before it was settled, and {answering} then answered without it")
+                format!("{writing} acknowledged {write}, and a later transaction read from a state before it")
             }
             Place::Behind if clues.wrong.is_local() => {
-                format!("{answering} answered from its own copy, without {value}{fate}")
+                format!("{answering} answered from its own copy, without {value}")
             }
-            Place::Behind => format!("{answering} answered from a state before {value}{fate}"),
-            Place::Superseded => format!("{answering} went on without {value}, which others had accepted{fate}"),
-            Place::Held if ending.write.is_none() => format!("no write explains the result of {answering}"),
-            Place::Held
-                if trail.is_some_and(|trail| {
-                    clues.wrong.server.is_some_and(|at| trail.at(at, clues.wrong.decision()).is_none())
-                }) =>
-            {
-                format!(
-                    "{answering} answered without {value}, although it may have asked a server that had got it{fate}"
-                )
+            Place::Behind => format!("{answering} answered from a state before {value}"),
+            Place::Superseded => {
+                let keepers = trail.into_iter().flat_map(|trail| trail.keepers(until));
+                let others: Vec<Party> = keepers.filter(|node| Some(*node) != clues.wrong.server).collect();
+                let whose = if others.is_empty() {
+                    String::new()
+                } else {
+                    format!(", which {} had taken", self.names(&others))
+                };
+                format!("{answering} went on without {value}{whose}")
             }
-            Place::Held => format!("{answering} had {value}, and answered without it{fate}"),
-            Place::Torn => "a transaction took effect in part, or was not isolated".to_owned(),
-            _ => self.advice(),
-        }
+            Place::Held if !was_told => {
+                format!("{answering} answered without {value}, although it may have asked a server that had got it")
+            }
+            Place::Held if trail.is_none() => format!("{answering} knew of {write}, and answered without it"),
+            Place::Held => format!("{answering} had got {value}, and answered without it"),
+            _ => return None,
+        })
     }
 
     /// The summary if the same was handed out twice.
     fn twice(&self, ending: &Ending<'_>) -> Option<String> {
-        let what = short(&self.clues.anomaly.twin.as_ref()?.1);
+        let (_, object, what) = self.clues.anomaly.twin.as_ref()?;
+        let what = if object.is_nil() { short(what) } else { format!("{} for key {}", short(what), short(object)) };
         let servers: BTreeSet<Party> = ending.routes(self.clues).filter_map(|route| route.server).collect();
         let servers = self.names(&Vec::from_iter(servers));
         match ending.place {
+            Place::HandedOutTwice if self.clues.are_servers_apart() => {
+                Some(format!("{servers} each handed out {what}, and no message passed between them"))
+            }
             Place::HandedOutTwice => Some(format!("{servers} each handed out {what}")),
             Place::Crash(..) => Some(format!("{servers} handed out {what} again after a restart")),
             Place::Held => Some(format!("{servers} handed out {what} twice")),
@@ -215,8 +309,11 @@ impl Teller<'_> {
     fn in_service(&self, ending: &Ending<'_>, write: &str, value: &str) -> Option<String> {
         let name = |node: Party| self.execution.name(node);
         Some(match ending.place {
-            Place::Overwritten(Overwrite { write, .. }) if ending.trail(self.clues).is_some() => {
+            Place::Overwritten(Overwrite { write, is_of_value: true, .. }) => {
                 format!("{} replaced {} with a copy that lacked {value}", name(write.by), self.stored(write))
+            }
+            Place::Overwritten(Overwrite { lost, write, .. }) if lost.by == write.by => {
+                format!("{} wrote {} twice without a read in between", name(write.by), self.stored(write))
             }
             Place::Overwritten(Overwrite { lost, write, .. }) => {
                 format!(
@@ -235,7 +332,7 @@ impl Teller<'_> {
             }
             Place::ReadTooEarly(read, _) => {
                 format!(
-                    "{} relied on a read of {}, which may return an earlier state, and did",
+                    "{} relied on an answer of {}, which may come from an earlier state, and did",
                     name(read.by),
                     name(read.service)
                 )
@@ -255,7 +352,7 @@ impl Teller<'_> {
                 "the traces do not say which values the messages carry; record `causet.values`"
             }
             _ if self.clues.anomaly.is_sum => {
-                "a sum does not show which addition it lacks; test with a set, whose values can be followed"
+                "a sum does not show which addition it lacks or has twice; test with a set, whose values can be followed"
             }
             _ if self.clues.anomaly.value.is_some() && self.clues.trail.is_none() => {
                 "the value is in no message; record it in `causet.values` as the client wrote it"

@@ -52,6 +52,11 @@ struct Scored {
     marks: [Marks; 2],
 }
 
+/// Something that holds for a run and one of its explanations.
+type Test<'a> = &'a dyn Fn(&Scored, usize) -> bool;
+/// A trivial guess, and how likely it is right for a run.
+type Guess<'a> = (&'a str, &'a dyn Fn(&Scored) -> f64);
+
 pub(super) fn run(args: &Arguments, context: &Context) -> Result<u8, String> {
     let all = || algorithms::ALL.iter().map(|system| system.about().entry.id.to_owned()).collect();
     let names: Vec<String> = if args.cases.is_empty() { all() } else { args.cases.clone() };
@@ -152,54 +157,54 @@ fn table(text: &mut String, title: &str, runs: &[&Scored]) {
     bugs.dedup();
     put!(text, "{title}: {} runs of {} bugs\n", runs.len(), bugs.len());
     put!(text, "| right | runs | exact events | spans and links | trivial guesses |\n|---|---|---|---|---|");
-    type Guess<'a> = (&'a str, &'a dyn Fn(&Scored) -> f64);
-    let mut row = |name: &str, counts: &dyn Fn(&Scored) -> bool, mark: fn(&Marks) -> bool, guesses: &[Guess<'_>]| {
-        let runs: Vec<&Scored> = runs.iter().copied().filter(|run| counts(run)).collect();
-        let share = |right: &dyn Fn(&Scored) -> f64| match runs.len() {
-            0 => "–".to_owned(),
-            count => format!("{:.0} %", 100.0 * runs.iter().map(|run| right(run)).sum::<f64>() / count as f64),
-        };
-        let [exact, spans] = [0, 1].map(|at| share(&|run| f64::from(mark(&run.marks[at]))));
-        let guesses: Vec<String> = guesses.iter().map(|(name, right)| format!("{name} {}", share(right))).collect();
-        put!(text, "| {name} | {} | {exact} | {spans} | {} |", runs.len(), guesses.join(", "));
-    };
     let count = |mechanism: &Mechanism| runs.iter().filter(|run| run.mechanism == *mechanism).count();
     let commonest = Mechanism::ALL.into_iter().max_by_key(count);
+    let mut row = |name: &str, counts: Test<'_>, is_right: Test<'_>, guesses: &[Guess<'_>]| {
+        put!(text, "| {name} | {} |", cells(runs, counts, is_right, guesses));
+    };
+    let mechanism: Test<'_> = &|run, at| run.marks[at].mechanism;
+    let node: Test<'_> = &|run, at| run.marks[at].node;
+    let fault: Test<'_> = &|run, at| run.marks[at].fault;
+    let is_named: Test<'_> = &|run, at| run.whys[at].node.is_some();
+    let is_sure: Test<'_> = &|run, at| run.whys[at].confidence == Confidence::High;
+    let has_node = |run: &Scored| run.truth.node.is_some();
     let by_frequency: Guess<'_> = ("the commonest", &|run| f64::from(Some(run.mechanism) == commonest));
-    row("mechanism", &|_| true, |marks| marks.mechanism, &[by_frequency]);
-    let is_sure = |run: &Scored| run.whys[0].confidence == Confidence::High;
-    row("mechanism, if exact events give high confidence", &is_sure, |marks| marks.mechanism, &[by_frequency]);
     let any_node: Guess<'_> = ("random", &|run| 1.0 / run.truth.servers.max(1) as f64);
     let answering: Guess<'_> = ("the node that answered", &|run| f64::from(run.truth.answered_by == run.truth.node));
-    row("node", &|run| run.truth.node.is_some(), |marks| marks.node, &[answering, any_node]);
-    row(
-        "node, if exact events name one",
-        &|run| run.truth.node.is_some() && run.whys[0].node.is_some(),
-        |marks| marks.node,
-        &[answering],
-    );
-    let is_sure_of_both = |run: &Scored| is_sure(run) && run.truth.node.is_some();
-    row(
-        "mechanism and node, if exact events give high confidence",
-        &is_sure_of_both,
-        |marks| marks.mechanism && marks.node,
-        &[],
-    );
-    let is_elsewhere = |run: &Scored| run.truth.node.is_some() && run.truth.node != run.truth.answered_by;
-    row("node, if another one answered", &is_elsewhere, |marks| marks.node, &[any_node]);
+    row("mechanism", &|_, _| true, mechanism, &[by_frequency]);
+    row("node", &|run, _| has_node(run), node, &[answering, any_node]);
+    row("node, where one is named", &|run, at| has_node(run) && is_named(run, at), node, &[answering, any_node]);
+    row("a node is named", &|_, _| true, is_named, &[]);
+    let is_elsewhere: Test<'_> = &|run, _| has_node(run) && run.truth.node != run.truth.answered_by;
+    row("node, where another one answered", is_elsewhere, node, &[any_node]);
+    row("mechanism, at high confidence", is_sure, mechanism, &[by_frequency]);
+    let both: Test<'_> = &|run, at| mechanism(run, at) && node(run, at);
+    row("mechanism and node, at high confidence", &|run, at| has_node(run) && is_sure(run, at), both, &[]);
     let any_fault: Guess<'_> = ("random", &|run| run.truth.chance_of_fault().unwrap_or(0.0));
     let latest: Guess<'_> = ("the latest crash or loss", &|run| f64::from(run.truth.is_latest_fault_needed()));
-    row("fault", &|run| run.truth.chance_of_fault().is_some(), |marks| marks.fault, &[latest, any_fault]);
-    let is_among_many = |run: &Scored| run.truth.chance_of_fault().is_some_and(|chance| chance <= MANY);
-    row("fault, if at most 35 % of them are needed", &is_among_many, |marks| marks.fault, &[latest, any_fault]);
-    row("no fault named, if none is needed", &|run| run.truth.chance_of_fault().is_none(), |marks| marks.fault, &[]);
-    for mechanism in Mechanism::ALL.into_iter().filter(|mechanism| count(mechanism) > 0) {
-        row(
-            &format!("mechanism `{}`", mechanism.id()),
-            &|run| run.mechanism == mechanism,
-            |marks| marks.mechanism,
-            &[],
-        );
+    row("fault", &|run, _| run.truth.chance_of_fault().is_some(), fault, &[latest, any_fault]);
+    let is_among_many: Test<'_> = &|run, _| run.truth.chance_of_fault().is_some_and(|chance| chance <= MANY);
+    row("fault, if at most 35 % of them are needed", is_among_many, fault, &[latest, any_fault]);
+    row("no fault named, if none is needed", &|run, _| run.truth.chance_of_fault().is_none(), fault, &[]);
+    for kind in Mechanism::ALL.into_iter().filter(|kind| count(kind) > 0) {
+        row(&format!("mechanism `{}`", kind.id()), &|run, _| run.mechanism == kind, mechanism, &[]);
     }
     put!(text);
+}
+
+/// The cells of a row. If the runs that count depend on the explanation, both numbers are given, and the guesses are for those
+/// of exact events.
+fn cells(runs: &[&Scored], counts: Test<'_>, is_right: Test<'_>, guesses: &[Guess<'_>]) -> String {
+    let counted = [0, 1].map(|at| runs.iter().copied().filter(|run| counts(run, at)).collect::<Vec<_>>());
+    let share = |at: usize, right: &dyn Fn(&Scored) -> f64| match counted[at].len() {
+        0 => "–".to_owned(),
+        count => format!("{:.0} %", 100.0 * counted[at].iter().map(|run| right(run)).sum::<f64>() / count as f64),
+    };
+    let [exact, spans] = [0, 1].map(|at| share(at, &|run| f64::from(is_right(run, at))));
+    let guesses: Vec<String> = guesses.iter().map(|(name, right)| format!("{name} {}", share(0, right))).collect();
+    let sizes = match counted.each_ref().map(Vec::len) {
+        [first, second] if first == second => first.to_string(),
+        [first, second] => format!("{first} / {second}"),
+    };
+    format!("{sizes} | {exact} | {spans} | {}", guesses.join(", "))
 }

@@ -72,6 +72,15 @@ impl Run {
         self.store(node, ["write", "write_ok"], &[("value", value)], &[]);
     }
 
+    /// A whole operation, whose request has no value. `work` is what happens before its reply.
+    fn perform(&mut self, process: u8, function: &str, [input, output]: [&str; 2], work: impl FnOnce(&mut Self)) {
+        self.time += 20;
+        self.log("invoke", process, function, input);
+        let request = self.request([&format!("c{process}"), &format!("n{process}"), function], &[]);
+        work(self);
+        self.answer(process, function, request, output);
+    }
+
     fn why(mut self, name: &str, model: &str) -> Why {
         self.time += 500;
         self.post(["c9", "n0", "end"], &[], 2);
@@ -79,7 +88,7 @@ impl Run {
         fs::create_dir(folder.join("net-journal")).unwrap();
         fs::write(folder.join("history.edn"), self.history).unwrap();
         fs::write(folder.join("net-journal/0.fressian"), self.journal.bytes).unwrap();
-        violated(&folder, &format!("why history.edn --model {model} --property durable")).why.remove(0)
+        violated(&folder, &format!("why history.edn --model {model}")).why.remove(0)
     }
 }
 
@@ -97,7 +106,7 @@ fn counter(name: &str, work: fn(&mut Run), sum: i64) -> Why {
     let read = run.call(0, "read", &[]);
     run.load("n0", sum);
     run.answer(0, "read", read, &sum.to_string());
-    run.why(name, "counter")
+    run.why(name, "counter --property durable")
 }
 
 #[test]
@@ -110,7 +119,7 @@ fn a_wrong_sum_is_the_mistake_of_a_node_and_never_of_the_service() {
     };
     let why = counter("interleaved", interleaved, 4);
     assert_eq!(verdict(&why), (Mechanism::LostUpdate, Some("n1")), "{}", texts(&why));
-    let steps = "n1 read 0 from 0 of seq-kv\nn0 wrote 3 to 0 of seq-kv\nn1 wrote 4 to 0 of seq-kv\n";
+    let steps = "n1 read 0 from key 0 of seq-kv\nn0 wrote 3 to key 0 of seq-kv\nn1 wrote 4 to key 0 of seq-kv\n";
     assert!(texts(&why).starts_with(steps), "{}", texts(&why));
 
     let in_turn = |run: &mut Run| {
@@ -130,6 +139,80 @@ fn a_wrong_sum_is_the_mistake_of_a_node_and_never_of_the_service() {
     assert_eq!(verdict(&why), (Mechanism::EarlyAck, Some("n1")), "{}", texts(&why));
 }
 
+#[test]
+fn a_refusal_from_an_earlier_state_is_an_unconfirmed_read() {
+    let mut run = Run::default();
+    run.perform(0, "add", ["3", "3"], |run| run.save("n0", 3));
+    run.perform(1, "read", ["nil", "0"], |run| {
+        run.store("n1", ["cas", "error"], &[("from", 3), ("to", 3)], &[("code", 20)]);
+    });
+    let why = run.why("refusal", "counter --property durable");
+    assert_eq!(verdict(&why), (Mechanism::UnconfirmedRead, Some("n1")), "{}", texts(&why));
+    assert!(texts(&why).contains("was refused, although the key had the expected value"), "{}", texts(&why));
+}
+
+/// n0 takes the additions 3 and 4, and sends the second one to n1 so often, with so many events each.
+fn passed_on(name: &str, [sends, events]: [usize; 2], sum: &str) -> Why {
+    let mut run = Run::default();
+    run.perform(0, "add", ["3", "3"], |run| run.post(["n0", "n1", "more"], &[("amount", 3), ("round", 1)], 2));
+    run.perform(0, "add", ["4", "4"], |run| {
+        (0..sends).for_each(|_| run.post(["n0", "n1", "more"], &[("amount", 4), ("round", 2)], events));
+    });
+    run.perform(1, "add", ["10", "10"], |_| {});
+    run.perform(1, "read", ["nil", sum], |_| {});
+    run.why(name, "counter --property durable")
+}
+
+#[test]
+fn messages_are_counted_only_if_they_add_up_to_the_result() {
+    assert_eq!(verdict(&passed_on("short", [1, 1], "13")), (Mechanism::NeverDelivered, Some("n0")));
+    let why = passed_on("surplus", [2, 2], "21");
+    assert_eq!(verdict(&why), (Mechanism::AppliedTwice, Some("n1")));
+    assert!(why.summary.ends_with("`more` that it got: 3, for 2 additions at other servers"), "{}", why.summary);
+    assert_eq!(verdict(&passed_on("other-sum", [1, 2], "12")), (Mechanism::Unknown, None));
+}
+
+/// n0 appends 6 and n1 appends 7 to the same list, and then each reads it.
+fn appended(name: &str, lists: [&str; 2]) -> Why {
+    let mut run = Run::default();
+    for (process, value) in [(0, 6), (1, 7)] {
+        let step = format!("[[:append 0 {value}]]");
+        run.log("invoke", process, "txn", &step);
+        let request = run.request([&format!("c{process}"), &format!("n{process}"), "txn"], &[("value", value)]);
+        run.answer(process, "txn", request, &step);
+    }
+    for (process, list) in (0..).zip(lists) {
+        run.perform(process, "txn", ["[[:r 0 nil]]", &format!("[[:r 0 {list}]]")], |_| {});
+    }
+    run.why(name, "list-append --property serializable")
+}
+
+#[test]
+fn lists_that_differ_are_explained_by_their_values() {
+    let why = appended("orders", ["[6 7]", "[7 6]"]);
+    assert_eq!(verdict(&why), (Mechanism::Uncoordinated, Some("n1")), "{}", texts(&why));
+    assert!(texts(&why).contains("has 7 where"), "{}", texts(&why));
+    assert_eq!(appended("apart", ["[6]", "[7]"]).mechanism, Mechanism::NeverDelivered);
+    assert_eq!(verdict(&appended("made-up", ["[6 7]", "[6 7 8]"])), (Mechanism::WrongLocalState, Some("n1")));
+}
+
+/// The key has only a pointer to the set, so no access shows the value.
+#[test]
+fn a_write_that_replaced_a_pointer_is_not_said_to_lack_the_value() {
+    let mut run = Run::default();
+    let (first, second) = (run.call(0, "add", &[("element", 3)]), run.call(1, "add", &[("element", 4)]));
+    run.load("n1", 100);
+    run.save("n0", 101);
+    run.answer(0, "add", first, "3");
+    run.save("n1", 102);
+    run.answer(1, "add", second, "4");
+    run.perform(0, "read", ["nil", "[4]"], |run| run.load("n0", 102));
+    let why = run.why("pointer", "g-set --property durable");
+    assert_eq!((verdict(&why), why.confidence), ((Mechanism::LostUpdate, Some("n1")), Confidence::Medium));
+    assert_eq!(why.summary, "n1 overwrote key 0 of seq-kv without having read what n0 had written");
+    assert!(!texts(&why).contains("without 3"), "{}", texts(&why));
+}
+
 /// n0 takes the value 7, and the last read at n2 lacks it.
 fn broadcast(name: &str, work: fn(&mut Run)) -> Why {
     let mut run = Run::default();
@@ -142,7 +225,7 @@ fn broadcast(name: &str, work: fn(&mut Run)) -> Why {
     run.post(["n0", "n2", "beat"], &[("round", 7)], 2);
     let read = run.call(2, "read", &[]);
     run.answer(2, "read", read, "[]");
-    run.why(name, "broadcast")
+    run.why(name, "broadcast --property durable")
 }
 
 #[test]
