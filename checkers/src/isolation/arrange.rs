@@ -9,12 +9,11 @@ use super::constraints::{Constraint, Constraints, Source, Write};
 use super::cycles::Map;
 use super::levels::LevelScope;
 use super::points::{Points, Rule, VISIT_STEPS};
-use super::pruning::Region;
 use super::replay::Event;
 use super::solver::{Before, Solver, Unsatisfiable};
 use super::transactions::{NONE, Transactions};
 use crate::budget::Meter;
-use crate::order::{Dag, PackedLists, Sort};
+use crate::order::{Dag, OrderedList, PackedLists, Sort};
 use crate::verdict::CauseKind;
 use std::collections::{BTreeMap, BinaryHeap};
 
@@ -83,6 +82,31 @@ pub(super) fn arrange(
             let core = proof.into_iter().filter_map(|point| points.transaction(point));
             Ok(Arranged::Contradiction(transactions.with_evidence(core.collect())))
         }
+    }
+}
+
+/// The first pruning in a place includes this many points on each side of it, and each further one twice as many.
+const MARGIN: usize = 256;
+
+/// The part of the order between two labels.
+#[derive(Clone, Copy)]
+pub(super) struct Region {
+    pub(super) first: u64,
+    pub(super) last: u64,
+}
+
+impl Region {
+    fn with(self, other: Self) -> Self {
+        Self { first: self.first.min(other.first), last: self.last.max(other.last) }
+    }
+
+    fn overlaps(self, other: Self) -> bool {
+        self.first <= other.last && other.first <= self.last
+    }
+
+    fn widened(self, turn: u32) -> Self {
+        let margin = OrderedList::first_label(MARGIN << turn.min(20));
+        Self { first: self.first.saturating_sub(margin), last: self.last.saturating_add(margin) }
     }
 }
 

@@ -5,12 +5,12 @@
 //! *strip* of writers at a time, as bits, and only from a window of points near it: so memory is linear, and so is time
 //! while the window is small.
 
-use super::arrange::{Arrangement, Stop};
+use super::arrange::{Arrangement, Region, Stop};
 use super::constraints::{Constraint, Source};
 use super::points::VISIT_STEPS;
 use super::solver::Before;
 use crate::budget::Meter;
-use crate::order::{Direction, OrderedList, PackedLists};
+use crate::order::{Direction, PackedLists};
 
 const WORDS: usize = 4;
 /// A bit for each writer of a strip.
@@ -19,31 +19,6 @@ type Writers = [u64; WORDS];
 /// The two points of a writer.
 const COMMIT: usize = 0;
 const START: usize = 1;
-
-/// The first pruning in a place includes this many points on each side of it, and each further one twice as many.
-const MARGIN: usize = 256;
-
-/// The part of the order between two labels.
-#[derive(Clone, Copy)]
-pub(super) struct Region {
-    pub(super) first: u64,
-    pub(super) last: u64,
-}
-
-impl Region {
-    pub(super) fn with(self, other: Self) -> Self {
-        Self { first: self.first.min(other.first), last: self.last.max(other.last) }
-    }
-
-    pub(super) fn overlaps(self, other: Self) -> bool {
-        self.first <= other.last && other.first <= self.last
-    }
-
-    pub(super) fn widened(self, turn: u32) -> Self {
-        let margin = OrderedList::first_label(MARGIN << turn.min(20));
-        Self { first: self.first.saturating_sub(margin), last: self.last.saturating_add(margin) }
-    }
-}
 
 /// If a point has a path to the commit of a writer of `key`, then `from` is before that writer's `target`. Backward, all
 /// paths and orders are reversed.
