@@ -180,6 +180,19 @@ fn the_pause_after_a_refused_attempt_belongs_to_the_callee() {
 }
 
 #[test]
+fn attempts_may_be_wrapped_and_refused_by_a_grpc_code() {
+    let data = record(80, |request| {
+        let start = if request.number >= 40 { 700 + request.noise(200) } else { 2 };
+        request.root(start + 25);
+        for at in [2, 230].into_iter().filter(|_| start > 2).chain([start]) {
+            let attempt = request.span(1, "web", "attempt", INTERNAL, [at, at + 10]).id;
+            request.call(attempt, "tax", [at, at + 10])[1].with("rpc.grpc.status_code", if at < start { 8 } else { 0 });
+        }
+    });
+    assert_eq!(services(&causes(&data)), ["tax"]);
+}
+
+#[test]
 fn work_after_a_cache_miss_is_no_pause() {
     let data = record(80, |request| {
         let work = if request.number >= 40 { 300 } else { 10 } + request.noise(3);
@@ -242,9 +255,10 @@ fn a_blocking_receive_is_idle_unless_a_request_waits_for_it() {
             let [busy, quiet] = [50, 9000].map(|ms| {
                 record(25, |request| {
                     let wait = ms + request.noise(ms);
-                    request.span(0, "worker", "next", around, [0, wait + 9]);
+                    let has_job = ms == 50 || request.number % 2 == 0;
+                    request.span(0, "worker", "next", around, [0, wait + if has_job { 9 } else { 1 }]);
                     request.span(1, "worker", name, kind, [1, wait]).with(key, value);
-                    if ms == 50 || request.number % 2 == 0 {
+                    if has_job {
                         request.span(1, "worker", "job", INTERNAL, [wait, wait + 8]);
                     }
                 })
@@ -257,16 +271,36 @@ fn a_blocking_receive_is_idle_unless_a_request_waits_for_it() {
 }
 
 #[test]
+fn the_job_after_a_receive_is_not_idle() {
+    // The job is a child of the receive, or both are children of a consumer.
+    for is_child in [true, false] {
+        let worker = |wait: u64, job: u64| {
+            record(25, |request| {
+                let [wait, job] = [wait, job].map(|ms| ms + request.noise(ms / 2));
+                if !is_child {
+                    request.span(0, "worker", "loop", CONSUMER, [0, wait + job]);
+                }
+                request.span(u64::from(!is_child), "worker", "jobs receive", CONSUMER, [0, wait]);
+                request.span(1, "worker", "job", INTERNAL, [wait, wait + job]);
+            })
+        };
+        let found = |data: Data| analyzed(&data, Some(&worker(50, 20))).analysis.root_causes;
+        assert_eq!(found(worker(9000, 20)), []);
+        assert_eq!(found(worker(50, 400))[0].operation.as_deref(), Some("job"));
+    }
+}
+
+#[test]
 fn more_work_is_told_from_slower_work() {
     let queries = |key: &'static str, amount: u64, ms_each: u64| {
         record(40, |request| {
             let amount = amount + request.noise(amount);
             request.root(amount * ms_each + 12);
-            let query = request.span(1, "web", "query", CLIENT, [1, amount * ms_each + 10]);
-            query.with("db.system", "mysql").with(key, amount);
+            request.span(1, "web", "query", CLIENT, [1, amount * ms_each + 10]).with("db.system", "mysql");
+            request.spans[usize::from(!key.starts_with("app."))].with(key, amount);
         })
     };
-    for key in ["db.response.returned_rows", "http.response.body.size", "llm.token_count.completion"] {
+    for key in ["db.response.returned_rows", "http.response.body.size", "llm.token_count.completion", "app.items"] {
         let first = |amount, ms_each| {
             analyzed(&queries(key, amount, ms_each), Some(&queries(key, 50, 1))).analysis.root_causes.remove(0)
         };
@@ -285,13 +319,26 @@ fn the_clocks_of_devices_say_nothing_about_servers() {
         [("telemetry.sdk.language", "webjs"), ("os.name", "Android"), ("device.id", "7"), ("os.name", "Linux")];
     for (key, value) in resources {
         let data = record(20, |request| {
-            let ahead = request.noise(20_000);
+            let ahead = request.noise(3) * 9000;
             let client = request.span(0, "app", "GET", CLIENT, [ahead, ahead + 50]);
             client.resource.push((key, value.to_owned()));
             request.span(1, "api", "handle", SERVER, [10_000, 10_040]);
         });
         let found = analyzed(&data, None).analysis.findings;
         assert_eq!(found.iter().any(|finding| finding.rule == "clock-skew"), value == "Linux", "{value}: {found:?}");
+    }
+}
+
+#[test]
+fn many_clocks_are_devices_but_one_that_drifts_is_not() {
+    for drifts in [false, true] {
+        let data = record(40, |request| {
+            let ahead = if drifts { request.number * 400 } else { request.noise(20_000) };
+            request.span(0, "app", "GET", CLIENT, [ahead, ahead + 50]);
+            request.span(1, "api", "handle", SERVER, [10_000, 10_040]);
+        });
+        let found = analyzed(&data, None).analysis.findings;
+        assert_eq!(found.iter().any(|finding| finding.rule == "clock-skew"), drifts, "{found:?}");
     }
 }
 
@@ -347,6 +394,25 @@ fn what_is_over_is_told_as_over_and_ranks_below_errors_that_last() {
     }
     let text = brief(&analyzed(&shop(price, |_| false), None));
     assert!(text.contains("and is over (22:13:50 to 22:14:31)") && !text.contains(", since"), "{text}");
+}
+
+#[test]
+fn a_long_slow_start_fell_and_ranks_below_a_slowdown_that_lasts() {
+    let found = causes(&shop(|at| [if at < 90 { 900 } else { 20 }, if at >= 180 { 90 } else { 20 }], |_| false));
+    assert_eq!(services(&found), ["stock", "price"]);
+    assert!(found[1].reason.contains("fell from") && found[1].reason.ends_with("and is over"), "{found:?}");
+}
+
+#[test]
+fn an_incident_that_is_over_does_not_hide_a_later_one() {
+    let times = |at: u64| [if (60..120).contains(&at) { 900 } else { 20 }, if at >= 180 { 90 } else { 20 }];
+    assert_eq!(services(&causes(&shop(times, |_| false))), ["price", "stock"]);
+}
+
+#[test]
+fn a_steady_growth_has_no_onset() {
+    let found = causes(&shop(|at| [10 + at, 20], |_| false));
+    assert!(found[0].reason.contains("grows steadily") && found[0].onset_ns.is_none(), "{found:?}");
 }
 
 #[test]

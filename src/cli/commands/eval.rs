@@ -103,30 +103,6 @@ fn simulated(systems: &[&'static dyn System], seeds: u64, misses: bool, context:
 fn incidents(folder: &Path, misses: bool, context: &Context) -> Result<u8, String> {
     let incidents: BTreeMap<String, Incident> = read(folder, "cases.json")?;
     let labels: BTreeMap<String, Label> = read(folder, "labels.json")?;
-    if let Ok(mode) = std::env::var("DEV") { // DEVBEGIN
-        use crate::root_cause::{Traffic, scores, suspects};
-        let mut all = Vec::new();
-        for (id, incident) in &incidents {
-            let store = spans(&folder.join(&incident.file), context)?;
-            let full = |store: &SpanStore| { let mut a = crate::outcome::Analysis::default(); crate::root_cause::compare(store, &crate::calls::Family::new(store), None, &mut a); a };
-            let starts = store.trace_starts();
-            let [a, b] = incident.window_ns;
-            let t: [Traffic; 2] = Traffic::split(&store, &crate::calls::Family::new(&store), |t| Some(usize::from(starts[t].is_some_and(|s| (a..b).contains(&s)))));
-            if mode.contains('s') { println!("{}", serde_json::json!({"k": "s", "id": id, "a": full(&store)})); }
-            if mode.contains('q') { for q in incident.quiet(&store) { println!("{}", serde_json::json!({"k": "q", "id": id, "a": full(&q)})); } }
-            all.push((id, t));
-        }
-        for (at, (id, [_, now])) in all.iter().enumerate().filter(|_| mode.contains('r')) {
-            let mut seen = Vec::new();
-            for (other, [normal, _]) in all[at..=at].iter().chain(all.iter().filter(|(o, _)| o[..8] == id[..8] && mode.contains('x')).step_by(3)) {
-                if seen.contains(&normal.traces()) { continue; }
-                seen.push(normal.traces());
-                let mut s = scores(normal, now); s.truncate(3);
-                println!("{}", serde_json::json!({"k": if other == id { "r" } else { "x" }, "id": id, "o": other, "s": s, "c": suspects(normal, now)}));
-            }
-        }
-        return Ok(0);
-    } // DEVEND
     let (mut judged, mut text) = (Vec::new(), String::new());
     // By confidence, from medium on: the first suspects that are right, and all.
     let (mut seconds, mut firsts) = (0.0, [[0; 2]; 2]);
@@ -161,7 +137,10 @@ fn incidents(folder: &Path, misses: bool, context: &Context) -> Result<u8, Strin
         );
     }
     let [medium, high] = firsts.map(|[right, all]| format!("{right} of {all}"));
-    put!(text, "\nWith a reference, the first suspect is right in {high} at high confidence, and in {medium} at medium.");
+    put!(
+        text,
+        "\nWith a reference, the first suspect is right in {high} at high confidence, and in {medium} at medium."
+    );
     put!(text, "{seconds:.2} CPU seconds for each incident, with reading");
     Ok(print(&text))
 }

@@ -42,19 +42,21 @@ impl Amounts {
         Self(keys)
     }
 
-    /// The amounts of a span. Either end of a call may have recorded them.
+    /// The amounts of a span. Either end of a call may have recorded them, or the span that made the call.
     pub(crate) fn of<'a>(
         &'a self,
         family: &Family,
         span: StoredSpan<'a>,
     ) -> impl Iterator<Item = (Sym, u64)> + use<'a> {
-        let other_end = match span.kind() {
-            _ if self.0.is_empty() => None,
-            SpanKind::Client => family.children_of(span).next(),
-            _ => family.upwards(span).nth(1).filter(|caller| caller.kind() == SpanKind::Client),
+        let parent = || family.upwards(span).nth(1);
+        let others = match span.kind() {
+            _ if self.0.is_empty() => [None; 2],
+            SpanKind::Client => [family.children_of(span).next(), parent()],
+            _ => [parent().filter(|caller| caller.kind() == SpanKind::Client), None],
         };
         self.0.iter().filter_map(move |key| {
-            let amount = match span.attribute(*key).or_else(|| other_end?.attribute(*key))? {
+            let of_others = || others.iter().flatten().find_map(|other| other.attribute(*key));
+            let amount = match span.attribute(*key).or_else(of_others)? {
                 Any::Double(amount) => amount as i64,
                 amount => span.store().integer(amount)?,
             };

@@ -1,7 +1,11 @@
 //! Browsers and phones. All of them report one service name, but each has its own clock, and nobody can set it.
 
-use crate::store::{Any, Resource, SpanStore, StoredSpan};
+use super::{Call, Family};
+use crate::statistics::{grouped, sorted};
+use crate::store::{Any, Resource, SpanKind, SpanStore, StoredSpan};
+use causet_checkers::order::Sort;
 use fixedbitset::FixedBitSet;
+use foldhash::HashSet;
 
 /// Attributes of a resource that only end-user devices have, by their beginning.
 const KEYS: [&str; 7] = ["browser.", "device.", "android.", "ios.", "app.installation.", "session.id", "user_agent."];
@@ -12,11 +16,24 @@ const VALUES: [(&str, &[&str]); 3] = [
     ("os.name", &["android", "ios", "ipados", "watchos", "tvos"]),
 ];
 
+/// Without such attributes, a service that nobody calls runs on devices if its calls to one process show this many clocks …
+const MANY_CLOCKS: usize = 12;
+/// … that are this far apart.
+const APART_NS: i64 = 100_000_000;
+
 /// The resources of a store that are such devices.
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Devices(FixedBitSet);
 
+impl Family {
+    /// The devices of the store that this is about, computed once. O(n log n).
+    pub(crate) fn devices(&self, store: &SpanStore) -> &Devices {
+        self.devices.get_or_init(|| Devices::new(store, self))
+    }
+}
+
 impl Devices {
-    pub(crate) fn new(store: &SpanStore) -> Self {
+    fn new(store: &SpanStore, family: &Family) -> Self {
         let is_device = |resource: &Resource| {
             store.attributes().pairs(resource.attributes).any(|(key, value)| {
                 let key = store.text(key);
@@ -26,7 +43,23 @@ impl Devices {
                     || VALUES.iter().any(|(name, values)| *name == key && is_among(values))
             })
         };
-        Self(store.resources().iter().enumerate().filter(|(_, of)| is_device(of)).map(|(at, _)| at).collect())
+        let mut serves = FixedBitSet::with_capacity(store.resources().len());
+        let mut calls = Vec::new();
+        for call in Call::all(store, family) {
+            serves.insert(call.callee.resource_id().index());
+            if !serves.contains(call.caller.resource_id().index()) && call.caller.kind() == SpanKind::Client {
+                calls.extend(Sighting::new(call));
+            }
+        }
+        let handlers = family.requests(store).filter(|root| root.kind() == SpanKind::Server);
+        serves.extend(handlers.map(|root| root.resource_id().index()));
+        calls.retain(|sighting| !serves.contains(sighting.call.caller.resource_id().index()));
+        let ends = |of: Sighting<'_>| ((of.call.caller.service(), of.call.callee.resource_id().index()), of.clock);
+        let groups = grouped(calls.into_iter().map(ends)).into_iter();
+        let crowds: HashSet<_> =
+            groups.filter_map(|((service, _), clocks)| is_crowd(clocks).then_some(service)).collect();
+        let resources = store.resources().iter().enumerate();
+        Self(resources.filter(|(_, of)| is_device(of) || crowds.contains(&of.service)).map(|(at, _)| at).collect())
     }
 
     pub(crate) fn has(&self, span: StoredSpan<'_>) -> bool {
@@ -38,4 +71,38 @@ impl Devices {
     pub(crate) fn are_comparable(&self, one: StoredSpan<'_>, other: StoredSpan<'_>) -> bool {
         one.resource_id() == other.resource_id() || !self.has(one) && !self.has(other)
     }
+}
+
+/// A call that shows the clock of its caller.
+#[derive(Clone, Copy)]
+struct Sighting<'a> {
+    call: Call<'a>,
+    /// When the callee began, and the least and most that its clock can be ahead.
+    clock: (u64, [i64; 2]),
+}
+
+impl<'a> Sighting<'a> {
+    fn new(call: Call<'a>) -> Option<Self> {
+        let bounds = call.skew_bounds()?;
+        Some(Self { call, clock: (call.callee.start(), [bounds.least?, bounds.most]) })
+    }
+}
+
+/// Whether calls come from many clocks. One clock that drifts has many offsets too, but they do not go up and down.
+fn is_crowd(mut clocks: Vec<(u64, [i64; 2])>) -> bool {
+    let is_above = |[least, _]: [i64; 2], most: i64| least > most.saturating_add(APART_NS);
+    let lowest = clocks.iter().map(|(_, [_, most])| *most).min().unwrap_or(0);
+    if !clocks.iter().any(|(_, offset)| is_above(*offset, lowest)) {
+        return false;
+    }
+    // The fewest offsets that agree with all calls.
+    let (mut count, mut last) = (1, lowest);
+    for [most, least] in sorted(clocks.iter().map(|(_, [least, most])| [*most, *least])) {
+        if is_above([least, most], last) {
+            (count, last) = (count + 1, most);
+        }
+    }
+    clocks.order_by_number(|(start, _)| *start);
+    let steps = |from: usize| clocks.windows(2).filter(|pair| is_above(pair[1 - from].1, pair[from].1[1])).count();
+    count >= MANY_CLOCKS && 3 * steps(0).min(steps(1)) >= count
 }

@@ -39,10 +39,11 @@ const ENDINGS: [(Ending, &[&str]); 3] = [
     (Ending::Cancelled, &["cancel", "aborterror", "was aborted", "request aborted", "interruptedexception"]),
 ];
 
-/// The gRPC codes that semantic conventions call errors of a server, as numbers and names.
-const GRPC_ERRORS: [(i64, &str); 6] = [
+/// The gRPC codes that semantic conventions call errors of a server, and that of a rate limit, as numbers and names.
+const GRPC_ERRORS: [(i64, &str); 7] = [
     (2, "UNKNOWN"),
     (4, "DEADLINE_EXCEEDED"),
+    (8, "RESOURCE_EXHAUSTED"),
     (12, "UNIMPLEMENTED"),
     (13, "INTERNAL"),
     (14, "UNAVAILABLE"),
@@ -72,7 +73,7 @@ impl Failures {
     }
 
     /// By the status. Where none was set: by the codes that semantic conventions call errors of a server, a rate limit
-    /// (HTTP 429), `error=true`, an `error.type`, or an exception that was not handled.
+    /// (HTTP 429, gRPC's `RESOURCE_EXHAUSTED`), `error=true`, an `error.type`, or an exception that was not handled.
     pub fn has_failed(&self, store: &SpanStore, span: StoredSpan<'_>) -> bool {
         let is_error = match span.status() {
             StatusCode::Error => true,

@@ -1,6 +1,6 @@
 //! The parents and children of spans.
 
-use super::{Account, Operations};
+use super::{Account, Devices, Operations};
 use crate::store::{Lists, SpanId, SpanStore, StoredSpan};
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
@@ -22,6 +22,7 @@ pub struct Family {
     pub(crate) circular: Vec<u32>,
     pub(super) operations: OnceLock<Operations>,
     pub(super) account: OnceLock<Account>,
+    pub(super) devices: OnceLock<Devices>,
 }
 
 impl Family {
@@ -50,6 +51,7 @@ impl Family {
             circular,
             operations: OnceLock::new(),
             account: OnceLock::new(),
+            devices: OnceLock::new(),
         }
     }
 

@@ -48,14 +48,18 @@ impl IdleTimes {
         let (mut idle, receives) = (Self::default(), Receives::new(store));
         let mut next: Vec<StoredSpan<'_>> = store.iter().filter(|span| family.parent(span.index()).is_none()).collect();
         while let Some(span) = next.pop() {
-            let is_handling = |child: StoredSpan<'_>| child.kind() == SpanKind::Consumer;
             // Some libraries call the span around the handler of a message `receive`.
-            let only_waits = || span.kind() == SpanKind::Client || family.children_of(span).all(is_handling);
+            let only_waits =
+                || span.kind() == SpanKind::Client || family.children_of(span).all(|child| is_handling(span, child));
+            let own = || family.children_of(span).filter(|child| child.resource_id() == span.resource_id());
             match span.kind() {
                 SpanKind::Server => {}
                 _ if receives.has(span) && only_waits() => idle.add(family, span),
-                SpanKind::Consumer => {}
-                _ => next.extend(family.children_of(span).filter(|child| child.resource_id() == span.resource_id())),
+                // A consumer that begins with a receive has no message yet.
+                SpanKind::Consumer => {
+                    next.extend(own().min_by_key(|child| child.start()).filter(|first| receives.has(*first)));
+                }
+                _ => next.extend(own()),
             }
         }
         idle
@@ -67,11 +71,10 @@ impl IdleTimes {
             self.spans.grow_and_insert(span.index());
             self.ns.insert(span.index(), span.duration());
             for child in family.children_of(span) {
-                match child.kind() {
-                    SpanKind::Consumer => {
-                        handling.extend(super::waiting::wait(receive, child).map(|at| (at.start, at.end)))
-                    }
-                    _ => next.push(child),
+                if is_handling(span, child) {
+                    handling.extend(super::waiting::wait(receive, child).map(|at| (at.start, at.end)));
+                } else {
+                    next.push(child);
                 }
             }
         }
@@ -87,6 +90,12 @@ impl IdleTimes {
     pub(super) fn within(&self, span: StoredSpan<'_>) -> u64 {
         if self.ns.is_empty() { 0 } else { self.ns.get(&span.index()).copied().unwrap_or(0) }
     }
+}
+
+/// Whether the child of a receive handles what was received: it is a consumer, or runs mostly after the receive.
+fn is_handling(receive: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
+    child.kind() == SpanKind::Consumer
+        || child.resource_id() == receive.resource_id() && child.start() + child.duration() / 2 > receive.end()
 }
 
 /// The attributes that tell a blocking receive, as symbols of a store.
@@ -110,9 +119,10 @@ impl Receives {
         let is_blocking = |word: &str| BLOCKING.iter().any(|command| command.eq_ignore_ascii_case(word));
         let is_receive = |word: &str| ["receive", "poll", "pull"].iter().any(|name| name.eq_ignore_ascii_case(word));
         let words = || span.name_text().split(|letter: char| !letter.is_ascii_alphanumeric());
+        let is_messaging = || span.kind() == SpanKind::Consumer || self.system.as_ref().and_then(text).is_some();
         match self.messaging.iter().find_map(text) {
             Some(operation) => is_receive(operation) || is_blocking(operation),
-            None if self.system.as_ref().and_then(text).is_some() && words().any(is_receive) => true,
+            None if is_messaging() && words().any(is_receive) => true,
             None => words().chain(self.commands.iter().filter_map(|key| text(key)?.split(' ').next())).any(is_blocking),
         }
     }

@@ -1,10 +1,11 @@
 //! Failed attempts that were repeated. The pause until the next attempt belongs to the callee that refused.
 
 use super::blame::FAR;
+use super::timeouts::ends_with;
 use super::waiting::precedes;
 use super::{Failures, Family, Peers};
 use crate::statistics::sorted;
-use crate::store::{SpanKind, SpanStore, StoredSpan};
+use crate::store::{SpanKind, SpanStore, StatusCode, StoredSpan};
 use causet_checkers::order::Sort;
 use fixedbitset::FixedBitSet;
 use foldhash::HashMap;
@@ -22,7 +23,8 @@ impl Retries {
     /// `erring` are the spans that carry an error.
     pub(super) fn new(store: &SpanStore, family: &Family, erring: &FixedBitSet) -> Self {
         let mut retries = Self::default();
-        let mut callers = sorted(erring.ones().filter_map(|span| family.parent(span)));
+        let attempts = attempts(store, family, erring);
+        let mut callers = sorted(attempts.keys().filter_map(|span| family.parent(*span)));
         callers.dedup();
         callers.retain(|caller| family.children(*caller).len() > 1);
         if callers.is_empty() {
@@ -32,7 +34,8 @@ impl Retries {
         for caller in callers.into_iter().map(|caller| store.span(caller)) {
             let mut calls: Vec<StoredSpan<'_>> = family.children_of(caller).filter(|call| call.is_timed()).collect();
             calls.order_by_key(|call| (call.start(), call.id()));
-            for (at, &attempt) in calls.iter().enumerate().filter(|(_, call)| erring.contains(call.index())) {
+            for (at, &attempt) in calls.iter().enumerate() {
+                let Some(&failed) = attempts.get(&attempt.index()) else { continue };
                 let (later, interval) = (&calls[at + 1..], (attempt.start(), attempt.start() + attempt.duration()));
                 let is_retry = |next: &StoredSpan<'_>| {
                     precedes(caller.duration(), interval, next.start())
@@ -40,7 +43,7 @@ impl Retries {
                 };
                 let Some(between) = later.iter().take(FAR).position(is_retry) else { continue };
                 // What follows "not found" is the caller's own work.
-                if failures.is_rejection(attempt) {
+                if failures.is_rejection(failed) {
                     continue;
                 }
                 retries.next.insert(attempt.index(), later[between].start());
@@ -61,6 +64,24 @@ impl Retries {
     pub(super) fn next(&self, attempt: StoredSpan<'_>) -> Option<u64> {
         if self.next.is_empty() { None } else { self.next.get(&attempt.index()).copied() }
     }
+}
+
+/// By span that may be a failed attempt: its call that failed. That is the span itself, unless it only wraps a call, ends with
+/// it and has no status.
+fn attempts<'a>(store: &'a SpanStore, family: &Family, erring: &FixedBitSet) -> HashMap<usize, StoredSpan<'a>> {
+    let mut attempts = HashMap::default();
+    for failed in erring.ones().map(|span| store.span(span)) {
+        let wraps = |(inner, outer): &(StoredSpan<'_>, StoredSpan<'_>)| {
+            (outer.kind(), outer.status()) == (SpanKind::Internal, StatusCode::Unset)
+                && family.children(outer.index()).len() == 1
+                && !erring.contains(outer.index())
+                && outer.resource_id() == inner.resource_id()
+                && ends_with(*outer, *inner)
+        };
+        let around = family.upwards(failed).zip(family.upwards(failed).skip(1)).take(FAR).take_while(wraps);
+        attempts.extend(around.map(|(_, outer)| outer).chain([failed]).map(|span| (span.index(), failed)));
+    }
+    attempts
 }
 
 /// Whether two spans ask the same of the same service, perhaps of another one of its instances.

@@ -2,13 +2,14 @@
 //!
 //! The traces are counted in slices of equal size, in order of time. Of all periods that consist of whole slices, the one is
 //! taken that differs most from the rest in failures, one for durations, and one for early ends, so that none hides
-//! another. A period at the beginning may be a warm-up, so the traces after it are searched again. Whether that period or the rest is normal
-//! is decided by which of them is slower or fails more often.
+//! another. Whether that period or the rest is normal is decided by which of them is slower or fails more often. The worst incident
+//! may hide another slowdown, so the rest is searched again.
 //!
 //! The best of many periods and operations always differs a little. Therefore the same search runs on the same traces in
 //! random order (a permutation test with the maximum statistic): something happened only if in no random order an
 //! operation changes as much in any period. This accounts for the number of periods and operations, and for how much the
-//! system usually varies, without assumptions about distributions.
+//! system usually varies, without assumptions about distributions. Only a drastic change of a single place is examined
+//! regardless: if few requests pass it, it can't stand out among all places.
 
 use super::causes::{self, Cause};
 use super::census::{BLOCKS, Blocks, Compared, Moments, Period, Poll, Series, Sides, Survey};
@@ -32,6 +33,9 @@ const SHUFFLES: usize = 49;
 /// A period has at least this many traces, or a quarter of all. Shorter ones are bursts, which all traffic has.
 const FEWEST: f64 = 30.0;
 
+/// A place changed drastically if its durations did by a factor of e² ≈ 7.
+const DRASTIC: f64 = 2.0;
+
 /// Slices from and to.
 type Slices = (usize, usize);
 
@@ -48,41 +52,51 @@ pub(super) fn find<E>(survey: &Survey, poll: &mut Poll<'_, E>) -> Result<Vec<Com
     let least = ((FEWEST * SLICES as f64 / survey.timed() as f64).ceil() as usize).min(SLICES / 4);
     let timeline = survey.timeline();
     let blocks = poll.blocks(&timeline, survey.thinning())?;
-    let failing = of_shares(blocks.failures.values(), Periods::new(least, 0));
-    let slow = of_times(&blocks, Periods::new(least, 0));
-    let stopping = of_shares(blocks.stops.values(), Periods::new(least, 0));
+    let whole = || Periods::new(least, (0, 0));
+    let (failing, times) = (of_shares(blocks.failures.values(), whole()), of_times(&blocks, whole()));
+    let stopping = of_shares(blocks.stops.values(), whole());
     let mut periods: Vec<Slices> = Vec::new();
-    for period in [failing, slow, stopping].into_iter().flatten() {
+    for period in [failing, times.most_different(), stopping, times.drastic()].into_iter().flatten() {
         if !periods.iter().any(|known| is_alike(*known, period)) {
             periods.push(period);
         }
     }
-    let mut judged = |periods: &[Slices], first: usize| {
-        let period = |&(from, to): &Slices, is_inside| {
-            let (timeline, first) = (timeline.clone(), first * PARTS);
-            Sides::Period(Period { timeline, blocks: from * PARTS..to * PARTS, is_inside, first })
+    let mut judged = |periods: &[Slices], skipped: Slices| {
+        let in_blocks = |(from, to): Slices| from * PARTS..to * PARTS;
+        let period = |slices: Slices, is_inside| {
+            let (blocks, skipped) = (in_blocks(slices), in_blocks(skipped));
+            Sides::Period(Period { timeline: timeline.clone(), blocks, is_inside, skipped })
         };
-        let compared = poll.compared(periods.iter().map(|slices| period(slices, true)).collect())?;
-        let directed = compared.into_iter().zip(periods).filter_map(|(mut found, slices)| {
-            let (score, is_inside) = worse_side(&found.counted.traffic, *slices, failing == Some(*slices))?;
+        let compared = poll.compared(periods.iter().map(|slices| period(*slices, true)).collect())?;
+        let directed = compared.into_iter().zip(periods).filter_map(|(mut found, &slices)| {
+            let (score, is_inside) = worse_side(&found.counted.traffic, slices, failing == Some(slices))?;
             if !is_inside {
                 found.counted.traffic.reverse();
                 found.counted.requests.reverse();
             }
-            let warm_up = match (*slices, is_inside) {
-                ((0, end), true) | ((end, SLICES), false) => Some(end).filter(|end| 2 * end <= SLICES),
-                _ => None,
-            };
-            Some((score, warm_up, Compared { sides: period(slices, is_inside), ..found }))
+            Some((score, extent(slices, is_inside), Compared { sides: period(slices, is_inside), ..found }))
         });
         Ok::<Vec<_>, E>(directed.collect())
     };
-    let mut incidents = judged(&periods, 0)?;
-    if let Some(first) = incidents.iter().filter_map(|(_, warm_up, _)| *warm_up).max() {
-        incidents.extend(judged(of_times(&blocks, Periods::new(least, first)).as_slice(), first)?);
+    let mut incidents = judged(&periods, (0, 0))?;
+    incidents.order_by(|(a, ..), (b, ..)| b.total_cmp(a));
+    if let Some(skipped) = incidents.iter().find_map(|(_, extent, _)| *extent) {
+        let next = of_times(&blocks, Periods::new(least, skipped)).most_different();
+        incidents.extend(judged(next.as_slice(), skipped)?);
     }
     incidents.order_by(|(a, ..), (b, ..)| b.total_cmp(a));
     Ok(incidents.into_iter().map(|(.., incident)| incident).collect())
+}
+
+/// The slices of an incident in or around a period, if they are consecutive and leave enough for another search.
+fn extent(period: Slices, is_inside: bool) -> Option<Slices> {
+    let extent = match period {
+        _ if is_inside => period,
+        (end, SLICES) => (0, end),
+        (0, start) => (start, SLICES),
+        _ => return None,
+    };
+    Some(extent).filter(|(from, to)| 2 * (to - from) <= SLICES)
 }
 
 /// Whether two periods divide the traces in nearly the same way.
@@ -139,26 +153,32 @@ fn harm(causes: &[Cause<'_>]) -> Option<(f64, Harm)> {
 
 /// The periods to choose from, with the sum of the changes in each.
 struct Periods {
-    /// The slices before this one are ignored.
-    first: usize,
+    /// These slices are ignored.
+    skipped: Slices,
     all: Vec<Slices>,
     differences: Vec<f64>,
+    /// The largest part of any difference that a single group has, its change, and the period.
+    largest: (f64, f64, Slices),
     /// What was compared.
     groups: Vec<[Moments; BLOCKS]>,
 }
 
 impl Periods {
     /// Both a period and the rest have `least` slices.
-    fn new(least: usize, first: usize) -> Self {
-        let all = (first..SLICES).flat_map(|from| (from + least..=SLICES).map(move |to| (from, to)));
-        let all: Vec<Slices> = all.filter(|(from, to)| SLICES - first - (to - from) >= least).collect();
-        Self { first, differences: vec![0.0; all.len()], all, groups: Vec::new() }
+    fn new(least: usize, skipped: Slices) -> Self {
+        let is_kept = |slice: usize| !(skipped.0..skipped.1).contains(&slice);
+        let all = (0..SLICES).flat_map(|from| (from + 1..=SLICES).map(move |to| (from, to)));
+        let all = all.filter(|(from, to)| is_kept(*from) && is_kept(to - 1));
+        let all: Vec<Slices> = all.filter(|period| sizes(*period, skipped).iter().all(|size| *size >= least)).collect();
+        Self { skipped, differences: vec![0.0; all.len()], all, groups: Vec::new(), largest: Default::default() }
+    }
+
+    fn is_kept(&self, block: usize) -> bool {
+        !(self.skipped.0..self.skipped.1).contains(&(block / PARTS))
     }
 
     fn dense<V: Copy + Default>(&self, series: &Series<V>) -> [V; BLOCKS] {
-        std::array::from_fn(|block| {
-            series.get(&block).filter(|_| block >= self.first * PARTS).copied().unwrap_or_default()
-        })
+        std::array::from_fn(|block| series.get(&block).filter(|_| self.is_kept(block)).copied().unwrap_or_default())
     }
 
     /// Adds for each period how much a group changed in it. Squares keep many small changes, which the course of the day
@@ -169,8 +189,13 @@ impl Periods {
         let changes: Vec<f64> = insides.map(|inside| change([inside, minus(sums[SLICES], inside)])).collect();
         // If large changes were capped instead of scaled, a period that is too long would score higher than the right one.
         let scale = MAX_WEIGHT / changes.iter().copied().fold(MAX_WEIGHT, f64::max);
-        for ((difference, change), (from, to)) in self.differences.iter_mut().zip(changes).zip(&self.all) {
-            *difference += (scale * change).powi(2) * ((to - from) * (SLICES - self.first - (to - from))) as f64;
+        for ((difference, change), period) in self.differences.iter_mut().zip(changes).zip(&self.all) {
+            let [inside, outside] = sizes(*period, self.skipped);
+            let size = (scale * change).powi(2) * (inside * outside) as f64;
+            *difference += size;
+            if size > self.largest.0 {
+                self.largest = (size, change, *period);
+            }
         }
     }
 
@@ -179,6 +204,18 @@ impl Periods {
         let most = self.differences.iter().zip(&self.all).max_by(|(a, _), (b, _)| a.total_cmp(b));
         most.filter(|(difference, _)| **difference > 0.0 && !is_chance(self)).map(|(_, period)| *period)
     }
+
+    /// The period in which a single group differs most, if its change is drastic.
+    fn drastic(&self) -> Option<Slices> {
+        let (_, change, period) = self.largest;
+        (change >= DRASTIC).then_some(period)
+    }
+}
+
+/// The number of slices in a period, and outside of it, without the skipped ones.
+fn sizes((from, to): Slices, skipped: Slices) -> [usize; 2] {
+    let inside = to - from - to.min(skipped.1).saturating_sub(from.max(skipped.0));
+    [inside, SLICES - (skipped.1 - skipped.0) - inside]
 }
 
 /// The order in which the blocks were recorded.
@@ -186,13 +223,13 @@ fn recorded() -> [usize; BLOCKS] {
     std::array::from_fn(|block| block)
 }
 
-fn of_times(blocks: &Blocks, mut periods: Periods) -> Option<Slices> {
+fn of_times(blocks: &Blocks, mut periods: Periods) -> Periods {
     for series in telling(blocks).chain(blocks.roots.values()) {
         let blocks = periods.dense(series);
         periods.add(&running(&blocks, &recorded(), Moments::plus), Moments::minus, Moments::change);
         periods.groups.push(blocks);
     }
-    periods.most_different()
+    periods
 }
 
 fn of_shares<'a>(all: impl Iterator<Item = &'a Series<Share>>, mut periods: Periods) -> Option<Slices> {
@@ -212,12 +249,14 @@ fn of_shares<'a>(all: impl Iterator<Item = &'a Series<Share>>, mut periods: Peri
 
 /// Whether in some random order, a group changes in some period as much as any does in the real order. The evidence for a
 /// change is compared with the usual one of the same group: in groups with many spans of each trace, there is always some.
-fn is_chance(Periods { groups, all: periods, first, .. }: &Periods) -> bool {
+fn is_chance(all @ Periods { groups, all: periods, .. }: &Periods) -> bool {
+    let kept: Vec<usize> = (0..BLOCKS).filter(|block| all.is_kept(*block)).collect();
     let order = |seed: usize| {
-        let mut order = recorded();
+        let (mut order, mut shuffled) = (recorded(), kept.clone());
         if seed > 0 {
-            order[first * PARTS..].sort_unstable_by_key(|block| mixed((seed << 32 | *block) as u64));
+            shuffled.order_by_number(|block| mixed((seed << 32 | *block) as u64));
         }
+        kept.iter().zip(shuffled).for_each(|(place, block)| order[*place] = block);
         order
     };
     let orders: Vec<[usize; BLOCKS]> = (0..=SHUFFLES).map(order).collect();

@@ -6,7 +6,7 @@ use super::causes::{self, Cause};
 use super::clue::{Change, Clue, SYMPTOM};
 use super::contrast::{Baseline, Contrast};
 use super::explain::course::Course;
-use super::finding::{self, HIGH_SLOWDOWN};
+use super::finding::{self, HIGH_SLOWDOWN, MEDIUM_SLOWDOWN};
 use super::{MAX_CAUSES, explain};
 use crate::outcome::{Analysis, Comparison, Confidence, Evidence, Finding, RootCause};
 use crate::units::show_duration;
@@ -24,6 +24,10 @@ struct Told {
     comparison: Comparison,
     is_error: bool,
     is_over: bool,
+    /// Whether it is a slowdown that was there from the start and is over, like a long warm-up.
+    has_fallen: bool,
+    /// Whether it makes requests clearly slower.
+    is_slow: bool,
     /// The duration that it is about, in milliseconds.
     ms: Option<f64>,
 }
@@ -64,20 +68,15 @@ impl Conclusion {
                 harmless.push(reported.service);
                 continue;
             }
-            if contrast.is_over_time() || lasted.is_some() {
-                reported.onset_ns = course.map(|course| course.start_ns);
-            }
-            if let Some(ns) = lasted {
-                reported.reason += &format!("; this lasted {} and is over", show_duration(ns));
-                let name = RootCause::LASTED.to_owned();
-                reported.evidence.push(Evidence { name, value: ns as f64 / 1e9, baseline: None, unit: "s".to_owned() });
-            }
+            let has_fallen = course.is_some_and(|course| tell(&mut reported, &clue, course, contrast));
             explain::impact::complete(&mut reported, &clue, calls, &bad);
             let new = Told {
                 cause: reported,
                 comparison: comparison(contrast),
                 is_error: matches!(clue.change, Change::Failures(..)),
                 is_over: lasted.is_some(),
+                has_fallen,
+                is_slow: clue.change.shift().is_some_and(|shift| shift.harm() >= MEDIUM_SLOWDOWN.ln()),
                 ms: clue.change.shift().map(|shift| shift.calls.telling.1[1]),
             };
             match self.told[..known].iter_mut().find(|known| known.is_same(&new)) {
@@ -89,14 +88,19 @@ impl Conclusion {
         }
     }
 
+    /// Lowers the scores of some causes below those of others that last.
+    fn rank_below(&mut self, is_above: fn(&Told) -> bool, is_below: fn(&Told) -> bool) {
+        let lasting = self.told.iter().filter(|told| is_above(told) && !told.is_over).map(|told| told.cause.score);
+        let Some(least) = lasting.reduce(f64::min) else { return };
+        for told in self.told.iter_mut().filter(|told| is_below(told)) {
+            told.cause.score = told.cause.score.min(explain::rounded(SYMPTOM * least));
+        }
+    }
+
     /// Ranks the causes. The report describes the comparison of the first one.
     pub(super) fn write(mut self, analysis: &mut Analysis) {
-        let lasting = self.told.iter().filter(|told| told.is_error && !told.is_over).map(|told| told.cause.score);
-        if let Some(least) = lasting.reduce(f64::min) {
-            for told in self.told.iter_mut().filter(|told| told.is_over) {
-                told.cause.score = told.cause.score.min(explain::rounded(SYMPTOM * least));
-            }
-        }
+        self.rank_below(|told| told.is_error, |told| told.is_over);
+        self.rank_below(|told| told.is_slow && told.cause.confidence > Confidence::Low, |told| told.has_fallen);
         self.told.order_by(|a, b| b.cause.score.total_cmp(&a.cause.score).then(a.is_over.cmp(&b.is_over)));
         analysis.compared = self.told.first().map(|first| first.comparison.clone());
         analysis.findings.extend(self.passing);
@@ -131,6 +135,28 @@ impl Told {
             && self.is_error == new.is_error
             && (other.instance.is_none() || known.instance == other.instance || is_one_change)
     }
+}
+
+/// Adds when a cause began and ended. Returns whether it is a slowdown at the start of the input, so that its time only fell.
+fn tell(cause: &mut RootCause, clue: &Clue<'_>, course: Course, contrast: Contrast<'_>) -> bool {
+    let Some(ns) = course.lasted_ns else {
+        if course.grows && clue.is_timing() && contrast.baseline == Baseline::Period {
+            cause.reason += "; it grows steadily from the start";
+        } else if contrast.is_over_time() {
+            cause.onset_ns = Some(course.start_ns);
+        }
+        return false;
+    };
+    let fell = clue.change.shift().filter(|_| course.is_from_the_start && contrast.baseline == Baseline::Period);
+    if let Some(shift) = fell {
+        cause.reason = explain::fallen(&cause.reason, shift, contrast.baseline);
+    }
+    let what = if fell.is_some() { "the slow period" } else { "this" };
+    cause.reason += &format!("; {what} lasted {} and is over", show_duration(ns));
+    cause.onset_ns = Some(course.start_ns);
+    let name = RootCause::LASTED.to_owned();
+    cause.evidence.push(Evidence { name, value: ns as f64 / 1e9, baseline: None, unit: "s".to_owned() });
+    fell.is_some()
 }
 
 /// The title for a slowdown that is no incident; nothing for other causes.

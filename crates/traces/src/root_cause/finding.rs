@@ -13,8 +13,9 @@ pub const PASSING: Entry = Entry::documented(Finding::PASSING, include_str!("doc
 
 /// The factors by which requests are slower, and the rises of the share of failed calls, for severity medium and high. They are
 /// those of `diff`.
-const SLOWER: [f64; 2] = [1.5, HIGH_SLOWDOWN];
+const SLOWER: [f64; 2] = [MEDIUM_SLOWDOWN, HIGH_SLOWDOWN];
 const FAILING: [f64; 2] = [0.05, 0.5];
+pub(super) const MEDIUM_SLOWDOWN: f64 = 1.5;
 pub(super) const HIGH_SLOWDOWN: f64 = 3.0;
 
 /// Nothing for an unlikely cause.
@@ -34,7 +35,8 @@ pub fn finding(cause: &RootCause) -> Option<Finding> {
         _ => Severity::Medium,
     };
     let count = number("failed").or(number("stopped-early")).unwrap_or(spans).value as u64;
-    Some(Finding { severity, count, since_ns: cause.onset_ns, ..of_cause(FINDING.id, cause, &cause.reason) })
+    let since_ns = cause.onset_ns.filter(|_| number(RootCause::LASTED).is_none());
+    Some(Finding { severity, count, since_ns, ..of_cause(FINDING.id, cause, &cause.reason) })
 }
 
 /// A warm-up, or a brief slowdown.

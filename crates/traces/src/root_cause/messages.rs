@@ -6,7 +6,7 @@
 
 use super::parties::{Parties, Party};
 use super::setting::Setting;
-use crate::calls::{Devices, Family};
+use crate::calls::Family;
 use crate::store::{Lists, SpanKind, SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
@@ -37,7 +37,7 @@ impl Messages {
         parties: &Parties,
         known: Option<&Setting<Sym>>,
     ) -> Self {
-        let devices = Devices::new(store);
+        let devices = family.devices(store);
         let sender = |handler: StoredSpan<'a>| {
             let is_sender =
                 |sender: &StoredSpan<'_>| sender.kind() == SpanKind::Producer || sender.process() != handler.process();

@@ -17,6 +17,7 @@ const RIVAL: f64 = 0.25;
 const NEW: f64 = 0.5;
 /// Among fewer traces, a small change can't be told from chance.
 const FEW_TRACES: u64 = 60;
+const HINT: &str = "use --reference to compare with normal operation";
 
 /// The most likely cause and the reason, or a line that nothing changed; empty if nothing was compared.
 pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
@@ -80,27 +81,35 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
     put!(out);
 }
 
-/// What was compared without a reference, if that named no cause; or why it was not.
+/// A line that the traces were too few to search; it is no result, so that it follows the findings.
+pub(super) fn too_few(out: &mut String, report: &Report, look: &Look) {
+    let (analysis, least) = (&report.analysis, Comparison::MIN_SEARCHED_TRACES);
+    // A selection of spans is never searched.
+    let mut filters = report.filtered.iter().flat_map(|filtered| &filtered.asked);
+    let is_selection = analysis.trace.is_some() || filters.any(|of| ["service", "operation"].contains(&&*of.flag));
+    let traces = analysis.summary.map_or(0, |summary| summary.traces);
+    if analysis.compared.is_none() && !is_selection && (2..least).contains(&traces) && report.command == "analyze" {
+        let line = format!("too few traces to search for a cause: {traces} of at least {least}; {HINT}");
+        for line in wrapped(&line, width(look)) {
+            put!(out, "{DIM}{line}{DIM:#}");
+        }
+    }
+}
+
+/// What was compared without a reference, if that named no cause.
 fn no_cause(out: &mut String, report: &Report, look: &Look) {
     let analysis = &report.analysis;
-    let Some(traces) = analysis.summary.map(|summary| summary.traces).filter(|_| analysis.trace.is_none()) else {
-        return;
-    };
-    let hint = "use --reference to compare with normal operation";
-    if !analysis.steady {
-        let least = Comparison::MIN_SEARCHED_TRACES;
-        if (2..least).contains(&traces) && report.command == "analyze" {
-            let rest = format!(": {traces} of at least {least}; {hint}");
-            headline(out, (DIM, "too few traces to search for a cause"), &rest, look);
-        }
-        return;
-    }
+    let is_searched = analysis.steady && analysis.trace.is_none();
+    let Some(traces) = analysis.summary.map(|summary| summary.traces).filter(|_| is_searched) else { return };
     match passing(report) {
         Some(line) => headline(out, (ODD, "no incident"), &line, look),
-        None if analysis.findings.iter().all(|finding| finding.severity == Severity::Low) => {
-            put!(out, "no period stands out; {DIM}{hint}{DIM:#}");
+        None if analysis.findings.iter().any(|finding| finding.rule == Finding::PASSING) => {
+            put!(out, "{ODD}see the findings{ODD:#}: no cause found, and the only period that stands out is over");
         }
-        None => put!(out, "no cause found, and no period stands out; {DIM}{hint}{DIM:#}"),
+        None if analysis.findings.iter().all(|finding| finding.severity == Severity::Low) => {
+            put!(out, "no period stands out; {DIM}{HINT}{DIM:#}");
+        }
+        None => put!(out, "no cause found, and no period stands out; {DIM}{HINT}{DIM:#}"),
     }
     shared(report, None).into_iter().for_each(|line| put!(out, "  {line}"));
     let few = if traces < FEW_TRACES { "; so few show only large changes" } else { "" };
@@ -114,7 +123,8 @@ fn no_cause(out: &mut String, report: &Report, look: &Look) {
 /// The rest of a line about a warm-up or a brief slowdown, unless something worse was found.
 fn passing(report: &Report) -> Option<String> {
     let findings = &report.analysis.findings;
-    let is_calm = findings.iter().all(|finding| finding.severity < Severity::High);
+    let least = |finding: &Finding| if finding.rule == "error-status" { Severity::Medium } else { Severity::High };
+    let is_calm = findings.iter().all(|finding| finding.severity < least(finding));
     let finding = findings.iter().find(|finding| finding.rule == Finding::PASSING).filter(|_| is_calm)?;
     Some(format!(" was found; in {}, {}", finding.span.service, finding.title))
 }

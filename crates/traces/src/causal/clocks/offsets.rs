@@ -4,7 +4,7 @@
 //! The times of each call bound how much two clocks differ, and chains of such bounds connect processes that never call
 //! each other. Clocks are assumed to be wrong by a constant.
 
-use crate::calls::{Call, Devices, Family};
+use crate::calls::{Call, Family};
 use crate::store::{SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ impl ClockOffsets {
     /// From all calls whose client waited for the response, as spans of the kind CLIENT do by their definition. O(spans · log processes).
     pub fn new(store: &SpanStore, family: &Family) -> Self {
         let mut made = Self::default();
-        let devices = Devices::new(store);
+        let devices = family.devices(store);
         let is_bound = |call: &Call<'_>| call.is_synchronous() && devices.are_comparable(call.caller, call.callee);
         for call in Call::all(store, family).filter(is_bound) {
             let (from, to) = (made.number(call.caller), made.number(call.callee));

@@ -1,7 +1,7 @@
 //! Finds problems of single spans and of traces.
 
 use super::diagnose::{Diagnoses, TraceProblem};
-use crate::calls::{Devices, Family};
+use crate::calls::Family;
 use crate::causal::clocks::recorded::Reader;
 use crate::store::{Any, SpanStore, Sym};
 use crate::trace_context::MalformedHeader;
@@ -75,7 +75,7 @@ fn quoted(text: &str) -> String {
 /// Notes problems of single spans and of traces.
 fn look_at_spans(store: &SpanStore, family: &Family, problems: &mut Diagnoses) {
     let mut roots = vec![0u32; store.traces().len()];
-    let devices = Devices::new(store);
+    let devices = family.devices(store);
     let mut first_span = vec![None; store.traces().len()];
     for span in store.iter() {
         let at = span.index();

@@ -5,7 +5,7 @@
 use super::EdgeKind;
 use super::diagnose::{Diagnoses, TraceProblem};
 use super::problems::look_at_all;
-use crate::calls::{Devices, Family, SpanIndex};
+use crate::calls::{Family, SpanIndex};
 use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::order::component_roots;
 use foldhash::{HashMap, HashMapExt};
@@ -30,7 +30,7 @@ pub(super) struct Stated<'a> {
 impl<'a> Stated<'a> {
     /// O(spans, events and links).
     pub(super) fn new(store: &SpanStore, family: &'a Family) -> Self {
-        let (process, processes) = processes(store);
+        let (process, processes) = processes(store, family);
         let mut stated = Self {
             layout: Layout::new(store),
             process,
@@ -142,7 +142,7 @@ impl Layout {
 
 /// By span: its process, identified by service, instance and host. Browsers and phones without an instance are one in each
 /// trace, because nothing says that two traces have the same clock.
-fn processes(store: &SpanStore) -> (Vec<u32>, usize) {
+fn processes(store: &SpanStore, family: &Family) -> (Vec<u32>, usize) {
     let mut numbers: HashMap<[Sym; 3], u32> = HashMap::new();
     let of_resource: Vec<u32> = store
         .resources()
@@ -152,7 +152,7 @@ fn processes(store: &SpanStore) -> (Vec<u32>, usize) {
             *numbers.entry([resource.service, resource.instance, resource.host]).or_insert(next)
         })
         .collect();
-    let (devices, mut count, mut of_trace) = (Devices::new(store), numbers.len(), HashMap::new());
+    let (devices, mut count, mut of_trace) = (family.devices(store), numbers.len(), HashMap::new());
     let process = |span: StoredSpan<'_>| match of_resource[span.resource_id().index()] {
         process if devices.has(span) && span.process().1 == Sym::EMPTY => {
             *of_trace.entry((process, span.trace())).or_insert_with(|| {

@@ -5,7 +5,6 @@
 //! the server span should also end first, which gives an upper bound. The upper bound is weaker, because servers may
 //! continue after they responded, so it is only shown if it is consistent with the lower one.
 
-use crate::calls::Devices;
 use crate::detect::prelude::*;
 use crate::outcome::fingerprint;
 use crate::statistics::collected;
@@ -28,7 +27,7 @@ pub(crate) const DETECTOR: Detector = Detector {
 };
 
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
-    let (hosts, devices) = (Hosts::new(view.store), Devices::new(view.store));
+    let (hosts, devices) = (Hosts::new(view.store), view.graph.family().devices(view.store));
     let least = least_skew(thresholds);
     let calls = view.calls().filter_map(|call| {
         let [from, to] = [call.caller, call.callee].map(|span| hosts.of[span.resource_id().index()]);

@@ -1,6 +1,6 @@
 //! `queueing`: calls and messages that wait long before they are handled.
 
-use crate::calls::{Call, Devices};
+use crate::calls::Call;
 use crate::detect::prelude::*;
 use crate::statistics::{Histogram, collected};
 
@@ -21,7 +21,7 @@ pub(crate) const DETECTOR: Detector = Detector {
 
 /// Counts are kept by service, operation, and whether it is called or handles messages.
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
-    let devices = Devices::new(view.store);
+    let devices = view.graph.family().devices(view.store);
     let is_timed = |call: &Call<'_>| !call.is_message() || devices.are_comparable(call.caller, call.callee);
     let waits = view.calls().filter(is_timed).filter_map(|call| {
         let (handler, wait) = (call.callee, wait(call)?);

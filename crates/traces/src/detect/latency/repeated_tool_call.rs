@@ -17,31 +17,36 @@ pub(crate) const DETECTOR: Detector = Detector {
     judge,
 };
 
-/// The attributes with the arguments and the name of a tool: OpenTelemetry's, those of Vercel's AI SDK, and OpenInference's.
-const TOOLS: [[&str; 2]; 3] = [
-    ["gen_ai.tool.call.arguments", "gen_ai.tool.name"],
-    ["ai.toolCall.args", "ai.toolCall.name"],
-    ["input.value", "tool.name"],
+/// The attributes with the arguments and the name of a tool: OpenTelemetry's, those of Vercel's AI SDK, OpenInference's and
+/// OpenLLMetry's. Where every kind of span has such arguments, the third one must be there, and have this value if one is given.
+const TOOLS: [([&str; 2], Option<[&str; 2]>); 4] = [
+    (["gen_ai.tool.call.arguments", "gen_ai.tool.name"], None),
+    (["ai.toolCall.args", "ai.toolCall.name"], None),
+    (["input.value", "tool.name"], Some(["tool.name", ""])),
+    (["traceloop.entity.input", "traceloop.entity.name"], Some(["traceloop.span.kind", "tool"])),
 ];
 /// The attributes and values of the span around one run of an agent.
-const RUNS: [[&str; 2]; 2] = [["gen_ai.operation.name", "invoke_agent"], ["openinference.span.kind", "AGENT"]];
+const RUNS: [[&str; 2]; 3] =
+    [["gen_ai.operation.name", "invoke_agent"], ["openinference.span.kind", "AGENT"], ["traceloop.span.kind", "agent"]];
 
 /// Index in [`Counts::sums`] of the calls that repeat an earlier one.
 const REPEATS: usize = 0;
 
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let (store, family) = (view.store, view.graph.family());
-    // Every kind of span has an `input.value`; only the name says that it is a tool.
-    let keys =
-        |[arguments, name]: &[&str; 2]| Some((store.key(arguments)?, store.key(name), *arguments == "input.value"));
-    let tools: Vec<(Sym, Option<Sym>, bool)> = TOOLS.iter().filter_map(keys).collect();
+    let keys = |([arguments, name], mark): ([&str; 2], Option<[&'static str; 2]>)| {
+        let mark = if let Some([key, value]) = mark { Some((store.key(key)?, value)) } else { None };
+        Some((store.key(arguments)?, store.key(name), mark))
+    };
+    let tools: Vec<_> = TOOLS.into_iter().filter_map(keys).collect();
     let runs: Vec<(Sym, &str)> = RUNS.iter().filter_map(|[key, value]| Some((store.key(key)?, *value))).collect();
     let text =
         |span: StoredSpan<'_>, key: Sym| if let Some(Any::Str(text)) = span.attribute(key) { Some(text) } else { None };
     let tool = |span: StoredSpan<'_>| {
-        tools.iter().find_map(|&(arguments, name, needs_name)| {
-            let name = name.and_then(|name| text(span, name));
-            Some((name.or((!needs_name).then(|| span.name()))?, span.attribute(arguments)?))
+        let has =
+            |(key, value): (Sym, &str)| text(span, key).is_some_and(|of| value.is_empty() || store.text(of) == value);
+        tools.iter().filter(|(.., mark)| mark.is_none_or(has)).find_map(|&(arguments, name, _)| {
+            Some((name.and_then(|name| text(span, name)).unwrap_or(span.name()), span.attribute(arguments)?))
         })
     };
     let call = |span: StoredSpan<'_>| {
@@ -60,7 +65,8 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     });
     Tally::by_operation(view, loops, |loops| {
         let lengths = || loops.iter().map(|(_, (_, calls))| *calls);
-        let note = |span| Note { text: store.text(known(loops, span).0).to_owned(), cause: None };
+        let name = |span| store.text(known(loops, span).0).trim_start_matches("execute_tool ");
+        let note = |span| Note { text: name(span).to_owned(), cause: None };
         let found = Examples::noted(store, loops.iter().map(|(span, (_, calls))| (descending(*calls), *span)), note);
         let (repeats, most) = (lengths().map(|calls| calls - 1).sum(), lengths().max().map(u64::cast_signed));
         Counts { found, sums: [repeats, 0, 0], peaks: [most, None, None, None], ..Counts::default() }

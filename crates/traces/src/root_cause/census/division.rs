@@ -33,13 +33,13 @@ pub(in crate::root_cause) struct Period {
     pub blocks: Range<usize>,
     /// Whether the incident is in these blocks, or in the rest.
     pub is_inside: bool,
-    /// The blocks before this one are not compared.
-    pub first: usize,
+    /// These blocks belong to another incident, and are not compared.
+    pub skipped: Range<usize>,
 }
 
 impl Period {
     pub(super) fn is_now(&self, census: &Census<'_>, trace: usize) -> Option<bool> {
-        let block = self.timeline.block(census, trace).filter(|block| *block >= self.first);
+        let block = self.timeline.block(census, trace).filter(|block| !self.skipped.contains(block));
         block.map(|block| self.blocks.contains(&block) == self.is_inside)
     }
 }

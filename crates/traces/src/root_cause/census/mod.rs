@@ -72,7 +72,7 @@ impl<E> Poll<'_, E> {
     }
 
     pub(super) fn blocks(&mut self, timeline: &Timeline, thinning: Thinning) -> Result<Blocks, E> {
-        let all = Sides::Period(Period { timeline: timeline.clone(), blocks: 0..0, is_inside: true, first: 0 });
+        let all = Sides::Period(Period { timeline: timeline.clone(), blocks: 0..0, is_inside: true, skipped: 0..0 });
         let evening = self.evenings(&[all])?.pop().unwrap_or_default();
         Ok((self.ask)(Asked::Blocks(timeline.clone(), thinning, evening))?.blocks)
     }

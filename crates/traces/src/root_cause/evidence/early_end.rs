@@ -180,6 +180,8 @@ pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -
         let is_guess = contrast.baseline == Baseline::Period && !is_unanswered;
         let weight =
             weight * if is_guess { (shares[1].affected_requests as f64 / MANY_REQUESTS).min(1.0) } else { 1.0 };
+        // Where an operation often stops anyway, it branches on its data, and the data may have changed.
+        let weight = if is_unanswered { weight } else { weight * (1.0 - 2.0 * shares[0].value()) };
         let called =
             normal.failures.get(&point.of).filter(|_| !point.of.peer.is_empty()).and_then(|of| of.instance(service));
         let scope = called.map_or(Scope::All, |instance| Scope::Only(instance.to_owned()));

@@ -9,6 +9,8 @@ use crate::store::StoredSpan;
 const CHANCE: f64 = 0.001;
 /// A slowdown fades if the spans of its first third take this many times as long as those of its last.
 const FADING: f64 = 1.5;
+/// It grows if the spans of each fifth of all take this many times as long as those of the fifth before.
+const GROWING: f64 = 1.1;
 
 /// A span that a clue is about.
 pub(super) struct Sighting<'a> {
@@ -27,6 +29,8 @@ pub(crate) struct Course {
     /// Whether it began with the first spans.
     pub is_from_the_start: bool,
     pub fades: bool,
+    /// Whether the spans get slower and slower, so that the change has no beginning.
+    pub grows: bool,
 }
 
 impl Course {
@@ -36,15 +40,23 @@ impl Course {
         let (before, inside, after) = (&seen[..period.start], &seen[period.clone()], &seen[period.end..]);
         let (first, last) = (inside.first()?.span, inside.last()?.span);
         let (during, since) = (share(inside), share(after));
-        // Bursts that come back are not over.
-        let expected = usual * since.all as f64;
-        let is_calm = since.some as f64 <= expected + 2.0 * expected.sqrt() + during.some as f64 / 10.0;
+        // Bursts that come back are not over. But a change may take a while to die down.
+        let late = share(&after[after.len() / 2..]);
+        let is_usual = |part: Share, stragglers: f64| {
+            let expected = usual * part.all as f64;
+            part.some as f64 <= expected + 2.0 * expected.sqrt() + stragglers
+        };
+        let is_calm =
+            is_usual(since, during.some as f64 / 10.0) || after.len() >= 2 * inside.len() && is_usual(late, 0.0);
         let is_over = is_calm && during.test(since).p_value <= CHANCE;
         let median = |part: &[Sighting<'_>]| {
             quantiles(&mut part.iter().map(|of| of.span.duration()).collect::<Vec<_>>(), [0.5])[0] as f64
         };
         let third = inside.len() / 3;
+        let fifths = || seen.chunks_exact((seen.len() / 5).max(5)).map(median);
+        let grows = fifths().len() >= 5 && fifths().zip(fifths().skip(1)).all(|(ns, next)| next >= GROWING * ns);
         Some(Self {
+            grows,
             start_ns: first.start(),
             lasted_ns: is_over.then(|| (last.start() + last.duration()).saturating_sub(first.start())),
             is_from_the_start: before.len() <= 2 + inside.len() / 10,

@@ -2,13 +2,27 @@
 
 use crate::root_cause::calls::Calls;
 use crate::statistics::collected;
-use crate::store::StoredSpan;
+use crate::store::{Any, Event, SpanStore, StoredSpan};
 use std::collections::BTreeMap;
 
 /// Maximum length of a quoted text, in characters.
 const MAX_QUOTED: usize = 120;
 /// An event with one of these words says why its span does not go on.
 const WAITING: [&str; 7] = ["wait", "block", "queued", "throttl", "backoff", "paus", "acquiring"];
+
+/// The attributes with the text of an event that is only called `log`, as bridges from OpenTracing and from loggers write it.
+const MESSAGES: [&str; 4] = ["message", "log.message", "event", "exception.message"];
+
+fn said(store: &SpanStore, event: Event) -> &str {
+    let message = |key: &&str| match store.attributes().find(event.attributes, store.key(key)?)? {
+        Any::Str(text) => Some(store.text(text)),
+        _ => None,
+    };
+    match store.text(event.name) {
+        name @ ("" | "log" | "event" | "exception") => MESSAGES.iter().find_map(message).unwrap_or(name),
+        name => name,
+    }
+}
 
 pub(super) fn quoted(text: &str) -> String {
     let line = text.lines().next().unwrap_or_default();
@@ -44,7 +58,9 @@ pub(super) fn statement(calls: &Calls<'_>, slow: &[StoredSpan<'_>]) -> Option<St
 
 /// The event that says why spans are slow: one beside the pause that takes most of their time, or one that the others lack.
 pub(super) fn event<'a>(slow: &[StoredSpan<'a>], others: &[StoredSpan<'a>]) -> Option<String> {
-    let names = |span: StoredSpan<'a>| span.events().map(move |event| span.store().text(event.name));
+    let names = |span: StoredSpan<'a>| {
+        span.events().map(move |event| said(span.store(), event)).filter(|text| !text.is_empty())
+    };
     let is_special = |text: &&str| {
         let wanted = shape(text);
         let having = others.iter().filter(|span| names(**span).any(|name| shape(name) == wanted));
@@ -53,9 +69,9 @@ pub(super) fn event<'a>(slow: &[StoredSpan<'a>], others: &[StoredSpan<'a>]) -> O
     let says_waiting = |text: &&str| WAITING.iter().any(|word| text.to_ascii_lowercase().contains(word));
     let beside =
         |side: usize| prevailing(slow.iter().map(|span| (pause(*span).and_then(|at| at[side]), span.duration())));
-    let said = |text: &str| format!(", and its spans say `{}`", quoted(text));
+    let says = |text: &str| format!(", and its spans say `{}`", quoted(text));
     if let Some(before) = beside(0).filter(|text| says_waiting(text) || is_special(text)) {
-        return Some(said(before));
+        return Some(says(before));
     }
     if let Some(awaited) = beside(1).filter(|text| beside(0).is_some() || says_waiting(text) || text.contains("lock")) {
         return Some(format!(", waiting for the event `{}`", quoted(awaited)));
@@ -65,12 +81,13 @@ pub(super) fn event<'a>(slow: &[StoredSpan<'a>], others: &[StoredSpan<'a>]) -> O
         let wanted = shape(text);
         prevailing(slow.iter().map(|span| (names(*span).find(|name| shape(name) == wanted), 1)))
     });
-    common.next().map(said)
+    common.next().map(says)
 }
 
 /// The events before and after the stretch without any that takes most of a span's time.
 fn pause(span: StoredSpan<'_>) -> Option<[Option<&str>; 2]> {
-    let events = || span.events().map(|event| (event.time, Some(span.store().text(event.name))));
+    let events =
+        || span.events().map(|event| (event.time, Some(said(span.store(), event)).filter(|text| !text.is_empty())));
     let stretches = [(span.start(), None)].into_iter().chain(events()).zip(events().chain([(span.end(), None)]));
     let (ns, names) =
         stretches.map(|((from, before), (to, after))| (to.saturating_sub(from), [before, after])).max()?;
