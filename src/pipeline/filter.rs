@@ -53,6 +53,11 @@ impl TracePrefix {
     }
 }
 
+/// Jaeger and Zipkin show an id of 64 bits without the zeros before it.
+pub(super) fn id_begins_with(trace: u128, digits: &str) -> bool {
+    format!("{trace:032x}").starts_with(digits) || trace >> 64 == 0 && format!("{trace:016x}").starts_with(digits)
+}
+
 /// A time: absolute, or relative to the start of the latest span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Moment {
@@ -206,7 +211,7 @@ impl Filter {
         if let Some(trace) = store.traces().iter().find(|trace| Some(**trace) == whole).or_else(cut) {
             return Ok(Some(*trace));
         }
-        let matching = store.traces().iter().filter(|trace| format!("{trace:032x}").starts_with(name));
+        let matching = store.traces().iter().filter(|trace| id_begins_with(**trace, name));
         let found: Vec<u128> = matching.copied().take(4).collect();
         match found[..] {
             [] => Ok(None),

@@ -170,6 +170,16 @@ fn every_record_is_joined_or_counted() {
 }
 
 #[test]
+fn many_errors_displace_neither_the_exception_nor_the_last_one() {
+    let mut records: Vec<Value> = (1..100).map(|at| record(2, at, 17, &format!("retry {at}"))).collect();
+    records.push(with(record(2, 50, 13, "gave up"), &json!({"attributes": [text("exception.type", "QuotaError")]})));
+    let folder = folder("displaced", &[("spans", spans().as_bytes()), ("logs", document(&records).as_bytes())]);
+    let data = load(&folder);
+    let kept = events(&data, 2);
+    assert!(kept[0].contains("QuotaError") && kept[9] == "retry 99", "{kept:?}");
+}
+
+#[test]
 fn above_the_limit_of_memory_errors_are_kept() {
     let (mut logs, message) = (SpanLogs::default(), "x".repeat(480));
     for at in 1..=70_000 {

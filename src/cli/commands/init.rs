@@ -29,6 +29,9 @@ pub(in crate::cli) struct Arguments {
 }
 
 pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
+    if args.from.as_deref().is_some_and(crate::formats::input::is_backend) {
+        return Err("a backend needs no mapping; name it with --traces".to_owned());
+    }
     let propose = |path: &String| proposed_mapping(Path::new(path)).map_err(|message| format!("{path}: {message}"));
     let mapping = args.from.as_ref().map(propose).transpose()?;
     let has_spans = mapping.as_ref().is_some_and(|section| section.lines().any(|line| line == "[spans]"));

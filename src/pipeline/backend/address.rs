@@ -152,6 +152,8 @@ impl Address {
                     self.secrets.extend(text.split_whitespace().last().map(str::to_owned));
                 }
             }
+            // The state of Jaeger's UI, in an address that was copied from it.
+            _ if name.starts_with("ui") => {}
             _ => return Err(format!("unknown parameter `{name}`{}", suggest(name, PARAMETERS))),
         }
         Ok(())

@@ -19,6 +19,9 @@ const SECOND: u64 = 1_000_000_000;
 /// From version 3 on, Tempo silently omits this much from the end of a search (`query_end_cutoff`).
 const TEMPO_CUTOFF_NS: u64 = 30 * SECOND;
 
+/// The services under which Jaeger traces its own queries. Each reading adds such traces, which would dilute every rate.
+const JAEGERS_OWN: [&str; 3] = ["jaeger", "jaeger-all-in-one", "jaeger-query"];
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Dialect {
     JaegerUi,
@@ -55,6 +58,8 @@ pub(super) struct Page {
     pub(super) spans: SpanStore,
     /// What the server omitted, and what was unreadable.
     pub(super) gaps: Vec<String>,
+    /// Whether the server refused to search so long a time at once.
+    pub(super) is_too_long: bool,
 }
 
 fn has(body: &[u8], text: &str) -> bool {
@@ -155,7 +160,15 @@ impl<'a> Api<'a> {
             let similar = suggest(unknown, self.services.iter().map(String::as_str));
             return Err(format!("Jaeger has no service `{unknown}`{similar}"));
         }
-        Ok(self.services.iter().filter(|name| asked.is_empty() || names.contains(name)).cloned().map(Some).collect())
+        let is_wanted = |name: &&String| {
+            if asked.is_empty() { !JAEGERS_OWN.contains(&name.as_str()) } else { names.contains(name) }
+        };
+        Ok(self.services.iter().filter(is_wanted).cloned().map(Some).collect())
+    }
+
+    /// The service of Jaeger itself, which is only read if it is asked for.
+    pub(super) fn own_service(&self) -> Option<&String> {
+        self.services.iter().find(|name| JAEGERS_OWN.contains(&name.as_str()))
     }
 
     /// Waits until the server searches up to the end of a window, and returns the end that can be searched.
@@ -212,6 +225,10 @@ impl<'a> Api<'a> {
             Ok(body) => Ok(self.page(body, service)?),
             Err(failure) if failure.is_not_found() && failure.message.to_lowercase().contains("no traces found") => {
                 Ok(Page::default())
+            }
+            // Tempo's `max_duration`.
+            Err(failure) if failure.message.contains("start and end exceeds") && end - start > 60 * SECOND => {
+                Ok(Page { is_too_long: true, ..Page::default() })
             }
             Err(failure) => Err(failure),
         }
@@ -305,7 +322,7 @@ impl<'a> Api<'a> {
         format.read(&mut Source::plain(body), &mut reading).map_err(|error| error.to_string())?;
         gaps.extend(reading.skipped.first().iter().map(|skip| self.client.hidden(&skip.reason)));
         let spans = reading.spans.finish();
-        Ok(Page { traces: listed(&spans, service.filter(|_| self.finds_by_span())), spans, gaps })
+        Ok(Page { traces: listed(&spans, service.filter(|_| self.finds_by_span())), spans, gaps, is_too_long: false })
     }
 }
 

@@ -276,7 +276,14 @@ impl<'a> Client<'a> {
         let connection = match &self.tls {
             None => begin(stream).await?,
             Some(tls) => {
-                let hint = |error| format!("TLS: {error}; ?ca-file=PATH names the issuer of a private certificate");
+                let hint = |error: std::io::Error| match error.to_string() {
+                    text if text.contains("CaUsedAsEndEntity") => {
+                        "TLS: the server's certificate is that of an issuer; it needs \
+                        one with `basicConstraints=CA:FALSE`, which may be self-signed"
+                            .to_owned()
+                    }
+                    text => format!("TLS: {text}; ?ca-file=PATH names the issuer of a private certificate"),
+                };
                 begin(tls.connect(ServerName::try_from(host)?, stream).await.map_err(hint)?).await?
             }
         };

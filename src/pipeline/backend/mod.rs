@@ -52,7 +52,9 @@ fn harvest(input: &str, address: &Address, context: &Context, reading: &mut Read
     if searched {
         let shown: Vec<String> = windows.iter().map(show_window).collect();
         let default = if filter.since.is_none() { "; --since sets another start" } else { "" };
-        context.note(&format!("{input}: {} {}{default}", counted(traces as u64, "trace"), shown.join(" and ")));
+        let own = api.own_service().filter(|_| filter.services.is_empty());
+        let own = own.map(|name| format!("; without Jaeger's own, which --service {name} selects")).unwrap_or_default();
+        context.note(&format!("{input}: {} {}{default}{own}", counted(traces as u64, "trace"), shown.join(" and ")));
     } else if traces == 0 {
         context.note(&format!("{input}: no trace has this id"));
     }

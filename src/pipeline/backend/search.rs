@@ -9,6 +9,7 @@ use super::sample::Sample;
 use super::show_window;
 use crate::formats::{Format, Reading, Source, by_id};
 use crate::outcome::Skipped;
+use crate::pipeline::filter::id_begins_with;
 use crate::pipeline::{Context, Done, Filter};
 use crate::statistics::sorted;
 use crate::store::SpanStore;
@@ -157,9 +158,8 @@ impl<'a> Harvest<'a> {
             was_full: true,
         };
         let mut queue: VecDeque<Slice> = api.searches(&self.filter.services)?.into_iter().map(whole).collect();
-        let is_wanted = |trace: &Listed| {
-            (window.contains(&trace.start) || trace.start == 0) && format!("{:032x}", trace.id).starts_with(prefix)
-        };
+        let is_wanted =
+            |trace: &Listed| (window.contains(&trace.start) || trace.start == 0) && id_begins_with(trace.id, prefix);
         let mut done = 0;
         while !queue.is_empty() {
             self.context.at(self.stage, Done::Items(done as u64, (done + queue.len()) as u64));
@@ -191,6 +191,10 @@ impl<'a> Harvest<'a> {
     /// The searches that must follow one whose response may be cut.
     fn divide(&mut self, slice: &Slice, page: &Page) -> Vec<Slice> {
         let (count, tick, time) = (page.traces.len(), self.api.tick(), &slice.time);
+        if page.is_too_long {
+            let middle = time.start + (time.end - time.start) / tick / 2 * tick;
+            return [time.start..middle, middle..time.end].map(|time| Slice { time, ..slice.clone() }).into();
+        }
         let is_full = count >= slice.limit;
         // Traces that began after the reading did, such as those of Jaeger about these searches, would never end it.
         let has_news = page.traces.iter().any(|trace| trace.start < self.now && !slice.known.contains(&trace.id));

@@ -89,6 +89,35 @@ fn every_trace_of_the_window_is_read_once_whatever_the_server_cuts() {
 }
 
 #[test]
+fn a_window_that_is_too_long_for_the_server_is_divided() {
+    let all = traces((0..30).map(|at| BEGIN + at * 100 * SECOND));
+    let backend = Backend::new(Kind::Tempo, &all);
+    let server = Server::start(Kind::Tempo, move |request| {
+        let time = |name: &str| request.query.get(name).map_or(0, |time| time.parse::<u64>().unwrap());
+        match time("end") - time("start") {
+            601.. => refusal("400 Bad Request", "range specified by start and end exceeds 10m0s"),
+            _ => backend.respond(request),
+        }
+    });
+    let data = fetch(&server, "");
+    assert_eq!((problem(&data), ids(&data).len()), (String::new(), 30));
+}
+
+#[test]
+fn the_traces_of_jaeger_itself_are_read_only_on_request() {
+    let backend = Backend::new(Kind::Jaeger, &traces([BEGIN + SECOND]));
+    let server = Server::start(Kind::Jaeger, move |request| match &*request.path {
+        "/api/services" => ok(&json!({"data": ["jaeger-query", "web"]})),
+        _ => backend.respond(request),
+    });
+    let was_asked =
+        || server.requests().iter().any(|request| request.query.values().any(|value| value == "jaeger-query"));
+    assert_eq!((ids(&fetch(&server, "uiFind=GET")).len(), was_asked()), (1, false));
+    fetch(&server, "service=jaeger-query");
+    assert!(was_asked());
+}
+
+#[test]
 fn what_no_search_can_reach_is_reported() {
     let all = traces([BEGIN + SECOND; 130]);
     let data = fetch(&Backend { cap: 100, ..Backend::new(Kind::Tempo, &all) }.start(), "");

@@ -36,6 +36,10 @@ fn flags_and_statuses_are_understood() {
         ("status_code", ["2", "1", "0", "2"]),
         ("event.outcome", ["failure", "success", "", "failure"]),
         ("http_status", ["500", "200", "404", "503"]),
+        ("success", ["false", "NaN", "N/A", "no"]),
+        ("status", ["5xx", "2xx", "4xx", "KO"]),
+        ("attributes.success", ["false", "true", "", "false"]),
+        ("attributes.status", ["failed", "shipped", "", "ERROR"]),
         ("response_status_code", ["14", "0", "200", "502"]),
     ] {
         for table in tables(column, cells) {
@@ -57,6 +61,14 @@ fn what_may_be_a_failure_keeps_its_row_and_is_reported_once() {
         ("call_succeeded", ["true", "false", "true", "true"]),
         ("rpc_result", ["ok", "failed", "ok", "ok"]),
         ("upstream_code", ["200", "503", "200", "200"]),
+        ("status", ["0", "1", "0", "0"]),
+        ("conclusion", ["success", "failure", "success", "success"]),
+        ("result", ["OK", "KO", "OK", "OK"]),
+        ("rpc_status", ["OK", "UNAVAILABLE", "OK", "OK"]),
+        ("timeout", ["false", "true", "false", "false"]),
+        ("failed_at", ["", "2026-09-21T14:13:20Z", "", ""]),
+        ("exit_code", ["0", "137", "0", "0"]),
+        ("healthy", ["true", "false", "true", "true"]),
     ] {
         for table in tables(column, cells) {
             let data = read(&table);
@@ -65,6 +77,8 @@ fn what_may_be_a_failure_keeps_its_row_and_is_reported_once() {
         }
     }
     for (column, cells) in [
+        ("status_code", ["0", "1", "0", "1"]),
+        ("path", ["/error", "/", "no error", "errors.html"]),
         ("error_rate", ["0.1", "0", "0", "0"]),
         ("error_count", ["0", "0", "", "0"]),
         ("timeout", ["30", "30", "30", "30"]),
@@ -100,6 +114,29 @@ fn parents_are_found_by_their_values() {
     }
     assert!(content(&table("parent_name", ["", "GET /a", "GET /b"])).unwrap_err().contains("may have the parents"));
     assert!(table("retries", ["1", "2", "3"]).spans.iter().all(|span| span.parent() == 0));
+}
+
+#[test]
+fn a_server_error_beside_ok_is_reported() {
+    let data = read("trace_id,span_id,name,start,duration_ms,status,http_status\nb1,a1,GET,1790000000000,5,ok,500\n");
+    assert!(content(&data).unwrap_err().contains("`http_status` is 500"));
+}
+
+#[test]
+fn small_ids_and_references_are_parents_or_reported() {
+    let table = |more: &str| {
+        let row = |id, more| {
+            format!(r#"{{"trace_id":"b1","span_id":"{id}","name":"GET","start":1790000000000,"duration_ms":5{more}}}"#)
+        };
+        read(format!("{}\n{}\n", row(1, String::new()), row(2, format!(",{more}"))))
+    };
+    let header = format!(r#""traceparent":"00-{:032x}-{:016x}-01""#, 0xb1, 1);
+    for more in [r#""caller":"1""#, r#""caused_by":["1"]"#, r#""refs":[{"type":"CHILD_OF","id":"1"}]"#, &header] {
+        let data = table(more);
+        assert_eq!((content(&data).err(), data.spans.span(1).parent()), (None, 1), "{more}");
+    }
+    assert!(content(&table(r#""above":1"#)).unwrap_err().contains("may have the parents"));
+    assert_eq!(content(&table(r#""caller":"main.go:12""#)).err(), None);
 }
 
 const OWN: &str = "req,hop,via,app,endpoint,begin,took,verdict,db_errors
@@ -141,11 +178,11 @@ fn a_mapping_names_the_fields_for_every_verb() {
 
 #[test]
 fn init_proposes_a_mapping_that_reads_the_table() {
-    let table = OWN.replace("hop", "rpc_id").replace("took", "took_ms").replace(",verdict", ",outcome");
+    let table = OWN.replace("took", "took_ms").replace(",0.1", ",a.1");
     let folder = folder("span-proposal", &[("own.csv", table.as_bytes())]);
     let keys = [
         "trace-id = \"req\"",
-        "span-id = \"rpc_id\"",
+        "span-id = \"hop\"",
         "parent = \"via\"",
         "error = \"db_errors\"",
         "it has \"green\", \"red\"",

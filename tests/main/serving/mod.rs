@@ -148,7 +148,11 @@ impl Client {
 
     /// Waits until the cluster answers reads.
     fn ready(mut self) -> Self {
-        assert!((0..20).any(|_| !self.say("GET ready").starts_with('-')));
+        let is_ready = |attempt: u64| {
+            std::thread::sleep(Duration::from_millis(10 * attempt));
+            !self.say("GET ready").starts_with('-')
+        };
+        assert!((0..100).any(is_ready));
         self
     }
 }

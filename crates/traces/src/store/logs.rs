@@ -74,12 +74,13 @@ impl SpanLog {
 
     /// Instrumentation logs the exceptions of clients as warnings, although they say why a call failed.
     fn importance(&self) -> Reverse<u8> {
-        Reverse(self.severity.max(if self.has_exception { ERROR } else { 0 }))
+        Reverse(self.severity + if self.has_exception { SEVERITIES.len() as u8 } else { 0 })
     }
 
-    /// By span, and the most important first. Copies of a record have the same key.
+    /// By span, and the most important first; of errors, that is the last one. Copies of a record have the same key.
     fn key(&self) -> ((u128, SpanId), Reverse<u8>, u64, &str) {
-        (self.ids(), self.importance(), self.time, &self.message)
+        let turn = if self.importance().0 >= ERROR { u64::MAX - self.time } else { self.time };
+        (self.ids(), self.importance(), turn, &self.message)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Exact methods for special cases.
 //!
-//! Each method is selected automatically if the model and the history satisfy its conditions, decides in O(n log n),
-//! and states its theorem. All of them reason about *intervals*. If operations of several processes touch at the same
+//! Each method is selected automatically if the model and the history satisfy its conditions, states its theorem, and,
+//! except for the searches below, decides in O(n log n). All of them reason about *intervals*. If operations of several processes touch at the same
 //! time, the order of operations is not an interval order ([`crate::search::problem`]). Then a method runs twice: on intervals
 //! that allow more orders than the history does, where a violation is real, and on intervals that allow fewer, where
 //! "holds" is right. If neither decides, the general engine does.

@@ -34,13 +34,16 @@ const GRPC_CODES: [&str; 17] = [
 /// The gRPC codes that semantic conventions call errors of a server; for a client, all but 0 are.
 const SERVER_ERRORS: [i64; 6] = [2, 4, 12, 13, 14, 15];
 
-const FAILURE_WORDS: &str =
-    "error errors errored err fail fails failed failure failures fault faults faulted exception fatal timeout";
+const FAILURE_WORDS: &str = "error errors errored err fail fails failed failure failures fault faults faulted exception fatal timeout \
+     erroneous ko 5xx crash crashed panic panicked";
 const SUCCESS_WORDS: &str = "ok success successful succeeded passed";
+/// Names of codes that are 0 after a success.
+const EXIT_CODES: &str = "errno rc ret retcode returncode exit exitcode exitstatus";
 /// Values of a status that say nothing against a span.
-const NEUTRAL_WORDS: &str = "unset unspecified none null nan default info pass complete completed done finished";
+const NEUTRAL_WORDS: &str =
+    "unset unspecified none null nan default info pass complete completed done finished 2xx 3xx 4xx";
 /// The last words of names that describe failures in general.
-const MEASURE_WORDS: &str = "rate ratio percent pct budget threshold limit id time at ms us ns s seconds policy";
+const MEASURE_WORDS: &str = "rate ratio percent pct budget threshold limit id time ms us ns s seconds policy";
 const STATUS_WORDS: &str = "status outcome result state level severity code";
 
 fn is_in(words: &str, word: &str) -> bool {
@@ -62,6 +65,8 @@ pub(super) enum Indicator {
     MaybeError,
     MaybeSuccess,
     MaybeStatus,
+    /// A flag, or else a setting.
+    MaybeTimeout,
 }
 
 impl Indicator {
@@ -80,8 +85,10 @@ impl Indicator {
             "outcome" | "eventoutcome" => Self::Outcome,
             _ if is_in(codes, stem) => Self::Code,
             _ if is_in(MEASURE_WORDS, last) => return None,
-            _ if has(FAILURE_WORDS) || plain == "istimeout" || plain == "timedout" => Self::MaybeError,
-            _ if has(SUCCESS_WORDS) => Self::MaybeSuccess,
+            _ if has(FAILURE_WORDS) || is_in(EXIT_CODES, &plain) => Self::MaybeError,
+            _ if plain == "istimeout" || is_in("timedout unhealthy", stem) => Self::MaybeError,
+            "timeout" => Self::MaybeTimeout,
+            _ if has(SUCCESS_WORDS) || stem == "healthy" => Self::MaybeSuccess,
             _ if is_in(STATUS_WORDS, last) => Self::MaybeStatus,
             _ => return None,
         })
@@ -129,6 +136,30 @@ fn said(value: &Value) -> Said {
     }
 }
 
+/// Whether a value is a failure if its field is a status. A small number may be any result, unlike the name of gRPC's code.
+fn may_be_failure(value: &Value) -> bool {
+    match said(value) {
+        Said::Failed | Said::Http(500..) => true,
+        Said::Grpc(grpc) => code(value).is_none() && SERVER_ERRORS.contains(&grpc),
+        _ => value.as_str().is_some_and(|text| text.eq_ignore_ascii_case("critical")),
+    }
+}
+
+/// Whether a value is nothing but a word for a failure, so that it is suspect under any name.
+fn is_failure_word(value: &Value) -> bool {
+    let is_it = |text: &str| text.len() < 10 && FAILURE_WORDS.split(' ').any(|word| word.eq_ignore_ascii_case(text));
+    value.as_str().is_some_and(is_it)
+}
+
+/// Whether an attribute takes the place of the status in a record that has none, and says that the span failed.
+pub(super) fn is_failed_status(key: &str, value: &Value) -> bool {
+    match key {
+        "success" | "succeeded" => *value == Value::Bool(false) || value.as_str() == Some("false"),
+        "status" | "outcome" => is_failure_word(value),
+        _ => false,
+    }
+}
+
 /// Whether a status is one that is understood without a mapping.
 pub(super) fn is_clear(status: &Value) -> bool {
     said(status) != Said::Unclear
@@ -148,6 +179,15 @@ pub(super) fn truth(value: &Value) -> Option<bool> {
             "" | "false" | "f" | "no" | "n" | "none" | "null" | "nil" | "nan" | "na" => Some(false),
             _ => None,
         },
+    }
+}
+
+/// Whether a cell says that it has no value.
+pub(super) fn is_missing(value: &Value) -> bool {
+    match value {
+        Value::Float(number) => number.get().is_nan(),
+        Value::Str(text) if text.len() < 5 => matches!(&*plain_name(text), "" | "none" | "null" | "nil" | "nan" | "na"),
+        _ => value.is_nil(),
     }
 }
 
@@ -193,6 +233,8 @@ pub(super) struct FailureFields {
     /// A status that was 1, which is OTLP's OK but gRPC's CANCELLED, and one that was a number which only gRPC has.
     with_one: Option<String>,
     with_grpc: Option<String>,
+    /// Whether a field that is just called `status` was 0, 1 and 2. Without a 2, it may be a flag.
+    bare_codes: [bool; 3],
 }
 
 impl FailureFields {
@@ -200,6 +242,9 @@ impl FailureFields {
     pub(super) fn read(&mut self, statuses: &[(&str, &Value)], others: &[(String, &Value)], is_server: bool) -> Ending {
         let mut ending = Ending::default();
         for (name, value) in statuses {
+            if let Some(code @ 0..=2) = code(value).filter(|_| name.eq_ignore_ascii_case("status")) {
+                self.bare_codes[code as usize] = true;
+            }
             let said = match (code(value), said(value)) {
                 (Some(1), _) => {
                     self.with_one.get_or_insert_with(|| (*name).to_owned());
@@ -218,7 +263,7 @@ impl FailureFields {
             }
             ending.set(said, is_server);
         }
-        for (name, value) in others.iter().filter(|(_, value)| !value.is_nil()) {
+        for (name, value) in others.iter().filter(|(_, value)| !is_missing(value)) {
             if !self.indicators.contains_key(name) && self.indicators.len() < 10_000 {
                 self.indicators.insert(name.clone(), Indicator::of(name));
             }
@@ -230,8 +275,12 @@ impl FailureFields {
                     continue;
                 }
                 Some(Indicator::Success) if let Some(has_succeeded) = truth(value) => {
-                    ending.has_failed |= !has_succeeded && value.as_str() != Some("");
+                    ending.has_failed |= !has_succeeded;
                     continue;
+                }
+                // In OTLP, a status of OK overrules a code. In a table, it may only mean that there was a response.
+                Some(Indicator::Code) if ending.is_ok && matches!(said(value), Said::Http(500..)) => {
+                    "name the field as `status`"
                 }
                 Some(Indicator::Outcome | Indicator::Code | Indicator::Success) if is_clear(value) => {
                     ending.set(Some(said(value)).filter(|said| *said != Said::Ok).unwrap_or(Said::Nothing), is_server);
@@ -240,9 +289,11 @@ impl FailureFields {
                 Some(Indicator::Outcome | Indicator::Code | Indicator::Success) => "name the field as `status`",
                 Some(Indicator::MaybeError) if is_raised(value) => "name the field as `error`",
                 Some(Indicator::MaybeSuccess) if truth(value) == Some(false) => "name the field as `success`",
-                Some(Indicator::MaybeStatus) if matches!(said(value), Said::Failed | Said::Http(500..)) => {
-                    "name the field as `status`"
+                Some(Indicator::MaybeTimeout) if code(value).is_none() && truth(value) == Some(true) => {
+                    "name the field as `error`"
                 }
+                Some(Indicator::MaybeStatus) if may_be_failure(value) => "name the field as `status`",
+                None if is_failure_word(value) => "name the field as `status`",
                 _ => continue,
             };
             ending.doubts.push((name.clone(), (*value).clone(), advice));
@@ -256,7 +307,7 @@ impl FailureFields {
             HTTP | "http.status_code" => code(value) >= Some(400),
             _ => key == GRPC && code(value) > Some(0),
         };
-        if ending.has_failed || ending.doubts.is_empty() || attributes.iter().any(is_explained) {
+        if ending.has_failed || ending.doubts.is_empty() || !ending.is_ok && attributes.iter().any(is_explained) {
             return Vec::new();
         }
         let new: Vec<_> = ending.doubts.iter().filter(|(name, ..)| !self.doubted.contains(name)).collect();
@@ -273,6 +324,10 @@ impl FailureFields {
 
     /// The doubt that only all records together raise.
     pub(super) fn last_doubt(&self) -> Option<String> {
+        if self.bare_codes == [true, true, false] && self.with_grpc.is_none() {
+            let advice = "in [spans] of causet.toml, list in `ok` the values that are no failure";
+            return Some(format!("`status` is 0 or 1, and either may be a failure that is not counted; {advice}"));
+        }
         let name = self.with_one.as_ref().filter(|_| self.with_one == self.with_grpc)?;
         Some(format!(
             "`{name}` has codes of gRPC, but 1 was read as OTLP's OK; in [spans] of causet.toml, set `ok = [\"0\"]`"

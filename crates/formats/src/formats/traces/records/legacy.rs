@@ -117,9 +117,10 @@ fn xray(segment: &Value, trace: &Value, parent: Option<(&Value, &Value)>, spans:
         }
         .into(),
     );
-    // `error` is the fault of the client.
+    // `error` is the fault of the client if there was a response.
+    let is_own_error = is_part || get("http.response.status").is_nil();
     let has_failed =
-        ["fault", "throttle"].into_iter().chain(is_part.then_some("error")).any(|flag| get(flag) == true.into());
+        ["fault", "throttle"].into_iter().chain(is_own_error.then_some("error")).any(|flag| get(flag) == true.into());
     span.set("status", if has_failed { "error" } else { "unset" }.into());
     span.set("statusMessage", if has_failed { get("cause.exceptions.0.message") } else { Value::Nil });
     let mut attributes = copy(

@@ -1,6 +1,6 @@
 //! `[spans]` in causet.toml: the names that a table gives to the fields of a span. It renames them to those that `span.rs` knows.
 
-use super::failures::{is_clear, is_raised, truth};
+use super::failures::{is_clear, is_missing, is_raised, truth};
 use super::span::{Role, role_of};
 use super::values::any_id;
 use crate::formats::histories::mapping::OneOrMore;
@@ -60,6 +60,11 @@ impl SpanMapping {
 
     pub(crate) fn is_empty(&self) -> bool {
         *self == Self::default()
+    }
+
+    /// Whether a status that is unknown, as after a slip in `failed`, counts as no failure.
+    pub(super) fn lists_only_failures(&self) -> bool {
+        self.failed.is_some() && self.ok.is_none()
     }
 
     /// Each field with a role, and its usual name.
@@ -152,7 +157,7 @@ impl SpanMapping {
     /// The flag or the message, if the fields that are named say that the span failed.
     fn failure(&self, record: &Value) -> Option<Value> {
         let mut errors = self.error.iter().flat_map(OneOrMore::all).filter_map(|path| field(record, path));
-        let success = self.success.as_ref().and_then(|path| field(record, path)).filter(|value| !value.is_nil());
+        let success = self.success.as_ref().and_then(|path| field(record, path)).filter(|value| !is_missing(value));
         // Any other text is a reason.
         let is_refusal = |value: &&Value| truth(value).map_or_else(|| is_raised(value), |has_succeeded| !has_succeeded);
         errors.find(|value| is_raised(value)).cloned().or(success.filter(is_refusal).map(|_| true.into()))

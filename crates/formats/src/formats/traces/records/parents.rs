@@ -3,7 +3,7 @@
 //! Without parents every span is a root, and the time that a caller waits counts as its own.
 
 use super::values::id;
-use crate::formats::syntax::names::words_of;
+use crate::formats::syntax::names::{field, words_of};
 use crate::formats::{Reading, Source};
 use causet_checkers::history::Value;
 use foldhash::HashSet;
@@ -15,6 +15,20 @@ pub(super) fn is_parent_like(name: &str) -> bool {
     let has = |known: &[&str]| words.iter().any(|word| known.contains(&&**word));
     words.iter().any(|word| word.starts_with("parent") || ["psid", "pspan", "pspanid", "father"].contains(&&**word))
         || has(&["caller", "upstream", "child", "p", "ref"]) && has(&["span", "id", "of", "spanid"])
+}
+
+/// Whether a name suggests the parent if its field has ids. Such fields also name services, or lines of code.
+fn may_be_parent(name: &str) -> bool {
+    let words = ["caller", "upstream", "via", "from", "by", "ref", "refs", "traceparent"];
+    is_parent_like(name) || words_of(name).iter().any(|word| words.contains(&&**word))
+}
+
+/// The id in a list of references, in a reference, or in a `traceparent` header; or else the value itself.
+fn reference(value: &Value) -> Value {
+    let first = value.as_list().map_or(Some(value), <[Value]>::first).unwrap_or(&Value::Nil);
+    let inner = ["spanid", "id"].into_iter().find_map(|name| field(first, name)).unwrap_or(first);
+    let header = inner.as_str().filter(|text| text.len() == 55).and_then(|text| text.split('-').nth(2));
+    header.map_or_else(|| inner.clone(), Value::str)
 }
 
 /// The other fields of the spans of one input, until a span names its parent.
@@ -33,6 +47,7 @@ impl ParentCandidates {
 
     pub(super) fn see(&mut self, span: usize, others: Vec<(String, &Value)>) {
         for (name, value) in others {
+            let value = &reference(value);
             let is_root = matches!(value.as_str(), Some("-1" | "root" | "ROOT")) || value.as_int() == Some(-1);
             let digits = id(value, 16);
             if is_root || digits.0.iter().all(|digit| *digit == b'0') {
@@ -63,21 +78,24 @@ impl ParentCandidates {
         };
         let fit = |(name, spans): (&String, &Vec<(usize, u64)>)| {
             let found = spans.iter().filter(is_other_span).count();
-            // A small number is an id by chance, and a field that has the root for every span is no parent.
-            let is_telling = spans.iter().all(|(_, id)| *id >> 24 != 0) && 10 * found >= 9 * spans.len();
-            let is_named = is_parent_like(name) && 2 * found >= spans.len();
-            let is_root = words_of(name).iter().any(|word| word == "root");
-            (found > 0 && (is_named || is_telling && !is_root)).then_some((is_named, found))
+            // A field that has the root for every span is no parent.
+            let has_ids = 10 * found >= 9 * spans.len() && !words_of(name).iter().any(|word| word == "root");
+            // A small number is an id by chance, as a depth is where spans are numbered from 1.
+            let is_telling = has_ids && spans.iter().all(|(_, id)| *id >> 24 != 0);
+            let is_named = may_be_parent(name) && has_ids || is_parent_like(name) && 2 * found >= spans.len();
+            let is_tree = has_ids && 10 * found >= 9 * (ids.len() - traces.len());
+            (found > 0 && (is_named || is_telling || is_tree)).then_some((is_named, is_telling, found))
         };
         let with_ids = self.fields.iter().filter_map(|(name, spans)| Some((name, spans.as_ref()?)));
         let best = with_ids.filter_map(|field| Some((fit(field)?, field))).max_by_key(|(fit, _)| *fit);
-        if let Some((_, (name, spans))) = best {
+        let suspect = best.map(|(_, (name, _))| name).or_else(|| self.fields.keys().find(|name| is_parent_like(name)));
+        if let Some((_, (name, spans))) = best.filter(|((is_named, is_telling, _), _)| *is_named || *is_telling) {
             for (span, parent) in spans {
                 let own = into.spans.store().span(*span).id();
                 into.spans.set_ids(*span, own, if *parent == own { 0 } else { *parent });
             }
             source.assume(format!("`{name}` is the parent, because it has the ids of other spans of the same trace"));
-        } else if let Some(name) = self.fields.keys().find(|name| is_parent_like(name)) {
+        } else if let Some(name) = suspect {
             let advice =
                 "in [spans] of causet.toml, name the field with their ids as `parent`, or list this one in `ignore`";
             into.skipped.push(

@@ -19,7 +19,23 @@ struct Columns<'r> {
 
 impl<'r> Columns<'r> {
     fn values(&self, path: &str) -> Vec<&'r Value> {
-        self.records.iter().filter_map(|record| field(record, path)).filter(|value| !value.is_nil()).collect()
+        let values = self.records.iter().filter_map(|record| field(record, path));
+        values.filter(|value| !value.is_nil() && value.as_str() != Some("")).collect()
+    }
+
+    /// Whether a field has texts that another one repeats in other records of the same trace, as it would for parents.
+    fn is_referred_to(&self, path: &str, trace: &str) -> bool {
+        let key = |record: &'r Value, path: &str| {
+            Some((field(record, trace)?, field(record, path)?.as_str().filter(|text| !text.is_empty())?))
+        };
+        let own: BTreeSet<_> = self.records.iter().filter_map(|record| key(record, path)).collect();
+        let refers = |other: &String| {
+            let is_reference = |record: &&'r Value| {
+                key(record, other).is_some_and(|to| own.contains(&to) && key(record, path) != Some(to))
+            };
+            2 * self.records.iter().filter(is_reference).count() > self.values(other).len()
+        };
+        own.len() == self.records.len() && self.free.iter().any(refers)
     }
 
     fn take(&mut self, fits: impl Fn(&Self, &str) -> bool) -> Option<String> {
@@ -48,7 +64,8 @@ pub(crate) fn proposed(records: &[Value]) -> Option<String> {
         }
     }
     let trace = columns.named(Role::TraceId, "trace traceid correlation tid request req")?;
-    let own = columns.named(Role::SpanId, "span spanid sid rpcid id")?;
+    let own = columns.named(Role::SpanId, "span spanid sid rpcid id");
+    let own = own.or_else(|| columns.take(|columns, path| columns.is_referred_to(path, &trace)))?;
     let ids: BTreeSet<&Value> = columns.values(&own).into_iter().collect();
     let has_ids = |columns: &Columns<'_>, path: &str| {
         let values = columns.values(path);
@@ -73,7 +90,7 @@ pub(crate) fn proposed(records: &[Value]) -> Option<String> {
     };
     mapping.error = indicator(&[Indicator::Error, Indicator::MaybeError]).map(OneOrMore::One);
     mapping.success = indicator(&[Indicator::Success, Indicator::MaybeSuccess]);
-    mapping.status = columns.named(Role::Status, "status outcome result");
+    mapping.status = columns.named(Role::Status, "status outcome result verdict conclusion");
     // With one of these missing, the fields are more likely those of a history.
     (mapping.start.is_some() && (mapping.name.is_some() || mapping.service.is_some())).then(|| {
         let notes = to_do(&mapping, &columns).into_iter().map(|task| format!("# To do: {task}.\n"));

@@ -1,6 +1,6 @@
 //! Finds the fields of a span in a record, by the names that exporters give them, and stores it like a span of OTLP.
 
-use super::failures::FailureFields;
+use super::failures::{FailureFields, is_failed_status};
 use super::mapping::SpanMapping;
 use super::parents::ParentCandidates;
 use super::values::{attribute_pairs, attributes, id, items, parsed, text_of, trace_id};
@@ -163,7 +163,7 @@ impl<'r> Found<'r> {
             match role {
                 Role::Status if matches!(value, Value::Map(_)) => {
                     let code = ["code", "statuscode"].into_iter().find_map(|name| field(value, name));
-                    found.statuses.extend(code.map(|code| (name, code)));
+                    found.statuses.extend(code.map(|code| ("status.code", code)));
                 }
                 Role::Status => found.statuses.push((name, value)),
                 Role::Attributes => found.attributes.push((name, value)),
@@ -245,6 +245,8 @@ pub(crate) struct SpanRecords {
     parents: ParentCandidates,
     /// The fields of the mapping that no record had yet.
     unseen: Vec<String>,
+    /// Whether any span had a status that says it failed.
+    has_failures: bool,
 }
 
 impl SpanRecords {
@@ -326,6 +328,11 @@ impl SpanRecords {
         for path in self.unseen.iter().filter(|_| self.first.is_some() && self.unseen.len() < mapping.paths().count()) {
             source.assume(format!("no span has a value in `{path}`, which [spans] names"));
         }
+        if mapping.lists_only_failures() && self.first.is_some() && !self.has_failures {
+            source.assume(
+                "no span has a status that `failed` in [spans] lists; with `ok` too, others are reported".to_owned(),
+            );
+        }
         self.parents.settle(self.first.unwrap_or(into.spans.len()), source, into);
         self.assumptions.into_iter().for_each(|text| source.assume(text));
         if let Some(first) = self.first.filter(|_| shares_ids) {
@@ -379,6 +386,9 @@ impl SpanRecords {
         let kind = kind.and_then(Result::ok);
         let is_server = kind.is_some_and(|kind| KINDS[kind] == "server");
         let mut ending = self.failures.read(&found.statuses, &unsettled(found, &self.options.spans), is_server);
+        let says_failed =
+            |(key, value): &(String, Value)| is_failed_status(key, value) && !self.options.spans.settles(key);
+        ending.has_failed |= found.statuses.is_empty() && pairs.iter().any(says_failed);
         for (key, value) in std::mem::take(&mut ending.attributes) {
             let is_same = |known: &str| known == key || known == "http.status_code" && key.starts_with("http.");
             if !pairs.iter().any(|(known, _)| is_same(known)) {
@@ -388,6 +398,7 @@ impl SpanRecords {
         let doubts = self.failures.doubts(&ending, &pairs);
         let mut tags = jaeger::Tags::of_attributes(attributes(pairs));
         tags.kind = kind.unwrap_or(tags.kind);
+        self.has_failures |= ending.has_failed;
         tags.code = if ending.has_failed {
             2
         } else if ending.is_ok {

@@ -220,6 +220,9 @@ pub(super) fn cloud_trace(trace: &Value) -> Option<Vec<Value>> {
         span.set("kind", kind.as_int().map_or(kind.clone(), |number| if number > 0 { number + 1 } else { 0 }.into()));
         span.set("service", get(&labels, &GOOGLE_SERVICES));
         span.set("has_error", get(&labels, &["/error/message", "/error/name", "error"]));
+        // OpenCensus has the codes of gRPC for every span.
+        let code = fields(&labels).find(|(label, _)| *label == "g.co/status/code");
+        code.into_iter().for_each(|(_, code)| span.set("grpc_status", code.clone()));
         let key = |label: &str| match &*plain_name(label) {
             "httpstatuscode" => "http.response.status_code".into(),
             "httpmethod" => "http.request.method".into(),
