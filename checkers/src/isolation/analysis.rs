@@ -99,8 +99,12 @@ impl<'h> IsolationAnalysis<'h> {
             Some((with_twins, Judgement::Disordered(core))) => {
                 // The cases name an anomaly, but there are too many in a long history.
                 let cases = (self.transactions.len() <= MAX_EXPLAINED_BY_CASES).then(|| self.by_cases(level, budget));
-                let cases = cases.flatten().filter(|verdict| matches!(verdict, Verdict::Violated(_)));
-                cases.or_else(|| Some(Verdict::Violated(vec![with_twins.explain(level, core, budget)])))
+                match cases.flatten() {
+                    violated @ Some(Verdict::Violated(_)) => violated,
+                    // Two exact methods that disagree decide nothing.
+                    Some(Verdict::Holds(_)) => None,
+                    _ => Some(Verdict::Violated(vec![with_twins.explain(level, core, budget)])),
+                }
             }
             None if !self.guesses().iter().any(holds) => self.by_cases(level, budget),
             _ => Some(Verdict::Holds(Witness { engine: ENGINE, ..Witness::default() })),

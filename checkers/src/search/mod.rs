@@ -1,4 +1,5 @@
-//! The engines that search for a linearization. They work for every model, and know none in particular.
+//! The engines that search for a linearization. They know no model in particular. `anchored` and `best_first` need
+//! rules for the moves of an object; the others work for every model.
 
 pub(crate) mod anchored;
 pub(crate) mod best_first;
