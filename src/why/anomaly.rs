@@ -63,6 +63,8 @@ pub(super) struct Anomaly {
     pub twin: Option<(OperationId, Value, Value)>,
     /// Another result, and the values that the wrong one and it have in the same place of a list.
     pub clash: Option<(OperationId, [Written; 2])>,
+    /// Whether the wrong operation is a list of steps.
+    pub has_steps: bool,
     /// Whether a list of steps is wrong whatever the other operations did.
     pub is_wrong_alone: bool,
     /// Whether the property lets replicas lag.
@@ -97,7 +99,9 @@ impl Anomaly {
             anomaly.examine(&probe, &writers, cut);
         }
         anomaly.choose_value(&probe, &writers);
-        if steps(probe.operation(wrong)) > 0 {
+        anomaly.has_steps = steps(probe.operation(wrong)) > 0;
+        if anomaly.has_steps {
+            anomaly.drop_unrelated(&writers);
             // Of two results that contradict each other, it may be the later one that lacks a value.
             if anomaly.missed.or(anomaly.doubled).is_none() && anomaly.repeatable.is_empty() {
                 anomaly.others.extend(later);
@@ -110,6 +114,17 @@ impl Anomaly {
         probe.unmute_after(probe.operation(anomaly.wrong).ret);
         anomaly.find_fate(&probe);
         Some(anomaly)
+    }
+
+    /// A transaction may also have missed a write that has no part in the counterexample.
+    fn drop_unrelated(&mut self, writers: &Writers<'_>) {
+        let is_related = |missed: OperationId| {
+            let has_it = |other: &OperationId| writers.shown_by(*other).any(|written| written.operation == missed);
+            self.others.contains(&missed) || self.others.iter().chain([&self.wrong]).any(has_it)
+        };
+        if self.missed.is_some_and(|missed| !is_related(missed)) {
+            (self.missed, self.obstacle, self.value, self.is_skipped) = (None, None, None, false);
+        }
     }
 
     /// What the later results say about the missed write. The whole history counts, also where the probes see only a part.
@@ -286,6 +301,8 @@ impl Anomaly {
             for (object, grant) in granted(probe.operation(id)) {
                 let twin = *first.entry((object, grant.clone())).or_insert(id);
                 if twin != id && is_named(twin, &writers) && is_named(id, &writers) {
+                    let is_last = probe.operation(twin).ret <= probe.operation(id).ret;
+                    let (id, twin) = if is_last { (id, twin) } else { (twin, id) };
                     *self = Self {
                         wrong: id,
                         others: vec![twin],

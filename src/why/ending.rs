@@ -34,7 +34,7 @@ pub(super) enum Place<'c> {
     ReadTooEarly(&'c Access, &'c Access),
     /// A node restarted. Before that, it had sent this message without waiting for its disk.
     Crash(&'c Disturbance, Option<EventId>),
-    /// The same with a message that was not about the value, such as a vote.
+    /// The same with a message that was not about the value.
     Unsynced(&'c Disturbance, EventId),
     /// The server adds up messages like this lost one, of which so many were lost.
     Shortfall(EventId, usize),
@@ -164,10 +164,11 @@ fn in_shared_state<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
     }
     let writes: Vec<OperationId> = match anomaly.is_sum {
         true => (0..clues.history.len().min(MAX_ADDITIONS)).collect(),
-        false => anomaly.missed.into_iter().collect(),
+        false if anomaly.missed.is_some() => anomaly.missed.into_iter().collect(),
+        false => anomaly.others.iter().copied().chain([anomaly.wrong]).collect(),
     };
     if let Some((route, refusal)) = shared.ignored_refusal(clues, &writes) {
-        let confidence = if anomaly.is_sum { Medium } else { High };
+        let confidence = if anomaly.missed.is_some() && !anomaly.is_sum { High } else { Medium };
         return Some(Ending { place: Place::Refused(refusal), node: route.server, confidence, write: Some(route) });
     }
     let overwritten =

@@ -9,8 +9,8 @@ use super::trail::Holding;
 use super::values::shows;
 use crate::outcome::Confidence::{self, High, Low, Medium};
 
-/// How long before a write a forgotten vote or promise can still decide its fate.
-const BALLOT: i64 = 1000 * MILLISECOND;
+/// How long before a write something that a server forgets can still decide its fate.
+const LEAD_TIME: i64 = 1000 * MILLISECOND;
 
 /// The way of a value that the wrong result lacks.
 struct Way<'c> {
@@ -55,7 +55,8 @@ fn without_value<'c>(clues: &'c Clues<'c>, answering: Party) -> Option<Ending<'c
         return alone(Place::Held, Some(answering).filter(|_| clues.wrong.is_local()), Medium);
     }
     if anomaly.is_transactional {
-        return alone(Place::Torn, Some(answering).filter(|_| anomaly.is_incomplete), Low);
+        let torn = at(clues, Place::Torn, Some(answering).filter(|_| anomaly.is_incomplete), Low);
+        return Some(Ending { write: torn.write.filter(|_| anomaly.has_steps), ..torn });
     }
     let is_alone = !execution.lanes[answering].iter().any(|event| execution.is_between_servers(*event));
     if let Some(crash) = clues.restarts(i64::MIN).rfind(|crash| is_alone && crash.nodes[0] == answering) {
@@ -138,7 +139,7 @@ impl<'c> Way<'c> {
     /// The value is gone although enough servers had it, and a server has forgotten something that it had told another one.
     fn after_unsynced_word(&self) -> Option<Ending<'c>> {
         let clues = self.clues;
-        let since = clues.execution.time(self.write.begin.min(clues.wrong.begin)) - BALLOT;
+        let since = clues.execution.time(self.write.begin.min(clues.wrong.begin)) - LEAD_TIME;
         // Values of clients may be passed on while they are written.
         let is_value = |word: &str| word.starts_with(|letter: char| letter.is_ascii_digit());
         let is_bare = |send: &EventId| !clues.execution.content(*send).split_whitespace().any(is_value);

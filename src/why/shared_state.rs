@@ -8,6 +8,7 @@ use super::clues::Clues;
 use super::execution::{Act, EventId, Execution, Party};
 use super::route::Route;
 use super::trail::Trail;
+use super::values::{contains, named_by};
 use crate::formats::json_value;
 use causet_checkers::history::{Status, Value};
 use std::collections::BTreeMap;
@@ -127,7 +128,7 @@ impl SharedState {
         let tracker = clues.tracker.as_ref()?;
         let has_it = |access: &Access| {
             // A compare-and-set also names the state that it replaces.
-            tracker.carries(trail, access.content()) && super::values::contains(&access.value, &trail.written.value)
+            tracker.carries(trail, access.content()) && contains(&access.value, &trail.written.value)
         };
         let since = trail.holdings.first()?.got;
         let changes = self.0.iter().enumerate().rev().filter(|(_, write)| write.is_change() && write.request > since);
@@ -201,7 +202,8 @@ impl SharedState {
         with_write.into_iter().find(is_stale)
     }
 
-    /// The first of some writes that was acknowledged although the service refused all that its server wrote meanwhile.
+    /// The first of some writes that was acknowledged although the service refused its value, or all that its server
+    /// wrote meanwhile.
     pub(super) fn ignored_refusal(&self, clues: &Clues<'_>, writes: &[OperationId]) -> Option<(Route, &Access)> {
         self.0.iter().find(|access| access.kind == Kind::Refused)?;
         writes.iter().find_map(|id| {
@@ -210,9 +212,19 @@ impl SharedState {
                 && operation.output != Value::Bool(false)
                 && ![Value::Nil, Value::Int(0)].contains(&operation.input);
             let route = Route::of(clues.history, clues.execution, *id, false).filter(|_| is_change)?;
-            let last = self.during(&route).filter(|access| access.kind == Kind::Refused).last()?;
-            let is_stored = self.during(&route).any(Access::is_change);
-            (!is_stored).then_some((route, last))
+            let refusals = || self.during(&route).filter(|access| access.kind == Kind::Refused);
+            let changes = || self.during(&route).filter(|access| access.is_change());
+            // A server that works for several clients at once also stores the values of the others.
+            let of_value = named_by(operation).pop().filter(|_| !clues.anomaly.is_sum).and_then(|value| {
+                let has_it = |access: &&Access| {
+                    let wanted = ["to", "value"].iter().find_map(|name| field(clues.execution, access.request, name));
+                    wanted.is_some_and(|wanted| contains(&wanted, &value))
+                };
+                refusals().filter(has_it).last().filter(|_| !changes().any(|change| has_it(&change)))
+            });
+            let is_write = operation.input.as_list().is_none() || !named_by(operation).is_empty();
+            let last = of_value.or_else(|| refusals().last().filter(|_| is_write && changes().next().is_none()))?;
+            Some((route, last))
         })
     }
 }

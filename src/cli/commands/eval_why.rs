@@ -34,7 +34,7 @@ pub(in crate::cli) struct Arguments {
     /// Folder for the history and the traces without leaks of each run
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Also show each wrong explanation of a bug that the rules were tuned on
+    /// Also show each wrong explanation of a bug that the method was tuned on
     #[arg(long)]
     misses: bool,
 }
@@ -86,7 +86,7 @@ pub(super) fn run(args: &Arguments, context: &Context) -> Result<u8, String> {
     let (tuned, held_out): (Vec<&Scored>, Vec<&Scored>) =
         scored.iter().partition(|run| diagnosis::is_for_tuning(run.bug.id));
     tuned.iter().filter(|_| args.misses).for_each(|run| miss(&mut text, run));
-    for (title, runs) in [("Bugs that the rules were tuned on", tuned), ("Held-out bugs", held_out)] {
+    for (title, runs) in [("Bugs that the method was tuned on", tuned), ("Held-out bugs", held_out)] {
         if !runs.is_empty() {
             table(&mut text, title, &runs);
         }

@@ -1,4 +1,4 @@
-//! The mechanism of each known bug, and which bugs the rules of `why` were tuned on.
+//! The mechanism of each known bug, and which bugs `why` was tuned on.
 //!
 //! The labels are model-labelled, from the description of each bug and before any of its runs was explained. Bugs that
 //! only harm liveness or logical clocks have none: they do not show in a history.
@@ -56,7 +56,7 @@ pub fn mechanism_of(bug: &str) -> Option<Mechanism> {
     LABELS.iter().find(has).map(|(mechanism, _)| *mechanism)
 }
 
-/// Whether the rules may be tuned on the runs of a bug. A hash of the name decides, so nobody chose the halves, and a bug
+/// Whether `why` may be tuned on the runs of a bug. A hash of the name decides, so nobody chose the halves, and a bug
 /// is on the same side in all systems.
 pub fn is_for_tuning(bug: &str) -> bool {
     fnv1a(bug.bytes()).count_ones().is_multiple_of(2)

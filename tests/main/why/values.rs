@@ -196,6 +196,29 @@ fn lists_that_differ_are_explained_by_their_values() {
     assert_eq!(verdict(&appended("made-up", ["[6 7]", "[6 7 8]"])), (Mechanism::WrongLocalState, Some("n1")));
 }
 
+#[test]
+fn a_refusal_counts_although_the_node_stored_another_value_meanwhile() {
+    let mut run = Run::default();
+    let request = run.call(0, "add", &[("element", 3)]);
+    run.store("n0", ["cas", "cas_ok"], &[("from", 0), ("to", 4)], &[]);
+    run.store("n0", ["cas", "error"], &[("from", 0), ("to", 3)], &[("code", 22)]);
+    run.answer(0, "add", request, "3");
+    run.perform(1, "read", ["nil", "[]"], |run| run.load("n1", 4));
+    assert_eq!(verdict(&run.why("refused-value", "g-set --property durable")), (Mechanism::EarlyAck, Some("n0")));
+}
+
+/// The second reader also lacks 5, but the counterexample is about key 0.
+#[test]
+fn a_transaction_is_not_explained_by_a_write_outside_of_its_counterexample() {
+    let mut run = Run::default();
+    run.perform(0, "txn", ["[[:append 2 5]]"; 2], |_| {});
+    run.perform(0, "txn", ["[[:r 0 nil] [:append 0 7]]"; 2], |_| {});
+    run.perform(1, "txn", ["[[:append 0 19] [:r 2 nil]]"; 2], |_| {});
+    run.perform(1, "txn", ["[[:r 0 nil]]", "[[:r 0 [19]]]"], |_| {});
+    let why = run.why("unrelated", "list-append --property strict-serializable");
+    assert!(texts(&why).contains("7") && !texts(&why).contains('5'), "{}", texts(&why));
+}
+
 /// The key has only a pointer to the set, so no access shows the value.
 #[test]
 fn a_write_that_replaced_a_pointer_is_not_said_to_lack_the_value() {
