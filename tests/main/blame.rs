@@ -226,6 +226,26 @@ fn a_timeout_belongs_to_whoever_used_the_time() {
 }
 
 #[test]
+fn timeouts_without_the_spans_below_are_explained_by_those_that_have_them() {
+    // The other calls end after the same time, or are refused at once.
+    for (others_ms, culprit) in [(2001, "deep"), (3, "middle")] {
+        let data = record(60, |request| {
+            if request.number % 4 > 0 {
+                request.root(others_ms + 2).fails("");
+                request.span(1, "web", "GET", CLIENT, [1, others_ms]).with("server.address", "middle").fails("");
+                return;
+            }
+            request.root(2003).fails("");
+            let [client, server] = request.call(1, "middle", [1, 9000]);
+            client.fails("").times[1] = 2001;
+            let parent = server.id;
+            request.call(parent, "deep", [3, 8990]);
+        });
+        assert_eq!(services(&causes(&data))[0], culprit);
+    }
+}
+
+#[test]
 fn a_call_that_gets_only_the_rest_of_a_deadline_is_fallout() {
     // `late` is either cut off by the deadline of the request, or has a timeout of its own.
     for (is_shared, culprit) in [(true, "early"), (false, "late")] {
@@ -407,6 +427,14 @@ fn a_long_slow_start_fell_and_ranks_below_a_slowdown_that_lasts() {
 fn an_incident_that_is_over_does_not_hide_a_later_one() {
     let times = |at: u64| [if (60..120).contains(&at) { 900 } else { 20 }, if at >= 180 { 90 } else { 20 }];
     assert_eq!(services(&causes(&shop(times, |_| false))), ["price", "stock"]);
+}
+
+#[test]
+fn a_mild_burst_is_no_incident_even_if_a_shorter_one_follows() {
+    let is_slow = |at: u64| (60..90).contains(&at) || (215..223).contains(&at);
+    let report = analyzed(&shop(|at| [if is_slow(at) { 200 } else { 20 }, 200], |_| false), None);
+    assert_eq!(report.analysis.root_causes, []);
+    assert!(brief(&report).contains("in price, a brief slowdown"), "{}", brief(&report));
 }
 
 #[test]

@@ -61,7 +61,7 @@ impl Conclusion {
             if reported.confidence == Confidence::Low && is_echo {
                 continue;
             }
-            if let Some(title) = course.and_then(|course| passing(&reported, &clue, course, contrast.baseline)) {
+            if let Some(title) = course.and_then(|course| passing(&reported, &clue, course, contrast)) {
                 if !self.passing.iter().any(|known| known.span.service == reported.service) {
                     self.passing.push(finding::passing(&reported, &title));
                 }
@@ -160,15 +160,20 @@ fn tell(cause: &mut RootCause, clue: &Clue<'_>, course: Course, contrast: Contra
 }
 
 /// The title for a slowdown that is no incident; nothing for other causes.
-fn passing(cause: &RootCause, clue: &Clue<'_>, course: Course, baseline: Baseline) -> Option<String> {
-    let (shift, ns) = (clue.change.shift()?, course.lasted_ns?);
-    let is_brief = ns <= BRIEF_NS && baseline != Baseline::Reference;
-    if course.is_from_the_start && (course.fades || is_brief) {
+fn passing(cause: &RootCause, clue: &Clue<'_>, course: Course, contrast: Contrast<'_>) -> Option<String> {
+    let (shift, baseline) = (clue.change.shift()?, contrast.baseline);
+    let is_brief = |ns: &u64| *ns <= BRIEF_NS && baseline != Baseline::Reference;
+    if let Some(ns) = course.lasted_ns.filter(|ns| course.is_from_the_start && (course.fades || is_brief(ns))) {
         let fell = explain::fallen(&cause.reason, shift, baseline);
         return Some(format!("a warm-up, over after {}: {fell}", show_duration(ns)));
     }
+    // Such bursts come now and then in most traffic, so that others may follow the one that was compared.
+    let (now, normal) = (contrast.now.traces, contrast.normal.traces);
+    let (length, since) = (now.end_ns.saturating_sub(now.start_ns), normal.end_ns.saturating_sub(now.end_ns));
+    let burst = Some(length).filter(|_| baseline == Baseline::Period && since > length);
+    let ns = [course.lasted_ns, burst].into_iter().flatten().find(is_brief)?;
     let is_mild = shift.harm() < HIGH_SLOWDOWN.ln();
-    (is_brief && is_mild).then(|| format!("a brief slowdown, over after {}: {}", show_duration(ns), cause.reason))
+    is_mild.then(|| format!("a brief slowdown, over after {}: {}", show_duration(ns), cause.reason))
 }
 
 pub(super) fn comparison(Contrast { normal, now, baseline }: Contrast<'_>) -> Comparison {

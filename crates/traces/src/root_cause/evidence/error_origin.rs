@@ -3,6 +3,7 @@
 //! If a call fails without a response, such as a refused connection, the error belongs to the called service. That
 //! service is known from the attributes of the client span, or from other calls of the same operation.
 
+use crate::calls::Because;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::parties::Party;
 use crate::root_cause::share::Share;
@@ -25,6 +26,9 @@ pub(crate) struct Failing<T: Ord> {
     overlong: [u64; 2],
     /// The attempts that were repeated: their number, and the total time until the next.
     retried: [u64; 2],
+    /// The failures without a span below them, and the calls that timed out because of a span below: number and total duration.
+    unanswered: [u64; 2],
+    passed_down: [u64; 2],
     /// How many of the failures are the reason why their request failed.
     pub decisive: u64,
     /// By who did the work: the operation's own service, or the one that it called; empty if unknown.
@@ -44,7 +48,13 @@ impl Failing<Sym> {
             self.callers.entry(own.instance).or_default().add(request, span, began_here);
         }
         if !began_here {
+            if matches!(calls.account.because(span), Some(Because::Waited(_))) {
+                add(&mut self.passed_down, [1, span.duration()]);
+            }
             return;
+        }
+        if step.children.is_empty() {
+            add(&mut self.unanswered, [1, span.duration()]);
         }
         let (account, delay) = (calls.account, calls.account.delay(calls.family, span));
         self.survived += u64::from(delay <= request.duration_ns / 10 && account.is_survived(calls.family, span));
@@ -71,6 +81,8 @@ impl Failing<String> {
         self.decisive += other.decisive;
         add(&mut self.overlong, other.overlong);
         add(&mut self.retried, other.retried);
+        add(&mut self.unanswered, other.unanswered);
+        add(&mut self.passed_down, other.passed_down);
         add_all(&mut self.workers, other.workers, |worker| worker.map(name), Share::merge);
         add_all(&mut self.callers, other.callers, name, Share::merge);
         add_all(&mut self.addresses, other.addresses, |(service, address)| (name(service), address), Share::merge);
@@ -79,6 +91,13 @@ impl Failing<String> {
     /// Whether the callee is usually just too slow.
     pub(crate) fn times_out(&self) -> bool {
         self.timeouts * 2 > self.share.some
+    }
+
+    /// Whether most failures look like the timeouts of this call that a span further down explains. The spans of work that is
+    /// stuck are often missing, because they have not ended.
+    pub(crate) fn lacks_spans(&self) -> bool {
+        let [lost, known] = [self.unanswered, self.passed_down].map(|[count, ns]| ns / count.max(1));
+        self.unanswered[0] * 2 > self.share.some && self.passed_down[0] >= 5 && lost.abs_diff(known) <= known / 10
     }
 
     /// The mean duration of the spans, if most of them did not fail, but took too long for a caller.

@@ -59,6 +59,10 @@ pub(crate) fn clues(contrast: Contrast<'_>, slowest: f64) -> Vec<Clue<'_>> {
     for Candidate { clue, .. } in found.iter_mut().filter(|candidate| candidate.failing.times_out()) {
         clue.weight = clue.weight.min(as_symptom(slowest));
     }
+    let stuck = found.iter().filter(|of| of.failing.times_out()).map(|of| of.clue.weight).fold(0.0, f64::max);
+    for Candidate { clue, .. } in found.iter_mut().filter(|candidate| candidate.failing.lacks_spans()) {
+        clue.weight = clue.weight.min(as_symptom(stuck));
+    }
     // What requests survive does not explain why others fail or take long.
     let fatal = found.iter().filter(|of| !of.failing.is_tolerated()).map(|of| of.clue.weight).fold(slowest, f64::max);
     for Candidate { clue, .. } in found.iter_mut().filter(|candidate| candidate.failing.is_tolerated()) {
