@@ -1,6 +1,6 @@
 //! Who is blamed on everyday patterns of failure, and what the headline says. Each pattern comes in several shapes.
 
-use causet::outcome::{Report, RootCause, Severity};
+use causet::outcome::{Confidence, Report, RootCause, Severity};
 use causet::pipeline::{AnalyzeOptions, Context, Data, analyze};
 use causet::report::{Look, by_id};
 use causet::statistics::mixed;
@@ -435,6 +435,21 @@ fn a_mild_burst_is_no_incident_even_if_a_shorter_one_follows() {
     let report = analyzed(&shop(|at| [if is_slow(at) { 200 } else { 20 }, 200], |_| false), None);
     assert_eq!(report.analysis.root_causes, []);
     assert!(brief(&report).contains("in price, a brief slowdown"), "{}", brief(&report));
+}
+
+#[test]
+fn the_time_between_two_services_is_not_blamed_with_high_confidence() {
+    let calls = |network: u64, work: u64| {
+        record(40, |request| {
+            let end = network + work + request.noise(4);
+            request.root(end + 2);
+            request.call(1, "stock", [1, end])[1].times[0] += network;
+        })
+    };
+    for (data, confidence) in [(calls(300, 20), Confidence::Medium), (calls(0, 300), Confidence::High)] {
+        let first = analyzed(&data, Some(&calls(0, 20))).analysis.root_causes.remove(0);
+        assert_eq!((&*first.service, first.confidence), ("stock", confidence));
+    }
 }
 
 #[test]

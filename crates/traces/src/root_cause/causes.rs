@@ -3,7 +3,7 @@
 use super::clue::{Change, Clue, SYMPTOM, Scope};
 use super::contrast::{Baseline, Contrast, is_fluctuation};
 use super::evidence::early_end::MANY_REQUESTS;
-use super::evidence::timing::End;
+use super::evidence::timing::{End, Place};
 use super::evidence::{host, load, work};
 use super::score::{self, Suspect};
 use super::shift::MAX_WEIGHT;
@@ -32,7 +32,7 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
         for (instance, clue, share) in parts(contrast, suspect) {
             let mut reported = explain::root_cause(contrast, suspect, clue);
             reported.score = explain::rounded(suspect.score * share);
-            reported.confidence = confidence(at, &proven, clue);
+            reported.confidence = confidence(contrast, at, &proven, clue);
             reported.connection = score::connection(clue, &all).map(str::to_owned);
             reported.instance = instance;
             if let Change::Timing(place, shift) = &clue.change
@@ -134,11 +134,13 @@ fn parts<'a, 'b>(contrast: Contrast<'a>, suspect: &'b Suspect<'a>) -> Vec<(Optio
 
 /// The confidence in the first suspect depends on its score and its distance to the second. The others are unlikely
 /// causes, unless they have evidence that the suspects before them do not explain.
-fn confidence(at: usize, suspects: &[Suspect<'_>], clue: &Clue<'_>) -> Confidence {
+fn confidence(contrast: Contrast<'_>, at: usize, suspects: &[Suspect<'_>], clue: &Clue<'_>) -> Confidence {
     if at > 0 {
         return if suspects[at].is_independent(&suspects[..at]) { Confidence::Medium } else { Confidence::Low };
     }
-    let second = suspects.get(1).filter(|second| !second.is_independent(&suspects[..1]));
+    // The duration of a whole operation includes its calls, which another suspect may have slowed down.
+    let is_whole = matches!(clue.change, Change::MoreCalls(..) | Change::Sequential(..));
+    let second = suspects.get(1).filter(|second| is_whole || !second.is_independent(&suspects[..1]));
     let is_strong = suspects[0].score >= 1.0 || clue.change.shift().is_some_and(|shift| shift.harm() >= 1.5f64.ln());
     match &clue.change {
         // Nobody knows how often new calls usually fail.
@@ -152,9 +154,17 @@ fn confidence(at: usize, suspects: &[Suspect<'_>], clue: &Clue<'_>) -> Confidenc
             Confidence::Medium
         }
         Change::Timing(_, shift) if is_fluctuation(shift) => Confidence::Medium,
+        Change::Timing(..) if is_either_end(contrast, &suspects[0], clue) => Confidence::Medium,
         // Calls may have been removed on purpose too, and more traces may be due to sampling.
         Change::Vanished(..) | Change::Load(..) => Confidence::Medium,
         _ if is_strong && suspects[0].score >= 2.0 * second.map_or(0.0, |second| second.score) => Confidence::High,
         _ => Confidence::Medium,
     }
+}
+
+/// Whether all that is proven against a suspect is the time between it and one other service, which either of them may have lost.
+fn is_either_end(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'_>) -> bool {
+    let Change::Timing(Place::Gap { caller, service, is_message: false, .. }, _) = clue.change else { return false };
+    let is_between = |other: &Clue<'_>| other.scope == Scope::All && other.touches(caller) && other.touches(service);
+    caller != service && contrast.now.records(service) && suspect.proven().all(is_between)
 }

@@ -53,7 +53,9 @@ impl Overlap {
 
     fn is_less(&self) -> bool {
         let [before, now] = self.at_once;
-        self.sequential[1].rise(self.sequential[0]) >= MIN_SEQUENTIAL_RISE || now > 0 && 2 * now <= before
+        // Calls that follow each other may seem to overlap a little, if the clocks differ.
+        let is_pooled = now > 0 && 2 * now <= before && self.sequential[0].value() < 0.5;
+        is_pooled || self.sequential[1].rise(self.sequential[0]) >= MIN_SEQUENTIAL_RISE
     }
 }
 
