@@ -29,9 +29,12 @@ pub struct QueryOptions {
     pub limit: Option<usize>,
 }
 
+/// The conditions, the fields of the groups, and the measures of attributes.
+type ParsedQuery = (Vec<Node>, Vec<SpanField>, Vec<AttributeMeasure>);
+
 impl QueryOptions {
     /// Parses the conditions and the fields, which needs no data.
-    pub(crate) fn parse(&self) -> Result<(Vec<Node>, Vec<SpanField>, Vec<AttributeMeasure>), String> {
+    pub(crate) fn parse(&self) -> Result<ParsedQuery, String> {
         let conditions = self.conditions.iter().map(|text| syntax::parse(text).map_err(|error| located(text, error)));
         let mut by = Vec::new();
         for text in &self.by {

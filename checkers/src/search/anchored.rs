@@ -12,6 +12,9 @@ use super::window::Layout;
 use crate::budget::Meter;
 use crate::verdict::CauseKind;
 
+/// An anchor, or none for the initial state, and the items after it.
+type AnchoredPart = (Option<u32>, Vec<u32>);
+
 /// The steps without progress after which a violation is suspected, in any case and for each operation.
 const PATIENCE: u64 = 1 << 16;
 const PATIENCE_PER_OPERATION: u64 = 4;
@@ -203,8 +206,8 @@ impl Parts<'_> {
         Ok(None)
     }
 
-    /// The anchor and the other items of the smallest window around the return that is violated.
-    fn violated_window(&self, meter: &mut Meter<'_>) -> Result<Option<(Option<u32>, Vec<u32>)>, CauseKind> {
+    /// The smallest window around the return that is violated.
+    fn violated_window(&self, meter: &mut Meter<'_>) -> Result<Option<AnchoredPart>, CauseKind> {
         let returns = &self.problem.returns;
         let mut radius = 0;
         loop {

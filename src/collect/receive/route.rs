@@ -396,7 +396,7 @@ mod tests {
         }
         let spans = builder.finish();
         let first = |options: &ClusterOptions| -> Vec<usize> {
-            (0..spans.len()).map(|at| options.owners(spans.key(at))[0]).collect()
+            (0..spans.len()).map(|at| options.owners(Items::key(&spans, at))[0]).collect()
         };
         for route in [Route::TraceId, Route::ConsistentHash] {
             let owners = first(&options(3, route));

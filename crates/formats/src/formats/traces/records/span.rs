@@ -312,7 +312,7 @@ impl SpanRecords {
         match stored {
             // Before the cells were typed, an id of digits is still hexadecimal.
             Ok(span) if !self.parents.are_named => {
-                self.parents.see(span, unsettled(&Found::of(&record), &options.spans))
+                self.parents.see(span, unsettled(&Found::of(&record), &options.spans));
             }
             Ok(_) => {}
             Err(reason) => sink.skip(reason),
