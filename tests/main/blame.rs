@@ -31,7 +31,7 @@ impl Draft {
         self
     }
 
-    fn with(&mut self, key: &'static str, value: impl ToString) -> &mut Self {
+    fn with(&mut self, key: &'static str, value: impl std::fmt::Display) -> &mut Self {
         self.attributes.push((key, value.to_string()));
         self
     }
@@ -117,7 +117,7 @@ fn cancelled_calls_are_fallout_whatever_their_names() {
     let shapes = [("context canceled", 1), ("CancelledError", 400), ("", 1), ("The operation was aborted", 0)];
     for ((message, later), culprit) in shapes.into_iter().zip(["zoo", "mid", "zoo", "ads"]) {
         let data = record(60, |request| {
-            let (is_hit, at) = (request.number % 3 == 0, 20 + request.noise(9));
+            let (is_hit, at) = (request.number.is_multiple_of(3), 20 + request.noise(9));
             request.root(if is_hit { at + later + 3 } else { 920 }).error = is_hit.then_some("");
             for callee in ["ads", "mid", "zoo"] {
                 let end = if callee == culprit {
@@ -160,7 +160,7 @@ fn the_pause_after_a_refused_attempt_belongs_to_the_callee() {
     // From the middle on, or now and then; with or without a span for the pause.
     for (is_periodic, has_span) in [(false, false), (false, true), (true, false)] {
         let data = record(80, |request| {
-            let is_hit = if is_periodic { request.number % 5 == 0 } else { request.number >= 40 };
+            let is_hit = if is_periodic { request.number.is_multiple_of(5) } else { request.number >= 40 };
             let start = if is_hit { 700 + request.noise(200) } else { 2 };
             request.root(start + 25);
             for attempt in [2, 230].into_iter().filter(|_| is_hit) {
@@ -275,7 +275,7 @@ fn a_blocking_receive_is_idle_unless_a_request_waits_for_it() {
             let [busy, quiet] = [50, 9000].map(|ms| {
                 record(25, |request| {
                     let wait = ms + request.noise(ms);
-                    let has_job = ms == 50 || request.number % 2 == 0;
+                    let has_job = ms == 50 || request.number.is_multiple_of(2);
                     request.span(0, "worker", "next", around, [0, wait + if has_job { 9 } else { 1 }]);
                     request.span(1, "worker", name, kind, [1, wait]).with(key, value);
                     if has_job {
@@ -406,7 +406,7 @@ fn a_warm_up_is_no_incident_and_hides_none() {
 #[test]
 fn what_is_over_is_told_as_over_and_ranks_below_errors_that_last() {
     let price = |at: u64| [if (60..140).contains(&at) { 2000 } else { 20 }, 20];
-    let failures: [fn(u64) -> bool; 2] = [|at| at % 12 == 0, |at| at >= 165 && at % 3 == 0];
+    let failures: [fn(u64) -> bool; 2] = [|at| at.is_multiple_of(12), |at| at >= 165 && at.is_multiple_of(3)];
     for fails in failures {
         let found = causes(&shop(price, fails));
         assert_eq!(services(&found), ["stock", "price"]);
@@ -473,7 +473,7 @@ fn a_restart_with_a_new_instance_is_one_cause() {
 #[test]
 fn the_headline_quotes_the_event_and_the_attribute_of_slow_requests() {
     let data = record(100, |request| {
-        let is_hit = request.number % 5 == 0;
+        let is_hit = request.number.is_multiple_of(5);
         let (wait, waiting) = (if is_hit { 900 } else { 0 }, 2 + request.noise(5));
         request.root(wait + 24).with("tenant", if is_hit { "acme" } else { "other" });
         let [_, server] = request.call(1, "store", [1, wait + 22]);
@@ -508,7 +508,7 @@ fn an_agent_that_repeats_a_tool_call_is_a_finding() {
         let found = analyzed(&data, None).analysis.findings.into_iter();
         found.filter(|finding| finding.rule == "repeated-tool-call").map(|finding| finding.severity).collect::<Vec<_>>()
     };
-    let reordered = |at: u64| if at % 3 == 0 { r#"{"a":1,"b":2}"# } else { r#"{"b": 2, "a": 1}"# }.to_owned();
+    let reordered = |at: u64| if at.is_multiple_of(3) { r#"{"a":1,"b":2}"# } else { r#"{"b": 2, "a": 1}"# }.to_owned();
     assert_eq!(severities(reordered, 1), [Severity::Medium]);
     assert_eq!(severities(reordered, 8), [], "three calls in each run");
     assert_eq!(severities(|at| format!(r#"{{"page":{at}}}"#), 1), []);

@@ -45,7 +45,7 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
         None if report.analysis.findings.iter().any(|finding| finding.severity >= Severity::High) => {
             put!(out, "{ODD}see the findings{ODD:#}: latency, errors and calls have not changed significantly");
         }
-        None => put!(out, "{GOOD}✓{GOOD:#} no significant change of latency, errors or calls"),
+        None => put!(out, "{GOOD}✓{GOOD:#} no significant worsening of latency, errors or calls"),
     }
     for other in causes.iter().skip(1).filter(|other| other.score >= RIVAL * causes[0].score) {
         let likely = match other.confidence {
@@ -253,7 +253,7 @@ mod tests {
             super::text(&mut text, &report, &Look::default());
             anstream::adapter::strip_str(text.lines().next().unwrap()).to_string()
         };
-        assert_eq!(first_line(50, None, false), "✓ no significant change of latency, errors or calls");
+        assert_eq!(first_line(50, None, false), "✓ no significant worsening of latency, errors or calls");
         assert_eq!(first_line(4, None, false), "too few traces to compare");
         for is_diff in [false, true] {
             let text = first_line(50, Some(Severity::Low), is_diff);
