@@ -42,10 +42,10 @@ pub(super) fn add_needed_faults(
             .is_some_and(|time| time.abs_diff(run.onset_ns as i64) <= TOLERANCE)
     };
     let Some(why) = whys.iter_mut().find(is_about_it) else { return Ok(()) };
-    if run.run.events.saturating_mul(run.run.faults.len() as u64) > MAX_WORK {
+    if run.run.events.saturating_mul(run.run.faults.len().max(1) as u64) > MAX_WORK {
         return Err(located("too long to be replayed for each fault; `simulate --shrink` makes it smaller"));
     }
-    let truth = run.true_answers();
+    let truth = run.true_faults(context.stop()).ok_or_else(|| located("its replays were stopped"))?;
     let needed = truth.windows.iter().filter(|window| window.is_needed).map(|needed| needed.window.clone());
     let needed: Vec<FaultWindow> = needed.collect();
     if !marks(why, why.mechanism, &truth).fault {

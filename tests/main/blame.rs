@@ -143,6 +143,19 @@ fn cancelled_calls_are_fallout_whatever_their_names() {
 }
 
 #[test]
+fn a_failure_to_cancel_an_order_is_no_cancellation() {
+    let data = record(40, |request| {
+        request.root(83).fails("");
+        for (callee, end, message) in [("ads", 30, "unavailable"), ("orders", 82, "cannot cancel order")] {
+            request.call(1, callee, [1, end]).into_iter().for_each(|span| span.error = Some(message));
+        }
+    });
+    let findings = analyzed(&data, None).analysis.findings;
+    let is_own = |title: &str| title.contains("cannot cancel order") && !title.contains("caused by");
+    assert!(findings.iter().any(|finding| is_own(&finding.title)), "{findings:?}");
+}
+
+#[test]
 fn of_two_services_that_always_fail_the_earlier_one_comes_first() {
     for order in [["ads", "zoo"], ["zoo", "ads"]] {
         let data = record(30, |request| {

@@ -17,6 +17,7 @@ use crate::outcome::{CheckResult, FaultWindow, Violation};
 use crate::sim::{MILLISECOND, PlannedOperation, Recording, Run, Schedule, Variation, When, Window, vary};
 use crate::why::{CheckedAs, onset};
 use causet_checkers::Shrink;
+use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -133,6 +134,15 @@ impl DiagnosedRun {
 
     /// Finds the truth, in some dozens of replays.
     pub fn true_answers(&self) -> TrueAnswers {
+        self.answers(true, &Stop::default())
+    }
+
+    /// The same without the node, which takes knowledge of the bug; `None` if it was stopped.
+    pub(crate) fn true_faults(&self, stop: &Stop) -> Option<TrueAnswers> {
+        Some(self.answers(false, stop)).filter(|_| stop.raised().is_none())
+    }
+
+    fn answers(&self, with_node: bool, stop: &Stop) -> TrueAnswers {
         let Self { experiment, run, until_ns, .. } = self;
         let Some(record) = &run.observed.record else { return TrueAnswers::default() };
         let (_, tape) = vary(
@@ -142,6 +152,7 @@ impl DiagnosedRun {
         );
         let wrong = run.observed.performed.iter().find(|of| of.return_ns == Some(self.onset_ns));
         let replay = |experiment: &Experiment, bug_off: Range<u64>| {
+            stop.raised().is_none().then_some(())?;
             let variation = filled!(Variation { bug_off, until_ns: *until_ns, tape: Some(&tape) });
             let (run, _) = vary(experiment.system, &experiment.config(Recording::History), &variation);
             let (time, ..) = first_violation(experiment, &run, Some(&self.result.property), Shrink::Off)?;
@@ -153,7 +164,7 @@ impl DiagnosedRun {
         };
         let event = |id: u32| &record.events()[id as usize - 1];
         let steps = &record.causes().bug_steps;
-        let steps = &steps[..steps.partition_point(|step| event(*step).time_ns <= self.onset_ns)];
+        let steps = &steps[..steps.partition_point(|step| with_node && event(*step).time_ns <= self.onset_ns)];
         let needed_steps = steps
             .partition_point(|step| replay(experiment, u64::from(*step)..u64::MAX).is_none_or(|(_, is_same)| !is_same));
         let name = |node: NodeId| record.cluster().name(node).to_string();

@@ -122,6 +122,7 @@ impl FullReport {
         self.add_remarks(other.remarks);
         self.add_repairs(other.repairs);
         self.span_events.extend(other.span_events);
+        self.span_nodes.extend(other.span_nodes);
         self.add_why(other.why);
         if self.rows.is_none() {
             (self.by, self.measures, self.rows) = (other.by, other.measures, other.rows);

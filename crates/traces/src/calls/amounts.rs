@@ -54,13 +54,18 @@ impl Amounts {
             SpanKind::Client => [family.children_of(span).next(), parent()],
             _ => [parent().filter(|caller| caller.kind() == SpanKind::Client), None],
         };
-        self.0.iter().filter_map(move |key| {
-            let of_others = || others.iter().flatten().find_map(|other| other.attribute(*key));
-            let amount = match span.attribute(*key).or_else(of_others)? {
+        let holders = [Some(span).filter(|_| !self.0.is_empty()), others[0], others[1]];
+        let pairs =
+            holders.into_iter().flatten().flat_map(|holder| holder.store().attributes().pairs(holder.attributes()));
+        let mut keys =
+            crate::statistics::sorted(pairs.map(|(key, _)| key).filter(|key| self.0.binary_search(key).is_ok()));
+        keys.dedup();
+        keys.into_iter().filter_map(move |key| {
+            let amount = match holders.iter().flatten().find_map(|holder| holder.attribute(key))? {
                 Any::Double(amount) => amount as i64,
                 amount => span.store().integer(amount)?,
             };
-            Some((*key, u64::try_from(amount).ok()?))
+            Some((key, u64::try_from(amount).ok()?))
         })
     }
 }

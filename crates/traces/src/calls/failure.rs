@@ -36,7 +36,19 @@ pub(super) enum Ending {
 const ENDINGS: [(Ending, &[&str]); 3] = [
     (Ending::Deadline, &["deadline"]),
     (Ending::TimedOut, &["timeout", "timed out", "timedout", "time-out"]),
-    (Ending::Cancelled, &["cancel", "aborterror", "was aborted", "request aborted", "interruptedexception"]),
+    (
+        Ending::Cancelled,
+        &[
+            "canceled",
+            "cancelled",
+            "cancellation",
+            "canceling statement",
+            "aborterror",
+            "was aborted",
+            "request aborted",
+            "interruptedexception",
+        ],
+    ),
 ];
 
 /// The gRPC codes that semantic conventions call errors of a server, and that of a rate limit, as numbers and names.

@@ -149,8 +149,11 @@ impl<'a> Calls<'a> {
     /// A span with its calls.
     pub(super) fn step(&self, request: Request, span: StoredSpan<'a>) -> Step<'a> {
         // As a call, an echo would always be the last one, and hide an early end.
-        let mut children: Vec<StoredSpan<'a>> =
-            self.children(span).filter(|child| !self.failures.is_echo(*child) && !is_leaked(span, *child)).collect();
+        let mut children: Vec<StoredSpan<'a>> = self
+            .family
+            .children_of(span)
+            .filter(|child| !self.failures.is_echo(*child) && !is_leaked(span, *child))
+            .collect();
         let mut refused = Vec::new();
         children.retain(|child| {
             let next = self.account.retried_at(*child);
@@ -159,10 +162,6 @@ impl<'a> Calls<'a> {
         });
         children.sort_by_key(|child| (child.start(), Reverse(child.end())));
         Step { span, request, operation: self.operation(span), callee: self.callee(span), children, refused }
-    }
-
-    pub(super) fn children(&self, span: StoredSpan<'_>) -> impl Iterator<Item = StoredSpan<'a>> {
-        self.family.children(span.index()).iter().map(|&child| self.store.span(child as usize))
     }
 
     /// The first child of a span that belongs to another service.

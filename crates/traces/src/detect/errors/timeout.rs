@@ -32,8 +32,14 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         let durations = Histogram::of(found.iter().map(|(_, (caller, _))| (caller.duration(), 0)));
         let callee = |span| {
             let (caller, callee) = *known(found, span);
-            let doing = match account.origin(caller).service_text() {
-                holder if [caller, callee].iter().any(|end| end.service_text() == holder) => "working".to_owned(),
+            let origin = account.origin(caller);
+            // The time may also have gone before this call began.
+            let is_below =
+                view.graph.family().upwards(origin).take(HIGHEST).any(|above| above.index() == callee.index());
+            let doing = match origin.service_text() {
+                holder if !is_below || [caller, callee].iter().any(|end| end.service_text() == holder) => {
+                    "working".to_owned()
+                }
                 holder => format!("waiting for {holder}"),
             };
             Note { text: format!("{} was still {doing}", callee.service_text()), cause: None }

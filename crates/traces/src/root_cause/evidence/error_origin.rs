@@ -23,13 +23,18 @@ pub(crate) struct Failing<T: Ord> {
     /// How many of the failures are timeouts: the work took longer than a caller waited.
     timeouts: u64,
     /// The spans that did not fail themselves, but made a caller time out: their number and total duration.
+    #[serde(default)]
     overlong: [u64; 2],
     /// The attempts that were repeated: their number, and the total time until the next.
+    #[serde(default)]
     retried: [u64; 2],
     /// The failures without a span below them, and the calls that timed out because of a span below: number and total duration.
+    #[serde(default)]
     unanswered: [u64; 2],
+    #[serde(default)]
     passed_down: [u64; 2],
     /// How many of the failures are the reason why their request failed.
+    #[serde(default)]
     pub decisive: u64,
     /// By who did the work: the operation's own service, or the one that it called; empty if unknown.
     pub workers: BTreeMap<Party<T>, Share>,

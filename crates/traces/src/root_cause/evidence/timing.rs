@@ -72,6 +72,7 @@ pub(crate) struct Times<T: Ord> {
     pub sites: BTreeMap<(End, T), Samples>,
     pub statements: ByStatement,
     /// By attribute: the amounts of work, in the place of durations.
+    #[serde(default = "BTreeMap::new")]
     pub amounts: BTreeMap<T, Samples>,
 }
 

@@ -53,16 +53,22 @@ impl Course {
             quantiles(&mut part.iter().map(|of| of.span.duration()).collect::<Vec<_>>(), [0.5])[0] as f64
         };
         let third = inside.len() / 3;
-        let fifths = || seen.chunks_exact((seen.len() / 5).max(5)).map(median);
-        let grows = fifths().len() >= 5 && fifths().zip(fifths().skip(1)).all(|(ns, next)| next >= GROWING * ns);
+        let fifths: Vec<f64> = seen.chunks_exact((seen.len() / 5).max(5)).map(median).collect();
         Some(Self {
-            grows,
+            grows: grows_steadily(&fifths),
             start_ns: first.start(),
             lasted_ns: is_over.then(|| (last.start() + last.duration()).saturating_sub(first.start())),
             is_from_the_start: before.len() <= 2 + inside.len() / 10,
             fades: third >= 3 && median(&inside[..third]) >= FADING * median(&inside[inside.len() - third..]),
         })
     }
+}
+
+/// Whether each median is above the one before it, and no single step is most of the rise, as a sudden one amid noise is.
+fn grows_steadily(medians: &[f64]) -> bool {
+    let [first, _, _, _, .., last] = medians else { return false };
+    let is_steady = |pair: &[f64]| pair[1] >= GROWING * pair[0] && pair[1] - pair[0] <= (last - first) / 2.0;
+    medians.windows(2).all(is_steady)
 }
 
 fn share(seen: &[Sighting<'_>]) -> Share {
@@ -92,4 +98,16 @@ fn period(seen: &[Sighting<'_>], usual: f64) -> Option<std::ops::Range<usize>> {
         }
     }
     Some(period)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::grows_steadily;
+
+    #[test]
+    fn a_step_amid_noise_is_no_steady_growth() {
+        assert!(grows_steadily(&[1.9, 3.7, 5.5, 7.3, 9.1]));
+        assert!(!grows_steadily(&[370.0, 450.0, 2900.0, 3300.0, 4200.0]));
+        assert!(!grows_steadily(&[1.0, 2.0, 3.0, 4.0]));
+    }
 }
