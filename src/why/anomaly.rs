@@ -271,6 +271,13 @@ impl Anomaly {
             self.obstacle = self.obstacle.filter(|_| self.missed == Some(first.operation));
             self.missed = Some(first.operation);
         }
+        // An earlier result needs all writes that it shows. The missed one is among those that the wrong result lacks.
+        let has = |result: OperationId, written: &Written| shows(probe.history, result, written);
+        let is_present = |write: OperationId| writers.made_by(write).iter().any(|written| has(self.wrong, written));
+        let absent = self.obstacle.and_then(|obstacle| lacked.iter().find(|written| has(obstacle, written)));
+        if let Some(absent) = absent.filter(|_| !self.is_transactional && self.missed.is_some_and(is_present)) {
+            self.missed = Some(absent.operation);
+        }
         // A report names the earliest of the values that a last read lacks.
         let earliest = lacked.iter().map(|written| written.operation).filter(|write| self.others.contains(write));
         if let Some(write) = earliest.min_by_key(|write| probe.operation(*write).call).filter(|_| self.is_convergent) {

@@ -170,7 +170,7 @@ impl<'c> Clues<'c> {
         let heard = execution.heard_by(end, since);
         let had = |(node, last): (Party, EventId)| {
             let is_unclear = trail.unclear.iter().any(|id| *id <= last && execution.events[*id].node == node);
-            let is_kept = trail.at(node, last).is_some() && trail.keepers(EventId::MAX).contains(&node);
+            let is_kept = trail.at(node, last).is_some() && trail.keepers(end).contains(&node);
             (is_kept || is_unclear && !trail.has_disks()).then_some(node)
         };
         // The sender of a message whose own records are lost may have had it.

@@ -229,7 +229,9 @@ fn in_excess<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
         }
         _ => {
             let node = if anomaly.is_transactional { write.server } else { clues.wrong.server };
-            (Place::Repeated, node, if certain.is_some() && is_repeated(&write) { High } else { Medium })
+            // If another server took the write, either one may have had to drop the repetition.
+            let is_sure = certain.is_some() && is_repeated(&write) && write.server == clues.wrong.server;
+            (Place::Repeated, node, if is_sure { High } else { Medium })
         }
     };
     Some(Ending { place, node, confidence, write: Some(write.clone()) })

@@ -55,7 +55,9 @@ fn without_value<'c>(clues: &'c Clues<'c>, answering: Party) -> Option<Ending<'c
         return alone(Place::Held, Some(answering).filter(|_| clues.wrong.is_local()), Medium);
     }
     if anomaly.is_transactional {
-        let torn = at(clues, Place::Torn, Some(answering).filter(|_| anomaly.is_incomplete), Low);
+        // If it asked others for their parts, one of them may have left its own out.
+        let torn =
+            at(clues, Place::Torn, Some(answering).filter(|_| anomaly.is_incomplete && clues.wrong.is_local()), Low);
         return Some(Ending { write: torn.write.filter(|_| anomaly.has_steps), ..torn });
     }
     let is_alone = !execution.lanes[answering].iter().any(|event| execution.is_between_servers(*event));
@@ -79,6 +81,12 @@ fn without_value<'c>(clues: &'c Clues<'c>, answering: Party) -> Option<Ending<'c
     // The result is one that no write and no order of writes explains, so some server made it up.
     let is_made_up = anomaly.is_examined && !anomaly.is_sum && clues.tracker.is_some();
     alone(Place::Held, Some(answering).filter(|_| clues.wrong.is_local()), Low).filter(|_| is_made_up)
+}
+
+/// The suspect, unless there is a choice.
+fn the_only(suspects: impl IntoIterator<Item = Party>) -> Option<Party> {
+    let mut suspects = suspects.into_iter();
+    suspects.next().filter(|first| suspects.all(|other| other == *first))
 }
 
 impl<'c> Way<'c> {
@@ -132,7 +140,10 @@ impl<'c> Way<'c> {
         };
         let (crash, send) = clues.restarts(execution.time(self.write.begin)).find_map(spoke)?;
         let is_of_value = |of: &Holding| of.node == crash.nodes[0] && of.persist.is_some() && of.durable.is_none();
-        let is_sure = is_gone && clues.trail.as_ref().is_some_and(|trail| trail.holdings.iter().any(is_of_value));
+        // Another server that had the value and restarted may have lost it as well.
+        let is_clear = |of: &Holding| of.node == crash.nodes[0] || self.restarts(of.node).next().is_none();
+        let holdings = clues.trail.as_ref().map_or(&[][..], |trail| &trail.holdings[..]);
+        let is_sure = is_gone && holdings.iter().any(is_of_value) && holdings.iter().all(is_clear);
         Some(self.at(Place::Crash(crash, Some(send)), crash.nodes[0], if is_sure { High } else { Medium }))
     }
 
@@ -170,7 +181,11 @@ impl<'c> Way<'c> {
         let trail = clues.trail.as_ref().filter(|trail| trail.at(self.answering, clues.wrong.decision()).is_none())?;
         let asked = self.keepers_asked();
         let crashes: Vec<&'c Disturbance> = asked.iter().filter_map(|node| self.forgetting(*node)).collect();
-        let is_all = crashes.len() == asked.len() && clues.anomaly.is_lasting != Some(false);
+        // A restart does not explain the loss of what was on a disk.
+        let is_stored = |of: &Holding| of.durable.is_some() && asked.contains(&of.node);
+        let is_all = crashes.len() == asked.len()
+            && clues.anomaly.is_lasting != Some(false)
+            && !trail.holdings.iter().any(is_stored);
         let mut common = clues.wrong.witnesses.iter().filter(|node| trail.at(**node, EventId::MAX).is_some());
         let since = clues.execution.time(self.write.begin.min(clues.wrong.begin));
         let of_both = common.find_map(|node| clues.restarts(since).find(|crash| crash.nodes[0] == *node));
@@ -210,23 +225,27 @@ impl<'c> Way<'c> {
 
     fn in_transaction(&self) -> Ending<'c> {
         let (clues, write) = (self.clues, self.write);
+        // The coordinator, or a participant that had stored its part, crashed while the outcome was on its way.
+        let holdings = clues.trail.iter().flat_map(|trail| &trail.holdings);
+        let involved = holdings.filter(|of| of.persist.is_some() || Some(of.node) == write.server);
+        let is_undecided =
+            |of: &Holding, crash: &Disturbance| of.got < crash.event && clues.is_fresh(write, crash.start);
+        let crashes: Vec<&'c Disturbance> =
+            involved.filter_map(|of| self.restarts(of.node).rfind(|crash| is_undecided(of, crash))).collect();
+        // A cycle of transactions is no loss, whoever crashed meanwhile.
+        if let Some(crash) = crashes.first().filter(|_| !clues.anomaly.has_steps) {
+            return self.at(Place::Crash(crash, None), the_only(crashes.iter().map(|crash| crash.nodes[0])), Low);
+        }
         if clues.anomaly.halved.is_some() {
-            // A participant had stored its part, and crashed while the outcome was on its way.
-            let keepers = clues.trail.iter().flat_map(|trail| &trail.holdings).filter(|of| of.persist.is_some());
-            let is_undecided =
-                |of: &Holding, crash: &Disturbance| of.got < crash.event && clues.is_fresh(write, crash.start);
-            let crash = keepers.filter_map(|of| self.restarts(of.node).rfind(|crash| is_undecided(of, crash))).next();
-            return match crash {
-                Some(crash) => self.at(Place::Crash(crash, None), crash.nodes[0], Low),
-                None => self.at(Place::Torn, write.server, Low),
-            };
+            return self.at(Place::Torn, write.server, Low);
         }
         let is_only_old =
             clues.anomaly.obstacle.is_some() && clues.is_earlier(write) && clues.anomaly.shown_again.is_some();
         match is_only_old {
             // The client may have chosen the state that it read.
             true if clues.wrong.is_local() => self.at(Place::Behind, None, Low),
-            true => self.at(Place::NotYetVisible, write.server, Low),
+            // The write was acknowledged too early, or the read took a state that was too old.
+            true => self.at(Place::NotYetVisible, None, Low),
             false => self.at(Place::Torn, write.server, Low),
         }
     }
@@ -234,7 +253,15 @@ impl<'c> Way<'c> {
     /// The value became due before enough servers had it. That is no mistake if only the order of a session is promised.
     fn at_acknowledgment(&self) -> Option<Ending<'c>> {
         let (clues, write) = (self.clues, self.write);
-        let shown = clues.shown.as_ref().filter(|_| !clues.is_earlier(write));
+        // An operation that reports the value of an unfinished write acknowledges nothing.
+        let operation = |id: usize| clues.history.operation(id as u32);
+        let is_report = clues.anomaly.value.as_ref().is_some_and(|value| {
+            let own = operation(write.operation);
+            own.input.is_nil()
+                && own.ret < operation(value.operation).ret
+                && shows(clues.history, write.operation, value)
+        });
+        let shown = clues.shown.as_ref().filter(|_| !clues.is_earlier(write)).or(is_report.then_some(write));
         let due = shown.unwrap_or(write);
         if clues.anomaly.is_of_own_order || due.witnesses.is_empty() || !clues.shared.is_empty() {
             return None;
@@ -244,15 +271,19 @@ impl<'c> Way<'c> {
             let is_early = 2 * confirmed <= replicas || clues.trail.is_none() && clues.anomaly.is_lasting != Some(true);
             return is_early.then(|| self.at(Place::ShownEarly, due.server, Medium));
         }
-        if 2 * confirmed >= replicas.max(3) || replicas <= 1 {
+        // An early acknowledgment did no harm if the value has long been at most replicas, and at the one that answered.
+        let keepers = clues.trail.as_ref().map(|trail| trail.keepers(clues.wrong.begin)).unwrap_or_default();
+        let has_arrived = write.server != Some(self.answering) && keepers.contains(&self.answering);
+        let is_settled = has_arrived
+            && 2 * keepers.len() > replicas
+            && !clues.is_fresh(write, clues.execution.time(clues.wrong.begin));
+        if 2 * confirmed >= replicas.max(3) || replicas <= 1 || is_settled {
             return None;
         }
         let own = clues.trail.as_ref().zip(write.server).and_then(|(trail, node)| trail.at(node, write.decision()));
         let is_unstored = own.is_some_and(|of| of.durable.is_none_or(|durable| durable > write.decision()));
         let is_certain = is_unstored || write.server == Some(self.answering);
         // If the value had reached the other server in time all the same, something else went wrong too.
-        let has_arrived = write.server != Some(self.answering)
-            && clues.trail.as_ref().is_some_and(|trail| trail.keepers(clues.wrong.begin).contains(&self.answering));
         let is_sure = is_certain && !has_arrived && confirmed == 1 && write.is_fully_recorded(clues.execution);
         let confidence = if is_sure { High } else { Medium };
         // Two servers that each act alone make the same mistake.
@@ -267,18 +298,27 @@ impl<'c> Way<'c> {
         let is_fresh = clues.is_fresh(self.write, clues.execution.time(clues.wrong.decision()));
         let is_old =
             anomaly.is_read && anomaly.obstacle.is_some() && anomaly.is_lasting != Some(true) && clues.servers() > 1;
-        if is_old && (clues.wrong.is_local() || anomaly.is_of_own_order) {
+        if is_old && anomaly.is_of_own_order && (clues.wrong.is_local() || self.had(answering) != Some(true)) {
+            // The order of a session is also kept by its client, and by the server that it came from.
+            return Some(self.at(Place::Behind, Some(answering).filter(|_| !is_elsewhere), Medium));
+        }
+        if is_old && clues.wrong.is_local() {
             let is_sure = is_elsewhere && clues.trail.is_some() && anomaly.shown_again.is_some();
             // After a restart, it may as well have lost the value.
             let is_sure = is_sure && self.restarts(answering).next().is_none();
-            let is_sure = is_sure && clues.wrong.is_local() && clues.wrong.is_fully_recorded(clues.execution);
+            let is_sure = is_sure && clues.wrong.is_fully_recorded(clues.execution);
             return Some(self.at(Place::Behind, answering, if is_sure { High } else { Medium }));
         }
         let Some(trail) = &clues.trail else { return self.at_own_word() };
         let (had, is_kept) = (self.had(answering)?, anomaly.is_lasting == Some(false));
         let has_caught_up = is_old && (is_kept || is_fresh) && clues.is_wrong_again() == Some(false);
         if has_caught_up || !had && (is_old && is_kept || !clues.shared.is_empty()) {
-            return Some(self.at(Place::Behind, answering, Low));
+            // If it asked others and still did not get the value, one of them may have kept it back.
+            return Some(self.at(
+                Place::Behind,
+                Some(answering).filter(|_| had || self.keepers_asked().is_empty()),
+                Low,
+            ));
         }
         // Where clients take their values to the servers themselves, nobody leads, and a client may be at fault.
         let is_led = trail.source.is_some();
@@ -286,9 +326,8 @@ impl<'c> Way<'c> {
         if had && !has_moved && !clues.is_rival() {
             return Some(self.at(Place::Held, Some(answering).filter(|_| is_led || clues.wrong.is_local()), Low));
         }
-        // If it was never told, those that let it go on are as suspect.
-        let was_told = trail.at(answering, clues.wrong.decision()).is_some();
-        Some(self.at(Place::Superseded, Some(answering).filter(|_| was_told), Medium))
+        // If it never took the value, those that let it go on are as suspect, and their votes carry no value.
+        Some(self.at(Place::Superseded, Some(answering).filter(|_| had), Medium))
     }
 
     /// Without a trail, only its own reply proves that a server had the value.

@@ -186,7 +186,8 @@ impl Teller<'_> {
                 format!("{node} restarted while {write} was under way, and the result is as if it had happened in part")
             }
             Place::ShownEarly => {
-                let showing = self.server(self.clues.shown.as_ref().and_then(|shown| shown.server));
+                let showing =
+                    self.server(self.clues.shown.as_ref().or(ending.write.as_ref()).and_then(|shown| shown.server));
                 format!(
                     "{showing} showed {value} before its write had returned, and {answering} then answered without it"
                 )

@@ -16,6 +16,31 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The largest chance of a random guess at which a run counts for "fault, among many".
 const MANY: f64 = 0.35;
+/// Of the bugs that the hash held out and that violate a history, every second one by name. The method was revised on
+/// their misses, so they are held out no more.
+const STUDIED: [&str; 21] = [
+    "cache/kept-over-snapshot",
+    "chain/ack-at-head",
+    "chain/join-without-data",
+    "filestore/shadow-master",
+    "kv/last-cart-wins",
+    "kv/no-tombstone",
+    "kv/token-lost",
+    "mapreduce/late-attempt",
+    "mapreduce/output-twice",
+    "mapreduce/straggler-skipped",
+    "paxos/accept-before-fsync",
+    "paxos/forget-value",
+    "paxos/read-not-completed",
+    "raft/no-up-to-date-check",
+    "spanner/no-read-locks",
+    "three-phase/recovered-takes-part",
+    "three-phase/vote-before-fsync",
+    "two-phase/decision-not-logged",
+    "two-phase/presume-too-early",
+    "two-phase/vote-before-fsync",
+    "zab/no-history-check",
+];
 
 #[derive(Clone, Debug, clap::Args)]
 pub(in crate::cli) struct Arguments {
@@ -34,7 +59,7 @@ pub(in crate::cli) struct Arguments {
     /// Folder for the history and the traces without leaks of each run
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Also show each wrong explanation of a bug that the method was tuned on
+    /// Also show each wrong explanation of a bug that is not held out
     #[arg(long)]
     misses: bool,
 }
@@ -85,8 +110,14 @@ pub(super) fn run(args: &Arguments, context: &Context) -> Result<u8, String> {
     let mut text = String::new();
     let (tuned, held_out): (Vec<&Scored>, Vec<&Scored>) =
         scored.iter().partition(|run| diagnosis::is_for_tuning(run.bug.id));
-    tuned.iter().filter(|_| args.misses).for_each(|run| miss(&mut text, run));
-    for (title, runs) in [("Bugs that the method was tuned on", tuned), ("Held-out bugs", held_out)] {
+    let (studied, held_out): (Vec<&Scored>, Vec<&Scored>) =
+        held_out.into_iter().partition(|run| run.name.split('@').next().is_some_and(|bug| STUDIED.contains(&bug)));
+    tuned.iter().chain(&studied).filter(|_| args.misses).for_each(|run| miss(&mut text, run));
+    for (title, runs) in [
+        ("Bugs that the method was tuned on", tuned),
+        ("Bugs that it was revised on", studied),
+        ("Held-out bugs", held_out),
+    ] {
         if !runs.is_empty() {
             table(&mut text, title, &runs);
         }

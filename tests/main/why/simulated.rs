@@ -3,7 +3,7 @@
 use super::{assert_well_formed, folder, output, texts, violated};
 use causet::lab::diagnosis::DiagnosedRun;
 use causet::lab::{Experiment, files};
-use causet::outcome::{Mechanism, WhyBasis};
+use causet::outcome::{Confidence, Mechanism, WhyBasis};
 use causet::pipeline::explain_sealed;
 use std::fs;
 
@@ -58,6 +58,29 @@ fn all_verbs_give_the_same_explanation_without_the_truth() {
 pub(super) fn diagnosed(system: &str, bug: &str, seed: u64) -> DiagnosedRun {
     let system = causet::algorithms::by_id(system).unwrap();
     DiagnosedRun::new(&Experiment::hard(system, seed, Some(files::mutant_of(system, bug).unwrap()))).unwrap()
+}
+
+/// No node is named, or the confidence is not high, where the records leave a choice.
+#[test]
+fn no_more_is_claimed_than_the_records_show() {
+    for (system, bug, seed, mechanism, node) in [
+        // Servers that store the value only later have not confirmed it.
+        ("paxos", "read-not-completed", 133, Mechanism::UncommittedRead, Some("n4")),
+        // A read acknowledges nothing.
+        ("paxos", "read-not-completed", 69, Mechanism::UncommittedRead, Some("n3")),
+        // A voter restarted with the value on its disk.
+        ("zab", "no-history-check", 79, Mechanism::LostInHandover, None),
+        // An earlier read needs two writes, of which the wrong one has the first.
+        ("raft", "no-up-to-date-check", 40, Mechanism::LostInHandover, None),
+        // All servers restarted right after the acknowledgment.
+        ("two-phase", "decision-not-logged", 17, Mechanism::LostInRestart, None),
+        // Two servers that had the value restarted.
+        ("two-phase", "vote-before-fsync", 85, Mechanism::LostInRestart, Some("n2")),
+    ] {
+        let [why, _] = explain_sealed(&diagnosed(system, bug, seed), None).unwrap();
+        assert_eq!((why.mechanism, why.node.as_deref()), (mechanism, node), "{bug}: {}", texts(&why));
+        assert!(why.confidence < Confidence::High, "{bug}: {}", texts(&why));
+    }
 }
 
 /// Each step names a span of its node, at the true time of an event in it, although the clocks differ by up to 40 ms.
