@@ -271,10 +271,12 @@ impl<'c> Way<'c> {
             let is_early = 2 * confirmed <= replicas || clues.trail.is_none() && clues.anomaly.is_lasting != Some(true);
             return is_early.then(|| self.at(Place::ShownEarly, due.server, Medium));
         }
-        // An early acknowledgment did no harm if the value has long been at most replicas, and at the one that answered.
+        // An early acknowledgment did no harm if most replicas, and the one that answered, have long stored the value. One
+        // that only received it may have rejected it.
         let keepers = clues.trail.as_ref().map(|trail| trail.keepers(clues.wrong.begin)).unwrap_or_default();
         let has_arrived = write.server != Some(self.answering) && keepers.contains(&self.answering);
         let is_settled = has_arrived
+            && clues.trail.as_ref().is_some_and(|trail| trail.has_disks())
             && 2 * keepers.len() > replicas
             && !clues.is_fresh(write, clues.execution.time(clues.wrong.begin));
         if 2 * confirmed >= replicas.max(3) || replicas <= 1 || is_settled {
