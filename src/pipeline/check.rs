@@ -5,7 +5,7 @@ use super::clocks::KnownOrder;
 use super::merge::{SingleClients, runs_backwards};
 use super::read::read_streams;
 use super::suggest::renamed;
-use super::why::{Checked, Surroundings};
+use super::why::{Checked, Explained, Surroundings};
 use super::workload::Workload;
 use super::{Context, Data, Done, Inputs, Limits, OperationOrder, faults};
 use crate::config::FailOn;
@@ -98,6 +98,8 @@ pub struct CheckRequest {
     pub traces: Vec<String>,
     /// See [`CheckRequest::with_program`].
     pub(crate) program: Option<ModelProgram>,
+    /// The earlier inputs, whose operations may come again in traces.
+    pub(crate) explained: Vec<Explained>,
 }
 
 impl From<CheckOptions> for CheckRequest {
@@ -117,11 +119,16 @@ impl CheckRequest {
             let named = |name: &dyn Fn(&str) -> String| {
                 data.traces.iter().map(|traces| name(&traces.path)).collect::<Vec<_>>().join(", ")
             };
+            let explained: Vec<Explained> = self.explained.iter().cloned().chain(Explained::all_in(&report)).collect();
             let traces = Source {
                 input: &named(&str::to_owned),
                 known_as: &named(&|path| known_as(&self.options.folder, path)),
                 lost: data.traces.iter().find_map(InputAccount::lost),
-                surroundings: Surroundings { is_always: self.always_explains, ..Surroundings::default() },
+                surroundings: Surroundings {
+                    is_always: self.always_explains,
+                    explained: &explained,
+                    ..Surroundings::default()
+                },
                 program: self.program.as_ref(),
                 ..Source::default()
             };
@@ -183,6 +190,7 @@ impl CheckRequest {
             let progress = if places.len() > 1 { Done::Items(at as u64, places.len() as u64) } else { Done::Begun };
             context.at("checking", progress);
             let mut report = request.check(&data, context);
+            request.explained.extend(Explained::all_in(&report));
             for (input, history) in data.histories.iter().filter(|_| data.merged.is_none()) {
                 report.remark(&data.inputs[*input].path, RemarkKind::Warning, clients.warning(history));
             }
@@ -240,6 +248,7 @@ impl CheckRequest {
                 spans: Some(&data.spans),
                 paths: &self.traces,
                 is_always: self.always_explains,
+                explained: &[],
             },
             program: self.program.as_ref(),
             model_options: &workload.options,

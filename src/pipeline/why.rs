@@ -15,10 +15,11 @@ use crate::node::System;
 use crate::node::host::Observed;
 use crate::outcome::{CheckResult, FullReport, RemarkKind, Violation, Why};
 use crate::store::SpanStore;
-use crate::why::{CheckedAs, Inquiry, RunRecords};
+use crate::why::{CheckedAs, Inquiry, RunRecords, unreadable_values};
 use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
 use causet_checkers::order::Sort;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The maximum number of counterexamples of a history that are examined, the earliest ones; and of different explanations.
@@ -38,6 +39,8 @@ pub(super) struct Surroundings<'a> {
     pub paths: &'a [String],
     /// Whether to explain also if there is nothing but the history.
     pub is_always: bool,
+    /// The histories that came before it.
+    pub explained: &'a [Explained],
 }
 
 /// A history and the results of its checks.
@@ -62,12 +65,14 @@ impl Surroundings<'_> {
     }
 
     pub(super) fn explain(&self, checked: &Checked<'_>, rules: &[Rule], context: &Context, report: &mut FullReport) {
-        let results = &report.results[checked.first_result..];
-        let Some(input) =
-            results.iter().find(|result| !result.counterexamples.is_empty()).map(|result| result.input.clone())
-        else {
-            return;
-        };
+        let mut examples = examples_of(&report.results[checked.first_result..]);
+        if let Some(spans) = checked.carrier.filter(|_| !examples.is_empty()) {
+            // The history of a run knows its clock and its faults, so the copy in its traces can only say less.
+            for known in self.explained.iter().filter(|known| known.is_in(spans)) {
+                examples.retain(|(_, example)| !known.keys.contains(&key_of(example)));
+            }
+        }
+        let Some(input) = examples.first().map(|(result, _)| result.input.clone()) else { return };
         if context.stopped().is_some() {
             return warn(&input, Vec::new(), self.is_always, context, report);
         }
@@ -88,7 +93,8 @@ impl Surroundings<'_> {
             context.begin("explaining");
             let notes = self.sidenotes(context, &mut problems);
             let inquiry = Inquiry::new(checked.history, &notes, records, context.stop());
-            let mut found = explanations(&inquiry, results, &checked.how);
+            let mut found = explanations(&inquiry, examples, &checked.how);
+            problems.extend(spans.and_then(|spans| unreadable_values(spans, context.stop())));
             if !self.is_always {
                 found.retain(|why| why.basis > crate::outcome::WhyBasis::History && !is_about_clients_only(why));
             } else if !matches!(records, RunRecords::Nothing)
@@ -134,7 +140,7 @@ impl Surroundings<'_> {
         if places.iter().any(is_beside) {
             places.retain(is_beside);
         }
-        let mut seen = std::collections::BTreeSet::new();
+        let mut seen = BTreeSet::new();
         places.retain(|place| seen.insert(place.name()));
         let data = (!places.is_empty()).then(|| read_places(&places, &Inputs::default(), context))?;
         problems.extend(data.errors.iter().map(ToString::to_string));
@@ -197,10 +203,45 @@ pub(super) fn operations_of(spans: &SpanStore, rules: &[Rule]) -> History {
     extract::extraction(spans, rules, &json_value, None).history()
 }
 
-/// Explains the earliest counterexamples of some results.
-fn explanations(inquiry: &Inquiry<'_>, results: &[CheckResult], how: &CheckedAs<'_>) -> Vec<Why> {
-    let mut examples: Vec<(&CheckResult, &Violation)> =
-        results.iter().flat_map(|result| result.counterexamples.iter().map(move |example| (result, example))).collect();
+/// A counterexample, and its result.
+type Example<'a> = (&'a CheckResult, &'a Violation);
+
+fn examples_of(results: &[CheckResult]) -> Vec<Example<'_>> {
+    results.iter().flat_map(|result| result.counterexamples.iter().map(move |example| (result, example))).collect()
+}
+
+fn key_of(example: &Violation) -> Option<String> {
+    example.partition.as_ref().map(ToString::to_string)
+}
+
+/// A history whose violations were explained by traces.
+#[derive(Clone, Debug)]
+pub(crate) struct Explained {
+    /// The ids of a trace and a span of its run.
+    span: (u128, u64),
+    /// The keys of its counterexamples.
+    keys: BTreeSet<Option<String>>,
+}
+
+impl Explained {
+    pub(super) fn all_in(report: &FullReport) -> impl Iterator<Item = Self> {
+        report.why.chunk_by(|one, next| one.input == next.input).filter_map(|whys| {
+            let span = whys.iter().flat_map(|why| &why.steps).find_map(|step| {
+                let trace = u128::from_str_radix(step.trace_id.as_ref()?, 16).ok()?;
+                Some((trace, u64::from_str_radix(step.span_id.as_ref()?, 16).ok()?))
+            })?;
+            let results = report.results.iter().filter(|result| result.input == whys[0].input);
+            Some(Self { span, keys: results.flat_map(|result| &result.counterexamples).map(key_of).collect() })
+        })
+    }
+
+    fn is_in(&self, spans: &SpanStore) -> bool {
+        spans.iter().any(|span| (span.trace_id(), span.id()) == self.span)
+    }
+}
+
+/// Explains the earliest of some counterexamples.
+fn explanations(inquiry: &Inquiry<'_>, mut examples: Vec<Example<'_>>, how: &CheckedAs<'_>) -> Vec<Why> {
     examples.order_by_number(|(_, example)| {
         example.operations.iter().map(|operation| operation.ret.unwrap_or(operation.call)).max()
     });
@@ -237,7 +278,7 @@ pub(super) fn explain_promises(
         }
         let Some(history) = lab::judged_history(system, observed, &report.results[at]) else { continue };
         let inquiry = Inquiry::new(&history, notes, RunRecords::Spans(spans, &carried), stop);
-        let found = explanations(&inquiry, &report.results[at..=at], &CheckedAs::from_known_start());
+        let found = explanations(&inquiry, examples_of(&report.results[at..=at]), &CheckedAs::from_known_start());
         report.add_why(found);
     }
 }

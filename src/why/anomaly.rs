@@ -233,9 +233,10 @@ impl Anomaly {
         let is_write = |id: &OperationId| !probe.only_reads(*id) && probe.operation(*id).status != Status::Fail;
         let made = others().filter(is_write).flat_map(|write| writers.made_by(write));
         let values = made.chain(others().take(MAX_CANDIDATES).flat_map(|other| writers.shown_by(other)));
+        let lacks = writers.lacking(result);
         let is_lacked = |written: &Written| {
             let is_called = probe.operation(written.operation).call <= probe.operation(result).ret;
-            written.operation != result && is_called && writers.lacks(result, written)
+            written.operation != result && is_called && lacks(written)
         };
         let is_answered = probe.operation(result).status == Status::Ok
             && !self.is_sum
@@ -297,7 +298,7 @@ impl Anomaly {
 
     /// Finds two operations that were given the same, one of which the counterexample has or returns.
     fn find_twins(&mut self, probe: &Probe<'_>) {
-        let mut first: BTreeMap<(&Value, Value), OperationId> = BTreeMap::new();
+        let mut given: BTreeMap<(&Value, Value), Vec<OperationId>> = BTreeMap::new();
         let example: Vec<OperationId> = self.others.iter().copied().chain([self.wrong]).collect();
         let is_named = |id: OperationId, writers: &Writers<'_>| {
             let is_shown = |value: &Written| example.iter().any(|result| shows(probe.history, *result, value));
@@ -306,8 +307,13 @@ impl Anomaly {
         let writers = Writers::new(probe.history, std::iter::empty(), &[]);
         for id in probe.scope.iter().copied().filter(|id| probe.operation(*id).status == Status::Ok) {
             for (object, grant) in granted(probe.operation(id)) {
-                let twin = *first.entry((object, grant.clone())).or_insert(id);
-                if twin != id && is_named(twin, &writers) && is_named(id, &writers) {
+                // More than two may have been given the same, and the counterexample need not have the first.
+                let earlier = given.entry((object, grant.clone())).or_default();
+                let is_second = !earlier.is_empty() && is_named(id, &writers);
+                let mut candidates = earlier.iter().copied().take_while(|_| is_second);
+                let twin = candidates.find(|twin| *twin != id && is_named(*twin, &writers));
+                earlier.push(id);
+                if let Some(twin) = twin {
                     let is_last = probe.operation(twin).ret <= probe.operation(id).ret;
                     let (id, twin) = if is_last { (id, twin) } else { (twin, id) };
                     *self = Self {

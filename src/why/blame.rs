@@ -24,7 +24,7 @@ pub(super) struct Blame<'c> {
     pub message: Option<EventId>,
     /// Whether nothing but jitter disturbed the nodes of the operations from the first call to the wrong result.
     pub is_undisturbed: bool,
-    /// That time.
+    /// That time, from the first loss on if messages are counted.
     pub period: (i64, i64),
 }
 
@@ -46,7 +46,7 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
     let is_quiet = near.clone().next().is_none();
     let disturbance = match ending.place {
         Place::Crash(crash, _) | Place::Unsynced(crash, _) => Some(crash),
-        Place::Undelivered(Some(send)) | Place::Shortfall(send, _) => {
+        Place::Undelivered(Some(send)) | Place::Shortfall([_, send], _) => {
             clues.disturbances.iter().find(|found| found.messages.contains(&send))
         }
         // These happen whatever the network does.
@@ -95,8 +95,14 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
             && !has_gap
             && !write.witnesses.is_empty()
             && !matches!(ending.place, Place::Unseen),
-        period: (since, until),
+        period: (first_loss(clues, ending).map_or(since, |first| first.min(since)), until),
     }
+}
+
+/// When the first of the messages that a sum lacks was sent.
+fn first_loss(clues: &Clues<'_>, ending: &Ending<'_>) -> Option<i64> {
+    let Place::Shortfall([first, _], _) = ending.place else { return None };
+    Some(clues.execution.time(first))
 }
 
 /// Where a test has recorded all its faults, a message that is late without one is late because the machine is busy.

@@ -109,12 +109,14 @@ impl<'c> Clues<'c> {
         operation.status == Status::Ok && ![Value::Nil, Value::Int(0)].contains(&operation.input)
     }
 
-    /// Whether an operation with this input was in progress at an event.
-    pub(super) fn is_in_progress(&self, input: &Value, event: EventId) -> bool {
-        let time = self.execution.time(event);
-        let is_during = |(call, ret): (i64, Option<i64>)| call <= time && ret.is_none_or(|ret| time <= ret);
-        let operations = (0..self.history.len()).filter(|id| self.history.operation(*id as u32).input == *input);
-        operations.map(|id| interval(self.history, id)).any(is_during)
+    /// The inputs of the operations that were in progress at an event.
+    pub(super) fn inputs_at(&self, event: EventId) -> impl Iterator<Item = &'c Value> + use<'c> {
+        let (history, time) = (self.history, self.execution.time(event));
+        let is_during = move |id: &OperationId| {
+            let (call, ret) = interval(history, *id);
+            call <= time && ret.is_none_or(|ret| time <= ret)
+        };
+        (0..history.len()).filter(is_during).map(move |id| &history.operation(id as u32).input)
     }
 
     /// Whether a server worked on one request of a client from one event to another.

@@ -36,8 +36,8 @@ pub(super) enum Place<'c> {
     Crash(&'c Disturbance, Option<EventId>),
     /// The same with a message that was not about the value.
     Unsynced(&'c Disturbance, EventId),
-    /// The server adds up messages like this lost one, of which so many were lost.
-    Shortfall(EventId, usize),
+    /// The server adds up messages of which so many were lost, from the first of these to the second.
+    Shortfall([EventId; 2], usize),
     /// The server adds up messages like this received one, and got so many for so many additions at other servers.
     Surplus(EventId, usize, usize),
     /// It did not reach the node that answered; this was the last attempt.
@@ -54,6 +54,8 @@ pub(super) enum Place<'c> {
     Superseded,
     /// The node that answered had it.
     Held,
+    /// Another node had it, did not pass it on, and itself answered this read without it.
+    Dropped(OperationId),
     /// A transaction is seen in part, or out of order.
     Torn,
     /// The records do not show it.
@@ -73,7 +75,7 @@ impl Place<'_> {
             Self::Crash(..) | Self::Unsynced(..) => Mechanism::LostInRestart,
             Self::Undelivered(_) | Self::Shortfall(..) => Mechanism::NeverDelivered,
             Self::Superseded => Mechanism::LostInHandover,
-            Self::Held => Mechanism::WrongLocalState,
+            Self::Held | Self::Dropped(_) => Mechanism::WrongLocalState,
             Self::Torn => Mechanism::BrokenTransaction,
             Self::Unseen => Mechanism::Unknown,
         }
@@ -138,7 +140,7 @@ fn handed_out_twice<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
     let (first, second) = (clues.write.as_ref()?, &clues.wrong);
     let (since, until) = (first.begin.min(second.begin), first.decision().max(second.decision()));
     let is_theirs = |found: &Overwrite<'_>| [first.server, second.server].contains(&Some(found.write.by));
-    if let Some(found) = clues.shared.interleaved(clues, since, until).filter(is_theirs) {
+    if let Some(found) = clues.shared.interleaved(clues, since, until).find(is_theirs) {
         return Some(at(clues, Place::Overwritten(found), Some(found.write.by), Medium));
     }
     if let Some((route, (read, write))) =
@@ -175,7 +177,8 @@ fn in_shared_state<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
         |found: Overwrite<'c>, confidence| at(clues, Place::Overwritten(found), Some(found.write.by), confidence);
     let shown = match &clues.trail {
         Some(trail) => shared.dropped(clues, trail),
-        None => shared.interleaved(clues, 0, clues.wrong.decision()).filter(|_| anomaly.is_sum),
+        None if !anomaly.is_sum => None,
+        None => shared.interleaved(clues, 0, clues.wrong.decision()).next(),
     };
     let stale = || {
         let (read, write) = shared.stale_read(&clues.wrong)?;
@@ -189,11 +192,13 @@ fn in_shared_state<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
     // Two writes interleaved at the time, but the value was not seen in them.
     let suspected = || {
         let since = clues.write.as_ref().map_or(clues.wrong.begin, |write| write.begin.min(clues.wrong.begin));
-        let found = shared.interleaved(clues, since, clues.wrong.decision())?;
+        let found = shared.interleaved(clues, since, clues.wrong.decision()).next()?;
         Some(Ending { write: None, ..overwritten(found, Low) })
     };
     let replaced = || Some(overwritten(shared.replaced(clues, clues.missed()?)?, Medium));
-    let ending = shown.map(|found| overwritten(found, High)).or_else(stale).or_else(replaced).or_else(suspected)?;
+    let written_back = || Some(overwritten(shared.behind_result(clues).filter(|_| !anomaly.is_sum)?, Medium));
+    let ending = shown.map(|found| overwritten(found, High)).or_else(stale).or_else(written_back);
+    let ending = ending.or_else(replaced).or_else(suspected)?;
     Some(Ending { write: ending.write.filter(|_| !anomaly.is_sum), ..ending })
 }
 

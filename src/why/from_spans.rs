@@ -376,7 +376,8 @@ impl<'a> Reader<'a> {
             let is_traced = self.draft.find(address).is_some_and(|node| !self.draft.nodes[node].is_opaque);
             let answered = (!is_traced && !has_failed).then(|| signed(call.end()));
             self.draft.opaque_exchange(&Event { label: "", ..self.event(call, Act::Send) }, address, answered);
-        } else if served.is_empty() && is_error(call) && !self.draft.nodes[client].is_client {
+        } else if served.is_empty() && !self.draft.nodes[client].is_client {
+            // Nothing shows that the call of this server arrived, whether it failed or not.
             self.draft.push(Event { is_presumed: true, ..self.event(call, Act::Send) });
         }
         for server in served {

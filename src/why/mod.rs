@@ -33,6 +33,7 @@ mod silence;
 mod story;
 mod sums;
 mod trail;
+mod unreadable;
 mod values;
 mod wording;
 
@@ -47,6 +48,7 @@ use causet_checkers::history::History;
 use clues::Clues;
 use disturbances::Disturbances;
 use execution::Execution;
+pub(crate) use unreadable::unreadable_values;
 
 /// What is known about a run, beside its operations.
 #[derive(Clone, Copy, Default)]

@@ -5,12 +5,15 @@ use super::disturbances::Disturbance;
 use super::ending::{Ending, Place, at};
 use super::execution::{EventId, MILLISECOND, Party};
 use super::route::Route;
-use super::trail::Holding;
+use super::trail::{Holding, Trail};
 use super::values::shows;
 use crate::outcome::Confidence::{self, High, Low, Medium};
+use causet_checkers::history::Status;
 
 /// How long before a write something that a server forgets can still decide its fate.
 const LEAD_TIME: i64 = 1000 * MILLISECOND;
+/// The maximum number of reads without a value that are searched for one at a server that had it.
+const MAX_READS: usize = 200;
 
 /// The way of a value that the wrong result lacks.
 struct Way<'c> {
@@ -213,14 +216,44 @@ impl<'c> Way<'c> {
         let to = |send: &&EventId| execution.events[**send].to;
         let direct = trail.lost.iter().rfind(|send| to(send) == Some(self.answering));
         let is_final = |send: &&EventId| to(send).is_some_and(|to| trail.at(to, EventId::MAX).is_none());
-        Some(match direct.or_else(|| trail.lost.iter().rfind(is_final)) {
+        let last = direct.or_else(|| trail.lost.iter().rfind(is_final));
+        if let Some(read) = last.is_none().then(|| self.read_without(trail)).flatten() {
+            return Some(self.at(Place::Dropped(read.operation), read.server, Medium));
+        }
+        // A server that went on sending without the value may no longer have had it.
+        let mut sequel = self.write.server.into_iter().flat_map(|node| &execution.lanes[node]);
+        let has_sent = sequel.any(|id| *id > self.write.begin && execution.events[*id].to == Some(self.answering));
+        Some(match last {
             // It was still being repeated.
             Some(send) if *send > clues.wrong.decision() => self.at(Place::Behind, self.answering, Low),
             Some(send) => self.at(Place::Undelivered(Some(*send)), execution.events[*send].node, confidence),
-            None if trail.holdings.len() == 1 => self.at(Place::Undelivered(None), self.write.server, confidence),
+            None if trail.holdings.len() == 1 => {
+                self.at(Place::Undelivered(None), self.write.server, if has_sent { Medium } else { confidence })
+            }
             // Any of those that had it may have been the one to pass it on.
             None => self.at(Place::Undelivered(None), None, Medium),
         })
+    }
+
+    /// A read like the wrong one that a server answered alone and without the value, after it had got that in the same life.
+    fn read_without(&self, trail: &Trail) -> Option<Route> {
+        let (history, execution) = (self.clues.history, self.clues.execution);
+        let [wrong, write] = [&self.clues.wrong, self.write].map(|route| history.operation(route.operation as u32));
+        let lacks_it = |id: &usize| {
+            let read = history.operation(*id as u32);
+            (read.status, read.function, &read.key, &read.input)
+                == (Status::Ok, wrong.function, &wrong.key, &wrong.input)
+                && read.call > write.ret
+                && !shows(history, *id, &trail.written)
+        };
+        let is_of_holder = |read: &Route| {
+            let reply = &execution.events[read.decision()];
+            let had_it =
+                |of: &Holding| (of.node, of.incarnation) == (reply.node, reply.incarnation) && of.got < read.begin;
+            read.is_local() && trail.holdings.iter().any(had_it)
+        };
+        let reads = (0..history.len()).filter(|_| trail.written.accumulates).filter(lacks_it).take(MAX_READS);
+        reads.filter_map(|id| Route::of(history, execution, id, true)).find(is_of_holder)
     }
 
     fn in_transaction(&self) -> Ending<'c> {

@@ -122,6 +122,24 @@ impl SharedState {
         self.0[..at].iter().rev().take(100 * MAX_CONCURRENT).filter(is_own).take(MAX_CONCURRENT)
     }
 
+    /// The read that a plain write went by: the last one of its node, or for a client's compare-and-set the one with the
+    /// expected value. A client that only writes a value asks for no read, so one before that is another client's.
+    fn read_behind(&self, clues: &Clues<'_>, at: usize) -> Option<&Access> {
+        let (write, last) = (&self.0[at], self.reads_before(at).next()?);
+        if clues.anomaly.is_sum {
+            return Some(last);
+        }
+        let mut expected = None;
+        for input in clues.inputs_at(write.request) {
+            match input.as_list() {
+                _ if *input == write.value => return None,
+                Some([old, new]) if *new == write.value => expected = Some(old),
+                _ => {}
+            }
+        }
+        self.reads_before(at).find(|read| Some(&read.value) == expected).or(Some(last))
+    }
+
     /// The last write that replaced a state with the value of a trail by one without it. Where values are meant to
     /// replace each other, its node must also have read the key and not seen the value.
     pub(super) fn dropped(&self, clues: &Clues<'_>, trail: &Trail) -> Option<Overwrite<'_>> {
@@ -154,28 +172,45 @@ impl SharedState {
                 && write.request > lost.request
         };
         self.0.iter().enumerate().filter(is_after).take(MAX_CONCURRENT).find_map(|(at, write)| {
-            let read = self.reads_before(at).next().filter(|read| read.request < lost.request)?;
+            let read = self.read_behind(clues, at).filter(|read| read.request < lost.request)?;
             let found = Overwrite { read: Some(read), lost, write, is_of_value: false };
             clues.was_serving(write.by, read.request, write.request).then_some(found)
         })
     }
 
-    /// The first plain write between two events whose node had last read something else than it replaces.
-    pub(super) fn interleaved(&self, clues: &Clues<'_>, from: EventId, until: EventId) -> Option<Overwrite<'_>> {
-        let within = (0..self.0.len()).filter(|at| (from..=until).contains(&self.0[*at].request));
-        within.into_iter().find_map(|at| self.interleaving(clues, at))
+    /// The plain writes between two events whose nodes had read something else than they replace.
+    pub(super) fn interleaved<'s>(
+        &'s self,
+        clues: &'s Clues<'s>,
+        from: EventId,
+        until: EventId,
+    ) -> impl Iterator<Item = Overwrite<'s>> {
+        let within = (0..self.0.len()).filter(move |at| (from..=until).contains(&self.0[*at].request));
+        within.filter_map(move |at| self.interleaving(clues, at))
+    }
+
+    /// The same for the write whose value the wrong result has.
+    pub(super) fn behind_result(&self, clues: &Clues<'_>) -> Option<Overwrite<'_>> {
+        let output = &clues.history.operation(clues.wrong.operation as u32).output;
+        let read = self.during(&clues.wrong).filter(|read| read.kind == Kind::Read && read.value == *output).last()?;
+        self.interleaving(clues, read.previous.filter(|at| self.0[*at].value == *output)?)
     }
 
     fn interleaving(&self, clues: &Clues<'_>, at: usize) -> Option<Overwrite<'_>> {
         let write = Some(&self.0[at]).filter(|write| write.kind == Kind::Write)?;
-        let (lost, read) = (&self.0[write.previous?], self.reads_before(at).next()?);
-        // A node may know its own last write without a read. Then only the sums tell what it started from.
+        let (lost, read) = (&self.0[write.previous?], self.read_behind(clues, at)?);
+        // A node may know its own last write without a read. Then only the values tell what it started from.
         let is_sum_of = |start: &Value| {
             let amount = write.value.as_int()?.checked_sub(start.as_int().unwrap_or(0))?;
-            Some(clues.is_in_progress(&Value::Int(amount), write.request))
+            Some(clues.inputs_at(write.request).any(|input| *input == Value::Int(amount)))
         };
-        let is_unseen = read.value != lost.value
-            && (lost.by != write.by || is_sum_of(&read.value) == Some(true) && is_sum_of(&lost.value) == Some(false));
+        let is_from_read = || {
+            let is_swap = |input: &Value| matches!(input.as_list(), Some([old, new]) if (old, new) == (&read.value, &write.value));
+            clues.anomaly.twin.is_some() && lost.value == write.value
+                || is_sum_of(&read.value) == Some(true) && is_sum_of(&lost.value) == Some(false)
+                || clues.inputs_at(write.request).any(is_swap)
+        };
+        let is_unseen = read.value != lost.value && (lost.by != write.by || is_from_read());
         // A read that was long before is that of another request.
         let is_recent = clues.was_serving(write.by, read.request, write.request);
         (is_unseen && is_recent).then_some(Overwrite { read: Some(read), lost, write, is_of_value: false })

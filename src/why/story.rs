@@ -46,7 +46,10 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, blame: &Blame<
     let mut lines = teller.lines(ending, blame);
     lines.truncate(Why::MAX_STEPS - 1);
     lines.order_by_number(|line| (line.time, line.event));
-    lines.extend(teller.conclusion(ending));
+    if let Some(conclusion) = teller.conclusion(ending) {
+        // Only a result that contradicts the wrong one, or shows the same mistake, can be later.
+        lines.insert(lines.partition_point(|line| line.time <= conclusion.time), conclusion);
+    }
     let marked: Vec<EventId> = lines.iter().filter_map(|line| line.event).collect();
     let (excerpt, places) = excerpt::cut(&teller.labels(ending), clues, ending, blame, &marked, &notes.faults);
     let step = |Line { text, event, time }| {
@@ -97,6 +100,19 @@ pub(super) fn short(value: &dyn std::fmt::Display) -> String {
     }
 }
 
+/// The same, but the cut keeps a value that is in it.
+pub(super) fn short_around(whole: &Value, part: &Value) -> String {
+    let (text, wanted) = (whole.to_string(), word(part));
+    let is_whole_word = |at: &usize| {
+        !text[..*at].ends_with(char::is_alphanumeric) && !text[at + wanted.len()..].starts_with(char::is_alphanumeric)
+    };
+    let found = text.rmatch_indices(wanted.as_str()).map(|(at, _)| at).find(is_whole_word);
+    match found.filter(|at| text[*at..].chars().count() >= MAX_VALUE) {
+        Some(at) => short(&format!("{} …", &text[..at + wanted.len()])),
+        None => short(&text),
+    }
+}
+
 pub(super) fn listed(names: &[&str]) -> String {
     match names {
         [] => String::new(),
@@ -107,15 +123,21 @@ pub(super) fn listed(names: &[&str]) -> String {
 }
 
 impl Teller<'_> {
-    /// The steps but the last, the most important first.
+    /// The steps but the conclusion, the most important first.
     fn lines(&self, ending: &Ending<'_>, blame: &Blame<'_>) -> Vec<Line> {
         let mut lines: Vec<Line> = ending.routes(self.clues).map(|route| self.outcome(route, ending)).collect();
         lines.extend(self.way(ending));
         // A single lost message has been told with its value.
         let is_told = |found: &&Disturbance| matches!(found.messages[..], [only] if found.trouble == Trouble::Loss && lines.iter().any(|line| line.event == Some(only)));
-        let disturbance = blame.disturbance.filter(|found| !is_told(found));
+        // The messages that a sum lacks have been counted, and a second count would be of other ones.
+        let disturbance =
+            blame.disturbance.filter(|found| !is_told(found) && !matches!(ending.place, Place::Shortfall(..)));
         lines.extend(disturbance.map(|disturbance| self.disturbance(disturbance, blame)));
         let (since, until) = blame.period;
+        // Whatever is blamed, the server that answered may have forgotten something.
+        let restart = self.clues.restarts(since).rfind(|crash| Some(crash.nodes[0]) == self.clues.wrong.server);
+        let restart = restart.filter(|crash| lines.iter().all(|line| line.event != Some(crash.event)));
+        lines.extend(restart.map(|crash| self.disturbance(crash, &Blame::default())));
         let is_active =
             |window: &&FaultWindow| window.start_ns <= until && window.end_ns.is_none_or(|end| end >= since);
         let others = self.notes.faults.iter().filter(is_active).filter(|window| Some(*window) != blame.recorded);
@@ -125,6 +147,11 @@ impl Teller<'_> {
 
     pub(super) fn at(&self, event: EventId, text: String) -> Line {
         Line { text, event: Some(event), time: self.execution.time(event) }
+    }
+
+    /// Whether an event is not after the wrong result.
+    fn is_in_time(&self, event: EventId) -> bool {
+        self.execution.time(event) <= self.clues.until()
     }
 
     pub(super) fn node_of(&self, event: EventId) -> &str {
@@ -212,7 +239,14 @@ impl Teller<'_> {
             ""
         };
         let status = history.operation(id as u32).status;
-        if let Some((reply, end)) = route.reply.zip(route.end).filter(|_| status == Status::Ok) {
+        // Of a write that was still under way at the wrong result, the arrival counts and not the reply.
+        let is_pending = self.clues.missed().is_some_and(|missed| missed.operation == id)
+            && route
+                .deliveries
+                .iter()
+                .any(|delivery| self.is_in_time(*delivery) && !execution.events[*delivery].is_presumed)
+            && route.reply.is_some_and(|reply| !self.is_in_time(reply));
+        if let Some((reply, end)) = route.reply.zip(route.end).filter(|_| status == Status::Ok && !is_pending) {
             // A span does not tell whether its server, or another one, sent the reply.
             let verb = if execution.basis == WhyBasis::Spans { "handled" } else { "answered" };
             let part = if route.is_reply_final(execution) { "" } else { " a request for" };
@@ -230,11 +264,13 @@ impl Teller<'_> {
             let time = execution.time(if execution.events[reply].is_presumed { end } else { reply });
             return Line { text, event: Some(reply), time };
         }
-        let mut deliveries =
+        let deliveries =
             route.attempts_at_work(execution).into_iter().rev().chain(route.deliveries.iter().rev().copied());
-        let delivery = deliveries.find(|delivery| !execution.events[*delivery].is_presumed);
+        let recorded = deliveries.filter(|delivery| !execution.events[*delivery].is_presumed);
+        let delivery = recorded.min_by_key(|delivery| !self.is_in_time(*delivery));
         let asked = route.requests.last().and_then(|request| Some((*request, execution.events[*request].to?)));
         let fate = match status {
+            Status::Ok if is_pending => "succeeded only after the wrong result",
             Status::Ok => "succeeded",
             Status::Fail => "failed",
             Status::Info => "has no known outcome",
@@ -358,8 +394,18 @@ impl Teller<'_> {
             _ => String::new(),
         };
         let hedge = self.as_recorded();
+        // Faults that overlap or follow each other leave one series of losses.
+        let is_inferred = blame.recorded.is_none() && messages.len() > 1;
+        let caveat = if is_inferred { "; a fault with these times is inferred, and may be several" } else { "" };
         let text = match (trouble, end) {
             (Trouble::Crash, None) => format!("this is the last that the traces have of {nodes}"),
+            (Trouble::Crash, Some(end)) if !self.is_in_time(disturbance.event) => {
+                let lane = &self.execution.lanes[disturbance.nodes[0]];
+                let last = lane[lane.partition_point(|id| *id < disturbance.event).saturating_sub(1)];
+                let silence = time_span(end - start);
+                return self
+                    .at(last, format!("this is the last record of {nodes} before its restart, {silence} later"));
+            }
             (Trouble::Crash, Some(end)) => format!(
                 "{nodes} went on as a new process, {} after the last record of the old one",
                 time_span(end - start)
@@ -369,9 +415,9 @@ impl Teller<'_> {
                 counted(messages.len() as u64, "message")
             ),
             (Trouble::Loss, _) if is_presumed => {
-                format!("{subject} to be expected from other spans, but not received {hedge}{among}")
+                format!("{subject} to be expected from other spans, but not received {hedge}{among}{caveat}")
             }
-            (Trouble::Loss, _) => format!("{subject} not received, {hedge}{among}"),
+            (Trouble::Loss, _) => format!("{subject} not received, {hedge}{among}{caveat}"),
             (Trouble::Delay, _) => {
                 format!(
                     "{subject} late, taking up to {most} where {} is usual{among}",
@@ -389,7 +435,10 @@ impl Teller<'_> {
             ),
         };
         let is_of_messages = matches!(trouble, Trouble::Loss | Trouble::Delay | Trouble::Duplicate);
-        self.at(blame.message.filter(|_| is_of_messages).unwrap_or(disturbance.event), text)
+        self.at(
+            blame.message.filter(|send| is_of_messages && self.is_in_time(*send)).unwrap_or(disturbance.event),
+            text,
+        )
     }
 
     fn recorded(window: &FaultWindow) -> Line {
@@ -402,6 +451,22 @@ impl Teller<'_> {
             text: format!("the test injected the fault `{}`{on}, {lasted}", window.kind),
             event: None,
             time: window.start_ns,
+        }
+    }
+
+    /// What can be said about a wrong result that no single write explains.
+    fn rejection(&self, wrong: &str) -> String {
+        let others: Vec<String> =
+            self.clues.anomaly.others.iter().take(2).map(|id| format!("`{}`", self.label(*id))).collect();
+        match super::sums::missed_bounds(self.clues) {
+            Some([least, most]) if least == most => {
+                format!("`{wrong}` is not {least}, the sum of the additions before it")
+            }
+            Some([least, most]) => {
+                format!("`{wrong}` is outside of {least} to {most}, the sums that the additions allow")
+            }
+            None if others.is_empty() => format!("the check rejects `{wrong}`"),
+            None => format!("the check rejects `{wrong}`, in a counterexample with {}", others.join(" and ")),
         }
     }
 
@@ -463,7 +528,7 @@ impl Teller<'_> {
                 format!("`{wrong}` would be right, other reads aside, if `{}` had not returned yet", self.label(missed))
             }
             _ if anomaly.is_incomplete => format!("`{wrong}` lacks fields that other results have"),
-            _ if anomaly.is_examined => format!("`{wrong}` and the other results together violate the property"),
+            _ if anomaly.is_examined => self.rejection(&wrong),
             _ => return None,
         };
         Some(self.at(self.clues.wrong.end?, text))

@@ -10,7 +10,7 @@ use super::execution::{EventId, Party};
 use super::route::Route;
 use crate::formats::json_value;
 use crate::outcome::Confidence;
-use causet_checkers::history::Value;
+use causet_checkers::history::{Status, Value};
 use std::collections::BTreeMap;
 
 /// The maximum number of messages to a server that are read.
@@ -49,10 +49,28 @@ pub(super) fn ending<'c>(clues: &'c Clues<'c>, answering: Party) -> Option<Endin
         }
         let lost: Vec<&Term> = sent.iter().filter(|(send, _)| execution.receipts(*send).next().is_none()).collect();
         let last = lost.last().filter(|_| total(&sent) == total(&others) && total(lost.iter().copied()) != 0)?.0;
-        Some((Place::Shortfall(last, lost.len()), execution.events[last].node))
+        Some((Place::Shortfall([lost[0].0, last], lost.len()), execution.events[last].node))
     };
     let (place, node) = numbers_sent_to(clues, answering).into_iter().find_map(explain)?;
     Some(Ending { place, node: Some(node), confidence: Confidence::Medium, write: None })
+}
+
+/// The least and the greatest sum that the additions allow, if the wrong result is not between them.
+pub(super) fn missed_bounds(clues: &Clues<'_>) -> Option<[i128; 2]> {
+    let (history, wrong) = (clues.history, clues.history.operation(clues.wrong.operation as u32));
+    let result = i128::from(wrong.output.as_int().filter(|_| clues.anomaly.is_sum && history.initial().is_none())?);
+    let [mut least, mut most] = [0, 0];
+    for id in 0..history.len() {
+        let other = history.operation(id as u32);
+        if other.key != wrong.key || other.function == wrong.function || other.call > wrong.ret {
+            continue;
+        }
+        let amount = i128::from(other.input.as_int().filter(|_| history.function(id) == "add")?);
+        let is_due = other.status == Status::Ok && other.ret < wrong.call;
+        least += if is_due { amount } else { amount.min(0) };
+        most += if is_due { amount } else { amount.max(0) };
+    }
+    (!(least..=most).contains(&result)).then_some([least, most])
 }
 
 /// For each name of a message and each of its fields: what other servers sent there before the wrong result.

@@ -172,25 +172,31 @@ impl<'h> Writers<'h> {
         values.filter(move |written| shown.contains(&(written.object.clone(), written.value.clone())))
     }
 
-    /// Whether a result read the object of a value, and shows neither that value nor one that may have replaced it.
-    pub(super) fn lacks(&self, result: OperationId, written: &Written) -> bool {
+    /// Tells whether a result read the object of a value, and shows neither that value nor one that may have replaced it.
+    /// The result is taken apart once, since it may be asked about as many values as it has.
+    pub(super) fn lacking(&self, result: OperationId) -> impl Fn(&Written) -> bool {
         let operation = self.operation(result);
-        let is_older = |value: &Value| match self.by_value.get(&(&written.object, value.clone())) {
-            Some(Some(write)) => self.operation(*write).ret < self.operation(written.operation).call,
-            _ => false,
-        };
-        let is_read = |(asked, _): &(Shown<'_>, Shown<'_>)| *asked.object == written.object && asked.values.is_empty();
+        let mut reads: BTreeMap<&Value, Vec<BTreeSet<Value>>> = BTreeMap::new();
         let steps = parts(operation, &operation.input).into_iter().zip(parts(operation, &operation.output));
-        let is_alike =
-            |write: &OperationId| self.operation(*write).function == self.operation(written.operation).function;
-        let is_number = |value: &Value| value.as_int().is_some();
-        let is_list = written.accumulates || operation.output.as_list().is_some_and(|all| all.iter().any(is_number));
-        let is_known = !matches!(operation.output, Value::Bool(_) | Value::Map(_))
-            && !written.is_amount
-            && (self.visible.is_empty() || self.visible.iter().any(is_alike));
-        steps.filter(is_read).any(|(_, Shown { values, .. })| {
-            is_known && !values.contains(&written.value) && (is_list || values.iter().all(is_older))
-        })
+        for (asked, answered) in steps.filter(|(asked, _)| asked.values.is_empty()) {
+            reads.entry(asked.object).or_default().push(answered.values.into_iter().collect());
+        }
+        let has_numbers = operation.output.as_list().is_some_and(|all| all.iter().any(|item| item.as_int().is_some()));
+        move |written: &Written| {
+            let own = self.operation(written.operation);
+            let is_older = |value: &Value| match self.by_value.get(&(&written.object, value.clone())) {
+                Some(Some(write)) => self.operation(*write).ret < own.call,
+                _ => false,
+            };
+            let is_alike = |write: &OperationId| self.operation(*write).function == own.function;
+            let is_list = written.accumulates || has_numbers;
+            let is_known = !matches!(operation.output, Value::Bool(_) | Value::Map(_))
+                && !written.is_amount
+                && (self.visible.is_empty() || self.visible.iter().any(is_alike));
+            let lacks_it =
+                |values: &BTreeSet<Value>| !values.contains(&written.value) && (is_list || values.iter().all(is_older));
+            is_known && reads.get(&written.object).is_some_and(|reads| reads.iter().any(lacks_it))
+        }
     }
 
     /// Two values that two results have in the same place of a list, if one of the results has both.

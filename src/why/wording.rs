@@ -2,17 +2,32 @@
 //!
 //! The summary says only what its place shows. What it says about results is checked against the history.
 
+use super::content::word;
 use super::ending::{Ending, Place};
 use super::execution::{Act, EventId, Party};
+use super::route::Route;
 use super::shared_state::{Access, Kind, Overwrite};
-use super::story::{Line, Teller, listed, short, time_span};
+use super::story::{Line, Teller, listed, short, short_around, time_span};
 use super::trail::{Holding, Trail};
+use super::values::Written;
 use crate::outcome::WhyBasis;
 use crate::units::counted;
+use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 
 /// The maximum number of servers that a step gives with their times.
 const MAX_TIMED: usize = 4;
+
+/// A state of a service. A long one is cut down to the object of a value, and to that value if it is there.
+fn state(stored: &Value, about: Option<&Written>) -> String {
+    let whole = short(stored);
+    let Some(written) = about.filter(|_| whole.starts_with('…')) else { return whole };
+    let fields: &[(Value, Value)] = if let Value::Map(fields) = stored { fields } else { &[] };
+    match fields.iter().find(|(name, _)| word(name) == word(&written.object)) {
+        Some((name, part)) => format!("{{… {}: {} …}}", short(name), short_around(part, &written.value)),
+        None => short_around(stored, &written.value),
+    }
+}
 
 impl Teller<'_> {
     /// The steps at the place, the most important first.
@@ -22,19 +37,31 @@ impl Teller<'_> {
         match ending.place {
             Place::Repeated => lines.extend(ending.write.iter().flat_map(|write| self.attempts(write))),
             Place::Overwritten(found) => return self.overwrite(found, trail),
-            Place::Refused(access) => return vec![self.access(access, "")],
+            Place::Refused(access) => return vec![self.access(access, None, "")],
             Place::ReadTooEarly(read, write) => {
                 let remark = if read.kind == Kind::Read {
                     ", an earlier state"
                 } else {
                     ", although the key had the expected value"
                 };
-                return vec![self.access(write, ""), self.access(read, remark)];
+                return vec![self.access(write, None, ""), self.access(read, None, remark)];
             }
-            Place::Shortfall(send, count) => {
-                let others =
-                    if count > 1 { format!(", nor were {} more of that name", count - 1) } else { String::new() };
-                lines.push(self.at(send, format!("{} was not received, {hedge}{others}", self.message(send))));
+            Place::Shortfall([first, last], count) => {
+                let lost = |send: EventId, which: &str| {
+                    let rank =
+                        if count > 1 { format!("; it is the {which} of {count} such losses") } else { String::new() };
+                    self.at(send, format!("{} was not received, {hedge}{rank}", self.message(send)))
+                };
+                lines.push(lost(last, "last"));
+                lines.extend((count > 1).then(|| lost(first, "first")));
+            }
+            Place::Dropped(read) => {
+                let route = Route::of(self.clues.history, self.execution, read, true);
+                lines.extend(route.map(|route| {
+                    let (node, value) = (self.server(route.server), trail.map(|trail| short(&trail.written.value)));
+                    let text = format!("{node} answered `{}`, without {}", self.label(read), value.unwrap_or_default());
+                    self.at(route.decision(), text)
+                }));
             }
             Place::Surplus(receive, count, _) => {
                 let (node, label) = (self.node_of(receive), short(&self.execution.events[receive].label));
@@ -116,15 +143,16 @@ impl Teller<'_> {
 
     fn overwrite(&self, found: Overwrite<'_>, trail: Option<&Trail>) -> Vec<Line> {
         let Overwrite { read, lost, write, is_of_value } = found;
-        let value = trail.filter(|_| is_of_value).map(|trail| short(&trail.written.value));
+        let about = trail.filter(|_| is_of_value).map(|trail| &trail.written);
+        let value = about.map(|written| short(&written.value));
         let [with, without] = ["with", "without"]
             .map(|word| value.as_ref().map_or_else(String::new, |value| format!(", {word} {value}")));
-        let read = read.map(|read| self.access(read, &without));
-        [self.access(write, &without), self.access(lost, &with)].into_iter().chain(read).collect()
+        let read = read.map(|read| self.access(read, about, &without));
+        [self.access(write, about, &without), self.access(lost, about, &with)].into_iter().chain(read).collect()
     }
 
-    fn access(&self, access: &Access, remark: &str) -> Line {
-        let (node, place, value) = (self.execution.name(access.by), self.stored(access), short(&access.value));
+    fn access(&self, access: &Access, about: Option<&Written>, remark: &str) -> Line {
+        let (node, place, value) = (self.execution.name(access.by), self.stored(access), state(&access.value, about));
         let text = match access.kind {
             Kind::Read => format!("{node} read {value} from {place}{remark}"),
             Kind::Write => format!("{node} wrote {value} to {place}{remark}"),
@@ -215,7 +243,11 @@ impl Teller<'_> {
                 format!("the last message that carried {value} to {to}, from {from}, was lost, and none followed")
             }
             Place::Undelivered(None) => format!("no message carried {value} to {answering} before it answered"),
-            Place::Shortfall(send, count) => format!("{}; {count} more never arrived", adds(send)),
+            Place::Shortfall([_, send], count) => format!("{}; {count} more never arrived", adds(send)),
+            Place::Dropped(_) => {
+                let node = self.server(ending.node);
+                format!("{node} had got {value} and then answered without it, and no message carried it to {answering}")
+            }
             Place::Surplus(receive, count, due) => {
                 format!("{}: {count}, for {} at other servers", adds(receive), counted(due as u64, "addition"))
             }
@@ -333,9 +365,9 @@ impl Teller<'_> {
             }
             Place::ReadTooEarly(read, _) => {
                 format!(
-                    "{} relied on an answer of {}, which may come from an earlier state, and did",
+                    "{} relied on an answer about {} that was older than the last write",
                     name(read.by),
-                    name(read.service)
+                    self.stored(read)
                 )
             }
             _ => return None,

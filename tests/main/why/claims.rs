@@ -127,6 +127,31 @@ fn a_failed_call_between_servers_does_not_rule_out_a_fault() {
     spans.push(failed(span(&node("n1"), [2, 22, 12], 3, [32, 38], &[])));
     let why = explained("failed-call", &spans);
     assert_eq!((why.undisturbed, why.fault), (false, None));
+    *spans.last_mut().unwrap() = span(&node("n1"), [2, 22, 12], 3, [32, 38], &[]);
+    let why = explained("unanswered-call", &spans);
+    assert_eq!((why.undisturbed, why.fault), (false, None));
+}
+
+#[test]
+fn values_that_cannot_be_read_give_one_warning() {
+    let warnings = |value: &Value| {
+        let mut spans = served_by(["n1", "n1", "n3"].map(node));
+        for span in &mut spans {
+            span["resourceSpans"][0]["scopeSpans"][0]["spans"][0]["attributes"] =
+                json!([{"key": "causet.values", "value": value}]);
+        }
+        let remarks = violated(&write_run("unreadable", &spans), "why history.jsonl").remarks;
+        remarks.into_iter().map(|remark| remark.text).filter(|text| text.contains("causet.values")).collect::<Vec<_>>()
+    };
+    let text = |text: &str| json!({"stringValue": text});
+    for (value, flaw) in [(text("2,5"), "commas"), (text("{\"v\": 2"), "JSON"), (json!({"doubleValue": 2}), "integer")]
+    {
+        let found = warnings(&value);
+        assert!(matches!(&found[..], [only] if only.contains(flaw) && only.contains("5 more")), "{found:?}");
+    }
+    for value in [text("2 3..5 a,b *"), text("[2, 5]"), json!({"intValue": 2})] {
+        assert_eq!(warnings(&value), [""; 0]);
+    }
 }
 
 #[test]

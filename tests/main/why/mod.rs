@@ -47,6 +47,7 @@ fn assert_well_formed(why: &Why) {
     assert!((1..=Why::MAX_STEPS).contains(&why.steps.len()), "{why:?}");
     assert!(events.len() <= RunExcerpt::MAX_EVENTS && faults.len() <= RunExcerpt::MAX_FAULTS);
     assert!(events.is_sorted_by_key(|event| event.time_ns));
+    assert!(why.steps.is_sorted_by_key(|step| step.time_ns), "{}", texts(why));
     assert!(why.fault.as_ref().is_none_or(|fault| faults.contains(fault) && !why.undisturbed));
     for step in &why.steps {
         let event = step.event.map(|event| &events[event as usize]);
@@ -169,5 +170,9 @@ fn a_run_of_real_processes_is_explained() {
     assert!(texts(why).contains("; no other server confirmed it"), "{}", texts(why));
     // However busy the machine is, no fault was injected.
     assert_eq!(why.fault, None);
-    assert_eq!(violated(&folder, "why run").why[0].steps, why.steps);
+    let again = violated(&folder, "why run");
+    assert_eq!(again.why[0].steps, why.steps);
+    // The operations in the traces are violated too, and not explained a second time.
+    assert!(again.results.iter().any(|result| result.input.contains("traces") && !result.counterexamples.is_empty()));
+    assert!(again.why.iter().all(|why| why.input.ends_with("history.jsonl")), "{:?}", again.why);
 }

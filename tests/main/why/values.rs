@@ -129,6 +129,7 @@ fn a_wrong_sum_is_the_mistake_of_a_node_and_never_of_the_service() {
         run.save("n1", 7);
     };
     let why = counter("stale", in_turn, 3);
+    assert_eq!(why.summary, "n0 relied on an answer about key 0 of seq-kv that was older than the last write");
     assert_eq!(verdict(&why), (Mechanism::UnconfirmedRead, Some("n0")), "{}", texts(&why));
 
     let refused = |run: &mut Run| {
@@ -170,6 +171,93 @@ fn messages_are_counted_only_if_they_add_up_to_the_result() {
     assert_eq!(verdict(&why), (Mechanism::AppliedTwice, Some("n1")));
     assert!(why.summary.ends_with("`more` that it got: 3, for 2 additions at other servers"), "{}", why.summary);
     assert_eq!(verdict(&passed_on("other-sum", [1, 2], "12")), (Mechanism::Unknown, None));
+}
+
+#[test]
+fn the_first_and_the_last_loss_of_a_sum_are_told() {
+    let mut run = Run::default();
+    for (amount, events) in [(3, 1), (4, 2), (5, 1)] {
+        let text = amount.to_string();
+        run.perform(0, "add", [&text, &text], |run| run.post(["n0", "n1", "more"], &[("amount", amount)], events));
+    }
+    run.perform(1, "read", ["nil", "4"], |_| {});
+    let told = texts(&run.why("losses", "counter --property durable"));
+    assert!(told.contains("the first of 2 such losses") && told.contains("the last of 2 such losses"), "{told}");
+    assert!(told.contains("`read → 4` is not 12, the sum of the additions before it"), "{told}");
+}
+
+/// Three calls get the same id from n0, and the first one returns last, so it is not in the counterexample.
+#[test]
+fn overlapping_calls_with_the_same_id_are_both_told() {
+    let explained = |name: &str, work: fn(&mut Run)| {
+        let mut run = Run::default();
+        let call = |process: u8| {
+            run.time += 5;
+            run.log("invoke", process, "generate", "nil");
+            run.request([&format!("c{process}"), "n0", "generate"], &[])
+        };
+        let requests = [0, 1, 2].map(call);
+        work(&mut run);
+        for process in [1, 2, 0] {
+            run.time += 5;
+            let request = requests[usize::from(process)];
+            run.post(["n0", &format!("c{process}"), "generate_ok"], &[("in_reply_to", request)], 2);
+            run.log("ok", process, "generate", "1");
+        }
+        let why = run.why(name, "unique-ids");
+        assert_eq!(texts(&why).matches("n0 answered `generate → 1`").count(), 2, "{}", texts(&why));
+        assert!(texts(&why).contains("was given 1, and so was"), "{}", texts(&why));
+        why
+    };
+    assert_eq!(explained("same-id", |_| {}).summary, "n0 handed out 1 twice");
+    let why = explained("same-id-stored", |run| {
+        (0..3).for_each(|_| run.load("n0", 0));
+        (0..3).for_each(|_| run.save("n0", 1));
+    });
+    assert_eq!(verdict(&why), (Mechanism::LostUpdate, Some("n0")), "{}", texts(&why));
+}
+
+/// n0 does a compare-and-set as a read and a write, and in between passes on a client's plain write.
+#[test]
+fn a_read_belongs_to_the_compare_and_set_and_not_to_a_plain_write() {
+    let mut run = Run::default();
+    run.perform(0, "write", ["8"; 2], |run| run.save("n0", 8));
+    run.perform(0, "cas", ["[8 9]"; 2], |run| {
+        run.load("n0", 8);
+        run.perform(1, "write", ["10"; 2], |run| run.save("n1", 10));
+        run.log("invoke", 3, "write", "11");
+        let request = run.request(["c3", "n0", "write"], &[("value", 11)]);
+        run.save("n0", 11);
+        run.post(["n0", "c3", "write_ok"], &[("in_reply_to", request)], 2);
+        run.log("ok", 3, "write", "11");
+        run.save("n0", 9);
+    });
+    run.perform(1, "read", ["nil", "9"], |run| run.load("n1", 9));
+    let why = run.why("late-swap", "cas-register");
+    assert_eq!(verdict(&why), (Mechanism::LostUpdate, Some("n0")), "{}", texts(&why));
+    assert!(texts(&why).contains("n0 read 8 from") && texts(&why).contains("n0 wrote 9 to"), "{}", texts(&why));
+}
+
+/// n0 takes 7, and sends n1 a state without it.
+#[test]
+fn a_value_that_its_own_server_dropped_was_not_lost_on_the_way() {
+    let explained = |name: &str, own: &str| {
+        let mut run = Run::default();
+        for value in [5, 6, 7] {
+            let write = run.call(0, "add", &[("element", value)]);
+            run.answer(0, "add", write, &value.to_string());
+            run.post(["n0", "n1", "state"], &[("element", value.min(6))], 2);
+        }
+        run.perform(0, "read", ["nil", own], |_| {});
+        run.perform(0, "read", ["nil", "[5 6 7]"], |_| {});
+        run.perform(1, "read", ["nil", "[5 6]"], |_| {});
+        run.why(name, "g-set --property durable")
+    };
+    let why = explained("dropped", "[5 6]");
+    assert_eq!(verdict(&why), (Mechanism::WrongLocalState, Some("n0")), "{}", texts(&why));
+    assert!(texts(&why).contains("n0 answered `read → [5, 6]`, without 7"), "{}", texts(&why));
+    let why = explained("kept-back", "[5 6 7]");
+    assert_eq!((verdict(&why), why.confidence), ((Mechanism::NeverDelivered, Some("n0")), Confidence::Medium));
 }
 
 /// n0 appends 6 and n1 appends 7 to the same list, and then each reads it.
@@ -336,6 +424,21 @@ fn an_explanation_is_about_its_counterexample_and_agrees_with_the_history() {
     }
     let keys: usize = report.why.iter().map(|why| why.keys.len()).sum();
     assert!(keys == examples.len() && report.why.len() < keys, "{:?}", report.why);
+}
+
+#[test]
+fn a_restart_is_told_in_its_place_and_an_inferred_fault_as_such() {
+    let options = "--faults partition,crash,drop --nodes 3 --clients 4 --ops 80 --keys 2 --duration 3s";
+    let told = |bug: &str| {
+        simulated("told", &format!("raft --mutant {bug} {options}")).1.why.iter().map(texts).collect::<String>()
+    };
+    let steps = told("half-majority --seed 5");
+    assert!(steps.contains("this is the last record of n1 before its restart"), "{steps}");
+    let steps = told("follower-read --seed 3");
+    assert!(
+        steps.contains("n1 went on as a new process") && steps.contains("is inferred, and may be several"),
+        "{steps}"
+    );
 }
 
 #[test]
