@@ -10,7 +10,7 @@ use std::path::Path;
 
 /// The maximum number of events of a run times its faults. Each fault takes a few replays.
 const MAX_WORK: u64 = 5_000_000;
-/// How far the last step of an explanation may be from the wrong result that the replays keep.
+/// How far the conclusion of an explanation may be from the wrong result that the replays keep.
 const TOLERANCE: u64 = 3_000_000;
 
 /// If `run.toml` is beside a history, gives the explanation of its first violation the needed faults. They correct the fault
@@ -36,10 +36,9 @@ pub(super) fn add_needed_faults(
     let run = DiagnosedRun::new(&experiment).filter(|run| has_result(run.onset_ns));
     let run = run.ok_or_else(|| located("its replay does not have this violation"))?;
     let is_about_it = |why: &&mut Why| {
-        why.steps
-            .last()
-            .and_then(|step| step.time_ns)
-            .is_some_and(|time| time.abs_diff(run.onset_ns as i64) <= TOLERANCE)
+        // A later result that contradicts the wrong one may follow it.
+        let last = why.steps.iter().rev().take(2);
+        last.filter_map(|step| step.time_ns).any(|time| time.abs_diff(run.onset_ns as i64) <= TOLERANCE)
     };
     let Some(why) = whys.iter_mut().find(is_about_it) else { return Ok(()) };
     if run.run.events.saturating_mul(run.run.faults.len().max(1) as u64) > MAX_WORK {
