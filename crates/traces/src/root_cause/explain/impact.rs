@@ -64,7 +64,7 @@ fn first_errors<'a>(calls: &Calls<'a>, root: StoredSpan<'a>) -> Vec<(StoredSpan<
     while let Some(span) = next.pop() {
         match account.because(span) {
             Some(Because::Call(_)) => {
-                next.extend(calls.family.children_of(span).filter(|child| account.carries_error(*child)))
+                next.extend(calls.family.children_of(span).filter(|child| account.carries_error(*child)));
             }
             Some(Because::Cancelled(_) | Because::Abandoned(_)) => {}
             Some(Because::Waited(_)) | None => first.push((account.origin(span), 1)),
