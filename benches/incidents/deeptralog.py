@@ -1,6 +1,6 @@
-"""Converts the normal runs of Train Ticket in a checkout of https://github.com/FudanSELab/DeepTraLog, for `score_normal.py`.
+"""Converts the normal runs of Train Ticket in a checkout of https://github.com/FudanSELab/DeepTraLog.
 
-Its runs with faults do not say which service has them.
+They are for `score_normal.py`. Its runs with faults do not say which service has them.
 """
 
 import argparse

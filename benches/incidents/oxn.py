@@ -1,7 +1,7 @@
 """Converts the runs of the OpenTelemetry demo in a checkout of https://github.com/LHMoritz/oxn-fork.
 
-In each run, the network of one service is delayed for some minutes. OUT/incidents gets the runs that have traces with and
-without the delay, for `causet eval rca`. OUT/normal gets the traces without it, for `score_normal.py`.
+In each run, the network of one service is delayed for some minutes. OUT/incidents gets the runs that have traces
+with and without the delay, for `causet eval rca`. OUT/normal gets the traces without it, for `score_normal.py`.
 """
 
 import argparse
