@@ -60,8 +60,9 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let given = into.log_regex.clone().and_then(|regex| compiled(DELIMITER).zip(Some(regex)));
     let (delimiter, regex) =
         given.or(found).or_else(|| default(&text[log.from..])).expect("the default regexes are ones");
+    let is_verbatim = text.as_bytes() == bytes;
     for (name, part) in executions(&log, &delimiter) {
-        let events = events(&part, &regex, into);
+        let events = events(&part, &regex, is_verbatim, into);
         store(&events, name, into);
     }
     Ok(())
@@ -225,7 +226,8 @@ fn executions<'t>(log: &At<'t>, delimiter: &Regex) -> Vec<(&'t str, At<'t>)> {
     parts
 }
 
-fn events<'t>(part: &At<'t>, regex: &Regex, into: &mut Reading) -> Vec<Event<'t>> {
+/// Unless the text `is_verbatim`, only its lines are those of the file, and not its bytes.
+fn events<'t>(part: &At<'t>, regex: &Regex, is_verbatim: bool, into: &mut Reading) -> Vec<Event<'t>> {
     let At { text, from } = *part;
     let (mut found, mut end) = (Vec::new(), from);
     let mut reached = lines::At::START;
@@ -233,6 +235,7 @@ fn events<'t>(part: &At<'t>, regex: &Regex, into: &mut Reading) -> Vec<Event<'t>
         reached = reached.after(&text.as_bytes()[reached.byte as usize..at]);
         reached
     };
+    let shown = |at: lines::At| if is_verbatim { at.to_string() } else { format!("line {}", at.line) };
     for captures in regex.captures_iter(&text[from..]) {
         let whole = captures.get(0).expect("a match");
         if whole.is_empty() {
@@ -240,7 +243,7 @@ fn events<'t>(part: &At<'t>, regex: &Regex, into: &mut Reading) -> Vec<Event<'t>
         }
         let (start, stop) = (from + whole.start(), from + whole.end());
         if !text[end..start].trim().is_empty() {
-            into.skipped.push(place(end), "text that the log's regex does not match");
+            into.skipped.push(shown(place(end)), "text that the log's regex does not match");
         }
         end = stop;
         let start = place(start);
@@ -256,12 +259,12 @@ fn events<'t>(part: &At<'t>, regex: &Regex, into: &mut Reading) -> Vec<Event<'t>
         });
         match event {
             Some(event) if event.seq() > 0 => found.push(event),
-            Some(_) => into.skipped.push(start, "the event's clock has no entry for its own host"),
-            None => into.skipped.push(start, "the clock is not a JSON object of non-negative integers"),
+            Some(_) => into.skipped.push(shown(start), "the event's clock has no entry for its own host"),
+            None => into.skipped.push(shown(start), "the clock is not a JSON object of non-negative integers"),
         }
     }
     if !text[end..].trim().is_empty() {
-        into.skipped.push(place(end), "text that the log's regex does not match");
+        into.skipped.push(shown(place(end)), "text that the log's regex does not match");
     }
     found
 }
@@ -413,6 +416,13 @@ mod tests {
             read("a {\"a\":1}\none\ngarbage\na {\"b\":1}\nnobody's\na {\"a\":-1}\nnegative\na {\"a\":2}\ntwo\n", None);
         assert_eq!(reading.skipped.total(), 3, "{:?}", reading.skipped);
         assert_eq!(reading.spans.finish().span(0).events().len(), 2);
+    }
+
+    #[test]
+    fn a_position_has_no_byte_if_decoding_has_moved_it() {
+        let log = "a {\"a\":1}\none\na {\"b\":1}\nnobody's\n";
+        let position = |log: &str| read(log, None).skipped.first()[0].position.clone();
+        assert_eq!([position(log), position(&log.replace('\n', "\r\n"))], ["line 3, byte 14", "line 3"]);
     }
 
     #[test]
