@@ -75,7 +75,8 @@ fn probe(args: &Arguments, context: &Context) -> Result<FullReport, String> {
         args.trial.with_model(ClusterTest { command: "probe", ..ClusterTest::new(trial, workload.id, guarantee) })?;
     let source = workload.source(args.trial.keys_of(workload), database.reads_lag())?;
     context.note(&format!("the data is in {}, which is removed in the end", database.namespace()));
-    let mut report = super::trial::perform(&test, &mut database, source, context)?;
+    let recorded = super::trial::record(&test, &mut database, source, context)?;
+    let mut report = super::trial::check(&test, recorded, context);
     let replica = if args.read_from.is_some() { " with reads from a replica" } else { "" };
     let promised = format!("at the level {}{replica}, {} promises {promise}", database.level().id(), database.name());
     report.remark(&history, RemarkKind::Assumption, [promised]);

@@ -139,16 +139,6 @@ pub(super) fn readers(clients: usize, nodes: usize) -> usize {
     nodes.min(clients / 2).min(clients.saturating_sub(2))
 }
 
-/// Runs a test and checks it.
-pub(super) fn perform(
-    test: &ClusterTest,
-    cluster: &mut dyn ClusterUnderTest,
-    source: Box<dyn OperationSource>,
-    context: &Context,
-) -> Result<FullReport, String> {
-    Ok(check(test, record(test, cluster, source, context)?, context))
-}
-
 /// After Ctrl-C, SIGTERM or SIGHUP, the cluster is still stopped and the files are written.
 pub(super) fn record(
     test: &ClusterTest,
