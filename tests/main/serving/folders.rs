@@ -131,32 +131,33 @@ fn files_of_others_and_chunks_without_their_log_stay() {
 fn lost_servers_are_refused_until_they_are_rebuilt() {
     for system in ["raft", "cache", "spanner", "zab", "multi-paxos", "chain"] {
         let mut team = Team::new(system, &format!("rebuild-{system}"));
-        (1..=3).for_each(|server| team.start(server, &[]));
+        // On a busy machine, a chain would shrink to the one server that is lost next.
+        let options: &[&str] = if system == "chain" { &["--option=silence=10s"] } else { &[] };
+        (1..=3).for_each(|server| team.start(server, options));
         let (write, read, expected) = match system {
             "spanner" => (r#"CALL txn null [["append","x",#]]"#, r#"CALL txn null [["r","x",null]]"#, "[0,1,2,3]"),
             _ => ("APPEND x #", "GET x", "0123"),
         };
         let write = |team: &Team, server: usize, value: usize| {
             let mut client = team.connect(server);
-            assert!((0..20).any(|_| !client.say(read).starts_with('-')));
+            assert!((0..20).any(|_| !client.say(read).starts_with('-')), "{system}");
             let reply = client.say(&write.replace('#', &value.to_string()));
             assert!(!reply.starts_with('-'), "{system}: {reply}");
         };
         // After a restart, the numbers of its requests are ahead of the clock, and the other servers remember them.
         team.kill(1);
-        team.start(1, &[]);
+        team.start(1, options);
         write(&team, 1, 0);
         for server in 1..=3 {
             team.kill(server);
             fs::remove_dir_all(team.folder(server)).unwrap();
-            assert_refused(&mut team.command(server, &[]), "start with --rebuild");
-            team.start(server, &["--rebuild"]);
-            team.await_line(server, "rebuilt");
+            assert_refused(&mut team.command(server, options), "start with --rebuild and an empty folder");
+            team.rebuild(server, options);
             write(&team, server, server);
         }
         team.kill(1);
         let mut client = team.connect(3);
-        let reply = (0..20).map(|_| client.say(read)).find(|reply| !reply.starts_with('-')).unwrap();
+        let reply = (0..20).map(|_| client.say(read)).find(|reply| !reply.starts_with('-')).expect(system);
         assert!(reply.contains(expected), "{system}: {reply}");
     }
 }

@@ -351,6 +351,17 @@ fn a_rebuild_of_n3_waits_for_what_its_safety_needs() {
 }
 
 #[test]
+fn a_chain_keeps_a_silent_server_as_long_as_its_option_says() {
+    let options = vec![("silence".to_owned(), "2s".to_owned())];
+    let mut world = World::new("chain", Setup { cluster: Cluster::new(3, 2), options, ..Setup::default() }, 1);
+    world.network.is_lossy = false;
+    world.run(1500, |_, _, name| name == "alive");
+    assert_eq!(world.host.with_role("middle").len(), 1);
+    world.run(1500, |_, _, name| name == "alive");
+    assert_eq!(world.host.with_role("head"), world.host.with_role("tail"));
+}
+
+#[test]
 fn the_last_member_of_a_chain_does_not_return_without_its_data() {
     let mut world = World::quiet("chain", 3);
     world.run(1500, |_, _, name| name == "alive");

@@ -107,6 +107,8 @@ pub struct Server {
     /// Reads that wait for the configuration service or for the tail.
     reads: BTreeMap<u64, Read>,
     heard: BTreeMap<NodeId, Heard>,
+    /// A server that was silent for this time is removed from the chain.
+    silence: u64,
     started: u64,
     rebuild: Option<rebuild::Rebuild>,
     /// The number of records since the last checkpoint.
@@ -129,6 +131,7 @@ impl Server {
             successor_had: None,
             reads: BTreeMap::new(),
             heard: BTreeMap::new(),
+            silence: setup.time(&ABOUT, "silence"),
             started: 0,
             rebuild: None,
             records: 0,
@@ -271,6 +274,13 @@ static ABOUT: SystemInfo = SystemInfo {
             default: "tail",
             allowed: Allowed::Words(&["tail", "any"]),
             tries: &["any"],
+        },
+        SystemOption {
+            name: "silence",
+            summary: "the time without a heartbeat after which a server is removed from the chain",
+            default: "300ms",
+            allowed: Allowed::Time(100, 100_000),
+            tries: &[],
         },
         SNAPSHOT_AFTER,
     ],

@@ -1,11 +1,8 @@
 //! The configuration service: its leader watches the servers and changes the chain; all servers follow.
 
 use super::configuration::Configuration;
-use super::{HEARTBEAT, MILLISECOND, Message, Out, Record, SERVICE, Server, mutants};
+use super::{HEARTBEAT, Message, Out, Record, SERVICE, Server, mutants};
 use crate::node::{NodeId, Timer};
-
-/// A server that was silent for this time is removed from the chain.
-const SILENCE: u64 = 300 * MILLISECOND;
 
 /// The last heartbeat of a server.
 #[derive(Clone, Copy, Debug)]
@@ -59,7 +56,7 @@ impl Server {
         let me = self.setup.me;
         let silent_for = |server: &NodeId| now - self.heard.get(server).map_or(self.started, |heard| heard.at);
         // A last member that has lost its disk waits for the joining server, which may have the only copy.
-        if let Some(silent) = config.path().find(|server| *server != me && silent_for(server) > SILENCE)
+        if let Some(silent) = config.path().find(|server| *server != me && silent_for(server) > self.silence)
             && !self.is_lost()
             && (config.members.len() > 1 || config.members[..] != [silent])
         {
