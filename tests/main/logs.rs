@@ -147,6 +147,16 @@ fn a_waterfall_quotes_logs_and_names_nodes() {
 }
 
 #[test]
+fn a_condition_on_the_attributes_of_logs_is_refused() {
+    let config = "[traces]\ninputs = 'all'\n[[expect]]\nthat = 'none(attribute(\"log.severity\") == \"ERROR\")'\n";
+    let all = spans() + &document(&[record(2, 90, 17, "disk full")]);
+    let folder = folder("condition", &[("all", all.as_bytes()), ("causet.toml", config.as_bytes())]);
+    let output = Command::new(env!("CARGO_BIN_EXE_causet")).arg("gate").current_dir(folder).output().unwrap();
+    let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert!(output.status.code() == Some(2) && said.contains("only events and logs have `log.severity`"), "{said}");
+}
+
+#[test]
 fn every_record_is_joined_or_counted() {
     let mut records: Vec<Value> = (0..100).map(|at| record(2, at, 5, &format!("step {at}"))).collect();
     records.extend([record(2, 99, 17, "disk full"), record(2, 0, 5, "step 0"), record(9, 0, 17, "elsewhere")]);

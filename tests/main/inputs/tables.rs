@@ -69,6 +69,11 @@ fn what_may_be_a_failure_keeps_its_row_and_is_reported_once() {
         ("failed_at", ["", "2026-09-21T14:13:20Z", "", ""]),
         ("exit_code", ["0", "137", "0", "0"]),
         ("healthy", ["true", "false", "true", "true"]),
+        ("http_status", ["200", "0", "200", "200"]),
+        ("event_status", ["ok", "failed", "ok", "ok"]),
+        ("link_success", ["true", "false", "true", "true"]),
+        ("errorcode", ["", "E17", "", ""]),
+        ("lastexception", ["", "refused", "", ""]),
     ] {
         for table in tables(column, cells) {
             let data = read(&table);
@@ -79,6 +84,8 @@ fn what_may_be_a_failure_keeps_its_row_and_is_reported_once() {
     for (column, cells) in [
         ("status_code", ["0", "1", "0", "1"]),
         ("path", ["/error", "/", "no error", "errors.html"]),
+        ("grpc_status", ["0", "0", "0", "0"]),
+        ("errorrate", ["0.1", "0", "0", "0"]),
         ("error_rate", ["0.1", "0", "0", "0"]),
         ("error_count", ["0", "0", "", "0"]),
         ("timeout", ["30", "30", "30", "30"]),
@@ -122,6 +129,66 @@ fn a_server_error_beside_ok_is_reported() {
     assert!(content(&data).unwrap_err().contains("`http_status` is 500"));
 }
 
+/// A span that is whole, and one with these fields.
+fn second(fields: &str) -> Data {
+    let row = |id, fields| format!(r#"{{"trace_id":"b1","span_id":"{id}","name":"GET",{fields}}}"#);
+    read(format!("{}\n{}\n", row("a1", r#""start":1790000000000,"duration_ms":5"#), row("a2", fields)))
+}
+
+#[test]
+fn no_shape_of_a_record_hides_its_failure() {
+    for fields in [
+        r#""start":1790000000000,"status":"error","message":"timed out""#,
+        r#""timestamp":1790000000000,"status":"error""#,
+        r#""start":1790000000000,"duration_ms":5,"status":{"Error":{"description":"refused"}}"#,
+        r#""start":1790000000000,"duration_ms":5,"status":{"value":"error"}"#,
+        r#""start":1790000000000,"duration_ms":5,"status":{"code":200,"error":true}"#,
+        r#""start":1790000000000,"duration_ms":5,"status_code":503,"http.status_code":null"#,
+    ] {
+        assert_eq!(failed(&second(fields)), [false, true], "{fields}");
+    }
+    let both = second(r#""start":1790000000000,"duration_ms":5,"status":200,"http_status":500"#);
+    assert!(content(&both).unwrap_err().contains("is 500"));
+    assert_eq!(failed(&second(r#""timestamp":1790000000000,"status":"error","message":"a line of a log""#)), [false]);
+    let like_datadog =
+        "trace_id,span_id,name,resource,start,duration,status\n1,101,GET,/cart,1790000001000000000,9,ERROR\n";
+    let like_google = r#"{"traceId":"b1","spans":[{"spanId":"1","name":"GET","startTime":1790000000,"endTime":1790000001,"error":true}]}"#;
+    [like_datadog, like_google].into_iter().for_each(|table| assert_eq!(failed(&read(table)), [true], "{table}"));
+}
+
+#[test]
+fn of_two_times_the_one_with_the_more_exact_name_counts() {
+    for fields in [
+        r#""timestamp":1790000000900,"start_time_ms":1790000000000,"end_time_ms":1790000000900"#,
+        r#""start_ns":1790000000000000000,"latency":900,"duration_ms":900"#,
+    ] {
+        assert_eq!(second(fields).spans.span(1).duration(), 900_000_000, "{fields}");
+    }
+    let datadog = r#"[{"trace_id":1,"span_id":101,"resource":"GET","start":1790000001000000000,"duration":900000000,
+        "meta":{},"metrics":{"duration":900}}]"#;
+    assert_eq!(read(datadog).spans.span(0).duration(), 900_000_000);
+}
+
+#[test]
+fn a_mapping_decides_in_its_own_table_and_its_flags_in_all() {
+    let ids = r#""trace_id":"b1","span_id":"a1","name":"GET","start":1790000000000"#;
+    let azure = r#""timestamp":"2026-09-21T14:13:01Z","id":"a1","name":"GET","success":true,"duration":9,"itemType":"request",
+        "operation_Id":"b1","declined":true"#;
+    for (mapping, fields, code, text) in [
+        ("duration = 'took_ms'", format!(r#"{ids},"took_ms":900,"end":1790000000000"#), 1, "900ms"),
+        ("duration = 'took'\nduration-unit = 'us'", format!(r#"{ids},"duration":900"#), 1, "900ms"),
+        ("error = 'declined'", azure.to_owned(), 1, "100"),
+        ("error = 'brokn'", format!(r#"{ids},"duration":9,"broken":true"#), 3, "did you mean `broken`?"),
+        ("error = 'broken'", format!(r#"{ids},"duration":9"#), 0, "no span has a value in `broken`"),
+    ] {
+        let config = format!(
+            "[traces]\ninputs = 'own.jsonl'\n[[expect]]\nthat = 'errors.rate < 1% and latency.max < \"500ms\"'\n[spans]\n{mapping}\n"
+        );
+        let files = [("causet.toml", config.as_bytes()), ("own.jsonl", &format!("{{{fields}}}").into_bytes())];
+        expect(folder("own-table", &files), "gate", code, &[text]);
+    }
+}
+
 #[test]
 fn small_ids_and_references_are_parents_or_reported() {
     let table = |more: &str| {
@@ -160,6 +227,7 @@ fn a_mapping_names_the_fields_for_every_verb() {
         ("words.toml", mapping.to_owned()),
         ("flag.toml", format!("{mapping}ok = \"green\"\n")),
         ("typo.toml", format!("{complete}error = \"db_erors\"\n")),
+        ("slip.toml", complete.replace("\"red\"", "\"rde\"").replace("== 50%", "< 1%")),
         ("causet.toml", complete),
     ];
     let folder = folder("span-mapping", &files.each_ref().map(|(name, text)| (*name, text.as_bytes())));
@@ -173,6 +241,7 @@ fn a_mapping_names_the_fields_for_every_verb() {
     expect(&folder, "config show", 0, &["[spans]\ntrace-id = \"req\""]);
     expect(&folder, "analyze own.csv --config words.toml --strict", 2, &["`status` is \"red\""]);
     expect(&folder, "gate --config flag.toml", 3, &["`db_errors` is 1"]);
+    expect(&folder, "gate --config slip.toml", 3, &["`status` is \"red\""]);
     expect(&folder, "gate --config typo.toml", 3, &["did you mean `db_errors`?"]);
 }
 

@@ -220,10 +220,15 @@ impl SpanStore {
     }
 }
 
+/// Whether a server with this code of gRPC has failed.
+#[doc(hidden)]
+pub fn is_grpc_server_error(code: i64) -> bool {
+    GRPC_ERRORS.iter().any(|(error, _)| *error == code)
+}
+
 fn is_grpc_error(store: &SpanStore, code: Any) -> bool {
-    let number = store.integer(code);
     let name = if let Any::Str(name) = code { store.text(name) } else { "" };
-    GRPC_ERRORS.iter().any(|(code, text)| number == Some(*code) || name == *text)
+    store.integer(code).is_some_and(is_grpc_server_error) || GRPC_ERRORS.iter().any(|(_, text)| name == *text)
 }
 
 /// A boolean, also as text: Python's SDK writes `False`.

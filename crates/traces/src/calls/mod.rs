@@ -36,6 +36,8 @@ pub use call::{Call, got_response};
 pub use conventions::Peers;
 pub(crate) use devices::Devices;
 pub use failure::Failures;
+#[doc(hidden)]
+pub use failure::is_grpc_server_error;
 pub(crate) use family::SpanIndex;
 pub use family::{Family, linked_spans};
 pub(crate) use operation::{Operation, Operations};

@@ -116,6 +116,10 @@ impl<'a> Names<'a> {
     #[doc(hidden)]
     pub fn attribute(&self, key: &str, at: usize) -> Result<Option<Sym>, SyntaxError> {
         if let Some(sym) = self.store.key(key) {
+            let is_of_events = ["log.", "exception."].iter().any(|prefix| key.starts_with(prefix));
+            if is_of_events && !attribute_keys(self.store).contains(&key) {
+                return Err((at, format!("only events and logs have `{key}`, and conditions are about spans")));
+            }
             return Ok(Some(sym));
         }
         match attribute_keys(self.store).into_iter().find(|known| is_similar(known, key)) {

@@ -65,7 +65,7 @@ fn field_names(head: &[u8]) -> Vec<String> {
 /// The format with most of these names, and the first of its own that is missing.
 pub(crate) fn closest(names: &[String]) -> Option<String> {
     let listed = || names.iter().take(8).map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
-    if let Some(missing) = crate::formats::traces::records::span::lacks(names) {
+    if let Some(missing) = crate::formats::traces::records::roles::lacks(names) {
         let advice = "for spans with other names, run `causet init --from FILE`";
         return Some(format!("the closest is span-json: expected the field `{missing}`, found {}; {advice}", listed()));
     }

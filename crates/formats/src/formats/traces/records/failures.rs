@@ -3,6 +3,7 @@
 //! A lost failure makes a gate pass. So a field is either understood, or reported as a doubt, which makes the input incomplete. Its
 //! span is kept in both cases.
 
+use crate::calls::is_grpc_server_error;
 use crate::formats::syntax::names::{plain_name, words_of};
 use crate::formats::syntax::times::magnitude;
 use causet_checkers::history::Value;
@@ -31,8 +32,6 @@ const GRPC_CODES: [&str; 17] = [
     "dataloss",
     "unauthenticated",
 ];
-/// The gRPC codes that semantic conventions call errors of a server; for a client, all but 0 are.
-const SERVER_ERRORS: [i64; 6] = [2, 4, 12, 13, 14, 15];
 
 const FAILURE_WORDS: &str = "error errors errored err fail fails failed failure failures fault faults faulted exception fatal timeout \
      erroneous ko 5xx crash crashed panic panicked";
@@ -48,6 +47,18 @@ const STATUS_WORDS: &str = "status outcome result state level severity code";
 
 fn is_in(words: &str, word: &str) -> bool {
     words.split(' ').any(|known| known == word)
+}
+
+/// The parts of a word such as `errorcode`: some databases keep no capitals in the names of columns.
+fn parted(word: &str) -> Vec<&str> {
+    let split = |part: &'static str| {
+        let rest_after = word.strip_prefix(part).map(|rest| [part, rest]);
+        rest_after
+            .or_else(|| Some([word.strip_suffix(part)?, part]))
+            .filter(|parts| parts.iter().all(|of| of.len() > 1))
+    };
+    let parts = ["errors", "error", "exception", "failure", "failed", "status"].into_iter().find_map(split);
+    parts.filter(|_| !is_in(FAILURE_WORDS, word)).map_or(vec![word], Vec::from)
 }
 
 /// What a field is, by its name.
@@ -77,7 +88,8 @@ impl Indicator {
         let codes = "httpstatus httpstatuscode httpcode httpresponsestatuscode httpresponsecode responsestatus \
                      responsestatuscode responsecode resultcode grpcstatus grpcstatuscode grpccode rpcgrpcstatuscode";
         let words = words_of(name);
-        let has = |known: &str| words.iter().any(|word| is_in(known, word) && word != "timeout");
+        let words: Vec<&str> = words.iter().flat_map(|word| parted(word)).collect();
+        let has = |known: &str| words.iter().any(|word| is_in(known, word) && *word != "timeout");
         let last = words.last()?;
         Some(match stem {
             "error" | "errored" | "err" | "fail" | "failed" | "failure" | "fault" => Self::Error,
@@ -140,7 +152,7 @@ fn said(value: &Value) -> Said {
 fn may_be_failure(value: &Value) -> bool {
     match said(value) {
         Said::Failed | Said::Http(500..) => true,
-        Said::Grpc(grpc) => code(value).is_none() && SERVER_ERRORS.contains(&grpc),
+        Said::Grpc(grpc) => code(value).is_none() && is_grpc_server_error(grpc),
         _ => value.as_str().is_some_and(|text| text.eq_ignore_ascii_case("critical")),
     }
 }
@@ -158,6 +170,11 @@ pub(super) fn is_failed_status(key: &str, value: &Value) -> bool {
         "status" | "outcome" => is_failure_word(value),
         _ => false,
     }
+}
+
+/// Whether a field may say that its span failed.
+pub(super) fn may_tell_failure(name: &str, value: &Value) -> bool {
+    !is_missing(value) && Indicator::of(name).is_some() && said(value) != Said::Ok
 }
 
 /// Whether a status is one that is understood without a mapping.
@@ -203,7 +220,7 @@ pub(super) struct Ending {
     pub(super) has_failed: bool,
     pub(super) message: Option<Value>,
     /// Codes, and a status that is not understood.
-    pub(super) attributes: Vec<(String, Value)>,
+    attributes: Vec<(String, Value)>,
     /// Fields that may say that it failed, with the key of `[spans]` that would settle it.
     doubts: Vec<(String, Value, &'static str)>,
 }
@@ -215,10 +232,25 @@ impl Ending {
             Said::Failed => self.has_failed = true,
             Said::Http(code) => self.attributes.push((HTTP.to_owned(), code.into())),
             Said::Grpc(code) => {
-                self.has_failed |= !is_server || SERVER_ERRORS.contains(&code);
+                self.has_failed |= !is_server || is_grpc_server_error(code);
                 self.attributes.push((GRPC.to_owned(), code.into()));
             }
             Said::Nothing | Said::Unclear => {}
+        }
+    }
+
+    /// Adds its attributes to those of the span. Of two codes, the first stays.
+    pub(super) fn move_attributes(&mut self, pairs: &mut Vec<(String, Value)>) {
+        for (key, value) in std::mem::take(&mut self.attributes) {
+            let is_same = |known: &str| known == key || known == "http.status_code" && key.starts_with("http.");
+            match pairs.iter_mut().find(|(known, _)| is_same(known)) {
+                None => pairs.push((key, value)),
+                Some((_, known)) if is_missing(known) => *known = value,
+                Some((_, known)) if may_be_failure(&value) && !may_be_failure(known) => {
+                    self.doubts.push((key, value, "name the field with this code as `status`"));
+                }
+                Some(_) => {}
+            }
         }
     }
 }
@@ -281,6 +313,10 @@ impl FailureFields {
                 // In OTLP, a status of OK overrules a code. In a table, it may only mean that there was a response.
                 Some(Indicator::Code) if ending.is_ok && matches!(said(value), Said::Http(500..)) => {
                     "name the field as `status`"
+                }
+                // Clients write 0 if no response came; some tables have it in spans that are not of HTTP.
+                Some(Indicator::Code) if code(value) == Some(0) && plain_name(name).contains("http") => {
+                    "name the field as `status` with `failed = [\"0\"]`"
                 }
                 Some(Indicator::Outcome | Indicator::Code | Indicator::Success) if is_clear(value) => {
                     ending.set(Some(said(value)).filter(|said| *said != Said::Ok).unwrap_or(Said::Nothing), is_server);

@@ -1,8 +1,9 @@
-//! `[spans]` in causet.toml: the names that a table gives to the fields of a span. It renames them to those that `span.rs` knows.
+//! `[spans]` in causet.toml: the names that a table gives to the fields of a span. It renames them to those that `roles.rs` knows.
 
 use super::failures::{is_clear, is_missing, is_raised, truth};
-use super::span::{Role, role_of};
+use super::roles::{Role, role_of};
 use super::values::any_id;
+use crate::conditions::is_similar;
 use crate::formats::histories::mapping::OneOrMore;
 use crate::formats::syntax::names::{field, fields, same_name, word, words_of};
 use crate::formats::syntax::times::{TimeUnit, magnitude};
@@ -85,6 +86,11 @@ impl SpanMapping {
         ]
     }
 
+    /// Whether it names any field but flags. Otherwise it is meant for every table.
+    pub(super) fn has_roles(&self) -> bool {
+        self.roles().iter().any(|(path, ..)| path.is_some())
+    }
+
     /// The paths of all fields that have a meaning.
     pub(super) fn paths(&self) -> impl Iterator<Item = &String> {
         let flags = self.error.iter().flat_map(OneOrMore::all).chain(&self.success);
@@ -105,11 +111,17 @@ impl SpanMapping {
         // If the record has none of them, it is of another table.
         let applies = !cells.is_empty();
         let has_own_ids = cells.iter().any(|(_, role, _)| matches!(role, Some(Role::TraceId | Role::SpanId)));
+        let has_own_duration = cells.iter().any(|(_, role, _)| *role == Some(Role::Duration));
+        // The unit of a field that is named says nothing about another table.
+        let lacks = |path: &Option<String>| path.as_ref().is_some_and(|path| field(record, path).is_none());
+        let time_unit = self.time_unit.filter(|_| !lacks(&self.start));
+        let duration_unit = self.duration_unit.filter(|_| !lacks(&self.duration));
         let mut pairs: Vec<(Value, Value)> = Vec::new();
         for (name, value) in fields(record).filter(|(name, _)| !named.clone().any(|(path, _)| same_name(path, name))) {
             let role = role_of(name);
             let is_replaced =
-                applies && role != Some(Role::Attributes) && named.clone().any(|(_, own)| Some(own) == role);
+                applies && role != Some(Role::Attributes) && named.clone().any(|(_, own)| Some(own) == role)
+                    || role == Some(Role::End) && has_own_duration;
             match is_replaced || self.settles(name) {
                 true => pairs.push((Value::str(&format!("attributes.{name}")), value.clone())),
                 false => cells.push((name, role, value)),
@@ -119,8 +131,8 @@ impl SpanMapping {
             let is_named = named.clone().any(|(path, _)| path == name);
             let usual = roles.iter().find(|(_, own, _)| Some(*own) == role).map_or(name, |(.., usual)| usual);
             let unit = match role {
-                Some(Role::Start | Role::End) => stated_unit(name).filter(|_| is_named).or(self.time_unit),
-                Some(Role::Duration) => self.duration_unit.or(stated_unit(name).filter(|_| is_named)),
+                Some(Role::Start | Role::End) => stated_unit(name).filter(|_| is_named).or(time_unit),
+                Some(Role::Duration) => duration_unit.or(stated_unit(name).filter(|_| is_named)),
                 _ => None,
             };
             let name = match unit.filter(|_| is_named || stated_unit(name).is_none()) {
@@ -135,11 +147,17 @@ impl SpanMapping {
             };
             pairs.push((Value::str(&name), value));
         }
-        pairs.extend(self.failure(record).map(|error| ("has_error".into(), error)));
-        Value::Map(pairs.into())
+        self.flagged(&Value::Map(pairs.into()), record)
     }
 
-    /// With one list, the values that are in neither mean the opposite.
+    /// A span with the usual names, which has failed if the flags of the record that it was made of say so.
+    pub(super) fn flagged(&self, span: &Value, record: &Value) -> Value {
+        let Some(error) = self.failure(record) else { return span.clone() };
+        let pairs: Vec<_> = fields(span).map(|(name, value)| (Value::str(name), value.clone())).collect();
+        Value::Map([pairs, vec![("has_error".into(), error)]].concat().into())
+    }
+
+    /// With one list, the values that are in neither mean the opposite, unless `failed` seems to have one misspelled.
     fn status_of(&self, status: &Value) -> Value {
         let Some(text) = word(status).or_else(|| Some(magnitude(status)?.to_string())) else { return status.clone() };
         let is_same = |listed: &String| {
@@ -149,9 +167,16 @@ impl SpanMapping {
         match (is_in(&self.failed), is_in(&self.ok)) {
             (Some(true), _) | (None, Some(false)) => "error".into(),
             (_, Some(true)) => "unset".into(),
-            (Some(false), None) if !is_clear(status) => "unset".into(),
+            (Some(false), None) if !is_clear(status) && !self.is_misspelled(&text) => "unset".into(),
             _ => status.clone(),
         }
+    }
+
+    /// Whether a word in `failed` is one slip of the fingers away from this one. Codes and letters are often that close.
+    fn is_misspelled(&self, status: &str) -> bool {
+        let is_word = |text: &str| text.len() >= 3 && !text.contains(|letter: char| letter.is_ascii_digit());
+        let is_near = |listed: &String| is_similar(&listed.to_lowercase(), &status.to_lowercase());
+        is_word(status) && self.failed.iter().flat_map(OneOrMore::all).any(is_near)
     }
 
     /// The flag or the message, if the fields that are named say that the span failed.

@@ -1,6 +1,6 @@
 //! Formats with one record for each span: console exporters, rows of databases, CSV, and Jaeger's storage documents.
 //!
-//! Each of them only splits its text into records. `span.rs` finds the fields of a span in any of them.
+//! Each of them only splits its text into records. `roles.rs` finds the fields of a span in any of them.
 
 mod collector_debug;
 mod dotnet;
@@ -10,6 +10,7 @@ pub(crate) mod mapping;
 mod parents;
 pub(crate) mod propose;
 mod responses;
+pub(crate) mod roles;
 pub(crate) mod span;
 mod values;
 mod vendors;
@@ -21,7 +22,8 @@ use crate::formats::{Format, HEAD, Layout, Reading, Source};
 use causet_checkers::history::Value;
 use mapping::SpanMapping;
 use responses::Contents;
-use span::{SpanRecords, is_span};
+use roles::is_span;
+use span::SpanRecords;
 use std::io;
 
 pub(crate) use collector_debug::FORMAT as COLLECTOR_DEBUG;
@@ -113,7 +115,7 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
         has_next_page = contents.has_next_page;
         for record in &contents.records {
             // The same console has the logs and metrics of the SDK, the program's own objects, and the headers of a bulk request.
-            if !is_span(record) && !span::may_be_span(&options.spans.apply(record)) {
+            if !is_span(record) && !roles::may_be_span(&options.spans.apply(record)) {
                 into.ignored.logs += 1;
             } else if let Some(parts) = legacy::spans(record) {
                 is_legacy = true;

@@ -3,7 +3,7 @@
 use super::failures::{Indicator, is_clear};
 use super::mapping::{SpanMapping, stated_unit};
 use super::parents::is_parent_like;
-use super::span::{Role, role_of};
+use super::roles::{Role, role_of};
 use super::vendors;
 use crate::formats::histories::mapping::OneOrMore;
 use crate::formats::syntax::names::{field, fields, leaves, words_of};

@@ -1,6 +1,6 @@
 //! The spans in the response of a vendor's API, and what the response says that it lacks.
 
-use super::span::may_be_span;
+use super::roles::may_be_span;
 use super::vendors;
 use crate::formats::json_value;
 use crate::formats::syntax::names::{field, fields};

@@ -1,13 +1,15 @@
-//! Finds the fields of a span in a record, by the names that exporters give them, and stores it like a span of OTLP.
+//! Stores a record whose fields have [known roles](super::roles) like a span of OTLP.
 
 use super::failures::{FailureFields, is_failed_status};
 use super::mapping::SpanMapping;
 use super::parents::ParentCandidates;
+use super::roles::{Found, Role, has_usual_fields, is_text, is_time, role_of};
 use super::values::{attribute_pairs, attributes, id, items, parsed, text_of, trace_id};
 use super::vendors;
+use crate::conditions::is_similar;
 use crate::formats::input::lines::At;
 use crate::formats::syntax::json::{KeyValue, List, Scalar, Text};
-use crate::formats::syntax::names::{field, fields, leaves, plain_name};
+use crate::formats::syntax::names::{field, fields, leaves};
 use crate::formats::syntax::table::Header;
 use crate::formats::syntax::times::{self, TimeUnit};
 use crate::formats::traces::jaeger::{self, KINDS, text};
@@ -15,211 +17,10 @@ use crate::formats::traces::otlp::json_decode::{EventFields, LinkFields, Resourc
 use crate::formats::{ReadOptions, Reading, Source};
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
-/// What a field of a record is.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Role {
-    TraceId,
-    SpanId,
-    /// An object with both ids.
-    Context,
-    Parent,
-    References,
-    TraceState,
-    Name,
-    Service,
-    Kind,
-    Start,
-    End,
-    Duration,
-    Status,
-    Message,
-    Attributes,
-    Resource,
-    Scope,
-    ScopeVersion,
-    Events,
-    Links,
-    /// A field that says nothing more.
-    Other,
-}
-
-const NAMES: [(Role, &[&str]); 21] = [
-    (Role::TraceId, &["traceid", "traceidlow", "tracetraceid", "contexttraceid"]),
-    (Role::SpanId, &["spanid", "tracespanid", "contextspanid", "id"]),
-    (Role::Context, &["context", "spancontext"]),
-    (Role::Parent, &["parentspanid", "parentid", "parentspan", "parent", "parentspancontext", "traceparentid"]),
-    (Role::References, &["references"]),
-    (Role::TraceState, &["tracestate"]),
-    (Role::Name, &["name", "spanname", "operationname", "operation", "displayname"]),
-    (
-        Role::Service,
-        &["servicename", "service", "processservicename", "resourceservicename", "resourcestringservicename"],
-    ),
-    (Role::Kind, &["kind", "spankind", "kindstring"]),
-    (Role::Start, &["starttime", "start", "starttimestamp", "startedat", "timestamp", "timestamputc", "time"]),
-    (Role::End, &["endtime", "end", "endtimestamp", "endedat", "finishtime"]),
-    (Role::Duration, &["duration", "elapsed", "latency"]),
-    (Role::Status, &["status", "statuscode", "statusstatuscode", "otelstatuscode", "statuscodestring"]),
-    (Role::Message, &["statusmessage", "statusdescription"]),
-    (
-        Role::Attributes,
-        &[
-            "attributes",
-            "spanattributes",
-            "tags",
-            "tag",
-            "meta",
-            "labels",
-            "attributesstring",
-            "attributesnumber",
-            "attributesbool",
-            "stringtagmap",
-            "numbertagmap",
-            "booltagmap",
-        ],
-    ),
-    (
-        Role::Resource,
-        &["resource", "resourceattributes", "process", "servicetags", "resourcesstring", "resourcetagsmap"],
-    ),
-    (
-        Role::Scope,
-        &["instrumentationscope", "instrumentationlibrary", "scope", "scopename", "instrumentationlibraryname"],
-    ),
-    (Role::ScopeVersion, &["scopeversion", "instrumentationlibraryversion"]),
-    (Role::Events, &["events", "logs"]),
-    (Role::Links, &["links"]),
-    (
-        Role::Other,
-        &[
-            "",
-            "unnamed0",
-            "indexlevel0",
-            "traceidhigh",
-            "flags",
-            "traceflags",
-            "droppedattributes",
-            "droppedevents",
-            "droppedlinks",
-            "childspancount",
-            "processid",
-            "warnings",
-        ],
-    ),
-];
-
-/// The role of a field, the rank of its name among those of the role, and the unit that the name states.
-fn role(name: &str) -> Option<(Role, usize, Option<TimeUnit>)> {
-    static BY_NAME: LazyLock<foldhash::HashMap<&str, (Role, usize)>> = LazyLock::new(|| {
-        NAMES
-            .iter()
-            .flat_map(|(role, names)| names.iter().enumerate().map(|(rank, name)| (*name, (*role, rank))))
-            .collect()
-    });
-    let name = plain_name(name);
-    let exact = BY_NAME.get(&*name).map(|(role, rank)| (*role, *rank, None));
-    let mut timed = NAMES.iter().filter(|(role, _)| matches!(role, Role::Start | Role::End | Role::Duration));
-    exact.or_else(|| timed.find_map(|(role, names)| Some((*role, names.len(), TimeUnit::after(&name, names)?))))
-}
-
-pub(super) fn role_of(name: &str) -> Option<Role> {
-    role(name).map(|(role, ..)| role)
-}
-
-/// Whether the cells of a column are never numbers or lists.
-fn is_text(name: &str) -> bool {
-    use Role::{Message, Name, Parent, ScopeVersion, Service, SpanId, TraceId, TraceState};
-    matches!(role(name), Some((TraceId | SpanId | Parent | TraceState | Name | Service | Message | ScopeVersion, ..)))
-}
-
-fn is_time(name: &str) -> bool {
-    matches!(role(name), Some((Role::Start | Role::End | Role::Duration, ..)))
-}
-
-/// A field: the rank of its name, the name, the value, and the unit that the name states.
-type Slot<'r> = (usize, &'r str, &'r Value, Option<TimeUnit>);
-
-/// The fields of a record by role.
-struct Found<'r> {
-    record: &'r Value,
-    slots: [Option<Slot<'r>>; NAMES.len()],
-    /// A record may have several of these, and each counts.
-    statuses: Vec<(&'r str, &'r Value)>,
-    attributes: Vec<(&'r str, &'r Value)>,
-    others: Vec<(&'r str, &'r Value)>,
-}
-
-impl<'r> Found<'r> {
-    fn of(record: &'r Value) -> Self {
-        let (statuses, attributes, others) = Default::default();
-        let mut found = Self { record, slots: [None; NAMES.len()], statuses, attributes, others };
-        for (name, value) in fields(record) {
-            let Some((role, rank, unit)) = role(name) else {
-                found.others.push((name, value));
-                continue;
-            };
-            match role {
-                Role::Status if matches!(value, Value::Map(_)) => {
-                    let code = ["code", "statuscode"].into_iter().find_map(|name| field(value, name));
-                    found.statuses.extend(code.map(|code| ("status.code", code)));
-                }
-                Role::Status => found.statuses.push((name, value)),
-                Role::Attributes => found.attributes.push((name, value)),
-                _ => {}
-            }
-            let slot = &mut found.slots[role as usize];
-            if slot.is_none_or(|(known, ..)| rank < known) {
-                *slot = Some((rank, name, value, unit));
-            }
-        }
-        found
-    }
-
-    fn has(&self, role: Role) -> bool {
-        self.slots[role as usize].is_some()
-    }
-
-    fn get(&self, role: Role) -> Option<&'r Value> {
-        self.slots[role as usize].map(|slot| slot.2).filter(|value| !value.is_nil() && value.as_str() != Some(""))
-    }
-
-    fn has_ids(&self) -> bool {
-        let context = self.get(Role::Context).is_some_and(|context| field(context, "traceid").is_some());
-        context || self.has(Role::TraceId) && self.has(Role::SpanId)
-    }
-}
-
-/// Whether a record, or the header of a table, has the ids, the name and the time of a span. A line of a log has ids too.
-pub(crate) fn is_span(record: &Value) -> bool {
-    has_usual_fields(record) || super::legacy::is_legacy(record) || vendors::is_record(record)
-}
-
-fn has_usual_fields(record: &Value) -> bool {
-    let found = Found::of(record);
-    let has_times = found.has(Role::Start) && (found.has(Role::End) || found.has(Role::Duration));
-    found.has_ids() && found.has(Role::Name) && has_times
-}
-
-/// The field that a table with the ids of spans lacks under any of its names.
-pub(crate) fn lacks(names: &[String]) -> Option<&'static str> {
-    let has = |wanted: Role| names.iter().any(|name| role_of(name) == Some(wanted) && name != "id");
-    let needed = [
-        (has(Role::Name), "name"),
-        (has(Role::Start), "start_time"),
-        (has(Role::End) || has(Role::Duration), "end_time"),
-    ];
-    needed.iter().find(|(is_there, _)| !is_there && has(Role::TraceId) && has(Role::SpanId)).map(|(_, what)| *what)
-}
-
-/// Whether a record that is no span may be a damaged one.
-pub(super) fn may_be_span(record: &Value) -> bool {
-    let found = Found::of(record);
-    let is_log = found.others.iter().any(|(name, _)| ["body", "msg", "message", "level"].contains(&&*plain_name(name)));
-    let roles = [Role::TraceId, Role::SpanId, Role::Context, Role::Parent, Role::Kind, Role::End, Role::Duration];
-    !is_log && roles.into_iter().filter(|role| found.has(*role)).count() > 2
-}
+/// The number of names of fields that are remembered to find a slip in a mapping.
+const MOST_SEEN: usize = 1000;
 
 /// Where a record is.
 #[derive(Clone, Copy)]
@@ -245,6 +46,8 @@ pub(crate) struct SpanRecords {
     parents: ParentCandidates,
     /// The fields of the mapping that no record had yet.
     unseen: Vec<String>,
+    /// Meanwhile, the fields that records had.
+    seen: BTreeSet<String>,
     /// Whether any span had a status that says it failed.
     has_failures: bool,
 }
@@ -290,11 +93,18 @@ impl SpanRecords {
     ) {
         self.first.get_or_insert(into.spans.len());
         self.unseen.retain(|path| field(record, path).is_none());
+        for (name, _) in fields(record).filter(|_| !self.unseen.is_empty()) {
+            if self.seen.len() < MOST_SEEN && !self.seen.contains(name) {
+                self.seen.insert(name.to_owned());
+            }
+        }
         let options = Arc::clone(&self.options);
         let mapped = if options.spans.is_empty() { record.clone() } else { options.spans.apply(record) };
         // A mapping that is meant for another table may name some fields of a vendor too.
         let is_mapped = || options.spans.paths().any(|path| field(record, path).is_some()) && has_usual_fields(&mapped);
-        let Some(record) = vendors::span(record).filter(|_| !is_mapped()).unwrap_or(Some(mapped)) else {
+        let of_vendor = vendors::span(record).filter(|_| !is_mapped());
+        let flagged = |span: Option<Value>| Some(options.spans.flagged(&span?, record));
+        let Some(record) = of_vendor.map_or(Some(mapped), flagged) else {
             into.ignored.logs += 1;
             return;
         };
@@ -325,8 +135,14 @@ impl SpanRecords {
             into.skipped.push("the status", doubt);
         }
         let mapping = &self.options.spans;
-        for path in self.unseen.iter().filter(|_| self.first.is_some() && self.unseen.len() < mapping.paths().count()) {
-            source.assume(format!("no span has a value in `{path}`, which [spans] names"));
+        let applies = !mapping.has_roles() || self.unseen.len() < mapping.paths().count();
+        for path in self.unseen.iter().filter(|_| self.first.is_some() && applies) {
+            // A field for errors may well be absent while all is well.
+            let absent = format!("no span has a value in `{path}`, which [spans] names");
+            match self.seen.iter().find(|name| is_similar(name, path) && !mapping.settles(name)) {
+                Some(name) => into.skipped.push("the fields", format!("{absent}; did you mean `{name}`?")),
+                None => source.assume(absent),
+            }
         }
         if mapping.lists_only_failures() && self.first.is_some() && !self.has_failures {
             source.assume(
@@ -389,12 +205,7 @@ impl SpanRecords {
         let says_failed =
             |(key, value): &(String, Value)| is_failed_status(key, value) && !self.options.spans.settles(key);
         ending.has_failed |= found.statuses.is_empty() && pairs.iter().any(says_failed);
-        for (key, value) in std::mem::take(&mut ending.attributes) {
-            let is_same = |known: &str| known == key || known == "http.status_code" && key.starts_with("http.");
-            if !pairs.iter().any(|(known, _)| is_same(known)) {
-                pairs.push((key, value));
-            }
-        }
+        ending.move_attributes(&mut pairs);
         let doubts = self.failures.doubts(&ending, &pairs);
         let mut tags = jaeger::Tags::of_attributes(attributes(pairs));
         tags.kind = kind.unwrap_or(tags.kind);
@@ -481,7 +292,9 @@ fn flattened(name: &str) -> Option<&str> {
 
 /// The other fields, but for those that belong to events and links.
 fn other_fields<'r>(found: &Found<'r>) -> Vec<(String, &'r Value)> {
-    let is_part = |name: &str| ["events", "links"].iter().any(|list| plain_name(name).starts_with(list));
+    let is_part = |name: &str| {
+        name.split_once('.').is_some_and(|(list, _)| matches!(role_of(list), Some(Role::Events | Role::Links)))
+    };
     leaves(found.others.iter().copied().filter(|(name, _)| !is_part(name)))
 }
 

@@ -1,9 +1,9 @@
-//! The spans of Datadog, Azure Application Insights and Google Cloud Trace, under the names that `span.rs` knows.
+//! The spans of Datadog, Azure Application Insights and Google Cloud Trace, under the names that `roles.rs` knows.
 
 use super::Draft;
-use super::failures::{is_raised, truth};
+use super::failures::{is_raised, may_tell_failure, truth};
 use super::values::{any_id, parsed};
-use crate::formats::syntax::names::{field, fields, leaves, plain_name};
+use crate::formats::syntax::names::{field, fields, leaves, plain_name, same_name};
 use crate::formats::syntax::times::magnitude;
 use causet_checkers::history::Value;
 
@@ -14,6 +14,17 @@ fn any<'r>(record: &'r Value, names: &[&str]) -> Option<&'r Value> {
 
 fn get(record: &Value, names: &[&str]) -> Value {
     any(record, names).cloned().unwrap_or_default()
+}
+
+/// The start of a span: the fields about failures, but for those that the vendor's reader knows. A table of one's own can look like a
+/// vendor's.
+fn draft(record: &Value, known: &[&str]) -> Draft {
+    let mut span = Draft::default();
+    let others = fields(record).filter(|(name, _)| !known.iter().any(|known| same_name(known, name)));
+    others
+        .filter(|(name, value)| may_tell_failure(name, value))
+        .for_each(|(name, value)| span.set(name, value.clone()));
+    span
 }
 
 /// Whether a record, or the header of a table, is a span of a vendor.
@@ -76,9 +87,9 @@ fn datadog(record: &Value) -> Value {
         tags.set(key, get(record, names));
     }
     // The search has the duration among the tags, more exactly than the end.
-    let duration = tags.take("duration").unwrap_or_else(|| get(record, &["duration"]));
+    let duration = any(record, &["duration"]).cloned().or_else(|| tags.take("duration")).unwrap_or_default();
     let tags = tags.into_value();
-    let mut span = Draft::default();
+    let mut span = draft(record, &["error"]);
     // Snapshots of tests number their traces from 0, which is no id.
     let trace = get(record, &["trace_id"]);
     span.set("traceId", if decimal(&trace) == Some(0) { "zero".into() } else { from_decimal(&trace) });
@@ -138,7 +149,7 @@ fn azure(record: &Value) -> Option<Value> {
     if is_other.iter().any(|other| table.trim_end_matches('s') == *other) {
         return None;
     }
-    let mut span = Draft::default();
+    let mut span = draft(record, &["success", "resultCode"]);
     let trace = any_id(&get(record, &["operation_Id"]), 32);
     for (name, theirs) in AZURE_FIELDS {
         let value = get(record, theirs);
@@ -211,7 +222,7 @@ pub(super) fn cloud_trace(trace: &Value) -> Option<Vec<Value>> {
         return None;
     }
     let span = |theirs: &Value| {
-        let (mut span, labels) = (Draft::default(), get(theirs, &["labels"]));
+        let (mut span, labels) = (draft(theirs, &[]), get(theirs, &["labels"]));
         span.set("traceId", id.clone());
         span.set("spanId", from_decimal(&get(theirs, &["spanId"])));
         span.set("parentId", from_decimal(&get(theirs, &["parentSpanId"])));

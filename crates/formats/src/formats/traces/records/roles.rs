@@ -1,0 +1,233 @@
+//! Finds the fields of a span in a record, by the names that exporters give them.
+
+use super::vendors;
+use crate::formats::syntax::names::{field, fields, plain_name};
+use crate::formats::syntax::times::TimeUnit;
+use causet_checkers::history::Value;
+use std::sync::LazyLock;
+
+/// What a field of a record is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    TraceId,
+    SpanId,
+    /// An object with both ids.
+    Context,
+    Parent,
+    References,
+    TraceState,
+    Name,
+    Service,
+    Kind,
+    Start,
+    End,
+    Duration,
+    Status,
+    Message,
+    Attributes,
+    Resource,
+    Scope,
+    ScopeVersion,
+    Events,
+    Links,
+    /// A field that says nothing more.
+    Other,
+}
+
+const NAMES: [(Role, &[&str]); 21] = [
+    (Role::TraceId, &["traceid", "traceidlow", "tracetraceid", "contexttraceid"]),
+    (Role::SpanId, &["spanid", "tracespanid", "contextspanid", "id"]),
+    (Role::Context, &["context", "spancontext"]),
+    (Role::Parent, &["parentspanid", "parentid", "parentspan", "parent", "parentspancontext", "traceparentid"]),
+    (Role::References, &["references"]),
+    (Role::TraceState, &["tracestate"]),
+    (Role::Name, &["name", "spanname", "operationname", "operation", "displayname"]),
+    (
+        Role::Service,
+        &["servicename", "service", "processservicename", "resourceservicename", "resourcestringservicename"],
+    ),
+    (Role::Kind, &["kind", "spankind", "kindstring"]),
+    (Role::Start, &["starttime", "start", "starttimestamp", "startedat", "timestamp", "timestamputc", "time"]),
+    (Role::End, &["endtime", "end", "endtimestamp", "endedat", "finishtime"]),
+    (Role::Duration, &["duration", "elapsed", "latency"]),
+    (Role::Status, &["status", "statuscode", "statusstatuscode", "otelstatuscode", "statuscodestring"]),
+    (Role::Message, &["statusmessage", "statusdescription"]),
+    (
+        Role::Attributes,
+        &[
+            "attributes",
+            "spanattributes",
+            "tags",
+            "tag",
+            "meta",
+            "labels",
+            "attributesstring",
+            "attributesnumber",
+            "attributesbool",
+            "stringtagmap",
+            "numbertagmap",
+            "booltagmap",
+        ],
+    ),
+    (
+        Role::Resource,
+        &["resource", "resourceattributes", "process", "servicetags", "resourcesstring", "resourcetagsmap"],
+    ),
+    (
+        Role::Scope,
+        &["instrumentationscope", "instrumentationlibrary", "scope", "scopename", "instrumentationlibraryname"],
+    ),
+    (Role::ScopeVersion, &["scopeversion", "instrumentationlibraryversion"]),
+    (Role::Events, &["events", "logs"]),
+    (Role::Links, &["links"]),
+    (
+        Role::Other,
+        &[
+            "",
+            "unnamed0",
+            "indexlevel0",
+            "traceidhigh",
+            "flags",
+            "traceflags",
+            "droppedattributes",
+            "droppedevents",
+            "droppedlinks",
+            "childspancount",
+            "processid",
+            "warnings",
+        ],
+    ),
+];
+
+/// The role of a field, the rank of its name among those of the role, and the unit that the name states. A name with a unit ranks
+/// just after the same one without.
+fn role(name: &str) -> Option<(Role, usize, Option<TimeUnit>)> {
+    static BY_NAME: LazyLock<foldhash::HashMap<&str, (Role, usize)>> = LazyLock::new(|| {
+        NAMES
+            .iter()
+            .flat_map(|(role, names)| names.iter().enumerate().map(|(rank, name)| (*name, (*role, 2 * rank))))
+            .collect()
+    });
+    let name = plain_name(name);
+    let exact = BY_NAME.get(&*name).map(|(role, rank)| (*role, *rank, None));
+    let mut timed = NAMES.iter().filter(|(role, _)| matches!(role, Role::Start | Role::End | Role::Duration));
+    let with_unit = |(role, names): &(Role, &[&str])| {
+        let unit = TimeUnit::after(&name, names)?;
+        let rank = names.iter().position(|stem| TimeUnit::after(&name, &[stem]).is_some())?;
+        Some((*role, 2 * rank + 1, unit))
+    };
+    exact.or_else(|| timed.find_map(with_unit))
+}
+
+pub(super) fn role_of(name: &str) -> Option<Role> {
+    role(name).map(|(role, ..)| role)
+}
+
+/// Whether the cells of a column are never numbers or lists.
+pub(super) fn is_text(name: &str) -> bool {
+    use Role::{Message, Name, Parent, ScopeVersion, Service, SpanId, TraceId, TraceState};
+    matches!(role(name), Some((TraceId | SpanId | Parent | TraceState | Name | Service | Message | ScopeVersion, ..)))
+}
+
+pub(super) fn is_time(name: &str) -> bool {
+    matches!(role(name), Some((Role::Start | Role::End | Role::Duration, ..)))
+}
+
+/// A field: the rank of its name, the name, the value, and the unit that the name states.
+type Slot<'r> = (usize, &'r str, &'r Value, Option<TimeUnit>);
+
+/// The fields of a record by role.
+pub(super) struct Found<'r> {
+    pub(super) record: &'r Value,
+    pub(super) slots: [Option<Slot<'r>>; NAMES.len()],
+    /// A record may have several of these, and each counts.
+    pub(super) statuses: Vec<(&'r str, &'r Value)>,
+    pub(super) attributes: Vec<(&'r str, &'r Value)>,
+    pub(super) others: Vec<(&'r str, &'r Value)>,
+}
+
+impl<'r> Found<'r> {
+    pub(super) fn of(record: &'r Value) -> Self {
+        let (statuses, attributes, others) = Default::default();
+        let mut found = Self { record, slots: [None; NAMES.len()], statuses, attributes, others };
+        for (name, value) in fields(record) {
+            let Some((role, rank, unit)) = role(name) else {
+                found.others.push((name, value));
+                continue;
+            };
+            match role {
+                Role::Status if let Value::Map(parts) = value => {
+                    parts.iter().for_each(|part| found.add_to_status(part))
+                }
+                Role::Status => found.statuses.push((name, value)),
+                Role::Attributes => found.attributes.push((name, value)),
+                _ => {}
+            }
+            let slot = &mut found.slots[role as usize];
+            if slot.is_none_or(|(known, ..)| rank < known) {
+                *slot = Some((rank, name, value, unit));
+            }
+        }
+        found
+    }
+
+    /// A field of a status that is an object.
+    fn add_to_status(&mut self, (key, value): &'r (Value, Value)) {
+        let Some(name) = key.as_str() else { return };
+        match &*plain_name(name) {
+            "code" | "statuscode" | "value" => self.statuses.push(("status.code", value)),
+            "description" | "message" => {}
+            // As Rust's enums are serialized: `{"Error": {"description": …}}`.
+            "error" | "err" if matches!(value, Value::Map(_)) => self.statuses.push(("status", key)),
+            _ => self.others.push((name, value)),
+        }
+    }
+
+    fn has(&self, role: Role) -> bool {
+        self.slots[role as usize].is_some()
+    }
+
+    pub(super) fn get(&self, role: Role) -> Option<&'r Value> {
+        self.slots[role as usize].map(|slot| slot.2).filter(|value| !value.is_nil() && value.as_str() != Some(""))
+    }
+
+    fn has_ids(&self) -> bool {
+        let context = self.get(Role::Context).is_some_and(|context| field(context, "traceid").is_some());
+        context || self.has(Role::TraceId) && self.has(Role::SpanId)
+    }
+}
+
+/// Whether a record, or the header of a table, has the ids, the name and the time of a span. A line of a log has ids too.
+pub(crate) fn is_span(record: &Value) -> bool {
+    has_usual_fields(record) || super::legacy::is_legacy(record) || vendors::is_record(record)
+}
+
+pub(super) fn has_usual_fields(record: &Value) -> bool {
+    let found = Found::of(record);
+    let has_times = found.has(Role::Start) && (found.has(Role::End) || found.has(Role::Duration));
+    found.has_ids() && found.has(Role::Name) && has_times
+}
+
+/// The field that a table with the ids of spans lacks under any of its names.
+pub(crate) fn lacks(names: &[String]) -> Option<&'static str> {
+    let has = |wanted: Role| names.iter().any(|name| role_of(name) == Some(wanted) && name != "id");
+    let needed = [
+        (has(Role::Name), "name"),
+        (has(Role::Start), "start_time"),
+        (has(Role::End) || has(Role::Duration), "end_time"),
+    ];
+    needed.iter().find(|(is_there, _)| !is_there && has(Role::TraceId) && has(Role::SpanId)).map(|(_, what)| *what)
+}
+
+/// Whether a record that is no span may be a damaged or unfinished one.
+pub(super) fn may_be_span(record: &Value) -> bool {
+    let found = Found::of(record);
+    let is_log = found.others.iter().any(|(name, _)| ["body", "msg", "message", "level"].contains(&&*plain_name(name)));
+    let roles = [Role::TraceId, Role::SpanId, Role::Context, Role::Parent, Role::Kind, Role::End, Role::Duration];
+    // A line of a log has a time, but no start.
+    let has_start =
+        found.slots[Role::Start as usize].is_some_and(|(_, name, ..)| plain_name(name).starts_with("start"));
+    let is_unfinished = has_start || !is_log && found.has(Role::Start) && found.has(Role::Status);
+    is_unfinished && found.has_ids() && found.has(Role::Name)
+        || !is_log && roles.into_iter().filter(|role| found.has(*role)).count() > 2
+}
