@@ -293,7 +293,12 @@ impl Anomaly {
             writers.shown_by(other).filter(|written| !written.accumulates).chain(own).next()
         });
         let made = || writers.made_by(self.halved.or(self.missed)?).into_iter().next();
-        self.value = agreed.or(of_missed).or_else(made).filter(|_| !self.is_sum);
+        // Others never see what a transaction has overwritten itself.
+        let last = |value: Written| {
+            let mut made = writers.made_by(value.operation).into_iter().filter(|_| !value.accumulates);
+            made.rfind(|later| later.object == value.object && later.is_amount == value.is_amount).unwrap_or(value)
+        };
+        self.value = agreed.or(of_missed.or_else(made).map(last)).filter(|_| !self.is_sum);
     }
 
     /// Finds two operations that were given the same, one of which the counterexample has or returns.

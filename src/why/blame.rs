@@ -31,14 +31,17 @@ pub(super) struct Blame<'c> {
 pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Sidenotes) -> Blame<'c> {
     let (execution, recorded) = (clues.execution, &notes.faults);
     let routes = || ending.routes(clues);
-    let (since, until) = (routes().map(|route| execution.time(route.begin)).min().unwrap_or(0), clues.until());
+    // Any of the messages in a sum may be the one too many.
+    let counted = matches!(ending.place, Place::Surplus(..)).then_some(0);
+    let first = routes().map(|route| route.begin).chain(counted).min();
+    let (since, until) = (first.map_or(0, |first| execution.time(first)), clues.until());
     let nodes: Vec<Party> = routes().flat_map(|route| route.witnesses.iter().copied().chain(route.server)).collect();
     let write = ending.write.as_ref().unwrap_or(&clues.wrong);
     let is_near = |disturbance: &&Disturbance| {
         let is_involved = nodes.iter().any(|node| disturbance.involves(execution, *node));
         let is_grave = matches!(disturbance.trouble, Trouble::Crash | Trouble::Loss | Trouble::Pause);
         disturbance.overlaps(since, until)
-            && may_be_injected(disturbance, notes)
+            && may_be_injected(disturbance, clues, notes)
             && (hit(disturbance, write).is_some()
                 || is_involved && (is_grave || weight(disturbance, clues, ending) > JITTER))
     };
@@ -106,11 +109,13 @@ fn first_loss(clues: &Clues<'_>, ending: &Ending<'_>) -> Option<i64> {
 }
 
 /// Where a test has recorded all its faults, a message that is late without one is late because the machine is busy.
-fn may_be_injected(disturbance: &Disturbance, notes: &Sidenotes) -> bool {
+fn may_be_injected(disturbance: &Disturbance, clues: &Clues<'_>, notes: &Sidenotes) -> bool {
     let is_behind = |window: &FaultWindow| {
         let (from, until) =
             (window.start_ns.saturating_sub(LAG), window.end_ns.unwrap_or(i64::MAX).saturating_add(LAG));
-        disturbance.overlaps(from, until) && can_cause(&window.kind, disturbance.trouble)
+        window.start_ns <= clues.until()
+            && disturbance.overlaps(from, until)
+            && can_cause(&window.kind, disturbance.trouble)
     };
     !notes.has_all_faults
         || matches!(disturbance.trouble, Trouble::Crash | Trouble::Loss)

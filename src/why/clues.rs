@@ -1,13 +1,14 @@
 //! All that is known about the operations behind a violation: their routes, the trail of the value, and shared state.
 
 use super::anomaly::{Anomaly, OperationId};
+use super::content::is_json;
 use super::disturbances::{Disturbance, Disturbances, Trouble};
 use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
 use super::route::Route;
 use super::shared_state::{SharedState, is_service};
 use super::trail::{Holding, Tracker, Trail};
-use super::values::Writers;
+use super::values::{Writers, shows};
 use crate::outcome::WhyBasis;
 use causet_checkers::history::{History, Status, Value};
 use causet_checkers::order::Sort;
@@ -61,7 +62,7 @@ impl<'c> Clues<'c> {
         let until = execution.during(i64::MIN, execution.time(wrong.decision()) + AFTERMATH).end - 1;
         let followed = tracker.as_ref().zip(anomaly.value.as_ref());
         let last = write.as_ref().map_or(0, Route::decision).max(wrong.decision());
-        Some(Self {
+        let mut clues = Self {
             history,
             execution,
             disturbances: &disturbances.0,
@@ -73,7 +74,44 @@ impl<'c> Clues<'c> {
             shown: anomaly.obstacle.filter(|obstacle| Some(*obstacle) != anomaly.missed).and_then(of_read),
             repeatable: anomaly.doubled.iter().chain(&anomaly.repeatable).copied().filter_map(route).collect(),
             anomaly: anomaly.clone(),
-        })
+        };
+        if clues.are_values_hidden() {
+            (clues.trail, clues.tracker) = (None, None);
+        }
+        Some(clues)
+    }
+
+    /// Whether the wrong result has values that no message is seen to have brought there. Then the servers encode them, and it says
+    /// nothing that the missed one is not seen either.
+    fn are_values_hidden(&self) -> bool {
+        let (Some(tracker), Some(trail), Some(answering)) = (&self.tracker, &self.trail, self.wrong.server) else {
+            return false;
+        };
+        let (writers, until) = (Writers::new(self.history, std::iter::empty(), &[]), self.wrong.decision());
+        let is_seen = |id: OperationId| {
+            let value =
+                writers.made_by(id).into_iter().find(|value| shows(self.history, self.wrong.operation, value))?;
+            let route = Route::of(self.history, self.execution, id, false).filter(|of| of.server != Some(answering))?;
+            let request = self.execution.content(*route.deliveries.first()?);
+            is_json(request)
+                .then(|| tracker.follow(&value, &route, until).is_some_and(|of| of.at(answering, until).is_some()))
+        };
+        let writes = self.writes_like(trail).into_iter().take(MAX_QUESTIONS);
+        let seen: Vec<bool> =
+            writes.filter(|_| trail.written.accumulates).filter_map(is_seen).take(MAX_SAMPLE).collect();
+        seen.len() >= 2 && !seen.contains(&true)
+    }
+
+    /// The successful writes like that of a trail, the nearest in time first.
+    fn writes_like(&self, trail: &Trail) -> Vec<OperationId> {
+        let (history, own) = (self.history, self.history.operation(trail.written.operation as u32));
+        let is_alike = |id: &OperationId| {
+            let other = history.operation(*id as u32);
+            (other.status, other.function, &other.key) == (Status::Ok, own.function, &own.key)
+        };
+        let mut writes: Vec<OperationId> = (0..history.len()).filter(is_alike).collect();
+        writes.order_by_number(|id| history.operation(*id as u32).call.abs_diff(own.call));
+        writes
     }
 
     /// The route of the missed write.
@@ -218,14 +256,7 @@ impl<'c> Clues<'c> {
     /// How many servers keep a value of the object: all, unless the values of other writes reach only a part.
     pub(super) fn replicas(&self) -> usize {
         let (Some(tracker), Some(trail)) = (&self.tracker, &self.trail) else { return self.servers() };
-        let (history, execution) = (self.history, self.execution);
-        let own = history.operation(trail.written.operation as u32);
-        let is_alike = |id: &OperationId| {
-            let other = history.operation(*id as u32);
-            (other.status, other.function, &other.key) == (Status::Ok, own.function, &own.key)
-        };
-        let mut writes: Vec<OperationId> = (0..history.len()).filter(is_alike).collect();
-        writes.order_by_number(|id| history.operation(*id as u32).call.abs_diff(own.call));
+        let (history, execution, writes) = (self.history, self.execution, self.writes_like(trail));
         let writers = Writers::new(history, std::iter::empty(), &[]);
         let keepers = |id: &OperationId| {
             let (value, route) = (writers.made_by(*id).into_iter().next()?, Route::of(history, execution, *id, false)?);

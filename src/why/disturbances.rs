@@ -5,6 +5,7 @@
 
 use super::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
 use super::go_on;
+use super::shared_state::is_service;
 use crate::outcome::{FaultWindow, WhyBasis};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
@@ -239,7 +240,7 @@ impl Finder<'_, '_> {
         Disturbance { trouble, nodes, start, end: Some(end), messages, event, amount }
     }
 
-    /// Few nodes that take part in all messages between servers; both ends if there is only one link.
+    /// Few nodes that take part in all messages between servers; both ends if there is only one link. A service has no faults.
     fn cover(&self, messages: &[EventId]) -> Vec<Party> {
         let ends = |send: &EventId| {
             let Event { node, to, .. } = self.execution.events[*send];
@@ -257,11 +258,13 @@ impl Finder<'_, '_> {
         while !links.is_empty() {
             let mut counts: BTreeMap<Party, usize> = BTreeMap::new();
             links.iter().flatten().for_each(|node| *counts.entry(*node).or_default() += 1);
-            let busiest = counts.into_iter().max_by_key(|(node, count)| (*count, self.execution.is_server(*node)));
+            let busiest = counts.into_iter().filter(|(node, _)| !is_service(self.execution, *node));
+            let busiest = busiest.max_by_key(|(node, count)| (*count, self.execution.is_server(*node)));
             let Some((node, _)) = busiest else { break };
             links.retain(|link| !link.contains(&node));
             nodes.push(node);
         }
+        nodes.retain(|node| !is_service(self.execution, *node));
         nodes.order_by_key(|node| (!self.execution.is_server(*node), self.execution.name(*node)));
         nodes.dedup();
         nodes

@@ -148,6 +148,11 @@ fn handed_out_twice<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
     {
         return Some(at(clues, Place::ReadTooEarly(read, write), route.server, Medium));
     }
+    if let Some((route, refusal)) =
+        [second, first].into_iter().find_map(|route| Some((route, clues.shared.only_refusal(route)?)))
+    {
+        return Some(Ending { write: Some(route.clone()), ..at(clues, Place::Refused(refusal), route.server, Medium) });
+    }
     let node = second.server.filter(|_| !second.witnesses.is_empty())?;
     if first.server != Some(node) {
         let later = if first.decision() > second.decision() { first } else { second };
@@ -165,7 +170,7 @@ fn in_shared_state<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
         return None;
     }
     let writes: Vec<OperationId> = match anomaly.is_sum {
-        true => (0..clues.history.len().min(MAX_ADDITIONS)).collect(),
+        true => (0..clues.history.len().min(MAX_ADDITIONS)).filter(super::sums::may_lack(clues)).collect(),
         false if anomaly.missed.is_some() => anomaly.missed.into_iter().collect(),
         false => anomaly.others.iter().copied().chain([anomaly.wrong]).collect(),
     };

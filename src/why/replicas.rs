@@ -9,6 +9,8 @@ use super::trail::{Holding, Trail};
 use super::values::shows;
 use crate::outcome::Confidence::{self, High, Low, Medium};
 use causet_checkers::history::Status;
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// How long before a write something that a server forgets can still decide its fate.
 const LEAD_TIME: i64 = 1000 * MILLISECOND;
@@ -173,7 +175,10 @@ impl<'c> Way<'c> {
         // If servers keep values only in memory, one that was still to be passed on is gone too.
         let is_unsent = !has_disks && self.had(self.answering) == Some(false) && clues.shared.is_empty();
         let sender = self.write.server.filter(|_| is_unsent).and_then(|node| self.forgetting(node));
-        let crash = own.or(sender)?;
+        // The server that answered may only be a proxy for the one that keeps the value.
+        let is_proxy = !has_disks && clues.wrong.witnesses.len() == 2 && anomaly.is_lasting != Some(false);
+        let keeper = self.keepers_asked().pop().filter(|_| is_proxy).and_then(|node| self.forgetting(node));
+        let crash = own.or(sender).or(keeper)?;
         Some(self.at(Place::Crash(crash, None), crash.nodes[0], Medium))
     }
 
@@ -213,10 +218,10 @@ impl<'c> Way<'c> {
         if trail.at(self.answering, EventId::MAX).is_some() || !clues.shared.is_empty() && trail.source.is_some() {
             return Some(self.at(Place::Behind, self.answering, Medium));
         }
-        let to = |send: &&EventId| execution.events[**send].to;
-        let direct = trail.lost.iter().rfind(|send| to(send) == Some(self.answering));
+        let (to, hops) = (|send: &&EventId| execution.events[**send].to, self.hops_to_answering());
         let is_final = |send: &&EventId| to(send).is_some_and(|to| trail.at(to, EventId::MAX).is_none());
-        let last = direct.or_else(|| trail.lost.iter().rfind(is_final));
+        let distance = |send: &&EventId| to(send).and_then(|to| hops.get(&to)).copied().unwrap_or(usize::MAX);
+        let last = trail.lost.iter().rev().filter(is_final).min_by_key(distance);
         if let Some(read) = last.is_none().then(|| self.read_without(trail)).flatten() {
             return Some(self.at(Place::Dropped(read.operation), read.server, Medium));
         }
@@ -233,6 +238,23 @@ impl<'c> Way<'c> {
             // Any of those that had it may have been the one to pass it on.
             None => self.at(Place::Undelivered(None), None, Medium),
         })
+    }
+
+    /// By server: over how many links its messages can reach the one that answered.
+    fn hops_to_answering(&self) -> BTreeMap<Party, usize> {
+        let execution = self.clues.execution;
+        let sends = (0..execution.events.len()).filter(|id| execution.is_between_servers(*id));
+        let links: BTreeSet<(Party, Party)> =
+            sends.filter_map(|id| Some((execution.events[id].to?, execution.events[id].node))).collect();
+        let (mut hops, mut next) = (BTreeMap::from([(self.answering, 0)]), VecDeque::from([(self.answering, 0)]));
+        while let Some((node, distance)) = next.pop_front() {
+            for &(_, sender) in links.range((node, 0)..=(node, Party::MAX)) {
+                if let Entry::Vacant(unknown) = hops.entry(sender) {
+                    next.push_back((sender, *unknown.insert(distance + 1)));
+                }
+            }
+        }
+        hops
     }
 
     /// A read like the wrong one that a server answered alone and without the value, after it had got that in the same life.
@@ -296,7 +318,9 @@ impl<'c> Way<'c> {
         });
         let shown = clues.shown.as_ref().filter(|_| !clues.is_earlier(write)).or(is_report.then_some(write));
         let due = shown.unwrap_or(write);
-        if clues.anomaly.is_of_own_order || due.witnesses.is_empty() || !clues.shared.is_empty() {
+        let is_unshared =
+            shown.is_none() && clues.trail.is_some() && clues.has_input(write) && !clues.shared.has_changed(write);
+        if clues.anomaly.is_of_own_order || due.witnesses.is_empty() || !clues.shared.is_empty() && !is_unshared {
             return None;
         }
         let (confirmed, replicas) = (clues.confirmers(due).len(), clues.replicas());

@@ -39,7 +39,8 @@ pub(super) struct Access {
     pub key: Value,
     /// What was read or written, nil if the key was absent; or what a refused compare-and-set expected.
     pub value: Value,
-    /// When the service received the request, and when it replied.
+    /// When the node sent the request, when the service received it, and when it replied.
+    sent: EventId,
     pub request: EventId,
     pub reply: EventId,
     /// The last write to the key before it.
@@ -87,7 +88,14 @@ fn access(execution: &Execution<'_>, request: EventId) -> Option<Access> {
         _ => return None,
     };
     let (by, key) = (execution.sender(request)?, field(execution, request, "key")?);
-    Some(Access { kind, by, service: event.node, key, value, request, reply, previous: None })
+    Some(Access { kind, by, service: event.node, key, value, sent: event.peer?, request, reply, previous: None })
+}
+
+/// Whether a service received a compare-and-set that did not store a value, and so at most named it.
+pub(super) fn only_names(execution: &Execution<'_>, request: EventId, value: &Value) -> bool {
+    let event = &execution.events[request];
+    let is_stored = |swap: Access| swap.is_change() && contains(&swap.value, value);
+    event.label == "cas" && is_service(execution, event.node) && !access(execution, request).is_none_or(is_stored)
 }
 
 impl SharedState {
@@ -156,8 +164,16 @@ impl SharedState {
                 lost = earlier;
             }
             if trail.written.accumulates {
-                let read = self.reads_before(at).find(|read| !has_it(read));
-                return Some(Overwrite { read, lost, write, is_of_value: true });
+                let (last, mut reads) = (self.reads_before(at).next(), self.reads_before(at));
+                let is_behind = |read: &&Access| {
+                    last.is_some_and(|last| !has_it(last)) || clues.was_serving(write.by, read.request, write.request)
+                };
+                let read = reads.find(|read| !has_it(read)).filter(is_behind);
+                // A node that has seen the value may have moved it elsewhere, as from an inbox.
+                let is_taken = read.is_none() && (write.kind == Kind::Swap || last.is_some_and(has_it));
+                let is_source =
+                    self.during(&clues.wrong).any(|of| (of.service, &of.key) == (write.service, &write.key));
+                return (!is_taken || is_source).then_some(Overwrite { read, lost, write, is_of_value: true });
             }
             Some(Overwrite { is_of_value: true, ..self.interleaving(clues, at)? })
         })
@@ -220,7 +236,18 @@ impl SharedState {
     fn during<'s>(&'s self, route: &Route) -> impl Iterator<Item = &'s Access> + use<'s> {
         let (from, until, server) = (route.deliveries.first().copied(), route.decision(), route.server);
         let start = from.map_or(self.0.len(), |from| self.0.partition_point(|access| access.request < from));
-        self.0[start..].iter().take_while(move |access| access.reply < until).filter(move |of| Some(of.by) == server)
+        let is_own = move |of: &&Access| Some(of.by) == server && Some(of.sent) > from;
+        self.0[start..].iter().take_while(move |access| access.reply < until).filter(is_own)
+    }
+
+    /// Whether the server of an operation changed any key before its reply.
+    pub(super) fn has_changed(&self, route: &Route) -> bool {
+        self.during(route).any(Access::is_change)
+    }
+
+    /// The last refusal for an operation, if its server changed no key before its reply.
+    pub(super) fn only_refusal(&self, route: &Route) -> Option<&Access> {
+        self.during(route).filter(|access| access.kind == Kind::Refused).last().filter(|_| !self.has_changed(route))
     }
 
     /// A read or a refusal for an operation that did not go by the last write, and that write.
@@ -258,7 +285,7 @@ impl SharedState {
                 refusals().filter(has_it).last().filter(|_| !changes().any(|change| has_it(&change)))
             });
             let is_write = operation.input.as_list().is_none() || !named_by(operation).is_empty();
-            let last = of_value.or_else(|| refusals().last().filter(|_| is_write && changes().next().is_none()))?;
+            let last = of_value.or_else(|| self.only_refusal(&route).filter(|_| is_write))?;
             Some((route, last))
         })
     }

@@ -73,6 +73,16 @@ pub(super) fn missed_bounds(clues: &Clues<'_>) -> Option<[i128; 2]> {
     (!(least..=most).contains(&result)).then_some([least, most])
 }
 
+/// Tells whether the wrong result would be nearer to the allowed sums with the amount of an operation.
+pub(super) fn may_lack(clues: &Clues<'_>) -> impl Fn(&usize) -> bool {
+    let result = clues.history.operation(clues.wrong.operation as u32).output.as_int();
+    let is_low = missed_bounds(clues).zip(result).map(|([least, _], result)| i128::from(result) < least);
+    move |id| {
+        let amount = clues.history.operation(*id as u32).input.as_int();
+        amount.zip(is_low).is_none_or(|(amount, is_low)| (amount > 0) == is_low)
+    }
+}
+
 /// For each name of a message and each of its fields: what other servers sent there before the wrong result.
 fn numbers_sent_to(clues: &Clues<'_>, server: Party) -> Vec<Vec<Term>> {
     let execution = clues.execution;

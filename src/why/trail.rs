@@ -7,6 +7,7 @@ use super::content::{self, Atom, has_word, is_json};
 use super::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
 use super::route::Route;
+use super::shared_state::only_names;
 use super::values::{Written, named_by};
 use crate::formats::json_value;
 use causet_checkers::history::{History, Value};
@@ -117,7 +118,8 @@ impl<'t> Tracker<'t> {
         };
         let mut fields = BTreeSet::new();
         content::atoms(&json, object, &mut |Atom { value, field, is_of_key }| {
-            if (is_of_key || !trail.needs_key) && has_word(&content::word(value), &word) {
+            let text = content::word(value);
+            if (is_of_key || !trail.needs_key) && (has_word(&text, &word) || has_word(&text.replace(',', " "), &word)) {
                 fields.insert(field.to_owned());
             }
         });
@@ -225,7 +227,7 @@ impl Scan<'_, '_> {
                 (is_carried || execution.content(id).is_empty())
                     && (Some(node) == self.author.server || execution.work_after(id).is_some())
             }
-            false => self.carries(id, from),
+            false => self.carries(id, from) && !only_names(execution, id, &self.trail.written.value),
         };
         if is_taken {
             self.hold(id);

@@ -1,7 +1,9 @@
 //! `causet why`: explanations from traces, journals and histories, and the truth that they are measured against.
 
 mod claims;
+mod innocents;
 mod journals;
+mod scripted;
 mod simulated;
 mod truth;
 mod values;

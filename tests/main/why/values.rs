@@ -1,100 +1,12 @@
 //! The way of a value: through journals, through the spans of users, and through simulated runs.
 
 use super::claims::{attributes, node, span};
-use super::journals::Writer;
+use super::scripted::{MILLISECOND, Run, verdict};
 use super::{folder, output, texts, violated};
 use causet::outcome::{Confidence, FullReport, Mechanism, Why};
 use serde_json::{Value, json};
 use std::fs;
 use std::path::PathBuf;
-
-const MILLISECOND: i64 = 1_000_000;
-
-/// A Maelstrom run, message by message. Client N has process N and talks to node N.
-#[derive(Default)]
-struct Run {
-    journal: Writer,
-    history: String,
-    /// The number of events, and the time in milliseconds.
-    events: i64,
-    time: i64,
-    last_id: i64,
-}
-
-impl Run {
-    fn post(&mut self, [from, to, kind]: [&str; 3], body: &[(&str, i64)], events: usize) {
-        let id = self.events;
-        for what in ["send", "recv"].into_iter().take(events) {
-            self.events += 1;
-            self.time += 1;
-            self.journal.event([self.events, self.time * MILLISECOND, id], [what, from, to, kind], body);
-        }
-    }
-
-    fn request(&mut self, ends: [&str; 3], body: &[(&str, i64)]) -> i64 {
-        self.last_id += 1;
-        self.post(ends, &[body, &[("msg_id", self.last_id)]].concat(), 2);
-        self.last_id
-    }
-
-    fn log(&mut self, kind: &str, process: u8, function: &str, value: &str) {
-        let time = self.time * MILLISECOND;
-        self.history +=
-            &format!("{{:time {time}, :type :{kind}, :process {process}, :f :{function}, :value {value}}}\n");
-    }
-
-    fn call(&mut self, process: u8, function: &str, body: &[(&str, i64)]) -> i64 {
-        self.time += 1;
-        self.log("invoke", process, function, &body.first().map_or("nil".to_owned(), |(_, value)| value.to_string()));
-        self.request([&format!("c{process}"), &format!("n{process}"), function], body)
-    }
-
-    fn answer(&mut self, process: u8, function: &str, request: i64, value: &str) {
-        self.post(
-            [&format!("n{process}"), &format!("c{process}"), &format!("{function}_ok")],
-            &[("in_reply_to", request)],
-            2,
-        );
-        self.log("ok", process, function, value);
-    }
-
-    /// A round trip to a service about key 0.
-    fn store(&mut self, node: &str, [asked, answered]: [&str; 2], question: &[(&str, i64)], answer: &[(&str, i64)]) {
-        let id = self.request([node, "seq-kv", asked], &[question, &[("key", 0)]].concat());
-        self.post(["seq-kv", node, answered], &[answer, &[("in_reply_to", id)]].concat(), 2);
-    }
-
-    fn load(&mut self, node: &str, value: i64) {
-        self.store(node, ["read", "read_ok"], &[], &[("value", value)]);
-    }
-
-    fn save(&mut self, node: &str, value: i64) {
-        self.store(node, ["write", "write_ok"], &[("value", value)], &[]);
-    }
-
-    /// A whole operation, whose request has no value. `work` is what happens before its reply.
-    fn perform(&mut self, process: u8, function: &str, [input, output]: [&str; 2], work: impl FnOnce(&mut Self)) {
-        self.time += 20;
-        self.log("invoke", process, function, input);
-        let request = self.request([&format!("c{process}"), &format!("n{process}"), function], &[]);
-        work(self);
-        self.answer(process, function, request, output);
-    }
-
-    fn why(mut self, name: &str, model: &str) -> Why {
-        self.time += 500;
-        self.post(["c9", "n0", "end"], &[], 2);
-        let folder = folder(name);
-        fs::create_dir(folder.join("net-journal")).unwrap();
-        fs::write(folder.join("history.edn"), self.history).unwrap();
-        fs::write(folder.join("net-journal/0.fressian"), self.journal.bytes).unwrap();
-        violated(&folder, &format!("why history.edn --model {model}")).why.remove(0)
-    }
-}
-
-fn verdict(why: &Why) -> (Mechanism, Option<&str>) {
-    (why.mechanism, why.node.as_deref())
-}
 
 /// n0 adds 3 and n1 adds 4 to a counter in a service, and then n0 reads the sum.
 fn counter(name: &str, work: fn(&mut Run), sum: i64) -> Why {
