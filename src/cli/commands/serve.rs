@@ -92,6 +92,9 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         ServerNews::Warning(text) => output::note(&format!("{:.3} {name} warning: {text}", jiff::Timestamp::now())),
         other => output::note(&format!("{:.3} {name} {other:?}", jiff::Timestamp::now())),
     };
+    if global.max_memory.is_some() {
+        tell(ServerNews::Warning("--max-memory does not limit a server".to_owned()));
+    }
     let mut without_progress = global.clone();
     without_progress.quiet = true;
     limits::serve(&without_progress, |context| {

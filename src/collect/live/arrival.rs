@@ -4,8 +4,9 @@
 //! span lacks its parent, and no call lacks a child where calls of its kind have had one. A whole trace only waits as long as
 //! recent whole traces have still received spans, such as those of asynchronous work.
 
+use crate::calls::Peers;
 use crate::collect::receive::route::{mix, text_hash};
-use crate::store::{Any, SpanId, SpanKind, SpanStore, StoredSpan, Sym};
+use crate::store::{SpanId, SpanKind, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -18,8 +19,6 @@ const MARGIN: Duration = Duration::from_secs(1);
 const LATE_ONE_IN: usize = 100;
 /// With more kinds of calls, their names probably contain ids, and they are learned anew.
 const MAX_KINDS: usize = 20_000;
-/// The attributes that tell calls of one name apart.
-const PEERS: [&str; 3] = ["peer.service", "server.address", "net.peer.name"];
 
 /// What is known about the progress of a trace.
 pub(super) struct Progress {
@@ -64,7 +63,7 @@ impl Arrivals {
     /// Notes spans. Returns whether any belongs to a trace that is complete.
     pub(super) fn add(&mut self, spans: &SpanStore, now: Instant, is_doubtful: impl Fn(u128) -> bool) -> bool {
         self.begun.get_or_insert(now);
-        let peers: Vec<Sym> = PEERS.iter().filter_map(|name| spans.key(name)).collect();
+        let peers = Peers::new(spans);
         let (mut kinds, mut is_late) = (BTreeMap::new(), false);
         for span in spans.iter() {
             let trace = self.traces.entry(span.trace_id()).or_insert_with(|| Progress {
@@ -124,9 +123,8 @@ impl Arrivals {
 }
 
 /// Service, name and peer of a span whose child would be recorded by another process.
-fn kind_of_call(spans: &SpanStore, span: StoredSpan<'_>, peers: &[Sym]) -> Option<[Sym; 3]> {
-    let named = |key: &Sym| if let Any::Str(peer) = span.attribute(*key)? { Some(peer) } else { None };
-    let peer = || peers.iter().find_map(named).or_else(|| spans.url_server(span)).unwrap_or_default();
+fn kind_of_call(spans: &SpanStore, span: StoredSpan<'_>, peers: &Peers) -> Option<[Sym; 3]> {
+    let peer = || peers.named(spans, span).unwrap_or_default();
     matches!(span.kind(), SpanKind::Client | SpanKind::Producer).then(|| [span.service(), span.name(), peer()])
 }
 

@@ -28,6 +28,7 @@ impl Order {
     }
 
     /// The order in the name of a blob, if there is one.
+    #[cfg(feature = "serve")]
     pub(crate) fn of(name: &str) -> Option<Self> {
         serde_json::from_str(name.strip_prefix(PREFIX)?).ok()
     }
