@@ -4,7 +4,7 @@
 //! |---|---|---|
 //! | the error of a caller | the call that failed first | `blame` |
 //! | a cancelled call | the call beside it whose failure ended it | `blame` |
-//! | a timeout | the span that used most of the time until then, however deep | `blame`, `timeouts` |
+//! | a timeout | the span that used most of the time until then, however deep, or the call that it waited for | `blame`, `timeouts` |
 //! | a failed attempt, and the pause until the next | the callee that refused | `retries` |
 //! | a blocking receive outside of a request | nobody | `idle` |
 //! | the time in which a child runs | that child | `waiting` |
@@ -102,6 +102,11 @@ impl Account {
     /// The span that timed out because this one took so long.
     pub(crate) fn timed_out<'a>(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
         self.blame.timed_out.get(&span.index()).map(|waiting| span.store().span(*waiting))
+    }
+
+    /// The first span with the error of an origin. One that only took too long has none; then it is the span that timed out.
+    pub(crate) fn first_error<'a>(&self, origin: StoredSpan<'a>) -> StoredSpan<'a> {
+        self.timed_out(origin).filter(|_| !origin.has_failed()).unwrap_or(origin)
     }
 
     /// Whether the request went on after an error: a caller did not fail, or failed later because of another call.

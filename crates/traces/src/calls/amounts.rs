@@ -42,17 +42,21 @@ impl Amounts {
         Self(keys)
     }
 
-    /// The amounts of a span. Either end of a call may have recorded them, or the span that made the call.
+    /// The amounts of a span. Either end of a call may have recorded them, or the span that made the call. What
+    /// a call returns is also the work of the span that made it.
     pub(crate) fn of<'a>(
         &'a self,
         family: &Family,
         span: StoredSpan<'a>,
     ) -> impl Iterator<Item = (Sym, u64)> + use<'a> {
         let parent = || family.upwards(span).nth(1);
+        let is_call = |call: &StoredSpan<'_>| {
+            call.kind() == SpanKind::Client && self.0.iter().any(|key| call.attribute(*key).is_some())
+        };
         let others = match span.kind() {
             _ if self.0.is_empty() => [None; 2],
             SpanKind::Client => [family.children_of(span).next(), parent()],
-            _ => [parent().filter(|caller| caller.kind() == SpanKind::Client), None],
+            _ => [parent().filter(|caller| caller.kind() == SpanKind::Client), family.children_of(span).find(is_call)],
         };
         let holders = [Some(span).filter(|_| !self.0.is_empty()), others[0], others[1]];
         let pairs =

@@ -1,7 +1,7 @@
 //! Whose error is it? Each span with an error is either an origin, or another span explains it.
 
 use super::failure::Ending;
-use super::retries::Retries;
+use super::retries::{Retries, is_silent};
 use super::timeouts::{ends_with, holder, is_timer, offset, promptly};
 use super::{Failures, Family};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
@@ -67,11 +67,13 @@ impl Blame {
         let is_reported = |span: StoredSpan<'_>| erring.contains(span.index()) && !fallout.contains_key(&span.index());
         for span in erring.ones().map(|span| store.span(span)).filter(|span| is_reported(*span)) {
             let decisive = errors.decisive(span, is_reported);
-            let Some(expired) = errors.expired(span, decisive, is_reported) else {
+            let awaited = errors.awaited(span);
+            let Some(expired) = awaited.map(|_| span).or_else(|| errors.expired(span, decisive, is_reported)) else {
                 blame.because.extend(decisive.map(|call| (span.index(), Because::Call(call.index()))));
                 continue;
             };
-            let holder = *holders.entry(expired.index()).or_insert_with(|| holder(family, retries, expired));
+            let holder =
+                *holders.entry(expired.index()).or_insert_with(|| holder(family, retries, awaited.unwrap_or(expired)));
             blame.because.insert(span.index(), Because::Waited(holder.index()));
             // An attempt that was repeated has an explanation of its own.
             if holder.index() == span.index() || retries.next(holder).is_none() {
@@ -175,6 +177,20 @@ impl<'a, 'b> Errors<'a, 'b> {
         let failed = || calls().filter(|call| is_reported(*call));
         let first = failed().filter(|call| Some(call.end()) >= last_success).min_by_key(|call| (call.end(), call.id()));
         first.or_else(|| failed().max_by_key(|call| (call.end(), call.id())))
+    }
+
+    /// The call beside it that a span waited for until its time ran out, as one around `future.get()` does.
+    fn awaited(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        let has_expired = matches!(self.ending(span), Some(Ending::TimedOut | Ending::Deadline));
+        let caller = self.family.upwards(span).nth(1).filter(|_| has_expired && is_silent(self.family, span))?;
+        let ran_throughout = |call: &StoredSpan<'_>| {
+            !is_silent(self.family, *call)
+                && !matches!(call.kind(), SpanKind::Producer | SpanKind::Consumer)
+                && call.start() <= span.start().saturating_add(promptly(span))
+                && call.end().saturating_add(promptly(span)) >= span.end()
+        };
+        let beside = self.family.children_of(caller).take(FAR).filter(ran_throughout);
+        beside.max_by_key(|call| (call.end(), call.id())).filter(|_| span.duration() > 2 * promptly(span))
     }
 
     /// If a span failed because time ran out: the span whose time that was, which is itself or a caller with a deadline.

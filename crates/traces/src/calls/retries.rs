@@ -1,7 +1,6 @@
 //! Failed attempts that were repeated. The pause until the next attempt belongs to the callee that refused.
 
 use super::blame::FAR;
-use super::timeouts::ends_with;
 use super::waiting::precedes;
 use super::{Failures, Family, Peers};
 use crate::statistics::sorted;
@@ -47,13 +46,14 @@ impl Retries {
                     continue;
                 }
                 retries.next.insert(attempt.index(), later[between].start());
-                let is_pause = |span: &&StoredSpan<'_>| {
-                    matches!(span.kind(), SpanKind::Internal | SpanKind::Unspecified)
+                let is_pause = |span: &StoredSpan<'_>| {
+                    is_silent(family, *span)
                         && span.resource_id() == caller.resource_id()
-                        && span.start() >= interval.1
-                        && family.children(span.index()).is_empty()
+                        && span.start() >= failed.start() + failed.duration()
                 };
-                retries.pauses.extend(later[..between].iter().filter(is_pause).map(|span| span.index()));
+                let inside = family.children_of(attempt).filter(|_| attempt.index() != failed.index());
+                let waits = inside.chain(later[..between].iter().copied());
+                retries.pauses.extend(waits.filter(is_pause).map(StoredSpan::index));
             }
         }
         retries
@@ -66,17 +66,22 @@ impl Retries {
     }
 }
 
-/// By span that may be a failed attempt: its call that failed. That is the span itself, unless it only wraps a call, ends with
-/// it and has no status.
+/// Whether a span is internal and calls nobody.
+pub(super) fn is_silent(family: &Family, span: StoredSpan<'_>) -> bool {
+    matches!(span.kind(), SpanKind::Internal | SpanKind::Unspecified) && family.children(span.index()).is_empty()
+}
+
+/// By span that may be a failed attempt: its call that failed. That is the span itself, unless it has no status and wraps
+/// such a call as its last one. It may then go on with the pause.
 fn attempts<'a>(store: &'a SpanStore, family: &Family, erring: &FixedBitSet) -> HashMap<usize, StoredSpan<'a>> {
     let mut attempts = HashMap::default();
     for failed in erring.ones().map(|span| store.span(span)) {
         let wraps = |(inner, outer): &(StoredSpan<'_>, StoredSpan<'_>)| {
             (outer.kind(), outer.status()) == (SpanKind::Internal, StatusCode::Unset)
-                && family.children(outer.index()).len() == 1
                 && !erring.contains(outer.index())
                 && outer.resource_id() == inner.resource_id()
-                && ends_with(*outer, *inner)
+                && family.children(outer.index()).len() <= FAR
+                && family.children_of(*outer).all(|call| call.start() <= inner.start() || is_silent(family, call))
         };
         let around = family.upwards(failed).zip(family.upwards(failed).skip(1)).take(FAR).take_while(wraps);
         attempts.extend(around.map(|(_, outer)| outer).chain([failed]).map(|span| (span.index(), failed)));

@@ -30,6 +30,8 @@ const TRACES: usize = 50_000;
 const SPANS: usize = 50_000;
 /// Attributes that say that a request failed, not why.
 const FAILURES: [&str; 4] = ["error", "error.type", "exception.type", "otel.status_code"];
+/// Words of attributes that only say where a span ran.
+const PLACES: [&str; 4] = ["instance", "pod", "container.id", "pid"];
 /// An attribute with more values than this is an id.
 const VALUES: u32 = 500;
 
@@ -135,8 +137,11 @@ fn distinguish(store: &SpanStore, family: &Family, group: TraceGroup, strata: &[
             found.push((difference, distinction));
         }
     }
+    // The version of a canary says more than its name.
+    let is_place = |of: &Distinction| PLACES.iter().any(|word| of.attribute.contains(word));
     found.order_by(|(a, x), (b, y)| {
-        b.total_cmp(a).then_with(|| (&x.service, &x.attribute, &x.value).cmp(&(&y.service, &y.attribute, &y.value)))
+        let [x, y] = [x, y].map(|of| (is_place(of), &of.service, &of.attribute, &of.value));
+        b.total_cmp(a).then(x.cmp(&y))
     });
     // Values that occur in the same traces say the same, such as a region and its zone.
     let mut seen = HashSet::new();

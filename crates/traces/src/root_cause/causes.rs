@@ -19,6 +19,8 @@ const NODE_LEAD: f64 = 1.5;
 pub(super) struct Cause<'a> {
     pub reported: RootCause,
     pub clue: Clue<'a>,
+    /// What else is wrong with it: its errors if the clue is a slowdown, and the other way round.
+    pub also: Option<String>,
     /// The number of operations that stop early because of its service.
     pub early_ends: usize,
 }
@@ -56,7 +58,12 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
                 explain::add_load(&mut reported, rates);
             }
             let early_ends = suspect.proven().filter(|clue| matches!(clue.change, Change::EarlyEnd(..))).count();
-            causes.push(Cause { reported, clue: clue.clone(), early_ends });
+            causes.push(Cause {
+                reported,
+                clue: clue.clone(),
+                also: explain::also(contrast, suspect, clue),
+                early_ends,
+            });
         }
     }
     for host in host::find(contrast, proven.iter().flat_map(Suspect::proven)) {
@@ -74,7 +81,7 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
         let is_same = |clue: &&Clue<'_>| std::ptr::eq(*clue, host.clues[0]);
         let Some(clue) = suspect.clues.iter().find(is_same) else { continue };
         let reported = explain::of_host(contrast, &host, suspect, score);
-        causes.insert(0, Cause { reported, clue: clue.clone(), early_ends: 0 });
+        causes.insert(0, Cause { reported, clue: clue.clone(), also: None, early_ends: 0 });
     }
     causes.order_by(|a, b| b.reported.score.total_cmp(&a.reported.score));
     causes.truncate(MAX_CAUSES);

@@ -52,7 +52,7 @@ impl Conclusion {
         let usual = if contrast.baseline == Baseline::Peers { contrast.now } else { contrast.normal };
         let bad = LazyCell::new(|| explain::impact::bad_traces(calls, usual, &is_now));
         let (known, mut harmless) = (self.told.len(), Vec::<String>::new());
-        for Cause { mut reported, clue, .. } in causes::find(contrast) {
+        for Cause { mut reported, clue, also, .. } in causes::find(contrast) {
             let Some(factor) = weigh(&clue) else { continue };
             reported.score = explain::rounded(reported.score * factor);
             let course = explain::details::complete(&mut reported, &clue, calls, (contrast, &is_now));
@@ -69,6 +69,7 @@ impl Conclusion {
                 continue;
             }
             let has_fallen = course.is_some_and(|course| tell(&mut reported, &clue, course, contrast));
+            reported.reason.extend(also.map(|other| format!("; also, {other}")));
             explain::impact::complete(&mut reported, &clue, calls, &bad);
             let new = Told {
                 cause: reported,
@@ -137,7 +138,7 @@ impl Told {
     }
 }
 
-/// Adds when a cause began and ended. Returns whether it is a slowdown at the start of the input, so that its time only fell.
+/// Adds when a cause began and ended. Returns whether it is a slowdown at the start of the input that is over.
 fn tell(cause: &mut RootCause, clue: &Clue<'_>, course: Course, contrast: Contrast<'_>) -> bool {
     let Some(ns) = course.lasted_ns else {
         if course.grows && clue.is_timing() && contrast.baseline == Baseline::Period {
@@ -147,16 +148,18 @@ fn tell(cause: &mut RootCause, clue: &Clue<'_>, course: Course, contrast: Contra
         }
         return false;
     };
-    let fell = clue.change.shift().filter(|_| course.is_from_the_start && contrast.baseline == Baseline::Period);
+    let at_start = clue.change.shift().filter(|_| course.is_from_the_start && contrast.is_over_time());
+    let fell = at_start.filter(|_| contrast.baseline == Baseline::Period);
     if let Some(shift) = fell {
         cause.reason = explain::fallen(&cause.reason, shift, contrast.baseline);
     }
     let what = if fell.is_some() { "the slow period" } else { "this" };
-    cause.reason += &format!("; {what} lasted {} and is over", show_duration(ns));
+    let like = if at_start.is_some() && ns <= BRIEF_NS { " from the start, like a warm-up," } else { "" };
+    cause.reason += &format!("; {what} lasted {}{like} and is over", show_duration(ns));
     cause.onset_ns = Some(course.start_ns);
     let name = RootCause::LASTED.to_owned();
     cause.evidence.push(Evidence { name, value: ns as f64 / 1e9, baseline: None, unit: "s".to_owned() });
-    fell.is_some()
+    at_start.is_some()
 }
 
 /// The title for a slowdown that is no incident; nothing for other causes.

@@ -31,8 +31,7 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let mut spreads_far: HashMap<Sym, bool> = HashMap::default();
     let account = view.graph.family().account(store);
     for origin in account.origins().map(|span| store.span(span)) {
-        // A span that only took too long has no error; the first one is the timeout.
-        let span = account.timed_out(origin).filter(|_| !origin.has_failed()).unwrap_or(origin).index();
+        let span = account.first_error(origin).index();
         let service = store.span(span).service();
         let is_far = || view.services.affected_by(store.text(service)).nth(least as usize - 2).is_some();
         if !*spreads_far.entry(service).or_insert_with(is_far) {

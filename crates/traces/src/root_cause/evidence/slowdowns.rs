@@ -148,8 +148,8 @@ fn pooled_test(places: &[[&Samples; 2]]) -> Test {
     Test::of_ranks(&before, &now)
 }
 
-/// The requests of an instance, without the kinds that are routed to it alone: nobody knows how long its peers would take.
-fn comparable(own: &[Observation], peers: &[Observation]) -> Vec<Observation> {
+/// Some requests, without the kinds that their peers do not get: nobody knows how long those would take there.
+pub(super) fn comparable(own: &[Observation], peers: &[Observation]) -> Vec<Observation> {
     let shared: BTreeSet<u32> = peers.iter().map(|request| request.kind).collect();
     // With the same mix, the peers would have had several of them.
     let is_routed = |count: usize| count >= MIN_REQUESTS && count * peers.len() >= MIN_REQUESTS * own.len();

@@ -1,6 +1,7 @@
 //! The statements at a place. Spans named `SELECT` run many of them, so their durations change with the mix: after a cache
 //! was emptied, no statement is slower, but most calls are. Each statement is therefore compared with itself.
 
+use super::slowdowns::comparable;
 use super::timing::Times;
 use crate::root_cause::calls::Step;
 use crate::root_cause::samples::{Observation, Samples};
@@ -84,6 +85,8 @@ pub(crate) fn shift(normal: &Times<String>, now: &Times<String>) -> Shift {
         let is_other = |statement: &Arc<str>| known.binary_search_by_key(&statement, |(known, _)| known).is_err();
         together(times.statements.0.iter().filter(|(statement, _)| is_other(statement)).map(|(_, samples)| samples))
     });
+    // A new route or job may well have a heavy statement of its own.
+    let new = comparable(&new, normal.all.kept());
     if !new.is_empty() {
         let spans = now.all.spans - shifts.iter().map(|(_, spans)| spans).sum::<u64>();
         shifts.push((Shift::new(if 2 * gone.len() > new.len() { &gone } else { slowest.kept() }, &new), spans));

@@ -160,12 +160,11 @@ pub(crate) fn all(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Me
     measure(calls, step).into_iter().chain(waited(calls, step.span))
 }
 
-/// The same, unless it failed or was cancelled: that says nothing about how long it usually takes.
+/// The same, unless it failed, was cancelled or had to be repeated: that says nothing about how long it usually takes.
 pub(crate) fn usual(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Measurement> {
-    (!step.span.has_failed() && !calls.account.is_interrupted(step.span))
-        .then(|| all(calls, step))
-        .into_iter()
-        .flatten()
+    let (account, span) = (calls.account, step.span);
+    let is_usual = !span.has_failed() && !account.is_interrupted(span) && account.retried_at(span).is_none();
+    is_usual.then(|| all(calls, step)).into_iter().flatten()
 }
 
 pub(crate) fn add(

@@ -51,6 +51,27 @@ pub(crate) fn blame<'a>(repertoires: &Repertoires<'a>, clues: &mut Vec<Clue<'a>>
         clue.weight = symptoms.get(caller).map_or(clue.weight, |most| clue.weight.min(*most));
     }
     clues.extend(found);
+    blame_failing(repertoires, clues);
+}
+
+/// An operation that fails in place of calling a service that fails too has probably given up on it, and ranks below it.
+fn blame_failing(repertoires: &Repertoires<'_>, clues: &mut [Clue<'_>]) {
+    let is_error = |clue: &Clue<'_>| matches!(clue.change, Change::Failures(..));
+    for at in 0..clues.len() {
+        let Clue { service: caller, change: Change::Failures(of, [before, now]), weight, .. } = clues[at] else {
+            continue;
+        };
+        let Some(calls) = repertoires.get(of).filter(|_| of.service == caller) else { continue };
+        let is_omitted = |callee: &str| {
+            let to_it = calls.calls.iter().filter(|(point, _)| point.after[0] == callee);
+            let omitted = to_it.map(|(_, of)| calls.per_run(*of)).map(|[usual, present]| usual - present).sum::<f64>();
+            callee != caller && 2.0 * omitted > now.value() - before.value()
+        };
+        let Some(callee) = clues.iter_mut().find(|clue| is_error(clue) && is_omitted(clue.service)) else { continue };
+        callee.weight = callee.weight.max(weight);
+        let most = SYMPTOM * callee.weight;
+        clues.iter_mut().filter(|clue| clue.service == caller).for_each(|clue| clue.weight = clue.weight.min(most));
+    }
 }
 
 fn omissions<'a>(repertoires: &Repertoires<'a>) -> Omissions<'a> {

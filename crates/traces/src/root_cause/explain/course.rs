@@ -64,11 +64,12 @@ impl Course {
     }
 }
 
-/// Whether each median is above the one before it, and no single step is most of the rise, as a sudden one amid noise is.
+/// Whether each median is above the one before it, and no single step is most of the rise, as a sudden one amid noise is. That may
+/// also fall into the middle of a part, and look like two.
 fn grows_steadily(medians: &[f64]) -> bool {
     let [first, _, _, _, .., last] = medians else { return false };
     let is_steady = |pair: &[f64]| pair[1] >= GROWING * pair[0] && pair[1] - pair[0] <= (last - first) / 2.0;
-    medians.windows(2).all(is_steady)
+    medians.windows(2).all(is_steady) && medians.windows(3).all(|three| three[2] - three[0] <= 0.8 * (last - first))
 }
 
 fn share(seen: &[Sighting<'_>]) -> Share {
@@ -108,6 +109,7 @@ mod tests {
     fn a_step_amid_noise_is_no_steady_growth() {
         assert!(grows_steadily(&[1.9, 3.7, 5.5, 7.3, 9.1]));
         assert!(!grows_steadily(&[370.0, 450.0, 2900.0, 3300.0, 4200.0]));
+        assert!(!grows_steadily(&[11.0, 13.0, 105.0, 184.0, 223.0]));
         assert!(!grows_steadily(&[1.0, 2.0, 3.0, 4.0]));
     }
 }

@@ -32,27 +32,29 @@ pub(crate) fn complete(cause: &mut RootCause, clue: &Clue<'_>, calls: &Calls<'_>
 pub(crate) struct BadTrace<'a> {
     root: StoredSpan<'a>,
     failed: bool,
+    /// How much longer it took than the median of the normal ones; 0 for a failure.
+    excess: u64,
     /// The spans on the critical path with the time that it spends in them, or the spans in which the errors began.
     parts: Vec<(StoredSpan<'a>, u64)>,
 }
 
 /// The slow and the failed ones of the given traces.
 pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl Fn(usize) -> bool) -> Vec<BadTrace<'a>> {
-    let limits: BTreeMap<[&str; 2], u64> = (normal.roots.iter())
-        .map(|([service, operation], samples)| ([&**service, &**operation], samples.quantile(0.95)))
+    let limits: BTreeMap<[&str; 2], [u64; 2]> = (normal.roots.iter())
+        .map(|([service, operation], samples)| ([&**service, &**operation], [0.5, 0.95].map(|q| samples.quantile(q))))
         .collect();
     let mut bad = Vec::new();
     for root in calls.family.requests(calls.store).filter(|root| is_now(root.trace())) {
-        let limit = limits.get(&[root.service_text(), root.name_text()]);
-        if limit.is_some_and(|limit| calls.account.busy(root) > *limit) {
+        let (usual, busy) = (limits.get(&[root.service_text(), root.name_text()]), calls.account.busy(root));
+        if let Some([median, _]) = usual.filter(|[_, limit]| busy > *limit) {
             let path = critical_path(calls.store, calls.family, root.index());
             let mut times: BTreeMap<usize, u64> = BTreeMap::new();
             path.into_iter().for_each(|part| *times.entry(part.span).or_default() += part.to - part.from);
             let parts = times.into_iter().map(|(span, ns)| (calls.store.span(span), ns)).collect();
-            bad.push(BadTrace { root, failed: false, parts });
+            bad.push(BadTrace { root, failed: false, excess: busy - median, parts });
         }
         if root.has_failed() {
-            bad.push(BadTrace { root, failed: true, parts: first_errors(calls, root) });
+            bad.push(BadTrace { root, failed: true, excess: 0, parts: first_errors(calls, root) });
         }
     }
     bad
@@ -97,16 +99,23 @@ fn impact<'a>(
         counted.traces += 1;
         let mut there = trace.parts.clone();
         there.retain(|(span, _)| is_at(calls, *span, clue));
-        if there.is_empty() {
+        let ns_there = there.iter().map(|(_, ns)| ns).sum::<u64>();
+        // Most traces pass through the suspect, also those that are slow for another reason.
+        if there.is_empty() || ns_there < trace.excess / 2 {
             continue;
         }
         all += 1;
         counted.explained += 1;
-        counted.there += there.iter().map(|(_, ns)| ns).sum::<u64>();
+        counted.there += ns_there;
         counted.whole += trace.parts.iter().map(|(_, ns)| ns).sum::<u64>();
-        let above: BTreeMap<Sym, u64> =
-            there.iter().flat_map(|(span, _)| callers(calls, *span, clue.service)).collect();
-        for (service, depth) in above {
+        // By service: its distance from the root, and the time for which it waited.
+        let mut above: BTreeMap<Sym, [u64; 2]> = BTreeMap::new();
+        for (span, ns) in there {
+            callers(calls, span, clue.service)
+                .into_iter()
+                .for_each(|(of, depth)| above.entry(of).or_insert([depth, 0])[1] += ns);
+        }
+        for (service, [depth, _]) in above.into_iter().filter(|(_, [_, ns])| *ns >= ns_there / 10) {
             let [traces, depths] = waiting.entry(service).or_default();
             (*traces, *depths) = (*traces + 1, *depths + depth);
         }
@@ -147,7 +156,7 @@ fn is_at(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> bool {
 }
 
 /// The other services that a span and its ancestors run in, with their distance from the root.
-fn callers(calls: &Calls<'_>, span: StoredSpan<'_>, suspect: &str) -> Vec<(Sym, u64)> {
+fn callers(calls: &Calls<'_>, span: StoredSpan<'_>, suspect: &str) -> BTreeMap<Sym, u64> {
     let ancestors = std::iter::successors(Some(span.index()), |span| calls.family.parent(*span));
     let services: Vec<Sym> = ancestors.map(|span| calls.store.span(span).service()).collect();
     let others = services.into_iter().rev().zip(0..).filter(|(service, _)| calls.store.text(*service) != suspect);

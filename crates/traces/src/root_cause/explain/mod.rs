@@ -37,6 +37,18 @@ pub(super) fn root_cause(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &C
     }
 }
 
+/// The errors of a suspect whose clue is about its own time, or its own time if the clue is about errors. A timeout is no other change.
+pub(super) fn also(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'_>) -> Option<String> {
+    let is_error = |clue: &Clue<'_>| match clue.change {
+        Change::Failures(of, _) => contrast.now.failures.get(of).filter(|of| !of.times_out()).map(|_| true),
+        Change::Timing(Place::Own { service, .. }, _) if service == suspect.service => Some(false),
+        _ => None,
+    };
+    let wanted = !is_error(clue)?;
+    let other = suspect.proven().find(|other| other.scope == clue.scope && is_error(other) == Some(wanted))?;
+    Some(reason(contrast, suspect, other).0)
+}
+
 /// Converts a suspected host for the report. `suspect` is its most affected service.
 pub(super) fn of_host(contrast: Contrast<'_>, host: &BadHost<'_>, suspect: &Suspect<'_>, score: f64) -> RootCause {
     let services: Vec<&str> = host.clues.iter().map(|clue| clue.service).collect();

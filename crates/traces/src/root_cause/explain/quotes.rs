@@ -73,8 +73,12 @@ pub(super) fn event<'a>(slow: &[StoredSpan<'a>], others: &[StoredSpan<'a>]) -> O
     if let Some(before) = beside(0).filter(|text| says_waiting(text) || is_special(text)) {
         return Some(says(before));
     }
-    if let Some(awaited) = beside(1).filter(|text| beside(0).is_some() || says_waiting(text) || text.contains("lock")) {
-        return Some(format!(", waiting for the event `{}`", quoted(awaited)));
+    match beside(1) {
+        Some(awaited) if says_waiting(&awaited) || awaited.contains("lock") => {
+            return Some(format!(", waiting for the event `{}`", quoted(awaited)));
+        }
+        Some(next) if beside(0).is_some() => return Some(format!(", mostly before the event `{}`", quoted(next))),
+        _ => {}
     }
     let candidates = slow.get(slow.len() / 2).into_iter().flat_map(|span| names(*span)).take(16).filter(is_special);
     let mut common = candidates.filter_map(|text| {
@@ -96,8 +100,7 @@ fn pause(span: StoredSpan<'_>) -> Option<[Option<&str>; 2]> {
 
 /// The most frequent error. For a span that only took too long, it is that of the caller that timed out.
 pub(super) fn error<'a>(calls: &Calls<'a>, origins: &[StoredSpan<'a>]) -> Option<String> {
-    let failed =
-        origins.iter().map(|span| calls.account.timed_out(*span).filter(|_| !span.has_failed()).unwrap_or(*span));
+    let failed = origins.iter().map(|span| calls.account.first_error(*span));
     let reasons: Vec<_> = failed.map(|span| calls.failures.reason(span)).filter(|reason| !reason.is_empty()).collect();
     let shapes: Vec<String> = reasons.iter().map(|reason| shape(reason)).collect();
     let groups = collected(shapes.iter().zip(&reasons), Vec::push);

@@ -1,5 +1,7 @@
 //! Who is blamed on everyday patterns of failure, and what the headline says. Each pattern comes in several shapes.
 
+mod bystanders;
+
 use causet::outcome::{Confidence, Report, RootCause, Severity};
 use causet::pipeline::{AnalyzeOptions, Context, Data, analyze};
 use causet::report::{Look, by_id};
