@@ -47,13 +47,15 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
     };
     let near = clues.disturbances.iter().filter(is_near);
     let is_quiet = near.clone().next().is_none();
+    // These happen whatever the network does.
+    let is_of_shared_state =
+        matches!(ending.place, Place::Overwritten(_) | Place::Refused(_) | Place::ReadTooEarly(..));
     let disturbance = match ending.place {
         Place::Crash(crash, _) | Place::Unsynced(crash, _) => Some(crash),
         Place::Undelivered(Some(send)) | Place::Shortfall([_, send], _) => {
             clues.disturbances.iter().find(|found| found.messages.contains(&send))
         }
-        // These happen whatever the network does.
-        Place::Overwritten(_) | Place::Refused(_) | Place::ReadTooEarly(..) => None,
+        _ if is_of_shared_state => None,
         Place::HandedOutTwice if clues.are_servers_apart() => None,
         _ => near.max_by_key(|found| (weight(found, clues, ending), found.messages.len())),
     };
@@ -86,6 +88,8 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
         })
     };
     let candidates = recorded.iter().filter(|window| window.start_ns <= until && overlap(window) >= 0 && fits(window));
+    // A paused process may take its messages all the same, so that none seems late.
+    let was_paused = recorded.iter().any(|window| window.kind == "pause" && is_named(window) && overlap(window) >= 0);
     let recorded = candidates.max_by_key(|window| (is_named(window), overlap(window)));
     Blame {
         disturbance,
@@ -94,6 +98,7 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
         is_undisturbed: disturbance.is_none()
             && is_quiet
             && recorded.is_none()
+            && (!was_paused || is_of_shared_state)
             && !is_blind
             && !has_gap
             && !write.witnesses.is_empty()

@@ -98,3 +98,18 @@ fn the_value_of_a_transaction_is_its_last_one() {
     let why = run.why("overwritten", "multi-register --property strict-serializable");
     assert_eq!(why.value.as_deref(), Some("8"), "{}", texts(&why));
 }
+
+/// n0 repeats a message while n1 is paused, and n1 later adds up both.
+#[test]
+fn a_pause_that_made_no_message_late_is_not_ruled_out() {
+    for is_paused in [false, true] {
+        let mut run = Run::default();
+        run.nemesis(is_paused.then_some("pause"));
+        run.perform(0, "add", ["4"; 2], |run| (0..2).for_each(|_| run.post(["n0", "n1", "more"], &[("amount", 4)], 2)));
+        run.nemesis(is_paused.then_some("resume"));
+        run.time += 1000;
+        run.perform(1, "read", ["nil", "8"], |_| {});
+        let why = run.why("paused", "counter --property durable");
+        assert_eq!((why.mechanism, why.undisturbed), (Mechanism::AppliedTwice, !is_paused), "{}", texts(&why));
+    }
+}

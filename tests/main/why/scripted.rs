@@ -40,6 +40,14 @@ impl Run {
             &format!("{{:time {time}, :type :{kind}, :process {process}, :f :{function}, :value {value}}}\n");
     }
 
+    /// The nemesis does something to n1.
+    pub(super) fn nemesis(&mut self, function: Option<&str>) {
+        let time = self.time * MILLISECOND;
+        let line =
+            |function| format!("{{:time {time}, :type :info, :process :nemesis, :f :{function}, :value [\"n1\"]}}\n");
+        self.history.extend(function.map(|function| line(function).repeat(2)));
+    }
+
     pub(super) fn call(&mut self, process: u8, function: &str, body: &[(&str, i64)]) -> i64 {
         self.time += 1;
         self.log("invoke", process, function, &body.first().map_or("nil".to_owned(), |(_, value)| value.to_string()));
