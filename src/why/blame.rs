@@ -4,7 +4,7 @@
 use super::clues::Clues;
 use super::disturbances::{Disturbance, Trouble};
 use super::ending::{Ending, Place};
-use super::execution::{Act, EventId, MILLISECOND, Party};
+use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
 use super::route::Route;
 use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::{FaultWindow, WhyBasis};
@@ -61,24 +61,12 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
     };
     let is_blind =
         clues.wrong.witnesses.is_empty() && (execution.basis == WhyBasis::History || clues.wrong.end.is_some());
-    // A presumed message that never arrived is too little for a fault, and too much to rule one out.
-    let has_gap = execution.during(since, until).any(|id| {
-        let event = &execution.events[id];
-        let may_be_lost = event.is_presumed && event.act == Act::Send && execution.receipts(id).next().is_none();
-        (event.follows_gap || may_be_lost) && nodes.contains(&event.node)
-    });
+    let has_gap = has_gap(execution, &nodes, (since, until));
     let (nodes, from, to) = match disturbance {
         Some(found) => (&found.nodes, found.start, found.end.unwrap_or(until).min(until).max(found.start)),
         None => (&nodes, since, until),
     };
-    let overlap = |window: &FaultWindow| {
-        window
-            .end_ns
-            .unwrap_or(i64::MAX)
-            .saturating_add(LAG)
-            .min(to)
-            .saturating_sub(window.start_ns.saturating_sub(LAG).max(from))
-    };
+    let overlap = |window: &FaultWindow| overlap(window, from, to);
     let is_named =
         |window: &FaultWindow| nodes.iter().any(|node| window.nodes.iter().any(|name| name == execution.name(*node)));
     // Where the records prove that nothing was disturbed, a fault at that time is a coincidence.
@@ -105,6 +93,22 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
             && !matches!(ending.place, Place::Unseen),
         period: (first_loss(clues, ending).map_or(since, |first| first.min(since)), until),
     }
+}
+
+/// Whether the records of some nodes may be incomplete in a period. A presumed message that never arrived is too little for a fault,
+/// and too much to rule one out.
+fn has_gap(execution: &Execution<'_>, nodes: &[Party], (since, until): (i64, i64)) -> bool {
+    execution.during(since, until).any(|id| {
+        let event = &execution.events[id];
+        let may_be_lost = event.is_presumed && event.act == Act::Send && execution.receipts(id).next().is_none();
+        (event.follows_gap || may_be_lost) && nodes.contains(&event.node)
+    })
+}
+
+/// For how long a recorded fault may have acted in a period; negative if not at all.
+fn overlap(window: &FaultWindow, from: i64, to: i64) -> i64 {
+    let end = window.end_ns.unwrap_or(i64::MAX).saturating_add(LAG);
+    end.min(to).saturating_sub(window.start_ns.saturating_sub(LAG).max(from))
 }
 
 /// When the first of the messages that a sum lacks was sent.

@@ -84,7 +84,8 @@ impl<'c> Clues<'c> {
     /// Whether the wrong result has values that no message is seen to have brought there. Then the servers encode them, and it says
     /// nothing that the missed one is not seen either.
     fn are_values_hidden(&self) -> bool {
-        let (Some(tracker), Some(trail), Some(answering)) = (&self.tracker, &self.trail, self.wrong.server) else {
+        let trail = self.trail.as_ref().filter(|trail| trail.written.accumulates);
+        let (Some(tracker), Some(trail), Some(answering)) = (&self.tracker, trail, self.wrong.server) else {
             return false;
         };
         let (writers, until) = (Writers::new(self.history, std::iter::empty(), &[]), self.wrong.decision());
@@ -97,8 +98,7 @@ impl<'c> Clues<'c> {
                 .then(|| tracker.follow(&value, &route, until).is_some_and(|of| of.at(answering, until).is_some()))
         };
         let writes = self.writes_like(trail).into_iter().take(MAX_QUESTIONS);
-        let seen: Vec<bool> =
-            writes.filter(|_| trail.written.accumulates).filter_map(is_seen).take(MAX_SAMPLE).collect();
+        let seen: Vec<bool> = writes.filter_map(is_seen).take(MAX_SAMPLE).collect();
         seen.len() >= 2 && !seen.contains(&true)
     }
 

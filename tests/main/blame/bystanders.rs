@@ -60,6 +60,35 @@ fn an_open_circuit_breaker_ranks_below_the_service_that_fails() {
 }
 
 #[test]
+fn an_error_of_its_own_stays_with_the_caller() {
+    let before_the_call = compared(|request, is_hit| {
+        let is_early = is_hit && !request.number.is_multiple_of(4);
+        request.root(if is_early { 2 } else { 25 }).error = is_early.then_some("no such key");
+        if !is_early {
+            request.call(1, "tax", [2, 22]).into_iter().for_each(|span| span.error = is_hit.then_some("no disk"));
+        }
+    });
+    let beside_a_call = compared(|request, is_hit| {
+        let (waited, error) = (if is_hit { 1003 } else { 5 }, is_hit.then_some("TimeoutError"));
+        request.root(waited + 1).error = error;
+        request.call(1, "audit", [1, 1500]);
+        request.span(1, "web", "acquire lock", INTERNAL, [3, waited]).error = error;
+    });
+    let after_a_call = compared(|request, is_hit| {
+        let ms = if is_hit { 200 } else { 10 } + request.noise(3);
+        request.root(4 * (ms + 10));
+        for (item, at) in (0..4).map(|item| (item, item * (ms + 10))) {
+            let wrapper = request.span(1, "web", "item", INTERNAL, [at, at + ms + 10]).id;
+            request.call(wrapper, "ads", [at, at + 9])[1].fails("unavailable");
+            request.span(wrapper, "web", "render", INTERNAL, [at + 10, at + if item < 3 { ms + 10 } else { 20 }]);
+        }
+    });
+    for report in [before_the_call, beside_a_call, after_a_call] {
+        assert_eq!(services(&report.analysis.root_causes).first(), Some(&"web"), "{}", brief(&report));
+    }
+}
+
+#[test]
 fn the_heavy_statement_of_a_new_route_is_no_slowdown() {
     for (route, expected) in [("GET /export", None), ("GET /", Some("mysql"))] {
         let report = compared(|request, is_hit| {

@@ -157,10 +157,25 @@ fn no_shape_of_a_record_hides_its_failure() {
 }
 
 #[test]
+fn what_only_looks_like_a_failure_is_none() {
+    for (fields, spans) in [
+        (r#""start":1790000000000,"duration_ms":5,"status":"ok","http_status":0"#, 2),
+        (r#""start":1790000000000,"duration_ms":5,"status":{"code":"OK","error":{}}"#, 2),
+        (r#""start":1790000000000,"duration_ms":5,"events_name":"exception""#, 2),
+        (r#""start_time":1790000000000,"level":"info","msg":"report built""#, 1),
+        (r#""timestamp":1790000000000,"text":"cache miss","status":"warn""#, 1),
+    ] {
+        let data = second(fields);
+        assert_eq!((content(&data).err(), failed(&data)), (None, vec![false; spans]), "{fields}");
+    }
+}
+
+#[test]
 fn of_two_times_the_one_with_the_more_exact_name_counts() {
     for fields in [
         r#""timestamp":1790000000900,"start_time_ms":1790000000000,"end_time_ms":1790000000900"#,
         r#""start_ns":1790000000000000000,"latency":900,"duration_ms":900"#,
+        r#""timestamp":1790000000000,"start_ms":0,"duration_ms":900"#,
     ] {
         assert_eq!(second(fields).spans.span(1).duration(), 900_000_000, "{fields}");
     }
@@ -178,6 +193,9 @@ fn a_mapping_decides_in_its_own_table_and_its_flags_in_all() {
         ("duration = 'took_ms'", format!(r#"{ids},"took_ms":900,"end":1790000000000"#), 1, "900ms"),
         ("duration = 'took'\nduration-unit = 'us'", format!(r#"{ids},"duration":900"#), 1, "900ms"),
         ("error = 'declined'", azure.to_owned(), 1, "100"),
+        ("ignore = 'failed'", azure.replace("declined", "failed"), 0, "holds"),
+        ("failed = 'NACK'", format!(r#"{ids},"duration":9,"status":"ACK""#), 0, "holds"),
+        ("duration = 'took_ms'", format!(r#"{ids},"took_ms":null,"end":1790000000900"#), 1, "900ms"),
         ("error = 'brokn'", format!(r#"{ids},"duration":9,"broken":true"#), 3, "did you mean `broken`?"),
         ("error = 'broken'", format!(r#"{ids},"duration":9"#), 0, "no span has a value in `broken`"),
     ] {

@@ -1,7 +1,7 @@
 //! Whose error is it? Each span with an error is either an origin, or another span explains it.
 
 use super::failure::Ending;
-use super::retries::{Retries, is_silent};
+use super::retries::{Retries, is_named, is_silent};
 use super::timeouts::{ends_with, holder, is_timer, offset, promptly};
 use super::{Failures, Family};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
@@ -13,6 +13,9 @@ use std::collections::BTreeMap;
 /// Maximum number of callers of a span, and of the calls beside it, that are examined. Real traces rarely need more; the limit
 /// avoids quadratic time on artificial ones.
 pub(super) const FAR: usize = 32;
+
+/// Words in the name of a span that waits for a call. Others may wait for a lock while some call runs in the background.
+const AWAITS: [&str; 5] = ["future", "await", "promise", "join", "gather"];
 
 /// Why a span has an error, with the position of the span that explains it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -182,7 +185,8 @@ impl<'a, 'b> Errors<'a, 'b> {
     /// The call beside it that a span waited for until its time ran out, as one around `future.get()` does.
     fn awaited(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
         let has_expired = matches!(self.ending(span), Some(Ending::TimedOut | Ending::Deadline));
-        let caller = self.family.upwards(span).nth(1).filter(|_| has_expired && is_silent(self.family, span))?;
+        let caller =
+            self.family.upwards(span).nth(1).filter(|_| has_expired && is_named(self.family, span, &AWAITS))?;
         let ran_throughout = |call: &StoredSpan<'_>| {
             !is_silent(self.family, *call)
                 && !matches!(call.kind(), SpanKind::Producer | SpanKind::Consumer)

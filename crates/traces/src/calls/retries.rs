@@ -9,6 +9,9 @@ use causet_checkers::order::Sort;
 use fixedbitset::FixedBitSet;
 use foldhash::HashMap;
 
+/// Words in the name of a pause at the end of an attempt. Another span there is the work that goes on despite the error.
+const SLEEPS: [&str; 5] = ["sleep", "backoff", "wait", "delay", "pause"];
+
 /// The repeated attempts of a store, by the positions of spans.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Retries {
@@ -66,6 +69,11 @@ impl Retries {
     }
 }
 
+/// Whether a span is internal, calls nobody, and has one of these words in its name.
+pub(super) fn is_named(family: &Family, span: StoredSpan<'_>, words: &[&str]) -> bool {
+    is_silent(family, span) && words.iter().any(|word| span.name_text().to_ascii_lowercase().contains(word))
+}
+
 /// Whether a span is internal and calls nobody.
 pub(super) fn is_silent(family: &Family, span: StoredSpan<'_>) -> bool {
     matches!(span.kind(), SpanKind::Internal | SpanKind::Unspecified) && family.children(span.index()).is_empty()
@@ -81,7 +89,9 @@ fn attempts<'a>(store: &'a SpanStore, family: &Family, erring: &FixedBitSet) -> 
                 && !erring.contains(outer.index())
                 && outer.resource_id() == inner.resource_id()
                 && family.children(outer.index()).len() <= FAR
-                && family.children_of(*outer).all(|call| call.start() <= inner.start() || is_silent(family, call))
+                && family
+                    .children_of(*outer)
+                    .all(|call| call.start() <= inner.start() || is_named(family, call, &SLEEPS))
         };
         let around = family.upwards(failed).zip(family.upwards(failed).skip(1)).take(FAR).take_while(wraps);
         attempts.extend(around.map(|(_, outer)| outer).chain([failed]).map(|span| (span.index(), failed)));

@@ -113,6 +113,7 @@ pub(super) fn weigh(contrast: Contrast<'_>) -> Vec<Suspect<'_>> {
             early_end::clues(contrast, &repertoires).into_iter().partition(|clue| clue.is_proven);
         clues.extend(proven);
         vanished::blame(&repertoires, &mut clues);
+        vanished::blame_failing(contrast.now, &repertoires, &mut clues);
         direct::excuse(contrast.normal, &repertoires, &mut clues);
         clues.extend(idle::clues(contrast));
         clues.extend(more_calls::clues(contrast, &repertoires));

@@ -14,6 +14,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
+/// What the errors of circuit breakers say, in lower case.
+const OPEN_CIRCUIT: [&str; 3] = ["circuit", "breaker", "callnotpermitted"];
+
 /// How often an operation fails on its own.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Failing<T: Ord> {
@@ -36,6 +39,9 @@ pub(crate) struct Failing<T: Ord> {
     /// How many of the failures are the reason why their request failed.
     #[serde(default)]
     pub decisive: u64,
+    /// How many of the failures say that a circuit breaker is open.
+    #[serde(default)]
+    broken_circuits: u64,
     /// By who did the work: the operation's own service, or the one that it called; empty if unknown.
     pub workers: BTreeMap<Party<T>, Share>,
     /// By the instance that made the call, if another one was to do the work.
@@ -70,8 +76,11 @@ impl Failing<Sym> {
         add(&mut self.retried, [u64::from(delay > 0), delay]);
         let root = calls.family.roots()[span.trace()].map(|root| calls.store.span(root as usize));
         self.decisive += u64::from(root.is_some_and(|root| account.origin(root).index() == span.index()));
+        let reason = calls.failures.reason(span);
+        let lower = reason.to_ascii_lowercase();
+        self.broken_circuits += u64::from(OPEN_CIRCUIT.iter().any(|word| lower.contains(word)));
         if worker.instance == Sym::EMPTY
-            && let Some(address) = remote_address(&calls.failures.reason(span))
+            && let Some(address) = remote_address(&reason)
         {
             self.addresses.entry((worker.service, address)).or_default().add(request, span, true);
         }
@@ -84,6 +93,7 @@ impl Failing<String> {
         self.survived += other.survived;
         self.timeouts += other.timeouts;
         self.decisive += other.decisive;
+        self.broken_circuits += other.broken_circuits;
         add(&mut self.overlong, other.overlong);
         add(&mut self.retried, other.retried);
         add(&mut self.unanswered, other.unanswered);
@@ -113,6 +123,11 @@ impl Failing<String> {
     /// The mean time from a failed attempt to the next, if most of them are repeated.
     pub(crate) fn retry_ns(&self) -> Option<u64> {
         (self.retried[0] * 2 > self.share.some).then(|| self.retried[1] / self.retried[0])
+    }
+
+    /// Whether most failures say that a circuit breaker is open.
+    pub(crate) fn is_broken_circuit(&self) -> bool {
+        self.broken_circuits * 2 > self.share.some
     }
 
     /// Whether requests usually go on after the failure.

@@ -3,10 +3,12 @@
 //! The callers seem to stop early, or to fail on their own. If one caller omits a call, the fault may be its own. If several
 //! services omit the calls to the same service, and none still makes them as usual, that service is the common cause.
 
+use super::error_origin::Failing;
 use super::repertoire::Repertoires;
 use crate::root_cause::clue::{Change, Clue, SYMPTOM, weight_of_rise};
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::{Test, discoveries};
+use crate::root_cause::traffic::Traffic;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// By callee and caller: how many runs of the calling operations made no such call, normally and now.
@@ -51,17 +53,17 @@ pub(crate) fn blame<'a>(repertoires: &Repertoires<'a>, clues: &mut Vec<Clue<'a>>
         clue.weight = symptoms.get(caller).map_or(clue.weight, |most| clue.weight.min(*most));
     }
     clues.extend(found);
-    blame_failing(repertoires, clues);
 }
 
-/// An operation that fails in place of calling a service that fails too has probably given up on it, and ranks below it.
-fn blame_failing(repertoires: &Repertoires<'_>, clues: &mut [Clue<'_>]) {
+/// An operation whose errors speak of a circuit breaker ranks below the failing service that it no longer calls.
+pub(crate) fn blame_failing(traffic: &Traffic, repertoires: &Repertoires<'_>, clues: &mut [Clue<'_>]) {
     let is_error = |clue: &Clue<'_>| matches!(clue.change, Change::Failures(..));
     for at in 0..clues.len() {
         let Clue { service: caller, change: Change::Failures(of, [before, now]), weight, .. } = clues[at] else {
             continue;
         };
-        let Some(calls) = repertoires.get(of).filter(|_| of.service == caller) else { continue };
+        let is_open = traffic.failures.get(of).is_some_and(Failing::is_broken_circuit);
+        let Some(calls) = repertoires.get(of).filter(|_| of.service == caller && is_open) else { continue };
         let is_omitted = |callee: &str| {
             let to_it = calls.calls.iter().filter(|(point, _)| point.after[0] == callee);
             let omitted = to_it.map(|(_, of)| calls.per_run(*of)).map(|[usual, present]| usual - present).sum::<f64>();

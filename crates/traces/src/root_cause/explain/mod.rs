@@ -39,13 +39,14 @@ pub(super) fn root_cause(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &C
 
 /// The errors of a suspect whose clue is about its own time, or its own time if the clue is about errors. A timeout is no other change.
 pub(super) fn also(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'_>) -> Option<String> {
-    let is_error = |clue: &Clue<'_>| match clue.change {
-        Change::Failures(of, _) => contrast.now.failures.get(of).filter(|of| !of.times_out()).map(|_| true),
-        Change::Timing(Place::Own { service, .. }, _) if service == suspect.service => Some(false),
-        _ => None,
+    let is_pair = |other: &&Clue<'_>| match (&clue.change, &other.change) {
+        (Change::Failures(of, _), Change::Timing(Place::Own { service, .. }, _))
+        | (Change::Timing(Place::Own { service, .. }, _), Change::Failures(of, _)) => {
+            service == suspect.service && contrast.now.failures.get(*of).is_some_and(|of| !of.times_out())
+        }
+        _ => false,
     };
-    let wanted = !is_error(clue)?;
-    let other = suspect.proven().find(|other| other.scope == clue.scope && is_error(other) == Some(wanted))?;
+    let other = suspect.proven().filter(|other| other.scope == clue.scope).find(is_pair)?;
     Some(reason(contrast, suspect, other).0)
 }
 

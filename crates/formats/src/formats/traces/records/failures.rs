@@ -314,8 +314,10 @@ impl FailureFields {
                 Some(Indicator::Code) if ending.is_ok && matches!(said(value), Said::Http(500..)) => {
                     "name the field as `status`"
                 }
-                // Clients write 0 if no response came; some tables have it in spans that are not of HTTP.
-                Some(Indicator::Code) if code(value) == Some(0) && plain_name(name).contains("http") => {
+                // Clients write 0 if no response came. Beside a status, it rather stands for a span that is not of HTTP.
+                Some(Indicator::Code)
+                    if statuses.is_empty() && code(value) == Some(0) && plain_name(name).contains("http") =>
+                {
                     "name the field as `status` with `failed = [\"0\"]`"
                 }
                 Some(Indicator::Outcome | Indicator::Code | Indicator::Success) if is_clear(value) => {

@@ -111,7 +111,7 @@ impl SpanMapping {
         // If the record has none of them, it is of another table.
         let applies = !cells.is_empty();
         let has_own_ids = cells.iter().any(|(_, role, _)| matches!(role, Some(Role::TraceId | Role::SpanId)));
-        let has_own_duration = cells.iter().any(|(_, role, _)| *role == Some(Role::Duration));
+        let has_own_duration = cells.iter().any(|(_, role, value)| *role == Some(Role::Duration) && !is_missing(value));
         // The unit of a field that is named says nothing about another table.
         let lacks = |path: &Option<String>| path.as_ref().is_some_and(|path| field(record, path).is_none());
         let time_unit = self.time_unit.filter(|_| !lacks(&self.start));
@@ -175,8 +175,10 @@ impl SpanMapping {
     /// Whether a word in `failed` is one slip of the fingers away from this one. Codes and letters are often that close.
     fn is_misspelled(&self, status: &str) -> bool {
         let is_word = |text: &str| text.len() >= 3 && !text.contains(|letter: char| letter.is_ascii_digit());
-        let is_near = |listed: &String| is_similar(&listed.to_lowercase(), &status.to_lowercase());
-        is_word(status) && self.failed.iter().flat_map(OneOrMore::all).any(is_near)
+        let status = &status.to_lowercase();
+        // A first letter may turn the meaning, as in `NACK`.
+        let is_near = |listed: String| is_similar(&listed, status) && !listed.ends_with(status);
+        is_word(status) && self.failed.iter().flat_map(OneOrMore::all).map(|listed| listed.to_lowercase()).any(is_near)
     }
 
     /// The flag or the message, if the fields that are named say that the span failed.

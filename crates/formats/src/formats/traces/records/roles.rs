@@ -133,6 +133,9 @@ pub(super) fn is_time(name: &str) -> bool {
     matches!(role(name), Some((Role::Start | Role::End | Role::Duration, ..)))
 }
 
+/// A time in 1973.
+const EARLIEST_NS: i64 = 100_000_000_000_000_000;
+
 /// A field: the rank of its name, the name, the value, and the unit that the name states.
 type Slot<'r> = (usize, &'r str, &'r Value, Option<TimeUnit>);
 
@@ -156,13 +159,14 @@ impl<'r> Found<'r> {
                 continue;
             };
             match role {
-                Role::Status if let Value::Map(parts) = value => {
-                    parts.iter().for_each(|part| found.add_to_status(part))
-                }
+                Role::Status if let Value::Map(parts) = value => found.add_status(parts),
                 Role::Status => found.statuses.push((name, value)),
                 Role::Attributes => found.attributes.push((name, value)),
                 _ => {}
             }
+            // Beside a time since 1970, `start_ms` may count from the start of the trace.
+            let is_early = || unit.and_then(|unit| unit.nanoseconds(value)).is_some_and(|ns| ns < EARLIEST_NS);
+            let rank = if role == Role::Start && is_early() { usize::MAX } else { rank };
             let slot = &mut found.slots[role as usize];
             if slot.is_none_or(|(known, ..)| rank < known) {
                 *slot = Some((rank, name, value, unit));
@@ -171,15 +175,19 @@ impl<'r> Found<'r> {
         found
     }
 
-    /// A field of a status that is an object.
-    fn add_to_status(&mut self, (key, value): &'r (Value, Value)) {
-        let Some(name) = key.as_str() else { return };
-        match &*plain_name(name) {
-            "code" | "statuscode" | "value" => self.statuses.push(("status.code", value)),
-            "description" | "message" => {}
-            // As Rust's enums are serialized: `{"Error": {"description": …}}`.
-            "error" | "err" if matches!(value, Value::Map(_)) => self.statuses.push(("status", key)),
-            _ => self.others.push((name, value)),
+    /// The fields of a status that is an object.
+    fn add_status(&mut self, parts: &'r [(Value, Value)]) {
+        for (key, value) in parts {
+            let Some(name) = key.as_str() else { continue };
+            match &*plain_name(name) {
+                "code" | "statuscode" | "value" => self.statuses.push(("status.code", value)),
+                "description" | "message" => {}
+                // As Rust's enums are serialized: `{"Error": {"description": …}}`.
+                "error" | "err" if parts.len() == 1 && fields(value).next().is_some() => {
+                    self.statuses.push(("status", key));
+                }
+                _ => self.others.push((name, value)),
+            }
         }
     }
 
@@ -222,12 +230,14 @@ pub(crate) fn lacks(names: &[String]) -> Option<&'static str> {
 /// Whether a record that is no span may be a damaged or unfinished one.
 pub(super) fn may_be_span(record: &Value) -> bool {
     let found = Found::of(record);
-    let is_log = found.others.iter().any(|(name, _)| ["body", "msg", "message", "level"].contains(&&*plain_name(name)));
+    let has_any = |names: &[&str]| found.others.iter().any(|(name, _)| names.contains(&&*plain_name(name)));
+    let is_log = has_any(&["body", "msg", "message", "level"]);
     let roles = [Role::TraceId, Role::SpanId, Role::Context, Role::Parent, Role::Kind, Role::End, Role::Duration];
-    // A line of a log has a time, but no start.
+    // A line of a log has a time, but no start. A span that failed may have a message, but no level.
     let has_start =
         found.slots[Role::Start as usize].is_some_and(|(_, name, ..)| plain_name(name).starts_with("start"));
-    let is_unfinished = has_start || !is_log && found.has(Role::Start) && found.has(Role::Status);
+    let has_status = !is_log && !has_any(&["text", "event"]) && found.has(Role::Start) && found.has(Role::Status);
+    let is_unfinished = (has_start || has_status) && !has_any(&["level", "levelname", "severity", "severitytext"]);
     is_unfinished && found.has_ids() && found.has(Role::Name)
         || !is_log && roles.into_iter().filter(|role| found.has(*role)).count() > 2
 }

@@ -1,6 +1,6 @@
 //! Stores a record whose fields have [known roles](super::roles) like a span of OTLP.
 
-use super::failures::{FailureFields, is_failed_status};
+use super::failures::{FailureFields, is_failed_status, is_raised};
 use super::mapping::SpanMapping;
 use super::parents::ParentCandidates;
 use super::roles::{Found, Role, has_usual_fields, is_text, is_time, role_of};
@@ -9,7 +9,7 @@ use super::vendors;
 use crate::conditions::is_similar;
 use crate::formats::input::lines::At;
 use crate::formats::syntax::json::{KeyValue, List, Scalar, Text};
-use crate::formats::syntax::names::{field, fields, leaves};
+use crate::formats::syntax::names::{field, fields, leaves, words_of};
 use crate::formats::syntax::table::Header;
 use crate::formats::syntax::times::{self, TimeUnit};
 use crate::formats::traces::jaeger::{self, KINDS, text};
@@ -46,7 +46,7 @@ pub(crate) struct SpanRecords {
     parents: ParentCandidates,
     /// The fields of the mapping that no record had yet.
     unseen: Vec<String>,
-    /// Meanwhile, the fields that records had.
+    /// Meanwhile, the fields that had a value other than false or 0.
     seen: BTreeSet<String>,
     /// Whether any span had a status that says it failed.
     has_failures: bool,
@@ -93,7 +93,7 @@ impl SpanRecords {
     ) {
         self.first.get_or_insert(into.spans.len());
         self.unseen.retain(|path| field(record, path).is_none());
-        for (name, _) in fields(record).filter(|_| !self.unseen.is_empty()) {
+        for (name, _) in fields(record).filter(|(_, value)| !self.unseen.is_empty() && is_raised(value)) {
             if self.seen.len() < MOST_SEEN && !self.seen.contains(name) {
                 self.seen.insert(name.to_owned());
             }
@@ -102,7 +102,7 @@ impl SpanRecords {
         let mapped = if options.spans.is_empty() { record.clone() } else { options.spans.apply(record) };
         // A mapping that is meant for another table may name some fields of a vendor too.
         let is_mapped = || options.spans.paths().any(|path| field(record, path).is_some()) && has_usual_fields(&mapped);
-        let of_vendor = vendors::span(record).filter(|_| !is_mapped());
+        let of_vendor = vendors::span(record, &options.spans).filter(|_| !is_mapped());
         let flagged = |span: Option<Value>| Some(options.spans.flagged(&span?, record));
         let Some(record) = of_vendor.map_or(Some(mapped), flagged) else {
             into.ignored.logs += 1;
@@ -139,7 +139,7 @@ impl SpanRecords {
         for path in self.unseen.iter().filter(|_| self.first.is_some() && applies) {
             // A field for errors may well be absent while all is well.
             let absent = format!("no span has a value in `{path}`, which [spans] names");
-            match self.seen.iter().find(|name| is_similar(name, path) && !mapping.settles(name)) {
+            match self.seen.iter().find(|name| name.len() >= 5 && is_similar(name, path) && !mapping.settles(name)) {
                 Some(name) => into.skipped.push("the fields", format!("{absent}; did you mean `{name}`?")),
                 None => source.assume(absent),
             }
@@ -292,9 +292,7 @@ fn flattened(name: &str) -> Option<&str> {
 
 /// The other fields, but for those that belong to events and links.
 fn other_fields<'r>(found: &Found<'r>) -> Vec<(String, &'r Value)> {
-    let is_part = |name: &str| {
-        name.split_once('.').is_some_and(|(list, _)| matches!(role_of(list), Some(Role::Events | Role::Links)))
-    };
+    let is_part = |name: &str| words_of(name).first().is_some_and(|list| ["events", "links"].contains(&&**list));
     leaves(found.others.iter().copied().filter(|(name, _)| !is_part(name)))
 }
 

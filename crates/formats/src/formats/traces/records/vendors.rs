@@ -2,6 +2,7 @@
 
 use super::Draft;
 use super::failures::{is_raised, may_tell_failure, truth};
+use super::mapping::SpanMapping;
 use super::values::{any_id, parsed};
 use crate::formats::syntax::names::{field, fields, leaves, plain_name, same_name};
 use crate::formats::syntax::times::magnitude;
@@ -16,11 +17,12 @@ fn get(record: &Value, names: &[&str]) -> Value {
     any(record, names).cloned().unwrap_or_default()
 }
 
-/// The start of a span: the fields about failures, but for those that the vendor's reader knows. A table of one's own can look like a
+/// The start of a span: the fields about failures, but for those that are `known`. A table of one's own can look like a
 /// vendor's.
-fn draft(record: &Value, known: &[&str]) -> Draft {
+fn draft(record: &Value, known: &[&str], mapping: &SpanMapping) -> Draft {
     let mut span = Draft::default();
-    let others = fields(record).filter(|(name, _)| !known.iter().any(|known| same_name(known, name)));
+    let others =
+        fields(record).filter(|(name, _)| !mapping.settles(name) && !known.iter().any(|known| same_name(known, name)));
     others
         .filter(|(name, value)| may_tell_failure(name, value))
         .for_each(|(name, value)| span.set(name, value.clone()));
@@ -33,13 +35,13 @@ pub(super) fn is_record(record: &Value) -> bool {
 }
 
 /// The span that a vendor's record is: `None` if it is not such a record, and `Some(None)` if it is a log or a metric.
-pub(super) fn span(record: &Value) -> Option<Option<Value>> {
+pub(super) fn span(record: &Value, mapping: &SpanMapping) -> Option<Option<Value>> {
     if is_azure(record) {
-        Some(azure(record))
+        Some(azure(record, mapping))
     } else if is_datadog_event(record) {
-        field(record, "attributes").map(|inner| Some(datadog(inner)))
+        field(record, "attributes").map(|inner| Some(datadog(inner, draft(inner, &["error", "status"], mapping))))
     } else {
-        is_datadog(record).then(|| Some(datadog(record)))
+        is_datadog(record).then(|| Some(datadog(record, draft(record, &["error"], mapping))))
     }
 }
 
@@ -77,7 +79,7 @@ fn is_datadog_event(record: &Value) -> bool {
     field(record, "type").and_then(Value::as_str) == Some("spans") && field(record, "attributes").is_some_and(has)
 }
 
-fn datadog(record: &Value) -> Value {
+fn datadog(record: &Value, mut span: Draft) -> Value {
     let holders = ["meta", "metrics", "custom", "attributes"].map(|name| parsed(&get(record, &[name])));
     let mut tags = Draft::default();
     leaves(holders.iter().flat_map(fields)).into_iter().for_each(|(key, value)| tags.set(&key, value.clone()));
@@ -89,7 +91,6 @@ fn datadog(record: &Value) -> Value {
     // The search has the duration among the tags, more exactly than the end.
     let duration = any(record, &["duration"]).cloned().or_else(|| tags.take("duration")).unwrap_or_default();
     let tags = tags.into_value();
-    let mut span = draft(record, &["error"]);
     // Snapshots of tests number their traces from 0, which is no id.
     let trace = get(record, &["trace_id"]);
     span.set("traceId", if decimal(&trace) == Some(0) { "zero".into() } else { from_decimal(&trace) });
@@ -141,7 +142,7 @@ fn is_azure(record: &Value) -> bool {
     has(&["operation_Id"]) && has(&own) && has(AZURE_FIELDS[4].1) && !has(&["trace_id"])
 }
 
-fn azure(record: &Value) -> Option<Value> {
+fn azure(record: &Value, mapping: &SpanMapping) -> Option<Value> {
     let text = |names: &[&str]| any(record, names).and_then(Value::as_str).unwrap_or_default().to_lowercase();
     let table = any(record, &["itemType", "Type"]).and_then(Value::as_str).unwrap_or_default().to_lowercase();
     let table = table.strip_prefix("app").unwrap_or(&table);
@@ -149,7 +150,7 @@ fn azure(record: &Value) -> Option<Value> {
     if is_other.iter().any(|other| table.trim_end_matches('s') == *other) {
         return None;
     }
-    let mut span = draft(record, &["success", "resultCode"]);
+    let mut span = draft(record, &["success", "resultCode"], mapping);
     let trace = any_id(&get(record, &["operation_Id"]), 32);
     for (name, theirs) in AZURE_FIELDS {
         let value = get(record, theirs);
@@ -222,7 +223,7 @@ pub(super) fn cloud_trace(trace: &Value) -> Option<Vec<Value>> {
         return None;
     }
     let span = |theirs: &Value| {
-        let (mut span, labels) = (draft(theirs, &[]), get(theirs, &["labels"]));
+        let (mut span, labels) = (draft(theirs, &[], &SpanMapping::default()), get(theirs, &["labels"]));
         span.set("traceId", id.clone());
         span.set("spanId", from_decimal(&get(theirs, &["spanId"])));
         span.set("parentId", from_decimal(&get(theirs, &["parentSpanId"])));
