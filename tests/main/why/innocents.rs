@@ -56,7 +56,7 @@ fn of_two_nodes_with_the_same_id_the_one_that_was_refused_is_named() {
     for (process, reply) in [(0, "error"), (1, "cas_ok")] {
         let node = format!("n{process}");
         run.perform(process, "generate", ["nil", "1"], |run| {
-            run.store(&node, ["cas", reply], &[("from", 0), ("to", 1)], &[])
+            run.store(&node, ["cas", reply], &[("from", 0), ("to", 1)], &[]);
         });
     }
     let why = run.why("refused-id", "unique-ids");
@@ -80,7 +80,7 @@ fn of_two_losses_the_one_on_the_way_to_the_result_is_told() {
     let mut run = Run::default();
     [["n1", "n0"], ["n2", "n1"], ["n3", "n2"]].into_iter().for_each(|[from, to]| run.post([from, to, "beat"], &[], 2));
     add(&mut run, 2, 7, |run| {
-        ["n1", "n3"].into_iter().for_each(|to| run.post(["n2", to, "spread"], &[("element", 7)], 1))
+        ["n1", "n3"].into_iter().for_each(|to| run.post(["n2", to, "spread"], &[("element", 7)], 1));
     });
     run.perform(0, "read", ["nil", "[]"], |_| {});
     let why = run.why("line", "g-set --property durable");
