@@ -81,8 +81,8 @@ impl<'c> Clues<'c> {
         Some(clues)
     }
 
-    /// Whether the wrong result has values that no message is seen to have brought there. Then the servers encode them, and it says
-    /// nothing that the missed one is not seen either.
+    /// Whether the wrong result has values that no message is seen to have brought there. Then the servers encode values, and a
+    /// missing one may have arrived unseen too.
     fn are_values_hidden(&self) -> bool {
         let trail = self.trail.as_ref().filter(|trail| trail.written.accumulates);
         let (Some(tracker), Some(trail), Some(answering)) = (&self.tracker, trail, self.wrong.server) else {

@@ -72,6 +72,7 @@ fn what_may_be_a_failure_keeps_its_row_and_is_reported_once() {
         ("http_status", ["200", "0", "200", "200"]),
         ("event_status", ["ok", "failed", "ok", "ok"]),
         ("link_success", ["true", "false", "true", "true"]),
+        ("events_failed", ["0", "3", "0", "0"]),
         ("errorcode", ["", "E17", "", ""]),
         ("lastexception", ["", "refused", "", ""]),
     ] {
@@ -144,11 +145,11 @@ fn no_shape_of_a_record_hides_its_failure() {
         r#""start":1790000000000,"duration_ms":5,"status":{"value":"error"}"#,
         r#""start":1790000000000,"duration_ms":5,"status":{"code":200,"error":true}"#,
         r#""start":1790000000000,"duration_ms":5,"status_code":503,"http.status_code":null"#,
+        r#""start":1790000000000,"duration_ms":5,"status":200,"http_status":500"#,
+        r#""start":1790000000000,"duration_ms":5,"status":404,"http_status":500"#,
     ] {
         assert_eq!(failed(&second(fields)), [false, true], "{fields}");
     }
-    let both = second(r#""start":1790000000000,"duration_ms":5,"status":200,"http_status":500"#);
-    assert!(content(&both).unwrap_err().contains("is 500"));
     assert_eq!(failed(&second(r#""timestamp":1790000000000,"status":"error","message":"a line of a log""#)), [false]);
     let like_datadog =
         "trace_id,span_id,name,resource,start,duration,status\n1,101,GET,/cart,1790000001000000000,9,ERROR\n";

@@ -64,7 +64,7 @@ pub struct Impact {
     pub failed: bool,
     /// All slow, or all failed, traces of this operation.
     pub traces: u64,
-    /// Those with the suspect on their critical path, or in which the error began there.
+    /// Those whose critical path spends at least half of their extra time at the suspect, or in which the error began there.
     pub explained: u64,
     /// The share of the suspect in the critical paths of these, from 0 to 1.
     pub share: f64,

@@ -239,17 +239,16 @@ impl Ending {
         }
     }
 
-    /// Adds its attributes to those of the span. Of two codes, the first stays.
+    /// Adds its attributes to those of the span. Of two HTTP codes, the first stays, but either can make the span fail.
     pub(super) fn move_attributes(&mut self, pairs: &mut Vec<(String, Value)>) {
         for (key, value) in std::mem::take(&mut self.attributes) {
             let is_same = |known: &str| known == key || known == "http.status_code" && key.starts_with("http.");
             match pairs.iter_mut().find(|(known, _)| is_same(known)) {
                 None => pairs.push((key, value)),
                 Some((_, known)) if is_missing(known) => *known = value,
-                Some((_, known)) if may_be_failure(&value) && !may_be_failure(known) => {
-                    self.doubts.push((key, value, "name the field with this code as `status`"));
+                Some((_, known)) => {
+                    self.has_failed |= key == HTTP && code(known) != code(&value) && code(&value) >= Some(500);
                 }
-                Some(_) => {}
             }
         }
     }

@@ -172,7 +172,7 @@ impl SpanMapping {
         }
     }
 
-    /// Whether a word in `failed` is one slip of the fingers away from this one. Codes and letters are often that close.
+    /// Whether a word in `failed` differs from this one by a letter. Short words and codes often do so on purpose.
     fn is_misspelled(&self, status: &str) -> bool {
         let is_word = |text: &str| text.len() >= 3 && !text.contains(|letter: char| letter.is_ascii_digit());
         let status = &status.to_lowercase();

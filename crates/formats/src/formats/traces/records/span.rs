@@ -292,7 +292,11 @@ fn flattened(name: &str) -> Option<&str> {
 
 /// The other fields, but for those that belong to events and links.
 fn other_fields<'r>(found: &Found<'r>) -> Vec<(String, &'r Value)> {
-    let is_part = |name: &str| words_of(name).first().is_some_and(|list| ["events", "links"].contains(&&**list));
+    let inner = ["name", "time", "timestamp", "attributes", "trace", "span"];
+    let is_part = |name: &str| match &words_of(name)[..] {
+        [list, next, ..] => ["events", "links"].contains(&&**list) && (name.contains('.') || inner.contains(&&**next)),
+        _ => false,
+    };
     leaves(found.others.iter().copied().filter(|(name, _)| !is_part(name)))
 }
 
