@@ -14,6 +14,8 @@ use std::process::{Command, Output};
 const RELEASE: &str = "testdata/released/ad4881a";
 /// Its files have the spans of the first release's `traces.jsonl`. `serving/folders.rs` opens the folders of its servers.
 const LATER_RELEASE: &str = "testdata/released/94338fa";
+/// Its store has logs. `serving/folders.rs` opens the folders of its servers too.
+const LATEST_RELEASE: &str = "testdata/released/c1bfe2f";
 
 /// Names every public path, field, variant and signature of the release. The test is that this compiles.
 #[allow(
@@ -35,12 +37,13 @@ mod rust_items {
 
     include!("../../testdata/released/ad4881a/promised/api.rs");
     include!("../../testdata/released/94338fa/promised/api.rs");
+    include!("../../testdata/released/c1bfe2f/promised/api.rs");
     include!("../../testdata/released/f940198/renamed.rs");
 }
 
 /// A file of each release.
-fn promised(name: &str) -> [String; 2] {
-    [RELEASE, LATER_RELEASE].map(|release| fs::read_to_string(Path::new(release).join("promised").join(name)).unwrap())
+fn promised(name: &str) -> [String; 3] {
+    [RELEASE, LATER_RELEASE, LATEST_RELEASE].map(|release| fs::read_to_string(Path::new(release).join("promised").join(name)).unwrap())
 }
 
 /// The distinct lines of these files, sorted.
@@ -51,7 +54,7 @@ fn promised_lines(name: &str) -> Vec<String> {
 /// Servers and Spark's workers recognize another release by its version.
 #[test]
 fn the_version_is_that_of_no_earlier_release() {
-    let released = fs::read_to_string(Path::new(LATER_RELEASE).join("promised/version.txt")).unwrap();
+    let released = fs::read_to_string(Path::new(LATEST_RELEASE).join("promised/version.txt")).unwrap();
     let numbers = |version: &str| version.trim().split('.').map(|part| part.parse().unwrap()).collect::<Vec<u32>>();
     assert!(numbers(env!("CARGO_PKG_VERSION")) > numbers(&released));
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output().ok().filter(|_| Path::new(".git").exists());
@@ -146,12 +149,14 @@ fn the_store_has_all_its_spans() {
 #[cfg(all(unix, feature = "collect"))]
 #[test]
 fn a_collector_that_starts_on_the_store_keeps_all_its_spans() {
-    collect_on(&stored_files("collector"), ['1', '2']);
-    collect_on(&stored_by(&[RELEASE, LATER_RELEASE], "later-collector"), ['0', 'f']);
+    assert_store_is_whole(collect_on(&stored_files("collector")), ['1', '2']);
+    assert_store_is_whole(collect_on(&stored_by(&[RELEASE, LATER_RELEASE], "later-collector")), ['0', 'f']);
+    assert_spans_and_logs_are_whole(collect_on(&stored_by(&[LATEST_RELEASE], "latest-collector")), "store");
 }
 
+/// Starts a collector on the store in a folder, and stops it.
 #[cfg(all(unix, feature = "collect"))]
-fn collect_on(folder: &Path, digits: [char; 2]) {
+fn collect_on(folder: &Path) -> &Path {
     use std::io::{BufRead, BufReader};
 
     let ports = "--listen grpc=127.0.0.1:0 --listen http=127.0.0.1:0 --listen page=127.0.0.1:0";
@@ -162,7 +167,35 @@ fn collect_on(folder: &Path, digits: [char; 2]) {
     Command::new("kill").args(["-TERM", &collector.id().to_string()]).status().unwrap();
     let notes: Vec<String> = notes.collect();
     assert_eq!((collector.wait().unwrap().code(), has_started), (Some(0), true), "{notes:?}");
-    assert_store_is_whole(folder, digits);
+    folder
+}
+
+fn assert_spans_and_logs_are_whole(folder: &Path, input: &str) {
+    let summary = &parse(&stdout(folder, &format!("analyze {input} --no-config --report json"), 0))["summary"];
+    assert_eq!([&summary["spans"], &summary["errors"]], [16, 4]);
+    let converted = stdout(folder, &format!("convert {input} --to otlp-json --strict"), 0);
+    for log in ["shelf is empty 1", "shelf is empty 2", "item reserved 1", "item reserved 2"] {
+        assert_eq!(converted.matches(log).count(), 1, "{input}: {log}");
+    }
+}
+
+#[test]
+fn the_files_of_the_latest_release_open_whole() {
+    let folder = stored_by(&[LATEST_RELEASE], "latest");
+    ["store", "traces.parquet"].into_iter().for_each(|input| assert_spans_and_logs_are_whole(&folder, input));
+    assert!(stdout(&folder, "gate", 1).contains("requests.error_rate is 25 % over 8 requests"));
+    let archive = fs::File::open(folder.join("run.tar.gz")).unwrap();
+    tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&folder).unwrap();
+    assert_eq!(elements(&parse(&stdout(&folder, "check run --no-config --report json", 0))["results"]).count(), 5);
+}
+
+#[cfg(all(unix, feature = "serve"))]
+#[test]
+#[ignore = "slow"]
+fn the_schedule_catches_its_bug_and_passes_without_it() {
+    let folder = stored_by(&[LATEST_RELEASE], "schedule");
+    stdout(&folder, "run --no-config --out bug --replay schedule.toml", 1);
+    stdout(&folder, "run --no-config --out correct --replay schedule.toml raft", 0);
 }
 
 #[test]

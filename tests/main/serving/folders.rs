@@ -270,3 +270,18 @@ fn the_folders_of_release_94338fa_open_whole() {
         }
     }
 }
+
+#[test]
+fn the_folders_of_release_c1bfe2f_open_whole() {
+    for system in ["raft", "kv", "filestore"] {
+        let mut team = Team::new(system, &format!("identified-{system}"));
+        let archive = fs::File::open("testdata/released/c1bfe2f/stored/serve.tar.gz").unwrap();
+        tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
+        team.data = team.data.join("serve").join(system);
+        (1..=3).for_each(|server| team.start(server, &[]));
+        for mut client in (1..=3).map(|server| team.client(server)) {
+            let replies = ["GET greeting", "GET changed", "EXISTS gone", "STRLEN big"].map(|command| client.say(command));
+            assert_eq!(replies, ["hello", "new", ":0", ":20000"], "{system}");
+        }
+    }
+}
