@@ -188,7 +188,8 @@ impl Destinations {
             look: Look {
                 width,
                 height: height.filter(|_| reporting.limit.is_none() && verbosity <= 0),
-                limit: rows(15),
+                // With -q, the cause and the findings fit 24 lines.
+                limit: rows(if global.quiet && command == "analyze" { 5 } else { 15 }),
                 waterfall: rows(60),
                 verbosity,
                 rules: crate::cli::commands::rules,

@@ -6,7 +6,7 @@
 use super::execution::{Act, Activity, Draft, Event, EventId, Execution, MILLISECOND, Party};
 use super::places::{Place, places};
 use super::{go_on, matching, silence};
-use crate::calls::{Family, linked_spans};
+use crate::calls::{Family, Peers, linked_spans};
 use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::WhyBasis;
 use crate::store::{Any, Rows, SpanKind, SpanStore, StoredSpan};
@@ -31,7 +31,7 @@ pub(super) fn execution<'a>(
     go_on(stop)?;
     let (family, mut draft) = (Family::new(spans), Draft::new(stop));
     go_on(stop)?;
-    let mut reader = Reader { spans, family, places: places(spans, &mut draft), guests: BTreeMap::new(), draft };
+    let mut reader = Reader { spans, family, peers: Peers::new(spans), places: places(spans, &mut draft), guests: BTreeMap::new(), draft };
     reader.find_guests(operations.values().copied())?;
     let callers: Vec<usize> = operations.values().copied().collect();
     operations.values_mut().for_each(|span| *span = reader.delegate(*span).unwrap_or(*span));
@@ -61,6 +61,7 @@ enum EventName<'a> {
 struct Reader<'a> {
     spans: &'a SpanStore,
     family: Family,
+    peers: Peers,
     /// By resource.
     places: Vec<Place>,
     /// By span: the client that made it, if that is inside the process of a server.
@@ -366,13 +367,9 @@ impl<'a> Reader<'a> {
         served.dedup_by_key(|child| self.place(*child).node);
         let siblings = self.family.parent(call.index()).map_or(&[][..], |parent| self.family.children(parent));
         let is_retried = siblings.iter().take(256).any(|other| spans.span(*other as usize).start() >= call.end());
-        let is_error = |span: StoredSpan<'_>| span.status() == crate::store::StatusCode::Error;
         let has_failed =
-            is_error(call) || self.family.parent(call.index()).is_some_and(|parent| is_error(spans.span(parent)));
-        let peers = ["server.address", "net.peer.name", "peer.service", "db.system.name", "db.system"];
-        if let Some(address) =
-            peers.iter().find_map(|key| self.text(call.attributes(), key)).filter(|_| served.is_empty())
-        {
+            call.has_failed() || self.family.parent(call.index()).is_some_and(|parent| spans.span(parent).has_failed());
+        if let Some(address) = self.peers.named(spans, call).map(|peer| spans.text(peer)).filter(|_| served.is_empty()) {
             let is_traced = self.draft.find(address).is_some_and(|node| !self.draft.nodes[node].is_opaque);
             let answered = (!is_traced && !has_failed).then(|| signed(call.end()));
             self.draft.opaque_exchange(&Event { label: "", ..self.event(call, Act::Send) }, address, answered);

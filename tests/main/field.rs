@@ -62,6 +62,11 @@ fn patterns_of_failure() {
 }
 
 #[test]
+fn causes_in_ordinary_instrumentation() {
+    run("blame");
+}
+
+#[test]
 fn recordings_of_databases() {
     run("databases");
 }

@@ -11,6 +11,7 @@ pub mod calls;
 #[doc(hidden)]
 pub mod carried;
 pub mod causal;
+mod change;
 pub mod compare;
 pub mod conditions;
 pub mod detect;

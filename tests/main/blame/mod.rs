@@ -1,6 +1,8 @@
 //! Who is blamed on everyday patterns of failure, and what the headline says. Each pattern comes in several shapes.
 
 mod bystanders;
+mod properties;
+mod rewrites;
 
 use causet::outcome::{Confidence, Report, RootCause, Severity};
 use causet::pipeline::{AnalyzeOptions, Context, Data, analyze};

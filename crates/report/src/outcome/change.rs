@@ -34,6 +34,20 @@ impl Changes {
     }
 }
 
+impl CallChange {
+    /// The name of one of several operations whose spans have the same name.
+    #[doc(hidden)]
+    pub fn with_work(name: &str, work: &str) -> String {
+        format!("{name} [{}]", work.strip_prefix(name).and_then(|rest| rest.strip_prefix(' ')).filter(|rest| !rest.contains(' ')).unwrap_or(work))
+    }
+
+    /// The names that the spans of this operation may have.
+    #[doc(hidden)]
+    pub fn span_names(&self) -> impl Iterator<Item = &str> {
+        self.operation.match_indices(" [").map(|(end, _)| &self.operation[..end]).chain([&*self.operation])
+    }
+}
+
 /// One kind of call in both groups.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct CallChange {
@@ -42,7 +56,7 @@ pub struct CallChange {
     pub caller: Option<String>,
     /// The service that is called.
     pub service: String,
-    /// The operation that is called.
+    /// The operation that is called. If spans with this name do different things, the statement, route or task follows in brackets.
     pub operation: String,
     /// Whether both groups have it.
     pub kind: ChangeKind,

@@ -58,6 +58,9 @@ pub struct Finding {
 }
 
 impl Finding {
+    /// The rule for a root cause.
+    #[doc(hidden)]
+    pub const CAUSE: &str = "root-cause";
     /// The rule for a warm-up or a brief slowdown, which the headline mentions if there is no cause.
     #[doc(hidden)]
     pub const PASSING: &str = "passing-slowdown";

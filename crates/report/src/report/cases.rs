@@ -3,7 +3,7 @@
 use super::changes;
 use super::headline::headline;
 use super::markup::shorten;
-use super::numbers::{counted, duration};
+use super::numbers::{count, counted, duration};
 use super::text::timeline::timeline;
 use crate::outcome::{
     Answer, CallChange, CheckResult, Excuse, ExcuseKind, Expectation, FaultDuring, FaultWindow, Finding,
@@ -340,14 +340,35 @@ pub(super) fn fault_text(fault: &FaultDuring) -> String {
     format!("{kind}{nodes} from {}{end}", time(*start_ns))
 }
 
-/// A number with its unit: `1 span`, `33.3 %`.
+/// A number with its unit, rounded as in the text: `1 span`, `33.3 %`, `1.25 s`.
 pub(super) fn measured(value: f64, unit: &str) -> String {
-    let rounded = (value * 1e4).round() / 1e4;
+    let precision = 10f64.powf((2.0 - value.abs().log10().floor()).clamp(0.0, 4.0));
+    let rounded = (value * precision).round() / precision;
     match unit {
-        "ratio" => format!("{} %", (value * 1e4).round() / 1e2),
+        "ratio" => format!("{} %", (value * 1e3).round() / 10.0),
+        "ms" if value >= 0.0 => duration((value * 1e6).round() as u64),
         unit if rounded == 1.0 && unit.len() > 2 => format!("1 {}", unit.strip_suffix('s').unwrap_or(unit)),
+        unit if rounded >= 1000.0 => format!("{} {unit}", count(rounded as u64)),
         unit => format!("{rounded} {unit}"),
     }
+}
+
+/// The name of a number, in the words of the text.
+pub(super) fn title_of(evidence: &str) -> String {
+    let (what, statistic) = match evidence.rsplit_once('-') {
+        Some((what, "median")) => (what, ", median"),
+        Some((what, "p95")) => (what, ", 95th percentile"),
+        _ => (evidence, ""),
+    };
+    let what = match what {
+        "call-gap" => "time of a call outside of the callee's spans",
+        "call-time" => "duration of the whole operation",
+        "request-time" => "duration of a request",
+        "slow" => "slow calls",
+        "spans" => "calls",
+        what => what,
+    };
+    format!("{}{statistic}", what.replace('-', " "))
 }
 
 fn of_expectation<'a>(report: &'a Report, config: &str, each: &'a Expectation) -> Case<'a> {
@@ -396,7 +417,7 @@ fn of_finding<'a>(report: &'a Report, finding: &'a Finding) -> Case<'a> {
     let SpanRef { service, operation, .. } = span;
     let mut text = format!("severity: {severity}\n");
     for evidence in &finding.evidence {
-        put!(text, "{}: {}", evidence.name.replace('-', " "), measured(evidence.value, &evidence.unit));
+        put!(text, "{}: {}", title_of(&evidence.name), measured(evidence.value, &evidence.unit));
     }
     put!(text, "for example span {} of trace {}", span.span_id, span.trace_id);
     let first_input = || report.inputs.iter().find(|input| input.spans > 0).map(|input| (input.path.clone(), 1));

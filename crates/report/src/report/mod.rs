@@ -8,6 +8,7 @@ mod ci;
 mod course;
 mod csv;
 mod filtered;
+mod grouping;
 mod headline;
 mod html;
 mod inert;

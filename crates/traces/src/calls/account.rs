@@ -8,13 +8,17 @@
 //! | a failed attempt, and the pause until the next | the callee that refused | `retries` |
 //! | a blocking receive outside of a request | nobody | `idle` |
 //! | the time in which a child runs | that child | `waiting` |
+//! | the time and the error of an inner span | its visit | `reduction`, `inner_errors` |
 //!
 //! Each trace is judged alone, so the account does not depend on how traces are divided, and needs no healthy ones.
 
 use super::Family;
 use super::blame::{Because, Blame, FAR};
 use super::idle::IdleTimes;
+use super::inner_errors::InnerErrors;
+use super::reduction::reduce;
 use super::retries::Retries;
+use super::timeouts::promptly;
 use crate::store::{SpanKind, SpanStore, StatusCode, StoredSpan};
 use fixedbitset::FixedBitSet;
 
@@ -25,7 +29,10 @@ const DEEPEST: usize = 1000;
 /// Whose the failures and the times of a store are.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Account {
-    /// The spans that [carry an error](Self::carries_error).
+    /// The visits and calls, if there are other spans.
+    reduced: Option<Box<Family>>,
+    inner_errors: InnerErrors,
+    /// The visits and calls that [carry an error](Self::carries_error).
     erring: FixedBitSet,
     blame: Blame,
     retries: Retries,
@@ -36,11 +43,21 @@ impl Family {
     /// The account of the store that this is about, computed once. O(n log n) in the traces with errors.
     pub(crate) fn account(&self, store: &SpanStore) -> &Account {
         self.account.get_or_init(|| {
-            let erring = erring(store, self);
-            let retries = Retries::new(store, self, &erring);
-            let blame = Blame::new(store, self, &erring, &retries);
-            Account { erring, blame, retries, idle: IdleTimes::new(store, self) }
+            let idle = IdleTimes::new(store, self);
+            let reduced = reduce(store, self, &idle).map(Box::new);
+            let calls = reduced.as_deref().unwrap_or(self);
+            let erring = erring(store, calls);
+            let inner_errors = InnerErrors::new(store, [self, calls], &erring);
+            let retries = Retries::new(store, calls, &erring);
+            let mut blame = Blame::new(store, calls, &erring, &retries, &inner_errors);
+            inner_errors.complete(&mut blame, store, calls, &erring);
+            Account { reduced, inner_errors, erring, blame, retries, idle }
         })
+    }
+
+    /// The visits and calls of this family, without the spans inside of processes. The account is about these.
+    pub(crate) fn reduced(&self, store: &SpanStore) -> &Self {
+        self.account(store).reduced.as_deref().unwrap_or(self)
     }
 
     /// The children of a span.
@@ -77,15 +94,24 @@ impl Account {
         self.blame.because.get(&span.index()).copied()
     }
 
-    /// The spans that explain each other's errors, from this one to the origin.
+    /// The spans that explain each other's errors, from this one to the origin, and to its inner span that failed.
     pub(crate) fn way<'a>(&self, span: StoredSpan<'a>) -> impl Iterator<Item = StoredSpan<'a>> {
-        let next = |span: &StoredSpan<'a>| Some(span.store().span(self.because(*span)?.span()));
+        let next = |span: &StoredSpan<'a>| self.next(*span).or_else(|| self.inner_errors.of(*span));
         std::iter::successors(Some(span), next).take(DEEPEST)
     }
 
-    /// The span in which the error of another one began.
+    fn next<'a>(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        Some(span.store().span(self.because(span)?.span()))
+    }
+
+    /// The inner span of a visit or call that failed by itself.
+    pub(crate) fn inner_error<'a>(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        self.inner_errors.of(span)
+    }
+
+    /// The visit or call in which the error of another span began.
     pub(crate) fn origin<'a>(&self, span: StoredSpan<'a>) -> StoredSpan<'a> {
-        self.way(span).last().unwrap_or(span)
+        std::iter::successors(Some(span), |span| self.next(*span)).take(DEEPEST).last().unwrap_or(span)
     }
 
     /// Whether a span only failed because it was cancelled, or because its caller had left.
@@ -106,14 +132,15 @@ impl Account {
 
     /// The first span with the error of an origin. One that only took too long has none; then it is the span that timed out.
     pub(crate) fn first_error<'a>(&self, origin: StoredSpan<'a>) -> StoredSpan<'a> {
-        self.timed_out(origin).filter(|_| !origin.has_failed()).unwrap_or(origin)
+        let first = self.timed_out(origin).filter(|_| !origin.has_failed()).unwrap_or(origin);
+        self.inner_error(first).unwrap_or(first)
     }
 
     /// Whether the request went on after an error: a caller did not fail, or failed later because of another call.
     pub(crate) fn is_survived(&self, family: &Family, origin: StoredSpan<'_>) -> bool {
         let first = self.timed_out(origin).unwrap_or(origin);
         let mut calls = family.upwards(first).zip(family.upwards(first).skip(1)).take(FAR);
-        calls.any(|(call, caller)| {
+        !self.carries_error(first) || calls.any(|(call, caller)| {
             let is_next =
                 |other: &StoredSpan<'_>| other.start() >= call.start() + call.duration() && other.name() != call.name();
             let mut later = family.children_of(caller).take(FAR).filter(is_next);
@@ -133,12 +160,6 @@ impl Account {
         family.upwards(origin).take(FAR).find_map(delay).unwrap_or(0)
     }
 
-    /// Whether a span only records the pause between two attempts.
-    #[inline]
-    pub(crate) fn is_pause(&self, span: StoredSpan<'_>) -> bool {
-        self.retries.pauses.contains(span.index())
-    }
-
     /// Whether a span waits for work to arrive, and no request waits for it.
     #[inline]
     pub(crate) fn is_idle(&self, span: StoredSpan<'_>) -> bool {
@@ -152,17 +173,29 @@ impl Account {
     }
 }
 
-/// The failed spans, and the client spans without a status whose last attempt failed.
-fn erring(store: &SpanStore, family: &Family) -> FixedBitSet {
-    let mut erring = store.failed_spans().clone();
-    erring.grow(store.len());
-    for failed in store.failed_spans().ones().map(|span| store.span(span)) {
-        let Some(caller) = family.upwards(failed).nth(1) else { continue };
+/// The visits and calls that failed, at whichever end of a call the status was set.
+fn erring(store: &SpanStore, calls: &Family) -> FixedBitSet {
+    let mut erring = FixedBitSet::with_capacity(store.len());
+    let failed = || store.failed_spans().ones().map(|span| store.span(span)).filter(|span| !calls.is_inner(*span));
+    for failed in failed() {
+        erring.insert(failed.index());
+        let Some(caller) = calls.upwards(failed).nth(1) else { continue };
         let is_retry =
             |other: StoredSpan<'_>| other.name() == failed.name() && other.start() > failed.start() + failed.duration();
         let is_silent = caller.kind() == SpanKind::Client && caller.status() == StatusCode::Unset;
-        if is_silent && !family.children_of(caller).take(FAR).any(is_retry) {
+        if is_silent && !calls.children_of(caller).take(FAR).any(is_retry) {
             erring.insert(caller.index());
+        }
+    }
+    // A server without a status passes on the error of its call if its own caller got one, such as a 404.
+    for call in erring.clone().ones().map(|span| store.span(span)) {
+        let mut above = calls.upwards(call).skip(1);
+        if let (Some(server), Some(client)) = (above.next(), above.next())
+            && (server.kind(), client.kind()) == (SpanKind::Server, SpanKind::Client)
+            && client.has_failed()
+            && server.duration() <= client.duration() + promptly(client)
+        {
+            erring.insert(server.index());
         }
     }
     erring

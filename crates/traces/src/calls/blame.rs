@@ -1,7 +1,8 @@
 //! Whose error is it? Each span with an error is either an origin, or another span explains it.
 
 use super::failure::Ending;
-use super::retries::{Retries, is_named, is_silent};
+use super::inner_errors::InnerErrors;
+use super::retries::Retries;
 use super::timeouts::{ends_with, holder, is_timer, offset, promptly};
 use super::{Failures, Family};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
@@ -13,9 +14,6 @@ use std::collections::BTreeMap;
 /// Maximum number of callers of a span, and of the calls beside it, that are examined. Real traces rarely need more; the limit
 /// avoids quadratic time on artificial ones.
 pub(super) const FAR: usize = 32;
-
-/// Words in the name of a span that waits for a call. Others may wait for a lock while some call runs in the background.
-const AWAITS: [&str; 5] = ["future", "await", "promise", "join", "gather"];
 
 /// Why a span has an error, with the position of the span that explains it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,12 +47,19 @@ pub(super) struct Blame {
 }
 
 impl Blame {
-    pub(super) fn new(store: &SpanStore, family: &Family, erring: &FixedBitSet, retries: &Retries) -> Self {
+    /// `family` is reduced, and `erring` are its visits and calls that carry an error.
+    pub(super) fn new(
+        store: &SpanStore,
+        family: &Family,
+        erring: &FixedBitSet,
+        retries: &Retries,
+        inner: &InnerErrors,
+    ) -> Self {
         let mut blame = Self::default();
         if erring.is_clear() {
             return blame;
         }
-        let errors = Errors::new(store, family, erring);
+        let errors = Errors::new(store, family, erring, inner);
         blame.interrupted.grow(store.len());
         for span in errors.endings.keys().map(|span| store.span(*span)) {
             let Some((because, call)) = errors.interruption(span) else { continue };
@@ -70,13 +75,12 @@ impl Blame {
         let is_reported = |span: StoredSpan<'_>| erring.contains(span.index()) && !fallout.contains_key(&span.index());
         for span in erring.ones().map(|span| store.span(span)).filter(|span| is_reported(*span)) {
             let decisive = errors.decisive(span, is_reported);
-            let awaited = errors.awaited(span);
-            let Some(expired) = awaited.map(|_| span).or_else(|| errors.expired(span, decisive, is_reported)) else {
+            let Some(expired) = errors.expired(span, decisive, is_reported) else {
                 blame.because.extend(decisive.map(|call| (span.index(), Because::Call(call.index()))));
                 continue;
             };
             let holder =
-                *holders.entry(expired.index()).or_insert_with(|| holder(family, retries, awaited.unwrap_or(expired)));
+                *holders.entry(expired.index()).or_insert_with(|| holder(family, retries, expired));
             blame.because.insert(span.index(), Because::Waited(holder.index()));
             // An attempt that was repeated has an explanation of its own.
             if holder.index() == span.index() || retries.next(holder).is_none() {
@@ -84,7 +88,7 @@ impl Blame {
             }
         }
         blame.because.retain(|span, _| !blame.timed_out.contains_key(span));
-        let unexplained = store.failed_spans().ones().filter(|span| !blame.because.contains_key(span));
+        let unexplained = erring.intersection(store.failed_spans()).filter(|span| !blame.because.contains_key(span));
         blame.origins = unexplained.chain(blame.timed_out.keys().copied()).collect();
         // Without a span below it, nothing shows that a call was slow and not just lost.
         blame.timed_out.retain(|holder, expired| holder != expired || !family.children(*holder).is_empty());
@@ -103,11 +107,13 @@ struct Errors<'a, 'b> {
 }
 
 impl<'a, 'b> Errors<'a, 'b> {
-    fn new(store: &'a SpanStore, family: &'b Family, erring: &'b FixedBitSet) -> Self {
+    fn new(store: &'a SpanStore, family: &'b Family, erring: &'b FixedBitSet, inner: &InnerErrors) -> Self {
         let failures = Failures::new(store);
         let mut errors = Self { family, erring, endings: HashMap::default(), failed_calls: BTreeMap::new() };
         for span in erring.ones().map(|span| store.span(span)) {
             let ending = match failures.ending(span) {
+                Ending::Error if let Some(inner) = inner.of(span).map(|inner| failures.ending(inner))
+                    && inner != Ending::Error => inner,
                 Ending::Error if gave_up(family, &failures, span) => Ending::GaveUp,
                 ending => ending,
             };
@@ -180,21 +186,6 @@ impl<'a, 'b> Errors<'a, 'b> {
         let failed = || calls().filter(|call| is_reported(*call));
         let first = failed().filter(|call| Some(call.end()) >= last_success).min_by_key(|call| (call.end(), call.id()));
         first.or_else(|| failed().max_by_key(|call| (call.end(), call.id())))
-    }
-
-    /// The call beside it that a span waited for until its time ran out, as one around `future.get()` does.
-    fn awaited(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
-        let has_expired = matches!(self.ending(span), Some(Ending::TimedOut | Ending::Deadline));
-        let caller =
-            self.family.upwards(span).nth(1).filter(|_| has_expired && is_named(self.family, span, &AWAITS))?;
-        let ran_throughout = |call: &StoredSpan<'_>| {
-            !is_silent(self.family, *call)
-                && !matches!(call.kind(), SpanKind::Producer | SpanKind::Consumer)
-                && call.start() <= span.start().saturating_add(promptly(span))
-                && call.end().saturating_add(promptly(span)) >= span.end()
-        };
-        let beside = self.family.children_of(caller).take(FAR).filter(ran_throughout);
-        beside.max_by_key(|call| (call.end(), call.id())).filter(|_| span.duration() > 2 * promptly(span))
     }
 
     /// If a span failed because time ran out: the span whose time that was, which is itself or a caller with a deadline.

@@ -1,7 +1,8 @@
 //! The parents and children of spans.
 
-use super::{Account, Devices, Operations};
+use super::{Account, Devices, Operations, Works};
 use crate::store::{Lists, SpanId, SpanStore, StoredSpan};
+use fixedbitset::FixedBitSet;
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
 use std::cmp::Reverse;
@@ -20,6 +21,9 @@ pub struct Family {
     pub(crate) duplicates: Vec<u32>,
     /// Spans that name themselves or a descendant as their parent, ascending.
     pub(crate) circular: Vec<u32>,
+    /// In a [reduced](Self::reduced) family: the spans that are no visits or calls. They have a parent, but are nobody's child.
+    inner: FixedBitSet,
+    pub(super) works: OnceLock<Works>,
     pub(super) operations: OnceLock<Operations>,
     pub(super) account: OnceLock<Account>,
     pub(super) devices: OnceLock<Devices>,
@@ -42,17 +46,29 @@ impl Family {
         };
         let roots = by_trace.iter().map(root).collect();
         let children = Lists::new(parent.len(), children);
-        Self {
-            children,
-            parent,
-            by_trace,
-            roots,
-            duplicates,
-            circular,
-            operations: OnceLock::new(),
-            account: OnceLock::new(),
-            devices: OnceLock::new(),
+        Self { children, parent, by_trace, roots, duplicates, circular, ..Self::default() }
+    }
+
+    /// The same family without some spans that have a parent; their children pass to the nearest other ancestor.
+    pub(super) fn without(&self, store: &SpanStore, inner: FixedBitSet) -> Self {
+        let mut parent = self.parent.clone();
+        let mut next: Vec<u32> = (0..).zip(&parent).filter(|(_, of)| **of == Self::NONE).map(|(top, _)| top).collect();
+        while let Some(span) = next.pop() {
+            let owner = if inner.contains(span as usize) { parent[span as usize] } else { span };
+            self.children.of(span).iter().for_each(|child| parent[*child as usize] = owner);
+            next.extend(self.children.of(span));
         }
+        let kept = || (0..parent.len() as u32).filter(|span| !inner.contains(*span as usize));
+        let children = kept().map(|span| (parent[span as usize], span)).filter(|(parent, _)| *parent != Self::NONE);
+        let by_trace = kept().map(|span| (store.span(span as usize).trace() as u32, span));
+        let (children, by_trace) = (Lists::new(parent.len(), children), Lists::new(self.roots.len(), by_trace));
+        Self { parent, children, by_trace, roots: self.roots.clone(), inner, ..Self::default() }
+    }
+
+    /// Whether a span is omitted from this family, because it is no visit and no call.
+    #[inline]
+    pub(crate) fn is_inner(&self, span: StoredSpan<'_>) -> bool {
+        self.inner.contains(span.index())
     }
 
     /// The position of a span's parent, if it is in the store (and not part of a cycle).

@@ -1,4 +1,5 @@
 //! Blocking receives. A worker that waits longer for its next job has less to do; it is not slower.
+//! Nor is a server whose WebSocket connections stay open longer.
 //!
 //! A receive within a request or within the handling of a message is not idle, because somebody waits for its result.
 
@@ -36,8 +37,9 @@ const MESSAGING: [&str; 3] = ["messaging.operation.type", "messaging.operation",
 /// The idle times of a store, by the positions of spans.
 #[derive(Clone, Debug, Default)]
 pub(super) struct IdleTimes {
-    /// The blocking receives, and the spans that serve them.
+    /// The blocking receives, the spans that serve them, and open connections.
     pub spans: FixedBitSet,
+    pub receives: FixedBitSet,
     /// The idle time of these and of the spans around them.
     ns: HashMap<usize, u64>,
 }
@@ -62,11 +64,21 @@ impl IdleTimes {
                 _ => next.extend(own()),
             }
         }
+        let connections = Connections::new(store);
+        for connection in store.iter().filter(|span| connections.has(*span)) {
+            // The proxies in front of it stay open as long, even if they do not record why.
+            let stays_open = |span: &StoredSpan<'_>| span.duration() <= connection.duration().saturating_mul(2);
+            for span in family.upwards(connection).take(super::blame::FAR).take_while(stays_open) {
+                idle.spans.grow_and_insert(span.index());
+                idle.ns.insert(span.index(), span.duration());
+            }
+        }
         idle
     }
 
     fn add(&mut self, family: &Family, receive: StoredSpan<'_>) {
         let (mut next, mut handling) = (vec![receive], Vec::new());
+        self.receives.grow_and_insert(receive.index());
         while let Some(span) = next.pop() {
             self.spans.grow_and_insert(span.index());
             self.ns.insert(span.index(), span.duration());
@@ -96,6 +108,26 @@ impl IdleTimes {
 fn is_handling(receive: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
     child.kind() == SpanKind::Consumer
         || child.resource_id() == receive.resource_id() && child.start() + child.duration() / 2 > receive.end()
+}
+
+/// The attributes that tell a connection from a request: the protocol was switched, or the scheme is that of WebSocket.
+struct Connections {
+    codes: Vec<Sym>,
+    schemes: Vec<Sym>,
+}
+
+impl Connections {
+    fn new(store: &SpanStore) -> Self {
+        let find = |names: [&str; 2]| names.iter().filter_map(|name| store.key(name)).collect();
+        Self { codes: find(["http.response.status_code", "http.status_code"]), schemes: find(["url.scheme", "http.scheme"]) }
+    }
+
+    fn has(&self, span: StoredSpan<'_>) -> bool {
+        const SWITCHING_PROTOCOLS: i64 = 101;
+        let (store, value) = (span.store(), |keys: &[Sym]| keys.iter().find_map(|key| span.attribute(*key)));
+        value(&self.codes).and_then(|code| store.integer(code)) == Some(SWITCHING_PROTOCOLS)
+            || matches!(value(&self.schemes), Some(Any::Str(scheme)) if matches!(store.text(scheme), "ws" | "wss"))
+    }
 }
 
 /// The attributes that tell a blocking receive, as symbols of a store.

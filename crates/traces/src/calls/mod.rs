@@ -3,11 +3,12 @@
 //!
 //! - A *request* is one trace. It has the duration and the outcome of its root span.
 //! - An *operation* is the spans of one service with one name. Where it matters, spans that call different peers are
-//!   different operations ([`Peers`]).
+//!   different operations ([`Peers`]). Comparisons also separate statements, routes and tasks (`work.rs`).
 //! - A *call* is a span whose parent belongs to another process. It takes as long as its client span, and fails if either
 //!   end fails. [`ServiceGraph`] has the calls between services.
 //! - A span *failed* if its status says so, or else its codes or an exception do ([`Failures`]).
-//! - Each failure, and each stretch of a request's time, belongs to one span (`account.rs`).
+//! - Spans inside a process are transparent (`reduction.rs`). Each failure, and each stretch of a request's time, belongs to
+//!   one of the others (`account.rs`).
 
 mod account;
 mod amounts;
@@ -18,15 +19,17 @@ mod devices;
 mod failure;
 mod family;
 mod idle;
+mod inner_errors;
 mod operation;
+mod reduction;
 mod request;
 mod retries;
 mod sampling;
 mod service_graph;
-mod statement;
 mod timeouts;
 #[doc(hidden)]
 pub mod waiting;
+mod work;
 
 pub(crate) use account::Account;
 pub(crate) use amounts::Amounts;
@@ -34,6 +37,7 @@ pub(crate) use blame::Because;
 #[doc(hidden)]
 pub use call::{Call, got_response};
 pub use conventions::Peers;
+pub(crate) use conventions::{is_loopback, remote_address};
 pub(crate) use devices::Devices;
 pub use failure::Failures;
 #[doc(hidden)]
@@ -45,7 +49,7 @@ pub(crate) use request::RequestKinds;
 #[doc(hidden)]
 pub use sampling::Sampling;
 pub use service_graph::{ServiceCalls, ServiceGraph};
-pub(crate) use statement::{Shapes, Statements};
+pub(crate) use work::{Databases, Statements, Works};
 
 #[cfg(test)]
 mod tests;

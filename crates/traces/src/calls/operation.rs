@@ -85,18 +85,8 @@ impl Operations {
         self.all[self.by_span[span] as usize]
     }
 
-    /// Adds each item, which comes with the position of a span, to what was collected for the operation of that span.
-    pub(crate) fn collected<T, C: Default>(
-        &self,
-        items: impl Iterator<Item = (usize, T)>,
-        mut add: impl FnMut(&mut C, T),
-    ) -> impl Iterator<Item = (Operation, C)> {
-        let mut groups = self.groups();
-        items.for_each(|(span, item)| add(groups[self.by_span[span] as usize].get_or_insert_default(), item));
-        self.all.iter().zip(groups).filter_map(|(operation, group)| Some((*operation, group?)))
-    }
-
-    /// The same with all peers together.
+    /// Adds each item, which comes with the position of a span, to what was collected for the operation of that span, with all
+    /// peers together.
     #[doc(hidden)]
     pub fn collected_by_name<T, C: Default>(
         &self,

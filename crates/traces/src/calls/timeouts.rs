@@ -1,7 +1,8 @@
 //! Whose time was it? A span that only waits passes the blame for a timeout down.
 
-use super::Family;
 use super::blame::FAR;
+use super::failure::Ending;
+use super::{Failures, Family};
 use super::retries::Retries;
 use crate::statistics::{covered, grouped};
 use crate::store::{SpanKind, StoredSpan};
@@ -16,6 +17,13 @@ const ROUND: [u64; 15] = [10, 12, 15, 20, 25, 30, 35, 40, 45, 50, 60, 70, 75, 80
 pub(super) fn is_timer(span: StoredSpan<'_>) -> bool {
     let mut limits = [10, 100, 1000, 10_000].into_iter().flat_map(|unit| ROUND.map(|digits| digits * unit * MS));
     limits.any(|limit| (limit - limit / 200..=limit + limit / 100 + 2 * MS).contains(&span.duration()))
+}
+
+impl Failures {
+    /// Whether the error of a span says that its time ran out.
+    pub(crate) fn has_timed_out(&self, span: StoredSpan<'_>) -> bool {
+        matches!(self.ending(span), Ending::TimedOut | Ending::Deadline)
+    }
 }
 
 /// The time within which a span notices that it should end.
@@ -48,7 +56,7 @@ pub(super) fn holder<'a>(family: &Family, retries: &Retries, expired: StoredSpan
             ((call.service(), call.name()), (call, (start, start.saturating_add(ns).min(time))))
         };
         let calls = family.children_of(span).filter(|call| call.kind() != SpanKind::Consumer);
-        let kinds = grouped(calls.filter(|call| !retries.pauses.contains(call.index())).map(stretch));
+        let kinds = grouped(calls.map(stretch));
         let mut all: Vec<(u64, u64)> = kinds.iter().flat_map(|(_, calls)| calls).map(|(_, at)| *at).collect();
         let own = time - covered(&mut all);
         // Many short calls of one kind count together; the longest stands for them.

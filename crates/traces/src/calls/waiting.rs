@@ -24,7 +24,7 @@ pub(crate) struct Wait {
 /// share of their parent's duration (CRISP) …
 const JITTER_OF_PARENT: u64 = 100;
 /// … and by at most this share of its own, so that the short parallel calls of a long span are not taken for sequential.
-const JITTER_OF_SIBLING: u64 = 10;
+pub(crate) const JITTER_OF_SIBLING: u64 = 10;
 
 /// Whether a child that ran from `start` to `end` had ended when its sibling was started.
 pub(crate) fn precedes(parent_duration: u64, (start, end): (u64, u64), sibling_start: u64) -> bool {

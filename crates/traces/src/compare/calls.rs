@@ -1,6 +1,6 @@
 //! The calls of a group of traces, by caller, callee and operation.
 
-use crate::calls::{Call, Family, Operation, RequestKinds, Sampling, Shapes};
+use crate::calls::{Call, Family, Operation, RequestKinds, Sampling};
 use crate::causal::span_ref;
 use crate::outcome::{CallStats, SpanRef, TimeWindow};
 use crate::statistics::{grouped, hashed, nearest_rank, quantile, sorted};
@@ -10,10 +10,12 @@ use std::collections::BTreeMap;
 
 /// A kind of call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub(super) struct CallKind<T = String> {
+pub(super) struct CallKind<T = String, Work = String> {
     /// The calling service; nothing for all calls of the operation.
     pub caller: Option<T>,
     pub callee: Operation<T>,
+    /// The statement, route or task, if the name does not say it.
+    pub work: Work,
 }
 
 /// The calls of a group of traces.
@@ -34,7 +36,7 @@ pub(super) struct Group {
     pub durations: Vec<u64>,
     /// By the operation with which their traces begin.
     pub by_root: BTreeMap<Operation<String>, PerTrace>,
-    /// By a hash of the kind of request and of the statement.
+    /// By a hash of the kind of request.
     parts: BTreeMap<u64, Part>,
     /// A slow one, and one that failed.
     pub slow: SpanRef,
@@ -54,7 +56,7 @@ struct Part {
 }
 
 impl Group {
-    /// What these calls would be with the mix of requests and statements of other ones. Work that only the others do is taken
+    /// What these calls would be with the mix of requests of other ones. Work that only the others do is taken
     /// to be like all of these.
     pub(super) fn with_mix_of(&self, other: &Self) -> Self {
         let (mut durations, mut errors, mut variance) = (Vec::new(), 0.0, 0.0);
@@ -111,12 +113,10 @@ impl Calls {
         let root_of = |trace: u32| roots[trace as usize].map(|root| Operation::of(store.span(root as usize)));
         let weights = Sampling::new(store).evened(store, family, |trace| counts(trace).then_some(0));
         let counts = |trace: usize| counts(trace) && weights[trace] > 0.0;
-        let (kinds, shapes) = (RequestKinds::new(store), Shapes::new(store));
-        let kind = |root: StoredSpan<'_>| hashed(root.service_text()) ^ u64::from(kinds.of(root));
+        let (kinds, works) = (RequestKinds::new(store), family.works(store));
+        let kind = |root: StoredSpan<'_>| hashed(root.service_text()) ^ u64::from(kinds.of(root)) ^ hashed(works.label(root));
         let kinds: Vec<u64> = roots.iter().map(|root| root.map_or(0, |root| kind(store.span(root as usize)))).collect();
-        let part = |call: &Made| {
-            kinds[call.trace as usize] ^ shapes.of(store.span(call.span as usize)).map_or(0, |shape| hashed(shape))
-        };
+        let part = |call: &Made| kinds[call.trace as usize];
         for (trace, start) in store.trace_starts().into_iter().enumerate().filter(|(trace, _)| counts(*trace)) {
             let start = start.unwrap_or(calls.traces.end_ns);
             calls.traces = calls.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
@@ -126,19 +126,21 @@ impl Calls {
         }
         let counted = store.iter().filter(|span| counts(span.trace()));
         let made = counted.flat_map(|span| made(family, span));
-        for (CallKind { caller, callee }, made) in grouped(made) {
+        for (CallKind { caller, callee, work }, made) in grouped(made) {
             let caller = caller.map(|caller| store.text(caller).to_owned());
-            calls.groups.insert(CallKind { caller, callee: callee.text(store) }, group(store, made, root_of, part));
+            let kind = CallKind { caller, callee: callee.text(store), work: works.labels()[work].clone() };
+            calls.groups.insert(kind, group(store, made, root_of, part));
         }
         calls
     }
 }
 
 /// A span as a call of its operation, and as a call between services if it is one.
-fn made<'a>(family: &Family, span: StoredSpan<'a>) -> impl Iterator<Item = (CallKind<Sym>, Made)> + use<'a> {
+fn made<'a>(family: &Family, span: StoredSpan<'a>) -> impl Iterator<Item = (CallKind<Sym, usize>, Made)> + use<'a> {
+    let work = family.works(span.store()).number(span);
     let made = |caller, latency: Option<u64>, failed| {
         let made = Made { trace: span.trace() as u32, span: span.index() as u32, latency, failed };
-        (CallKind { caller, callee: Operation::of(span) }, made)
+        (CallKind { caller, callee: Operation::of(span), work }, made)
     };
     let between = |span: StoredSpan<'a>| Call::to(span, family).filter(|call| call.is_between_services());
     // The name of a client span is often that of the protocol. It counts as a call of what it calls.

@@ -1,37 +1,27 @@
 //! Compares the calls of two groups of traces.
 
 use super::calls::{CallKind, Calls, Group};
+use crate::change::{self, CHANCE, Durations, LOW_SLOWDOWN, MAX_WEIGHT, log_factor, severity_of_failures, shares_differ};
 use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Severity};
-use crate::statistics::{chance_of_rise, dominance, two_sided};
+use crate::statistics::{grouped, two_sided};
 use causet_checkers::order::Sort;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
-
-/// The probability of reporting any change between groups that do not differ.
-const CHANCE: f64 = 0.01;
-/// The least Cliff's delta that is not negligible (Romano et al., 2006).
-const NEGLIGIBLE: f64 = 0.147;
-/// Durations must change by this factor to be reported …
-const FACTOR: f64 = 1.1;
-/// … and differences far below this many nanoseconds do not matter.
-const UNIT: f64 = 500_000.0;
-/// A factor of e⁴ ≈ 55 is as strong as a change gets.
-const MOST: f64 = 4.0;
-/// Traces that base and head need to show that only slow calls became slower: of fewer, the 95th percentile is unknown.
-const TAIL: [u64; 2] = [40, 20];
-/// Calls that take so many times as long as the usual 95th percentile are outliers, which matter if there is another one in
-/// a hundred calls.
-const FAR: f64 = 3.0;
-const FEW: f64 = 0.01;
-/// Factors and differences from which a change is medium, high and critical.
-const SLOWER: [f64; 3] = [1.5, 3.0, 10.0];
-const FAILING: [f64; 3] = [0.05, 0.5, 0.9];
 
 /// What changed from one group of traces to another.
 pub fn changes(base: &Calls, head: &Calls) -> Changes {
     let kinds: BTreeSet<&CallKind> = base.groups.keys().chain(head.groups.keys()).collect();
     let chance = CHANCE / (3 * kinds.len().max(1)) as f64;
-    let mut calls: Vec<CallChange> = kinds.into_iter().map(|call| change(call, base, head, chance)).collect();
+    let mut calls = Vec::new();
+    for (_, namesakes) in grouped(kinds.into_iter().map(|call| ((&call.caller, &call.callee), call))) {
+        calls.extend(namesakes.iter().map(|call| {
+            let change = change(call, base, head, chance);
+            match namesakes.len() > 1 && !call.work.is_empty() {
+                true => CallChange { operation: CallChange::with_work(&change.operation, &call.work), ..change },
+                false => change,
+            }
+        }));
+    }
     calls.order_by(|a, b| {
         let rank = |change: &CallChange| (Reverse(change.severity.is_some()), change.changed.is_empty());
         rank(a).cmp(&rank(b)).then(b.weight.total_cmp(&a.weight))
@@ -66,7 +56,7 @@ fn change(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> CallChang
     let mut found: Vec<Difference> = more.into_iter().collect();
     let (mut effect, mut p_value) = (0.0, 1.0);
     if let Some((before, after)) = before.zip(after) {
-        (effect, p_value) = shift(before, after);
+        (effect, p_value) = change::cliffs_delta(durations([before, after]));
         let expected = before.is_mixed().then(|| before.with_mix_of(after));
         for compare in [errors, latency] {
             let plain = compare(before, after, chance);
@@ -134,9 +124,9 @@ fn number(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> (f64, Opt
         observed += new;
         variance += (old + new) * (after / before).max(1.0);
     }
-    let strength = ratio(observed, expected, 0.5);
+    let strength = ((observed + 0.5) / (expected + 0.5)).ln().clamp(-MAX_WEIGHT, MAX_WEIGHT);
     let is_significant = two_sided((observed - expected) / variance.sqrt()) < chance;
-    let matters = strength.abs() >= FACTOR.ln();
+    let matters = strength.abs() >= LOW_SLOWDOWN.ln();
     let difference = (is_significant && matters).then(|| {
         // Missing calls are a better sign of a failure than additional ones.
         let severity = match strength {
@@ -153,75 +143,19 @@ fn number(call: &CallKind, base: &Calls, head: &Calls, chance: f64) -> (f64, Opt
 /// Whether the share of failed calls differs.
 fn errors(before: &Group, after: &Group, chance: f64) -> Option<Difference> {
     let (old, new) = (before.stats.error_rate(), after.stats.error_rate());
-    let is_significant = differs([(before, old), (after, new)], chance);
+    let is_significant = shares_differ([(old, before.stats.traces), (new, after.stats.traces)], chance);
     is_significant.then(|| Difference {
         aspect: Aspect::Errors,
-        strength: MOST * (new - old).abs(),
-        severity: (new > old).then(|| graded(new - old, FAILING)),
+        strength: MAX_WEIGHT * (new - old).abs(),
+        severity: (new > old).then(|| severity_of_failures(new - old)),
     })
 }
 
-/// Whether two shares of calls differ by more than chance. The calls of a trace are not independent, so the size of each
-/// sample is its number of traces.
-fn differs(shares: [(&Group, f64); 2], chance: f64) -> bool {
-    let [old, new] =
-        shares.map(|(group, share)| ((share * group.stats.traces as f64).round() as u64, group.stats.traces));
-    2.0 * chance_of_rise(old, new).min(chance_of_rise(new, old)) < chance
+fn durations(groups: [&Group; 2]) -> [Durations<'_>; 2] {
+    groups.map(|group| Durations { ascending_ns: &group.durations, requests: group.stats.traces })
 }
 
-/// Cliff's delta of the durations, and the probability of such a value by chance.
-fn shift(before: &Group, after: &Group) -> (f64, f64) {
-    let delta = dominance(&before.durations, &after.durations);
-    let [n, m] = [before, after].map(|group| group.stats.traces as f64);
-    (delta, two_sided(delta / ((n + m + 1.0) / (3.0 * n * m)).sqrt()))
-}
-
-/// Whether most calls take longer or shorter, or at least the slow ones, or more of them very long.
 fn latency(before: &Group, after: &Group, chance: f64) -> Option<Difference> {
-    let (effect, p_value) = shift(before, after);
-    let factor = |old: u64, new: u64| ratio(new as f64, old as f64, UNIT);
-    let body = factor(before.stats.p50_ns, after.stats.p50_ns);
-    let of_most = p_value < chance && effect.abs() >= NEGLIGIBLE && body.abs() >= FACTOR.ln() && body * effect > 0.0;
-    // Calls above the old 95th percentile: one in twenty, if nothing changed.
-    let limit = before.stats.p95_ns;
-    let above = |group: &Group, limit: u64| {
-        let slow = group.durations.len() - group.durations.partition_point(|ns| *ns <= limit);
-        slow as f64 / group.durations.len().max(1) as f64
-    };
-    let is_more = |old: f64, new: f64| new > old && differs([(before, old), (after, new)], chance);
-    let is_known = before.stats.traces >= TAIL[0] && after.stats.traces >= TAIL[1];
-    let tail = factor(before.stats.p95_ns, after.stats.p95_ns);
-    let (old, new) = (above(before, limit), above(after, limit));
-    let of_slow = is_known && new >= 2.0 * old.max(0.05) && is_more(old, new) && tail >= FACTOR.ln();
-    let far = (FAR * (limit as f64 + UNIT)) as u64;
-    let (old, new) = (above(before, far), above(after, far));
-    let longest = factor(before.stats.p99_ns, after.stats.p99_ns);
-    let of_few = is_known && new >= old + FEW && is_more(old, new) && longest >= FACTOR.ln();
-    let strength = match (of_most, of_slow) {
-        (true, false) => body,
-        (false, true) => tail,
-        (true, true) if body > 0.0 => body.max(tail),
-        (true, true) => body,
-        (false, false) if of_few => longest,
-        (false, false) => return None,
-    };
-    let mut severity = (strength > 0.0).then(|| graded(strength.exp(), SLOWER));
-    if !of_most && !of_slow {
-        severity = severity.min(Some(Severity::Medium));
-    }
-    Some(Difference { aspect: Aspect::Latency, strength: strength.abs(), severity })
-}
-
-/// The logarithm of a ratio. Values far below the unit do not matter.
-fn ratio(new: f64, old: f64, unit: f64) -> f64 {
-    ((new + unit) / (old + unit)).ln().clamp(-MOST, MOST)
-}
-
-fn graded(value: f64, [medium, high, critical]: [f64; 3]) -> Severity {
-    match value {
-        value if value >= critical => Severity::Critical,
-        value if value >= high => Severity::High,
-        value if value >= medium => Severity::Medium,
-        _ => Severity::Low,
-    }
+    let change = change::latency(durations([before, after]), chance)?;
+    Some(Difference { aspect: Aspect::Latency, strength: log_factor(change.ms).abs(), severity: change.severity() })
 }

@@ -1,16 +1,14 @@
-//! The calls between services, and the time that each service waits for others.
-//!
-//! A *visit* is a connected part of a trace within one service: from a span whose parent belongs to another service (or
-//! is missing) down to the calls to other services.
+//! The visits and calls of a store with all that is known about them: who runs them, what they do, and whom they call.
 
 use super::messages::Messages;
+use super::names::Names;
 use super::parties::{Parties, Party};
 use super::request::{Request, Requests};
 use super::setting::Setting;
 use super::targets::Targets;
 use crate::calls::waiting::is_leaked;
-use crate::calls::{Account, Amounts, Call, Failures, Family, Operation, Peers, Sampling, Shapes, linked_spans};
-use crate::statistics::sorted;
+use crate::calls::{Account, Amounts, Call, Databases, Failures, Family, Operation, Sampling, linked_spans};
+use crate::statistics::covered;
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use std::cmp::Reverse;
 use std::num::NonZeroU32;
@@ -18,45 +16,31 @@ use std::num::NonZeroU32;
 /// The calls between the services of a store.
 pub(super) struct Calls<'a> {
     pub store: &'a SpanStore,
+    /// Of the visits and calls.
     pub family: &'a Family,
+    /// With the inner spans, which only add details.
+    pub all_spans: &'a Family,
     pub account: &'a Account,
     pub amounts: Amounts,
-    peers: Peers,
+    pub databases: Databases,
+    pub failures: Failures,
     pub messages: Messages,
+    pub names: Names<'a>,
     pub parties: Parties,
     pub requests: Requests,
     pub sampling: Sampling,
-    pub shapes: Shapes,
-    targets: Targets,
-    pub failures: Failures,
+    pub targets: Targets,
     /// By span: its first child that belongs to another service, if any.
     callee: Vec<Option<NonZeroU32>>,
-    /// For each span, the number of its visit; 0 if the visit never waited for another service.
-    visit: Vec<u32>,
-    /// The intervals in which visits waited for other services: sorted by visit and time, without overlaps.
-    waits: Vec<Wait>,
-    /// The waits of visit `v`: `waits[wait_starts[v]..wait_starts[v + 1]]`.
-    wait_starts: Vec<u32>,
 }
 
-#[derive(Clone, Copy)]
-struct Wait {
-    visit: u32,
-    start: u64,
-    end: u64,
-    /// Total length of this and all earlier waits of the visit.
-    total: u64,
-}
-
-/// A span with its calls to other services.
+/// A visit or call with its calls.
 pub(super) struct Step<'a> {
     pub span: StoredSpan<'a>,
     pub request: Request,
     pub operation: Operation<Sym>,
     /// By start. Of several attempts, only the last one is a call.
     pub children: Vec<StoredSpan<'a>>,
-    /// From the start of each other attempt to that of the next.
-    pub refused: Vec<(u64, u64)>,
     /// The first child that belongs to another service.
     pub callee: Option<StoredSpan<'a>>,
 }
@@ -67,9 +51,10 @@ impl Step<'_> {
         self.children.iter().map(|child| (child.start(), child.start() + child.duration()))
     }
 
-    /// Whether the span handles a request, and calls other services without client spans.
+    /// Whether the span calls other services without client spans.
     pub(super) fn calls_directly(&self) -> bool {
-        self.span.kind() == SpanKind::Server && self.callee.is_some_and(|callee| callee.kind() == SpanKind::Server)
+        let is_visit = matches!(self.span.kind(), SpanKind::Server | SpanKind::Consumer | SpanKind::Internal);
+        is_visit && self.callee.is_some_and(|callee| callee.kind() == SpanKind::Server)
     }
 }
 
@@ -80,52 +65,24 @@ impl<'a> Calls<'a> {
     }
 
     /// The same for a store that has only a part of the traces, if what all of them say is `known`.
-    pub(super) fn within(store: &'a SpanStore, family: &'a Family, known: Option<&Setting<Sym>>) -> Self {
-        let linked = linked_spans(store);
+    pub(super) fn within(store: &'a SpanStore, all_spans: &'a Family, known: Option<&Setting<Sym>>) -> Self {
+        let (family, linked) = (all_spans.reduced(store), linked_spans(store));
         let parties = Parties::new(store, family, &linked, known);
-        let messages = Messages::new(store, family, &linked, &parties, known);
-        let callee = callees(store, family, &parties);
-        let mut visit = visits(store, family, &parties);
-        let calling = store.iter().filter(|span| callee[span.index()].is_some());
-        let waiting = calling.filter(|span| span.duration() > 0 && span.kind() != SpanKind::Server);
-        let wait =
-            |span: StoredSpan<'_>| Wait { visit: visit[span.index()], start: span.start(), end: span.end(), total: 0 };
-        let mut waits: Vec<Wait> = waiting.map(wait).collect();
-        waits.sort_unstable_by_key(|wait| (wait.visit, wait.start, wait.end));
-        waits.dedup_by(|next, last| {
-            let overlaps = last.visit == next.visit && next.start <= last.end;
-            last.end = if overlaps { last.end.max(next.end) } else { last.end };
-            overlaps
-        });
-        let (mut wait_starts, mut numbers, mut total) = (vec![0], vec![0; store.len()], 0);
-        for (at, wait) in waits.iter_mut().enumerate() {
-            let number = &mut numbers[wait.visit as usize];
-            if *number == 0 {
-                (*number, total) = (wait_starts.len() as u32, 0);
-                wait_starts.push(at as u32);
-            }
-            total += wait.end - wait.start;
-            wait.total = total;
-        }
-        wait_starts.push(waits.len() as u32);
-        visit.iter_mut().for_each(|visit| *visit = numbers[*visit as usize]);
         let mut calls = Self {
-            account: family.account(store),
+            account: all_spans.account(store),
             amounts: Amounts::new(store),
+            databases: Databases::new(store),
             failures: Failures::new(store),
+            messages: Messages::new(store, all_spans, &linked, &parties, known),
+            names: Names::new(store, all_spans, known),
             requests: Requests::new(store),
             sampling: Sampling::new(store),
-            shapes: Shapes::new(store),
             targets: Targets::default(),
-            peers: Peers::new(store),
+            callee: callees(store, family, &parties),
             store,
             family,
-            messages,
+            all_spans,
             parties,
-            callee,
-            visit,
-            waits,
-            wait_starts,
         };
         calls.targets = Targets::new(&calls, known);
         calls
@@ -136,32 +93,30 @@ impl<'a> Calls<'a> {
         self.sampling.max_weight() > 1.0
     }
 
-    /// The request that begins with a span.
-    pub(super) fn request(&self, head: StoredSpan<'_>) -> Request {
-        self.requests.of(self.account, head)
+    /// By trace: when its request began. Only the clock of the root span counts, since those of other hosts may be wrong.
+    pub(super) fn starts(&self) -> Vec<Option<u64>> {
+        let mut starts = self.store.trace_starts();
+        let roots = self.family.requests(self.store).filter(|root| root.start() > 0);
+        roots.for_each(|root| starts[root.trace()] = Some(root.start()));
+        starts
     }
 
-    /// Visits the spans of a trace, request after request.
+    /// The request that begins with a span.
+    pub(super) fn request(&self, head: StoredSpan<'_>) -> Request {
+        self.requests.of(self, head)
+    }
+
+    /// Visits the visits and calls of a trace, request after request.
     pub(super) fn visit(&self, trace: usize, mut visit: impl FnMut(Request, StoredSpan<'a>)) {
-        self.requests.visit((self.store, self.family), trace, &mut visit);
+        self.requests.visit(self, trace, &mut visit);
     }
 
     /// A span with its calls.
     pub(super) fn step(&self, request: Request, span: StoredSpan<'a>) -> Step<'a> {
-        // As a call, an echo would always be the last one, and hide an early end.
-        let mut children: Vec<StoredSpan<'a>> = self
-            .family
-            .children_of(span)
-            .filter(|child| !self.failures.is_echo(*child) && !is_leaked(span, *child))
-            .collect();
-        let mut refused = Vec::new();
-        children.retain(|child| {
-            let next = self.account.retried_at(*child);
-            refused.extend(next.map(|next| (child.start(), next.max(child.start()))));
-            next.is_none() && !self.account.is_pause(*child)
-        });
+        let is_call = |child: &StoredSpan<'_>| !is_leaked(span, *child) && self.account.retried_at(*child).is_none();
+        let mut children: Vec<StoredSpan<'a>> = self.family.children_of(span).filter(is_call).collect();
         children.sort_by_key(|child| (child.start(), Reverse(child.end())));
-        Step { span, request, operation: self.operation(span), callee: self.callee(span), children, refused }
+        Step { span, request, operation: self.operation(span), callee: self.callee(span), children }
     }
 
     /// The first child of a span that belongs to another service.
@@ -177,54 +132,43 @@ impl<'a> Calls<'a> {
     /// Who does the work of a span, or fails to: whom it calls, or else its own party.
     pub(super) fn worker(&self, step: &Step<'_>) -> Party<Sym> {
         match (step.callee, step.span.kind()) {
-            (None, _) => self.targets.worker(self, step.span, step.operation),
-            (Some(callee), SpanKind::Client | SpanKind::Producer) => self.party(callee),
-            (Some(callee), SpanKind::Internal | SpanKind::Unspecified) if !step.span.has_failed() => self.party(callee),
+            (None, _) | (_, SpanKind::Producer) => self.targets.worker(self, step.span, step.operation),
+            (Some(callee), SpanKind::Client) => self.party(callee),
+            (Some(callee), SpanKind::Unspecified) if !step.span.has_failed() => self.party(callee),
             (Some(_), _) => self.party(step.span),
         }
     }
 
-    /// What a span does. The peer is the one that the span names: a call that fails often has no callee, and must still be
+    /// What a span does. The peer is the address that the span names: a call that fails often has no callee, and must still be
     /// compared with those that succeed.
     pub(super) fn operation(&self, span: StoredSpan<'_>) -> Operation<Sym> {
-        Operation {
-            service: span.service(),
-            name: span.name(),
-            peer: self.peers.named(self.store, span).unwrap_or(Sym::EMPTY),
-        }
+        Operation { service: span.service(), name: self.names.work(span), peer: self.names.peer(span).address }
     }
 
-    /// The self time of a span: no child was running, no attempt had been refused, and its visit did not wait for another service. Without the
-    /// last condition, asynchronous wrappers, which end before the calls that they started, would look slow.
-    pub(super) fn own_time(&self, step: &Step<'_>) -> u64 {
-        let (start, end) = (step.span.start(), step.span.start() + step.span.duration());
-        let visit = self.visit[step.span.index()] as usize;
-        let waits = &self.waits[self.wait_starts[visit] as usize..self.wait_starts[visit + 1] as usize];
-        let (mut busy, mut reached) = (waited(waits, start, end), start);
-        let mut add = |(from, to): (u64, u64)| {
-            let from = from.clamp(reached, end);
-            reached = to.clamp(from, end);
-            busy += reached - from - waited(waits, from, reached);
-        };
-        if step.refused.is_empty() {
-            step.intervals().for_each(&mut add);
-        } else {
-            sorted(step.intervals().chain(step.refused.iter().copied())).into_iter().for_each(&mut add);
+    /// The time in which a span waited for none of its calls. Only the durations of spans on other clocks are used.
+    pub(super) fn own_time(&self, span: StoredSpan<'_>) -> u64 {
+        let (start, end) = (span.start(), span.start() + span.duration());
+        let [mut local, mut remote] = [Vec::new(), Vec::new()];
+        for child in self.family.children_of(span) {
+            let (is_local, times) = (child.resource_id() == span.resource_id(), [child.start(), child.start() + child.duration()]);
+            match child.kind() {
+                SpanKind::Consumer if !is_local || span.kind() == SpanKind::Producer => {}
+                _ if is_local => local.push(times.map(|time| time.clamp(start, end)).into()),
+                _ => remote.push(times.into()),
+            }
         }
-        (end - start).saturating_sub(busy)
+        span.duration().saturating_sub(covered(&mut local)).saturating_sub(covered(&mut remote))
     }
-}
 
-/// The time for which a visit waited for other services in an interval, from its waits.
-fn waited(waits: &[Wait], from: u64, to: u64) -> u64 {
-    if waits.is_empty() || from == to {
-        return 0;
+    /// The spans of a process that belong to a visit or call, with that span itself.
+    pub(super) fn with_inner_spans(&self, span: StoredSpan<'a>) -> Vec<StoredSpan<'a>> {
+        let (mut spans, mut next) = (vec![span], 0);
+        while let Some(&span) = spans.get(next) {
+            spans.extend(self.all_spans.children_of(span).filter(|child| self.family.is_inner(*child)));
+            next += 1;
+        }
+        spans
     }
-    let until = |time: u64| {
-        let next = waits.partition_point(|wait| wait.start < time);
-        next.checked_sub(1).map_or(0, |at| waits[at].total - waits[at].end.saturating_sub(time))
-    };
-    until(to) - until(from)
 }
 
 /// By span: its first child that belongs to another service, with its position from 1.
@@ -239,25 +183,4 @@ fn callees(store: &SpanStore, family: &Family, parties: &Parties) -> Vec<Option<
         }
     }
     callees
-}
-
-/// For each span, its highest ancestor that is reachable through spans of the same service.
-fn visits(store: &SpanStore, family: &Family, parties: &Parties) -> Vec<u32> {
-    let mut visit = vec![u32::MAX; store.len()];
-    let mut path = Vec::new();
-    for span in 0..store.len() {
-        let mut at = span;
-        let top = loop {
-            if visit[at] != u32::MAX {
-                break visit[at];
-            }
-            path.push(at);
-            match family.parent(at) {
-                Some(parent) if !parties.are_apart(store.span(parent), store.span(at)) => at = parent,
-                _ => break at as u32,
-            }
-        };
-        path.drain(..).for_each(|span| visit[span] = top);
-    }
-    visit
 }

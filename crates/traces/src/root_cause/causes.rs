@@ -1,13 +1,12 @@
 //! From the suspects of a comparison to the causes that are reported: services, instances, nodes of clusters, and hosts.
 
 use super::clue::{Change, Clue, SYMPTOM, Scope};
-use super::contrast::{Baseline, Contrast, is_fluctuation};
-use super::evidence::early_end::MANY_REQUESTS;
-use super::evidence::timing::{End, Place};
+use super::contrast::Contrast;
+use super::evidence::timing::End;
 use super::evidence::{host, load, work};
 use super::score::{self, Suspect};
-use super::shift::MAX_WEIGHT;
-use super::{MAX_CAUSES, explain};
+use super::{MAX_CAUSES, confidence, explain};
+use crate::change::MAX_WEIGHT;
 use crate::outcome::{Confidence, RootCause};
 use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
@@ -34,8 +33,8 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
         for (instance, clue, share) in parts(contrast, suspect) {
             let mut reported = explain::root_cause(contrast, suspect, clue);
             reported.score = explain::rounded(suspect.score * share);
-            reported.confidence = confidence(contrast, at, &proven, clue);
-            reported.connection = score::connection(clue, &all).map(str::to_owned);
+            reported.confidence = confidence::of_suspect(contrast, at, &proven, clue);
+            reported.connection = confidence::connection(clue, &all).map(str::to_owned);
             reported.instance = instance;
             if let Change::Timing(place, shift) = &clue.change
                 && let Some(work) = work::explaining(contrast, place)
@@ -88,7 +87,7 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
     for (cause, rank) in causes.iter_mut().zip(1..) {
         cause.reported.rank = rank;
         // Without a reference, what is normal is an assumption.
-        if rank > 1 || contrast.baseline != Baseline::Reference {
+        if rank > 1 || !contrast.has_reference() {
             cause.reported.confidence = cause.reported.confidence.min(Confidence::Medium);
         }
     }
@@ -137,41 +136,4 @@ fn parts<'a, 'b>(contrast: Contrast<'a>, suspect: &'b Suspect<'a>) -> Vec<(Optio
     };
     let nodes: Vec<_> = nodes.filter_map(node).take(MAX_CAUSES).collect();
     if nodes.is_empty() { vec![(None, telling, 1.0)] } else { nodes }
-}
-
-/// The confidence in the first suspect depends on its score and its distance to the second. The others are unlikely
-/// causes, unless they have evidence that the suspects before them do not explain.
-fn confidence(contrast: Contrast<'_>, at: usize, suspects: &[Suspect<'_>], clue: &Clue<'_>) -> Confidence {
-    if at > 0 {
-        return if suspects[at].is_independent(&suspects[..at]) { Confidence::Medium } else { Confidence::Low };
-    }
-    // The duration of a whole operation includes its calls, which another suspect may have slowed down.
-    let is_whole = matches!(clue.change, Change::MoreCalls(..) | Change::Sequential(..));
-    let second = suspects.get(1).filter(|second| is_whole || !second.is_independent(&suspects[..1]));
-    let is_strong = suspects[0].score >= 1.0 || clue.change.shift().is_some_and(|shift| shift.harm() >= 1.5f64.ln());
-    match &clue.change {
-        // Nobody knows how often new calls usually fail.
-        Change::Failures(_, [normal, _]) if normal.all == 0 => Confidence::Medium,
-        // An operation that always stops there may have been changed on purpose.
-        Change::EarlyEnd(_, [_, now]) if now.value() > 0.95 => Confidence::Medium,
-        // A few requests may just have other data.
-        Change::EarlyEnd(point, [_, now])
-            if point.of.peer.is_empty() && (now.affected_requests as f64) < MANY_REQUESTS =>
-        {
-            Confidence::Medium
-        }
-        Change::Timing(_, shift) if is_fluctuation(shift) => Confidence::Medium,
-        Change::Timing(..) if is_either_end(contrast, &suspects[0], clue) => Confidence::Medium,
-        // Calls may have been removed on purpose too, and more traces may be due to sampling.
-        Change::Vanished(..) | Change::Load(..) => Confidence::Medium,
-        _ if is_strong && suspects[0].score >= 2.0 * second.map_or(0.0, |second| second.score) => Confidence::High,
-        _ => Confidence::Medium,
-    }
-}
-
-/// Whether all that is proven against a suspect is the time between it and one other service, which either of them may have lost.
-fn is_either_end(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'_>) -> bool {
-    let Change::Timing(Place::Gap { caller, service, is_message: false, .. }, _) = clue.change else { return false };
-    let is_between = |other: &Clue<'_>| other.scope == Scope::All && other.touches(caller) && other.touches(service);
-    caller != service && contrast.now.records(service) && suspect.proven().all(is_between)
 }

@@ -5,6 +5,7 @@ use super::evidence::more_calls::Overlap;
 use super::evidence::timing::Place;
 use super::share::Share;
 use super::shift::Shift;
+use super::traffic::Traffic;
 use crate::calls::Operation;
 
 /// Evidence against a service, or against one of its instances.
@@ -17,6 +18,17 @@ pub(super) struct Clue<'a> {
     pub weight: f64,
     /// Whether the change is real, and matters. Other clues only help to rank the suspects.
     pub is_proven: bool,
+    /// Whether it is a failure after which requests usually go on.
+    pub is_survived: bool,
+    pub symptom_of: Option<SymptomOf<'a>>,
+}
+
+/// The service whose change explains a clue.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct SymptomOf<'a> {
+    pub service: &'a str,
+    /// Whether it accounts for the clue, which then is not reported. Otherwise the two may also have happened at once.
+    pub is_certain: bool,
 }
 
 /// The instances of a service that a clue is about.
@@ -43,6 +55,8 @@ impl Scope {
 pub(super) enum Change<'a> {
     Timing(&'a Place<String>, Box<Shift>),
     EarlyEnd(&'a Point<String>, [Share; 2]),
+    /// Calls without a span of their callee, or messages (if true) that nobody handles.
+    Unanswered(&'a Point<String>, [Share; 2], bool),
     /// Without normal spans if there are none of this operation.
     Failures(&'a Operation<String>, [Share; 2]),
     /// The expected and the actual share of a node in the work.
@@ -63,17 +77,27 @@ pub(super) const SYMPTOM: f64 = 0.5;
 /// The weight of a rise of the share of failures or early ends. If half of the calls fail, that counts as much as the
 /// strongest change of a duration.
 pub(super) fn weight_of_rise(rise: f64) -> f64 {
-    super::shift::MAX_WEIGHT * (2.0 * rise).min(1.0)
+    crate::change::MAX_WEIGHT * (2.0 * rise).min(1.0)
 }
 
 impl<'a> Clue<'a> {
     /// A proven clue against a whole service.
     pub(super) fn proven(service: &'a str, weight: f64, change: Change<'a>) -> Self {
-        Self { service, scope: Scope::All, change, weight, is_proven: true }
+        Self { service, scope: Scope::All, change, weight, is_proven: true, is_survived: false, symptom_of: None }
     }
 
     pub(super) fn is_timing(&self) -> bool {
         matches!(self.change, Change::Timing(..))
+    }
+
+    /// Whom the suspect calls, if the clue is about its calls to another service.
+    pub(super) fn callee(&self, traffic: &'a Traffic) -> Option<&'a str> {
+        let callee = match self.change {
+            Change::Timing(Place::Gap { service, .. }, _) => service,
+            Change::Failures(of, _) => traffic.failures.get(of)?.worker(None)?,
+            _ => return None,
+        };
+        (callee != self.service).then_some(callee)
     }
 
     /// Whether a service has a part in it.
@@ -84,7 +108,7 @@ impl<'a> Clue<'a> {
                 Change::Timing(Place::Gap { caller, service, .. }, _) => caller == party || service == party,
                 Change::EarlyEnd(Point { of, after: [answered, _] }, _)
                 | Change::MoreCalls(Point { of, after: [answered, _] }, ..) => of.service == party || answered == party,
-                Change::Failures(of, _) => of.service == party || of.peer == party,
+                Change::Failures(of, _) | Change::Unanswered(Point { of, .. }, ..) => of.service == party,
                 Change::Idle(..) | Change::Vanished(..) | Change::Sequential(..) | Change::Load(..) => false,
             }
     }
@@ -98,14 +122,14 @@ impl Change<'_> {
             | Self::MoreCalls(.., shift)
             | Self::Sequential(.., shift)
             | Self::Load(_, shift) => Some(shift),
-            Self::EarlyEnd(..) | Self::Failures(..) | Self::Idle(..) | Self::Vanished(..) => None,
+            Self::EarlyEnd(..) | Self::Unanswered(..) | Self::Failures(..) | Self::Idle(..) | Self::Vanished(..) => None,
         }
     }
 
     /// The share of normal spans that show it too.
     pub(super) fn usual(&self) -> f64 {
         match self {
-            Self::EarlyEnd(_, [normal, _]) | Self::Failures(_, [normal, _]) => normal.value(),
+            Self::EarlyEnd(_, [normal, _]) | Self::Unanswered(_, [normal, _], _) | Self::Failures(_, [normal, _]) => normal.value(),
             _ => self.shift().map_or(0.0, |shift| shift.calls.usual),
         }
     }

@@ -6,8 +6,8 @@ use super::causes::{self, Cause};
 use super::clue::{Change, Clue, SYMPTOM};
 use super::contrast::{Baseline, Contrast};
 use super::explain::course::Course;
-use super::finding::{self, HIGH_SLOWDOWN, MEDIUM_SLOWDOWN};
-use super::{MAX_CAUSES, explain};
+use super::{MAX_CAUSES, explain, finding};
+use crate::change::MEDIUM_SLOWDOWN;
 use crate::outcome::{Analysis, Comparison, Confidence, Evidence, Finding, RootCause};
 use crate::units::show_duration;
 use causet_checkers::order::Sort;
@@ -15,8 +15,6 @@ use std::cell::LazyCell;
 
 /// A slowdown that is over after this time is brief.
 const BRIEF_NS: u64 = 30_000_000_000;
-/// Two comparisons see the same slowdown if their durations differ by less than this factor.
-const SAME_DURATION: f64 = 1.5;
 
 /// A cause, with what decides its place among those of other comparisons.
 struct Told {
@@ -54,6 +52,11 @@ impl Conclusion {
         let (known, mut harmless) = (self.told.len(), Vec::<String>::new());
         for Cause { mut reported, clue, also, .. } in causes::find(contrast) {
             let Some(factor) = weigh(&clue) else { continue };
+            // An instance that only ran during an incident differs from the others in its calls to the cause.
+            let is_known = |callee: &str| self.told[..known].iter().any(|told| told.cause.service == callee);
+            if contrast.baseline == Baseline::Peers && clue.callee(contrast.now).is_some_and(is_known) {
+                continue;
+            }
             reported.score = explain::rounded(reported.score * factor);
             let course = explain::details::complete(&mut reported, &clue, calls, (contrast, &is_now));
             let lasted = course.and_then(|course| course.lasted_ns);
@@ -62,7 +65,9 @@ impl Conclusion {
                 continue;
             }
             if let Some(title) = course.and_then(|course| passing(&reported, &clue, course, contrast)) {
-                if !self.passing.iter().any(|known| known.span.service == reported.service) {
+                // Beside a reference, it is judged again as a part of the whole input.
+                let is_final = contrast.baseline != Baseline::Incident;
+                if is_final && !self.passing.iter().any(|known| known.span.service == reported.service) {
                     self.passing.push(finding::passing(&reported, &title));
                 }
                 harmless.push(reported.service);
@@ -81,9 +86,11 @@ impl Conclusion {
                 ms: clue.change.shift().map(|shift| shift.calls.telling.1[1]),
             };
             match self.told[..known].iter_mut().find(|known| known.is_same(&new)) {
-                // After a restart, the new instance differs from the old one, and the new period from the old one.
-                Some(known) if known.cause.instance.is_none() => known.cause.instance = new.cause.instance,
-                Some(_) => {}
+                Some(known) => {
+                    // After a restart, the new instance differs from the old one, and the new period from the old one.
+                    known.cause.instance = known.cause.instance.take().or(new.cause.instance);
+                    known.cause.score = known.cause.score.max(new.cause.score);
+                }
                 None => self.told.push(new),
             }
         }
@@ -102,6 +109,11 @@ impl Conclusion {
     pub(super) fn write(mut self, analysis: &mut Analysis) {
         self.rank_below(|told| told.is_error, |told| told.is_over);
         self.rank_below(|told| told.is_slow && told.cause.confidence > Confidence::Low, |told| told.has_fallen);
+        let likely = self.told.iter().filter(|told| told.cause.confidence > Confidence::Low);
+        let least = likely.map(|told| told.cause.score).fold(f64::INFINITY, f64::min);
+        for told in self.told.iter_mut().filter(|told| told.cause.confidence == Confidence::Low && told.cause.score > least) {
+            told.cause.score = explain::rounded(SYMPTOM * least);
+        }
         self.told.order_by(|a, b| b.cause.score.total_cmp(&a.cause.score).then(a.is_over.cmp(&b.is_over)));
         analysis.compared = self.told.first().map(|first| first.comparison.clone());
         analysis.findings.extend(self.passing);
@@ -112,10 +124,9 @@ impl Conclusion {
                 continue;
             }
             cause.rank = causes.len() as u64 + 1;
-            cause.confidence = match cause.rank {
-                1 => cause.confidence.max(Confidence::Medium),
-                _ => cause.confidence.min(Confidence::Medium),
-            };
+            if cause.rank > 1 {
+                cause.confidence = cause.confidence.min(Confidence::Medium);
+            }
             causes.push(cause);
         }
         causes.truncate(MAX_CAUSES);
@@ -130,7 +141,7 @@ impl Told {
         if known.host.is_some() || other.host.is_some() {
             return known.host == other.host;
         }
-        let is_as_slow = self.ms.zip(new.ms).is_none_or(|(a, b)| a.max(b) <= SAME_DURATION * a.min(b));
+        let is_as_slow = self.ms.zip(new.ms).is_none_or(|(a, b)| a.max(b) <= MEDIUM_SLOWDOWN * a.min(b));
         let is_one_change = known.instance.is_none() && known.operation == other.operation && is_as_slow;
         known.service == other.service
             && self.is_error == new.is_error
@@ -141,7 +152,7 @@ impl Told {
 /// Adds when a cause began and ended. Returns whether it is a slowdown at the start of the input that is over.
 fn tell(cause: &mut RootCause, clue: &Clue<'_>, course: Course, contrast: Contrast<'_>) -> bool {
     let Some(ns) = course.lasted_ns else {
-        if course.grows && clue.is_timing() && contrast.baseline == Baseline::Period {
+        if course.grows && clue.is_timing() && matches!(contrast.baseline, Baseline::Period | Baseline::Incident) {
             cause.reason += "; it grows steadily from the start";
         } else if contrast.is_over_time() {
             cause.onset_ns = Some(course.start_ns);
@@ -175,13 +186,13 @@ fn passing(cause: &RootCause, clue: &Clue<'_>, course: Course, contrast: Contras
     let (length, since) = (now.end_ns.saturating_sub(now.start_ns), normal.end_ns.saturating_sub(now.end_ns));
     let burst = Some(length).filter(|_| baseline == Baseline::Period && since > length);
     let ns = [course.lasted_ns, burst].into_iter().flatten().find(is_brief)?;
-    let is_mild = shift.harm() < HIGH_SLOWDOWN.ln();
+    let is_mild = shift.harm() < MEDIUM_SLOWDOWN.ln();
     is_mild.then(|| format!("a brief slowdown, over after {}: {}", show_duration(ns), cause.reason))
 }
 
 pub(super) fn comparison(Contrast { normal, now, baseline }: Contrast<'_>) -> Comparison {
     // Peers are in the same traces.
     let normal = if baseline == Baseline::Peers { now } else { normal };
-    let searched = baseline != Baseline::Reference;
+    let searched = !matches!(baseline, Baseline::Reference | Baseline::Incident);
     Comparison { reference: normal.traces, suspect: now.traces, searched, new: now.new_calls(normal) }
 }

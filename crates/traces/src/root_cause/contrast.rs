@@ -2,6 +2,8 @@
 
 use super::shift::Shift;
 use super::traffic::Traffic;
+use crate::calls::Operation;
+use crate::change::{LOW_SLOWDOWN, MEDIUM_SLOWDOWN, MIN_RISE};
 use std::collections::BTreeSet;
 
 /// What is taken for normal, from the most reliable to the least.
@@ -9,6 +11,8 @@ use std::collections::BTreeSet;
 pub(super) enum Baseline {
     /// Traces that the user calls normal.
     Reference,
+    /// The same, for a period of the traces that differs from their rest.
+    Incident,
     /// Another period of the same traces.
     Period,
     /// The other instances of each service. There is no normal traffic.
@@ -30,31 +34,60 @@ pub(super) struct Contrast<'a> {
 /// Requests are slow if they take this many times the median of their kind.
 pub(super) const SLOW_REQUEST_FACTOR: f64 = 10.0;
 
+/// Requests that take this many times as long are noticeably slower.
+pub(super) const NOTICEABLE_SLOWDOWN: f64 = 1.25;
+
 /// Whether the worst period of any recording could look like this: it is only a few times slower, and many calls of the other
 /// periods are as slow; or a few calls stall, and requests hardly notice.
 pub(super) fn is_fluctuation(shift: &Shift) -> bool {
-    let (statistic, [before, now]) = shift.calls.telling;
-    now < 5.0 * before && shift.calls.usual > 0.2 || statistic != "median" && shift.harm() < f64::ln(1.25)
+    let (_, [before, now]) = shift.calls.telling;
+    now < 5.0 * before && shift.calls.usual > 0.2 || !shift.is_of_most_calls() && shift.harm() < NOTICEABLE_SLOWDOWN.ln()
 }
 
 impl<'a> Contrast<'a> {
     /// Whether the two groups are from different times, so that what they do can be compared too.
     pub(super) fn is_over_time(&self) -> bool {
-        matches!(self.baseline, Baseline::Reference | Baseline::Period)
+        self.has_reference() || self.baseline == Baseline::Period
+    }
+
+    pub(super) fn has_reference(&self) -> bool {
+        matches!(self.baseline, Baseline::Reference | Baseline::Incident)
+    }
+
+    /// Whether a service calls another one and waits for it.
+    pub(super) fn calls(&self, caller: &str, callee: &str) -> bool {
+        [self.normal, self.now].iter().any(|traffic| traffic.callees(caller).any(|of| of == callee))
+    }
+
+    /// The services that one waits for, directly or through others, and itself.
+    pub(super) fn downstream(&self, service: &'a str) -> BTreeSet<&'a str> {
+        let (mut found, mut next) = (BTreeSet::new(), vec![service]);
+        while let Some(caller) = next.pop() {
+            if found.insert(caller) {
+                next.extend([self.normal, self.now].into_iter().flat_map(|traffic| traffic.callees(caller)));
+            }
+        }
+        found
+    }
+
+    /// Whether a duration is clearly above the normal median of an operation, or nothing is known of that.
+    pub(super) fn is_longer_than_usual(&self, operation: &Operation<String>, ns: u64) -> bool {
+        let usual = self.normal.runs.get(operation).map_or(0, |runs| runs.durations.quantile(0.5));
+        ns as f64 > MEDIUM_SLOWDOWN * usual as f64
     }
 
     /// Whether a slowdown is worth a report. The less reliable the baseline is, the larger it must be: traffic changes in the
     /// course of a day, hardware differs, and slow requests are slower by definition.
     pub(super) fn matters(&self, shift: &Shift) -> bool {
         let (factor, request_factor) = match self.baseline {
-            Baseline::Reference => (1.25, 1.1),
-            Baseline::Period => (1.6, 1.1),
-            Baseline::Peers => (2.0, 1.1),
+            Baseline::Reference | Baseline::Incident => (NOTICEABLE_SLOWDOWN, LOW_SLOWDOWN),
+            Baseline::Period => (MEDIUM_SLOWDOWN, LOW_SLOWDOWN),
+            Baseline::Peers => (2.0, LOW_SLOWDOWN),
             Baseline::Successes => return false,
             Baseline::FastRequests => (SLOW_REQUEST_FACTOR, SLOW_REQUEST_FACTOR / 2.0),
         };
         // A place that became e times slower has a fault, even if it adds only a hundredth to requests so far.
-        let is_drastic = self.is_over_time() && shift.effect >= 1.0 && shift.harm() >= 0.01;
+        let is_drastic = self.is_over_time() && shift.effect >= 1.0 && shift.harm() >= MIN_RISE;
         let is_large = is_drastic || shift.effect >= f64::ln(factor) && shift.harm() >= f64::ln(request_factor);
         is_large && (self.baseline != Baseline::Period || !is_fluctuation(shift))
     }

@@ -1,9 +1,9 @@
 //! Root causes of traces that no single store has: each part answers questions, and a sample adds the details.
 
 use super::calls::Calls;
-use super::census::{Answer, Asked, Census, Poll, Sides};
+use super::census::{Answer, Asked, Census, Compared, Poll, Sides};
 use super::setting::Setting;
-use super::{Traffic, add_differences, name_examples, unaided};
+use super::{Traffic, add_differences, change_point, name_examples, unaided};
 use crate::calls::Family;
 use crate::outcome::Analysis;
 use crate::store::SpanStore;
@@ -41,7 +41,8 @@ pub struct Counts {
 
 #[derive(Serialize, Deserialize)]
 enum Basis {
-    Reference(Box<[Traffic; 2]>),
+    /// The reference and the traces to explain, and the incidents among these.
+    Reference(Box<[Traffic; 2]>, Vec<Compared>),
     Unaided(unaided::Search),
 }
 
@@ -56,14 +57,16 @@ impl Counts {
             let [_, all] = poll.compared(vec![Sides::All])?.pop().map(|all| all.counted.traffic).unwrap_or_default();
             Ok(all)
         };
-        let ((normal, _), (now, setting)) = (polled(true, ask, all)?, polled(false, ask, all)?);
-        Ok(Self { basis: Basis::Reference(Box::new([normal, now])), setting })
+        let with_incidents = |poll: &mut Poll<'_, E>| Ok((all(poll)?, change_point::find(&poll.survey(None, false)?, poll)?));
+        let (normal, _) = polled(true, ask, all)?;
+        let ((now, incidents), setting) = polled(false, ask, with_incidents)?;
+        Ok(Self { basis: Basis::Reference(Box::new([normal, now]), incidents), setting })
     }
 
     /// The number of traces on the smaller side, if there is a reference.
     #[doc(hidden)]
     pub fn fewest_traces(&self) -> Option<u64> {
-        let Basis::Reference(sides) = &self.basis else { return None };
+        let Basis::Reference(sides, _) = &self.basis else { return None };
         sides.iter().map(|side| side.traces.traces).min()
     }
 
@@ -71,7 +74,7 @@ impl Counts {
     #[doc(hidden)]
     pub fn compare(&self, mut sample: SpanStore, analysis: &mut Analysis) {
         with_census(&mut sample, Some(&self.setting), |census| match &self.basis {
-            Basis::Reference(sides) => add_differences(census.calls, sides.each_ref(), analysis),
+            Basis::Reference(sides, incidents) => add_differences(census, sides.each_ref(), incidents, analysis),
             Basis::Unaided(search) => unaided::add_causes(search, census, analysis),
         });
         name_examples(&sample, analysis);
@@ -91,7 +94,9 @@ fn polled<T, E>(
 
 fn with_census<T>(store: &mut SpanStore, setting: Option<&Setting>, look: impl FnOnce(&Census<'_>) -> T) -> T {
     let known = setting.map(|setting| setting.in_store(store));
-    look(&Census { calls: &Calls::within(store, &Family::new(store), known.as_ref()), starts: &store.trace_starts() })
+    let family = Family::new(store);
+    let calls = Calls::within(store, &family, known.as_ref());
+    look(&Census { calls: &calls, starts: &calls.starts() })
 }
 
 #[cfg(test)]

@@ -1,36 +1,27 @@
 //! A cause as a finding, so that headlines and `--fail-on` see it.
 
+use crate::change::{severity_of_failures, severity_of_slowdown};
 use crate::outcome::{Confidence, Finding, RootCause, Severity, SpanRef, fingerprint};
 use crate::registry::Entry;
 
 /// The rule of these findings.
 #[doc(hidden)]
-pub const FINDING: Entry = Entry::documented("root-cause", include_str!("docs/root-cause.md"));
+pub const FINDING: Entry = Entry::documented(Finding::CAUSE, include_str!("docs/root-cause.md"));
 
 /// The rule of the findings about slowdowns that are no incidents.
 #[doc(hidden)]
 pub const PASSING: Entry = Entry::documented(Finding::PASSING, include_str!("docs/passing-slowdown.md"));
-
-/// The factors by which requests are slower, and the rises of the share of failed calls, for severity medium and high. They are
-/// those of `diff`.
-const SLOWER: [f64; 2] = [MEDIUM_SLOWDOWN, HIGH_SLOWDOWN];
-const FAILING: [f64; 2] = [0.05, 0.5];
-pub(super) const MEDIUM_SLOWDOWN: f64 = 1.5;
-pub(super) const HIGH_SLOWDOWN: f64 = 3.0;
 
 /// Nothing for an unlikely cause.
 #[doc(hidden)]
 pub fn finding(cause: &RootCause) -> Option<Finding> {
     let number = |name: &str| cause.evidence.iter().find(|number| number.name == name);
     let spans = number("spans").filter(|_| cause.confidence > Confidence::Low)?;
-    let graded = |value: f64, steps: [f64; 2]| {
-        [Severity::Low, Severity::Medium, Severity::High][steps.iter().filter(|step| value >= **step).count()]
-    };
-    let severity = match (number("request-time"), number("failed")) {
-        (Some(time), _) => graded(time.value / time.baseline?.max(f64::MIN_POSITIVE), SLOWER),
+    let severity = match (number("call-time").or(number("request-time")), number("failed")) {
+        (Some(time), _) => severity_of_slowdown([time.baseline?, time.value]),
         (_, Some(failed)) => {
             let usual = failed.baseline.zip(spans.baseline).map_or(0.0, |(failed, spans)| failed / spans);
-            graded(failed.value / spans.value - usual, FAILING)
+            severity_of_failures(failed.value / spans.value - usual)
         }
         _ => Severity::Medium,
     };

@@ -2,7 +2,7 @@
 //!
 //! A span of the kind CONSUMER handles a message. The span that sent it is its parent, or is linked. The *wait* is the time
 //! between the starts of both spans. Their clocks may differ; where messages go both ways between two processes, the
-//! fastest in each direction are assumed to take equally long, as in NTP.
+//! fastest in each direction are assumed to take equally long, as in NTP. Otherwise, the fastest is taken not to have waited.
 
 use super::parties::{Parties, Party};
 use super::setting::Setting;
@@ -22,6 +22,8 @@ pub(super) struct Message {
 pub(super) struct Messages {
     /// By the span that handles them.
     handled: BTreeMap<u32, Message>,
+    /// By the span that sent a message: one that handles it.
+    handlers: BTreeMap<u32, u32>,
     pub fastest: Fastest<Sym>,
 }
 
@@ -37,7 +39,7 @@ impl Messages {
         parties: &Parties,
         known: Option<&Setting<Sym>>,
     ) -> Self {
-        let devices = family.devices(store);
+        let (devices, family) = (family.devices(store), family.reduced(store));
         let sender = |handler: StoredSpan<'a>| {
             let is_sender =
                 |sender: &StoredSpan<'_>| sender.kind() == SpanKind::Producer || sender.process() != handler.process();
@@ -63,7 +65,18 @@ impl Messages {
             let wait = difference(spans).saturating_sub(ahead).max(0).cast_unsigned();
             (spans[1].index() as u32, Message { sender: parties.of(spans[0]), wait })
         };
-        Self { handled: sent.into_iter().map(message).collect(), fastest }
+        let handlers = store.iter().filter(|span| span.kind() == SpanKind::Consumer);
+        let senders = handlers.flat_map(|handler| {
+            let parent = family.parent(handler.index()).map(|parent| parent as u32);
+            let at = handler.index() as u32;
+            linked.of(at).iter().copied().chain(parent).map(move |sender| (sender, at))
+        });
+        Self { handled: sent.into_iter().map(message).collect(), handlers: senders.collect(), fastest }
+    }
+
+    /// A span that handles the message that a span sent.
+    pub(super) fn handler<'a>(&self, sender: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        self.handlers.get(&(sender.index() as u32)).map(|handler| sender.store().span(*handler as usize))
     }
 
     /// The message that a span handles.
@@ -72,9 +85,8 @@ impl Messages {
     }
 }
 
-/// How much the clock of the receiver is ahead of the sender's. If nothing comes back, it is only known that no message
-/// arrives before it is sent.
+/// How much the clock of the receiver is ahead of the sender's.
 fn ahead(least: &Fastest<Sym>, [sender, receiver]: [Party<Sym>; 2]) -> i64 {
     let there = least.get(&[sender, receiver]).copied().unwrap_or(0);
-    least.get(&[receiver, sender]).map_or(there.min(0), |back| there.saturating_sub(*back) / 2)
+    least.get(&[receiver, sender]).map_or(there, |back| there.saturating_sub(*back) / 2)
 }

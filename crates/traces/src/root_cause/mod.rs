@@ -1,6 +1,7 @@
 //! Root causes: finds the service that slowed down others or made them fail.
 //!
-//! Traces are counted as [`Traffic`], with one observation for each request. Each kind of evidence in [`RANKERS`] has its own
+//! Traces are reduced to their visits and calls, and counted as [`Traffic`], with one observation for each request. Each kind of
+//! evidence in [`RANKERS`] has its own
 //! file, and asks the same three questions about each change:
 //!
 //! - *Is it real?* `significance` has exact tests on whole requests, and controls false discoveries among all of them.
@@ -8,7 +9,8 @@
 //! - *Compared with what?* `contrast` lists the baselines. Without a reference, `unaided` finds them in the traces, with
 //!   the questions of `census`.
 //!
-//! `score` then decides whose fault the changes are, and `conclusion` which of them are incidents. Since only changes count, no knowledge about the system is needed.
+//! `symptoms` then says which changes explain others, `score` whose fault they are, `confidence` how sure that is, and
+//! `conclusion` which of them are incidents. Since only changes count, no knowledge about the system is needed.
 
 mod calls;
 mod causes;
@@ -16,6 +18,7 @@ mod census;
 mod change_point;
 mod clue;
 mod conclusion;
+mod confidence;
 mod contrast;
 mod counts;
 mod draw;
@@ -23,15 +26,19 @@ mod evidence;
 mod explain;
 mod finding;
 mod messages;
+mod names;
 mod odds;
 mod parties;
 mod request;
 mod samples;
 mod score;
+mod segmentation;
 mod setting;
 mod share;
 mod shift;
 mod significance;
+mod slowness;
+mod symptoms;
 mod targets;
 mod traffic;
 mod unaided;
@@ -50,7 +57,7 @@ use crate::outcome::{Analysis, RootCause, SpanRef};
 use crate::registry::Entry;
 use crate::store::SpanStore;
 use calls::Calls;
-use census::Census;
+use census::{Census, Compared};
 use conclusion::Conclusion;
 use contrast::{Baseline, Contrast};
 use std::collections::{BTreeMap, BTreeSet};
@@ -87,20 +94,29 @@ fn reported(contrast: Contrast<'_>) -> Vec<RootCause> {
 /// finding.
 pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, analysis: &mut Analysis) {
     let calls = Calls::new(store, family);
+    let census = Census { calls: &calls, starts: &calls.starts() };
     if let Some(normal) = normal {
         let [now] = Traffic::of_calls(&calls, |_| Some(0));
-        add_differences(&calls, [normal, &now], analysis);
+        let incidents = census.polled(|poll| change_point::find(&poll.survey(None, false)?, poll));
+        add_differences(&census, [normal, &now], &incidents, analysis);
     } else {
-        let census = Census { calls: &calls, starts: &store.trace_starts() };
         unaided::add_causes(&census.polled(unaided::search), &census, analysis);
     }
     name_examples(store, analysis);
 }
 
-fn add_differences(calls: &Calls<'_>, [normal, now]: [&Traffic; 2], analysis: &mut Analysis) {
-    let contrast = Contrast { normal, now, baseline: Baseline::Reference };
+/// An incident is compared with the reference before the whole input is, since the traces around it would dilute it.
+fn add_differences(census: &Census<'_>, [normal, now]: [&Traffic; 2], incidents: &[Compared], analysis: &mut Analysis) {
     let mut conclusion = Conclusion::default();
-    conclusion.add(calls, contrast, |_| true, |_| Some(1.0));
+    for Compared { sides, counted } in incidents {
+        let ([rest, now], is_now) = (&counted.traffic, sides.of_traces(census));
+        let changed = causes::find(Contrast { normal: rest, now, baseline: Baseline::Period });
+        let weigh = |clue: &clue::Clue<'_>| changed.iter().any(|cause| cause.clue.service == clue.service).then_some(1.0);
+        let contrast = Contrast { normal, now, baseline: Baseline::Incident };
+        conclusion.add(census.calls, contrast, |trace| is_now[trace] == Some(true), weigh);
+    }
+    let contrast = Contrast { normal, now, baseline: Baseline::Reference };
+    conclusion.add(census.calls, contrast, |_| true, |_| Some(1.0));
     conclusion.write(analysis);
     analysis.compared = Some(conclusion::comparison(contrast));
 }

@@ -19,6 +19,8 @@ pub(super) struct Observation {
     pub total_ns: u64,
     /// One of the calls, drawn by a hash of its id: its duration and ids.
     pub drawn_ns: u64,
+    /// The duration of its whole span, of which the place may be only a part.
+    pub whole_ns: u64,
     pub trace: u128,
     pub span: u64,
 }
@@ -45,11 +47,14 @@ impl Samples {
     /// The spans of a request must be added one after the other.
     pub(super) fn add(&mut self, request: Request, span: StoredSpan<'_>, ns: u64) {
         self.spans += 1;
+        // A message waits before its span begins.
+        let whole_ns = span.duration().max(ns);
         if let Some(last) = self.kept.last_mut().filter(|last| last.key == request.key) {
             last.calls += 1;
             last.total_ns = last.total_ns.saturating_add(ns);
             if mixed(span.id() ^ request.key) < mixed(last.span ^ request.key) {
                 last.drawn_ns = ns;
+                last.whole_ns = whole_ns;
                 last.span = span.id();
             }
             return;
@@ -60,7 +65,7 @@ impl Samples {
         if self.left_out.is_none_or(|left_out| request.key < left_out) {
             let Request { key, kind, duration_ns: request_ns } = request;
             let (trace, span) = (span.trace_id(), span.id());
-            self.kept.push(Observation { key, kind, request_ns, calls: 1, total_ns: ns, drawn_ns: ns, trace, span });
+            self.kept.push(Observation { key, kind, request_ns, calls: 1, total_ns: ns, drawn_ns: ns, whole_ns, trace, span });
         }
     }
 

@@ -3,7 +3,7 @@
 use super::calls::Calls;
 use super::messages::Fastest;
 use super::parties::Party;
-use super::targets::{self, Reached};
+use super::targets::Reached;
 use super::traffic::add_all;
 use crate::calls::Operation;
 use crate::store::{SpanStore, Sym};
@@ -39,10 +39,10 @@ impl Setting {
             processes: calls.parties.processes.clone(),
             clusters: calls.parties.clusters.clone(),
             fastest: calls.messages.fastest.clone(),
-            reached: targets::reached(calls, |_| true),
+            reached: calls.targets.by_operation.clone(),
             has_weights: calls.has_weights(),
         };
-        setting.map(|sym| calls.store.text(sym).to_owned())
+        setting.map(|sym| calls.names.text(sym).to_owned())
     }
 
     pub(super) fn merge(&mut self, other: Self) {

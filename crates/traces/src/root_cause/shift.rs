@@ -5,19 +5,13 @@
 //! reference only affect its highest quantiles.
 
 use super::samples::Observation;
-use super::significance::Test;
-use crate::statistics::{grouped, nearest_rank, quantiles};
+use super::significance::{MIN_REQUESTS, Test};
+use crate::change::{self, CHANCE, Durations, LatencyChange, MAX_WEIGHT, RESOLUTION_MS, log_factor};
+use crate::statistics::{grouped, nearest_rank, quantiles, sorted};
 use foldhash::HashMap;
-use std::sync::Arc;
 
-/// Differences much smaller than this, in milliseconds, are ignored.
-pub(super) const RESOLUTION_MS: f64 = 0.5;
-/// Maximum size of a change: a factor of e⁴ ≈ 55.
-pub(super) const MAX_WEIGHT: f64 = 4.0;
 /// Smaller effects are never reported, so that they need no description.
 pub(super) const MIN_EFFECT: f64 = 0.2;
-/// Minimum number of normal requests of a kind to know its median.
-const MIN_REQUESTS_OF_KIND: usize = 5;
 
 /// The change of the durations at a place.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -36,8 +30,6 @@ pub(super) struct Shift {
     pub requests: [u64; 2],
     /// Only if the effect is large enough to be reported.
     pub calls: CallDurations,
-    /// The statement that it is about, if the place has several.
-    pub statement: Option<Arc<str>>,
 }
 
 /// The durations of single calls in milliseconds, before and now.
@@ -53,6 +45,11 @@ pub(super) struct CallDurations {
     pub example: (u128, u64),
     /// The share of normal calls that are [slow](Self::is_slow).
     pub usual: f64,
+    /// How the whole spans changed, and their requests.
+    pub of_spans: Option<LatencyChange>,
+    pub of_requests: Option<LatencyChange>,
+    /// How much longer these requests take on average, for whatever reason.
+    pub request_rise_ms: f64,
 }
 
 impl Shift {
@@ -80,20 +77,32 @@ impl Shift {
             request_ms: request_quantile(normal.iter(), 0.5),
             requests: [normal.len() as u64, now.len() as u64],
             calls,
-            statement: None,
         }
     }
 
     /// The logarithm of the factor by which it slows down requests.
     pub(super) fn harm(&self) -> f64 {
-        (self.added_ms / (self.request_ms + RESOLUTION_MS)).ln_1p().min(MAX_WEIGHT)
+        harm_of(self.added_ms, self.request_ms + RESOLUTION_MS)
     }
 
-    /// Its weight as evidence. It is mostly the harm; but the small change of a place that takes most of the time is often
-    /// only a side effect of a fault elsewhere.
-    pub(super) fn weight(&self) -> f64 {
-        (self.harm().powi(2) * self.effect).cbrt()
+    /// Whether the median shows it, and not only the slow calls.
+    pub(super) fn is_of_most_calls(&self) -> bool {
+        self.calls.telling.0 == "median"
     }
+
+    pub(super) fn weight(&self) -> f64 {
+        weight(self.effect, self.harm())
+    }
+}
+
+pub(super) fn harm_of(added_ms: f64, request_ms: f64) -> f64 {
+    (added_ms / request_ms).ln_1p().min(MAX_WEIGHT)
+}
+
+/// The weight of a slowdown as evidence. It is mostly the harm; but the small change of a place that takes most of the time is
+/// often only a side effect of a fault elsewhere.
+pub(super) fn weight(effect: f64, harm: f64) -> f64 {
+    (harm.powi(2) * effect).cbrt()
 }
 
 fn potential(normal: &[Observation], now: &[Observation], ascending: [&[f64]; 2]) -> f64 {
@@ -151,12 +160,18 @@ fn standardized(normal: &[Observation], now: &[Observation], common_ms: f64) -> 
     }
     let scale =
         |durations: Vec<f64>| (common_ms + RESOLUTION_MS) / (median(&ascending(durations.into_iter())) + RESOLUTION_MS);
-    let known = kinds.into_iter().filter(|(_, durations)| durations.len() >= MIN_REQUESTS_OF_KIND);
+    let known = kinds.into_iter().filter(|(_, durations)| durations.len() >= MIN_REQUESTS);
     let scales: HashMap<u32, f64> = known.map(|(kind, durations)| (kind, scale(durations))).collect();
     let scaled = |request: &Observation| {
         (request.ms() + RESOLUTION_MS) * scales.get(&request.kind).unwrap_or(&1.0) - RESOLUTION_MS
     };
     Some([normal, now].map(|requests| ascending(requests.iter().map(scaled))))
+}
+
+fn slower(sides: [&[Observation]; 2], ns: fn(&Observation) -> u64) -> Option<LatencyChange> {
+    let sides = sides.map(|requests| sorted(requests.iter().map(ns)));
+    let groups = sides.each_ref().map(|ascending_ns| Durations { ascending_ns, requests: ascending_ns.len() as u64 });
+    change::latency(groups, CHANCE).filter(|change| change.severity().is_some())
 }
 
 impl CallDurations {
@@ -171,10 +186,15 @@ impl CallDurations {
         let ranks = [("median", 0.5), ("75th percentile", 0.75), tail];
         let statistics = ranks.map(|(name, q)| (name, at(q))).into_iter().chain([("mean", means)]);
         // The median, unless it hides most of the change.
-        let change = |(_, [before, now]): &(&str, [f64; 2])| ((now + RESOLUTION_MS) / (before + RESOLUTION_MS)).ln();
+        let change = |(_, ms): &(&str, [f64; 2])| log_factor(*ms);
         let most = statistics.clone().map(|statistic| change(&statistic)).fold(0.0, f64::max);
         let telling = statistics.clone().find(|statistic| 2.0 * change(statistic) >= most).unwrap_or(("mean", means));
         let mut calls = Self { medians: at(0.5), p95: at(0.95), means, counts, telling, ..Self::default() };
+        calls.of_spans = slower(sides, |request| request.whole_ns);
+        calls.of_requests = slower(sides, |request| request.request_ns);
+        let [usual_ms, present_ms] =
+            sides.map(|requests| requests.iter().map(|of| of.request_ns as f64 / 1e6).sum::<f64>() / requests.len() as f64);
+        calls.request_rise_ms = present_ms - usual_ms;
         calls.usual = drawn[0].iter().filter(|ms| calls.is_slow(**ms)).count() as f64 / drawn[0].len() as f64;
         let example_ms = quantile(&drawn[1], if telling.0 == "median" { 0.9 } else { tail.1 });
         let example = now.iter().find(|request| request.drawn_ns as f64 / 1e6 == example_ms);

@@ -5,6 +5,8 @@
 
 use crate::statistics::chance_of_rise;
 
+/// Fewer requests say nothing about what is usual.
+pub(super) const MIN_REQUESTS: usize = 5;
 /// The expected share of false discoveries in a family of hypotheses.
 const FALSE_DISCOVERY_RATE: f64 = 0.005;
 /// The same where hypotheses are weighted. It is higher, because few of their false discoveries are large enough to matter.
@@ -60,12 +62,6 @@ impl Test {
             p_value: corrected(cuts.map(p_value).fold(1.0, f64::min)),
             least_p_value: corrected(chance_of_rise((0, n), (m, m))),
         }
-    }
-
-    /// The same test as the most striking of so many (Bonferroni).
-    pub(super) fn among(self, tests: usize) -> Self {
-        let corrected = |p_value: f64| (p_value * tests as f64).min(1.0);
-        Self { p_value: corrected(self.p_value), least_p_value: corrected(self.least_p_value) }
     }
 
     /// Whether both changes are real (an intersection-union test).

@@ -5,10 +5,9 @@ use super::parties::Party;
 use super::setting::Setting;
 use crate::calls::Operation;
 use crate::store::{SpanKind, StoredSpan, Sym};
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::net::Ipv4Addr;
 
 /// An operation that reaches this many instances of one service, and no other service, balances its calls among them.
 const MIN_BALANCED_INSTANCES: usize = 3;
@@ -17,9 +16,11 @@ const MIN_BALANCED_INSTANCES: usize = 3;
 #[derive(Default)]
 pub(super) struct Targets {
     /// By operation with the peer that it names, if any.
-    by_operation: BTreeMap<Operation, Reached<Sym>>,
+    pub by_operation: BTreeMap<Operation, Reached<Sym>>,
     /// By operation, with all peers together.
     by_name: HashMap<Operation, Reached<Sym>>,
+    /// By address, with all callers together.
+    by_address: HashMap<Sym, Reached<Sym>>,
     /// The instances of services with several, by their names.
     instances: HashMap<Sym, Option<Party<Sym>>>,
 }
@@ -66,13 +67,13 @@ impl Reached<Sym> {
     }
 }
 
-/// What the calls of some operations have reached. `is_wanted` gets an operation without its peer.
-pub(super) fn reached(calls: &Calls<'_>, is_wanted: impl Fn(Operation) -> bool) -> BTreeMap<Operation, Reached<Sym>> {
+/// What the calls of each operation have reached.
+fn reached(calls: &Calls<'_>) -> BTreeMap<Operation, Reached<Sym>> {
     let mut all: HashMap<Operation, Reached<Sym>> = HashMap::default();
-    for span in calls.store.iter().filter(|span| may_call(*span) && is_wanted(Operation::of(*span))) {
+    for span in calls.store.iter().filter(|span| may_call(*span) && !calls.family.is_inner(*span)) {
         let reached = all.entry(calls.operation(span)).or_default();
         reached.successes += u64::from(!span.has_failed());
-        if let Some(callee) = calls.callee(span) {
+        if let Some(callee) = calls.callee(span).filter(|_| span.kind() != SpanKind::Producer) {
             reached.answered += 1;
             reached.add_callee(Party::process(callee.process()));
         }
@@ -81,20 +82,13 @@ pub(super) fn reached(calls: &Calls<'_>, is_wanted: impl Fn(Operation) -> bool) 
 }
 
 impl Targets {
-    /// O(spans), if any failed.
+    /// O(spans).
     pub(super) fn new(calls: &Calls<'_>, known: Option<&Setting<Sym>>) -> Self {
-        let is_unanswered = |span: &StoredSpan<'_>| may_call(*span) && calls.callee(*span).is_none();
-        let failed = calls.store.failed_spans();
-        let failed = failed.ones().map(|span| calls.store.span(span));
-        let wanted: HashSet<Operation> = failed.filter(is_unanswered).map(Operation::of).collect();
-        if wanted.is_empty() {
-            return Self::default();
-        }
-        let by_operation =
-            known.map_or_else(|| reached(calls, |of| wanted.contains(&of)), |known| known.reached.clone());
+        let by_operation = known.map_or_else(|| reached(calls), |known| known.reached.clone());
         let mut targets = Self { by_operation, ..Self::default() };
         for (operation, reached) in &targets.by_operation {
             targets.by_name.entry(Operation { peer: Sym::EMPTY, ..*operation }).or_default().merge(reached.clone());
+            targets.by_address.entry(operation.peer).or_default().merge(reached.clone());
         }
         let parties = calls.parties.processes.iter().map(|process| calls.parties.of_process(*process));
         for party in parties.filter(|party| party.instance != Sym::EMPTY) {
@@ -103,22 +97,30 @@ impl Targets {
         targets
     }
 
+    /// Whether a service that records spans has answered at an address.
+    pub(super) fn is_traced(&self, address: Sym) -> bool {
+        address != Sym::EMPTY && self.by_address.get(&address).and_then(Reached::service).is_some()
+    }
+
     /// Who does the work of a span without a callee; the service is empty if that is unknown.
     pub(super) fn worker(&self, calls: &Calls<'_>, span: StoredSpan<'_>, operation: Operation) -> Party<Sym> {
+        let peer = calls.names.peer(span).name;
         let otherwise = match span.kind() {
-            SpanKind::Client | SpanKind::Producer => Party { service: operation.peer, instance: Sym::EMPTY },
+            SpanKind::Client | SpanKind::Producer => Party { service: peer, instance: Sym::EMPTY },
             _ => calls.party(span),
         };
         if !span.has_failed() || !may_call(span) {
             return otherwise;
         }
-        let known = self.by_operation.get(&operation).and_then(|of| Some((of.service()?, &*of.callees)));
-        let balanced = self.by_name.get(&Operation::of(span)).filter(|of| of.callees.len() >= MIN_BALANCED_INSTANCES);
+        let at_address = self.by_address.get(&operation.peer).filter(|_| operation.peer != Sym::EMPTY);
+        let mut known = self.by_operation.get(&operation).into_iter().chain(at_address);
+        let known = known.find_map(|of| Some((of.service()?, &*of.callees)));
+        let balanced = self.by_name.get(&Operation { peer: Sym::EMPTY, ..operation }).filter(|of| of.callees.len() >= MIN_BALANCED_INSTANCES);
         match (known, balanced.and_then(Reached::service)) {
             (Some((_, [only])), _) if operation.peer != Sym::EMPTY => calls.parties.of_process(*only),
             (Some((service, _)), _) => Party { service, instance: Sym::EMPTY },
-            _ if let Some(Some(named)) = self.instances.get(&operation.peer) => *named,
-            (None, Some(service)) => Party { service, instance: operation.peer },
+            _ if let Some(Some(named)) = self.instances.get(&peer) => *named,
+            (None, Some(service)) => Party { service, instance: peer },
             (None, None) => otherwise,
         }
     }
@@ -126,25 +128,4 @@ impl Targets {
 
 fn may_call(span: StoredSpan<'_>) -> bool {
     !matches!(span.kind(), SpanKind::Server | SpanKind::Consumer)
-}
-
-/// The last IPv4 address with a port in an error message. Socket libraries name the local end first, if at all.
-pub(super) fn remote_address(message: &str) -> Option<Ipv4Addr> {
-    let words = message.split(|letter: char| !letter.is_ascii_digit() && !".:".contains(letter));
-    let address = |word: &str| {
-        let (address, port) = word.trim_matches(['.', ':']).split_once(':')?;
-        port.parse::<u16>().ok().and(address.parse::<Ipv4Addr>().ok())
-    };
-    words.rev().find_map(address).filter(|address| !address.is_loopback())
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_remote_end_is_found_in_error_messages() {
-        let found = |message: &str| super::remote_address(message).map(|address| address.to_string());
-        assert_eq!(found("dial tcp 10.0.0.7:5432: connect: connection refused").as_deref(), Some("10.0.0.7"));
-        assert_eq!(found("read tcp 10.0.0.1:50112->10.0.0.7:80: i/o timeout").as_deref(), Some("10.0.0.7"));
-        assert_eq!(["version 1.2.3.4", "ECONNREFUSED 127.0.0.1:80", "at 12:30"].map(found), [None, None, None]);
-    }
 }

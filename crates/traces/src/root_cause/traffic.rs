@@ -11,8 +11,9 @@ use super::samples::Samples;
 use super::share::Share;
 use crate::calls::{Family, Operation};
 use crate::outcome::TimeWindow;
-use crate::store::{SpanStore, Sym};
-use foldhash::HashMap;
+use crate::statistics::sorted;
+use crate::store::{SpanKind, SpanStore, Sym};
+use foldhash::{HashMap, HashSet};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,6 +38,10 @@ pub struct Traffic<T: Ord = String> {
     /// By node of a cluster and name of an operation: its spans there.
     pub(super) work: BTreeMap<(Party<T>, T), Share>,
     pub(super) clusters: BTreeSet<T>,
+    /// By service: those that it calls and waits for.
+    callees: BTreeMap<T, BTreeSet<T>>,
+    /// Service and span name of the visits and calls.
+    names: BTreeSet<[T; 2]>,
     pub(super) hosts: BTreeMap<Party<T>, T>,
 }
 
@@ -59,6 +64,8 @@ struct Counted {
     service_failures: HashMap<Sym, Share>,
     all_failures: Share,
     work: HashMap<(Party<Sym>, Sym), Share>,
+    names: HashSet<[Sym; 2]>,
+    callees: HashSet<[Sym; 2]>,
 }
 
 impl Traffic {
@@ -68,10 +75,10 @@ impl Traffic {
         traffic
     }
 
-    /// The service and the name of each operation.
+    /// The service and the span name of each visit and call.
     #[doc(hidden)]
     pub fn operations(&self) -> impl Iterator<Item = [&str; 2]> + Clone {
-        self.runs.keys().map(|operation| [&*operation.service, &*operation.name])
+        self.names.iter().map(|names| names.each_ref().map(String::as_str))
     }
 
     /// Counts the traces of several windows in one pass. `window` maps the number of a trace in the store to its
@@ -86,7 +93,7 @@ impl Traffic {
 
     pub(super) fn of_calls<const N: usize>(calls: &Calls<'_>, window: impl Fn(usize) -> Option<usize>) -> [Self; N] {
         let weights = Evening::new(calls, &window).weights(calls, &window);
-        Traffic::<Sym>::count(calls, window, &weights, Purpose::Comparison).map(|traffic| traffic.named(calls.store))
+        Traffic::<Sym>::count(calls, window, &weights, Purpose::Comparison).map(|traffic| traffic.named(calls))
     }
 
     /// The number of traces, and the times at which they started.
@@ -114,6 +121,8 @@ impl Traffic {
         add_all(&mut self.service_failures, other.service_failures, name, Share::merge);
         add_all(&mut self.work, other.work, |(node, operation)| (node.map(name), name(operation)), Share::merge);
         self.clusters.extend(other.clusters.into_iter().map(name));
+        self.names.extend(other.names.into_iter().map(|names| names.map(name)));
+        add_all(&mut self.callees, other.callees, name, |ours, theirs| ours.extend(theirs.into_iter().map(name)));
         let greater = |ours: &mut String, theirs: T| *ours = name(theirs).max(std::mem::take(ours));
         add_all(&mut self.hosts, other.hosts, |party| party.map(name), greater);
     }
@@ -157,9 +166,15 @@ impl Traffic {
         distances.into_iter().filter(|(_, distance)| *distance >= 0.25).map(|(node, _)| node).collect()
     }
 
+    /// The services and peers that a service calls and waits for.
+    pub(super) fn callees(&self, caller: &str) -> impl Iterator<Item = &str> {
+        self.callees.get(caller).into_iter().flatten().map(String::as_str)
+    }
+
     /// Whether a service has spans of its own.
     pub(super) fn records(&self, service: &str) -> bool {
-        self.failures.keys().any(|operation| operation.service == service)
+        let first = Operation { service: service.to_owned(), name: String::new(), peer: String::new() };
+        self.failures.range(first..).next().is_some_and(|(operation, _)| operation.service == service)
     }
 
     /// The share of spans whose operation the normal traffic does not have.
@@ -195,7 +210,7 @@ impl Traffic<Sym> {
         let is_seen = |trace: usize| sample.is_none_or(|sample| sample[trace]);
         let mut windows: [Self; N] = std::array::from_fn(|_| Self::default());
         let mut counted: [Counted; N] = std::array::from_fn(|_| Counted::default());
-        for (trace, start) in calls.store.trace_starts().into_iter().enumerate() {
+        for (trace, start) in calls.starts().into_iter().enumerate() {
             let Some(window) = window(trace).filter(|window| *window < N && weights[trace] > 0.0) else { continue };
             let (traffic, start) = (&mut windows[window], start.unwrap_or(0));
             traffic.traces = traffic.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
@@ -204,7 +219,7 @@ impl Traffic<Sym> {
             };
             let root = calls.store.span(root as usize);
             let request = calls.request(root);
-            traffic.roots.entry([root.service(), root.name()]).or_default().add(request, root, request.duration_ns);
+            traffic.roots.entry([root.service(), calls.names.work(root)]).or_default().add(request, root, request.duration_ns);
             traffic.arrivals.add(request, root, root.start());
             traffic.represented = traffic.represented.saturating_add((weights[trace] * 1000.0).round() as u64);
             counted[window].add_trace(calls, trace, purpose);
@@ -218,15 +233,19 @@ impl Traffic<Sym> {
             traffic.service_failures = counted.service_failures.into_iter().collect();
             traffic.all_failures = counted.all_failures;
             traffic.work = counted.work.into_iter().collect();
+            traffic.names = counted.names.into_iter().collect();
+            for [caller, callee] in sorted(counted.callees.into_iter()) {
+                traffic.callees.entry(caller).or_default().insert(callee);
+            }
             traffic.hosts.clone_from(&calls.parties.hosts);
         }
         windows
     }
 
     /// With text for symbols, so that it can be compared with the traffic of other stores.
-    pub(super) fn named(self, store: &SpanStore) -> Traffic {
+    pub(super) fn named(self, calls: &Calls<'_>) -> Traffic {
         let mut named = Traffic::default();
-        named.add(self, |sym| store.text(sym).to_owned());
+        named.add(self, |sym| calls.names.text(sym).to_owned());
         named.trim();
         named
     }
@@ -236,6 +255,7 @@ impl Counted {
     fn add_trace(&mut self, calls: &Calls<'_>, trace: usize, purpose: Purpose<'_>) {
         calls.visit(trace, |request, span| {
             let step = calls.step(request, span);
+            self.names.insert([span.service(), span.name()]);
             timing::add(&mut self.timings, calls, &step, purpose);
             if !matches!(purpose, Purpose::PeerSearch(_)) {
                 early_end::add(&mut self.points, calls, &step);
@@ -247,9 +267,12 @@ impl Counted {
             let (worker, began_here) = (calls.worker(&step), calls.account.is_origin(span));
             failing.add_span(calls, &step, worker, began_here);
             self.service_failures.entry(worker.service).or_default().add(request, span, began_here);
+            let direct = step.children.iter().filter(|child| child.kind() == SpanKind::Server).map(|child| child.service());
+            let callees = direct.chain(Some(worker.service).filter(|_| span.kind() != SpanKind::Producer));
+            self.callees.extend(callees.filter(|callee| *callee != span.service()).map(|callee| [span.service(), callee]));
             self.all_failures.add(request, span, began_here);
             if calls.parties.clusters.contains(&span.service()) {
-                self.work.entry((calls.party(span), span.name())).or_default().add(request, span, false);
+                self.work.entry((calls.party(span), step.operation.name)).or_default().add(request, span, false);
             }
         });
     }

@@ -43,4 +43,5 @@ pub use repeated::{Part, Progress};
 pub use spans::{
     Event, Resource, ResourceId, Scope, ScopeId, SpanId, SpanKind, SpanLink, SpanStore, StatusCode, StoredSpan,
 };
+pub(crate) use strings::MoreStrings;
 pub use strings::{Strings, Sym};

@@ -30,6 +30,29 @@ pub struct Strings {
     unused: Vec<Sym>,
 }
 
+/// The strings of a store that is only borrowed, and further ones.
+pub(crate) struct MoreStrings<'a> {
+    known: &'a Strings,
+    more: Vec<String>,
+}
+
+impl<'a> MoreStrings<'a> {
+    /// Also returns the symbols of the texts. O(size of the table).
+    pub(crate) fn new(known: &'a Strings, texts: &[&str]) -> (Self, Vec<Sym>) {
+        let (mut symbols, mut more) = (known.find_all(texts), Vec::new());
+        let mut add = |text: &str| {
+            more.push(text.to_owned());
+            Sym((known.len() + more.len() - 1) as u32)
+        };
+        let symbols = texts.iter().map(|text| *symbols.entry(text).or_default().get_or_insert_with(|| add(text))).collect();
+        (Self { known, more }, symbols)
+    }
+
+    pub(crate) fn get(&self, sym: Sym) -> &str {
+        sym.index().checked_sub(self.known.len()).map_or_else(|| self.known.get(sym), |at| &self.more[at])
+    }
+}
+
 impl Default for Strings {
     fn default() -> Self {
         Self { text: String::new(), ends: vec![0], unused: Vec::new() }
@@ -83,13 +106,18 @@ impl Strings {
 
     /// The symbols of some texts, which are added if they are new. O(size of the table).
     pub(super) fn intern_all(&mut self, texts: &[&str]) -> Vec<Sym> {
+        let mut symbols = self.find_all(texts);
+        texts.iter().map(|text| *symbols.entry(text).or_default().get_or_insert_with(|| self.push(text))).collect()
+    }
+
+    fn find_all<'a>(&self, texts: &[&'a str]) -> foldhash::HashMap<&'a str, Option<Sym>> {
         let mut symbols: foldhash::HashMap<&str, Option<Sym>> = texts.iter().map(|text| (*text, None)).collect();
         for (sym, text) in self.iter() {
             if let Some(found) = symbols.get_mut(text).filter(|_| self.unused.binary_search(&sym).is_err()) {
                 *found = Some(sym);
             }
         }
-        texts.iter().map(|text| *symbols.entry(text).or_default().get_or_insert_with(|| self.push(text))).collect()
+        symbols
     }
 
     fn push(&mut self, text: &str) -> Sym {

@@ -3,12 +3,14 @@
 use super::parts::{Links, NAME, name, omitted, prose};
 use super::{Most, argument, svg};
 use crate::outcome::{CheckResult, Confidence, Evidence, Report, Violation};
-use crate::report::cases::{Case, meanwhile, measured};
+use crate::report::cases::{Case, meanwhile, measured, title_of};
+use crate::report::grouping::groups;
 use crate::report::lattice;
 use crate::report::markup::{escape, shorten};
+use crate::report::numbers::counted;
 use crate::report::text::root_causes;
 use causet_checkers::order::Sort;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of root causes.
 const SUSPECTS: usize = 3;
@@ -46,9 +48,34 @@ pub(super) fn of<'a>(report: &'a Report, all: &'a [Case<'a>]) -> Vec<Card<'a>> {
     cases.into_iter().map(card).collect()
 }
 
-/// Failures, and findings in a report without a severity threshold.
-pub(super) fn open(out: &mut String, cards: &[Card<'_>], links: Links<'_>, most: Most) {
-    list(out, &cards.iter().filter(|card| card.case.is_open()).collect::<Vec<_>>(), links, most);
+/// Failures, and findings in a report without a severity threshold. The symptoms of a cause, and findings that equal an earlier
+/// one, follow in a folded list.
+pub(super) fn open(out: &mut String, report: &Report, cards: &[Card<'_>], links: Links<'_>, most: Most) {
+    let (analysis, mut folded) = (&report.analysis, Vec::new());
+    let open: Vec<&Card<'_>> = cards.iter().filter(|card| card.case.is_open()).collect();
+    // Each finding that fails a gate is shown.
+    for group in if report.gate.is_none() { groups(analysis, true) } else { Vec::new() } {
+        let first = &analysis.findings[group.findings[0]];
+        let others = group.findings[1..].iter().chain(group.explained.iter().flat_map(|symptoms| &symptoms.findings));
+        let others: BTreeSet<&str> = others.map(|at| &*analysis.findings[*at].fingerprint).collect();
+        let is_other = |card: &&Card<'_>| card.case.fingerprint != first.fingerprint && others.contains(&*card.case.fingerprint);
+        let others: Vec<&Card<'_>> = open.iter().copied().filter(is_other).collect();
+        let how = match group.explained.is_empty() {
+            true => format!("like {} of {}", first.rule, first.span.service),
+            false => format!("explained by {}", first.span.service),
+        };
+        if !others.is_empty() && open.iter().any(|card| card.case.fingerprint == first.fingerprint) {
+            folded.push((format!("{} {how}", counted(others.len() as u64, "more finding")), others));
+        }
+    }
+    let hidden: BTreeSet<&str> = folded.iter().flat_map(|(_, cards)| cards).map(|card| &*card.id).collect();
+    list(out, &open.iter().copied().filter(|card| !hidden.contains(&*card.id)).collect::<Vec<_>>(), links, most);
+    let most = Most { cases: most.cases / folded.len().max(1), ..most };
+    for (title, cards) in folded.iter().filter(|_| most.cases > 0) {
+        put!(out, "<details class=\"alike\"><summary>{}</summary>", name(title));
+        list(out, cards, links, most);
+        out.push_str("</details>\n");
+    }
 }
 
 /// The counterexamples of the weakest levels that histories violate.
@@ -138,11 +165,10 @@ fn versus(Evidence { name: title, value, baseline, unit }: &Evidence) -> Option<
     let baseline = (*baseline)?;
     let bar = |class: &str, word: &str, number: f64| {
         let share = number / value.max(baseline).max(f64::MIN_POSITIVE);
-        let precision = 10f64.powf((2.0 - number.abs().log10().floor()).clamp(0.0, 4.0));
-        let text = name(&measured((number * precision).round() / precision, unit));
+        let text = name(&measured(number, unit));
         format!("<dd class=\"{class}\" style=\"--share:{share:.3}\"><i></i>{word} {text}</dd>")
     };
     let (title, was, now) =
-        (name(&title.replace('-', " ")), bar("was", "normally", baseline), bar("now", "now", *value));
+        (name(&title_of(title)), bar("was", "normally", baseline), bar("now", "now", *value));
     Some(format!("<div><dt>{title}</dt>{was}{now}</div>"))
 }

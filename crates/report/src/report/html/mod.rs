@@ -19,12 +19,13 @@ mod why;
 
 pub(super) use parts::{Links, name, table};
 
-use super::cases::{Case, Level, cases};
+use super::cases::{Case, Level, Weight, cases};
 use super::headline::{coverage, headline};
 use super::markup::{escape, shorten};
 use super::numbers::{count, share};
+use super::text::root_causes;
 use super::{Look, Renderer, Syntax, changes, course, filtered, lattice};
-use crate::outcome::{Answer, FullReport, Report, Severity, Summary};
+use crate::outcome::{Answer, Confidence, FullReport, Report, Severity, Summary};
 use cards::Card;
 use parts::{Fold, NAME, Page};
 
@@ -79,7 +80,7 @@ fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting
     page.part("why", "Why", Fold::Never, |out| why::explanations(out, report, cards, links, most));
     page.part("causes", "Cause", Fold::Never, |out| cards::causes(out, report, links));
     let title = if report.analysis.findings.is_empty() { "Problems" } else { "Findings" };
-    page.part("findings", title, Fold::Never, |out| cards::open(out, cards, links, most));
+    page.part("findings", title, Fold::Never, |out| cards::open(out, report, cards, links, most));
     page.part("levels", "Consistency levels", Fold::Never, |out| {
         lattice::page(out, report);
         cards::of_levels(out, cards, links, most);
@@ -126,8 +127,12 @@ fn top(report: &FullReport, all: &[Case<'_>], setting: &Setting<'_>) -> String {
     let config = report.gate.as_ref().map_or_else(String::new, |gate| format!("{} · ", gate.config));
     let command = escape(&format!("{config}causet {}", report.command));
     put!(out, "<p class=\"dim\">{command} {}</p>", env!("CARGO_PKG_VERSION"));
-    let headline = setting.headline.map_or_else(|| headline(report), str::to_owned);
-    put!(out, "<h1 class=\"{class}\">{}</h1>", escape(&headline));
+    let summary = setting.headline.map_or_else(|| headline(report), str::to_owned);
+    let is_live_violation = setting.headline.is_some() && report.results.iter().any(|of| of.answer == Answer::Violated);
+    match what_is_wrong(report, all).filter(|_| !is_live_violation) {
+        Some(wrong) => put!(out, "<h1 class=\"{class}\">{}</h1>\n<p>{}</p>", escape(&shorten(&wrong, NAME)), escape(&summary)),
+        None => put!(out, "<h1 class=\"{class}\">{}</h1>", escape(&summary)),
+    }
     counts(&mut out, report);
     if let Some(text) = coverage(report) {
         put!(out, "<p>Covered: {}</p>", escape(&shorten(&text, NAME * 4)));
@@ -136,6 +141,16 @@ fn top(report: &FullReport, all: &[Case<'_>], setting: &Setting<'_>) -> String {
         put!(out, "<p class=\"dim\">{}</p>", escape(&shorten(&text, NAME * 2)));
     }
     out + setting.lead
+}
+
+/// The first violation of a property or an expectation, or else the cause.
+fn what_is_wrong(report: &Report, all: &[Case<'_>]) -> Option<String> {
+    let violated = || all.iter().filter(|case| case.answer == Answer::Violated && case.weight == Weight::Counts);
+    let title = |case: &Case<'_>| case.headline.strip_suffix(&format!(": {}", case.why)).filter(|_| case.counterexample.is_some()).unwrap_or(&case.headline).to_owned();
+    let cause = report.analysis.root_causes.first().filter(|cause| cause.confidence > Confidence::Low);
+    let cause = cause.map(|cause| format!("{} {}", root_causes::name(cause), root_causes::verdict(cause)));
+    let violation = violated().find(|case| !["findings", "changes"].contains(&&*case.group)).map(title);
+    violation.or(cause).or_else(|| violated().next().map(title))
 }
 
 /// The worst first.

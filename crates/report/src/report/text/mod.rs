@@ -1,5 +1,6 @@
 //! `text`: the report for a terminal.
 
+mod findings;
 mod gate;
 mod laboratory;
 pub(super) mod live;

@@ -1,7 +1,8 @@
 //! The overview of traces in the text report: tables that are fitted to the height of the terminal.
 
-use super::{BAD, DIM, GOOD, HEAD, ODD, shortened};
-use crate::outcome::{CausalSummary, Distinction, ExactSummary, Finding, Report, Severity, SlowTrace, Summary, Tables};
+use super::findings::Findings;
+use super::{DIM, HEAD, ODD, shortened};
+use crate::outcome::{CausalSummary, Distinction, ExactSummary, Report, SlowTrace, Summary, Tables};
 use crate::report::markup::shorten;
 use crate::report::numbers::{count, counted, duration, moment, share};
 use crate::report::{Look, changes, course, filtered};
@@ -9,14 +10,16 @@ use std::fmt::Write;
 
 pub(crate) fn overview(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
     head(out, report, summary, look);
+    let findings = Findings::new(&report.analysis, look);
     let Some(tables) = report.analysis.tables.as_ref().filter(|_| look.verbosity >= 0) else {
-        findings(out, report, look, usize::MAX);
-        return;
+        // The title, the line about the omitted ones, and the prompt take four lines.
+        let room = look.height.map(|height| (usize::from(height).saturating_sub(out.lines().count() + 4) / 2).max(1));
+        return findings.print(out, look, room.into_iter().chain(look.limit).min().unwrap_or(usize::MAX));
     };
     let timed = summary.timed;
     course::text(out, report, look);
     let [found, changed, rows, path, slow, alike, problems, calls] =
-        plan(report, tables, look, (timed, out.lines().count()));
+        plan(report, tables, look, (timed, out.lines().count(), findings.rows()));
     if let Some(changes) = &report.analysis.changes {
         changes::table(out, "Changed since the reference", changes, look, changed);
     }
@@ -26,7 +29,7 @@ pub(crate) fn overview(out: &mut String, report: &Report, summary: &Summary, loo
     slowest(out, tables, look, slow);
     distinctions(out, &tables.distinctions, look, alike);
     causal(out, &tables.causal, look, problems.checked_sub(1));
-    findings(out, report, look, found);
+    findings.print(out, look, found);
 }
 
 /// Details of a single trace, beside its waterfall.
@@ -39,7 +42,7 @@ pub(crate) fn beside(out: &mut String, report: &Report, look: &Look) {
     if let Some(tables) = report.analysis.tables.as_ref().filter(|_| look.verbosity >= 0) {
         causal(out, &tables.causal, look, problems);
     }
-    findings(out, report, look, most);
+    Findings::new(&report.analysis, look).print(out, look, most);
 }
 
 fn head(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
@@ -96,9 +99,9 @@ pub(crate) fn wrapped(text: &str, width: usize) -> Vec<String> {
 /// Distributes the lines of the terminal: findings, changes, operations, the critical path, slow traces, their attributes,
 /// the causal order and dependencies get rows in turn as long as everything fits. A section without rows is omitted with
 /// its title. The first row of the causal order is its summary.
-fn plan(report: &Report, tables: &Tables, look: &Look, (timed, used): (bool, usize)) -> [usize; 8] {
+fn plan(report: &Report, tables: &Tables, look: &Look, (timed, used, findings): (bool, usize, usize)) -> [usize; 8] {
     let limit = look.limit.unwrap_or(usize::MAX);
-    let (findings, exact) = (report.analysis.findings.len().max(1), if tables.causal.exact.is_some() { 2 } else { 0 });
+    let (findings, exact) = (findings.max(1), if tables.causal.exact.is_some() { 2 } else { 0 });
     let changed = report.analysis.changes.as_ref().map_or(0, |changes| changes.significant as usize);
     // For each section: available rows, maximum rows, lines of the title, lines per row, and minimum rows.
     let parts = [
@@ -409,26 +412,4 @@ fn exact_order(out: &mut String, causal: &CausalSummary, exact: &ExactSummary) {
             share(exact.unknown_pairs, exact.pairs),
         );
     }
-}
-
-fn findings(out: &mut String, report: &Report, look: &Look, rows: usize) {
-    put!(out, "\n{HEAD}Findings{HEAD:#}");
-    if report.analysis.findings.is_empty() {
-        put!(out, " {GOOD}✓{GOOD:#} none");
-    }
-    for (at, finding) in report.analysis.findings.iter().enumerate().take(rows) {
-        let Finding { severity, rule, title, span, .. } = finding;
-        let style = if *severity >= Severity::High { BAD } else { ODD };
-        let start = format!(" F-{} {severity} ", at + 1);
-        let text = format!("{rule}: {}: {title}", format!("{} {}", span.service, span.operation).trim_end());
-        let room = look.width.saturating_sub(start.chars().count());
-        let text = if look.height.is_some() { shorten(&text, room) } else { text };
-        put!(out, " F-{} {style}{severity}{style:#} {text}", at + 1);
-        let since = finding.since_ns.map_or_else(String::new, |since| format!("since {} UTC; ", moment(since)));
-        // A node that is down has no span.
-        if !span.span_id.is_empty() {
-            put!(out, "     {DIM}{since}for example span {} of trace {}{DIM:#}", span.span_id, span.trace_id);
-        }
-    }
-    more(out, report.analysis.findings.len().saturating_sub(rows) as u64);
 }

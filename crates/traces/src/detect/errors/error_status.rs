@@ -42,6 +42,7 @@ fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
     // If the span that a timeout waited for did not fail, the timeout is the first error.
     let because = |span: usize| match account.because(store.span(span)) {
         Some(Because::Waited(_)) if failed_way(span).nth(1).is_none() => None,
+        None => account.inner_error(store.span(span)).map(|inner| Because::Call(inner.index())),
         because => because,
     };
     let errors = store.failed_spans().ones().map(|span| (span as u32, because(span)));

@@ -27,7 +27,6 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let least = thresholds.get("least-services").max(2.0);
     // By span in which an error began: the services that it reached.
     let mut cascades: Vec<(u32, Vec<Sym>)> = Vec::new();
-    let failed = |span: usize| store.span(span).has_failed();
     let mut spreads_far: HashMap<Sym, bool> = HashMap::default();
     let account = view.graph.family().account(store);
     for origin in account.origins().map(|span| store.span(span)) {
@@ -37,10 +36,10 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         if !*spreads_far.entry(service).or_insert_with(is_far) {
             continue;
         }
-        let callers = std::iter::successors(Some(span), |&at| view.graph.family().parent(at));
+        let callers = view.graph.family().reduced(store).upwards(store.span(span));
         let mut services: Vec<Sym> = Vec::new();
-        for caller in callers.take_while(|&caller| failed(caller)).take(HIGHEST) {
-            let service = store.span(caller).service();
+        for caller in callers.take_while(|caller| caller.has_failed() || account.carries_error(*caller)).take(HIGHEST) {
+            let service = caller.service();
             if !services.contains(&service) {
                 services.push(service);
             }

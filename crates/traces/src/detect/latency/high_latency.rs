@@ -1,9 +1,10 @@
 //! `high-latency`: operations that take much longer than normal.
 
 use crate::calls::{Family, Operation};
+use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN};
 use crate::detect::prelude::*;
 use crate::outcome::fingerprint;
-use crate::statistics::Histogram;
+use crate::statistics::{Histogram, collected};
 use crate::store::{SpanStore, StoredSpan};
 
 /// The detector.
@@ -26,15 +27,15 @@ pub(crate) const DETECTOR: Detector = Detector {
             "With so few: calls are slow above this multiple of the slowest of them",
         ),
         threshold("least-slow", 3.0, "calls", "Minimum number of slow calls to report"),
-        threshold("medium-factor", 5.0, "times", "Minimum multiple of the normal median for severity medium"),
-        threshold("high-factor", 20.0, "times", "Minimum multiple of the normal median for severity high"),
+        threshold("medium-factor", MEDIUM_SLOWDOWN, "times", "Minimum multiple of the normal median for severity medium"),
+        threshold("high-factor", HIGH_SLOWDOWN, "times", "Minimum multiple of the normal median for severity high"),
     ],
     tally,
     reference: Some(reference),
     judge,
 };
 
-/// Counts are kept by service, operation and callee.
+/// Counts are kept by service, operation, callee, and statement or route.
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
     let (store, family) = (view.store, view.graph.family());
     let selves = view.graph.self_times(store);
@@ -53,7 +54,16 @@ fn judge(tally: &Tally, reference: &Tally, thresholds: &Thresholds) -> Vec<Findi
         let least = expected.least.max(expected.share * counts.calls as f64).max(1.0);
         (slow.count() as f64 >= least).then(|| slow_calls(key, counts, &slow, &expected, thresholds))
     };
-    tally.0.iter().filter_map(judged).collect()
+    // A finding is known by the name of the spans, so the worst of their statements or routes stands for all.
+    let mut findings: Vec<Finding> = tally.0.iter().filter_map(judged).collect();
+    findings.dedup_by(|next, kept| {
+        let is_same = next.fingerprint == kept.fingerprint;
+        if is_same && (next.severity, next.count) > (kept.severity, kept.count) {
+            std::mem::swap(next, kept);
+        }
+        is_same
+    });
+    findings
 }
 
 /// The calls of an operation to one callee.
@@ -73,9 +83,9 @@ fn by_callee(
     self_time: impl Fn(usize) -> u64,
 ) -> Tally {
     let account = family.account(store);
-    let spans =
-        store.iter().filter(|span| counts(span.index()) && !account.is_idle(*span)).map(|span| (span.index(), span));
-    let calls = family.operations(store).collected(spans, |calls: &mut Calls, span: StoredSpan<'_>| {
+    let (operations, works) = (family.operations(store), family.works(store));
+    let spans = store.iter().filter(|span| counts(span.index()) && !account.is_idle(*span));
+    let calls = collected(spans.map(|span| ((operations.of(span.index()), works.number(span)), span)), |calls: &mut Calls, span: StoredSpan<'_>| {
         calls.period.add(span);
         if span.end() > 0 {
             let duration = account.busy(span);
@@ -83,11 +93,13 @@ fn by_callee(
             calls.longest.add(descending(duration), span);
         }
     });
-    let counts = calls.map(|(Operation { service, name, peer }, Calls { period, times, longest })| {
+    let counts = calls.into_iter().map(|((Operation { service, name, peer }, work), Calls { period, times, longest })| {
         let found = longest.examples(store, |_| Note::default());
         let durations = Histogram::of(times.into_iter());
+        let mut key = named(store, &[service, name, peer]);
+        key[3].clone_from(&works.labels()[work]);
         (
-            named(store, &[service, name, peer]),
+            key,
             Counts { calls: found.count, period, found, durations, ..Counts::default() },
         )
     });

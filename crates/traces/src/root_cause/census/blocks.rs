@@ -3,131 +3,156 @@
 use super::division::Timeline;
 use super::{Census, Moments};
 use crate::calls::Operation;
+use crate::change::RESOLUTION_MS;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::draw::Thinning;
 use crate::root_cause::evidence::early_end::{self, Point};
 use crate::root_cause::evidence::timing::{self, Place};
 use crate::root_cause::request::Request;
-use crate::root_cause::share::Share;
 use crate::root_cause::traffic::add_all;
 use crate::store::{StoredSpan, Sym};
+use causet_checkers::order::Sort;
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-pub(crate) const BLOCKS: usize = 64;
+/// What is followed over time. Higher values are worse.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) enum Subject<T> {
+    /// At a place, on one instance; the empty one stands for all.
+    Time(Place<T>, T),
+    /// Of whole requests, by service and name. Additional calls only show here.
+    Duration([T; 2]),
+    Stops(Point<T>),
+    Failures(Operation<T>),
+    /// Whether any span of a service failed. A new operation that always fails only shows here.
+    AnyFailure(T),
+}
 
-/// A value for each block that has any.
-pub(crate) type Series<V> = BTreeMap<usize, V>;
+impl<T> Subject<T> {
+    fn map<U>(self, of: impl Fn(T) -> U) -> Subject<U> {
+        match self {
+            Self::Time(place, instance) => Subject::Time(place.map(&of), of(instance)),
+            Self::Duration(root) => Subject::Duration(root.map(of)),
+            Self::Stops(point) => Subject::Stops(point.map(of)),
+            Self::Failures(operation) => Subject::Failures(operation.map(of)),
+            Self::AnyFailure(service) => Subject::AnyFailure(of(service)),
+        }
+    }
+
+    /// Whether the values are shares of spans, and not the logarithms of durations.
+    pub(crate) fn is_share(&self) -> bool {
+        !matches!(self, Self::Time(..) | Self::Duration(_))
+    }
+}
+
+/// One value for each request.
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct Series {
+    /// Summed by block. A block may occur several times.
+    pub blocks: Vec<(u32, Moments)>,
+    /// The logarithms of the durations of the requests.
+    pub requests: Moments,
+}
+
+fn log_ms(ns: f64) -> f64 {
+    (ns / 1e6 + RESOLUTION_MS).ln()
+}
 
 #[derive(Default, Serialize, Deserialize)]
-pub(crate) struct Blocks {
-    /// By place and instance: the empty one stands for all.
-    pub times: BTreeMap<(Place<String>, String), Series<Moments>>,
-    /// Whole requests, by service and name. Additional calls only show here.
-    pub roots: BTreeMap<[String; 2], Series<Moments>>,
-    pub stops: BTreeMap<Point<String>, Series<Share>>,
-    pub failures: BTreeMap<Operation<String>, Series<Share>>,
-}
+pub(crate) struct Blocks(pub BTreeMap<Subject<String>, Series>);
 
-/// One block, in tables that are faster while they change.
+/// A series while it is counted. The spans of a request must be added one after the other.
 #[derive(Default)]
-struct Block {
-    times: HashMap<(Place<Sym>, Sym), MeanTimes>,
-    roots: HashMap<[Sym; 2], MeanTimes>,
-    stops: HashMap<Point<Sym>, Share>,
-    failures: HashMap<Operation, Share>,
-}
-
-/// The mean time of the calls of each request. Those of a request must be added one after the other.
-#[derive(Default)]
-struct MeanTimes {
-    earlier: Moments,
-    /// The key of the last request, its time, and its calls.
+struct Counting {
+    series: Series,
+    /// The last request, with its block, and the sum and number of its values.
     key: u64,
-    ns: u64,
-    calls: u32,
+    block: u32,
+    sum: f64,
+    spans: u32,
 }
 
-impl MeanTimes {
-    fn add(&mut self, request: Request, ns: u64) {
-        if request.key != self.key {
-            *self = Self { earlier: self.moments(), key: request.key, ..Self::default() };
-        }
-        (self.ns, self.calls) = (self.ns.saturating_add(ns), self.calls + 1);
-    }
-
-    fn moments(&self) -> Moments {
-        match self.calls {
-            0 => self.earlier,
-            calls => self.earlier.plus(Moments::of_duration(self.ns as f64 / 1e6 / f64::from(calls))),
-        }
-    }
-}
-
-impl Block {
-    fn add<'a>(&mut self, calls: &Calls<'a>, request: Request, span: StoredSpan<'a>) {
-        let step = calls.step(request, span);
-        for time in timing::usual(calls, &step) {
-            self.times.entry((time.place, Sym::EMPTY)).or_default().add(request, time.ns);
-            if time.worker != Sym::EMPTY {
-                self.times.entry((time.place, time.worker)).or_default().add(request, time.ns);
+impl Counting {
+    fn end_request(&mut self, subject: Subject<Sym>) {
+        if self.spans > 0 {
+            let mean = std::mem::take(&mut self.sum) / f64::from(std::mem::take(&mut self.spans));
+            let value = Moments::of(match subject {
+                Subject::Time(..) | Subject::Duration(_) => log_ms(mean),
+                Subject::Stops(_) | Subject::Failures(_) => mean,
+                Subject::AnyFailure(_) => mean.ceil(),
+            });
+            match self.series.blocks.last_mut() {
+                Some((block, sums)) if *block == self.block => *sums = sums.plus(value),
+                _ => self.series.blocks.push((self.block, value)),
             }
         }
-        let has_reason = early_end::has_reason(calls, &step);
-        for (point, is_last) in early_end::reached(calls, &step).filter(|(_, is_last)| !(*is_last && has_reason)) {
-            self.stops.entry(point).or_default().add(request, span, is_last);
+    }
+}
+
+#[derive(Default)]
+struct Counter {
+    all: HashMap<Subject<Sym>, Counting>,
+    /// Of the present trace.
+    block: u32,
+    request: Moments,
+}
+
+impl Counter {
+    fn add(&mut self, subject: Subject<Sym>, request: Request, value: u64) {
+        let counting = self.all.entry(subject).or_default();
+        if request.key != counting.key || counting.spans == 0 {
+            counting.end_request(subject);
+            counting.key = request.key;
+            counting.block = self.block;
+            counting.series.requests = counting.series.requests.plus(self.request);
         }
-        self.failures.entry(step.operation).or_default().add(request, span, calls.account.is_origin(span));
+        counting.sum += value as f64;
+        counting.spans += 1;
+    }
+
+    fn add_span<'a>(&mut self, calls: &Calls<'a>, request: Request, span: StoredSpan<'a>) {
+        let step = calls.step(request, span);
+        for time in timing::usual(calls, &step) {
+            self.add(Subject::Time(time.place, Sym::EMPTY), request, time.ns);
+            if time.worker != Sym::EMPTY {
+                self.add(Subject::Time(time.place, time.worker), request, time.ns);
+            }
+        }
+        for reach in early_end::reached(calls, &step).into_iter().filter(|reach| !reach.is_excused) {
+            self.add(Subject::Stops(reach.point), request, reach.is_last.into());
+        }
+        for subject in [Subject::Failures(step.operation), Subject::AnyFailure(span.service())] {
+            self.add(subject, request, calls.account.is_origin(span).into());
+        }
     }
 }
 
 impl Blocks {
     pub(super) fn new(census: &Census<'_>, timeline: &Timeline, thinning: &Thinning, weights: &[f64]) -> Self {
-        let (calls, store) = (census.calls, census.calls.store);
-        let sample = thinning.sample(calls);
-        let mut counted: [Block; BLOCKS] = std::array::from_fn(|_| Block::default());
-        for root in calls.family.requests(store).filter(|root| sample[root.trace()] && weights[root.trace()] > 0.0) {
-            let Some(block) = timeline.block(census, root.trace()).map(|at| &mut counted[at]) else { continue };
+        let (calls, sample) = (census.calls, thinning.sample(census.calls));
+        let roots = calls.family.requests(calls.store).filter(|root| sample[root.trace()] && weights[root.trace()] > 0.0);
+        let mut roots: Vec<_> = roots.filter_map(|root| Some((timeline.block(census, root.trace())?, root))).collect();
+        roots.order_by_number(|(block, _)| *block);
+        let mut counter = Counter::default();
+        for (block, root) in roots {
             let request = calls.request(root);
-            block.roots.entry([root.service(), root.name()]).or_default().add(request, request.duration_ns);
-            calls.visit(root.trace(), |request, span| block.add(calls, request, span));
+            counter.block = block as u32;
+            counter.request = Moments::of(log_ms(request.duration_ns as f64));
+            counter.add(Subject::Duration([root.service(), calls.names.work(root)]), request, request.duration_ns);
+            calls.visit(root.trace(), |request, span| counter.add_span(calls, request, span));
         }
-        let (mut blocks, text) = (Self::default(), |sym: Sym| store.text(sym).to_owned());
-        for (at, block) in counted.into_iter().enumerate() {
-            let times =
-                block.times.into_iter().map(|((place, of), times)| ((place.map(text), text(of)), times.moments()));
-            insert(&mut blocks.times, at, times);
-            insert(
-                &mut blocks.roots,
-                at,
-                block.roots.into_iter().map(|(root, times)| (root.map(text), times.moments())),
-            );
-            insert(&mut blocks.stops, at, block.stops.into_iter().map(|(point, share)| (point.map(text), share)));
-            insert(&mut blocks.failures, at, block.failures.into_iter().map(|(of, share)| (of.map(text), share)));
-        }
-        blocks
+        let named = |(subject, mut counting): (Subject<Sym>, Counting)| {
+            counting.end_request(subject);
+            (subject.map(|sym| calls.names.text(sym).to_owned()), counting.series)
+        };
+        Self(counter.all.into_iter().map(named).collect())
     }
 
     pub(super) fn merge(&mut self, other: Self) {
-        add_series(&mut self.times, other.times, Moments::plus);
-        add_series(&mut self.roots, other.roots, Moments::plus);
-        add_series(&mut self.stops, other.stops, Share::plus);
-        add_series(&mut self.failures, other.failures, Share::plus);
+        add_all(&mut self.0, other.0, |subject| subject, |ours, theirs| {
+            ours.blocks.extend(theirs.blocks);
+            ours.requests = ours.requests.plus(theirs.requests);
+        });
     }
-}
-
-fn insert<K: Ord, V>(all: &mut BTreeMap<K, Series<V>>, block: usize, values: impl Iterator<Item = (K, V)>) {
-    for (key, value) in values {
-        all.entry(key).or_default().insert(block, value);
-    }
-}
-
-fn add_series<K: Ord, V: Copy + Default>(
-    ours: &mut BTreeMap<K, Series<V>>,
-    theirs: BTreeMap<K, Series<V>>,
-    plus: fn(V, V) -> V,
-) {
-    let add = |ours: &mut V, theirs: V| *ours = plus(*ours, theirs);
-    add_all(ours, theirs, |key| key, |ours, theirs| add_all(ours, theirs, |block| block, add));
 }

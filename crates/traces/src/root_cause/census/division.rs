@@ -6,7 +6,6 @@ use crate::root_cause::draw::Thinning;
 use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::ops::Range;
 
 /// By service and the hash of a kind of request.
 pub(super) type ByKind<V> = BTreeMap<String, BTreeMap<u32, V>>;
@@ -26,21 +25,17 @@ impl Timeline {
     }
 }
 
-/// Some consecutive blocks, and the rest.
+/// Some blocks, and the rest.
 #[derive(Clone, Serialize, Deserialize)]
 pub(in crate::root_cause) struct Period {
     pub timeline: Timeline,
-    pub blocks: Range<usize>,
-    /// Whether the incident is in these blocks, or in the rest.
-    pub is_inside: bool,
-    /// These blocks belong to another incident, and are not compared.
-    pub skipped: Range<usize>,
+    /// By block: whether it belongs to the incident.
+    pub is_inside: Vec<bool>,
 }
 
 impl Period {
     pub(super) fn is_now(&self, census: &Census<'_>, trace: usize) -> Option<bool> {
-        let block = self.timeline.block(census, trace).filter(|block| !self.skipped.contains(block));
-        block.map(|block| self.blocks.contains(&block) == self.is_inside)
+        self.timeline.block(census, trace).map(|block| self.is_inside.get(block) == Some(&true))
     }
 }
 

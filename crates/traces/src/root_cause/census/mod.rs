@@ -8,7 +8,7 @@ mod division;
 mod moments;
 mod survey;
 
-pub(super) use blocks::{BLOCKS, Blocks, Series};
+pub(super) use blocks::{Blocks, Subject};
 pub(super) use division::{Period, Sides, Timeline};
 pub(super) use moments::Moments;
 pub(super) use survey::Survey;
@@ -72,7 +72,7 @@ impl<E> Poll<'_, E> {
     }
 
     pub(super) fn blocks(&mut self, timeline: &Timeline, thinning: Thinning) -> Result<Blocks, E> {
-        let all = Sides::Period(Period { timeline: timeline.clone(), blocks: 0..0, is_inside: true, skipped: 0..0 });
+        let all = Sides::Period(Period { timeline: timeline.clone(), is_inside: Vec::new() });
         let evening = self.evenings(&[all])?.pop().unwrap_or_default();
         Ok((self.ask)(Asked::Blocks(timeline.clone(), thinning, evening))?.blocks)
     }
@@ -173,7 +173,7 @@ impl<'a> Census<'a> {
                 .for_each(|is_now| requests[usize::from(is_now)] += calls.sampling.weight(root));
         }
         let traffic = Traffic::<Sym>::count(calls, |trace| side[trace].map(usize::from), &weights, purpose);
-        Counted { traffic: traffic.map(|side| side.named(calls.store)), requests }
+        Counted { traffic: traffic.map(|side| side.named(calls)), requests }
     }
 
     fn root(&self, trace: usize) -> Option<StoredSpan<'a>> {
@@ -188,7 +188,7 @@ impl<'a> Census<'a> {
     fn with_errors(&self) -> Vec<bool> {
         let (calls, mut traces) = (self.calls, vec![false; self.starts.len()]);
         for origin in calls.account.origins().map(|span| calls.store.span(span)) {
-            traces[origin.trace()] = traces[origin.trace()] || !calls.failures.is_rejection(origin);
+            traces[origin.trace()] = traces[origin.trace()] || !calls.failures.is_rejection(calls.account.first_error(origin));
         }
         traces
     }

@@ -1,7 +1,7 @@
 //! What must be known of the requests to choose comparisons: their times, kinds, failures and durations.
 
 use super::division::{ByKind, Period, Timeline, is_slow};
-use super::{BLOCKS, Census};
+use super::Census;
 use crate::root_cause::draw::{Drawn, Thinning};
 use crate::root_cause::traffic::add_all;
 use crate::statistics::{grouped, weighted_quantile};
@@ -12,13 +12,16 @@ use std::collections::BTreeMap;
 /// Minimum number of requests of a kind to know its median.
 const MIN_REQUESTS_OF_KIND: usize = 30;
 
+/// Maximum number of blocks of a timeline. An incident that has a smaller share of the traces is diluted.
+const MAX_BLOCKS: usize = 2048;
+
 /// The kind, duration and bits of the weight of requests with one name. Paths can make as many kinds as there are requests. Of so
 /// many requests, a kind that has a thousandth of them can be judged.
 type Durations = Drawn<(u32, u64, u64), 32_768>;
 
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct Survey {
-    /// Times and ids. They divide traces into blocks whose sizes have a standard error of 6 %.
+    /// Times and ids. They divide the traces into blocks of about equal size.
     starts: Drawn<(u64, u128), 16_384>,
     /// By service and name.
     requests: BTreeMap<[String; 2], u64>,
@@ -81,7 +84,8 @@ impl Survey {
 
     pub(in crate::root_cause) fn timeline(&self) -> Timeline {
         let starts = self.starts.ascending();
-        let cuts = (1..BLOCKS).filter_map(|block| starts.get((block * starts.len()).div_ceil(BLOCKS)));
+        let blocks = starts.len().min(MAX_BLOCKS);
+        let cuts = (1..blocks).filter_map(|block| starts.get((block * starts.len()).div_ceil(blocks)));
         Timeline { cuts: cuts.copied().collect(), without_failed: self.without_failed }
     }
 

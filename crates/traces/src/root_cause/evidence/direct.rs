@@ -3,17 +3,10 @@
 //! The network then counts as self time of the caller, and a refused connection as its own failure. Only the other callers
 //! of the same service can tell whose fault it is.
 
-use super::early_end::Point;
-use super::repertoire::Repertoires;
 use super::timing::Place;
 use crate::calls::Operation;
-use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::traffic::Traffic;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// Weight of the self time of a caller without client spans against its callee. Below 1, so that the caller comes first if
-/// both fit equally well; above a half, so that the callee does if two of its callers are slow.
-pub(crate) const WEIGHT: f64 = 0.8;
 
 /// The calling operation, the callee, and the number of such calls.
 pub(crate) fn calls(traffic: &Traffic) -> impl Iterator<Item = (&Operation<String>, &str, u64)> {
@@ -49,22 +42,4 @@ impl<'a> Callees<'a> {
         };
         direct.into_iter().flatten().copied().chain(called)
     }
-}
-
-/// Removes the failures and early ends of direct callers that miss the responses of a service that others can't reach either.
-pub(crate) fn excuse(normal: &Traffic, repertoires: &Repertoires<'_>, clues: &mut Vec<Clue<'_>>) {
-    let is_refused = |clue: &&Clue<'_>| matches!(clue.change, Change::Failures(of, _) if of.service != clue.service);
-    let unreachable: BTreeSet<&str> = clues.iter().filter(is_refused).map(|clue| clue.service).collect();
-    let is_cut = |point: &Point<String>| {
-        unreachable.contains(&*point.after[0]) && normal.points.get(point).is_some_and(|of| of.direct > 0)
-    };
-    clues.retain(|clue| {
-        let (Change::Failures(of, [before, now]) | Change::EarlyEnd(Point { of, .. }, [before, now])) = clue.change
-        else {
-            return true;
-        };
-        let Some(of) = repertoires.get(of) else { return true };
-        let mut cut = of.calls.iter().filter(|(point, _)| is_cut(point)).map(|(_, calls)| of.per_run(*calls));
-        !cut.any(|[usual, present]| 2.0 * (usual - present) > now.value() - before.value())
-    });
 }

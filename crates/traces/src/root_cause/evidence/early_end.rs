@@ -1,18 +1,19 @@
 //! Operations that stop earlier than before: after an exception, or an early return.
 //!
 //! For each operation and each of its calls, this counts how often no further call followed. It does not need recorded
-//! errors.
+//! errors. A call "stops early" if no span of its callee follows, and a message if nobody handles it.
 
 use super::repertoire::Repertoires;
 use super::timing::Place;
 use super::{direct, failures};
 use crate::calls::Operation;
+use crate::change;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::clue::{Change, Clue, SYMPTOM, Scope, weight_of_rise};
 use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::share::Share;
-use crate::root_cause::significance::discoveries;
-use crate::store::{StoredSpan, Sym};
+use crate::root_cause::significance::{MIN_REQUESTS, discoveries};
+use crate::store::{Any, SpanKind, StatusCode, StoredSpan, Sym};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,9 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// It matters if at least this share of the runs stops early.
 const MIN_RISE: f64 = 0.04;
 /// Without a reference, early ends have their full weight from this number of requests on.
-pub(crate) const MANY_REQUESTS: f64 = 50.0;
-/// A variant that normal traffic lacks is a new kind of request if it has this many spans.
-const MIN_SPANS_OF_VARIANT: u64 = 10;
+const MANY_REQUESTS: f64 = 50.0;
 
 /// A point in an operation: after a certain call, or before the first one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
@@ -38,18 +37,50 @@ impl<T> Point<T> {
     }
 }
 
+impl Point<String> {
+    pub(crate) fn as_ref(&self) -> Point<&str> {
+        let Operation { service, name, peer } = &self.of;
+        Point { of: Operation { service, name, peer }, after: self.after.each_ref().map(String::as_str) }
+    }
+}
+
 /// The spans that reached a point.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Reached {
     /// How often the operation made no further call.
     pub stops: Share,
-    /// The same by a short hash of the kind of request, the route and the result of a cache: stops, and all spans.
+    /// The same by a short hash of the kind of request and the route: stops, and all spans.
     variants: BTreeMap<u8, (u64, u64)>,
     /// The number of preceding calls, and the sum of their durations.
     pub calls: u64,
     pub calls_ns: u64,
     /// How many of them went to another service without a client span.
     pub direct: u64,
+    pub role: Role,
+    /// How many of the stops have a code or status for success, and how many follow a response of a cache.
+    succeeded: u64,
+    after_cache: u64,
+}
+
+/// What the spans of an operation are.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) enum Role {
+    #[default]
+    Visit,
+    Call,
+    Message,
+    /// A visit that calls nobody and states no outcome, or one of its inner spans. Only these can show that it stopped early.
+    Inner,
+}
+
+impl Role {
+    fn of(span: StoredSpan<'_>) -> Self {
+        match span.kind() {
+            SpanKind::Client => Self::Call,
+            SpanKind::Producer => Self::Message,
+            _ => Self::Visit,
+        }
+    }
 }
 
 impl Reached {
@@ -59,6 +90,16 @@ impl Reached {
         self.calls += other.calls;
         self.calls_ns = self.calls_ns.saturating_add(other.calls_ns);
         self.direct += other.direct;
+        self.role = self.role.max(other.role);
+        self.succeeded += other.succeeded;
+        self.after_cache += other.after_cache;
+    }
+
+    /// Whether the stops are what the operation is meant to do with some data: a cache had the result, or the span says that it
+    /// succeeded, and has often ended here before. If a call succeeded, only the span of its callee is missing.
+    fn is_intended(&self, normal: &Self) -> bool {
+        let is_branch = self.role == Role::Call || self.role == Role::Visit && normal.stops.value() >= MIN_RISE;
+        2 * self.after_cache > self.stops.some || 2 * self.succeeded > self.stops.some && is_branch
     }
 
     fn add_variant(&mut self, variant: u8, (stops, spans): (u64, u64)) {
@@ -67,53 +108,99 @@ impl Reached {
     }
 
     /// The share of stops to expect if each variant stopped as often as it normally does (direct standardization). More health
-    /// checks, or more cache hits, raise it as much as the real share.
+    /// checks raise it as much as the real share.
     fn expected(&self, normal: &Self) -> f64 {
         let stops = self.variants.iter().map(|(variant, &(stops, spans))| match normal.variants.get(variant) {
             Some(&(usual, of)) => spans as f64 * usual as f64 / of as f64,
-            None if spans >= MIN_SPANS_OF_VARIANT => stops as f64,
+            None if spans >= 2 * MIN_REQUESTS as u64 => stops as f64,
             None => spans as f64 * normal.stops.value(),
         });
         stops.sum::<f64>() / self.stops.all.max(1) as f64
     }
 }
 
-/// The points that a span reached, and whether it made no call after them.
-pub(crate) fn reached<'a>(calls: &'a Calls<'_>, step: &'a Step<'_>) -> impl Iterator<Item = (Point<Sym>, bool)> + 'a {
-    let after = |child: StoredSpan<'_>| {
-        // Without a client span between them, the child itself is the callee.
-        let callee = calls.callee(child).filter(|_| !calls.parties.are_apart(child, step.span));
-        [callee.unwrap_or(child).service(), child.name()]
-    };
-    (0..=step.children.len()).map(move |calls| {
-        let after = calls.checked_sub(1).map_or([Sym::EMPTY; 2], |last| after(step.children[last]));
-        (Point { of: step.operation, after }, calls == step.children.len())
-    })
+/// A point that a span reached.
+pub(crate) struct Reach<'a> {
+    pub point: Point<Sym>,
+    /// The call before it, or the span itself.
+    span: StoredSpan<'a>,
+    role: Role,
+    /// Whether no call follows.
+    pub is_last: bool,
+    /// Whether that says nothing about the span.
+    pub is_excused: bool,
 }
 
-/// Whether the end of a span says nothing about it: it failed because of a call, it was cancelled, or it found nothing to do.
-pub(crate) fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
+/// The points that a span reached.
+pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>) -> Vec<Reach<'a>> {
+    let (role, span, mut all) = (Role::of(step.span), step.span, Vec::with_capacity(step.children.len() + 1));
+    let mut add = |of: Operation, role: Role, span: StoredSpan<'a>, made: &mut dyn Iterator<Item = StoredSpan<'a>>| {
+        all.push(Reach { point: Point { of, after: [Sym::EMPTY; 2] }, span, role, is_last: false, is_excused: false });
+        for call in made {
+            // Without a client span between them, the child itself is the callee.
+            let callee = calls.callee(call).filter(|_| !calls.parties.are_apart(call, span));
+            let after = [callee.unwrap_or(call).service(), calls.names.work(call)];
+            all.push(Reach { point: Point { of, after }, span: call, role, is_last: false, is_excused: false });
+        }
+        let last = all.len() - 1;
+        all[last].is_last = true;
+        all[last].is_excused = has_reason(calls, step);
+    };
+    let mut children = step.children.iter().copied();
+    match role {
+        Role::Call => add(step.operation, role, span, &mut children.filter(|child| child.resource_id() != span.resource_id())),
+        Role::Message => add(step.operation, role, span, &mut calls.messages.handler(span).or(step.callee).into_iter()),
+        Role::Visit | Role::Inner => add(step.operation, role, span, &mut children),
+    }
+    let is_opaque = || !calls.account.is_origin(span) && !declares_success(calls, span);
+    if role == Role::Visit && step.children.is_empty() && is_opaque() {
+        for inner in calls.with_inner_spans(span) {
+            let mut parts: Vec<_> = calls.all_spans.children_of(inner).filter(|part| !calls.failures.is_echo(*part)).collect();
+            parts.sort_by_key(|part| part.start());
+            let of = Operation { service: span.service(), name: calls.names.work(inner), peer: span.service() };
+            add(of, Role::Inner, inner, &mut parts.into_iter());
+        }
+    }
+    all
+}
+
+/// Whether a span failed because of a call, was cancelled, found nothing to do, or is a call that failed, which `failures` counts.
+fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
     let (account, span) = (calls.account, step.span);
-    span.has_failed() && account.because(span).is_some()
+    let is_unsent = || step.children.iter().chain([&span]).any(|span| account.carries_error(*span));
+    account.carries_error(span) && account.because(span).is_some()
         || account.is_interrupted(span)
         || step.children.last().is_some_and(|last| account.is_idle(*last))
+        || Role::of(span) != Role::Visit && is_unsent()
 }
 
-pub(crate) fn add(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'_>, step: &Step<'_>) {
-    let has_reason = has_reason(calls, step);
-    let requests = &calls.requests;
-    let of_span = u64::from(step.request.kind)
-        ^ requests.kinds.route(step.span).rotate_left(8)
-        ^ requests.cache_result(step.span).rotate_left(16);
-    let spans = std::iter::once(&step.span).chain(&step.children);
-    for ((point, is_last), span) in reached(calls, step).zip(spans) {
+/// Whether a span says that it succeeded, and does not only lack an error.
+fn declares_success(calls: &Calls<'_>, span: StoredSpan<'_>) -> bool {
+    let is_success = |code: Any| match calls.store.integer(code) {
+        Some(code) => code == 0 || (100..400).contains(&code),
+        None => matches!(code, Any::Str(code) if calls.store.text(code) == "OK"),
+    };
+    let mut codes = calls.failures.codes().filter_map(|key| span.attribute(key));
+    !calls.account.is_origin(span) && !span.has_failed() && codes.next().map_or(span.status() == StatusCode::Ok, is_success)
+}
+
+pub(crate) fn add<'a>(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'a>, step: &Step<'a>) {
+    let variant = (u64::from(step.request.kind) ^ calls.requests.kinds.route(step.span).rotate_left(8)) as u8;
+    for Reach { point, span, role, is_last, is_excused } in reached(calls, step) {
         let reached = points.entry(point).or_default();
+        reached.role = reached.role.max(role);
         reached.direct += u64::from(step.calls_directly() && span.service() != step.operation.service);
         reached.calls += 1;
         reached.calls_ns = reached.calls_ns.saturating_add(span.duration());
-        if !(is_last && has_reason) {
-            reached.stops.add(step.request, step.span, is_last);
-            reached.add_variant((of_span ^ requests.cache_result(*span)) as u8, (u64::from(is_last), 1));
+        if is_excused {
+            continue;
+        }
+        reached.stops.add(step.request, step.span, is_last);
+        reached.add_variant(variant, (u64::from(is_last), 1));
+        if is_last {
+            let is_sound = [span, step.span].iter().all(|span| !calls.account.carries_error(*span));
+            reached.succeeded += u64::from(declares_success(calls, step.span));
+            reached.after_cache += u64::from(is_sound && calls.databases.is_key_value_store(span));
         }
     }
 }
@@ -123,6 +210,7 @@ struct Rise<'a> {
     point: &'a Point<String>,
     size: f64,
     shares: [Share; 2],
+    role: Role,
     is_real: bool,
 }
 
@@ -134,12 +222,11 @@ fn rises<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Rise<
     let are_real = discoveries(tested.iter().map(|(_, normal, now)| now.stops.test(normal.stops)));
     let rise = |((point, normal, now), is_real): ((&'a Point<String>, &Reached, &Reached), bool)| {
         let (of, size) = (repertoires.get(&point.of)?, now.stops.rise(normal.stops));
-        let is_unanswered = point.after[0].is_empty() && !point.of.peer.is_empty();
-        let matters = size >= if is_unanswered { failures::MIN_RISE } else { MIN_RISE };
+        let matters = size >= if now.role == Role::Call { change::MIN_RISE } else { MIN_RISE } && !now.is_intended(normal);
         // If no call is missing, only their order changed.
         let is_missing = 2.0 * of.loss >= size * now.stops.all as f64 / of.runs[1].all as f64;
         let is_mix = 2.0 * (now.stops.value() - now.expected(normal)) < size;
-        (matters && is_missing && !is_mix).then_some(Rise { point, size, shares: [normal.stops, now.stops], is_real })
+        (matters && is_missing && !is_mix).then_some(Rise { point, size, shares: [normal.stops, now.stops], role: now.role, is_real })
     };
     tested.into_iter().zip(are_real).filter_map(rise).collect()
 }
@@ -147,7 +234,7 @@ fn rises<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Rise<
 /// The services that are responsible for operations that stop early.
 pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Clue<'a>> {
     let (Contrast { normal, now, .. }, rises) = (contrast, rises(contrast, repertoires));
-    let real = || rises.iter().filter(|rise| rise.is_real).map(|rise| rise.point);
+    let real = || rises.iter().filter(|rise| rise.is_real && matches!(rise.role, Role::Visit | Role::Inner)).map(|rise| rise.point);
     let stopping: BTreeSet<&str> = real().map(|point| &*point.of.service).collect();
     let callers: BTreeSet<&str> = (now.timings.keys())
         .filter_map(|place| match place {
@@ -156,36 +243,36 @@ pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -
         })
         .chain(direct::calls(now).map(|(caller, ..)| &*caller.service))
         .collect();
-    // If a call gets no response, the called service is responsible.
-    let silent = |point: &'a Point<String>| now.failures.get(&point.of)?.worker(Some(normal.failures.get(&point.of)?));
     let blamed = |point: &'a Point<String>| {
         let [answered, _] = &point.after;
         let others = || real().any(|other| other.after == point.after && other.of.service != point.of.service);
         // If the called service still makes all its own calls, and its other callers continue after it, it did its
         // work.
         let did_its_work = callers.contains(&**answered) && !stopping.contains(&**answered) && !others();
-        match answered.is_empty() {
-            true => silent(point).unwrap_or(&point.of.service),
-            false if did_its_work => &*point.of.service,
-            false => &**answered,
-        }
+        if answered.is_empty() || did_its_work { &*point.of.service } else { &**answered }
     };
-    let clue = |&Rise { point, size: rise, shares, is_real }: &Rise<'a>| {
-        let service = blamed(point);
+    let usual_callee = |point: &Point<String>| {
+        let calls = repertoires.get(&point.of)?.calls.iter();
+        calls.max_by_key(|(_, [normal, _])| *normal).map(|(point, _)| &*point.after[0])
+    };
+    let clue = |&Rise { point, size: rise, shares, role, is_real }: &Rise<'a>| {
         // A call without a response has failed. Other early ends only suggest a failure.
-        let is_unanswered = point.after[0].is_empty() && service != point.of.service;
-        let weight =
-            if is_unanswered { weight_of_rise(rise).max(failures::MIN_WEIGHT) } else { SYMPTOM * weight_of_rise(rise) };
-        // Within one recording, a few requests that end early are more often a test or a user with other data.
-        let is_guess = contrast.baseline == Baseline::Period && !is_unanswered;
-        let weight =
-            weight * if is_guess { (shares[1].affected_requests as f64 / MANY_REQUESTS).min(1.0) } else { 1.0 };
-        // Where an operation often stops anyway, it branches on its data, and the data may have changed.
-        let weight = if is_unanswered { weight } else { weight * (1.0 - 2.0 * shares[0].value()) };
-        let called =
-            normal.failures.get(&point.of).filter(|_| !point.of.peer.is_empty()).and_then(|of| of.instance(service));
+        let (service, weight, change) = match usual_callee(point).filter(|_| matches!(role, Role::Call | Role::Message) && point.after[0].is_empty()) {
+            Some(callee) => {
+                let change = Change::Unanswered(point, shares, role == Role::Message);
+                (callee, weight_of_rise(rise).max(failures::MIN_WEIGHT), change)
+            }
+            None => {
+                // Within one recording, a few requests that end early are more often a test or a user with other data.
+                let many = if contrast.baseline == Baseline::Period { (shares[1].affected_requests as f64 / MANY_REQUESTS).min(1.0) } else { 1.0 };
+                // Where an operation often stops anyway, it branches on its data, and the data may have changed.
+                let weight = SYMPTOM * weight_of_rise(rise) * many * (1.0 - 2.0 * shares[0].value());
+                (blamed(point), weight, Change::EarlyEnd(point, shares))
+            }
+        };
+        let called = normal.failures.get(&point.of).filter(|_| !point.of.peer.is_empty()).and_then(|of| of.instance(service));
         let scope = called.map_or(Scope::All, |instance| Scope::Only(instance.to_owned()));
-        Clue { scope, is_proven: is_real, ..Clue::proven(service, weight, Change::EarlyEnd(point, shares)) }
+        Clue { scope, is_proven: is_real, ..Clue::proven(service, weight, change) }
     };
     rises.iter().map(clue).collect()
 }

@@ -3,11 +3,11 @@
 //! If a call fails without a response, such as a refused connection, the error belongs to the called service. That
 //! service is known from the attributes of the client span, or from other calls of the same operation.
 
-use crate::calls::Because;
+use crate::calls::{Because, remote_address};
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::parties::Party;
 use crate::root_cause::share::Share;
-use crate::root_cause::targets::remote_address;
+use crate::root_cause::significance::MIN_REQUESTS;
 use crate::root_cause::traffic::add_all;
 use crate::store::Sym;
 use serde::{Deserialize, Serialize};
@@ -26,21 +26,21 @@ pub(crate) struct Failing<T: Ord> {
     /// How many of the failures are timeouts: the work took longer than a caller waited.
     timeouts: u64,
     /// The spans that did not fail themselves, but made a caller time out: their number and total duration.
-    #[serde(default)]
     overlong: [u64; 2],
     /// The attempts that were repeated: their number, and the total time until the next.
-    #[serde(default)]
     retried: [u64; 2],
     /// The failures without a span below them, and the calls that timed out because of a span below: number and total duration.
-    #[serde(default)]
     unanswered: [u64; 2],
-    #[serde(default)]
     passed_down: [u64; 2],
     /// How many of the failures are the reason why their request failed.
-    #[serde(default)]
     pub decisive: u64,
+    /// The total duration of the failed spans.
+    failed_ns: u64,
+    /// How many of the failures are those of a statement, or of the wait for a connection to a database.
+    of_request: u64,
+    /// By service: how often it timed out because of this operation.
+    waiters: BTreeMap<T, u64>,
     /// How many of the failures say that a circuit breaker is open.
-    #[serde(default)]
     broken_circuits: u64,
     /// By who did the work: the operation's own service, or the one that it called; empty if unknown.
     pub workers: BTreeMap<Party<T>, Share>,
@@ -69,14 +69,18 @@ impl Failing<Sym> {
         }
         let (account, delay) = (calls.account, calls.account.delay(calls.family, span));
         self.survived += u64::from(delay <= request.duration_ns / 10 && account.is_survived(calls.family, span));
-        self.timeouts += u64::from(account.timed_out(span).is_some());
-        if !span.has_failed() {
-            add(&mut self.overlong, [1, span.duration()]);
+        self.failed_ns = self.failed_ns.saturating_add(span.duration());
+        let waits_for_pool = calls.databases.is_without_statement(span) && calls.failures.has_timed_out(span);
+        self.of_request += u64::from(calls.databases.runs_statement(span) || waits_for_pool);
+        if let Some(waiter) = account.timed_out(span) {
+            self.timeouts += 1;
+            *self.waiters.entry(waiter.service()).or_default() += 1;
+            add(&mut self.overlong, if span.has_failed() { [0; 2] } else { [1, span.duration()] });
         }
         add(&mut self.retried, [u64::from(delay > 0), delay]);
         let root = calls.family.roots()[span.trace()].map(|root| calls.store.span(root as usize));
         self.decisive += u64::from(root.is_some_and(|root| account.origin(root).index() == span.index()));
-        let reason = calls.failures.reason(span);
+        let reason = calls.failures.reason(account.inner_error(span).unwrap_or(span));
         let lower = reason.to_ascii_lowercase();
         self.broken_circuits += u64::from(OPEN_CIRCUIT.iter().any(|word| lower.contains(word)));
         if worker.instance == Sym::EMPTY
@@ -93,6 +97,9 @@ impl Failing<String> {
         self.survived += other.survived;
         self.timeouts += other.timeouts;
         self.decisive += other.decisive;
+        self.failed_ns = self.failed_ns.saturating_add(other.failed_ns);
+        self.of_request += other.of_request;
+        add_all(&mut self.waiters, other.waiters, name, |ours, theirs| *ours += theirs);
         self.broken_circuits += other.broken_circuits;
         add(&mut self.overlong, other.overlong);
         add(&mut self.retried, other.retried);
@@ -112,7 +119,7 @@ impl Failing<String> {
     /// stuck are often missing, because they have not ended.
     pub(crate) fn lacks_spans(&self) -> bool {
         let [lost, known] = [self.unanswered, self.passed_down].map(|[count, ns]| ns / count.max(1));
-        self.unanswered[0] * 2 > self.share.some && self.passed_down[0] >= 5 && lost.abs_diff(known) <= known / 10
+        self.unanswered[0] * 2 > self.share.some && self.passed_down[0] >= MIN_REQUESTS as u64 && lost.abs_diff(known) <= known / 10
     }
 
     /// The mean duration of the spans, if most of them did not fail, but took too long for a caller.
@@ -123,6 +130,30 @@ impl Failing<String> {
     /// The mean time from a failed attempt to the next, if most of them are repeated.
     pub(crate) fn retry_ns(&self) -> Option<u64> {
         (self.retried[0] * 2 > self.share.some).then(|| self.retried[1] / self.retried[0])
+    }
+
+    /// The time that attempts and their pauses add to a request that has this failure.
+    pub(crate) fn retry_ms_per_request(&self) -> f64 {
+        self.retried[1] as f64 / 1e6 / self.share.affected_requests.max(1) as f64
+    }
+
+    pub(crate) fn mean_failure_ns(&self) -> u64 {
+        self.failed_ns / self.share.some.max(1)
+    }
+
+    /// Whether most failures may be due to what the caller asks for: a statement, or a connection of its pool.
+    pub(crate) fn is_of_request(&self) -> bool {
+        self.of_request * 2 > self.share.some
+    }
+
+    /// The service that most often timed out because of this operation.
+    pub(crate) fn waiter(&self) -> Option<&str> {
+        self.waiters.iter().max_by_key(|(_, timeouts)| **timeouts).map(|(service, _)| &**service)
+    }
+
+    /// Whether most failures are the reason why their request failed.
+    pub(crate) fn ends_requests(&self) -> bool {
+        self.decisive * 2 > self.share.affected_requests
     }
 
     /// Whether most failures say that a circuit breaker is open.

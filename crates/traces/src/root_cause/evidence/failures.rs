@@ -2,16 +2,14 @@
 
 use super::error_origin::Failing;
 use crate::calls::Operation;
-use crate::root_cause::clue::{Change, Clue, SYMPTOM, Scope, weight_of_rise};
+use crate::change::{MEDIUM_SLOWDOWN, MIN_RISE};
+use crate::root_cause::clue::{Change, Clue, Scope, weight_of_rise};
 use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::share::Share;
-use crate::root_cause::shift::MAX_WEIGHT;
 use crate::root_cause::significance::{Test, discoveries};
 use crate::root_cause::traffic::Traffic;
 use std::collections::BTreeMap;
 
-/// It matters if one more request in a hundred has an error.
-pub(super) const MIN_RISE: f64 = 0.01;
 /// Such errors weigh at least as much as a slowdown by a third.
 pub(super) const MIN_WEIGHT: f64 = 0.3;
 
@@ -27,18 +25,17 @@ impl<'a> Candidate<'a> {
     fn new(service: &'a str, (of, failing): Entry<'a>, tested: [Share; 2], shown: [Share; 2]) -> Self {
         let [before, now] = tested.map(Share::by_request);
         let weight = weight_of_rise(now.rise(before)).max(MIN_WEIGHT);
-        let matters = now.value() - before.value() >= MIN_RISE && now.value() > 1.5 * before.value();
-        let clue = Clue { is_proven: matters, ..Clue::proven(service, weight, Change::Failures(of, shown)) };
+        let matters = now.value() - before.value() >= MIN_RISE && now.value() > MEDIUM_SLOWDOWN * before.value();
+        let clue = Clue { is_proven: matters, is_survived: failing.is_tolerated(), ..Clue::proven(service, weight, Change::Failures(of, shown)) };
         Self { test: now.test(before), clue, failing }
     }
 }
 
 type Entry<'a> = (&'a Operation<String>, &'a Failing<String>);
 
-/// `slowest` is the score of the service that became slower most strongly, if any did.
-pub(crate) fn clues(contrast: Contrast<'_>, slowest: f64) -> Vec<Clue<'_>> {
+pub(crate) fn clues(contrast: Contrast<'_>) -> Vec<Clue<'_>> {
     let families = match contrast.baseline {
-        Baseline::Reference | Baseline::Period => [of_services(contrast), of_instances(contrast)],
+        Baseline::Reference | Baseline::Incident | Baseline::Period => [of_services(contrast), of_instances(contrast)],
         Baseline::Successes => [of_services(contrast), Vec::new()],
         Baseline::Peers => [of_instances(contrast), Vec::new()],
         // Requests are also slow because of the pauses after refused attempts.
@@ -54,32 +51,26 @@ pub(crate) fn clues(contrast: Contrast<'_>, slowest: f64) -> Vec<Clue<'_>> {
             family.into_iter().zip(are_real).filter(|(of, is_real)| *is_real && of.clue.is_proven).map(|(of, _)| of),
         );
     }
-    let as_symptom = |cause: f64| if cause > 0.0 { SYMPTOM * cause } else { MAX_WEIGHT };
-    // The cause of a timeout is what made the callee slow.
-    for Candidate { clue, .. } in found.iter_mut().filter(|candidate| candidate.failing.times_out()) {
-        clue.weight = clue.weight.min(as_symptom(slowest));
-    }
-    let stuck = found.iter().filter(|of| of.failing.times_out()).map(|of| of.clue.weight).fold(0.0, f64::max);
-    for Candidate { clue, .. } in found.iter_mut().filter(|candidate| candidate.failing.lacks_spans()) {
-        clue.weight = clue.weight.min(as_symptom(stuck));
-    }
-    // What requests survive does not explain why others fail or take long.
-    let fatal = found.iter().filter(|of| !of.failing.is_tolerated()).map(|of| of.clue.weight).fold(slowest, f64::max);
-    for Candidate { clue, .. } in found.iter_mut().filter(|candidate| candidate.failing.is_tolerated()) {
-        clue.weight = clue.weight.min(as_symptom(fatal));
-    }
     found.into_iter().map(|candidate| candidate.clue).collect()
 }
 
 /// Each known operation, and all operations of each service together. The latter finds errors that are spread thinly, and those
 /// of new operations; a call that fails as often as before under a new name is no change.
-fn of_services<'a>(Contrast { normal, now, baseline }: Contrast<'a>) -> Vec<Candidate<'a>> {
+fn of_services<'a>(contrast @ Contrast { normal, now, baseline }: Contrast<'a>) -> Vec<Candidate<'a>> {
     let mut candidates = Vec::new();
     let mut worst: BTreeMap<&str, (f64, Entry<'a>, [Share; 2])> = BTreeMap::new();
     for (operation, failing) in &now.failures {
         let known = normal.failures.get(operation);
         let service = failing.worker(known).unwrap_or(&operation.service);
         let shares = [known.map_or_else(Share::default, |known| known.share), failing.share];
+        if let Some(caller) = caller_at_fault(contrast, (operation, failing)) {
+            let of_all = [(shares[0], normal), (shares[1], now)];
+            let tested = of_all.map(|(share, traffic)| Share::of(share.affected_requests, traffic.all_failures.requests));
+            let mut candidate = Candidate::new(caller, (operation, failing), tested, shares);
+            candidate.clue.weight = weight_of_rise(shares[1].rise(tested[0])).max(MIN_WEIGHT);
+            candidates.push(candidate);
+            continue;
+        }
         let tested = match baseline {
             // If too few requests of this kind succeed, nothing should fail.
             Baseline::Successes if shares[0].requests < shares[1].requests && shares[0].some == 0 => {
@@ -108,6 +99,16 @@ fn of_services<'a>(Contrast { normal, now, baseline }: Contrast<'a>) -> Vec<Cand
         }
     }
     candidates
+}
+
+/// The caller, if a failure says nothing against the callee: a statement that has never worked is wrong, and so is a timeout
+/// for a callee that is as fast as ever.
+fn caller_at_fault<'a>(contrast: Contrast<'_>, (operation, failing): Entry<'a>) -> Option<&'a str> {
+    let has_worked = contrast.normal.failures.get(operation).is_some_and(|known| known.share.some < known.share.all);
+    if contrast.is_over_time() && !has_worked && failing.is_of_request() {
+        return Some(&operation.service);
+    }
+    failing.waiter().filter(|_| failing.overlong_ns().is_some_and(|ns| !contrast.is_longer_than_usual(operation, ns)))
 }
 
 /// The spans of an operation, with all peers together, that the instances of one service are responsible for.
@@ -156,6 +157,9 @@ fn of_instances(contrast: Contrast<'_>) -> Vec<Candidate<'_>> {
     for (key @ ([.., service], _), instances) in by_instance(now).into_iter().filter(|(_, of)| of.all.some > 0) {
         for (instance, (share, entry)) in instances.each {
             let (Some(entry), peers) = (entry, instances.all.minus(share)) else { continue };
+            if caller_at_fault(contrast, entry).is_some() {
+                continue;
+            }
             // A node that fails early does other work than the rest. But no role explains failing in what all others can do.
             if peerless.contains(&[service, &instance]) && (share.value() < 0.5 || peers.value() >= MIN_RISE) {
                 continue;

@@ -4,11 +4,11 @@
 //! the node. Operations that only one node runs say nothing. A node that runs more of any operation than usual is not idle:
 //! it has another role now, as after the election of a leader.
 
+use crate::change::MAX_WEIGHT;
 use crate::root_cause::clue::{Change, Clue, Scope};
 use crate::root_cause::contrast::Contrast;
 use crate::root_cause::parties::Party;
 use crate::root_cause::share::Share;
-use crate::root_cause::shift::MAX_WEIGHT;
 use crate::root_cause::significance::{Test, discoveries};
 use crate::root_cause::traffic::Traffic;
 use std::collections::{BTreeMap, BTreeSet};
@@ -57,12 +57,11 @@ fn idleness<'a>(node: &'a Party<String>, before: &Work<'_>, after: &Work<'_>) ->
     let [usual, now] = shared.clone().max_by(|a, b| expected(a).total_cmp(&expected(b)))?;
     let actual = shared.clone().fold(Share::default(), |sum, [_, now]| sum.plus(now));
     let expected: f64 = shared.map(|shares| expected(&shares)).sum();
+    let weight = ((expected + 1.0) / (actual.some as f64 + 1.0)).ln().min(MAX_WEIGHT);
     let clue = Clue {
-        service: &node.service,
         scope: Scope::Only(node.instance.clone()),
-        change: Change::Idle([Share::of(expected.round() as u64, actual.all), actual]),
-        weight: ((expected + 1.0) / (actual.some as f64 + 1.0)).ln().min(MAX_WEIGHT),
         is_proven: (actual.some as f64) < IDLE * expected,
+        ..Clue::proven(&node.service, weight, Change::Idle([Share::of(expected.round() as u64, actual.all), actual]))
     };
     Some((usual.test(now), clue))
 }

@@ -10,7 +10,6 @@ pub(super) mod load;
 pub(super) mod more_calls;
 pub(super) mod repertoire;
 pub(super) mod slowdowns;
-pub(super) mod statements;
 pub(super) mod timing;
 pub(super) mod vanished;
 pub(super) mod work;

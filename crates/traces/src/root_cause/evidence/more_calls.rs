@@ -5,9 +5,8 @@
 
 use super::early_end::Point;
 use super::repertoire::{Repertoire, Repertoires};
-use super::statements;
-use super::timing::{End, Place};
 use crate::calls::Operation;
+use crate::calls::waiting::JITTER_OF_SIBLING;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::contrast::Contrast;
@@ -18,7 +17,6 @@ use crate::root_cause::significance::discoveries;
 use crate::statistics::{at_once, covered};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 /// Numbers of calls vary with the data, such as the items in a cart, but their mean rarely doubles.
 const FACTOR: f64 = 2.0;
@@ -51,12 +49,23 @@ impl Overlap {
         Self { sequential: runs.map(|runs| runs.sequential), at_once: runs.map(at_once) }
     }
 
+    /// Whether the spans that became sequential, with one call at a time, account for all of the change.
+    pub(crate) fn is_one_by_one(&self) -> bool {
+        let ([before, now], share) = (self.at_once.map(|calls| calls as f64), self.sequential[1].value());
+        now <= 1.0 || now <= (share + (1.0 - share) * before).round() && before <= 2.0 * now
+    }
+
     fn is_less(&self) -> bool {
         let [before, now] = self.at_once;
         // Calls that follow each other may seem to overlap a little, if the clocks differ.
         let is_pooled = now > 0 && 2 * now <= before && self.sequential[0].value() < 0.5;
         is_pooled || self.sequential[1].rise(self.sequential[0]) >= MIN_SEQUENTIAL_RISE
     }
+}
+
+/// A client span may end a little after the next one began, although its response started that call.
+fn without_end((start, end): (u64, u64)) -> (u64, u64) {
+    (start, end - (end - start) / JITTER_OF_SIBLING)
 }
 
 impl Runs {
@@ -67,7 +76,7 @@ impl Runs {
         let others = durations().fold(0, u64::saturating_add) - longest;
         if others > 0 {
             let beyond_longest = covered(&mut step.intervals().collect::<Vec<_>>()).saturating_sub(longest);
-            self.at_once += if beyond_longest == others { 1 } else { at_once(step.intervals()) as u64 };
+            self.at_once += if beyond_longest == others { 1 } else { at_once(step.intervals().map(without_end)) as u64 };
             self.sequential.add(step.request, step.span, beyond_longest > others / 2);
             self.sequential_ns = self.sequential_ns.saturating_add(beyond_longest);
         }
@@ -84,8 +93,7 @@ impl Runs {
 /// The operations that are really slower, and whose additional or sequential calls explain at least half of that.
 pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Clue<'a>> {
     // The nodes of a cluster make other calls when their roles change.
-    let known =
-        repertoires.iter().filter(|(operation, of)| !of.calls.is_empty() && !contrast.is_cluster(&operation.service));
+    let known = repertoires.iter().filter(|(operation, of)| of.is_visit && !of.calls.is_empty() && !contrast.is_cluster(&operation.service));
     let compare = |(&operation, repertoire)| {
         let runs = [contrast.normal.runs.get(operation)?, contrast.now.runs.get(operation)?];
         let shift = Box::new(Shift::new(runs[0].durations.kept(), runs[1].durations.kept()));
@@ -107,17 +115,14 @@ struct Compared<'a, 'b> {
 
 fn clue<'a>(
     contrast: Contrast<'a>,
-    Compared { operation, repertoire, runs, mut shift }: Compared<'a, '_>,
+    Compared { operation, repertoire, runs, shift }: Compared<'a, '_>,
 ) -> Option<Clue<'a>> {
     let (weight, [before_ms, now_ms]) = (shift.weight(), shift.calls.means);
     let explains = |added_ms: f64| now_ms > before_ms && 2.0 * added_ms > now_ms - before_ms;
     let [usual_ms, present_ms] = runs.map(|runs| runs.sequential_ns as f64 / 1e6 / runs.durations.spans as f64);
     let overlap = Overlap::new(runs);
     let change = match most_added(contrast, repertoire).filter(|added| explains(added.ms)) {
-        Some(Added { point, statement, calls, .. }) => {
-            shift.statement = statement.cloned();
-            Change::MoreCalls(point, calls, shift)
-        }
+        Some(Added { point, calls, .. }) => Change::MoreCalls(point, calls, shift),
         None if overlap.is_less() && explains(present_ms - usual_ms) => Change::Sequential(operation, overlap, shift),
         None => return None,
     };
@@ -127,14 +132,14 @@ fn clue<'a>(
 /// Calls of one kind that an operation makes.
 struct Added<'a> {
     point: &'a Point<String>,
-    statement: Option<&'a Arc<str>>,
     /// For each run, normally and now.
     calls: [f64; 2],
-    /// The time of the additional ones in each run.
+    /// The time that they add to each run.
     ms: f64,
 }
 
-/// Of the calls that an operation makes much more often, the one that adds most.
+/// Of the calls that an operation makes much more often, the one that adds most, with the time that all changes of its
+/// calls add together: a call may only replace another one.
 fn most_added<'a>(contrast: Contrast<'a>, of: &Repertoire<'a>) -> Option<Added<'a>> {
     // A call that usually has a callee, but now has none, got no response; that is not the caller's doing.
     let remote = of.calls.iter().filter(|(point, [before, _])| *before > 0 && point.after[0] != point.of.service);
@@ -142,29 +147,13 @@ fn most_added<'a>(contrast: Contrast<'a>, of: &Repertoire<'a>) -> Option<Added<'
     let is_unanswered = |point: &Point<String>| point.after[0] == point.of.service && remote.contains(&point.after[1]);
     let more =
         of.calls.iter().filter(|(point, _)| !is_unanswered(point)).map(|(point, calls)| (*point, of.per_run(*calls)));
-    let whole = more.clone().filter_map(|(point, calls)| {
+    let added = more.filter_map(|(point, calls)| {
         // If the call also became slower, that is evidence against the callee.
         let usual = contrast.normal.points.get(point).or(contrast.now.points.get(point))?;
-        // A call that was renamed, or that got no response, only replaces another one.
-        let ms = (calls[1] - calls[0] - of.loss) * usual.calls_ns as f64 / usual.calls as f64 / 1e6;
-        Some(Added { point, statement: None, calls, ms })
+        Some(Added { point, calls, ms: (calls[1] - calls[0]) * usual.calls_ns as f64 / usual.calls as f64 / 1e6 })
     });
-    let all = whole.chain(more.flat_map(|(point, calls)| by_statement(contrast, point, calls)));
-    all.filter(|added| added.calls[1] >= FACTOR * added.calls[0]).max_by(|a, b| a.ms.total_cmp(&b.ms))
-}
-
-/// The calls before a point, divided as the statements are among all such calls of the service.
-fn by_statement<'a>(contrast: Contrast<'a>, point: &'a Point<String>, calls: [f64; 2]) -> Vec<Added<'a>> {
-    let places = contrast.now.timings.iter().filter(|(place, _)| {
-        let (Place::Own { operation, .. } | Place::Gap { operation, .. }) = place;
-        *operation == point.after[1] && *place.service(End::Caller) == point.of.service
-    });
-    let places: Vec<_> = places.filter_map(|(place, now)| Some([contrast.normal.timings.get(place)?, now])).collect();
-    let all = [0, 1].map(|side| places.iter().map(|times| times[side].all.spans as f64).sum::<f64>());
-    let added = |(statement, samples): (&'a Arc<str>, [&Samples; 2])| {
-        let calls = [0, 1].map(|side| calls[side] * samples[side].spans as f64 / all[side]);
-        let ms = (calls[1] - calls[0]) * samples[0].quantile(0.5) as f64 / 1e6;
-        Added { point, statement: Some(statement), calls, ms }
-    };
-    places.iter().flat_map(|[normal, now]| statements::known(normal, now)).map(added).collect()
+    let saved_ms: f64 = added.clone().map(|added| added.ms.min(0.0)).sum();
+    let much_more = added.filter(|added| added.calls[1] >= FACTOR * added.calls[0]);
+    let ms = saved_ms + much_more.clone().map(|added| added.ms).sum::<f64>();
+    much_more.max_by(|a, b| a.ms.total_cmp(&b.ms)).map(|most| Added { ms, ..most })
 }

@@ -1,6 +1,6 @@
 //! Which calls each operation makes, and how many of them each time that it runs.
 
-use super::early_end::Point;
+use super::early_end::{Point, Role};
 use crate::calls::Operation;
 use crate::root_cause::share::Share;
 use crate::root_cause::traffic::Traffic;
@@ -13,6 +13,8 @@ pub(crate) struct Repertoire<'a> {
     pub runs: [Share; 2],
     /// By the point after a call: the number of such calls.
     pub calls: BTreeMap<&'a Point<String>, [u64; 2]>,
+    /// Whether it serves a request, and is not itself a call.
+    pub is_visit: bool,
     /// The sum of all drops in calls per run.
     pub loss: f64,
 }
@@ -35,6 +37,7 @@ pub(crate) fn repertoires<'a>(normal: &'a Traffic, now: &'a Traffic) -> Repertoi
             let repertoire = all.entry(&point.of).or_default();
             if point.after.iter().all(String::is_empty) {
                 repertoire.runs[side] = reached.stops;
+                repertoire.is_visit = reached.role == Role::Visit;
             } else {
                 repertoire.calls.entry(point).or_default()[side] = reached.calls;
             }

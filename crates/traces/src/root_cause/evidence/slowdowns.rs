@@ -5,18 +5,15 @@
 //! durations of its service.
 
 use super::direct::Callees;
-use super::statements;
 use super::timing::{End, Place, Side, Times};
 use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::samples::{Observation, Samples};
 use crate::root_cause::shift::{MIN_EFFECT, Shift, ascending, excess, median};
-use crate::root_cause::significance::{Test, discoveries, weighted_discoveries};
+use crate::root_cause::significance::{MIN_REQUESTS, Test, discoveries, weighted_discoveries};
 use crate::statistics::grouped;
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Minimum number of requests to compare an instance with, or to compare at all.
-const MIN_REQUESTS: usize = 5;
 /// An instance is compared with at most this many requests of its peers.
 const MAX_PEER_REQUESTS: usize = 400;
 
@@ -54,7 +51,7 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
     };
     let compared = contrast.now.timings.iter().filter_map(|(place, now)| Some((place, [normal(place)?, now])));
     let compared: Vec<(&Place<String>, [&Times<String>; 2])> = compared.collect();
-    let shifts: Vec<Shift> = compared.iter().map(|(_, [normal, now])| statements::shift(normal, now)).collect();
+    let shifts: Vec<Shift> = compared.iter().map(|(_, [normal, now])| Shift::new(normal.all.kept(), now.all.kept())).collect();
     let are_real = weighted_discoveries(shifts.iter().map(|shift| (shift.test, shift.potential)));
     let are_confirmed = confirmed(&compared, &shifts, callees);
     let slowdown = |(at, shift): (usize, Shift)| {
@@ -149,7 +146,7 @@ fn pooled_test(places: &[[&Samples; 2]]) -> Test {
 }
 
 /// Some requests, without the kinds that their peers do not get: nobody knows how long those would take there.
-pub(super) fn comparable(own: &[Observation], peers: &[Observation]) -> Vec<Observation> {
+fn comparable(own: &[Observation], peers: &[Observation]) -> Vec<Observation> {
     let shared: BTreeSet<u32> = peers.iter().map(|request| request.kind).collect();
     // With the same mix, the peers would have had several of them.
     let is_routed = |count: usize| count >= MIN_REQUESTS && count * peers.len() >= MIN_REQUESTS * own.len();

@@ -5,11 +5,9 @@
 //! spans, as many databases do, the gap is the whole call. Nobody waits for the handling of a message: its gap is the
 //! time until then.
 
-use super::statements::ByStatement;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::samples::Samples;
 use crate::root_cause::traffic::{Purpose, add_all};
-use crate::statistics::covered;
 use crate::store::{SpanKind, StoredSpan, Sym};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
@@ -70,7 +68,6 @@ pub(crate) struct Times<T: Ord> {
     pub all: Samples,
     /// By end and instance, for services with several instances.
     pub sites: BTreeMap<(End, T), Samples>,
-    pub statements: ByStatement,
     /// By attribute: the amounts of work, in the place of durations.
     #[serde(default = "BTreeMap::new")]
     pub amounts: BTreeMap<T, Samples>,
@@ -79,7 +76,6 @@ pub(crate) struct Times<T: Ord> {
 impl Times<String> {
     pub(crate) fn add<T: Ord>(&mut self, other: Times<T>, name: impl Fn(T) -> String) {
         self.all.merge(other.all);
-        self.statements.merge(other.statements);
         add_all(&mut self.sites, other.sites, |(end, instance)| (end, name(instance)), Samples::merge);
         add_all(&mut self.amounts, other.amounts, name, Samples::merge);
     }
@@ -88,12 +84,11 @@ impl Times<String> {
         while self.sites.len() > MAX_SITES {
             self.sites.pop_last();
         }
-        self.statements.trim();
     }
 
     pub(crate) fn samples(&mut self) -> impl Iterator<Item = &mut Samples> {
         let parts = self.sites.values_mut().chain(self.amounts.values_mut());
-        parts.chain([&mut self.all]).chain(self.statements.samples())
+        parts.chain([&mut self.all])
     }
 
     /// The instances at one end.
@@ -116,12 +111,12 @@ pub(crate) struct Measurement {
 /// not its own.
 pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement> {
     let span = step.span;
-    if !span.is_timed() || calls.account.is_idle(span) || calls.account.is_pause(span) {
+    if !span.is_timed() || calls.account.is_idle(span) {
         return None;
     }
     let party = calls.party(span);
     let own = |direct, ns| {
-        let place = Place::Own { service: party.service, operation: span.name(), direct };
+        let place = Place::Own { service: party.service, operation: step.operation.name, direct };
         Measurement { place, ns, worker: party.instance, caller: Sym::EMPTY }
     };
     let gap = |service, operation, worker, ns| {
@@ -129,17 +124,18 @@ pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement>
         Measurement { place, ns, worker, caller: party.instance }
     };
     let is_message = |child: &StoredSpan<'_>| child.kind() == SpanKind::Consumer;
-    let waits = || step.intervals().chain(step.refused.iter().copied()).collect::<Vec<_>>();
-    let rest = || span.duration().saturating_sub(covered(&mut waits()));
+    let (ns, peer) = (calls.own_time(span), calls.names.peer(span));
     // Some tracers give the client span of a database the name of the database as its service.
-    let has_peer = ![Sym::EMPTY, party.service].contains(&step.operation.peer);
+    let has_peer = ![Sym::EMPTY, party.service].contains(&peer.name);
+    // A library may wrap the call that goes over the network.
+    let is_call = |child: &StoredSpan<'_>| calls.names.peer(*child).name != Sym::EMPTY || calls.callee(*child).is_some();
     Some(match step.callee.filter(|callee| !is_message(callee)) {
-        Some(callee) if step.calls_directly() => own(Some([callee.service(), callee.name()]), rest()),
-        Some(callee) => gap(callee.service(), callee.name(), calls.party(callee).instance, rest()),
-        None if has_peer && step.children.iter().all(is_message) => {
-            gap(step.operation.peer, span.name(), Sym::EMPTY, span.duration())
-        }
-        None => own(None, calls.own_time(step)),
+        Some(callee) if step.calls_directly() => own(Some([callee.service(), calls.names.work(callee)]), ns),
+        Some(callee) => gap(callee.service(), calls.names.work(callee), calls.party(callee).instance, ns),
+        None if !has_peer || step.children.iter().any(|child| !is_message(child) && is_call(child)) => own(None, ns),
+        // The callee's span is missing, so nothing says where the time went.
+        None if calls.targets.is_traced(peer.address) => return None,
+        None => gap(peer.name, step.operation.name, Sym::EMPTY, ns),
     })
 }
 
@@ -149,7 +145,7 @@ fn waited(calls: &Calls<'_>, span: StoredSpan<'_>) -> Option<Measurement> {
     let place = Place::Gap {
         caller: message.sender.service,
         service: span.service(),
-        operation: span.name(),
+        operation: calls.names.work(span),
         is_message: true,
     };
     Some(Measurement { place, ns: message.wait, worker: calls.party(span).instance, caller: message.sender.instance })
@@ -160,10 +156,10 @@ pub(crate) fn all(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Me
     measure(calls, step).into_iter().chain(waited(calls, step.span))
 }
 
-/// The same, unless it failed, was cancelled or had to be repeated: that says nothing about how long it usually takes.
+/// The same, unless it failed or was cancelled: that says nothing about how long it usually takes.
 pub(crate) fn usual(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Measurement> {
     let (account, span) = (calls.account, step.span);
-    let is_usual = !span.has_failed() && !account.is_interrupted(span) && account.retried_at(span).is_none();
+    let is_usual = !account.carries_error(span) && !account.is_interrupted(span);
     is_usual.then(|| all(calls, step)).into_iter().flatten()
 }
 
@@ -177,11 +173,8 @@ pub(crate) fn add(
     for Measurement { place, ns, worker, caller } in usual(calls, step) {
         let times = timings.entry(place).or_default();
         times.all.add(step.request, step.span, ns);
-        if is_compared && let Some(statement) = calls.shapes.of(step.span) {
-            times.statements.add(statement, step, ns);
-        }
         if is_compared && !matches!(place, Place::Gap { is_message: true, .. }) {
-            for (attribute, amount) in calls.amounts.of(calls.family, step.span) {
+            for (attribute, amount) in calls.amounts.of(calls.all_spans, step.span) {
                 times.amounts.entry(attribute).or_default().add(step.request, step.span, amount);
             }
         }

@@ -3,22 +3,18 @@
 //! The callers seem to stop early, or to fail on their own. If one caller omits a call, the fault may be its own. If several
 //! services omit the calls to the same service, and none still makes them as usual, that service is the common cause.
 
-use super::error_origin::Failing;
 use super::repertoire::Repertoires;
-use crate::root_cause::clue::{Change, Clue, SYMPTOM, weight_of_rise};
+use crate::root_cause::clue::{Change, Clue, weight_of_rise};
 use crate::root_cause::share::Share;
-use crate::root_cause::significance::{Test, discoveries};
-use crate::root_cause::traffic::Traffic;
+use crate::root_cause::significance::{MIN_REQUESTS, Test, discoveries};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// By callee and caller: how many runs of the calling operations made no such call, normally and now.
 type Omissions<'a> = BTreeMap<&'a str, BTreeMap<&'a str, [Share; 2]>>;
 
-/// Minimum number of requests of an operation, and of its normal calls to a service, to expect such calls.
-const MIN_REQUESTS: u64 = 5;
-
-/// Adds such services to the clues about failures and early ends, and ranks their callers below them.
-pub(crate) fn blame<'a>(repertoires: &Repertoires<'a>, clues: &mut Vec<Clue<'a>>) {
+/// Such services, given the clues about failures and early ends.
+pub(crate) fn clues<'a>(repertoires: &Repertoires<'a>, clues: &[Clue<'a>]) -> Vec<Clue<'a>> {
+    let clues: Vec<&Clue<'a>> = clues.iter().filter(|clue| clue.is_proven).collect();
     let omissions = omissions(repertoires);
     let broke: BTreeSet<&str> = clues.iter().map(|clue| clue.service).collect();
     // Callers also omit a call if an earlier one fails, or if all of them get bad responses from the same service.
@@ -30,7 +26,7 @@ pub(crate) fn blame<'a>(repertoires: &Repertoires<'a>, clues: &mut Vec<Clue<'a>>
     for (callee, callers) in omissions.iter().filter(|(callee, _)| broke.contains(*callee)) {
         callers.keys().for_each(|caller| excuses.entry(caller).or_default().push(callee));
     }
-    let (mut found, mut symptoms) = (Vec::new(), BTreeMap::new());
+    let mut found = Vec::new();
     // Each caller must omit its calls.
     let test = |callers: &BTreeMap<&str, [Share; 2]>| {
         callers.values().map(|[before, now]| now.test(*before)).reduce(Test::and)
@@ -45,46 +41,20 @@ pub(crate) fn blame<'a>(repertoires: &Repertoires<'a>, clues: &mut Vec<Clue<'a>>
         }
         let shares = [0, 1].map(|side| callers.values().fold(Share::default(), |sum, of| sum.plus(of[side])));
         let weight = weight_of_rise(shares[1].rise(shares[0]));
-        symptoms.extend(callers.keys().map(|caller| (*caller, SYMPTOM * weight)));
         found.push(Clue::proven(callee, weight, Change::Vanished(callers.keys().copied().collect(), shares)));
     }
-    for clue in clues.iter_mut() {
-        let caller = if let Change::EarlyEnd(point, _) = clue.change { &*point.of.service } else { clue.service };
-        clue.weight = symptoms.get(caller).map_or(clue.weight, |most| clue.weight.min(*most));
-    }
-    clues.extend(found);
-}
-
-/// An operation whose errors speak of a circuit breaker ranks below the failing service that it no longer calls.
-pub(crate) fn blame_failing(traffic: &Traffic, repertoires: &Repertoires<'_>, clues: &mut [Clue<'_>]) {
-    let is_error = |clue: &Clue<'_>| matches!(clue.change, Change::Failures(..));
-    for at in 0..clues.len() {
-        let Clue { service: caller, change: Change::Failures(of, [before, now]), weight, .. } = clues[at] else {
-            continue;
-        };
-        let is_open = traffic.failures.get(of).is_some_and(Failing::is_broken_circuit);
-        let Some(calls) = repertoires.get(of).filter(|_| of.service == caller && is_open) else { continue };
-        let is_omitted = |callee: &str| {
-            let to_it = calls.calls.iter().filter(|(point, _)| point.after[0] == callee);
-            let omitted = to_it.map(|(_, of)| calls.per_run(*of)).map(|[usual, present]| usual - present).sum::<f64>();
-            callee != caller && 2.0 * omitted > now.value() - before.value()
-        };
-        let Some(callee) = clues.iter_mut().find(|clue| is_error(clue) && is_omitted(clue.service)) else { continue };
-        callee.weight = callee.weight.max(weight);
-        let most = SYMPTOM * callee.weight;
-        clues.iter_mut().filter(|clue| clue.service == caller).for_each(|clue| clue.weight = clue.weight.min(most));
-    }
+    found
 }
 
 fn omissions<'a>(repertoires: &Repertoires<'a>) -> Omissions<'a> {
     let mut omissions = Omissions::new();
-    for (operation, of) in repertoires.iter().filter(|(_, of)| of.runs[1].requests >= MIN_REQUESTS) {
+    for (operation, of) in repertoires.iter().filter(|(_, of)| of.runs[1].requests >= MIN_REQUESTS as u64) {
         let mut calls: BTreeMap<&str, [u64; 2]> = BTreeMap::new();
         for (point, [before, now]) in of.calls.iter().filter(|(point, _)| point.after[0] != operation.service) {
             let sum = calls.entry(&point.after[0]).or_default();
             *sum = [sum[0] + before, sum[1] + now];
         }
-        for (callee, calls) in calls.into_iter().filter(|(_, [before, _])| *before >= MIN_REQUESTS) {
+        for (callee, calls) in calls.into_iter().filter(|(_, [before, _])| *before >= MIN_REQUESTS as u64) {
             let shares = omissions.entry(callee).or_default().entry(&operation.service).or_default();
             for ((share, runs), calls) in shares.iter_mut().zip(of.runs).zip(calls) {
                 share.merge(runs.with_affected(runs.all.saturating_sub(calls)));

@@ -3,6 +3,7 @@
 use super::timing::{Place, Times};
 use crate::root_cause::contrast::Contrast;
 use crate::root_cause::samples::{Observation, Samples};
+use crate::root_cause::significance::MIN_REQUESTS;
 
 /// The mean amount must rise by this factor …
 const MIN_FACTOR: f64 = 1.5;
@@ -11,7 +12,6 @@ const MIN_EXPLAINED: f64 = 0.75;
 /// Where the amounts vary by more than this share of their mean, calls with more must take longer, with this correlation.
 const MIN_VARIATION: f64 = 0.15;
 const MIN_CORRELATION: f64 = 0.3;
-const MIN_REQUESTS: usize = 5;
 
 /// An attribute that explains a slowdown.
 pub(crate) struct MoreWork<'a> {

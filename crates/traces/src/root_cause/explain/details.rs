@@ -1,7 +1,7 @@
 //! What the spans say about a suspect beside its counts: since when, and with which statement, error or events.
 
 use super::course::{Course, Sighting};
-use super::quotes;
+use super::{load, quotes};
 use crate::calls::Operation;
 use crate::outcome::RootCause;
 use crate::root_cause::calls::Calls;
@@ -36,7 +36,7 @@ pub(crate) fn complete(
             seen.extend(shows(calls, clue, request, span).map(|shows| Sighting { span, request, shows }));
         });
     }
-    if cause.instance.is_none() && matches!(clue.change, Change::EarlyEnd(..)) {
+    if cause.instance.is_none() && matches!(clue.change, Change::EarlyEnd(..) | Change::Unanswered(..)) {
         cause.instance = instances(calls, clue.service, &seen);
     }
     seen.order_by_number(|sighting| sighting.span.start());
@@ -45,6 +45,11 @@ pub(crate) fn complete(
         spans.iter().copied().step_by(spans.len().div_ceil(MAX_DESCRIBED).max(1)).collect::<Vec<_>>()
     };
     let bad = some(&|of| of.shows && is_now(of.span.trace()));
+    let course = Course::new(&seen, clue.change.usual());
+    // Filters and scripts know an operation by the name of its spans.
+    if let Some(span) = bad.first().filter(|span| cause.operation.as_deref() == Some(calls.names.text(calls.names.work(**span)))) {
+        cause.operation = Some(span.name_text().to_owned());
+    }
     match clue.change {
         Change::Failures(operation, _) => {
             cause.reason.extend(quotes::error(calls, &bad));
@@ -52,40 +57,44 @@ pub(crate) fn complete(
             let retry = retry.filter(|ns| *ns >= NOTABLE_RETRY_NS).map(show_duration);
             cause.reason.extend(retry.map(|time| format!("; each retry delays the caller by {time}")));
         }
-        Change::Timing(_, ref shift) => {
-            cause.reason.extend(shift.statement.is_none().then(|| quotes::statement(calls, &bad)).flatten());
-            cause.reason.extend(quotes::event(&bad, &some(&|of| !of.shows)));
+        Change::Timing(place, _) => {
+            let good = some(&|of| !of.shows);
+            let inner = matches!(place, Place::Own { .. }).then(|| quotes::inner_span(calls, &bad, &good)).flatten();
+            if let Some(inner) = &inner {
+                cause.operation = Some(inner.name.to_owned());
+                cause.reason.extend(inner.is_telling.then(|| format!(", mostly in `{}`", quotes::quoted(inner.name))));
+            }
+            let [bad, good] = inner.map_or([bad, good], |inner| inner.spans);
+            cause.reason.extend(quotes::event(&bad, &good));
         }
         _ => {}
     }
-    Course::new(&seen, clue.change.usual())
+    let times_out = matches!(clue.change, Change::Failures(of, _) if contrast.now.failures.get(of).is_some_and(|of| of.times_out()));
+    if contrast.is_over_time() && (clue.is_timing() || times_out) {
+        cause.reason.extend(course.and_then(|course| load::newcomer(calls, clue.service, course.start_ns, &is_now)));
+    }
+    course
 }
 
 /// Whether a span shows the change that a clue is about; nothing if the clue is about other spans.
 fn shows<'a>(calls: &Calls<'a>, clue: &Clue<'_>, request: Request, span: StoredSpan<'a>) -> Option<bool> {
-    let text = |sym: Sym| calls.store.text(sym).to_owned();
+    let text = |sym: Sym| calls.names.text(sym).to_owned();
     let is_among = |instances: [Sym; 2]| {
-        clue.scope.instance().is_none_or(|name| instances.iter().any(|of| calls.store.text(*of) == name))
+        clue.scope.instance().is_none_or(|name| instances.iter().any(|of| calls.names.text(*of) == name))
     };
     let is_slow = |ns: u64| clue.change.shift().is_some_and(|shift| shift.calls.is_slow(ns as f64 / 1e6));
     match &clue.change {
         Change::Timing(place @ (Place::Own { operation, .. } | Place::Gap { operation, .. }), _) => {
             // Places have the name of the span or of its callee.
-            let statement = clue.change.shift().and_then(|shift| shift.statement.as_ref());
-            if statement.is_some_and(|statement| calls.shapes.of(span) != Some(statement)) {
-                return None;
-            }
-            let is_named = |span: StoredSpan<'_>| span.name_text() == operation;
+            let is_named = |span: StoredSpan<'_>| calls.names.text(calls.names.work(span)) == operation;
             let measured =
                 || timing::all(calls, &calls.step(request, span)).find(|time| time.place.map(text) == **place);
             let time = (is_named(span) || calls.callee(span).is_some_and(is_named)).then(measured)??;
             is_among([time.worker, time.caller]).then(|| is_slow(time.ns))
         }
-        Change::EarlyEnd(point, _) => {
-            let step = is_operation(calls, span, &point.of).then(|| calls.step(request, span))?;
-            early_end::reached(calls, &step)
-                .find(|(found, _)| (*found).map(text) == **point)
-                .map(|(_, is_last)| is_last)
+        Change::EarlyEnd(point, _) | Change::Unanswered(point, ..) => {
+            let step = (span.service_text() == point.of.service).then(|| calls.step(request, span))?;
+            early_end::reached(calls, &step).into_iter().find(|reach| reach.point.map(|sym| calls.names.text(sym)) == point.as_ref()).map(|reach| reach.is_last)
         }
         Change::Failures(operation, _) => {
             let step = is_operation(calls, span, operation).then(|| calls.step(request, span))?;
@@ -100,7 +109,7 @@ fn shows<'a>(calls: &Calls<'a>, clue: &Clue<'_>, request: Request, span: StoredS
             is_operation(calls, span, of).then(|| is_slow(calls.account.busy(span)))
         }
         Change::Load([service, name], _) => {
-            (span.service_text() == service && span.name_text() == name).then(|| is_slow(span.duration()))
+            (span.service_text() == service && calls.names.text(calls.names.work(span)) == name).then(|| is_slow(span.duration()))
         }
         Change::Idle(..) | Change::Vanished(..) => None,
     }
@@ -108,9 +117,9 @@ fn shows<'a>(calls: &Calls<'a>, clue: &Clue<'_>, request: Request, span: StoredS
 
 /// Whether a span belongs to an operation.
 pub(super) fn is_operation(calls: &Calls<'_>, span: StoredSpan<'_>, of: &Operation<String>) -> bool {
-    span.name_text() == of.name
+    calls.names.text(calls.names.work(span)) == of.name
         && span.service_text() == of.service
-        && calls.store.text(calls.operation(span).peer) == of.peer
+        && calls.names.text(calls.operation(span).peer) == of.peer
 }
 
 /// The instances of a service that show the change, if the others do not.

@@ -8,19 +8,17 @@ use crate::root_cause::calls::Calls;
 use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::evidence::timing;
 use crate::root_cause::evidence::timing::Place;
+use crate::root_cause::significance::MIN_REQUESTS;
 use crate::root_cause::traffic::Traffic;
 use crate::store::{StoredSpan, Sym};
 use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
 
-/// A few traces are slow or fail at any time.
-const MIN_TRACES: u64 = 5;
-
 /// Completes a suspect. `bad` are the traces of the incident that are slow or failed.
 pub(crate) fn complete(cause: &mut RootCause, clue: &Clue<'_>, calls: &Calls<'_>, bad: &[BadTrace<'_>]) {
     let failed = match clue.change {
         Change::Timing(..) => false,
-        Change::EarlyEnd(..) | Change::Failures(..) => true,
+        Change::EarlyEnd(..) | Change::Unanswered(..) | Change::Failures(..) => true,
         _ => return,
     };
     (cause.impact, cause.waiting) = impact(calls, clue, bad.iter().filter(|bad| bad.failed == failed));
@@ -45,7 +43,7 @@ pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl F
         .collect();
     let mut bad = Vec::new();
     for root in calls.family.requests(calls.store).filter(|root| is_now(root.trace())) {
-        let (usual, busy) = (limits.get(&[root.service_text(), root.name_text()]), calls.account.busy(root));
+        let (usual, busy) = (limits.get(&[root.service_text(), calls.names.text(calls.names.work(root))]), calls.account.busy(root));
         if let Some([median, _]) = usual.filter(|[_, limit]| busy > *limit) {
             let path = critical_path(calls.store, calls.family, root.index());
             let mut times: BTreeMap<usize, u64> = BTreeMap::new();
@@ -95,7 +93,7 @@ fn impact<'a>(
     let mut waiting: BTreeMap<Sym, [u64; 2]> = BTreeMap::new();
     let mut all = 0;
     for trace in bad {
-        let counted = explained.entry([trace.root.service(), trace.root.name()]).or_default();
+        let counted = explained.entry([trace.root.service(), calls.names.work(trace.root)]).or_default();
         counted.traces += 1;
         let mut there = trace.parts.clone();
         there.retain(|(span, _)| is_at(calls, *span, clue));
@@ -120,11 +118,11 @@ fn impact<'a>(
             (*traces, *depths) = (*traces + 1, *depths + depth);
         }
     }
-    if all < MIN_TRACES {
+    if all < MIN_REQUESTS as u64 {
         return (None, Vec::new());
     }
     let most = explained.into_iter().filter(|(_, of)| of.explained > 0).max_by_key(|(_, of)| of.explained);
-    let text = |sym: Sym| calls.store.text(sym).to_owned();
+    let text = |sym: Sym| calls.names.text(sym).to_owned();
     let impact = most.map(|([service, operation], of)| Impact {
         service: text(service),
         operation: text(operation),
@@ -150,7 +148,7 @@ fn is_at(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> bool {
         return is_instance(calls.worker(&step).instance);
     }
     timing::measure(calls, &step).is_some_and(|time| {
-        matches!(time.place, Place::Gap { service, .. } if calls.store.text(service) == clue.service)
+        matches!(time.place, Place::Gap { service, .. } if calls.names.text(service) == clue.service)
             && is_instance(time.worker)
     })
 }

@@ -3,6 +3,7 @@
 pub(super) mod course;
 pub(super) mod details;
 pub(super) mod impact;
+mod load;
 mod quotes;
 
 use super::clue::{Change, Clue, Scope};
@@ -118,13 +119,13 @@ pub(super) fn rounded(score: f64) -> f64 {
 fn fault(clue: &Clue<'_>, suspect: &Suspect<'_>) -> &'static str {
     match clue.change {
         Change::Failures(..) => "error",
-        Change::EarlyEnd(..) => "early-return",
-        Change::Idle(..) | Change::Vanished(..) => "unavailable",
+        Change::EarlyEnd(..) | Change::Unanswered(_, _, false) => "early-return",
+        Change::Unanswered(..) | Change::Idle(..) | Change::Vanished(..) => "unavailable",
         Change::MoreCalls(..) => "more-calls",
         Change::Sequential(..) => "sequential-calls",
         Change::Load(..) => "load",
         Change::Timing(..) if !suspect.is_recorded => "dependency",
-        Change::Timing(..) if suspect.is_network() => "network",
+        Change::Timing(..) if suspect.facts.slowness.is_network() => "network",
         Change::Timing(..) => "cpu",
     }
 }
@@ -134,7 +135,7 @@ fn example(change: &Change<'_>) -> Option<SpanRef> {
         Change::Timing(Place::Own { service, operation, .. }, shift) => (service, operation, shift.calls.example),
         // The client span is often named after the called operation.
         Change::Timing(Place::Gap { caller, operation, .. }, shift) => (caller, operation, shift.calls.example),
-        Change::EarlyEnd(Point { of, .. }, [_, now]) => (&of.service, &of.name, now.example?),
+        Change::EarlyEnd(Point { of, .. }, [_, now]) | Change::Unanswered(Point { of, .. }, [_, now], _) => (&of.service, &of.name, now.example?),
         Change::Failures(of, [_, now]) => (&of.service, &of.name, now.example?),
         Change::MoreCalls(Point { of, .. }, _, shift) => (&of.service, &of.name, shift.calls.example),
         Change::Sequential(of, _, shift) => (&of.service, &of.name, shift.calls.example),
@@ -153,8 +154,7 @@ fn unnamed((trace, span): (u128, u64)) -> SpanRef {
 fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (String, Option<String>, Vec<Evidence>) {
     let (suspect, change) = (known.service, |shift: &Shift| change(shift, contrast.baseline));
     let whose = |service: &str| if service == suspect { String::new() } else { format!(" of {service}") };
-    let statement = clue.change.shift().and_then(|shift| shift.statement.as_deref()).map(quotes::quoted);
-    let called = |operation: &str| statement.clone().unwrap_or_else(|| operation.to_owned());
+    let called = |operation: &str| quotes::quoted(operation);
     match &clue.change {
         Change::Timing(Place::Own { service, operation, .. }, shift) if service != suspect => {
             let text = format!("{service} calls it without client spans, and the caller's own time in `{operation}`");
@@ -182,6 +182,13 @@ fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (Stri
             let operation = if service == suspect { operation } else { call };
             (text, Some(operation.clone()), counts("stopped-early", shares))
         }
+        Change::Unanswered(Point { of: Operation { service, name, .. }, .. }, shares, is_message) => {
+            let text = match is_message {
+                true => format!("it does not handle what {service} sends with `{name}`, in {}", rise(shares, "normally")),
+                false => format!("it has no span for `{name}` of {service} in {}", rise(shares, "normally")),
+            };
+            (text, None, counts("stopped-early", shares))
+        }
         Change::Failures(of, shares) => failures(contrast, clue, of, shares),
         Change::Idle(shares) => (format!("it handles {}", rise(shares, "normally")), None, counts("handled", shares)),
         Change::MoreCalls(Point { of, after: [_, call] }, calls @ [before, now], shift) => {
@@ -193,10 +200,10 @@ fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (Stri
                 [vec![evidence("calls-per-span", *calls, "calls")], timing("duration", shift)].concat(),
             )
         }
-        Change::Sequential(of, Overlap { sequential: shares, at_once: [before, now] }, shift) => {
-            let how = match now {
-                ..=1 => format!("makes its calls one after the other in {}", rise(shares, "normally")),
-                _ => format!("runs at most {now} calls at a time, as through a pool, and normally {before}"),
+        Change::Sequential(of, overlap @ Overlap { sequential: shares, at_once: [before, now] }, shift) => {
+            let how = match overlap.is_one_by_one() {
+                true => format!("makes its calls one after the other in {}", rise(shares, "normally")),
+                false => format!("runs at most {now} calls at a time, as through a pool, and normally {before}"),
             };
             let share = evidence("sequential-share", shares.map(Share::value), "ratio");
             let text = format!("`{}` {how}; its duration {}", of.name, change(shift));
@@ -223,8 +230,11 @@ fn failures(
     let shares = if matches!(contrast.baseline, Baseline::Successes | Baseline::FastRequests) { &all } else { shares };
     let often = rise(shares, if clue.scope == Scope::All { "normally" } else { "on other instances" });
     let (failing, is_own) = (contrast.now.failures.get(of), service == clue.service);
-    let subject = if is_own { format!("`{name}`") } else { format!("`{name}` of {service}") };
+    let subject = format!("`{}`", quotes::quoted(name)) + &if is_own { String::new() } else { format!(" of {service}") };
     let text = match failing.and_then(|failing| failing.overlong_ns()) {
+        Some(ns) if !contrast.is_longer_than_usual(of, ns) => {
+            format!("it times out on {subject}, which takes {} as usual, in {often}", show_duration(ns))
+        }
         Some(ns) => format!("{subject} takes {} on average, so that callers time out, in {often}", show_duration(ns)),
         None => format!("{subject} fails in {often}"),
     };
@@ -248,7 +258,7 @@ fn change(shift: &Shift, baseline: Baseline) -> String {
     match baseline {
         Baseline::Peers => format!("is {now}, on other instances {before} {size}"),
         Baseline::FastRequests => format!("is {now} in the slowest requests, otherwise {before} {size}"),
-        Baseline::Reference | Baseline::Period | Baseline::Successes => format!("rose from {before} to {now} {size}"),
+        Baseline::Reference | Baseline::Incident | Baseline::Period | Baseline::Successes => format!("rose from {before} to {now} {size}"),
     }
 }
 
@@ -263,12 +273,14 @@ fn evidence(name: &str, [before, now]: [f64; 2], unit: &str) -> Evidence {
 }
 
 fn timing(name: &str, shift: &Shift) -> Vec<Evidence> {
-    vec![
+    let mut numbers = vec![
         evidence(&format!("{name}-median"), shift.calls.medians, "ms"),
         evidence(&format!("{name}-p95"), shift.calls.p95, "ms"),
         evidence("spans", shift.calls.counts.map(|count| count as f64), "spans"),
         evidence("request-time", [shift.request_ms, shift.request_ms + shift.added_ms], "ms"),
-    ]
+    ];
+    numbers.extend(shift.calls.of_spans.filter(|change| !change.is_rare).map(|change| evidence("call-time", change.ms, "ms")));
+    numbers
 }
 
 fn counts(name: &str, shares: &[Share; 2]) -> Vec<Evidence> {

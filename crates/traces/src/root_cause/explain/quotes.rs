@@ -1,8 +1,9 @@
-//! What the spans of a cause say in their own words: the statement, the error, an event.
+//! What the spans of a cause say in their own words: the inner span, the error, an event.
 
+use crate::calls::waiting::wait;
 use crate::root_cause::calls::Calls;
-use crate::statistics::collected;
-use crate::store::{Any, Event, SpanStore, StoredSpan};
+use crate::statistics::{collected, covered};
+use crate::store::{Any, Event, SpanKind, SpanStore, StoredSpan};
 use std::collections::BTreeMap;
 
 /// Maximum length of a quoted text, in characters.
@@ -24,9 +25,21 @@ fn said(store: &SpanStore, event: Event) -> &str {
     }
 }
 
+/// The line of a text that says most, shortened in its middle: libraries wrap the reason of an error at its end.
 pub(super) fn quoted(text: &str) -> String {
-    let line = text.lines().next().unwrap_or_default();
-    line.char_indices().nth(MAX_QUOTED).map_or_else(|| line.to_owned(), |(end, _)| format!("{}…", &line[..end]))
+    let mut lines = text.lines().filter(|line| !line.trim().is_empty());
+    let line = match lines.next().unwrap_or_default() {
+        // Python's exception follows its stack.
+        first if first.starts_with("Traceback") => lines.rfind(|line| !line.starts_with(' ')).unwrap_or(first).to_owned(),
+        // The first line only announces the others.
+        first if first.trim_end().ends_with(':') && text.trim_end().contains('\n') => lines.take(2).map(str::trim).collect::<Vec<_>>().join(" "),
+        first => first.to_owned(),
+    };
+    let letters: Vec<char> = line.chars().collect();
+    match letters.len().checked_sub(MAX_QUOTED).filter(|excess| *excess > 0) {
+        Some(excess) => letters[..MAX_QUOTED / 2].iter().chain(&['…']).chain(&letters[MAX_QUOTED / 2 + excess..]).collect(),
+        None => line,
+    }
 }
 
 /// Texts that differ only in numbers say the same.
@@ -47,13 +60,26 @@ fn prevailing<'a>(texts: impl Iterator<Item = (Option<&'a str>, u64)>) -> Option
     Some(texts[texts.len() / 2].1)
 }
 
-/// The statement that takes most of the time of slow calls.
-pub(super) fn statement(calls: &Calls<'_>, slow: &[StoredSpan<'_>]) -> Option<String> {
-    let text = |span: &StoredSpan<'_>| {
-        calls.shapes.of(*span).map(|text| &**text).filter(|text| !text.is_empty() && *text != span.name_text())
+/// The inner span that has most of the own time of slow visits.
+pub(super) struct InnerSpan<'a> {
+    pub name: &'a str,
+    /// Whether it is more than a wrapper of the whole visit, as a handler is.
+    pub is_telling: bool,
+    /// Those with that name, of the slow visits and of the others.
+    pub spans: [Vec<StoredSpan<'a>>; 2],
+}
+
+pub(super) fn inner_span<'a>(calls: &Calls<'a>, slow: &[StoredSpan<'a>], others: &[StoredSpan<'a>]) -> Option<InnerSpan<'a>> {
+    let self_time = |span: StoredSpan<'_>| {
+        let waits = calls.all_spans.children_of(span).filter_map(|child| wait(span, child));
+        span.duration().saturating_sub(covered(&mut waits.map(|wait| (wait.start, wait.end)).collect::<Vec<_>>()))
     };
-    let statement = prevailing(slow.iter().map(|span| (text(span), span.duration())))?;
-    Some(format!(", mostly in `{}`", quoted(statement)))
+    let spans = slow.iter().flat_map(|visit| calls.with_inner_spans(*visit));
+    let name = prevailing(spans.map(|span| (calls.family.is_inner(span).then(|| span.name_text()), self_time(span))))?;
+    let named = |visit: &StoredSpan<'a>| calls.with_inner_spans(*visit).into_iter().skip(1).find(|span| span.name_text() == name);
+    let is_whole = |visit: &&StoredSpan<'a>| named(visit).is_some_and(|span| span.duration() > visit.duration() / 10 * 9);
+    let is_telling = 2 * others.iter().filter(is_whole).count() <= others.len();
+    Some(InnerSpan { name, is_telling, spans: [slow, others].map(|visits| visits.iter().filter_map(named).collect()) })
 }
 
 /// The event that says why spans are slow: one beside the pause that takes most of their time, or one that the others lack.
@@ -98,12 +124,48 @@ fn pause(span: StoredSpan<'_>) -> Option<[Option<&str>; 2]> {
     (ns > span.duration() / 2).then_some(names)
 }
 
-/// The most frequent error. For a span that only took too long, it is that of the caller that timed out.
+/// The most frequent error, with its code. For a span that only took too long, it is that of the caller that timed out.
 pub(super) fn error<'a>(calls: &Calls<'a>, origins: &[StoredSpan<'a>]) -> Option<String> {
-    let failed = origins.iter().map(|span| calls.account.first_error(*span));
-    let reasons: Vec<_> = failed.map(|span| calls.failures.reason(span)).filter(|reason| !reason.is_empty()).collect();
+    let said = |origin: &StoredSpan<'a>| {
+        let first = calls.account.first_error(*origin);
+        // Either end of a call may know more.
+        let caller = calls.family.upwards(*origin).nth(1).filter(|caller| caller.kind() == SpanKind::Client);
+        let ends = [Some(first), Some(*origin), calls.callee(*origin), caller].into_iter().flatten();
+        let mut spans = ends.clone().flat_map(|end| calls.with_inner_spans(end));
+        let reason = spans.find_map(|span| Some(calls.failures.reason(span)).filter(|reason| !reason.is_empty()));
+        let parts = [ends.into_iter().find_map(|end| code(calls, end)), reason.map(|reason| format!("`{}`", quoted(&reason)))];
+        Some(parts.into_iter().flatten().collect::<Vec<_>>().join(" and ")).filter(|said| !said.is_empty())
+    };
+    let reasons: Vec<String> = origins.iter().filter_map(said).collect();
     let shapes: Vec<String> = reasons.iter().map(|reason| shape(reason)).collect();
     let groups = collected(shapes.iter().zip(&reasons), Vec::push);
     let (_, reasons) = groups.into_iter().rev().max_by_key(|(_, reasons)| reasons.len())?;
-    Some(format!(", with `{}`", quoted(reasons[0])))
+    Some(format!(", with {}", reasons[0]))
+}
+
+/// The code of HTTP or gRPC of a span, unless it means success.
+fn code(calls: &Calls<'_>, span: StoredSpan<'_>) -> Option<String> {
+    calls.failures.codes().find_map(|key| {
+        let (code, is_http) = (span.attribute(key)?, calls.store.text(key).starts_with("http"));
+        match (calls.store.integer(code), code) {
+            (Some(code), _) if is_http => (code >= 400).then(|| format!("HTTP {code}")),
+            (Some(code), _) => (code != 0).then(|| format!("RPC status {code}")),
+            (None, Any::Str(code)) => Some(calls.store.text(code)).filter(|code| *code != "OK").map(|code| format!("RPC status {code}")),
+            (None, _) => None,
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::quoted;
+
+    #[test]
+    fn the_part_of_an_error_that_says_why_is_quoted() {
+        assert_eq!(quoted("Traceback (most recent call last):\n  File \"a.py\", line 1\nKeyError: 'tax'\n"), "KeyError: 'tax'");
+        assert_eq!(quoted("<RPC that terminated with:\n\tstatus = UNAVAILABLE\n\tdetails = \"no disk\"\n\tdebug = 1>"), "status = UNAVAILABLE details = \"no disk\"");
+        assert_eq!(quoted("no column \"coupon\"\nLINE 1: INSERT"), "no column \"coupon\"");
+        let wrapped = quoted(&format!("ConnectionError: {}: Connection refused", "retries exceeded ".repeat(20)));
+        assert!(wrapped.starts_with("ConnectionError") && wrapped.ends_with("Connection refused") && wrapped.len() < 130);
+    }
 }

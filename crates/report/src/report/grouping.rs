@@ -1,0 +1,106 @@
+//! One incident is one finding: those that a cause explains stand below it, and equal ones of several operations stand together.
+//! Only the text and the page group findings. Gates, baselines and the other formats see each of them.
+
+use super::numbers::counted;
+use crate::outcome::{Analysis, Confidence, Finding, RootCause};
+use crate::statistics::grouped;
+use std::collections::BTreeSet;
+
+/// The rules whose findings follow from slow or failed calls.
+const OF_SYMPTOMS: [&str; 8] = [
+    "concurrency-limit",
+    "error-status",
+    "exception-cascade",
+    "high-latency",
+    "queueing",
+    "retry-storm",
+    "timeout",
+    "wasted-work",
+];
+
+/// Findings that say the same, by their positions.
+pub(super) struct Group {
+    /// The worst first.
+    pub findings: Vec<usize>,
+    /// For the finding of a cause: those that it explains, a group for each rule.
+    pub explained: Vec<Group>,
+}
+
+impl Group {
+    /// `12 more operations of 5 services`; nothing for a single finding.
+    pub(super) fn others(&self, analysis: &Analysis) -> Option<String> {
+        let others = self.findings.get(1..).filter(|others| !others.is_empty())?;
+        let services: BTreeSet<&str> = others.iter().map(|at| &*analysis.findings[*at].span.service).collect();
+        let whose = match services.first() {
+            Some(only) if services.len() == 1 => (*only).to_owned(),
+            _ => counted(services.len() as u64, "service"),
+        };
+        Some(format!("{} of {whose}", counted(others.len() as u64, "more operation")))
+    }
+
+    /// With those that it explains.
+    pub(super) fn len(&self) -> usize {
+        self.findings.len() + self.explained.iter().map(Self::len).sum::<usize>()
+    }
+}
+
+/// What makes findings one group.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Key<'a> {
+    /// The position of the finding of a cause.
+    Cause(usize),
+    Equal(&'a str, crate::outcome::Severity, &'a str),
+    Alone(usize),
+}
+
+/// The findings of an analysis, in the order of the worst of each group. Unless they are `merged`, equal ones stay apart.
+pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
+    let findings = &analysis.findings;
+    let causes = analysis.root_causes.iter().filter(|cause| cause.confidence > Confidence::Low);
+    let finding_of = |cause: &RootCause| findings.iter().position(|of| of.rule == Finding::CAUSE && of.title.ends_with(&cause.reason));
+    let causes: Vec<(&RootCause, usize)> = causes.filter_map(|cause| Some((cause, finding_of(cause)?))).collect();
+    let wordings: Vec<String> = findings.iter().map(|finding| wording(&finding.title)).collect();
+    let key = |(at, finding): (usize, &Finding)| {
+        let mut explaining = causes.iter().filter(|(cause, own)| *own == at || explains(cause, finding));
+        match explaining.next() {
+            Some((_, cause)) => (Key::Cause(*cause), at),
+            None if merged => (Key::Equal(&findings[at].rule, finding.severity, &wordings[at]), at),
+            None => (Key::Alone(at), at),
+        }
+    };
+    let plain = |(_, findings): (_, Vec<usize>)| Group { findings, explained: Vec::new() };
+    let group = |(key, members): (Key<'_>, Vec<usize>)| match key {
+        Key::Cause(cause) => {
+            let symptoms = members.into_iter().filter(|at| *at != cause);
+            let by_rule = grouped(symptoms.map(|at| ((&findings[at].rule, if merged { 0 } else { at }), at)));
+            Group { findings: vec![cause], explained: by_rule.into_iter().map(plain).collect() }
+        }
+        _ => Group { findings: members, explained: Vec::new() },
+    };
+    grouped(findings.iter().enumerate().map(key)).into_iter().map(group).collect()
+}
+
+/// A title without its numbers and their units.
+fn wording(title: &str) -> String {
+    let words = title.split([' ', '(', ')']).filter(|word| !word.contains(char::is_numeric));
+    words.filter(|word| !["ns", "µs", "ms", "s", "min"].contains(&word.trim_end_matches(','))).collect()
+}
+
+/// Whether a finding is about the calls in which a cause shows, or about callers that only pass them on.
+fn explains(cause: &RootCause, finding: &Finding) -> bool {
+    let number = |name: &str| finding.evidence.iter().find(|number| number.name == name).map(|number| number.value);
+    let is_own = match (number("errors-that-began-here"), number("errors"), number("own-share")) {
+        (Some(own), Some(all), _) => 2.0 * own > all,
+        (.., Some(share)) => share > 0.5,
+        _ => false,
+    };
+    let span = &finding.span;
+    let is_there = |service: &str, operation: &str| {
+        service == cause.service || cause.exemplars.iter().any(|of| of.service == service && of.operation == operation)
+    };
+    let passes_on = !is_own && finding.cause.as_ref().map_or_else(
+        || cause.waiting.contains(&span.service),
+        |origin| is_there(&origin.service, &origin.operation),
+    );
+    OF_SYMPTOMS.contains(&&*finding.rule) && (is_there(&span.service, &span.operation) || passes_on)
+}

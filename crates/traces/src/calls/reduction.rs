@@ -1,0 +1,94 @@
+//! A trace reduced to its calls: which process called which. Each instrumentation cuts the same request into other spans, but
+//! all of them record where it enters a process (a *visit*) and where it leaves (a *call*).
+//!
+//! All other spans are *inner* spans: middleware, controllers, wrappers around an attempt, sleeps. Their time is the own time of
+//! their visit, and errors pass through them. They add a message or a name to a sentence. Only where a visit
+//! calls nobody and states no outcome do they count as evidence: that it stopped early.
+
+use super::conventions::remote_address;
+use super::idle::IdleTimes;
+use super::timeouts::promptly;
+use super::work::Databases;
+use super::{Failures, Family};
+use crate::store::{SpanKind, SpanStore, StoredSpan};
+use causet_checkers::order::Sort;
+use fixedbitset::FixedBitSet;
+
+/// The visits and calls of a family; nothing if it has no other spans. O(spans).
+pub(super) fn reduce(store: &SpanStore, family: &Family, idle: &IdleTimes) -> Option<Family> {
+    let mut inner = inner_spans(store, family, idle);
+    let reduced = (!inner.is_clear()).then(|| family.without(store, inner.clone()));
+    let waits = waits_for_pools(store, reduced.as_ref().unwrap_or(family));
+    if waits.is_empty() {
+        return reduced;
+    }
+    inner.extend(waits);
+    Some(family.without(store, inner))
+}
+
+fn inner_spans(store: &SpanStore, family: &Family, idle: &IdleTimes) -> FixedBitSet {
+    let failures = Failures::new(store);
+    let is_call = |span: StoredSpan<'_>| {
+        let mut children = family.children_of(span);
+        let has_no_kind = span.kind() == SpanKind::Unspecified;
+        match family.children(span.index()).is_empty() {
+            true => span.has_failed() && (has_no_kind || remote_address(&failures.reason(span)).is_some()),
+            false => has_no_kind && children.any(|child| child.resource_id() != span.resource_id()),
+        }
+    };
+    let is_inner = |span: StoredSpan<'_>, owner: StoredSpan<'_>| match span.kind() {
+        SpanKind::Client | SpanKind::Producer | SpanKind::Consumer => false,
+        _ if span.resource_id() != owner.resource_id() || span.links().len() > 0 => false,
+        // A framework and the server around it may both record the request.
+        SpanKind::Server => !matches!(owner.kind(), SpanKind::Client | SpanKind::Producer),
+        SpanKind::Internal | SpanKind::Unspecified => {
+            let is_background = owner.is_timed() && span.start() + span.duration() / 2 > owner.end() + promptly(owner);
+            !(is_background || idle.receives.contains(span.index()) || idle.receives.contains(owner.index()) || is_call(span))
+        }
+    };
+    let mut inner = FixedBitSet::with_capacity(store.len());
+    let mut next = Vec::new();
+    for top in store.iter().filter(|span| family.parent(span.index()).is_none()) {
+        next.push((top, top));
+        while let Some((span, owner)) = next.pop() {
+            for child in family.children_of(span) {
+                let is_inner = is_inner(child, owner);
+                inner.set(child.index(), is_inner);
+                next.push((child, if is_inner { owner } else { child }));
+            }
+        }
+    }
+    inner
+}
+
+/// The spans that get a connection from a pool. They look like calls to the database, but run no statement, and a statement
+/// follows them.
+fn waits_for_pools(store: &SpanStore, family: &Family) -> Vec<usize> {
+    let databases = Databases::new(store);
+    let mut waits = Vec::new();
+    if !databases.has_statements() {
+        return waits;
+    }
+    let may_wait = |span: &StoredSpan<'_>| {
+        databases.is_without_statement(*span)
+            && !span.has_failed()
+            && family.children_of(*span).all(|child| child.resource_id() == span.resource_id())
+    };
+    for caller in store.iter().filter(|span| family.children(span.index()).len() > 1) {
+        if !family.children_of(caller).any(|call| may_wait(&call)) {
+            continue;
+        }
+        let mut calls: Vec<StoredSpan<'_>> =
+            family.children_of(caller).filter(|call| databases.system(*call).is_some()).collect();
+        calls.order_by_key(|call| (call.start(), call.end()));
+        let mut next_statement = None;
+        for call in calls.into_iter().rev() {
+            match databases.system(call) {
+                system if !databases.is_without_statement(call) => next_statement = system,
+                system if system == next_statement && may_wait(&call) => waits.push(call.index()),
+                _ => {}
+            }
+        }
+    }
+    waits
+}

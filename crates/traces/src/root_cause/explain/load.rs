@@ -1,0 +1,83 @@
+//! Who brought the load: an operation, or the value of an attribute such as a tenant, that takes most of a suspect's time since
+//! the onset, and was rare before.
+
+use crate::root_cause::calls::Calls;
+use crate::root_cause::significance::MIN_REQUESTS;
+use crate::store::{Any, SpanKind, StoredSpan, Sym};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum number of traces that are read.
+const MAX_TRACES: usize = 4000;
+
+/// Requests, before the onset and since.
+#[derive(Clone, Copy, Default)]
+struct Load {
+    requests: [usize; 2],
+    /// At the suspect, since the onset.
+    ns: u64,
+}
+
+impl Load {
+    fn add(&mut self, is_since: bool, ns: u64) {
+        self.requests[usize::from(is_since)] += 1;
+        self.ns = self.ns.saturating_add(if is_since { ns } else { 0 });
+    }
+
+    /// Whether its share of the requests has doubled, and it takes a good part of the time.
+    fn is_new(self, all: Self) -> bool {
+        let [before, since] = [0, 1].map(|side| self.requests[side] as f64 / all.requests[side].max(1) as f64);
+        self.requests[1] >= MIN_REQUESTS && since >= 2.0 * before && self.ns > all.ns / 3
+    }
+}
+
+/// The end of a sentence about a slow service, if new load explains it. `is_now` selects the traces of the incident.
+pub(super) fn newcomer(calls: &Calls<'_>, service: &str, onset_ns: u64, is_now: impl Fn(usize) -> bool) -> Option<String> {
+    let (mut all, mut by_operation, mut by_value) = (Load::default(), BTreeMap::new(), BTreeMap::new());
+    let step = calls.store.traces().len().div_ceil(MAX_TRACES).max(1);
+    for root in calls.family.requests(calls.store).step_by(step) {
+        let is_since = root.start() >= onset_ns;
+        let spans = calls.family.by_trace().of(root.trace() as u32).iter().map(|span| calls.store.span(*span as usize));
+        let is_there = |span: &StoredSpan<'_>| match span.kind() {
+            SpanKind::Client | SpanKind::Producer => calls.names.text(calls.names.peer(*span).name) == service && calls.callee(*span).is_none(),
+            _ => span.service_text() == service,
+        };
+        let there: Vec<StoredSpan<'_>> = spans.filter(is_there).collect();
+        if there.is_empty() || is_since && !is_now(root.trace()) {
+            continue;
+        }
+        let first_visit = there.iter().copied().filter(|span| span.service_text() == service).min_by_key(|span| span.start());
+        let ns = there.iter().map(|span| calls.account.busy(*span)).fold(0, u64::saturating_add);
+        all.add(is_since, ns);
+        by_operation.entry(calls.names.text(calls.names.work(first_visit.unwrap_or(root)))).or_insert_with(Load::default).add(is_since, ns);
+        let visits = there.iter().copied().filter(|span| span.service_text() == service).chain([root]);
+        for value in visits.flat_map(|visit| values(calls, visit)).collect::<BTreeSet<_>>() {
+            by_value.entry(value).or_insert_with(Load::default).add(is_since, ns);
+        }
+    }
+    if all.requests[0] < MIN_REQUESTS {
+        return None;
+    }
+    let operation = by_operation.into_iter().filter(|(_, load)| load.is_new(all)).max_by_key(|(_, load)| load.ns);
+    let values = by_value.into_iter().filter(|(_, load)| load.is_new(all));
+    let value = values.map(|(names, load)| (load.ns, names.map(|name| calls.store.text(name)))).max();
+    let share = |ns: u64| format!("{:.0} % of its time", 100.0 * ns as f64 / all.ns as f64);
+    match (operation, value) {
+        (Some((name, load)), Some((_, [key, value]))) => Some(format!("; new load from {key}={value}: `{name}` takes {}", share(load.ns))),
+        (Some((name, load)), None) => Some(format!("; new load: `{name}` takes {}", share(load.ns))),
+        (None, Some((ns, [key, value]))) => Some(format!("; new load from {key}={value} takes {}", share(ns))),
+        (None, None) => None,
+    }
+}
+
+/// The attributes of a visit with a text, but for those that only repeat its operation or its outcome.
+fn values<'a>(calls: &'a Calls<'_>, visit: StoredSpan<'a>) -> impl Iterator<Item = [Sym; 2]> {
+    let name = calls.names.text(calls.names.work(visit));
+    let spans = calls.with_inner_spans(visit).into_iter();
+    spans.flat_map(|span| calls.store.attributes().pairs(span.attributes())).filter_map(move |(key, value)| match value {
+        Any::Str(text) => {
+            let is_protocol = ["http.", "url.", "net", "server.", "rpc.", "error"].iter().any(|start| calls.store.text(key).starts_with(start));
+            (!is_protocol && !name.contains(calls.store.text(text))).then_some([key, text])
+        }
+        _ => None,
+    })
+}

@@ -1,0 +1,172 @@
+//! Divides a series into the blocks with a high and with a low level, however short or frequent the high stretches are.
+//!
+//! A scan over windows of all lengths finds a first stretch (Glaz and Naus, 2001). Then levels and stretches are estimated in
+//! turn, as in the segmental k-means algorithm (Juang and Rabiner, 1990). Each change of the level costs the logarithm of the
+//! number of blocks, which is the information that says where it is.
+
+use super::census::Moments;
+use super::significance::MIN_REQUESTS;
+
+/// How often levels and stretches are estimated.
+const ROUNDS: usize = 3;
+
+/// The division of one series.
+pub(super) struct Segmentation {
+    /// By block.
+    pub is_high: Vec<bool>,
+    /// By block: the logarithm of the likelihood ratio of the high level to the low one.
+    pub log_odds: Vec<f64>,
+    /// The low and the high one.
+    pub levels: [f64; 2],
+}
+
+/// Divides the series of one timeline.
+pub(super) struct Segmenter {
+    pub blocks: usize,
+    /// The least number of blocks in a stretch.
+    pub min_length: usize,
+}
+
+impl Segmenter {
+    /// Nothing if the logarithm of the likelihood ratio of two levels to one, less the cost of the changes, is below
+    /// `min_evidence`. O(blocks).
+    pub(super) fn divide(&self, series: &[(u32, Moments)], is_share: bool, min_evidence: f64) -> Option<Segmentation> {
+        let all = series.iter().fold(Moments::default(), |all, (_, sums)| all.plus(*sums));
+        if all.count < 2.0 * MIN_REQUESTS as f64 || all.deviations() <= 0.0 {
+            return None;
+        }
+        let mut blocks = vec![Moments::default(); self.blocks];
+        series.iter().for_each(|(block, sums)| blocks[*block as usize] = blocks[*block as usize].plus(*sums));
+        let mut levels = self.scan(&blocks, all, is_share).filter(|levels| levels.log_likelihood_ratio() >= min_evidence / 2.0)?;
+        let (mut is_high, mut log_odds) = (Vec::new(), Vec::new());
+        for _ in 0..ROUNDS {
+            let (slope, offset) = levels.log_odds();
+            log_odds = blocks.iter().map(|sums| slope * sums.sum - offset * sums.count).collect();
+            is_high = self.most_likely(&log_odds);
+            if std::env::var("E").is_ok() { eprintln!("{is_share} {:.2} {:.2} {} llr {:.1} {}", levels.low.mean(), levels.high.mean(), levels.high.count, levels.log_likelihood_ratio(), is_high.chunks(18).map(|b| if b[0] {'#'} else {'.'}).collect::<String>()); } // DEBUG
+            let high = blocks.iter().zip(&is_high).filter(|(_, is_high)| **is_high);
+            levels = Levels::new(high.fold(Moments::default(), |high, (sums, _)| high.plus(*sums)), all, is_share)?;
+        }
+        let changes = is_high.windows(2).filter(|pair| pair[0] != pair[1]).count();
+        let evidence = levels.log_likelihood_ratio() - changes as f64 * self.cost_of_change();
+        let levels = [levels.low, levels.high].map(Moments::mean);
+        (evidence >= min_evidence).then_some(Segmentation { is_high, log_odds, levels })
+    }
+
+    fn cost_of_change(&self) -> f64 {
+        (self.blocks as f64).ln()
+    }
+
+    /// The levels inside and outside of the window that differs most from the rest.
+    fn scan(&self, blocks: &[Moments], all: Moments, is_share: bool) -> Option<Levels> {
+        let mut until = vec![Moments::default()];
+        blocks.iter().for_each(|sums| until.push(until[until.len() - 1].plus(*sums)));
+        let lengths = std::iter::successors(Some(self.min_length), |length| Some(length + length.div_ceil(2)));
+        let windows = lengths.take_while(|length| length + self.min_length <= self.blocks).flat_map(|length| {
+            let last = self.blocks - length;
+            (0..last).step_by(length.div_ceil(4)).chain([last]).map(move |from| (from, from + length))
+        });
+        let levels = windows.filter_map(|(from, to)| Levels::new(until[to].minus(until[from]), all, is_share));
+        levels.map(|levels| (levels.explained(), levels)).max_by(|(a, _), (b, _)| a.total_cmp(b)).map(|(_, levels)| levels)
+    }
+
+    /// The levels of all blocks that are most likely together (Viterbi's algorithm, with a minimum length).
+    pub(super) fn most_likely(&self, log_odds: &[f64]) -> Vec<bool> {
+        let mut until = vec![0.0];
+        log_odds.iter().for_each(|odds| until.push(until[until.len() - 1] + odds));
+        // By the end of a stretch and its level: the best sum so far, and where the stretch begins.
+        let mut best = vec![[(f64::NEG_INFINITY, 0); 2]; self.blocks + 1];
+        best[0] = [(self.cost_of_change(), 0); 2];
+        for end in self.min_length..=self.blocks {
+            for level in 0..2 {
+                let (start, gain) = (end - self.min_length, |from: usize| level as f64 * (until[end] - until[from]));
+                let begun = (best[start][1 - level].0 - self.cost_of_change() + gain(start), start);
+                let continued = (best[end - 1][level].0 + gain(end - 1), best[end - 1][level].1);
+                best[end][level] = if end > self.min_length && continued.0 >= begun.0 { continued } else { begun };
+            }
+        }
+        let (mut is_high, mut end) = (vec![false; self.blocks], self.blocks);
+        let mut level = usize::from(best[end][1].0 > best[end][0].0);
+        while end > 0 {
+            let start = best[end][level].1;
+            is_high[start..end].fill(level == 1);
+            end = start;
+            level = 1 - level;
+        }
+        is_high
+    }
+}
+
+/// The values at the two levels of a series. Shares have a Bernoulli distribution, and logarithms of durations a normal one.
+#[derive(Clone, Copy)]
+struct Levels {
+    low: Moments,
+    high: Moments,
+    is_share: bool,
+}
+
+impl Levels {
+    /// A part and the rest; nothing if either is too small.
+    fn new(part: Moments, all: Moments, is_share: bool) -> Option<Self> {
+        let rest = all.minus(part);
+        let (low, high) = if part.mean() < rest.mean() { (part, rest) } else { (rest, part) };
+        (part.count.min(rest.count) >= MIN_REQUESTS as f64).then_some(Self { low, high, is_share })
+    }
+
+    /// The squared deviations that the difference between the levels explains.
+    fn explained(self) -> f64 {
+        let Self { low, high, .. } = self;
+        (high.mean() - low.mean()).powi(2) * low.count * high.count / (low.count + high.count)
+    }
+
+    /// Estimated as if two more requests had differed by a factor of e. Otherwise, a few equal ones would have none.
+    fn variance(self, explained: f64) -> f64 {
+        (self.low.deviations() + self.high.deviations() + explained + 0.5) / (self.low.count + self.high.count)
+    }
+
+    fn log_likelihood_ratio(self) -> f64 {
+        let all = self.low.plus(self.high);
+        let of_share = |of: Moments| of.sum * share(of).ln() + (of.count - of.sum) * (1.0 - share(of)).ln();
+        match self.is_share {
+            true => of_share(self.low) + of_share(self.high) - of_share(all),
+            false => all.count / 2.0 * (self.variance(self.explained()) / self.variance(0.0)).ln(),
+        }
+    }
+
+    /// The logarithm of the likelihood ratio of the high level to the low one is `slope × value − offset`.
+    fn log_odds(self) -> (f64, f64) {
+        if self.is_share {
+            let [low, high] = [self.low, self.high].map(share);
+            let offset = ((1.0 - low) / (1.0 - high)).ln();
+            return ((high / low).ln() + offset, offset);
+        }
+        let slope = (self.high.mean() - self.low.mean()) / self.variance(0.0);
+        (slope, slope * f64::midpoint(self.low.mean(), self.high.mean()))
+    }
+}
+
+/// With half a request of each kind added (Jeffreys prior).
+fn share(of: Moments) -> f64 {
+    (of.sum + 0.5) / (of.count + 1.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::statistics::mixed;
+
+    fn found(seed: u64, is_slow: impl Fn(u32) -> bool) -> Option<Vec<bool>> {
+        let noise = |block: u32| (mixed(seed << 32 | u64::from(block)) % 100) as f64 / 100.0;
+        let series = (0..2000).map(|block| (block, Moments::of(noise(block) + if is_slow(block) { 2.0 } else { 0.0 })));
+        Segmenter { blocks: 2000, min_length: 10 }.divide(&series.collect::<Vec<_>>(), false, 5.0).map(|found| found.is_high)
+    }
+
+    #[test]
+    fn stretches_are_found_whatever_their_length_and_number() {
+        let patterns: [fn(u32) -> bool; 4] = [|at| at >= 1000, |at| (700..712).contains(&at), |at| at % 40 < 20, |at| at >= 15];
+        for (seed, is_slow) in (0..).zip(patterns) {
+            assert_eq!(found(seed, is_slow), Some((0..2000).map(is_slow).collect()), "{seed}");
+        }
+        assert!((0..50).all(|seed| found(seed, |_| false).is_none()));
+    }
+}

@@ -1,0 +1,194 @@
+//! Which changes are only symptoms of others. Each rule names the service whose proven change explains a clue.
+
+use super::clue::{Change, Clue, Scope, SymptomOf};
+use super::contrast::Contrast;
+use super::evidence::early_end::Point;
+use super::evidence::error_origin::Failing;
+use super::evidence::repertoire::Repertoires;
+use super::evidence::timing::Place;
+use super::score::Suspect;
+use crate::calls::Operation;
+use crate::change::MEDIUM_SLOWDOWN;
+use causet_checkers::order::Sort;
+use std::collections::BTreeMap;
+
+/// The clues of a comparison.
+struct Scene<'a, 'b> {
+    contrast: Contrast<'a>,
+    repertoires: &'b Repertoires<'a>,
+    suspects: &'b BTreeMap<&'a str, Suspect<'a>>,
+    /// The strongest first.
+    proven: Vec<&'b Clue<'a>>,
+}
+
+/// Marks the proven clues that other ones explain.
+pub(super) fn explain<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>, suspects: &mut BTreeMap<&'a str, Suspect<'a>>) {
+    let mut proven: Vec<&Clue<'a>> = suspects.values().flat_map(Suspect::proven).collect();
+    proven.order_by(|a, b| b.weight.total_cmp(&a.weight));
+    let scene = Scene { contrast, repertoires, suspects, proven };
+    let found: Vec<_> = suspects.values().flat_map(Suspect::proven).map(|clue| scene.cause_of(clue)).collect();
+    let proven = suspects.values_mut().flat_map(|suspect| &mut suspect.clues).filter(|clue| clue.is_proven);
+    proven.zip(found).for_each(|(clue, found)| clue.symptom_of = found);
+}
+
+impl<'a> Scene<'a, '_> {
+    fn cause_of(&self, clue: &Clue<'a>) -> Option<SymptomOf<'a>> {
+        let certain = self.pauses_between_attempts(clue).or_else(|| self.misses_responses(clue));
+        let likely = || {
+            (self.waits_for_slow_callee(clue))
+                .or_else(|| self.times_out(clue))
+                .or_else(|| self.works_around_failure(clue))
+                .or_else(|| self.skips_callee(clue))
+                .or_else(|| self.is_overloaded(clue))
+        };
+        certain.or_else(likely).map(|service| SymptomOf { service, is_certain: certain.is_some() })
+    }
+
+    fn failing(&self, clue: &Clue<'a>) -> Option<&'a Failing<String>> {
+        if let Change::Failures(of, _) = clue.change { self.contrast.now.failures.get(of) } else { None }
+    }
+
+    /// The failures of the services that a service calls.
+    fn failing_callees(&self, caller: &str) -> impl Iterator<Item = (&Clue<'a>, &'a Failing<String>)> {
+        let is_callee = move |clue: &&&Clue<'_>| match clue.change {
+            Change::Failures(of, _) => clue.service != caller && (of.service == caller || self.contrast.calls(caller, clue.service)),
+            _ => false,
+        };
+        self.proven.iter().filter(is_callee).filter_map(|clue| Some((*clue, self.failing(clue)?)))
+    }
+
+    /// Whether calls fail only after a long time, so that they waited for something.
+    fn fails_late(&self, clue: &Clue<'a>) -> bool {
+        let (Change::Failures(of, _), Some(failing)) = (&clue.change, self.failing(clue)) else { return false };
+        failing.times_out() || self.contrast.is_longer_than_usual(of, failing.mean_failure_ns())
+    }
+
+    /// A caller is slower by the time between its attempts.
+    fn pauses_between_attempts(&self, clue: &Clue<'a>) -> Option<&'a str> {
+        let Change::Timing(Place::Own { service, .. }, shift) = &clue.change else { return None };
+        let mut callees = self.failing_callees(service);
+        callees.find(|(_, failing)| 2.0 * failing.retry_ms_per_request() >= shift.added_ms).map(|(cause, _)| cause.service)
+    }
+
+    /// A caller without client spans fails, or stops early, where it misses the responses of a service that others can't reach.
+    fn misses_responses(&self, clue: &Clue<'a>) -> Option<&'a str> {
+        let is_unreachable = |callee: &str| {
+            let is_refused = |clue: &&Clue<'_>| matches!(clue.change, Change::Failures(of, _) if of.service != callee);
+            self.suspects.get(callee).is_some_and(|suspect| suspect.proven().any(|clue| is_refused(&clue)))
+        };
+        let is_direct = |point: &Point<String>| self.contrast.normal.points.get(point).is_some_and(|of| of.direct > 0);
+        self.omitted_callee(clue, |point| is_direct(point) && is_unreachable(&point.after[0]))
+    }
+
+    /// The callee of the calls that an operation omits about as often as it fails or stops early.
+    fn omitted_callee(&self, clue: &Clue<'a>, is_wanted: impl Fn(&Point<String>) -> bool) -> Option<&'a str> {
+        let (Change::Failures(of, [before, now]) | Change::EarlyEnd(Point { of, .. }, [before, now])) = clue.change else {
+            return None;
+        };
+        let repertoire = self.repertoires.get(of)?;
+        let is_omitted = |calls: [u64; 2]| {
+            let [usual, present] = repertoire.per_run(calls);
+            2.0 * (usual - present) > now.value() - before.value()
+        };
+        let omitted = repertoire.calls.iter().filter(|(point, calls)| is_omitted(**calls) && is_wanted(point));
+        omitted.map(|(point, _)| &*point.after[0]).find(|callee| *callee != clue.service)
+    }
+
+    /// While its calls take longer, a service runs out of threads and connections, so that its other work waits or times out.
+    fn waits_for_slow_callee(&self, clue: &Clue<'a>) -> Option<&'a str> {
+        if clue.scope != Scope::All || !(clue.is_timing() || self.fails_late(clue)) {
+            return None;
+        }
+        let caller = clue.service;
+        // The calls with which a consumer gets its messages are idle, so only those of others show a slow broker.
+        let is_message = matches!(clue.change, Change::Timing(Place::Gap { is_message: true, .. }, _));
+        let is_slow_callee = |other: &&&Clue<'a>| {
+            let is_own = match &other.change {
+                Change::Timing(Place::Gap { caller: of, service, is_message: false, .. }, _) => {
+                    (of == caller || is_message) && !self.contrast.now.records(service) && !self.stalls(caller, service)
+                }
+                Change::Timing(Place::Own { service, .. }, _) => service == other.service,
+                change => matches!(change, Change::MoreCalls(..) | Change::Sequential(..)),
+            };
+            let is_clear = other.change.shift().is_some_and(|of| of.is_of_most_calls() && of.harm() >= MEDIUM_SLOWDOWN.ln());
+            other.service != caller && other.scope == Scope::All && is_clear && is_own
+        };
+        let is_called = |other: &&&Clue<'a>| self.contrast.calls(caller, other.service) && self.is_overloaded(other).is_none();
+        self.proven.iter().filter(is_slow_callee).find(is_called).map(|cause| cause.service)
+    }
+
+    /// Whether a service itself makes its calls to a peer look slow: those to others are slow too, or most of those to the
+    /// peer are while its other callers notice nothing.
+    fn stalls(&self, caller: &str, peer: &str) -> bool {
+        let calls = |service: &str| {
+            let clues = self.suspects.get(service).into_iter().flat_map(|suspect| &suspect.clues);
+            clues.filter(|clue| clue.scope == Scope::All).filter_map(|clue| match &clue.change {
+                Change::Timing(Place::Gap { caller, service, is_message: false, .. }, _) => Some((&**caller, &**service, clue.is_proven)),
+                _ => None,
+            })
+        };
+        let own: Vec<_> = calls(caller).filter(|(of, ..)| *of == caller).collect();
+        let is_most = own.len() > 1 && 2 * own.iter().filter(|(.., is_slow)| *is_slow).count() > own.len();
+        let others: Vec<bool> = calls(peer).filter(|(of, ..)| *of != caller).map(|(.., is_slow)| is_slow).collect();
+        let is_alone = !others.is_empty() && !others.contains(&true);
+        is_most && (is_alone || own.iter().any(|(_, callee, is_slow)| *callee != peer && *is_slow))
+    }
+
+    /// The cause of a timeout is what made the work slow. If the spans below it are missing, those of like timeouts show it.
+    fn times_out(&self, clue: &Clue<'a>) -> Option<&'a str> {
+        let failing = self.failing(clue)?;
+        let cause = self.proven.iter().find(|other| match self.failing(other) {
+            Some(other_failing) => failing.lacks_spans() && other_failing.times_out() && other.service != clue.service,
+            None => failing.times_out() && other.service == clue.service && other.change.shift().is_some(),
+        });
+        cause.map(|cause| cause.service)
+    }
+
+    /// An operation whose call fails does something else instead: it asks the database if the cache is down.
+    fn works_around_failure(&self, clue: &Clue<'a>) -> Option<&'a str> {
+        let [service, name] = match clue.change {
+            Change::Timing(Place::Own { service, operation, .. }, _) if clue.scope == Scope::All => [service, operation],
+            Change::MoreCalls(Point { of, .. }, ..) | Change::EarlyEnd(Point { of, .. }, _) => [&of.service, &of.name],
+            _ => return None,
+        };
+        let operation = Operation { service: service.clone(), name: name.clone(), peer: String::new() };
+        let calls = &self.repertoires.get(&operation)?.calls;
+        let is_called = |cause: &Clue<'_>| {
+            let Change::Failures(failing, _) = cause.change else { return false };
+            let is_it = |[answered, call]: &[String; 2]| answered == cause.service || failing.service == *service && *call == failing.name;
+            calls.keys().any(|point| is_it(&point.after))
+        };
+        // A stalled process makes its own calls time out.
+        let callees = self.failing_callees(service).map(|(cause, _)| cause).filter(|cause| !(clue.is_timing() && self.fails_late(cause)));
+        callees.filter(|cause| cause.service != clue.service).find(|cause| is_called(cause)).map(|cause| cause.service)
+    }
+
+    /// A caller fails or stops early because it omits a call: as all callers of that service do, or behind a circuit breaker.
+    fn skips_callee(&self, clue: &Clue<'a>) -> Option<&'a str> {
+        let caller = match clue.change {
+            Change::EarlyEnd(point, _) => &*point.of.service,
+            Change::Failures(..) => clue.service,
+            _ => return None,
+        };
+        let is_skipped = |other: &&&Clue<'_>| matches!(&other.change, Change::Vanished(callers, _) if callers.contains(&caller));
+        let behind_breaker = || {
+            self.failing(clue).filter(|failing| failing.is_broken_circuit())?;
+            self.omitted_callee(clue, |point| self.failing_callees(caller).any(|(cause, _)| cause.service == point.after[0]))
+        };
+        self.proven.iter().find(is_skipped).map(|cause| cause.service).or_else(behind_breaker)
+    }
+
+    /// A service is slower while one of its callers makes many more calls to it.
+    fn is_overloaded(&self, clue: &Clue<'a>) -> Option<&'a str> {
+        let calls_it = |caller: &str, [answered, call]: &[String; 2]| {
+            let is_call = |place: &Place<String>| {
+                matches!(place, Place::Gap { caller: of, service, operation, .. } if of == caller && service == clue.service && operation == call)
+            };
+            answered == clue.service || self.contrast.now.timings.keys().any(is_call)
+        };
+        let cause = self.proven.iter().filter(|other| clue.is_timing() && other.service != clue.service).find(|other| {
+            matches!(other.change, Change::MoreCalls(point, ..) if calls_it(&point.of.service, &point.after))
+        });
+        cause.map(|cause| cause.service)
+    }
+}

@@ -1,0 +1,108 @@
+//! The recordings of a real application: their first suspect is right, and stays the same however they are rewritten.
+
+use super::rewrites::{Rewrite, renamed};
+use causet::calls::Family;
+use causet::outcome::{Analysis, Confidence, RootCause};
+use causet::pipeline::{Context, Inputs, read};
+use causet::root_cause::{Traffic, compare};
+use causet::statistics::mixed;
+use causet::store::SpanStore;
+use serde::Deserialize;
+use std::sync::OnceLock;
+
+/// Nothing in its spans says whether the calls wait in the caller's pool or in front of the callee.
+const AMBIGUOUS: &str = "client-pool.otlp.zst";
+
+#[derive(Deserialize)]
+struct Truth {
+    file: String,
+    services: Vec<String>,
+}
+
+/// The reference comes first.
+fn recordings() -> &'static [(Truth, SpanStore)] {
+    static ALL: OnceLock<Vec<(Truth, SpanStore)>> = OnceLock::new();
+    ALL.get_or_init(|| {
+        let truths: Vec<Truth> = serde_json::from_slice(&std::fs::read("testdata/bookshop/truth.json").unwrap()).unwrap();
+        let spans = |truth: &Truth| read(&Inputs::new([format!("testdata/bookshop/{}", truth.file)]), &Context::default()).spans;
+        truths.into_iter().map(|truth| (spans(&truth), truth)).map(|(spans, truth)| (truth, spans)).collect()
+    })
+}
+
+fn first_suspect(store: &SpanStore, reference: Option<&SpanStore>) -> Option<RootCause> {
+    let (normal, mut analysis) = (reference.map(|store| Traffic::new(store, &Family::new(store))), Analysis::default());
+    compare(store, &Family::new(store), normal.as_ref(), &mut analysis);
+    analysis.root_causes.into_iter().find(|cause| cause.confidence > Confidence::Low)
+}
+
+#[test]
+fn the_first_suspect_is_right_and_healthy_traffic_has_none() {
+    let [(_, reference), others @ ..] = recordings() else { panic!("no recordings") };
+    for (truth, store) in others {
+        for found in [None, Some(reference)].map(|reference| first_suspect(store, reference)) {
+            let is_right = match &found {
+                Some(cause) if truth.file == AMBIGUOUS => cause.confidence < Confidence::High,
+                Some(cause) => truth.services.contains(&cause.service),
+                None => truth.services.is_empty(),
+            };
+            assert!(is_right, "{}: {found:?}", truth.file);
+        }
+    }
+}
+
+/// Rewrites one in so many recordings, chosen by the seed; all of them if `CAUSET_EXHAUSTIVE` is set.
+fn assert_keeps_the_suspect(rewrite: Rewrite, one_in: u64) {
+    let is_exhaustive = std::env::var_os("CAUSET_EXHAUSTIVE").is_some();
+    let [(_, reference), others @ ..] = recordings() else { panic!("no recordings") };
+    let first = format!("{rewrite:?}").bytes().fold(0, |hash, byte| mixed(hash ^ u64::from(byte))) % one_in;
+    for ((truth, store), seed) in others.iter().zip(0..).filter(|(_, seed)| is_exhaustive || seed % one_in == first) {
+        let [rewritten, normal] = rewrite.apply([store, reference], seed);
+        for has_reference in [false, true] {
+            let name = |service: &String| if rewrite == Rewrite::Rename { renamed(service, seed) } else { service.clone() };
+            let before = first_suspect(store, has_reference.then_some(reference)).map(|cause| cause.service);
+            let after = first_suspect(&rewritten, has_reference.then_some(&normal));
+            let is_same = match (&before, &after) {
+                // A peer without spans keeps its name, and of two faults at once either may lead.
+                (Some(before), Some(after)) => {
+                    let mut same = truth.services.iter().filter(|_| truth.file == "two-faults.otlp.zst").chain([before]);
+                    same.any(|service| [service.clone(), name(service)].contains(&after.service))
+                }
+                (before, after) => before.is_none() && after.is_none(),
+            };
+            assert!(is_same, "{}, {rewrite:?}, reference {has_reference}: {before:?} became {after:?}", truth.file);
+        }
+    }
+}
+
+#[test]
+fn spans_inside_a_process_do_not_matter() {
+    assert_keeps_the_suspect(Rewrite::InsertInnerSpans, 4);
+    assert_keeps_the_suspect(Rewrite::RemoveInnerSpans, 4);
+}
+
+#[test]
+fn names_do_not_matter() {
+    assert_keeps_the_suspect(Rewrite::Rename, 4);
+}
+
+#[test]
+fn the_end_of_a_call_that_has_the_status_does_not_matter() {
+    assert_keeps_the_suspect(Rewrite::StatusAtClient, 3);
+    assert_keeps_the_suspect(Rewrite::StatusAtServer, 3);
+}
+
+#[test]
+fn the_clock_of_a_host_does_not_matter() {
+    assert_keeps_the_suspect(Rewrite::ShiftClock, 4);
+}
+
+#[test]
+fn ten_times_the_traffic_has_the_same_cause() {
+    [Rewrite::Denser(10), Rewrite::Repeat(10), Rewrite::Surround(10)].into_iter().for_each(|rewrite| assert_keeps_the_suspect(rewrite, 15));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_hundred_times_the_traffic_has_the_same_cause() {
+    [Rewrite::Denser(100), Rewrite::Repeat(100), Rewrite::Surround(100)].into_iter().for_each(|rewrite| assert_keeps_the_suspect(rewrite, 29));
+}
