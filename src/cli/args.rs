@@ -4,7 +4,7 @@ use super::commands;
 use super::ids::Ids;
 use crate::config::{self, Loaded};
 use crate::formats::input::{IgnoreRules, is_backend};
-use crate::formats::{Format, InputLimits, KeyMode};
+use crate::formats::{Format, InputLimits, KeyMode, UnknownFields};
 use crate::outcome::{InputError, Severity};
 use crate::pipeline::{self, Filter, Moment, Plan, TracePrefix};
 use crate::units::{duration, size};
@@ -277,6 +277,37 @@ impl Configuration {
             vec![InputError { path: config::FILE_NAME.to_owned(), position: None, message }]
         };
         Plan::new(self.load().map_err(|error| vec![error])?.ok_or_else(none)?)
+    }
+}
+
+/// Options of verbs whose verdict may depend on a field that nothing reads.
+#[derive(Clone, Debug, Default, Args)]
+#[command(next_help_heading = "Configuration")]
+pub(super) struct Fields {
+    /// What a field that is neither read nor ignored does to a verdict [default: `unknown-fields` in causet.toml, else warn]
+    #[arg(long, value_enum, value_name = "HOW")]
+    unknown_fields: Option<UnknownFieldsArgument>,
+    /// A field that does not matter, beside those in `ignore` of [history] and [spans]; repeatable
+    #[arg(long, value_name = "NAME", value_delimiter = ',')]
+    ignore_field: Vec<String>,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum UnknownFieldsArgument {
+    /// The verdict is unknown
+    Deny,
+    /// The verdict names the field as its condition
+    Warn,
+}
+
+impl Fields {
+    pub(super) fn apply(&self, loaded: &mut Loaded) {
+        loaded.unknown_fields = match self.unknown_fields {
+            Some(UnknownFieldsArgument::Deny) => UnknownFields::Deny,
+            Some(UnknownFieldsArgument::Warn) => UnknownFields::Warn,
+            None => loaded.unknown_fields,
+        };
+        loaded.ignored_fields.clone_from(&self.ignore_field);
     }
 }
 

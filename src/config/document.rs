@@ -1,18 +1,19 @@
 //! What happens to the document before it is deserialized as a [`Config`].
 //!
 //! `Config` and [`Check`](super::Check) can't get another field without breaking programs that construct them, so later keys
-//! are taken out first: `[history]`, `[spans]`, and [`LaterCheckKeys`]. Words are put in lower case.
+//! are taken out first: `unknown-fields`, `[history]`, `[spans]`, and [`LaterCheckKeys`]. Words are put in lower case.
 
 use super::Config;
 use crate::external::ModelProgram;
-use crate::formats::{HistoryMapping, SpanMapping};
+use crate::formats::{HistoryMapping, SpanMapping, UnknownFields};
 use crate::units::Duration;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue, Deserializer, Error, ValueDeserializer};
 
 /// The later keys of the file and of a check, each after a key that only that table has.
-pub(super) const LATER_KEYS: [(&str, &str); 6] = [
+pub(super) const LATER_KEYS: [(&str, &str); 7] = [
+    ("extract", "unknown-fields"),
     ("extract", "history"),
     ("extract", "spans"),
     ("property", "at-least"),
@@ -36,6 +37,7 @@ pub(super) struct Document {
     pub(super) config: Config,
     pub(super) history: HistoryMapping,
     pub(super) spans: SpanMapping,
+    pub(super) unknown_fields: UnknownFields,
     /// By check.
     pub(super) later: Vec<LaterCheckKeys>,
 }
@@ -58,6 +60,8 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
     for (section, keys) in WORDS {
         document.get_mut().get_mut(section).into_iter().for_each(|section| lower(section.get_mut(), keys, false));
     }
+    document.get_mut().get_mut("unknown-fields").into_iter().for_each(|word| lower(word.get_mut(), &[], true));
+    let unknown_fields = document.get_mut().remove("unknown-fields").map(value).transpose()?.unwrap_or_default();
     let history = document.get_mut().remove("history").map(value).transpose()?.unwrap_or_default();
     let spans = document.get_mut().remove("spans").map(value).transpose()?.unwrap_or_default();
     let later = |check: &mut DeValue<'_>| -> Result<LaterCheckKeys, Error> {
@@ -86,7 +90,7 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
         }
         check.property.push(level);
     }
-    Ok(Document { config, history, spans, later })
+    Ok(Document { config, history, spans, unknown_fields, later })
 }
 
 fn value<'t, T: Deserialize<'t>>(value: Spanned<DeValue<'t>>) -> Result<T, Error> {

@@ -3,7 +3,7 @@
 use super::Config;
 use super::document::{self, Document, LATER_KEYS, LaterCheckKeys};
 use crate::external::ModelProgram;
-use crate::formats::{HistoryMapping, ReadOptions, Source, SpanMapping};
+use crate::formats::{HistoryMapping, ReadOptions, Source, SpanMapping, UnknownFields};
 use crate::outcome::InputError;
 use std::io::Read;
 use std::ops::Range;
@@ -25,6 +25,10 @@ pub struct Loaded {
     pub history: HistoryMapping,
     /// `[spans]`.
     pub spans: SpanMapping,
+    /// `unknown-fields`, or the option that replaces it.
+    pub(crate) unknown_fields: UnknownFields,
+    /// `--ignore-field`.
+    pub(crate) ignored_fields: Vec<String>,
     /// By check.
     pub(crate) later: Vec<LaterCheckKeys>,
 }
@@ -60,7 +64,9 @@ pub fn parse(path: &Path, text: String) -> Result<Loaded, InputError> {
     let text = if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text };
     let loaded = Loaded { path: path.to_owned(), text, ..Loaded::default() };
     match document::parse(&loaded.text) {
-        Ok(Document { config, history, spans, later }) => Ok(Loaded { config, history, spans, later, ..loaded }),
+        Ok(Document { config, history, spans, unknown_fields, later }) => {
+            Ok(Loaded { config, history, spans, unknown_fields, later, ..loaded })
+        }
         Err(error) => {
             let span = error.span().unwrap_or(0..0);
             let at = loaded.text.get(span.start..).unwrap_or_default();
@@ -126,10 +132,12 @@ fn explain(message: &str, at: &str) -> String {
 }
 
 impl Loaded {
-    /// Makes inputs be read with `[history]` and `[spans]`.
+    /// Makes inputs be read with `[history]`, `[spans]` and `unknown-fields`.
     pub(crate) fn set_mappings(&self, reading: &mut ReadOptions) {
         reading.mapping = self.history.clone();
         reading.spans = self.spans.clone();
+        reading.unknown_fields = self.unknown_fields;
+        reading.ignored_fields.clone_from(&self.ignored_fields);
     }
 
     /// Whether the inputs of the `[[check]]` with this index are one history.
@@ -203,6 +211,8 @@ mod tests {
     fn errors_have_a_position_and_a_suggestion() {
         for (text, expected) in [
             ("[[check]]\nmodle = \"kv\"\n", "line 2, column 1: unknown key `modle`; did you mean `model`?"),
+            ("unknown-fields = \"denny\"\n", "line 1, column 18: unknown value `denny`; did you mean `deny`?"),
+            ("unknown-field = 1\n", "line 1, column 1: unknown key `unknown-field`; did you mean `unknown-fields`?"),
             ("[checks]\n", "line 1, column 2: unknown key `checks`; did you mean `check`?"),
             ("[analyze]\nfail-on = \"hihg\"\n", "line 2, column 11: unknown value `hihg`; did you mean `high`?"),
             ("[[check]]\ntimeout = \"soon\"\n", "line 2, column 11: expected a duration such as 500ms, 30s, 5m or 1h"),

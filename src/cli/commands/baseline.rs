@@ -1,6 +1,6 @@
 //! `causet baseline`: manages the known violations and findings, so that only new ones fail the gate.
 
-use crate::cli::args::{Configuration, Global, Reporting};
+use crate::cli::args::{Configuration, Fields, Global, Reporting};
 use crate::cli::output::{complain, note, print};
 use crate::cli::{exit, limits};
 use crate::pipeline::{self, Inputs};
@@ -30,6 +30,8 @@ pub(in crate::cli) struct Common {
     inputs: Vec<String>,
     #[command(flatten)]
     configuration: Configuration,
+    #[command(flatten)]
+    fields: Fields,
 }
 
 pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
@@ -38,13 +40,14 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
         What::Update { common, accept_new } => (common, *accept_new),
         What::Prune(common) => (common, false),
     };
-    let plan = match common.configuration.plan() {
+    let mut plan = match common.configuration.plan() {
         Ok(plan) => plan,
         Err(errors) => {
             errors.iter().for_each(|error| complain(&error.to_string()));
             return Ok(exit::USAGE);
         }
     };
+    common.fields.apply(&mut plan.loaded);
     let path = plan.baseline_path().display().to_string();
     match (what, &plan.baseline) {
         (What::Write(_), Some(_)) => return Err(format!("{path} already exists; use `causet baseline update`")),

@@ -59,6 +59,8 @@ pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     pub(super) configuration: args::Configuration,
     #[command(flatten)]
+    fields: args::Fields,
+    #[command(flatten)]
     pub(super) reporting: args::Reporting,
 }
 
@@ -107,16 +109,17 @@ pub(super) type Request = Result<(Inputs, CheckRequest, Context), Vec<InputError
 impl Arguments {
     pub(super) fn request(&self, context: &Context) -> Result<Request, String> {
         let mut inputs = self.inputs.inputs(pipeline::key_mode(self.key))?;
-        // Of the configuration, only the extraction rules, the ignored files, [history] and [spans] are used.
+        // Of the configuration, only the extraction rules, the ignored files, and what fields mean are used.
         let loaded = self.configuration.load().map_err(|error| vec![error]);
         let of = |loaded: Option<Loaded>| match &loaded {
             Some(loaded) => Ok((rules::rules(loaded)?, pipeline::ignore_rules(loaded)?, loaded.clone())),
             None => Ok(Default::default()),
         };
-        let (rules, ignored, loaded): (_, _, Loaded) = match loaded.and_then(of) {
+        let (rules, ignored, mut loaded): (_, _, Loaded) = match loaded.and_then(of) {
             Ok(rules) => rules,
             Err(errors) => return Ok(Err(errors)),
         };
+        self.fields.apply(&mut loaded);
         inputs.ignore = inputs.ignore.and(&ignored);
         let context = self.window.searching(context.clone(), &inputs.paths)?.with_reading(|reading| {
             reading.merges = self.merge;

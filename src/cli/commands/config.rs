@@ -6,6 +6,7 @@ use crate::cli::output::{complain, print};
 use crate::config::{Analyze, Check, Config, Loaded};
 use crate::pipeline::{self, Plan};
 use clap::Subcommand;
+use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Subcommand)]
 pub(in crate::cli) enum What {
@@ -49,7 +50,8 @@ pub(in crate::cli) fn run(what: &What) -> Result<u8, String> {
 fn with_later_keys(text: &str, loaded: &Loaded) -> String {
     const CHECK: &str = "[[check]]\n";
     let mut parts = text.split(CHECK);
-    let first = parts.next().unwrap_or_default().to_owned();
+    let setting = toml::to_string(&BTreeMap::from([("unknown-fields", loaded.unknown_fields)])).unwrap_or_default();
+    let first = setting + parts.next().unwrap_or_default();
     let check = |(at, rest): (usize, &str)| {
         let later = loaded.later.get(at).and_then(|later| toml::to_string(later).ok()).unwrap_or_default();
         format!("{CHECK}{later}{rest}")

@@ -27,6 +27,8 @@ pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     configuration: Configuration,
     #[command(flatten)]
+    fields: args::Fields,
+    #[command(flatten)]
     reporting: args::Reporting,
 }
 
@@ -36,6 +38,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             Ok(plan) => plan,
             Err(errors) => return Ok(Report { errors, ..Report::new("gate") }.into()),
         };
+        args.fields.apply(&mut plan.loaded);
         plan.fail_on = args.fail_on.or(plan.fail_on);
         let inputs = Inputs { strict: args.strict, ignore: args.ignored.rules()?, ..Inputs::new(&args.inputs) };
         let paths = if args.inputs.is_empty() { plan.inputs() } else { args.inputs.clone() };

@@ -23,7 +23,7 @@ pub use histories::mapping::HistoryMapping;
 #[doc(hidden)]
 pub use histories::{UNNAMED_PROCESS, proposed_mapping};
 pub use input::source::Source;
-pub use options::{InputLimits, ReadOptions};
+pub use options::{InputLimits, ReadOptions, UnknownFields};
 pub use traces::otlp::export_request;
 pub use traces::records::mapping::SpanMapping;
 pub use traces::shiviz::log_regex;

@@ -3,6 +3,7 @@
 use super::{HistoryMapping, SpanMapping};
 use crate::registry::suggest;
 use crate::units::size;
+use serde::{Deserialize, Serialize};
 
 /// How inputs are read. A `pipeline::Context` passes it to every reader.
 #[derive(Clone, Debug, Default)]
@@ -23,6 +24,22 @@ pub struct ReadOptions {
     /// Whether spans stay as they were sent, without the log records that name them.
     #[doc(hidden)]
     pub omits_logs: bool,
+    /// What a field that nothing reads does to a verdict: `unknown-fields` in causet.toml.
+    pub unknown_fields: UnknownFields,
+    /// Fields that do not matter in any input, beside those in `ignore` of the mappings: `--ignore-field`.
+    pub ignored_fields: Vec<String>,
+}
+
+/// What a field that is neither read nor ignored does to a verdict.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum UnknownFields {
+    /// The verdict names the field as its condition.
+    #[default]
+    Warn,
+    /// The verdict is unknown.
+    Deny,
 }
 
 /// Limits far above ordinary inputs, so that a hostile or broken file is refused before it takes all memory or hours.
