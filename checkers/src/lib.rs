@@ -45,6 +45,8 @@ mod search;
 mod specification;
 mod suggest;
 pub mod verdict;
+#[doc(hidden)]
+pub mod vocabulary;
 
 pub use budget::Shrink;
 pub use query::{ClockBounds, Clocks, CustomModel, HappensBefore, Prepared, Query, QueryError, Replay};

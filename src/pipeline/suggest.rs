@@ -2,26 +2,7 @@
 
 use causet_checkers::history::History;
 use causet_checkers::models::{self, ModelEntry};
-
-/// Names of the same operation in different libraries.
-const SYNONYMS: [&[&str]; 16] = [
-    &["get", "read", "load", "fetch", "lookup"],
-    &["put", "write", "set", "store", "save", "update"],
-    &["delete", "remove", "del", "unset"],
-    &["cas", "compare-and-set", "compare-and-swap", "swap"],
-    &["enqueue", "push", "offer", "send", "produce"],
-    &["dequeue", "pop", "poll", "receive", "consume"],
-    &["acquire", "lock", "try-lock", "try-acquire", "acquire-lease", "grant"],
-    &["release", "unlock", "release-lease", "revoke"],
-    &["add", "increment", "inc", "incr"],
-    &["put-if-absent", "set-if-absent", "insert-if-absent", "put-if-not-exists", "try-add"],
-    &["load-or-store", "compute-if-absent", "get-or-put", "get-or-set", "get-or-add", "get-or-insert"],
-    &["swap", "get-and-set", "get-set", "get-and-put", "exchange"],
-    &["load-and-delete", "get-and-delete", "get-del", "get-and-remove"],
-    &["compare-and-delete", "compare-and-remove"],
-    &["contains", "contains-key", "exists"],
-    &["renew", "renew-lease", "keep-alive", "refresh", "extend"],
-];
+use causet_checkers::vocabulary::operations::{COLLECTIONS, DOUBTFUL, SYNONYMS};
 
 /// A suggestion for operations that the model (or, without one, every model) does not know; `None` if their names are
 /// not similar to known ones.
@@ -40,15 +21,13 @@ fn best_model(functions: &[&str], model: Option<&str>) -> Option<&'static ModelE
     let candidates = models::all().iter().filter(is_candidate);
     // Choose the model that knows most of the operations.
     let known = |entry: &&&ModelEntry| functions.iter().filter(|name| has(entry, name)).count();
-    let fits = |entry: &&&ModelEntry| functions.iter().all(|name| meant(entry, name).is_some());
+    // With a given model, the others are named as unsupported.
+    let fits = |entry: &&&ModelEntry| model.is_some() || functions.iter().all(|name| meant(entry, name).is_some());
     let is_certain = |entry: &ModelEntry| {
         functions.iter().map(|name| spelled(name)).all(|name| !DOUBTFUL.contains(&&*name) || has(entry, &name))
     };
     candidates.filter(fits).rev().max_by_key(|entry| (known(entry), is_certain(entry))).copied()
 }
-
-/// Names that mean something else in some libraries: `swap` may be unconditional, and `inc` has no input.
-const DOUBTFUL: [&str; 5] = ["swap", "update", "increment", "inc", "incr"];
 
 /// The history with a model's names for its operations, and a sentence that says so; `None` if it needs none or they are not
 /// certain.
@@ -58,7 +37,7 @@ pub(super) fn renamed(history: &History, model: Option<&str>) -> Option<(History
     let changes: Vec<(&str, &str)> =
         functions.iter().filter_map(|name| Some((*name, meant(entry, name).filter(|meant| meant != name)?))).collect();
     // Only the model says whether `offer` and `poll` are those of a queue or of a stack.
-    let is_of_collection = |meant: &str| SYNONYMS[4..6].iter().any(|names| names.contains(&meant));
+    let is_of_collection = |meant: &str| COLLECTIONS.iter().any(|names| names.contains(&meant));
     let is_doubtful = |(name, meant): &(&str, &str)| {
         meant.replace('-', "") != spelled(name).replace('-', "")
             && (DOUBTFUL.contains(&&*spelled(name)) || model.is_none() && is_of_collection(meant))

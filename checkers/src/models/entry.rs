@@ -87,6 +87,11 @@ impl FunctionDoc {
     pub(crate) fn has_result(&self) -> bool {
         self.shape.contains('→')
     }
+
+    /// Whether the model has a rule for its input.
+    pub(crate) fn has_input(&self) -> bool {
+        !self.shape.is_empty() && !self.shape.starts_with('→')
+    }
 }
 
 /// One option of a model.

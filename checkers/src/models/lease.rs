@@ -6,12 +6,12 @@
 //!
 //! C. Gray and D. Cheriton, "Leases" (SOSP 1989); M. Kleppmann, "How to do distributed locking" (2016).
 
-use super::names::{APPLIED, VALUE, is_acknowledgment, named, parts};
 use super::values::{bad_input, bad_output, unknown_function};
 use super::{Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported, erase};
 use crate::history::{History, Value};
-
-const TOKEN: &[&str] = &["token", "fence", "fencingtoken", "fencetoken", "epoch"];
+use crate::vocabulary::fields::{APPLIED, CONTENT, TOKEN};
+use crate::vocabulary::outcomes::is_acknowledgment;
+use crate::vocabulary::{named, parts};
 
 /// A lease and its resource.
 #[derive(Clone, Copy, Debug, Default)]
@@ -178,7 +178,7 @@ impl Model for Lease {
             "release" if call.output.is_some_and(Value::is_nil) => Ok(Op::Release(claim()?, None)),
             "release" => Ok(Op::Release(claim()?, succeeded(call)?)),
             "write" => {
-                let (token, value) = match (call.input.as_pair(), parts(call.input, [TOKEN, VALUE])) {
+                let (token, value) = match (call.input.as_pair(), parts(call.input, [TOKEN, CONTENT])) {
                     (Some((token, value)), _) => (Some(token), Some(value)),
                     (_, Some([token, value])) => (token, value),
                     _ => (Some(call.input), None),

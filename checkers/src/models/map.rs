@@ -3,7 +3,6 @@
 //! Rule: the key is absent or has a value. Each operation sees that, and may change it in the same step. Unknown outcome: it
 //! happened or not. Pure: `get`, `contains`, and a change whose result says that its condition did not hold.
 
-use super::names::{APPLIED, FOUND, VALUE, is_acknowledgment, is_among, is_zero, parts};
 use super::results::{DELETES, RESULTS, with_results};
 use super::start::first_read;
 use super::values::{appended, bad_input, bad_output, cas, left, saw, unknown_function};
@@ -11,6 +10,9 @@ use super::{
     Access, AnyModel, BadOption, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Options, Unsupported,
 };
 use crate::history::{History, Operation, Value};
+use crate::vocabulary::fields::{APPLIED, CONTENT, FOUND, REMOVED};
+use crate::vocabulary::outcomes::{DELETED, NO_KEY, is_acknowledgment};
+use crate::vocabulary::{is_among, is_unset, parts};
 
 /// One key of a map.
 #[derive(Clone, Debug, Default)]
@@ -113,7 +115,7 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
     family: "map",
     build: |options| {
         let initial = options.value("initial");
-        let (start, absent) = if is_zero(&initial) { (None, initial) } else { (Some(initial), Value::Nil) };
+        let (start, absent) = if is_unset(&initial) { (None, initial) } else { (Some(initial), Value::Nil) };
         let model = ConcurrentMap { start, absent, deletes: deletes(options)?.unwrap_or_default(), has_flags: true };
         with_results(options, model.clone(), model)
     },
@@ -141,7 +143,7 @@ pub(crate) fn flagged(output: &Value) -> Option<(Option<&Value>, bool)> {
     if let Some((value, Value::Bool(flag))) = output.as_pair() {
         return Some((Some(value), *flag));
     }
-    let [value, found, ok] = parts(output, [VALUE, FOUND, &["ok"]])?;
+    let [value, found, ok] = parts(output, [CONTENT, FOUND, &["ok"]])?;
     Some((value, found.xor(ok)?.as_bool()?))
 }
 
@@ -156,15 +158,13 @@ pub(crate) fn truth(output: &Value) -> Option<bool> {
 
 /// Whether the result of a delete says that the key was there: a flag, a count or a word, alone or beside acknowledgments.
 pub(crate) fn was_there(output: &Value) -> Option<bool> {
-    const COUNTS: &[&str] =
-        &["deleted", "removed", "deletedcount", "count", "n", "rows", "rowcount", "rowsaffected", "affectedrows"];
     match output {
-        Value::Str(word) if is_among(word, &["deleted", "removed"]) => Some(true),
-        Value::Str(word) if is_among(word, &["notfound", "nosuchkey", "errnokey"]) => Some(false),
+        Value::Str(word) if is_among(word, DELETED) => Some(true),
+        Value::Str(word) if is_among(word, NO_KEY) || is_among(word, &["notfound"]) => Some(false),
         Value::Map(pairs) => truth(output).or_else(|| {
             let said = |(name, part): &(Value, Value)| match part {
                 Value::Str(_) => was_there(part),
-                _ => truth(part).filter(|_| name.as_str().is_some_and(|name| is_among(name, COUNTS))),
+                _ => truth(part).filter(|_| name.as_str().is_some_and(|name| is_among(name, REMOVED))),
             };
             let mut telling = pairs.iter().filter(|pair| said(pair).is_some() || !is_acknowledgment(&pair.1));
             let (only, None) = (telling.next()?, telling.next()) else { return None };
@@ -191,7 +191,7 @@ impl ConcurrentMap {
                 && all(put).all(|op| flagged(&op.input).is_none())
         };
         let is_conditional =
-            |op: &Operation| !is_zero(&op.input) && op.input != op.key && op.output.as_bool().is_some();
+            |op: &Operation| !is_unset(&op.input) && op.input != op.key && op.output.as_bool().is_some();
         let has_condition = || all(functions.find("delete")).any(is_conditional);
         OWN_FUNCTIONS.iter().any(|name| functions.find(name).is_some())
             || put.is_some() && (functions.find("contains").is_some() || has_flags() || has_condition())
@@ -248,7 +248,7 @@ impl ConcurrentMap {
             ("load-or-store", Value::Bool(is_loaded)) => presence(*is_loaded),
             ("load-or-store", _) => match flagged(output) {
                 // Recorders leave the value unset, or repeat their own.
-                Some((Some(value), false)) if value != call.input && !is_zero(value) => Test::Never,
+                Some((Some(value), false)) if value != call.input && !is_unset(value) => Test::Never,
                 Some(_) => self.before(output),
                 // It found its own value, or nothing.
                 None if output == call.input => {

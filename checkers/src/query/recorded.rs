@@ -9,10 +9,11 @@ use super::results::{Doubt, Readings, Trial, Unread};
 use super::{Prepared, Query, prepare, shapes};
 use crate::budget::Budget;
 use crate::history::{History, Operation, Status, Value};
-use crate::models::{self, ModelEntry, Options, is_acknowledgment};
+use crate::models::{self, ModelEntry, Options};
 use crate::order::Sort;
 use crate::properties::{self, Object, invariants};
 use crate::verdict::{Cause, CauseKind, Outcome, Verdict};
+use crate::vocabulary::outcomes::is_acknowledgment;
 use std::sync::OnceLock;
 
 #[derive(Default)]

@@ -7,11 +7,10 @@
 use crate::explain::{brief, words};
 use crate::history::{History, Operation, Status, Value};
 use crate::intern::HASHER;
-use crate::models::{
-    self, ConcurrentMap, ModelEntry, Options, VersionSurvey, flagged, is_acknowledgment, is_http_status, is_stated,
-    looks_like_error, truth, was_there,
-};
+use crate::models::{self, ConcurrentMap, ModelEntry, Options, VersionSurvey, flagged, is_stated, truth, was_there};
 use crate::order::Sort;
+use crate::vocabulary::fields::CIRCUMSTANCES;
+use crate::vocabulary::outcomes::{is_acknowledgment, is_http_status, looks_like_error};
 use foldhash::fast::FixedState;
 use hashbrown::HashSet;
 use std::collections::BTreeSet;
@@ -400,19 +399,6 @@ impl<'a> Inquiry<'a> {
 
 /// Whether two results differ at most in parts that say where and how fast they were made.
 fn says_the_same(one: &Value, other: &Value) -> bool {
-    const CIRCUMSTANCES: [&str; 11] = [
-        "host",
-        "node",
-        "server",
-        "servedby",
-        "endpoint",
-        "took",
-        "latency",
-        "duration",
-        "elapsed",
-        "requestid",
-        "traceid",
-    ];
     let (Value::Map(one), Value::Map(other)) = (one, other) else { return one == other };
     let is_telling = |(name, part): &&(Value, Value)| {
         let name = name.as_str().unwrap_or_default().replace(['_', '-'], "").to_lowercase();

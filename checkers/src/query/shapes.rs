@@ -4,9 +4,9 @@
 use super::results::Doubt;
 use crate::history::{History, Operation, Status, Value};
 use crate::models::flagged;
+use crate::vocabulary::operations::is_observation;
 use std::collections::BTreeSet;
 
-const READS: [&str; 5] = ["read", "get", "dequeue", "pop", "delete-min"];
 /// The models whose reads return what changes were called with.
 const MODELS: [&str; 8] =
     ["register", "cas-register", "kv", "map", "fifo-queue", "unordered-queue", "stack", "priority-queue"];
@@ -40,7 +40,7 @@ pub(super) fn mismatch(history: &History, model: &str, initial: &Value, checks_r
     if !MODELS.contains(&model) {
         return None;
     }
-    let changes = history.operations().iter().chain(history.failures()).filter(|op| !READS.contains(&name(op)));
+    let changes = history.operations().iter().chain(history.failures()).filter(|op| !is_observation(name(op)));
     let mut written = BTreeSet::new();
     for op in changes {
         written.insert(op.input.as_pair().filter(|_| name(op) == "cas").map_or(&op.input, |(_, new)| new));
@@ -48,7 +48,7 @@ pub(super) fn mismatch(history: &History, model: &str, initial: &Value, checks_r
     }
     written.remove(&Value::Nil);
     let shapes: BTreeSet<_> = written.iter().map(|value| shape(value)).collect();
-    let is_read = |op: &Operation| READS.contains(&name(op)) && op.status == Status::Ok;
+    let is_read = |op: &Operation| is_observation(name(op)) && op.status == Status::Ok;
     let reads = || {
         (0..).zip(history.operations()).filter(|(_, op)| is_read(op) && !op.output.is_nil() && op.output != *initial)
     };

@@ -2,8 +2,9 @@
 
 use super::Prepared;
 use crate::explain::words;
-use crate::history::{Action, OPEN, Operation, Status};
+use crate::history::{Action, OPEN, Operation, Status, Value};
 use crate::properties::{self, Subject, TimeUse, invariants};
+use crate::vocabulary::is_unset;
 
 impl Prepared<'_> {
     /// What a reader of the verdict on a property should know, one sentence each.
@@ -40,6 +41,32 @@ impl Prepared<'_> {
         });
         let stored = "a write stored the value that it returned, not the one that it was called with";
         refused.into_iter().chain(self.recorded.readings.stores_results.then(|| stored.to_owned())).collect()
+    }
+
+    /// For each function, the first operation whose `input` the model does not look at, and the first whose `output` has fields
+    /// that it does not check.
+    #[doc(hidden)]
+    pub fn unread_values(&self) -> Vec<(u32, &'static str)> {
+        let (history, readings) = (self.history, &self.recorded.readings);
+        // In a map, a delete with an input is `compare-and-delete`.
+        let reads_input = |name: &str| {
+            self.entry.function(name).is_none_or(|it| it.has_input()) || (self.entry.id, name) == ("map", "delete")
+        };
+        let mut is_settled: Vec<bool> = history.functions().iter().map(reads_input).collect();
+        let mut found = Vec::new();
+        for (index, op) in (0..).zip(history.operations()) {
+            let is_empty = || is_unset(&op.input) || op.input == op.output || op.input == op.key;
+            if !is_settled[op.function as usize] && !is_empty() {
+                is_settled[op.function as usize] = true;
+                found.push((index, "input"));
+            }
+        }
+        let has_fields = |index: &&u32| matches!(history.operation(**index).output, Value::Map(_));
+        let is_accepted = readings.is_tolerant || self.unread_results().is_some();
+        found.extend(
+            readings.unchecked.iter().filter(|_| !is_accepted).filter(has_fields).map(|&index| (index, "output")),
+        );
+        found
     }
 
     /// Whether changes returned, but no operation that shows the state.

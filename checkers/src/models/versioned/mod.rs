@@ -9,11 +9,11 @@ mod survey;
 
 pub(crate) use survey::VersionSurvey;
 
-use super::names::is_zero;
 use super::start::first_read;
 use super::values::{left, saw};
 use super::{Access, BadOption, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Options, Unsupported, erase};
 use crate::history::Value;
+use crate::vocabulary::is_unset;
 use shapes::{Condition, Layout, Op, Outcome};
 
 /// One key of a store with versions.
@@ -204,7 +204,7 @@ impl VersionedKv {
     }
 
     fn reads(&self, state: &State, seen: &Value) -> bool {
-        state.value.as_ref().map_or(seen.is_nil() || is_zero(seen) && *seen == self.initial, |value| value == seen)
+        state.value.as_ref().map_or(seen.is_nil() || is_unset(seen) && *seen == self.initial, |value| value == seen)
     }
 
     /// The state if a condition holds.
@@ -248,7 +248,7 @@ impl Model for VersionedKv {
     }
 
     fn initial(&self) -> State {
-        let value = Some(self.initial.clone()).filter(|value| !is_zero(value));
+        let value = Some(self.initial.clone()).filter(|value| !is_unset(value));
         let version = if self.scheme == Scheme::Counted { Value::Int(0) } else { Value::Nil };
         State { value, version, is_current: false, earlier_value: None, was_deleted: false }
     }
@@ -284,7 +284,7 @@ impl Model for VersionedKv {
     }
 
     fn accesses(&self, op: &Op) -> Option<Vec<Access>> {
-        let absent = if is_zero(&self.initial) { &self.initial } else { &Value::Nil };
+        let absent = if is_unset(&self.initial) { &self.initial } else { &Value::Nil };
         Some(match op {
             Op::Get(seen) => saw(seen.as_ref().map(|(value, _)| if value.is_nil() { absent } else { value })),
             Op::Change { outcome: Outcome::Refused | Outcome::NoKey, .. } => Vec::new(),
@@ -307,7 +307,7 @@ impl Model for VersionedKv {
         match &state.value {
             None => "absent".to_owned(),
             Some(value) if state.is_current => format!("{value} at version {}", state.version),
-            Some(value) if is_zero(&state.version) => value.to_string(),
+            Some(value) if is_unset(&state.version) => value.to_string(),
             Some(value) => format!("{value} at a version after {}", state.version),
         }
     }

@@ -1,32 +1,11 @@
 //! The ways in which recorders write values, versions and conditions into inputs and results.
 
 use crate::history::Value;
-use crate::models::names::{
-    APPLIED, FOUND, VALUE, is_acknowledgment, is_among, is_zero, looks_like_error, named, parts,
-};
 use crate::models::values::{bad_input, bad_output, unknown_function};
 use crate::models::{Call, Unsupported, was_there};
-
-/// Versions that may count the changes of their key.
-pub(super) const COUNTS: &[&str] = &["version", "ver", "ifversion", "expectedversion", "expectversion"];
-/// Versions that need not grow, even if they are numbers.
-pub(super) const TAGS: &[&str] = &["etag", "ifmatch", "ifetag", "expectedetag"];
-pub(super) const VERSION: &[&str] =
-    &["version", "ver", "revision", "rev", "modrevision", "modifyindex", "resourceversion", "generation", "etag"];
-pub(super) const CONDITION: &[&str] = &[
-    "ifversion",
-    "expectedversion",
-    "expectversion",
-    "ifrevision",
-    "expectedrevision",
-    "expectedrev",
-    "ifgenerationmatch",
-    "ifmatch",
-    "ifetag",
-    "expectedetag",
-];
-const MISMATCH: &[&str] = &["errversion", "versionmismatch", "preconditionfailed", "badversion"];
-const ERROR: &[&str] = &["err", "error"];
+use crate::vocabulary::fields::{APPLIED, CONDITION, CONTENT, ERROR_PART, FOUND, VERSION};
+use crate::vocabulary::outcomes::{MISMATCH, is_acknowledgment, looks_like_error};
+use crate::vocabulary::{is_among, is_unset, named, parts};
 
 /// What a pair in a result is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -106,7 +85,7 @@ fn condition(expected: Option<&Value>) -> Condition {
 
 /// The field that may repeat how an operation ended.
 fn error_word(error: Option<&Value>) -> Option<&Value> {
-    error.filter(|error| !is_zero(error) && !is_acknowledgment(error))
+    error.filter(|error| !is_unset(error) && !is_acknowledgment(error))
 }
 
 impl Layout {
@@ -161,10 +140,10 @@ impl Layout {
         if named(output, VERSION).is_none() {
             return Some((output.clone(), None));
         }
-        let [value, own, found, error] = parts(output, [VALUE, VERSION, FOUND, ERROR])?;
+        let [value, own, found, error] = parts(output, [CONTENT, VERSION, FOUND, ERROR_PART])?;
         let is_missing = match error_word(error) {
             Some(word) => is_among(word.as_str()?, &["errnokey"]).then_some(true)?,
-            None => found == Some(&Value::Bool(false)) || value.is_none_or(is_zero) && own.is_none_or(is_zero),
+            None => found == Some(&Value::Bool(false)) || value.is_none_or(is_unset) && own.is_none_or(is_unset),
         };
         Some(if is_missing { (Value::Nil, None) } else { (value?.clone(), version(own)) })
     }
@@ -176,7 +155,7 @@ impl Layout {
             _ => call.input,
         };
         let has_condition = named(input, CONDITION).or(named(input, VERSION)).is_some();
-        let fields = parts(input, [VALUE, CONDITION, VERSION]).filter(|_| has_condition);
+        let fields = parts(input, [CONTENT, CONDITION, VERSION]).filter(|_| has_condition);
         match (call.function, fields) {
             ("delete", Some([_, expected, own])) => Ok((None, condition(expected.or(own)))),
             ("delete", None) if input.is_nil() => Ok((None, Condition::None)),
@@ -211,13 +190,13 @@ impl Layout {
             }
             Value::Int(..=0) | Value::List(_) | Value::Float(_) => None,
             Value::Map(_) => {
-                let [_, own, applied, found, error] = parts(output, [VALUE, VERSION, APPLIED, FOUND, ERROR])?;
+                let [_, own, applied, found, error] = parts(output, [CONTENT, VERSION, APPLIED, FOUND, ERROR_PART])?;
                 Some(match (error_word(error), applied.map(Value::as_bool), found) {
                     (Some(word), ..) => self.outcome(word).filter(|it| !matches!(it, Outcome::Applied(_)))?,
                     (_, Some(None), _) => return None,
                     (_, Some(Some(false)), _) => Outcome::Refused,
-                    (_, None, Some(Value::Bool(false))) if own.is_none_or(is_zero) => Outcome::NoKey,
-                    _ => Outcome::Applied(version(own.filter(|own| !is_zero(own)))),
+                    (_, None, Some(Value::Bool(false))) if own.is_none_or(is_unset) => Outcome::NoKey,
+                    _ => Outcome::Applied(version(own.filter(|own| !is_unset(own)))),
                 })
             }
             _ => Some(Outcome::Applied(version(Some(output)))),

@@ -1,10 +1,12 @@
 //! Recognizes a history with versions, and what kind of versions it has.
 
-use super::shapes::{CONDITION, COUNTS, Condition, Layout, Op, Outcome, TAGS, VERSION};
+use super::shapes::{Condition, Layout, Op, Outcome};
 use crate::history::{History, Operation, Status, Value};
 use crate::models::Options;
-use crate::models::names::{VALUE, is_http_status, named};
 use crate::specification::call;
+use crate::vocabulary::fields::{CONDITION, CONTENT, COUNTS, TAGS, VERSION};
+use crate::vocabulary::named;
+use crate::vocabulary::outcomes::is_http_status;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What the operations of a history show of its versions.
@@ -45,7 +47,7 @@ fn layout(history: &History) -> Layout {
     if writes().any(|op| op.input.as_list().is_some()) {
         return Layout::Fields;
     }
-    let written: BTreeSet<_> = writes().map(|op| (&op.key, named(&op.input, VALUE).unwrap_or(&op.input))).collect();
+    let written: BTreeSet<_> = writes().map(|op| (&op.key, named(&op.input, CONTENT).unwrap_or(&op.input))).collect();
     let count = |layout: Layout| {
         let fits = |op: &&Operation| {
             layout
@@ -81,7 +83,7 @@ impl VersionSurvey {
             return !is_stored;
         }
         if reads().any(|op| has_version(&op.output)) {
-            return reads().any(|op| named(&op.output, VALUE).is_some())
+            return reads().any(|op| named(&op.output, CONTENT).is_some())
                 && !is_read_as_written(|op| &op.input)
                 && !is_read_as_written(|op| &op.output);
         }
