@@ -248,7 +248,7 @@ impl Destinations {
     }
 
     /// If all reports go to files, the log of a run that does not pass would show nothing but its exit code.
-    fn note_verdict(&self, report: &Report) {
+    fn note_verdict(&self, report: &FullReport) {
         let files = self.reports.iter().map(|(_, path)| Some(path.as_ref()?.display().to_string()));
         let Some(files) = files.collect::<Option<Vec<String>>>().filter(|files| !files.is_empty()) else { return };
         if matches!(report.answer(), Some(Answer::Violated | Answer::Unknown | Answer::Empty)) {

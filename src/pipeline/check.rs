@@ -5,6 +5,7 @@ use super::clocks::KnownOrder;
 use super::merge::{SingleClients, runs_backwards};
 use super::read::read_streams;
 use super::suggest::renamed;
+use super::unread::obstacle;
 use super::why::{Checked, Explained, Surroundings};
 use super::workload::Workload;
 use super::{Context, Data, Done, Inputs, Limits, OperationOrder, faults};
@@ -13,14 +14,15 @@ use crate::external::{ModelProgram, ModelSession};
 use crate::extract::Rule;
 use crate::formats::input;
 use crate::outcome::{
-    Answer, CheckResult, Circumstances, FullReport, InputAccount, InputError, RemarkKind, Report, Unknown, path_from,
+    Answer, CheckResult, Circumstances, FullReport, InputAccount, InputError, RemarkKind, Report, Unknown, UnreadField,
+    path_from,
 };
 use crate::store::SpanStore;
 use crate::why::CheckedAs;
 use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
 use causet_checkers::properties;
-use causet_checkers::{Clocks, Query, Shrink, prepare};
+use causet_checkers::{Clocks, Prepared, Query, Shrink, prepare};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -234,6 +236,9 @@ impl CheckRequest {
         }
         report.remark(&input.path, RemarkKind::Assumption, workload.assumptions);
         report.remark(&input.path, RemarkKind::Warning, workload.warnings);
+        let (fields, is_jepsen_run) = (data.unread_fields_in(&input.path), data.origins.contains_key(&input.path));
+        let as_in_jepsen = UnreadField::irrelevant(&Vec::from_iter(&fields)).filter(|_| is_jepsen_run);
+        report.remark(&input.path, RemarkKind::Assumption, as_in_jepsen.map(|text| format!("as in Jepsen, {text}")));
         let source = Source {
             input: &input.path,
             known_as: &known_as(&options.folder, &input.path),
@@ -241,6 +246,7 @@ impl CheckRequest {
             spans: None,
             lost: input.lost(),
             unread: data.unread_in(&input.path),
+            fields: (!is_jepsen_run).then_some(&fields[..]),
             run,
             surroundings: Surroundings {
                 file: Some((Path::new(&input.path), &input.format)),
@@ -271,8 +277,10 @@ pub(super) struct Source<'a> {
     pub lost: Option<String>,
     /// The run of real processes that has recorded it.
     pub run: Option<crate::harness::RunManifest>,
-    /// A field that was not understood and may change the verdict, with its position and what settles it.
+    /// A result that can't be checked, with its position and what settles it.
     pub unread: Option<String>,
+    /// The fields that the reader did not understand; `None` if the input defines all that it has.
+    pub fields: Option<&'a [UnreadField]>,
     /// Where to look for an explanation of a violation.
     pub surroundings: Surroundings<'a>,
     /// The model, if it is in another process.
@@ -333,36 +341,34 @@ impl CheckOptions {
             true => Ok(KnownOrder::Times(Clocks::Exact)),
             false => self.order.of(history, source.spans).map_err(|missing| Unknown::new("missing-data", missing)),
         };
-        // A model of the user's may ask for the fields.
-        let unread = source.unread.clone().filter(|_| session.is_none()).map(|it| Unknown::new("missing-data", it));
-        let cause = context.stopped().or(lost).or(unread).or(order.as_ref().err().cloned());
+        let of_run = Vec::from_iter(source.run.as_ref().map(|_| crate::lab::unchecked_results()));
+        let options = [&of_run, source.model_options, &self.model_options].concat();
+        let query = self.query(&options, session, source, context);
+        let prepare = || match session {
+            Some(session) => Ok(session.model().prepare(history, &query)),
+            None => prepare(history, &query),
+        };
+        let mut cause = context.stopped().or(lost);
+        let (mut prepared, first_result) = (None, report.results.len());
+        // What a model of the user's has read is known only afterwards.
+        if session.is_none() {
+            prepared = (cause.is_none() && source.fields.is_some() && !history.is_empty()).then(prepare);
+            let ready = prepared.as_ref().and_then(|it| it.as_ref().ok());
+            cause = self.unless_unread(cause, (history, ready), source, context, report);
+        }
+        let cause = cause.or(order.as_ref().err().cloned());
         let cause_of = |property: &str| cause.clone().or(super::trial::undecidable(source.run.as_ref(), property));
         let unchecked = |property: &str| match cause_of(property) {
             Some(_) => Some(Answer::Unknown),
             None => has_nothing_for(history, property).then_some(Answer::Empty),
         };
-        let of_run = Vec::from_iter(source.run.as_ref().map(|_| crate::lab::unchecked_results()));
-        let options = [&of_run, source.model_options, &self.model_options].concat();
-        let query = Query {
-            model: self.model.as_deref(),
-            options: &options,
-            start_is_known: source.start_is_known,
-            shrink: self.shrink,
-            fail_fast: self.fail_fast,
-            budget: self.budget(session, context),
-            ..Query::default()
-        };
         let order = order.unwrap_or(KnownOrder::Times(Clocks::Exact));
-        let (mut prepared, first_result) = (None, report.results.len());
         for property in self.property_ids() {
             let about = Circumstances { property, ..self.circumstances(source) };
             let results = match unchecked(property) {
                 Some(answer) => Ok(vec![CheckResult::unchecked(history, answer, cause_of(property), &about)]),
                 None => prepared
-                    .get_or_insert_with(|| match session {
-                        Some(session) => Ok(session.model().prepare(history, &query)),
-                        None => prepare(history, &query),
-                    })
+                    .get_or_insert_with(prepare)
                     .as_ref()
                     .map_err(Clone::clone)
                     .and_then(|prepared| judge(history, (prepared, &query, &order), &about, source, context)),
@@ -375,7 +381,8 @@ impl CheckOptions {
                     return;
                 }
             }
-            if let Some(Ok(prepared)) = prepared.as_ref().filter(|_| context.stopped().is_none()) {
+            let is_judged = context.stopped().is_none() && unchecked(property).is_none();
+            if let Some(Ok(prepared)) = prepared.as_ref().filter(|_| is_judged) {
                 report.remark(source.input, RemarkKind::Assumption, prepared.assumptions());
                 report.remark(source.input, RemarkKind::Warning, prepared.warnings(property));
             }
@@ -383,12 +390,43 @@ impl CheckOptions {
         let has_other_order = !matches!(order, KnownOrder::Times(Clocks::Exact));
         let how = CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order };
         let checked = Checked { history, carrier: source.spans, how, first_result };
+        let prepared = prepared.and_then(Result::ok).filter(|_| cause.is_none());
+        self.explain(session, (&checked, prepared.as_ref()), source, context, report);
+    }
+
+    /// Says why the violations happened, and keeps what the page shows.
+    fn explain(
+        &self,
+        session: Option<&ModelSession>,
+        (checked, prepared): (&Checked<'_>, Option<&Prepared<'_>>),
+        source: &Source<'_>,
+        context: &Context,
+        report: &mut FullReport,
+    ) {
         match session {
-            Some(session) if !session.confirm() || source.unread_by(session.needs).is_some() => return,
-            Some(_) => source.surroundings.decline(&checked, report),
-            None => source.surroundings.explain(&checked, &self.rules, context, report),
+            Some(session) if !session.confirm() || obstacle(&source.unread_in(session), context).is_some() => return,
+            Some(_) => source.surroundings.decline(checked, report),
+            None => source.surroundings.explain(checked, &self.rules, context, report),
         }
-        context.exhibit_check(&checked, &source.surroundings, prepared.and_then(Result::ok).as_ref(), report);
+        context.exhibit_check(checked, &source.surroundings, prepared, report);
+    }
+
+    fn query<'a>(
+        &'a self,
+        options: &'a [(String, Value)],
+        session: Option<&ModelSession>,
+        source: &Source<'_>,
+        context: &Context,
+    ) -> Query<'a> {
+        Query {
+            model: self.model.as_deref(),
+            options,
+            start_is_known: source.start_is_known,
+            shrink: self.shrink,
+            fail_fast: self.fail_fast,
+            budget: self.budget(session, context),
+            ..Query::default()
+        }
     }
 
     fn budget(&self, session: Option<&ModelSession>, context: &Context) -> Budget {

@@ -125,6 +125,9 @@ impl Data {
         for (input, unread) in &mut self.unread {
             unread.position = format!("{}, {}", std::mem::replace(input, whole.path.clone()), unread.position);
         }
+        for field in &mut self.unread_fields {
+            field.position = format!("{}, {}", std::mem::replace(&mut field.input, whole.path.clone()), field.position);
+        }
         self.traces.retain(|traces| traces.spans > 0);
         (self.histories, self.merged) = (vec![(first, history)], Some(whole));
     }

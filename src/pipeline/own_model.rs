@@ -1,6 +1,7 @@
 //! Checks a history against a model in another process. A verdict counts only if the model made no mistake on the way to it.
 
 use super::check::{CheckOptions, Source};
+use super::unread::obstacle;
 use super::{CheckRequest, Context};
 use crate::causal::span_ref;
 use crate::external::{Failure, ModelProcess, ModelProgram, ModelSession, Needs, Supervision};
@@ -45,12 +46,6 @@ impl Source<'_> {
     pub(super) fn model_name(&self, id: &str) -> String {
         self.program.map_or_else(|| id.to_owned(), ModelProgram::name)
     }
-
-    /// The field that may change the verdict, unless the model has asked for the fields, and so answers for them.
-    pub(super) fn unread_by(&self, needs: Needs) -> Option<Unknown> {
-        let unread = self.unread.as_ref().filter(|_| !needs.fields)?;
-        Some(Unknown::new("missing-data", format!("{unread}; or let the model read it from `op.fields`")))
-    }
 }
 
 impl CheckOptions {
@@ -88,10 +83,7 @@ impl CheckOptions {
             }
         });
         let cause = match checked {
-            Ok(part) => match source.unread_by(needs) {
-                None => return report.append(part),
-                unread => unread,
-            },
+            Ok(part) => return report.append(part),
             Err(Failure::Stopped) => context.stopped(),
             Err(Failure::Memory(limit)) => Some(Unknown::new(
                 "memory",
@@ -108,9 +100,13 @@ impl CheckOptions {
                 return report.errors.push(error(&message, &indices, history, source));
             }
         };
+        self.add_unknown(cause.as_ref(), history, source, report);
+    }
+
+    fn add_unknown(&self, cause: Option<&Unknown>, history: &History, source: &Source<'_>, report: &mut FullReport) {
         let unknown = |property| {
-            let about = Circumstances { property, model: &program.name(), ..self.circumstances(source) };
-            CheckResult::unchecked(history, Answer::Unknown, cause.clone(), &about)
+            let about = Circumstances { property, model: &source.model_name(""), ..self.circumstances(source) };
+            CheckResult::unchecked(history, Answer::Unknown, cause.cloned(), &about)
         };
         self.add(self.property_ids().map(unknown).collect(), report);
     }
@@ -130,6 +126,13 @@ impl CheckOptions {
             format!("the model allowed no operation that timed out, such as `{example}`; does it test `op.unknown`?")
         });
         part.remark(source.input, RemarkKind::Warning, hint);
+        let fields = source.unread_in(session);
+        if let Some(mut cause) = obstacle(&fields, context) {
+            cause.detail += ", or let the model read `op.fields`";
+            part = FullReport::default();
+            self.add_unknown(Some(&cause), history, source, &mut part);
+        }
+        self.note_unread(source.input, fields, context, &mut part);
         session.failure().map_or(Ok(part), Err)
     }
 

@@ -7,11 +7,14 @@ use super::workload::Origin;
 use crate::formats::input::jepsen_run::JepsenRun;
 use crate::formats::input::{self, IgnoreRules, InputPlace, Loaded, Loading, RotatedStream};
 use crate::formats::{self, Format, KeyMode, Reading};
-use crate::outcome::{InputAccount, InputError, InputState, RemarkKind, Report, Skip, Skipped};
+use crate::outcome::{
+    InputAccount, InputError, InputState, RemarkKind, Report, Skip, Skipped, UnreadField, UnreadKind,
+};
 use crate::registry::no_such;
 use crate::store::SpanStore;
 use causet_checkers::history::History;
-use std::collections::BTreeMap;
+use causet_checkers::order::Sort;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -56,8 +59,10 @@ pub struct Data {
     pub(super) origins: BTreeMap<String, Origin>,
     /// What the readers of histories assumed and warn about, each with the path of its input.
     pub(crate) notes: Vec<(String, RemarkKind, String)>,
-    /// For the path of a history: a field that was not understood, and that may change the verdict.
+    /// For the path of a history: a result that was not recorded, and would be taken for null.
     pub(super) unread: Vec<(String, Skip)>,
+    /// The fields of all histories that their readers did not understand.
+    pub(crate) unread_fields: Vec<UnreadField>,
     /// The account of the only history, if it was merged from several.
     pub(super) merged: Option<InputAccount>,
 }
@@ -68,20 +73,32 @@ impl Data {
         Report { inputs: self.inputs.clone(), errors: self.errors.clone(), ..Report::new(command) }
     }
 
-    /// Why no verdict on a history is certain, if it has a field that was not understood. Jepsen's checkers read no such field.
+    /// Why no verdict on a history is certain, if a result was not recorded. A Jepsen run is read as Jepsen reads it.
     pub(super) fn unread_in(&self, path: &str) -> Option<String> {
         let (_, Skip { position, reason }) = self.unread.iter().find(|(input, _)| input == path)?;
         (!self.origins.contains_key(path)).then(|| format!("{position}: {reason}"))
     }
 
+    /// The unread fields of a history. If several files or parts of it have one, the most alarming counts.
+    pub(super) fn unread_fields_in(&self, path: &str) -> Vec<UnreadField> {
+        let mut fields: Vec<UnreadField> = self.unread_fields.iter().filter(|it| it.input == path).cloned().collect();
+        fields.order_by_key(|field| (field.kind != UnreadKind::Suspect, field.kind == UnreadKind::Guessed));
+        let mut seen = BTreeSet::new();
+        fields.retain(|field| seen.insert(field.field.clone()));
+        fields
+    }
+
     /// Adds an input of a known format.
-    fn add(&mut self, place: &InputPlace, Loaded { account, history, run, notes, unread }: Loaded, context: &Context) {
+    fn add(&mut self, place: &InputPlace, loaded: Loaded, context: &Context) {
+        let Loaded { account, history, run, notes, unread, mut unread_fields } = loaded;
         let path = &account.path;
         if let Some(history) = history {
             let origin = run.map(|run| Origin { run, is_whole_run: true }).or_else(|| origin(place));
             self.origins.extend(origin.map(|origin| (path.clone(), origin)));
             self.notes.extend(notes.into_iter().map(|(kind, text)| (path.clone(), kind, text)));
             self.unread.extend(unread.map(|unread| (path.clone(), unread)));
+            unread_fields.iter_mut().for_each(|field| field.input.clone_from(path));
+            self.unread_fields.append(&mut unread_fields);
             self.histories.push((self.inputs.len(), history));
         } else {
             notes.into_iter().for_each(|(_, text)| context.note(&format!("{path}: {text}")));

@@ -112,6 +112,11 @@ fn conditions_versions_and_results() {
 }
 
 #[test]
+fn fields_that_change_the_meaning() {
+    run("meaning");
+}
+
+#[test]
 fn explanations_of_wrong_nodes() {
     run("why");
 }

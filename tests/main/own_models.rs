@@ -170,6 +170,26 @@ fn a_condition_that_the_model_never_reads_leaves_the_verdict_unknown() {
 }
 
 #[test]
+fn each_field_counts_as_read_only_if_the_model_reads_it() {
+    let history = in_sequence([json!({"f": "put", "input": 5, "cf": "a", "options": {"sync": true, "px": 9}})]);
+    for (reads, unread) in [
+        ("op.input", &["cf", "options.px", "options.sync"][..]),
+        ("op.fields, len(op.fields), 'options' in op.fields", &["cf", "options.px", "options.sync"]),
+        ("op.fields['cf'], op.fields['options'].get('px')", &["options.sync"]),
+        ("'cf' in op.fields, dict(op.fields['options'])", &[]),
+        ("list(op.fields['options'].items())", &["cf"]),
+        ("op.fields == {}", &[]),
+    ] {
+        let model = format!("def initial(): return 0\ndef step(n, op):\n    {reads}\n    return [n]\n");
+        let (code, report) = check("tracked", &model, &history, &["--unknown-fields", "deny"]);
+        let named = report["unread_fields"].as_array().into_iter().flatten().filter_map(|it| it["field"].as_str());
+        let mut named: Vec<&str> = named.collect();
+        named.sort_unstable();
+        assert_eq!((code, &named[..]), (if unread.is_empty() { 0 } else { 3 }, unread), "{reads}: {report}");
+    }
+}
+
+#[test]
 fn a_refusal_is_an_answer_for_the_model_to_judge() {
     let history = in_sequence([json!({"f": "put", "input": 1}), json!({"f": "get", "error": "ErrNoKey"})]);
     let model = |condition| format!("def initial(): return 0\ndef step(n, op): return [1] if {condition} else []\n");

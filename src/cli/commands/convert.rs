@@ -8,7 +8,7 @@ use crate::cli::{exit, limits};
 use crate::config::KeyOption;
 use crate::formats::input::{self, InputPlace};
 use crate::formats::{self, Format, Writes};
-use crate::outcome::Skip;
+use crate::outcome::{Skip, UnreadField, UnreadKind};
 use crate::pipeline::{self, Context, Data, Filter, Inputs, OutputFile};
 use crate::registry::no_such;
 use std::io::{self, Write};
@@ -146,6 +146,12 @@ fn convert(
 fn tell(data: &Data) {
     data.errors.iter().for_each(|error| complain(&error.to_string()));
     data.notes.iter().for_each(|(path, _, text)| note(&format!("note: {path}: {text}")));
+    let lost = || data.unread_fields.iter().filter(|field| field.kind != UnreadKind::Guessed);
+    if lost().next().is_some() {
+        let mut line = format!("warning: not understood, and not converted: {}", UnreadField::names(lost()));
+        crate::report::tame(&mut line);
+        note(&line);
+    }
     for input in data.inputs.iter().filter(|input| !input.skipped.is_empty()) {
         note(&format!("warning: {}: {} skipped", input.path, input.skipped.total()));
         for Skip { position, reason } in input.skipped.first().iter().take(5) {

@@ -37,7 +37,9 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
     let has_spans = mapping.as_ref().is_some_and(|section| section.lines().any(|line| line == "[spans]"));
     let mapping = mapping.map(|section| format!("\n{}\n{section}", if has_spans { REVIEW_SPANS } else { REVIEW }));
     if let Some(section) = mapping.as_ref().filter(|_| Path::new(FILE_NAME).exists()) {
-        return Ok(print(&format!("# {FILE_NAME} exists; add this to it.{section}")));
+        return Ok(print(&format!(
+            "# {FILE_NAME} exists; add this to it, and `unknown-fields = \"deny\"` at its top.{section}"
+        )));
     }
     let mapping = mapping.unwrap_or_default();
     let file = std::fs::OpenOptions::new().write(true).create_new(true).open(FILE_NAME);

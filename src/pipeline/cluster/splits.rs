@@ -56,6 +56,7 @@ struct SplitReply<T> {
     errors: Vec<InputError>,
     remarks: Vec<(String, RemarkKind, String)>,
     unread: Vec<(String, Skip)>,
+    unread_fields: Vec<crate::outcome::UnreadField>,
     notes: Vec<String>,
     lines: u64,
     /// For the lines, without those of earlier ranges.
@@ -208,6 +209,10 @@ impl Splits {
             let shifted =
                 |(path, unread): (String, Skip)| (path, Skip { position: shift.text(&unread.position), ..unread });
             survey.data.unread.extend(reply.unread.into_iter().map(shifted));
+            for mut field in reply.unread_fields {
+                field.position = shift.text(&field.position);
+                survey.data.unread_fields.push(field);
+            }
             reply.notes.into_iter().filter(|note| notes.insert(note.clone())).for_each(|note| context.note(&note));
             survey.contents.push(reply.content);
             survey.shifts.push(shift);
@@ -278,8 +283,8 @@ pub(super) fn read<T: Serialize>(
         task.unless_stopped()?;
         let content = scatter(&split, &mut data, &mut blocks);
         let notes = std::mem::take(&mut *notes.0.lock().expect("nothing panics with the lock"));
-        let Data { inputs, errors, notes: remarks, unread, .. } = data;
-        replies.push(SplitReply { inputs, errors, remarks, unread, notes, lines, shift, content });
+        let Data { inputs, errors, notes: remarks, unread, unread_fields, .. } = data;
+        replies.push(SplitReply { inputs, errors, remarks, unread, unread_fields, notes, lines, shift, content });
     }
     task.reply(blocks, &replies)
 }

@@ -5,6 +5,7 @@ pub(crate) mod archives;
 mod backend_server;
 #[cfg(feature = "backends")]
 mod backends;
+mod denied;
 mod exporters;
 mod limits;
 mod logs;

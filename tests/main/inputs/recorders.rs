@@ -62,12 +62,15 @@ fn init_proposes_a_mapping_that_reads_the_file() {
         &["f = \"event.Start\"", "fail = [\"AppendDefiniteFailure\"]", "id = \"op_id\""],
     );
     let config = fs::read_to_string(folder.join("causet.toml")).unwrap();
+    let config = config.replace("\"append\"", "\"add-and-get\"").replace("\"checktail\"", "\"read\"");
+    fs::write(folder.join("causet.toml"), config.replace("# words.", "words.")).unwrap();
+    expect(&folder, "gate", 3, &["`event.Start.Append.record_hashes`"]);
     fs::write(
         folder.join("causet.toml"),
-        config.replace("\"append\"", "\"add-and-get\"").replace("\"checktail\"", "\"read\""),
+        config.replace("# words.", "words.").replace("# ignore = [\"e", "ignore = [\"e"),
     )
     .unwrap();
-    expect(&folder, "gate", 1, &["`event.Start.Append.record_hashes`"]);
+    expect(&folder, "gate", 1, &[]);
     expect(&folder, "convert h.jsonl --to jsonl", 0, &[r#""f":"add-and-get","input":2,"output":2"#]);
     expect(&folder, "config show", 0, &["[history.words]"]);
     expect(&folder, "check own.jsonl", 1, &[]);
@@ -81,12 +84,12 @@ fn a_field_that_could_change_the_verdict_is_named() {
         expect(folder("unknown-fields", &[("h", text.as_bytes())]), "check h", code, texts)
     };
     check(&[("input", "payload"), ("output", "payload")], 3, &["`payload` is not understood"]);
-    check(&[("\"key\"", "\"slot\"")], 1, &["warning", "`slot`"]);
-    check(&[("\"key\"", "\"table\":1,\"status\":\"ok\",\"key\"")], 1, &["warning", "`table`"]);
+    check(&[("\"key\"", "\"slot\"")], 1, &["if `slot` does not matter"]);
+    check(&[("\"key\"", "\"table\":1,\"status\":\"ok\",\"key\"")], 1, &["if `table` does not matter"]);
     check(&[(",\"return\":250", ",\"retrun\":250")], 3, &["line 2", "found `retrun`"]);
     check(&[("\"input\":2", "\"input\":2,\"error\":\"timeout\"")], 0, &["may have happened"]);
     check(&[("\"return\":350", "\"return\":350,\"status\":\"meh\"")], 3, &["[history.words]"]);
-    assert!(!check(&[("\"key\"", "\"status\":\"ok\",\"region\":\"eu\",\"key\"")], 1, &[]).contains("warning"));
+    check(&[("\"key\"", "\"status\":\"ok\",\"node\":\"n1\",\"key\"")], 1, &["if `node` does not matter"]);
 }
 
 #[test]
@@ -151,7 +154,7 @@ fn outcomes_and_units_are_found_wherever_a_recorder_has_them() {
             0,
             "holds",
         ),
-        (table("start,end,id", "1,2,x", "3,4,x"), 1, "verdict: `id`"),
+        (table("start,end,id", "1,2,x", "3,4,x"), 1, "if `id` does not matter"),
         (table("start,latency", "1700000000.1,50", "1700000005.1,10"), 2, "`latency` has no unit"),
     ] {
         expect(folder("outcomes", &[("x", text.as_bytes())]), "check x", code, &[said]);

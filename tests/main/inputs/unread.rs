@@ -27,18 +27,24 @@ pub(super) fn check(
 
 pub(super) const PLAIN: (&str, &str) = ("", "");
 
-/// The history is unknown at this line, and has the verdict `code` with the settings that its message quotes.
+/// The lines for `[history]` that an output proposes: the first that begins with each of these, and all with `words`.
+pub(super) fn proposed(said: &str, starts: &[&str]) -> String {
+    let lines = |start: &&str| {
+        let all = said.lines().map(str::trim).filter(|line| line.starts_with(start) && line.contains(" = "));
+        let all = all.chain(said.split('`').filter(|part| part.starts_with(start) && part.contains(" = ")));
+        let found: Vec<&str> = all.take(if *start == "words" { usize::MAX } else { 1 }).collect();
+        assert!(!found.is_empty(), "{start}: {said}");
+        found.join("\n")
+    };
+    starts.iter().map(lines).collect::<Vec<_>>().join("\n")
+}
+
+/// The history is unknown at this line, and has the verdict `code` with the settings that its message proposes.
 fn settled(operations: &[&str], line: u32, settings: &[&str], code: i32) {
     // Tests run side by side, so each has its own folder.
     let name = format!("settled-{}", std::thread::current().name().unwrap_or_default().replace(':', "-"));
     let said = check(&name, operations, PLAIN, 3, &[&format!("line {line}")]);
-    let quoted = |start: &&str| {
-        said.split('`')
-            .find(|part| part.starts_with(start) && part.contains('='))
-            .unwrap_or_else(|| panic!("{start}: {said}"))
-    };
-    let config: Vec<&str> = settings.iter().map(quoted).collect();
-    check(&name, operations, (&config.join("\n"), ""), code, &[]);
+    check(&name, operations, (&proposed(&said, settings), ""), code, &[]);
 }
 
 #[test]
@@ -51,7 +57,7 @@ fn the_advice_about_a_field_settles_the_verdict() {
     ];
     settled(&winners, 2, &["roles"], 1);
     let swaps = [first, "put 'input':2,'expected':1", "put 'input':3,'expected':1"];
-    check("unread-fields", &swaps, PLAIN, 3, &["\"if-value\""]);
+    check("unread-fields", &swaps, PLAIN, 3, &["if-value"]);
     for (length, code) in [(2, 0), (3, 1)] {
         check("unread-fields", &swaps[..length], ("roles.expected = \"if-value\"", ""), code, &[]);
     }

@@ -30,6 +30,19 @@ pub struct ReadOptions {
     pub ignored_fields: Vec<String>,
 }
 
+impl ReadOptions {
+    /// The fields of histories that the user has declared irrelevant.
+    pub(crate) fn ignored(&self) -> impl Iterator<Item = &String> {
+        self.mapping.ignore.iter().chain(&self.ignored_fields)
+    }
+
+    /// Whether a field of a history is one of them, or a part of one.
+    #[doc(hidden)]
+    pub fn ignores(&self, path: &str) -> bool {
+        self.ignored().any(|entry| super::histories::covers(entry, path))
+    }
+}
+
 /// What a field that is neither read nor ignored does to a verdict.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "kebab-case")]

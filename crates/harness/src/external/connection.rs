@@ -72,6 +72,8 @@ pub(super) struct Connection {
     to: Box<dyn Write + Send>,
     from: Box<dyn BufRead + Send>,
     line: Vec<u8>,
+    /// The paths of the fields that the model says it has read.
+    pub(super) read_fields: std::collections::BTreeSet<String>,
     timeout: Duration,
     watched: Arc<Mutex<Watched>>,
     /// Returns the last lines of standard error.
@@ -89,6 +91,7 @@ impl Connection {
             to: Box::new(io::stdout()),
             from: Box::new(BufReader::new(io::stdin())),
             line: Vec::new(),
+            read_fields: std::collections::BTreeSet::new(),
             timeout: program.timeout,
             watched: Arc::default(),
             logger: None,
@@ -132,10 +135,11 @@ impl Connection {
         if read.is_err() || self.line.is_empty() {
             return Err(self.death());
         }
-        let reply: Reply = serde_json::from_slice(&self.line).map_err(|error| {
+        let mut reply: Reply = serde_json::from_slice(&self.line).map_err(|error| {
             let line: String = String::from_utf8_lossy(&self.line).trim_end().chars().take(200).collect();
             Failure::error(format!("printed {line:?}, which is not a reply ({error}); print to standard error instead"))
         })?;
+        self.read_fields.extend(reply.read.take().into_iter().flatten());
         let operations = Vec::from_iter(reply.operation);
         match (&reply.error, reply.needs) {
             (Some(traceback), _) if is_interrupted => {

@@ -56,6 +56,8 @@ pub(super) struct Reply {
     /// Go writes an empty list as null.
     pub states: Option<Vec<Option<Vec<u32>>>>,
     pub text: Option<String>,
+    /// The paths in `fields` that the model has read; the empty one stands for all.
+    pub read: Option<Vec<String>>,
     pub error: Option<String>,
     pub operation: Option<u32>,
 }

@@ -46,26 +46,83 @@ def abort(reply: dict[str, Json]) -> NoReturn:
     raise Abort
 
 
+# The paths of the fields that the model has read, and those of them that Causet has not been told.
+read_paths: set[str] = set()
+unreported_paths: list[str] = []
+
+
+class Fields(dict):  # type: ignore[type-arg]
+    """A copy of `op.fields`, or of a dict in it, that notes what the model reads."""
+
+    prefix = ""
+
+    def note(self, path: str) -> None:
+        if path not in read_paths:
+            read_paths.add(path)
+            unreported_paths.append(path)
+
+    def __getitem__(self, name: str) -> Json:
+        value = super().__getitem__(name)
+        if not isinstance(value, dict) or not value:
+            self.note(self.prefix + name)
+            return value
+        inner = Fields(value)
+        inner.prefix = f"{self.prefix}{name}."
+        return inner
+
+    def __contains__(self, name: object) -> bool:
+        # That a dict is there says nothing about its fields.
+        if isinstance(name, str) and not isinstance(super().get(name), dict):
+            self.note(self.prefix + name)
+        return super().__contains__(name)
+
+    def get(self, name: str, default: Json = None) -> Json:
+        return self[name] if name in self else default
+
+    def __iter__(self) -> Iterator[str]:
+        # With this method, `dict(fields)` and `**fields` use `__getitem__`.
+        return super().__iter__()
+
+    def whole(self) -> dict[str, Json]:
+        self.note(self.prefix[:-1])
+        return dict(super().items())
+
+    def items(self) -> Any:
+        return self.whole().items()
+
+    def values(self) -> Any:
+        return self.whole().values()
+
+    def __eq__(self, other: object) -> bool:
+        return self.whole() == other
+
+    def __ne__(self, other: object) -> bool:
+        return self.whole() != other
+
+
 class Operation:
     """The `op` of a step."""
 
-    __slots__ = ("function", "key", "input", "output", "unknown", *ON_DEMAND)
+    NAMES = ("function", "key", "input", "output", "unknown", *ON_DEMAND)
+    __slots__ = (*NAMES[:-1], "_fields")
 
     def __init__(self, sent: dict[str, Json]) -> None:
         for name, value in sent.items():
             if name != "id":
-                object.__setattr__(self, name, value)
+                object.__setattr__(self, "_fields" if name == "fields" else name, value)
 
     def __getattr__(self, name: str) -> Json:
-        if name in ON_DEMAND:
-            abort({"needs": [ON_DEMAND[name]]})
-        raise AttributeError(f"an operation has no `{name}`; it has {', '.join(self.__slots__)}")
+        if name == "fields":
+            return Fields(self._fields)
+        if name in ON_DEMAND or name == "_fields":
+            abort({"needs": [ON_DEMAND[name.lstrip("_")]]})
+        raise AttributeError(f"an operation has no `{name}`; it has {', '.join(self.NAMES)}")
 
     def __setattr__(self, name: str, value: object) -> None:
         raise AttributeError("an operation can't be changed")
 
     def __repr__(self) -> str:
-        return f"Operation({', '.join(f'{name}={getattr(self, name)!r}' for name in self.__slots__[:5])})"
+        return f"Operation({', '.join(f'{name}={getattr(self, name)!r}' for name in self.NAMES[:5])})"
 
 
 class RefusedOutput(io.StringIO):
@@ -164,6 +221,8 @@ class Runner:
         self.forget()
 
     def forget(self) -> None:
+        read_paths.clear()
+        unreported_paths.clear()
         self.states: list[Any] = []
         # By state: its frozen copy, if it could be changed in place.
         self.frozen_states: list[Frozen | None] = []
@@ -262,6 +321,9 @@ class Runner:
         except BaseException as error:
             reply = None if aborts else {"error": report(error)}
         reply = aborts[0] if aborts else reply
+        if unreported_paths:
+            reply = {**reply, "read": unreported_paths[:]}
+            unreported_paths.clear()
         return {**reply, "operation": self.current} if "error" in reply else reply
 
 

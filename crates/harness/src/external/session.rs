@@ -167,6 +167,7 @@ impl Exchange {
     fn restart(&mut self) {
         self.failure = None;
         self.stop = self.connection.new_stop();
+        self.connection.read_fields.clear();
         self.cache.clear();
         self.next_states.clear();
         self.steps.clear();
@@ -287,6 +288,17 @@ impl ModelSession {
         let asked = || exchange.steps.iter().filter(|(_, id)| unknown.contains_key(id));
         let is_refused = asked().all(|&step| exchange.cached(step).is_some_and(<[u32]>::is_empty));
         asked().map(|(_, id)| unknown[id]).min().filter(|_| is_refused)
+    }
+
+    /// Whether the model has said that it read a field of the records, a part of it, or a map that has it.
+    #[doc(hidden)]
+    pub fn has_read(&self, path: &str) -> bool {
+        let leads_to = |outer: &str, inner: &str| {
+            outer.is_empty() || inner.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+        };
+        let exchange = lock(&self.exchange);
+        let mut read = exchange.connection.read_fields.iter().map(|read| read.strip_prefix("return.").unwrap_or(read));
+        read.any(|read| leads_to(read, path) || !path.is_empty() && leads_to(path, read))
     }
 
     /// The flag for searches with this model: a limit raises it, and so does a failure.

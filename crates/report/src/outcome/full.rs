@@ -3,7 +3,7 @@
 //! All fields of [`Report`] and of its parts are public, so another one would break programs that construct or destructure
 //! them. New sections go here instead. In JSON, both are one object.
 
-use super::{QueryRow, Report, Why};
+use super::{QueryRow, Report, UnreadField, Why};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -22,6 +22,9 @@ pub struct FullReport {
     /// What the checks assumed, and what their verdicts do not say.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Remark>,
+    /// The fields of histories that nothing has read. A definite verdict on their input is right if they do not matter.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unread_fields: Vec<UnreadField>,
     /// What only the `html` page shows.
     #[serde(skip)]
     #[doc(hidden)]
@@ -112,6 +115,7 @@ impl FullReport {
         self.report.errors.extend(part.report.errors);
         self.report.cause = self.report.cause.take().or(part.report.cause);
         self.add_remarks(part.remarks);
+        self.add_unread(part.unread_fields);
         self.add_why(part.why);
     }
 
@@ -120,6 +124,7 @@ impl FullReport {
     pub fn merge(&mut self, other: Self) {
         self.report.merge(other.report);
         self.add_remarks(other.remarks);
+        self.add_unread(other.unread_fields);
         self.add_repairs(other.repairs);
         self.span_events.extend(other.span_events);
         self.span_nodes.extend(other.span_nodes);

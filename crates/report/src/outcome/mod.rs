@@ -22,6 +22,7 @@ mod query;
 mod root_cause;
 mod simulation;
 mod span;
+mod unread;
 mod value;
 mod waterfall;
 mod why;
@@ -60,6 +61,7 @@ pub use simulation::{
     Simulation, StoryLine, Sweep, SweepRow, Unjudged,
 };
 pub use span::{Place, Position, SpanRef};
+pub use unread::{UnreadField, UnreadKind};
 pub use value::OperationValue;
 pub use waterfall::{LinkDirection, Waterfall, WaterfallLink, WaterfallRow};
 pub use why::{ExcerptEvent, ExcerptMessage, ExcerptNode, Mechanism, RunExcerpt, ValueHolder, Why, WhyBasis, WhyStep};

@@ -6,7 +6,7 @@ use super::markup::shorten;
 use super::numbers::{count, counted, duration};
 use super::text::timeline::timeline;
 use crate::outcome::{
-    Answer, CallChange, CheckResult, Excuse, ExcuseKind, Expectation, FaultDuring, FaultWindow, Finding,
+    Answer, CallChange, CheckResult, Excuse, ExcuseKind, Expectation, FaultDuring, FaultWindow, Finding, FullReport,
     OperationValue, Report, Severity, SpanRef, Unknown, ViolatingOperation, Violation, fingerprint,
 };
 
@@ -26,6 +26,8 @@ pub(super) struct Case<'a> {
     pub headline: String,
     /// The result in one line for formats that show the name beside it.
     pub why: String,
+    /// What the verdict rests on, which is also the end of those lines.
+    pub condition: Option<String>,
     /// Details, one per line.
     pub text: String,
     /// The file, and the line in it.
@@ -137,9 +139,19 @@ impl Case<'_> {
 }
 
 /// All cases, in the order of the report; at least one.
-pub(super) fn cases(report: &Report) -> Vec<Case<'_>> {
+pub(super) fn cases(report: &FullReport) -> Vec<Case<'_>> {
     let mut all: Vec<Case<'_>> = Vec::new();
-    report.results.iter().for_each(|result| of_result(&mut all, report, result));
+    for result in &report.results {
+        let first = all.len();
+        of_result(&mut all, report, result);
+        for case in all[first..].iter_mut().filter(|case| case.answer != Answer::Unknown) {
+            case.condition = report.condition([result]);
+            for line in [&mut case.headline, &mut case.why] {
+                line.extend(case.condition.iter().map(|condition| format!(", {condition}")));
+            }
+        }
+        all[first].text.extend(report.choices(result).into_iter().map(|line| line + "\n"));
+    }
     if let Some(gate) = &report.gate {
         all.extend(gate.expectations.iter().map(|each| of_expectation(report, &gate.config, each)));
     }
@@ -194,6 +206,7 @@ fn plain<'a>(group: &str, rule: &'a str, name: String, answer: Answer, why: Stri
         severity: Severity::High,
         headline: why.clone(),
         why,
+        condition: None,
         text: String::new(),
         path: String::new(),
         line: 1,

@@ -6,9 +6,9 @@ use crate::outcome::{Answer, FullReport, LabReport, Order, RemarkKind, Report, R
 
 /// The verdict, if there is one, and a summary: results that do not hold, then findings.
 #[doc(hidden)]
-pub fn headline(report: &Report) -> String {
+pub fn headline(report: &FullReport) -> String {
     let word = |answer: Answer| if lattice::is_only_partial(report) { lattice::PARTIAL } else { answer.id() };
-    let verdict = report.answer().map(|answer| word(answer).to_owned());
+    let verdict = report.answer().map(|answer| format!("{}{}", word(answer), condition(report)));
     let mut parts = [findings(report), results(report), other(report)];
     if report.judged().any(|answer| answer != Answer::Holds) {
         parts.swap(0, 1);
@@ -16,6 +16,13 @@ pub fn headline(report: &Report) -> String {
     let parts = parts.into_iter().flatten().collect::<Vec<_>>().join("; ");
     let parts = Some(parts).filter(|parts| !parts.is_empty());
     verdict.into_iter().chain(parts).collect::<Vec<_>>().join(": ")
+}
+
+/// What the verdict of the whole report rests on, with a space before it; empty if nothing.
+pub(super) fn condition(report: &FullReport) -> String {
+    let answer = report.answer();
+    let deciding = report.results.iter().filter(|result| result.counts && Some(result.answer) == answer);
+    report.condition(deciding).map(|condition| format!(" {condition}")).unwrap_or_default()
 }
 
 /// `2 files ignored: runs/.tmp (hidden), …`; `None` if there are none.

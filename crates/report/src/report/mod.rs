@@ -84,7 +84,7 @@ impl Renderer {
     /// [`Renderer::summary`], and what only a full report has.
     #[doc(hidden)]
     pub fn summary_full(&self, report: &FullReport) -> Option<String> {
-        self.summary.map(|summary| summary(report) + &ci::github::summary_of_run(report))
+        self.summary.map(|_| ci::github::summary(report) + &ci::github::summary_of_run(report))
     }
 }
 

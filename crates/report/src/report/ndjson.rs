@@ -27,6 +27,7 @@ fn render(report: &FullReport, _: &Look) -> String {
         ("result", "/results"),
         ("why", "/why"),
         ("remark", "/remarks"),
+        ("unread_field", "/unread_fields"),
         ("repair", "/repairs"),
         ("expectation", "/gate/expectations"),
         ("finding", "/findings"),

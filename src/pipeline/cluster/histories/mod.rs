@@ -62,6 +62,7 @@ pub(crate) fn check(
             continue;
         }
         remarks(&parts).into_iter().for_each(|remark| report.remark(&remark.input, remark.kind, [remark.text]));
+        parts.iter().for_each(|part| report.add_unread(part.unread_fields.clone()));
         let start =
             models::find(&plan.model).and_then(|model| model.options.iter().find(|option| option.guess.is_some()));
         for (result, guesses) in merged(parts) {

@@ -3,7 +3,7 @@
 use super::rows::{self, Row, SentValue, Times};
 use super::scatter::{Block, PartId};
 use crate::causal::place;
-use crate::outcome::{CheckResult, FullReport, InputError, Remark, Violation};
+use crate::outcome::{CheckResult, FullReport, InputError, Remark, UnreadField, Violation};
 use crate::pipeline::check::Source;
 use crate::pipeline::cluster::splits::Shift;
 use crate::pipeline::cluster::{Task, from_block};
@@ -26,8 +26,8 @@ pub(super) struct Plan {
     pub known_as: String,
     pub model: String,
     pub properties: Vec<String>,
-    /// A field that was not understood, unless a model of the user's asks for it.
-    pub unread: Option<String>,
+    /// The fields that the reader did not understand.
+    pub fields: Vec<UnreadField>,
     /// As the input states it.
     pub initial: Option<SentValue>,
     /// Whether deletes return whether they found the key.
@@ -60,6 +60,7 @@ pub(super) struct Checked {
     /// One for each property, each with the initial values that its first violated key suggests.
     pub results: Vec<(CheckResult, Vec<SentValue>)>,
     pub remarks: Vec<Remark>,
+    pub unread_fields: Vec<UnreadField>,
     pub errors: Vec<InputError>,
 }
 
@@ -132,7 +133,7 @@ impl Gathered {
             model_options: &guess,
             start_is_known: true,
             program,
-            unread: plan.unread.clone(),
+            fields: Some(&plan.fields),
             ..Source::default()
         };
         let mut report = FullReport::default();
@@ -146,7 +147,13 @@ impl Gathered {
             result.counterexamples.iter_mut().for_each(|example| self.relocate(example, &history));
             results.push((result, guesses.unwrap_or_default()));
         }
-        Ok(Checked { rows: self.rows.len() as u64, results, remarks: report.remarks, errors: report.report.errors })
+        Ok(Checked {
+            rows: self.rows.len() as u64,
+            results,
+            remarks: report.remarks,
+            unread_fields: report.unread_fields,
+            errors: report.report.errors,
+        })
     }
 
     fn initial_values(&self, plan: &Plan, options: &CheckOptions, of: &Violation) -> Result<Vec<SentValue>, String> {

@@ -125,7 +125,8 @@ pub(super) fn plan(
         for (_, kind, text) in data.notes.iter().filter(|(path, ..)| *path == account.path) {
             report.remark(&account.path, *kind, [text.clone()]);
         }
-        let whole = Whole { account, pieces, unread: data.unread_in(&account.path), is_merged: data.merged.is_some() };
+        let (unread, fields) = (data.unread_in(&account.path), data.unread_fields_in(&account.path));
+        let whole = Whole { account, pieces, unread, fields, is_merged: data.merged.is_some() };
         if let Some(plan) =
             whole.plan(request, specimens, context, &mut report).map_err(|why| format!("{}: {why}", account.path))?
         {
@@ -147,6 +148,7 @@ struct Whole<'a> {
     account: &'a InputAccount,
     pieces: &'a [Piece],
     unread: Option<String>,
+    fields: Vec<crate::outcome::UnreadField>,
     is_merged: bool,
 }
 
@@ -185,6 +187,7 @@ impl Whole<'_> {
         let query = Query { model: options.model.as_deref(), options: &options.model_options, ..Query::default() };
         let prepared = prepare(specimens, &query).ok();
         let model = prepared.as_ref().and_then(|prepared| models::find(prepared.model()));
+        let model = model.filter(|_| crate::pipeline::unread::obstacle(&self.fields, context).is_none());
         refuse_unstated_versions(model.filter(|_| lost.is_none() && self.unread.is_none()), &options)?;
         // A partition may see only results that look like acknowledgments.
         let unread = self.unread.clone().or_else(|| Some(prepared?.unread_results()?.to_owned()));
@@ -196,7 +199,7 @@ impl Whole<'_> {
             let first = report.results.len();
             options.each_property(
                 specimens,
-                &Source { input, known_as: &known_as, lost, unread, ..Source::default() },
+                &Source { input, known_as: &known_as, lost, unread, fields: Some(&self.fields), ..Source::default() },
                 context,
                 report,
             );
@@ -220,7 +223,7 @@ impl Whole<'_> {
             known_as,
             model,
             properties,
-            unread: self.unread.clone(),
+            fields: self.fields.clone(),
             initial: specimens.initial().map(Into::into),
             deletes_find: false,
             guess: None,

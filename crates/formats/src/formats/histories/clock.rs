@@ -65,7 +65,12 @@ impl Clock {
             into.time = time(&mapping.time, "time")?;
             return Ok(());
         }
-        into.call = time(&mapping.call, "call")?;
+        into.call = match mapping.counts_back() {
+            true => time(&mapping.ret, "call")?
+                .zip(time(&mapping.duration, "duration")?)
+                .map(|(ret, took)| ret.saturating_sub(took)),
+            false => time(&mapping.call, "call")?,
+        };
         // The time at which a client gave up means nothing.
         into.ret = match (into.status, &mapping.duration) {
             (Some(Kind::Info), _) => None,

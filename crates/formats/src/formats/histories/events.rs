@@ -3,9 +3,14 @@
 //! Whether `[3 1]` means a key and a value depends on the whole history. Events are buffered until one of them decides
 //! it, usually the first. Every event that can't become part of the history is reported with its position.
 
+use super::inventory::Inventory;
+use super::suspects::Suspects;
 use crate::formats::input::lines::At;
 use crate::formats::{KeyMode, Reading, Source};
+use crate::outcome::UnreadField;
 use causet_checkers::history::{Complete, Completion, HistoryBuilder, Malformed, Value};
+use causet_checkers::vocabulary::fields::OWN;
+use causet_checkers::vocabulary::operations::{ECHOES, LATE_INPUTS, is_observation};
 use foldhash::{HashMap, HashMapExt};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -62,6 +67,7 @@ pub(super) struct Events {
     /// The clients with a keyword as their name that have a pending call.
     keyword_calls: BTreeSet<Arc<str>>,
     is_literal: bool,
+    inventory: Inventory,
 }
 
 const MAX_FUNCTIONS: usize = 16;
@@ -75,11 +81,18 @@ impl Events {
         };
         let (held, calls, messages, functions, keyword_calls) = Default::default();
         let is_literal = source.options().is_literal;
-        Self { tuples, invoked: false, held, calls, messages, functions, keyword_calls, is_literal }
+        let inventory = Inventory::new(source.options().ignored().cloned());
+        Self { tuples, invoked: false, held, calls, messages, functions, keyword_calls, is_literal, inventory }
     }
 
-    /// The fields of a record that are to be kept beside its operation.
-    pub(super) fn kept_fields(&self, record: &[(Value, Value)]) -> Value {
+    /// The fields of the records that Jepsen does not define.
+    pub(super) fn unread_fields(&self) -> Vec<UnreadField> {
+        self.inventory.finish(&Suspects::default(), None, false)
+    }
+
+    /// Notes the further fields of a record, and returns those that are to be kept beside its operation.
+    pub(super) fn kept_fields(&mut self, at: At, record: &[(Value, Value)]) -> Value {
+        self.inventory.note_jepsen(at, record);
         if self.is_literal { other_fields(record) } else { Value::Nil }
     }
 
@@ -269,11 +282,8 @@ pub(super) fn take_late_input(history: &mut HistoryBuilder, process: &str, funct
         Value::Str(text) => kind == Kind::Ok && !text.trim_start_matches(':').eq_ignore_ascii_case("ok"),
         _ => true,
     };
-    let is_change = matches!(
-        &*in_lower_case(function),
-        "write" | "add" | "enqueue" | "push" | "insert" | "transfer" | "cas" | "broadcast"
-    );
-    if is_value && is_change && history.open_input(process).is_some_and(Value::is_nil) {
+    let is_change = || LATE_INPUTS.contains(&&*in_lower_case(function));
+    if is_value && history.open_input(process).is_some_and(Value::is_nil) && is_change() {
         history.set_open_input(process, value.clone());
     }
 }
@@ -297,9 +307,8 @@ pub(super) fn literal_output(function: &str, value: Value, input: Option<&Value>
 
 /// The fields of a record without those that every operation has, and without the colons of keywords in their names.
 pub(super) fn other_fields(record: &[(Value, Value)]) -> Value {
-    const OWN: [&str; 10] = ["process", "f", "type", "key", "input", "output", "value", "call", "return", "time"];
     Value::map(record.iter().filter_map(|(name, value)| match name.as_str().map(|name| name.trim_start_matches(':')) {
-        Some(own) if OWN.contains(&own) && !matches!(value, Value::Map(_)) => None,
+        Some(own) if OWN.contains(&own) && own != "status" && !matches!(value, Value::Map(_)) => None,
         Some(name) => Some((Value::str(name), value.clone())),
         None => Some((name.clone(), value.clone())),
     }))
@@ -311,12 +320,7 @@ fn output(function: &str, value: Value, input: Option<&Value>) -> Value {
         // Jepsen's etcd test calls `[nil [old new]]`, and fills in the version.
         "cas" if input.and_then(Value::as_pair).zip(value.as_pair()).is_some_and(is_versioned) => value,
         "cas" => Value::Bool(value.as_bool().unwrap_or(true)),
-        "write" | "broadcast" | "add" | "append" | "put" | "remove" | "delete" | "enqueue" | "push" | "insert"
-        | "transfer" | "acquire" | "release"
-            if Some(&value) == input =>
-        {
-            Value::Nil
-        }
+        _ if Some(&value) == input && ECHOES.contains(&function) => Value::Nil,
         _ => value,
     }
 }
@@ -342,25 +346,6 @@ pub(super) fn split_tuple(function: &str, value: &Value) -> Option<(Value, Value
         }
         _ => None,
     }
-}
-
-/// Whether an operation has an output and no input.
-pub(super) fn is_observation(function: &str) -> bool {
-    let names = [
-        "read",
-        "get",
-        "load",
-        "fetch",
-        "lookup",
-        "dequeue",
-        "pop",
-        "poll",
-        "drain",
-        "learn",
-        "generate",
-        "delete-min",
-    ];
-    names.iter().any(|name| name.eq_ignore_ascii_case(function))
 }
 
 fn in_lower_case(function: &str) -> Cow<'_, str> {

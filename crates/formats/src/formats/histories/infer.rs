@@ -1,111 +1,16 @@
 //! Completes a [`HistoryMapping`] from the first records of a file: by the usual names of fields, and by what they hold.
 
-use super::events::is_observation;
+use super::advice::quoted;
 use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
 use crate::formats::syntax::names::{field, fields, plain_name, same_name, word};
 use crate::formats::syntax::times::{TimeUnit, magnitude, moment};
 use causet_checkers::history::Value;
+use causet_checkers::vocabulary::fields::{
+    CALL, DURATION, ERROR, FUNCTION, ID, INPUT, KEY, OUTPUT, OWN, PROCESS, RETURN, STATUS, STATUS_FLAG, STRUCTS, TIME,
+    TYPE, VALUE,
+};
+use causet_checkers::vocabulary::operations::is_observation;
 use std::collections::BTreeSet;
-
-// The first name of each list is causet's own.
-const PROCESS: &[&str] = &[
-    "process",
-    "processid",
-    "proc",
-    "client",
-    "clientid",
-    "session",
-    "sessionid",
-    "worker",
-    "workerid",
-    "thread",
-    "threadid",
-    "tid",
-    "actor",
-    "pid",
-];
-const FUNCTION: &[&str] = &[
-    "f",
-    "op",
-    "operation",
-    "opname",
-    "optype",
-    "function",
-    "func",
-    "fn",
-    "command",
-    "cmd",
-    "method",
-    "action",
-    "type",
-    "kind",
-];
-const TYPE: &[&str] = &["type", "kind", "event", "eventtype", "phase", "status"];
-const ID: &[&str] = &["opid", "operationid", "callid", "requestid", "id"];
-const STATUS: &[&str] = &["status", "outcome", "result", "state", "type", "success", "succeeded", "ok"];
-pub(super) const ERROR: &[&str] = &["error", "err", "exception"];
-const KEY: &[&str] = &["key", "k", "object", "obj", "register"];
-pub(super) const INPUT: &[&str] = &["input", "in", "arg", "argument", "args", "arguments", "params", "request", "req"];
-pub(super) const OUTPUT: &[&str] = &[
-    "output",
-    "out",
-    "result",
-    "response",
-    "res",
-    "resp",
-    "reply",
-    "retval",
-    "returnvalue",
-    "ret",
-    "returned",
-    "actual",
-    "observed",
-    "got",
-    "readvalue",
-];
-pub(super) const VALUE: &[&str] = &["value", "val", "v", "item", "element"];
-const TIME: &[&str] = &["time", "timestamp", "ts", "t", "at"];
-const CALL: &[&str] = &[
-    "call",
-    "calltime",
-    "calledat",
-    "start",
-    "starttime",
-    "started",
-    "startedat",
-    "begin",
-    "begintime",
-    "invoke",
-    "invoketime",
-    "invoked",
-    "invokedat",
-    "t0",
-];
-pub(super) const RETURN: &[&str] = &[
-    "return",
-    "returntime",
-    "returnedat",
-    "end",
-    "endtime",
-    "ended",
-    "endedat",
-    "finish",
-    "finishtime",
-    "finished",
-    "finishedat",
-    "complete",
-    "completetime",
-    "completed",
-    "completedat",
-    "responsetime",
-    "stop",
-    "t1",
-    "ret",
-    "returned",
-];
-const DURATION: &[&str] = &["duration", "latency", "elapsed"];
-/// The fields in which Porcupine's operations and events have a struct.
-const STRUCTS: [&str; 3] = ["input", "value", "request"];
 
 /// The unit that the name of a field with a time states.
 pub(super) fn stated_unit(path: &str) -> Option<TimeUnit> {
@@ -131,7 +36,7 @@ pub(super) fn is_time(field: &str, mapping: &HistoryMapping) -> bool {
 /// The word for 1 or 0 in a field that says whether an operation succeeded. In `status`, 0 may be an exit code.
 pub(super) fn flag(field: &str, value: &Value) -> Option<&'static str> {
     let word = ["false", "true"].get(usize::try_from(value.as_int()?).ok()?)?;
-    is_among(field, &["ok", "success", "succeeded"]).then_some(word)
+    is_among(field, STATUS_FLAG).then_some(word)
 }
 
 /// Whether a field usually has a key or a process.
@@ -165,6 +70,8 @@ pub(super) struct Inferred {
     pub(super) has_structs: bool,
     pub(super) assumptions: Vec<String>,
     pub(super) warnings: Vec<String>,
+    /// The fields whose names leave their meaning open, each with the lines that settle it, the chosen one first.
+    pub(super) guesses: Vec<(String, String)>,
 }
 
 pub(super) struct Sample<'s> {
@@ -225,11 +132,15 @@ fn time_of(value: &Value) -> Option<f64> {
 }
 
 /// Completes a mapping. One that names fields which the records do not have is meant for other files.
-pub(super) fn infer(given: &HistoryMapping, records: &[Value]) -> Inferred {
+/// `ignored` are further entries of `ignore`, for all files.
+pub(super) fn infer(given: &HistoryMapping, ignored: &[String], records: &[Value]) -> Inferred {
     let names_records = given.process.is_some() || given.f.is_some() || given.kind.is_some() || given.call.is_some();
     let is_other = names_records && !records.iter().any(|record| given.describes(record));
-    let mut mapping = if is_other { HistoryMapping::default() } else { given.clone() };
-    let is_given = HistoryMapping { order: None, ..mapping.clone() } != HistoryMapping::default();
+    let given = if is_other { &HistoryMapping::default() } else { given };
+    let mut mapping = given.clone();
+    mapping.ignore.extend_from_slice(ignored);
+    let is_given = HistoryMapping { order: None, ignore: Vec::new(), ..mapping.clone() } != HistoryMapping::default()
+        || mapping.ignore.iter().any(|path| is_among(path, OWN));
     let mut sample = Sample { records, taken: mapping.paths().chain(&mapping.ignore).cloned().collect() };
     // The field of the results may also have the outcomes of changes.
     sample.taken.extend(mapping.roles.keys().filter(|path| !is_among(path, OUTPUT) && !is_among(path, VALUE)).cloned());
@@ -240,7 +151,6 @@ pub(super) fn infer(given: &HistoryMapping, records: &[Value]) -> Inferred {
     if has_structs {
         porcupine(&sample, &mut mapping, &mut assumptions);
     }
-    let own = ["process", "f", "type", "status", "key", "input", "output", "value", "time", "call", "return"];
     let roles =
         [&mapping.process, &mapping.f, &mapping.kind, &mapping.status, &mapping.time, &mapping.call, &mapping.ret];
     let is_own_role = roles
@@ -248,7 +158,7 @@ pub(super) fn infer(given: &HistoryMapping, records: &[Value]) -> Inferred {
         .zip(["process", "f", "type", "status", "time", "call", "return"])
         .all(|(path, own)| path.as_deref().is_none_or(|path| path == own));
     let renamed: Vec<&String> =
-        sample.taken[before..].iter().filter(|path| !own.contains(&&*plain_name(path))).collect();
+        sample.taken[before..].iter().filter(|path| !OWN.contains(&&*plain_name(path))).collect();
     if let Some(OneOrMore::One(key)) =
         mapping.key.as_ref().filter(|key| !had_key && !has_structs && plain_name(&key.all()[0]) != "key")
     {
@@ -262,8 +172,41 @@ pub(super) fn infer(given: &HistoryMapping, records: &[Value]) -> Inferred {
         ));
     }
     let has_own_times = time_unit(&sample, &mut mapping, &mut assumptions);
-    let is_own = !is_given && is_own_role && has_own_times && sample.taken.iter().all(|path| own.contains(&&**path));
-    Inferred { mapping, is_own, has_structs, assumptions, warnings }
+    let is_own =
+        !is_given && is_own_role && has_own_times && sample.taken[before..].iter().all(|path| OWN.contains(&&**path));
+    let guesses = guesses(given, &mapping, has_structs, &sample);
+    Inferred { mapping, is_own, has_structs, assumptions, warnings, guesses }
+}
+
+/// The parts of a completed mapping that another recorder with the same names may well contradict.
+fn guesses(
+    given: &HistoryMapping,
+    mapping: &HistoryMapping,
+    has_structs: bool,
+    sample: &Sample<'_>,
+) -> Vec<(String, String)> {
+    let mut guesses = Vec::new();
+    let mut add = |path: Option<&String>, line: &dyn Fn(&str) -> String| {
+        guesses.extend(path.map(|path| (path.clone(), line(&quoted(path)))));
+    };
+    let key = mapping.key.as_ref().and_then(|key| key.all().first());
+    add(key.filter(|key| given.key.is_none() && !has_structs && plain_name(key) != "key"), &|key| {
+        format!("key = {key}  # if it names the object")
+    });
+    add(mapping.call.as_ref().filter(|call| given.call.is_none() && is_among(call, TIME)), &|call| {
+        format!("call = {call}  # if it is the time of the call\nreturn = {call}  # if it is the time of the return")
+    });
+    let has_unit = given.time_unit.or(given.duration_unit).is_some();
+    let is_bare = |path: &&String| stated_unit(path).is_none() && sample.values(path).any(|it| magnitude(it).is_some());
+    add(mapping.duration.as_ref().filter(|_| !has_unit).filter(is_bare), &|_| {
+        let unit = mapping.call.as_deref().and_then(stated_unit).or(mapping.time_unit);
+        let unit = unit.and_then(|unit| toml::Value::try_from(unit).ok()).unwrap_or_else(|| "ns".into());
+        format!("time-unit = {unit}  # if calls and durations have this unit; otherwise add `duration-unit`")
+    });
+    add(mapping.f.as_ref().filter(|_| given.operations.is_empty() && !mapping.operations.is_empty()), &|_| {
+        r#"operations = { 0 = "get", 1 = "put", 2 = "append" }  # if these are the operations"#.to_owned()
+    });
+    guesses
 }
 
 /// Who called what, and when.
@@ -341,7 +284,7 @@ fn structure_and_times(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) {
 /// The key, the input and the output. Returns whether they are in structs.
 fn values(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) -> bool {
     let is_nested = mapping.f.as_ref().is_none_or(|path| path.contains('.'));
-    let request = sample.structure(&STRUCTS, FUNCTION).filter(|_| is_nested);
+    let request = sample.structure(STRUCTS, FUNCTION).filter(|_| is_nested);
     let function = mapping.f.clone();
     // Under another name than `input`, a list may be the arguments of a call, with the key among them.
     let is_value = |sample: &Sample<'_>, path: &str| {

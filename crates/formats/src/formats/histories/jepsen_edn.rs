@@ -31,13 +31,14 @@ pub(super) fn read_operations(
     while let Some((at, found)) = forms.next()? {
         let event = match found {
             Found::Map(pairs) => {
-                let others = events.kept_fields(&pairs);
+                let others = events.kept_fields(at, &pairs);
                 Fields::of(pairs).and_then(|fields| fields.event(at, others))
             }
             Found::Bad(reason) => Err(reason.into_owned()),
         };
         events.add(at, event.and_then(|event| event.map(&check).transpose()), into);
     }
+    source.unread_fields = events.unread_fields();
     events.finish(into);
     Ok(())
 }
@@ -73,7 +74,7 @@ pub(crate) fn first_operation(head: &[u8]) -> Option<Fields> {
     None
 }
 
-/// The relevant fields of an operation map; others (`:index`, `:error`, …) are ignored.
+/// The fields of an operation map that make its event.
 #[derive(Default)]
 pub(crate) struct Fields {
     pub(crate) process: Option<Value>,

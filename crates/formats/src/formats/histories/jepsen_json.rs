@@ -36,20 +36,22 @@ fn recognises(head: &[u8]) -> bool {
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let (mut events, mut records) = (Events::new(into.key_mode, source), Records::new(source, Notation::Json));
     while let Some((at, record)) = records.next()? {
-        events.add(at, record.and_then(|record| event(record, at, &events)), into);
+        let event = record.and_then(|record| event(record, at, &mut events));
+        events.add(at, event, into);
     }
+    source.unread_fields = events.unread_fields();
     events.finish(into);
     Ok(())
 }
 
 /// The event; `None` for events of the nemesis.
-fn event(value: Value, at: At, events: &Events) -> Result<Option<super::events::Event>, String> {
+fn event(value: Value, at: At, events: &mut Events) -> Result<Option<super::events::Event>, String> {
     let Value::Map(pairs) = value else { return Err("expected an operation, a JSON object".into()) };
     let fields = Fields::of(pairs.to_vec())?;
     if fields.process.as_ref().and_then(Value::as_str) == Some("nemesis") {
         return Ok(None);
     }
-    fields.event(at, events.kept_fields(&pairs))
+    fields.event(at, events.kept_fields(at, &pairs))
 }
 
 #[cfg(test)]

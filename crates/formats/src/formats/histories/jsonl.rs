@@ -48,8 +48,10 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let is_record = |record: &Value| is_operation(record) || options.mapping.describes(record);
     let head = source.peek(HEAD)?;
     let text = head.strip_prefix(BOM).unwrap_or(&head).trim_ascii_start();
-    let sample = records::leading(&head, Notation::Json, if is_plain(text) { 2 } else { SAMPLE }, &is_record);
-    let mut assembly = Assembly::new(source, &sample, into.key_mode);
+    let (sampled, inferred) = if is_plain(text) { (PLAIN_LINES, 2) } else { (SAMPLE, usize::MAX) };
+    let sample = records::leading(&head, Notation::Json, sampled, &is_record);
+    let mut assembly = Assembly::new(source, &sample[..sample.len().min(inferred)], into.key_mode);
+    assembly.mapper.unused.inventory.recognize(&sample);
     let add = |assembly: &mut Assembly, at: At, document: Result<Value, String>| match document {
         Ok(document) => {
             records::unwrapped(&document, &is_record).into_iter().for_each(|record| assembly.record(at, Ok(record)));
@@ -68,6 +70,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         let mut take = |at: At, line: Line<'_>| match line {
             Line::Own(says) => assembly.own_line(at, says),
             Line::Other(document) => add(&mut assembly, at, document),
+            Line::PassedOver(record) => assembly.mapper.unused.note_passed_over(at, &record),
             Line::Comment => into.ignored.logs += 1,
         };
         let mut parser = Parser::new(is_own, options.limits.nesting);
@@ -82,11 +85,13 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     Ok(())
 }
 
+const PLAIN_LINES: usize = 20;
+
 /// Whether the first lines leave nothing to infer: they have causet's own names, and no value that may be `[key, value]`.
 fn is_plain(text: &[u8]) -> bool {
     let (mut strings, whole) = (Strings::default(), memchr::memrchr(b'\n', text).unwrap_or(text.len()));
-    let mut lines = each_line(At::START, &text[..whole]).take(20);
-    lines.all(|(_, line)| match parse_line(Json::new(line), &mut strings) {
+    let mut lines = each_line(At::START, &text[..whole]).take(PLAIN_LINES);
+    lines.all(|(_, line)| match parse_line(Json::new(line), &mut strings, &mut 0) {
         Some(Says::Event { key: None, value, function, .. }) => {
             value.as_pair().is_none() || matches!(&*function, "cas" | "txn")
         }
@@ -97,6 +102,8 @@ fn is_plain(text: &[u8]) -> bool {
 enum Line<'a> {
     Own(Says<'a>),
     Other(Result<Value, String>),
+    /// Comes beside an own line that has a further field for the first time in its block.
+    PassedOver(Value),
     Comment,
 }
 
@@ -239,12 +246,21 @@ fn parse_lines<'a>(
     mut take: impl FnMut(At, Line<'a>),
 ) {
     let text = std::str::from_utf8(bytes).ok();
+    let mut passed_over = 0;
     for (at, line) in each_line(first, bytes) {
         let start = (at.byte - first.byte) as usize;
         let text = text.and_then(|text| text.get(start..start + line.len()));
         let json = text.map_or_else(|| Json::new(line), Json::of_text).nested_up_to(nesting);
-        match if is_own { parse_line(json, strings) } else { None } {
-            Some(says) => take(at, Line::Own(says)),
+        let before = passed_over;
+        match if is_own { parse_line(json, strings, &mut passed_over) } else { None } {
+            Some(says) => {
+                take(at, Line::Own(says));
+                if passed_over != before
+                    && let (_, Line::Other(Ok(record))) = other_line(at, line, nesting)
+                {
+                    take(at, Line::PassedOver(record));
+                }
+            }
             None => {
                 let (at, line) = other_line(at, line, nesting);
                 take(at, line);

@@ -2,12 +2,16 @@
 //! [mapper](super::mapper), which also says what is wrong with it.
 
 use super::events::{Kind, brief, same_transaction, split_tuple};
-use super::roles::null_is_answer;
-use super::unused::is_harmless;
 use crate::formats::syntax::strings::Strings;
 use crate::formats::syntax::values::{Bad, Json, is_rounded};
 use causet_checkers::history::{Complete, Completion, OPEN, Value};
+use causet_checkers::vocabulary::operations::null_is_answer;
 use std::borrow::Cow;
+
+/// Further fields that are so common that they do not send their line to the mapper. They are unread all the same.
+const PASSED_OVER: [&str; 8] = ["span_id", "attempts", "index", "node", "host", "server", "thread", "trace_id"];
+/// The bit for a field that the kind of its record has no use for, such as the `time` of a complete operation.
+const SURPLUS: u16 = 1 << PASSED_OVER.len();
 
 /// What a record says.
 pub(super) enum Says<'a> {
@@ -27,9 +31,9 @@ pub(super) enum Says<'a> {
     Nemesis,
 }
 
-/// Parses a line; `None` if anything in it is unusual.
+/// Parses a line; `None` if anything in it is unusual. `passed_over` gets a bit for each field that it does not read.
 #[inline]
-pub(super) fn parse_line<'a>(mut json: Json<'a>, strings: &mut Strings) -> Option<Says<'a>> {
+pub(super) fn parse_line<'a>(mut json: Json<'a>, strings: &mut Strings, passed_over: &mut u16) -> Option<Says<'a>> {
     let mut fields = Fields::default();
     json.object(|name, json| fields.read(&name, json, strings)).ok()?;
     json.end().ok()?;
@@ -42,7 +46,9 @@ pub(super) fn parse_line<'a>(mut json: Json<'a>, strings: &mut Strings) -> Optio
     if is_blank && fields.function.as_deref().is_some_and(null_is_answer) {
         return None;
     }
-    fields.says().ok()
+    let has_surplus = fields.call.is_some() && fields.time.is_some();
+    let bits = fields.passed_over | if has_surplus { SURPLUS } else { 0 };
+    fields.says().ok().inspect(|_| *passed_over |= bits)
 }
 
 impl Says<'_> {
@@ -93,6 +99,8 @@ pub(super) struct Fields<'a> {
     pub(super) time: Option<i64>,
     pub(super) call: Option<i64>,
     pub(super) ret: Option<i64>,
+    /// A bit for each of [`PASSED_OVER`].
+    pub(super) passed_over: u16,
 }
 
 impl<'a> Fields<'a> {
@@ -120,8 +128,10 @@ impl<'a> Fields<'a> {
                 .ret
                 .replace(integer(json).map(|time| if time == MAX_SAFE_INTEGER { OPEN } else { time })?)
                 .is_some(),
-            _ if is_harmless(name) => return Ok(json.value().map(drop)?),
-            _ => return Err(Unusual),
+            _ => {
+                self.passed_over |= 1 << PASSED_OVER.iter().position(|known| *known == name).ok_or(Unusual)?;
+                return Ok(json.value().map(drop)?);
+            }
         };
         if is_repeated { Err(Unusual) } else { Ok(()) }
     }

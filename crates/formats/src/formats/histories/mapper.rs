@@ -1,17 +1,22 @@
 //! Turns records with any names into events or complete operations, as a [`HistoryMapping`] says.
 
+use super::advice::Guess;
 use super::clock::Clock;
-use super::events::{Kind, brief, is_observation, without_results};
+use super::events::{Kind, brief, without_results};
 use super::infer::{self, Inferred};
 use super::jsonl_line::{Fields, Says};
-use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
-use super::roles::{DELETES, Evidence, Refusal, Roles};
-use super::unused::{Unused, has_no_result};
+use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping, Role};
+use super::roles::{Evidence, Leftovers, Refusal, Roles};
+use super::unused::{Further, Unused};
 use crate::formats::input::lines::At;
 use crate::formats::syntax::names::{field, fields, plain_name, word};
 use crate::formats::{KeyMode, Reading, Source};
 use crate::outcome::Skip;
 use causet_checkers::history::Value;
+use causet_checkers::vocabulary::fields::ERROR;
+use causet_checkers::vocabulary::is_unset;
+use causet_checkers::vocabulary::operations::{DELETES, has_no_result, is_observation};
+use causet_checkers::vocabulary::outcomes::{FAIL, NO_ERROR, NOT_OK, is_timeout};
 use foldhash::HashMap;
 
 /// The process of a history without processes that is merged with others, which gives it the name of its file.
@@ -33,6 +38,8 @@ pub(super) struct Mapper {
     doubtful: Option<String>,
     reads_empty_text: bool,
     roles: Roles,
+    /// The conditions that some records lack. Null in the others may then demand an absent key.
+    optional_conditions: Vec<String>,
     pub(super) unused: Unused,
 }
 
@@ -90,27 +97,20 @@ fn has_number(function: &str) -> bool {
 
 /// The value that Go gives a field that was not set.
 fn is_zero(value: &Value) -> bool {
-    matches!(value, Value::Nil | Value::Int(0) | Value::Bool(false)) || value.as_str() == Some("")
+    is_unset(value) || *value == Value::Bool(false)
 }
 
 /// Whether the value of an error field is more than a way to write "none".
 fn is_error(mapping: &HistoryMapping, value: &Value) -> bool {
-    let is_none = |text: &str| {
-        matches!(&*text.to_lowercase(), "<nil>" | "nil" | "null" | "none" | "-" | "na" | "n/a" | "ok" | "success")
-            || mapping.own_meaning(text) == Some(Meaning::Ok)
-    };
+    let is_none =
+        |text: &str| NO_ERROR.contains(&&*text.to_lowercase()) || mapping.own_meaning(text) == Some(Meaning::Ok);
     // Go writes an error without exported fields as `{}`, but one with a code of 0 is none.
     let is_empty = fields(value).next().is_some() && fields(value).all(|(_, inner)| is_zero(inner));
     !is_zero(value) && !is_empty && !value.as_str().is_some_and(is_none)
 }
 
-/// Whether an error says that no response came in time, which is no certain failure whatever the status calls it.
-fn is_timeout(message: &str) -> bool {
-    ["timeout", "timed out", "deadline"].iter().any(|word| message.to_lowercase().contains(word))
-}
-
 /// What a status of HTTP says, if all servers agree on it. After an error of the server, a change may have happened.
-fn meaning_of_code(status: &str) -> Option<Meaning> {
+pub(super) fn meaning_of_code(status: &str) -> Option<Meaning> {
     match status.parse::<u16>().ok()? {
         200 | 201 | 204 => Some(Meaning::Ok),
         408 | 500..600 => Some(Meaning::Info),
@@ -121,9 +121,16 @@ fn meaning_of_code(status: &str) -> Option<Meaning> {
 impl Mapper {
     pub(super) fn new(source: &Source, sample: &[Value], keys: KeyMode) -> Self {
         let options = source.options();
-        let inferred = infer::infer(&options.mapping, sample);
+        let inferred = infer::infer(&options.mapping, &options.ignored_fields, sample);
         let has_tuples = keys == KeyMode::Tuple || keys == KeyMode::Auto && shows_tuples(&inferred.mapping, sample);
-        let unused = Unused::new(&inferred.mapping, &options.mapping);
+        let mut unused = Unused::new(&inferred.mapping, &options.mapping);
+        for (path, line) in &inferred.guesses {
+            unused.inventory.guess(At::START, (path, &Value::Nil), Guess::Setting(line.clone()));
+        }
+        let is_optional = |path: &&String| sample.iter().any(|record| field(record, path).is_none());
+        let conditions =
+            inferred.mapping.roles.iter().filter(|(_, role)| matches!(role, Role::IfValue | Role::IfVersion));
+        let optional_conditions = conditions.map(|(path, _)| path).filter(is_optional).cloned().collect();
         let (calls, lanes) = Default::default();
         let (merges, is_literal) = (options.merges, options.is_literal);
         let evidence = (!is_literal && !has_tuples).then(|| Evidence::of(&inferred.mapping, sample));
@@ -140,6 +147,7 @@ impl Mapper {
             doubtful: None,
             reads_empty_text: false,
             roles,
+            optional_conditions,
             unused,
         }
     }
@@ -156,13 +164,13 @@ impl Mapper {
             return Ok(Says::Nemesis);
         }
         let name = text(record, mapping.f.as_ref(), "f")?;
-        let is_complete = at(record, mapping.call.as_ref(), "call").is_some();
+        let is_complete = at(record, mapping.call.as_ref(), "call").is_some() || mapping.counts_back();
         let kind = self.kind(record, is_complete)?;
         let refusal = self.refusal(record, kind);
         let outcome = match refusal {
             _ if kind == Some(Meaning::Invoke) => None,
             Some(_) => Some(Kind::Ok),
-            None => self.outcome(record, kind)?,
+            None => self.outcome(at_record, record, kind)?,
         };
         let (process, name) = self.pair(record, kind, process, name)?;
         let kind = kind.map(|kind| if kind == Meaning::Invoke { Kind::Invoke } else { outcome.unwrap_or(Kind::Ok) });
@@ -173,7 +181,8 @@ impl Mapper {
             ..Fields::default()
         };
         self.values(record, &name, &mut fields)?;
-        let (mapping, mut leftovers) = (&self.inferred.mapping, self.unused.leftovers(record));
+        let (mapping, Further { mut leftovers, others, .. }) =
+            (&self.inferred.mapping, self.unused.further(record, &name));
         // An error beside a status that says `ok`.
         let error = mapping.error.as_ref().and_then(|path| Some((path.clone(), field(record, path)?)));
         leftovers.extend(
@@ -186,8 +195,9 @@ impl Mapper {
         }
         self.roles.apply((mapping, record), refusal.filter(|_| !self.is_literal), &mut leftovers, &mut fields)?;
         if outcome.is_none() && kind != Some(Kind::Invoke) && !self.is_literal {
-            self.outcome_in_output(&mut fields);
+            self.outcome_in_output(at_record, &mut fields);
         }
+        self.take_stock(at_record, record, (&leftovers, &others), &fields);
         self.clock.read(&self.inferred.mapping, record, &mut fields)?;
         self.unused.note(at_record, &leftovers, &fields)?;
         if !self.is_literal {
@@ -195,6 +205,34 @@ impl Mapper {
         }
         let says = fields.says()?;
         if self.has_tuples { says.with_tuples() } else { Ok(says) }
+    }
+
+    /// Notes what is left of a record, and which roles it was the first to be given by a guess.
+    fn take_stock(
+        &mut self,
+        at: At,
+        record: &Value,
+        (leftovers, others): (&Leftovers<'_>, &Leftovers<'_>),
+        found: &Fields<'_>,
+    ) {
+        let (inventory, function) = (&mut self.unused.inventory, found.function.as_deref().unwrap_or_default());
+        let is_at = |path: &String, value: &Value| field(record, path).is_some_and(|own| std::ptr::eq(own, value));
+        let is_change = matches!(found.kind, None | Some(Kind::Invoke)) && !is_observation(function);
+        let has_role = |value: &Value| {
+            let is_open = |path: &String| value.is_nil() && is_change && self.optional_conditions.contains(path);
+            self.inferred.mapping.roles.keys().any(|path| is_at(path, value) && !is_open(path))
+        };
+        // Without a path, errors are found under their usual names.
+        let is_error = |path: &String| self.inferred.mapping.error.is_none() && ERROR.contains(&&**path);
+        let has_failed = matches!(found.kind.or(found.status), Some(Kind::Fail | Kind::Info));
+        for (path, value) in leftovers.iter().chain(others.iter().filter(|(_, value)| !has_role(value))) {
+            if !(is_error(path) && (has_failed || is_zero(value))) {
+                inventory.note(at, function, (path, value));
+            }
+        }
+        for (path, role) in &self.roles.inferred {
+            inventory.guess(at, (path, &Value::Nil), Guess::Role(*role));
+        }
     }
 
     /// Whether the pending call of a process had a role, on which the meaning of its return depends.
@@ -233,9 +271,13 @@ impl Mapper {
                 mapping.kind.as_deref().unwrap_or("type"),
                 mapping.call.as_deref().unwrap_or("call")
             )),
-            (Some(word), false) => mapping.meaning(&word).map(Some).ok_or_else(|| {
-                format!("expected invoke, ok, fail or info as `type`, found {word}; [history.words] adds other words")
-            }),
+            (Some(word), false) => {
+                mapping.meaning(&word).filter(|it| *it != Meaning::IfAbsent).map(Some).ok_or_else(|| {
+                    format!(
+                        "expected invoke, ok, fail or info as `type`, found {word}; [history.words] adds other words"
+                    )
+                })
+            }
         }
     }
 
@@ -252,35 +294,58 @@ impl Mapper {
     }
 
     /// How an operation ended, if the record says so.
-    fn outcome(&mut self, record: &Value, kind: Option<Meaning>) -> Result<Option<Kind>, String> {
+    fn outcome(&mut self, at_record: At, record: &Value, kind: Option<Meaning>) -> Result<Option<Kind>, String> {
         let mapping = &self.inferred.mapping;
-        let flag = mapping.status.as_ref().filter(|_| mapping.words.is_empty());
-        let flag = flag.and_then(|path| infer::flag(path, field(record, path)?)).map(str::to_owned);
-        let status = flag.or(text(record, mapping.status.as_ref(), "status")?);
-        let error = infer::ERROR
-            .iter()
-            .find_map(|own| at(record, mapping.error.as_ref(), own).filter(|it| is_error(mapping, it)));
-        let message = error.and_then(word).unwrap_or_default();
-        let is_doubtful = |word: &str| mapping.words.is_empty() && matches!(&*word.to_lowercase(), "error" | "false");
-        let meaning = match (kind.filter(|kind| *kind != Meaning::Return), &status, error) {
-            (Some(meaning), ..) if meaning != Meaning::Ok || status.is_none() => Some(meaning),
-            (_, Some(word), _) if mapping.words.is_empty() && is_timeout(&message) => {
-                let meaning = mapping.meaning(word).or_else(|| meaning_of_code(word));
-                meaning.map(|meaning| if meaning == Meaning::Fail { Meaning::Info } else { meaning })
-            }
-            (_, Some(word), _) => {
-                self.doubtful =
-                    self.doubtful.take().or_else(|| is_doubtful(word).then(|| format!("the status `{word}`")));
-                mapping.meaning(word).or_else(|| meaning_of_code(word))
-            }
-            (_, None, Some(_)) => mapping.own_meaning(&message).or_else(|| {
-                self.doubtful.get_or_insert_with(|| {
-                    format!("an error such as `{}`", brief(&Value::str(&message)).trim_matches('"'))
-                });
-                Some(Meaning::Info)
-            }),
-            (_, None, None) => return Ok(None),
+        let status = text(record, mapping.status.as_ref(), "status")?;
+        let flag =
+            mapping.status.as_ref().filter(|_| status.as_ref().is_some_and(|it| mapping.own_meaning(it).is_none()));
+        let status = flag.and_then(|path| infer::flag(path, field(record, path)?)).map(str::to_owned).or(status);
+        let error = ERROR.iter().find_map(|own| {
+            let error = at(record, mapping.error.as_ref(), own).filter(|it| is_error(mapping, it))?;
+            Some((mapping.error.as_deref().unwrap_or(own), error))
+        });
+        let message = error.and_then(|(_, error)| word(error)).unwrap_or_default();
+        let of_type = kind.filter(|kind| *kind != Meaning::Return && (*kind != Meaning::Ok || status.is_none()));
+        let (path, said) = match of_type {
+            Some(_) => (mapping.kind.as_deref().unwrap_or("type"), text(record, mapping.kind.as_ref(), "type")?),
+            None => (mapping.status.as_deref().unwrap_or("status"), status.clone()),
         };
+        let is_stated = said.as_ref().is_some_and(|said| mapping.own_meaning(said).is_some());
+        let is_one_of =
+            |words: &[&str]| !is_stated && said.as_ref().is_some_and(|said| words.contains(&&*plain_name(said)));
+        let of_error = error.and_then(|_| mapping.own_meaning(&message));
+        let meaning = match &said {
+            Some(said) => of_type.or_else(|| mapping.meaning(said)).or_else(|| meaning_of_code(said)),
+            None if error.is_some() => of_error.or(Some(Meaning::Info)),
+            None => return Ok(None),
+        };
+        // The error says more than a word that is only usual.
+        let meaning = match (meaning, of_error) {
+            (Some(Meaning::Fail), Some(Meaning::Info)) if !is_stated => of_error,
+            (Some(Meaning::Fail), _) if of_type.is_none() && mapping.words.is_empty() && is_timeout(&message) => {
+                Some(Meaning::Info)
+            }
+            (Some(Meaning::Info), Some(Meaning::Fail)) if is_one_of(NOT_OK) => of_error,
+            _ => meaning,
+        };
+        let is_vague = said.is_none() || is_one_of(NOT_OK) || is_one_of(&FAIL[1..]);
+        let inventory = &mut self.unused.inventory;
+        let guessed = match error.filter(|(path, _)| !inventory.is_excused(path) && (is_vague || !inventory.is_jepsen))
+        {
+            _ if !matches!(meaning, Some(Meaning::Fail | Meaning::Info)) => None,
+            Some(_) if of_error == meaning || meaning == Some(Meaning::Info) && (!is_vague || is_timeout(&message)) => {
+                None
+            }
+            Some(error) => Some(error),
+            None => field(record, path).filter(|_| is_vague && said.is_some()).map(|value| (path, value)),
+        };
+        guessed.into_iter().for_each(|field| inventory.guess(at_record, field, Guess::Outcome));
+        if meaning == Some(Meaning::Info) && is_vague && of_error.is_none() {
+            self.doubtful.get_or_insert_with(|| match &said {
+                Some(said) => format!("the status `{said}`"),
+                None => format!("an error such as `{}`", brief(&Value::str(&message)).trim_matches('"')),
+            });
+        }
         match meaning {
             Some(Meaning::Ok | Meaning::Return) => Ok(Some(Kind::Ok)),
             Some(Meaning::Fail) => Ok(Some(Kind::Fail)),
@@ -293,14 +358,22 @@ impl Mapper {
     }
 
     /// Takes a word in the output for the outcome: of a change that has no result, or in a field that may hold both.
-    fn outcome_in_output(&mut self, fields: &mut Fields<'static>) {
+    fn outcome_in_output(&mut self, at: At, fields: &mut Fields<'static>) {
         let is_both =
             matches!(&self.inferred.mapping.output, Some(OneOrMore::One(path)) if path.eq_ignore_ascii_case("result"));
         let may_be = is_both || fields.function.as_deref().is_some_and(has_no_result);
         let Some(word) = fields.output.as_ref().and_then(Value::as_str).filter(|_| may_be) else { return };
         if matches!(self.inferred.mapping.meaning(word), Some(Meaning::Fail | Meaning::Info)) {
-            self.doubtful.get_or_insert_with(|| format!("the result `{word}`"));
-            *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(Kind::Info);
+            let mapping = &self.inferred.mapping;
+            if mapping.own_meaning(word).is_none() {
+                self.doubtful.get_or_insert_with(|| format!("the result `{word}`"));
+            }
+            if mapping.own_meaning(word).is_none() && !is_timeout(word) {
+                let path = mapping.output.as_ref().and_then(|paths| paths.all().first()).map_or("output", |path| path);
+                self.unused.inventory.guess(at, (path, &Value::str(word)), Guess::Outcome);
+            }
+            let outcome = if mapping.own_meaning(word) == Some(Meaning::Fail) { Kind::Fail } else { Kind::Info };
+            *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(outcome);
             fields.output = None;
         }
     }
@@ -378,7 +451,11 @@ impl Mapper {
                 .cloned(),
         };
         let is_read = is_observation(function);
-        fields.key = get(mapping.key.as_ref(), "key");
+        // A return need not repeat all parts of the key of its call.
+        let lacks_part = |key: &OneOrMore| key.all().iter().any(|path| field(record, path).is_none());
+        let is_partial =
+            fields.kind.is_some_and(|kind| kind != Kind::Invoke) && mapping.key.as_ref().is_some_and(lacks_part);
+        fields.key = get(mapping.key.as_ref(), "key").filter(|_| !is_partial);
         fields.input = get(own_input.or(mapping.input.as_ref()), "input");
         fields.output = get(own_output.or(mapping.output.as_ref()), "output");
         let value = get(mapping.value.as_ref(), "value");
@@ -440,13 +517,12 @@ impl Mapper {
         }
         self.clock.report(into);
         let key = mapping.key.as_ref().map_or(&[][..], OneOrMore::all);
-        let doubt = self.unused.missing_answer().or_else(|| self.unused.suspects.doubt(key));
-        // A model of the user's may read the field.
-        self.unused.report(|name| (doubt.is_none() || self.is_literal) && !self.roles.has_inferred(name), source, into);
-        if let Some((at, reason)) = doubt {
+        source.unread_fields = self.unused.inventory.finish(&self.unused.suspects, Some(key), has_rows);
+        if let Some((at, reason)) = self.unused.missing_answer() {
             let position = if has_rows { format!("row {}", at.line) } else { at.to_string() };
             source.unread = Some(Skip { position, reason });
         }
+        self.unused.report(source, into);
     }
 }
 

@@ -3,6 +3,7 @@
 use crate::formats::syntax::names::{field, same_name};
 use crate::formats::syntax::times::TimeUnit;
 use causet_checkers::history::Value;
+use causet_checkers::vocabulary::{Words, outcomes};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -36,7 +37,7 @@ pub struct HistoryMapping {
     pub(super) fractions: Option<Fractions>,
     /// Fields that do not matter for the verdict.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub(super) ignore: Vec<String>,
+    pub(crate) ignore: Vec<String>,
     /// By path: fields beside the input and the output.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) roles: BTreeMap<String, Role>,
@@ -127,6 +128,8 @@ pub(super) enum Meaning {
     Ok,
     Fail,
     Info,
+    /// In a field with the role `if-absent`: the key must be absent.
+    IfAbsent,
 }
 
 /// Several paths make a list, such as `[old, new]` of a `cas`. Several words mean the same.
@@ -163,32 +166,13 @@ impl OneOrMore {
 }
 
 /// The words that need no mapping. An error or a `false` does not say that nothing happened, so its outcome is unknown.
-const WORDS: [(Meaning, &[&str]); 5] = [
-    (Meaning::Invoke, &["invoke", "invoked", "invocation", "call", "start", "started", "begin", "request"]),
-    (
-        Meaning::Return,
-        &["return", "returned", "ret", "finish", "finished", "end", "response", "complete", "completion"],
-    ),
-    (Meaning::Ok, &["ok", "success", "succeeded", "successful", "committed", "true"]),
-    (Meaning::Fail, &["fail", "failed", "failure", "aborted", "rejected"]),
-    (
-        Meaning::Info,
-        &[
-            "info",
-            "unknown",
-            "timeout",
-            "timedout",
-            "indeterminate",
-            "errmaybe",
-            "pending",
-            "crashed",
-            "cancelled",
-            "canceled",
-            "error",
-            "err",
-            "false",
-        ],
-    ),
+const WORDS: [(Meaning, Words); 6] = [
+    (Meaning::Invoke, outcomes::INVOKE),
+    (Meaning::Return, outcomes::RETURN),
+    (Meaning::Ok, outcomes::OK),
+    (Meaning::Fail, outcomes::FAIL),
+    (Meaning::Info, outcomes::INFO),
+    (Meaning::Info, outcomes::NOT_OK),
 ];
 
 impl HistoryMapping {
@@ -208,6 +192,11 @@ impl HistoryMapping {
     pub fn to_toml(&self) -> String {
         let section = BTreeMap::from([("history", self)]);
         if *self == Self::default() { String::new() } else { toml::to_string(&section).unwrap_or_default() }
+    }
+
+    /// Whether complete operations have the time of their return and a duration, and no time of their call.
+    pub(super) fn counts_back(&self) -> bool {
+        self.kind.is_none() && self.call.is_none() && self.ret.is_some() && self.duration.is_some()
     }
 
     /// The paths of all fields.

@@ -1,5 +1,6 @@
 //! The formats of histories.
 
+mod advice;
 mod assemble;
 pub(super) mod awdit;
 mod clock;
@@ -9,6 +10,7 @@ pub(super) mod dbcop;
 pub(super) mod etcd;
 mod events;
 mod infer;
+mod inventory;
 pub(super) mod jepsen_edn;
 pub(super) mod jepsen_json;
 pub(super) mod jepsen_log;
@@ -28,6 +30,7 @@ mod unused;
 
 pub(super) use assemble::Assembly;
 pub(super) use infer::is_operation;
+pub(super) use inventory::covers;
 #[doc(hidden)]
 pub use mapper::UNNAMED as UNNAMED_PROCESS;
 #[doc(hidden)]

@@ -1,16 +1,26 @@
-//! Proposes `[history]` for a file, for `causet init --from`. Reading infers only what is certain; this also guesses, because
-//! a person reviews the result.
+//! Proposes `[history]` for a file, for `causet init --from`. What the names of fields say is set; a guess is a comment, which a
+//! person has to confirm.
 
-use super::infer::{Sample, infer, is_operation};
+use super::advice::quoted;
+use super::assemble::Assembly;
+use super::events::brief;
+use super::infer::{Inferred, Sample, flag, infer, is_operation};
+use super::mapper::meaning_of_code;
 use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
+use super::roles::Refusal;
+use crate::formats::input::lines::At;
 use crate::formats::syntax::names::{field, fields, word};
 use crate::formats::syntax::parquet_rows;
 use crate::formats::syntax::records::{self, Notation, SAMPLE};
-use crate::formats::{HEAD, Source};
+use crate::formats::{HEAD, KeyMode, ReadOptions, Reading, Source};
+use crate::outcome::UnreadField;
 use causet_checkers::history::Value;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read};
 use std::path::Path;
+use std::sync::Arc;
+
+const MAX_SAMPLES: usize = 3;
 
 /// The section for a file, with comments on what is left to do.
 #[doc(hidden)]
@@ -23,22 +33,73 @@ pub fn proposed_mapping(path: &Path) -> Result<String, String> {
     if let Some(section) = spans.filter(|_| !records.iter().any(is_operation)) {
         return Ok(section);
     }
-    let mapping = propose(&records);
-    let is_used = |name: &&str| mapping.paths().any(|path| path.split('.').next() == Some(name) || path == name);
-    let unused: BTreeSet<&str> =
-        records.iter().flat_map(fields).map(|(name, _)| name).filter(|name| !is_used(name)).collect();
-    let has_order = mapping.kind.is_some() || mapping.call.is_some();
+    let (mut mapping, words) = propose(&records);
+    let unread = unread_fields(&HistoryMapping { words: words.clone(), ..mapping.clone() }, &records);
+    let has_order = mapping.kind.is_some() || mapping.call.is_some() || mapping.duration.is_some();
     let needed =
         [("`process`", mapping.process.is_some()), ("`f`", mapping.f.is_some()), ("`type` or `call`", has_order)];
     let mut text = String::new();
     for (missing, _) in needed.iter().filter(|(_, is_there)| !is_there) {
         text += &format!("# To do: no field looks like {missing}; name it.\n");
     }
-    if !unused.is_empty() {
-        text += &format!("# Fields without a meaning: {:?}\n", Vec::from_iter(unused));
+    let mut choices = Vec::new();
+    for (meaning, words) in words.iter().filter(|(meaning, _)| !mapping.words.contains_key(meaning)) {
+        let meaning =
+            toml::Value::try_from(meaning).ok().and_then(|it| it.as_str().map(str::to_owned)).unwrap_or_default();
+        let words: Vec<String> = words.all().iter().map(|word| quoted(word)).collect();
+        choices.push(format!("words.{meaning} = [{}]  # if that is what they mean", words.join(", ")));
     }
-    Ok(text
-        + &Some(mapping.to_toml()).filter(|section| !section.is_empty()).unwrap_or_else(|| "[history]\n".to_owned()))
+    let describe = |field: &UnreadField| format!("{}: {}", quoted(&field.field), samples(&records, &field.field));
+    choices.extend(UnreadField::choices(&Vec::from_iter(&unread), describe));
+    // A table may have each key only once.
+    mapping.key.take_if(|_| choices.iter().any(|line| line.starts_with("key = ")));
+    text += "[history]\n";
+    // With dotted keys, a further line fits anywhere.
+    let mut table = String::new();
+    for line in mapping.to_toml().lines() {
+        if let Some(name) = line.strip_prefix("[history.") {
+            table = name.replace(']', ".");
+        } else if let Some(path) = mapping.paths().find(|path| table.is_empty() && line.ends_with(&quoted(path))) {
+            text += &format!("{line:<30}  # {}\n", samples(&records, path));
+        } else if line.contains(" = ") {
+            text += &format!("{table}{line}\n");
+        }
+    }
+    if !choices.is_empty() {
+        text += "\n# To do: these are not understood. Uncomment the lines that are true.\n";
+        text.extend(choices.iter().map(|line| format!("#{}{line}\n", if line.starts_with('#') { "" } else { " " })));
+    }
+    Ok(text)
+}
+
+/// The first values of a field, for a comment.
+fn samples(records: &[Value], path: &str) -> String {
+    let mut values: Vec<String> = Vec::new();
+    for value in records.iter().filter_map(|record| field(record, path)).map(brief) {
+        if values.len() <= MAX_SAMPLES && !values.contains(&value) {
+            values.push(value);
+        }
+    }
+    values.iter_mut().skip(MAX_SAMPLES).for_each(|more| "…".clone_into(more));
+    values.join(", ")
+}
+
+/// What a check of these records with this mapping would not understand.
+fn unread_fields(mapping: &HistoryMapping, records: &[Value]) -> Vec<UnreadField> {
+    let options = ReadOptions { mapping: mapping.clone(), ..ReadOptions::default() };
+    let mut source = Source::plain(&[]).with_options(Arc::new(options));
+    let mut assembly = Assembly::new(&source, records, KeyMode::Auto);
+    assembly.mapper.unused.inventory.recognize(records);
+    for record in records {
+        // The rows of a table end with all its columns.
+        let is_first = |(name, value): &(&str, &Value)| {
+            fields(record).find(|own| own.0 == *name).is_some_and(|own| std::ptr::eq(own.1, *value))
+        };
+        let pairs = fields(record).filter(is_first).map(|(name, value)| (Value::str(name), value.clone()));
+        assembly.record(At::START, Ok(&Value::Map(pairs.collect())));
+    }
+    assembly.finish(&mut source, &mut Reading::default());
+    source.unread_fields
 }
 
 fn first_records(path: &Path) -> io::Result<Vec<Value>> {
@@ -57,9 +118,10 @@ fn first_records(path: &Path) -> io::Result<Vec<Value>> {
     Ok(if found.is_empty() { super::csv::sample(&head) } else { found })
 }
 
-/// What [`infer`] finds, and guesses for calls and returns that are variants of enums.
-fn propose(records: &[Value]) -> HistoryMapping {
-    let mut mapping = infer(&HistoryMapping::default(), records).mapping;
+/// What [`infer`] finds without guessing, also in calls and returns that are variants of enums; and all words with a guess of
+/// their meaning.
+fn propose(records: &[Value]) -> (HistoryMapping, BTreeMap<Meaning, OneOrMore>) {
+    let Inferred { mut mapping, guesses, .. } = infer(&HistoryMapping::default(), &[], records);
     let sample = Sample { records, taken: Vec::new() };
     let variants = mapping.kind.clone().map(|kind| sample.paths(Some(&kind))).unwrap_or_default();
     let of = |meaning| {
@@ -82,7 +144,13 @@ fn propose(records: &[Value]) -> HistoryMapping {
     let words = |path: &Option<String>| {
         path.iter().flat_map(|path| sample.values(path)).filter_map(word).collect::<BTreeSet<_>>()
     };
-    for word in words(&mapping.status).into_iter().filter(|word| HistoryMapping::default().meaning(word).is_none()) {
+    let is_known = |word: &str| {
+        let is_flag = mapping.status.as_ref().zip(word.parse().ok()).and_then(|(path, it)| flag(path, &Value::Int(it)));
+        let refusal = Refusal::of(word).or(Refusal::of_code(word));
+        mapping.meaning(word).or(meaning_of_code(word)).is_some() || refusal.is_some() || is_flag.is_some()
+    };
+    let mut guessed = mapping.words.clone();
+    for word in words(&mapping.status).into_iter().filter(|word| !is_known(word)) {
         let lower = word.to_lowercase();
         // An unknown outcome accuses nobody.
         let meaning = match () {
@@ -90,11 +158,21 @@ fn propose(records: &[Value]) -> HistoryMapping {
             () if lower.contains("definitefail") && !lower.contains("indefinite") => Meaning::Fail,
             () => Meaning::Info,
         };
-        let earlier = mapping.words.remove(&meaning).map(|words| words.all().to_vec()).unwrap_or_default();
-        mapping.words.insert(meaning, OneOrMore::More([earlier, vec![word]].concat()));
+        let earlier = guessed.remove(&meaning).map(|words| words.all().to_vec()).unwrap_or_default();
+        guessed.insert(meaning, OneOrMore::More([earlier, vec![word]].concat()));
     }
     for name in words(&mapping.f) {
         mapping.operations.entry(name.clone()).or_insert_with(|| OperationMapping::Name(name.to_lowercase()));
     }
-    infer(&mapping, records).mapping
+    let mut mapping = infer(&mapping, &[], records).mapping;
+    // Reading infers these again, and then proposes them.
+    for (_, line) in guesses {
+        match line.split(' ').next() {
+            Some("key") => mapping.key = None,
+            Some("call") => mapping.call = None,
+            Some("operations") => mapping.operations.clear(),
+            _ => mapping.time_unit = None,
+        }
+    }
+    (mapping, guessed)
 }

@@ -1,38 +1,24 @@
 //! Fields beside the input and the output that state a condition, a version or an outcome. They become part of the operation,
 //! in the shapes that the models know. `roles` in [history] names them; usual names need no entry.
 
-use super::events::{Kind, brief, is_observation};
-use super::infer::{OUTPUT, VALUE, is_among};
+use super::events::{Kind, brief};
+use super::infer::is_among;
 use super::jsonl_line::Fields;
 use super::mapping::{HistoryMapping, Meaning, Role};
-use super::suspects::{demands_absence, tells_presence};
-use crate::formats::syntax::names::{field, fields, plain_name, same_name, word};
+use crate::formats::syntax::names::{field, fields, plain_name, word};
 use causet_checkers::history::Value;
+use causet_checkers::vocabulary::fields::{
+    APPLIED_BESIDE, CONDITION, ERROR_PART, FOUND_BESIDE, IF_ABSENT, OUTPUT, TOKEN_BESIDE, UNKNOWN, VALUE,
+    VERSION_BESIDE,
+};
+use causet_checkers::vocabulary::is_unset;
+use causet_checkers::vocabulary::operations::{
+    ATTEMPTS, CONTAINS, DELETES, EXCHANGES, GETS, is_acquire, is_observation, is_put,
+};
+use causet_checkers::vocabulary::outcomes::{DELETED, MISMATCH, NO_KEY, is_timeout};
+use causet_checkers::vocabulary::resemblance::{demands_absence, tells_presence};
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
-
-const CONDITIONS: &[&str] = &[
-    "ifmatch",
-    "ifversion",
-    "ifrevision",
-    "ifetag",
-    "ifgenerationmatch",
-    "expectedversion",
-    "expectversion",
-    "expectedrevision",
-    "expectedrev",
-    "expectedetag",
-];
-const VERSIONS: &[&str] =
-    &["version", "revision", "rev", "etag", "newversion", "modrevision", "modifyindex", "resourceversion"];
-const GETS: &[&str] = &["read", "get", "load", "fetch", "lookup"];
-pub(super) const DELETES: &[&str] = &["delete", "remove", "del"];
-/// Changes whose result is what the key had.
-const EXCHANGES: &[&str] =
-    &["swap", "loadorstore", "loadanddelete", "putifabsent", "getandset", "getanddelete", "getset", "getdel"];
-/// Operations whose result is whether they took effect.
-const ATTEMPTS: &[&str] =
-    &["cas", "compareandswap", "compareandset", "compareanddelete", "putifabsent", "setnx", "replace"];
 
 /// What a store says when it refuses an operation for a reason that its state shows.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -44,8 +30,8 @@ pub(super) enum Refusal {
 impl Refusal {
     pub(super) fn of(word: &str) -> Option<Self> {
         match &*plain_name(word) {
-            "errversion" | "versionmismatch" | "preconditionfailed" | "badversion" => Some(Self::Mismatch),
-            "errnokey" | "nosuchkey" => Some(Self::NoKey),
+            word if MISMATCH.contains(&word) => Some(Self::Mismatch),
+            word if NO_KEY.contains(&word) => Some(Self::NoKey),
             _ => None,
         }
     }
@@ -96,7 +82,7 @@ pub(super) struct Roles {
     /// Whether a role has said that a read found nothing, so that an empty text is a value.
     pub(super) shows_absence: bool,
     /// The roles that were inferred and used.
-    inferred: BTreeMap<String, Role>,
+    pub(super) inferred: BTreeMap<String, Role>,
 }
 
 /// One record while its roles are applied.
@@ -138,14 +124,12 @@ fn expected(role: Role) -> &'static str {
     match role {
         Role::Outcome => "one of the outcomes in [history.words]",
         Role::IfVersion | Role::IfValue => "the only condition of the call",
-        Role::IfAbsent => "the only condition of the call: true, false, or a word such as `NX` or `upsert`",
+        Role::IfAbsent => {
+            "the only condition of the call: true, false, a word such as `NX` or `upsert`, or one in `words.if-absent`"
+        }
         Role::Version => "the only version",
         _ => "true or false",
     }
-}
-
-fn is_unset(value: &Value) -> bool {
-    matches!(value, Value::Nil | Value::Int(0)) || value.as_str() == Some("")
 }
 
 fn record_of(parts: [(&str, Option<Value>); 2]) -> Value {
@@ -156,27 +140,9 @@ fn truth(value: &Value) -> Option<bool> {
     value.as_bool().or_else(|| [false, true].get(usize::try_from(value.as_int()?).ok()?).copied())
 }
 
-pub(super) fn is_put(function: &str) -> bool {
-    ["put", "write", "set", "store", "save", "update"].iter().any(|name| function.contains(name))
-        && !EXCHANGES.contains(&function)
-        && !ATTEMPTS.contains(&function)
-}
-
-/// Whether null as the result of a change says something about its key.
-#[inline]
-pub(super) fn null_is_answer(function: &str) -> bool {
-    // The commonest names are spared the comparisons.
-    !matches!(function, "put" | "write" | "get" | "read" | "enqueue" | "dequeue" | "push" | "pop" | "txn")
-        && EXCHANGES.iter().chain(&["setnx"]).any(|name| same_name(name, function))
-}
-
 /// The word with which a store says that a delete has found its key.
 fn says_deleted(value: &Value) -> bool {
-    value.as_str().is_some_and(|text| same_name(text, "deleted") || same_name(text, "removed"))
-}
-
-pub(super) fn is_acquire(function: &str) -> bool {
-    function.contains("acquire") || matches!(function, "lock" | "trylock" | "grant")
+    value.as_str().is_some_and(|text| DELETED.contains(&&*plain_name(text)))
 }
 
 impl Evidence {
@@ -189,7 +155,7 @@ impl Evidence {
         let is_get = |record: &&Value| name(record).is_some_and(|name| GETS.contains(&&*name));
         let set = |record: &Value, name: &str| field(record, name).filter(|value| !is_unset(value)).cloned();
         let conditions: BTreeSet<Value> =
-            sample.iter().flat_map(|record| CONDITIONS.iter().filter_map(move |name| set(record, name))).collect();
+            sample.iter().flat_map(|record| CONDITION.iter().filter_map(move |name| set(record, name))).collect();
         let is_result = |version: &&str| {
             let versioned = |record: &Value| {
                 let paths = [&mapping.input, &mapping.output, &mapping.value].into_iter().flatten();
@@ -218,7 +184,7 @@ impl Evidence {
             );
         }
         let versions: BTreeSet<&Value> =
-            nested.iter().filter(|(name, _)| VERSIONS.contains(&&**name)).map(|(_, value)| *value).collect();
+            nested.iter().filter(|(name, _)| VERSION_BESIDE.contains(&&**name)).map(|(_, value)| *value).collect();
         let says_ok = |record: &Value| {
             let paths = [&mapping.output, &mapping.value].into_iter().flatten().flat_map(|paths| paths.all());
             let is_call = mapping.kind.as_ref().and_then(|path| mapping.meaning(&word(field(record, path)?)?));
@@ -229,7 +195,7 @@ impl Evidence {
         Self {
             has_puts: names.iter().any(|name| is_put(name) || EXCHANGES.contains(&&**name)),
             puts_say_ok: sample.iter().any(says_ok),
-            result_versions: VERSIONS.iter().copied().filter(is_result).collect(),
+            result_versions: VERSION_BESIDE.iter().copied().filter(is_result).collect(),
             has_struct_versions: versions.len() > 1 || nested.iter().any(|(name, _)| name == "err"),
             has_leases: names.iter().any(|name| is_acquire(name)),
             has_appends: names.contains("append"),
@@ -254,28 +220,28 @@ impl Roles {
         let has_versions = (is_change || GETS.contains(&function)) && !evidence.has_appends && !evidence.has_leases;
         let is_flag = value.as_bool().is_some() && op.has_return && !is_request;
         Some(match name {
-            _ if has_versions && is_change && CONDITIONS.contains(&name) => Role::IfVersion,
-            _ if has_versions && is_nested && evidence.has_struct_versions && VERSIONS.contains(&name) => {
-                if is_request { Role::IfVersion } else { Role::Version }
+            _ if has_versions && is_change && CONDITION.contains(&name) => Role::IfVersion,
+            _ if has_versions && is_nested && evidence.has_struct_versions && VERSION_BESIDE.contains(&name) => {
+                if is_request {
+                    Role::IfVersion
+                } else {
+                    Role::Version
+                }
             }
             _ if has_versions && !is_nested && op.has_return && evidence.result_versions.contains(&name) => {
                 Role::Version
             }
-            "ifabsent" | "ifnotexists" if has_versions && value.as_bool().is_some() => Role::IfAbsent,
+            _ if IF_ABSENT.contains(&name) && has_versions && value.as_bool().is_some() => Role::IfAbsent,
             "ifnonematch" if has_versions && is_change && value.as_str() == Some("*") => Role::IfAbsent,
-            "token" | "fence" | "fencingtoken" | "fencetoken" if evidence.has_leases && value.as_int().is_some() => {
-                Role::Token
-            }
-            "unknown" | "timedout" | "indeterminate" if is_flag => Role::Unknown,
-            "found" | "exists" | "loaded" if is_flag && !is_put(function) && !(op.is_guarded && is_nested) => {
+            _ if TOKEN_BESIDE.contains(&name) && evidence.has_leases && value.as_int().is_some() => Role::Token,
+            _ if UNKNOWN.contains(&name) && is_flag => Role::Unknown,
+            _ if FOUND_BESIDE.contains(&name) && is_flag && !is_put(function) && !(op.is_guarded && is_nested) => {
                 Role::Found
             }
             "ok" if is_flag && is_nested && matches!(function, "load" | "loadanddelete") => Role::Found,
-            "ok" | "applied" | "swapped" | "succeeded" | "success" | "stored" | "inserted" | "deleted" | "acquired"
-                if is_flag
-                    && (op.is_guarded
-                        || ATTEMPTS.contains(&function)
-                        || evidence.has_leases && is_acquire(function)) =>
+            _ if APPLIED_BESIDE.contains(&name)
+                && is_flag
+                && (op.is_guarded || ATTEMPTS.contains(&function) || evidence.has_leases && is_acquire(function)) =>
             {
                 Role::Applied
             }
@@ -289,14 +255,9 @@ impl Roles {
             {
                 Role::Found
             }
-            "err" | "error" if is_nested && op.has_return && !is_request => Role::Outcome,
+            _ if ERROR_PART.contains(&name) && is_nested && op.has_return && !is_request => Role::Outcome,
             _ => return None,
         })
-    }
-
-    /// Whether a field had a role in some record. In the others, it is then one that a struct leaves unset.
-    pub(super) fn has_inferred(&self, path: &str) -> bool {
-        self.inferred.contains_key(path)
     }
 
     #[inline]
@@ -413,7 +374,7 @@ impl Operation {
         let is_new = !self.has_call && !is_unset(value) && self.expected.as_ref() != Some(value);
         match role {
             Role::Version if self.is_invocation && !is_observation(&self.function) && !is_unset(value) => None,
-            Role::IfVersion if is_new && VERSIONS.contains(&&*last_name(path)) => Some(Role::Version),
+            Role::IfVersion if is_new && VERSION_BESIDE.contains(&&*last_name(path)) => Some(Role::Version),
             _ => Some(role),
         }
     }
@@ -476,7 +437,7 @@ impl Operation {
                 let pair = Value::list([value.clone(), self.input.take().unwrap_or_default()]);
                 (self.input, self.is_guarded, self.name) = (Some(pair), true, Some("cas"));
             }
-            Role::IfAbsent => return self.take_if_absent(demands_absence(path, value)),
+            Role::IfAbsent => return self.take_if_absent(path, value, mapping),
             Role::Token if is_acquire(&self.function) => {
                 if self.has_return && !is_unset(value) && self.output != Some(false.into()) {
                     self.output = Some(value.clone());
@@ -508,7 +469,9 @@ impl Operation {
         true
     }
 
-    fn take_if_absent(&mut self, is_demanded: Option<bool>) -> bool {
+    fn take_if_absent(&mut self, path: &str, value: &Value, mapping: &HistoryMapping) -> bool {
+        let is_listed = word(value).and_then(|word| mapping.own_meaning(&word)) == Some(Meaning::IfAbsent);
+        let is_demanded = if is_listed { Some(true) } else { demands_absence(path, value) };
         if is_demanded == Some(true) {
             self.guard("if-revision", &Value::Int(0));
         }
@@ -540,7 +503,7 @@ impl Operation {
             return is_consistent && (is_found || !has_value);
         }
         match function {
-            "contains" | "containskey" | "exists" => self.output = found,
+            _ if CONTAINS.contains(&function) => self.output = found,
             _ if EXCHANGES.contains(&function) || DELETES.contains(&function) => {
                 let value = self.output.take().filter(|value| is_found && !value.is_nil() && value.as_bool().is_none());
                 self.output = Some(record_of([("value", value), ("found", found)]));
@@ -553,13 +516,12 @@ impl Operation {
     fn take_outcome(&mut self, value: &Value, (mapping, is_stated): (&HistoryMapping, bool)) -> bool {
         let Some(word) = word(value) else { return is_unset(value) };
         let refusal = Refusal::of(&word).or(Refusal::of_code(&word));
-        let is_timeout = ["timeout", "timed out", "deadline"].iter().any(|part| word.to_lowercase().contains(part));
         match (mapping.own_meaning(&word), refusal) {
             (None, Some(refusal)) => self.refuse(refusal),
             (None, None) if is_unset(value) || matches!(value, Value::Int(200..300)) => {}
             (None, None) if !is_stated && *value == Value::Bool(false) => {}
             (None, None) if !is_stated && *value == Value::Bool(true) => return false,
-            (own, _) => match own.or_else(|| mapping.meaning(&word)).or(is_timeout.then_some(Meaning::Info)) {
+            (own, _) => match own.or_else(|| mapping.meaning(&word)).or(is_timeout(&word).then_some(Meaning::Info)) {
                 Some(Meaning::Ok) if self.is_plain_delete() && says_deleted(value) => return self.take_found(true),
                 Some(Meaning::Ok | Meaning::Return) => {}
                 Some(Meaning::Fail) => self.outcome = Some(Kind::Fail),

@@ -1,108 +1,25 @@
-//! The fields of a history's records that no mapping explains, and whether they could change the verdict.
+//! Finds the fields of a history's records that no mapping explains, and the values that the records lack.
 
-use super::events::{Kind, is_observation};
-use super::infer::{INPUT, OUTPUT, RETURN, VALUE, is_among};
+use super::events::Kind;
+use super::infer::is_among;
+use super::inventory::Inventory;
 use super::jsonl_line::{Fields, Says};
-use super::mapping::HistoryMapping;
-use super::roles::{Leftovers, null_is_answer};
+use super::mapping::{HistoryMapping, OperationMapping};
+use super::roles::Leftovers;
 use super::suspects::{Suspects, is_of_call, may_be_result};
 use crate::formats::input::lines::At;
 use crate::formats::syntax::names::{field, fields, plain_name};
 use crate::formats::{Reading, Source};
 use causet_checkers::history::{Complete, Completion, Value};
+use causet_checkers::vocabulary::fields::{INPUT, OUTPUT, OWN, RECORDING, RETURN, VALUE};
+use causet_checkers::vocabulary::is_unset;
+use causet_checkers::vocabulary::operations::{has_no_result, is_observation, null_is_answer};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Fields that describe the recording, not the operation.
-const HARMLESS: &[&str] = &[
-    "",
-    "index",
-    "unnamed0",
-    "indexlevel0",
-    "id",
-    "opid",
-    "seq",
-    "line",
-    "node",
-    "host",
-    "server",
-    "endpoint",
-    "thread",
-    "worker",
-    "pid",
-    "time",
-    "timestamp",
-    "ts",
-    "duration",
-    "latency",
-    "elapsed",
-    "note",
-    "notes",
-    "comment",
-    "description",
-    "metadata",
-    "level",
-    "logger",
-    "msg",
-    "message",
-    "traceid",
-    "spanid",
-    "attempts",
-    "error",
-    "err",
-    "exception",
-];
-/// Fields that may name another object, put a condition on a change, or tell an outcome.
-const SUSPICIOUS: &[&str] = &[
-    "db",
-    "database",
-    "table",
-    "namespace",
-    "bucket",
-    "collection",
-    "queue",
-    "topic",
-    "stream",
-    "partition",
-    "lock",
-    "account",
-    "name",
-    "path",
-    "resource",
-    "old",
-    "new",
-    "from",
-    "to",
-    "expected",
-    "prev",
-    "previous",
-    "version",
-    "revision",
-    "ttl",
-    "found",
-    "exists",
-    "unknown",
-    "timeout",
-    "timedout",
-    "failed",
-    "rejected",
-    "success",
-    "ok",
-    "code",
-];
 const MAX_NAMES: usize = 20;
 const MAX_IDS: usize = 10_000;
 const MAX_DEPTH: usize = 5;
-
-/// Whether a field that the mapping does not name may be passed over without a word.
-pub(super) fn is_harmless(name: &str) -> bool {
-    matches!(name, "index" | "node" | "host" | "server" | "thread" | "trace_id" | "span_id" | "attempts")
-}
-
-/// Whether an operation changes something, and returns nothing but its outcome.
-pub(super) fn has_no_result(function: &str) -> bool {
-    ["write", "put", "set", "append", "enqueue", "push", "insert", "add"].contains(&&*function.to_lowercase())
-}
 
 /// The first record of a change without its result: where it is, the recorder's name for it, and a field that may have the result.
 struct Blank {
@@ -114,18 +31,22 @@ struct Blank {
 pub(super) struct Unused {
     /// The paths whose whole value is understood.
     known: Vec<String>,
+    /// Causet's own names for which the mapping has other fields, such as `key` beside `key = "id"`.
+    replaced: Vec<String>,
+    /// The paths that only some operations read, each with the recorder's name of one.
+    of_operations: Vec<(String, String)>,
     /// The paths of words, whose value may be a variant of an enum with more fields in it.
     words: Vec<String>,
     /// The paths of the configuration that no record has had.
     unseen: Vec<String>,
     names: BTreeSet<String>,
     pub(super) suspects: Suspects,
+    pub(super) inventory: Inventory,
     /// By the changes for which null is an answer; `None` once one of them has had a result.
     blanks: BTreeMap<String, Option<Blank>>,
     /// The first values of a field `id` in calls.
     ids: BTreeSet<Value>,
     has_key: bool,
-    has_status: bool,
     /// Whether a read returned; whether one had a value; the same for the calls of writes.
     reads: (bool, bool),
     writes: (bool, bool),
@@ -134,13 +55,32 @@ pub(super) struct Unused {
 impl Unused {
     pub(super) fn new(mapping: &HistoryMapping, configured: &HistoryMapping) -> Self {
         let words: Vec<String> = [&mapping.f, &mapping.kind, &mapping.status].into_iter().flatten().cloned().collect();
-        let own = ["process", "f", "type", "status", "key", "input", "output", "value", "call", "return"];
         let is_root = |own: &&str| {
             mapping.paths().any(|path| path.split_once('.').is_some_and(|(root, _)| root.eq_ignore_ascii_case(own)))
         };
-        let own = own.into_iter().filter(|own| !is_root(own)).map(str::to_owned);
+        let is_replaced = |own: &String| match &**own {
+            "process" => mapping.process.is_some(),
+            "f" => mapping.f.is_some(),
+            "type" => mapping.kind.is_some(),
+            "status" => mapping.status.is_some(),
+            "key" => mapping.key.is_some(),
+            "input" => mapping.input.is_some(),
+            "output" => mapping.output.is_some(),
+            "value" => mapping.value.is_some(),
+            "call" => mapping.call.is_some(),
+            _ => mapping.ret.is_some(),
+        };
+        let own = OWN.iter().copied().filter(|own| *own != "time" && !is_root(own)).map(str::to_owned);
+        let (replaced, own): (Vec<String>, Vec<String>) = own.partition(is_replaced);
+        let of_all = HistoryMapping { operations: BTreeMap::new(), ..mapping.clone() };
         let known =
-            mapping.paths().filter(|path| !words.contains(path)).chain(&mapping.ignore).cloned().chain(own).collect();
+            of_all.paths().filter(|path| !words.contains(path)).chain(&mapping.ignore).cloned().chain(own).collect();
+        let mut of_operations = Vec::new();
+        for (name, operation) in &mapping.operations {
+            let OperationMapping::Fields { input, output, .. } = operation else { continue };
+            let paths = [input, output].into_iter().flatten().flat_map(|paths| paths.all());
+            of_operations.extend(paths.map(|path| (path.clone(), name.clone())));
+        }
         let is_rare = |path: &&String| [&configured.error, &configured.status].contains(&&Some((*path).clone()));
         let unseen = configured
             .paths()
@@ -148,21 +88,49 @@ impl Unused {
             .chain(mapping.roles.keys())
             .cloned()
             .collect();
-        let (has_key, has_status) = (mapping.key.is_some(), mapping.status.is_some() || mapping.kind.is_some());
+        let (has_key, inventory) = (mapping.key.is_some(), Inventory::new(mapping.ignore.iter().cloned()));
         let (reads, writes) = ((false, mapping.output.is_some()), (false, mapping.input.is_some()));
         let (names, ids, suspects, blanks) = Default::default();
-        Self { known, words, unseen, names, suspects, blanks, ids, has_key, has_status, reads, writes }
+        Self {
+            known,
+            replaced,
+            of_operations,
+            words,
+            unseen,
+            names,
+            suspects,
+            inventory,
+            blanks,
+            ids,
+            has_key,
+            reads,
+            writes,
+        }
     }
 
-    /// The fields of a record that the mapping does not name.
-    pub(super) fn leftovers<'r>(&mut self, record: &'r Value) -> Leftovers<'r> {
+    /// The fields of a record that the mapping does not name. `name` is the recorder's name of its operation.
+    pub(super) fn further<'r>(&mut self, record: &'r Value, name: &str) -> Further<'r> {
         self.unseen.retain(|path| field(record, path).is_none());
         let at = |paths: &[String]| paths.iter().filter_map(|path| field(record, path)).collect::<Vec<&Value>>();
-        let mut used = at(&self.known);
-        used.extend(at(&self.words).into_iter().filter(|word| !matches!(word, Value::Map(_))));
-        let mut leftovers = Vec::new();
-        collect(record, "", 0, &used, &mut leftovers);
-        leftovers
+        let mut further = Further { used: at(&self.known), misplaced: at(&self.replaced), ..Further::default() };
+        further.used.extend(at(&self.words).into_iter().filter(|word| !matches!(word, Value::Map(_))));
+        for (path, reader) in &self.of_operations {
+            let Some(value) = field(record, path) else { continue };
+            // A struct has the fields of all operations.
+            let is_used = reader == name || is_unset(value) || *value == Value::Bool(false);
+            if is_used { further.used.push(value) } else { further.misplaced.push(value) }
+        }
+        further.collect(record, "", 0, false);
+        further
+    }
+
+    /// Notes the further fields of a line that was read without the mapper.
+    #[cold]
+    pub(super) fn note_passed_over(&mut self, at: At, record: &Value) {
+        let has_surplus_time = field(record, "call").is_some();
+        for field in fields(record).filter(|(name, _)| !OWN.contains(name) || *name == "time" && has_surplus_time) {
+            self.inventory.note(at, "", field);
+        }
     }
 
     /// Notes the unread fields of a record. One that was probably meant as a missing field is an error: without its return, an
@@ -199,7 +167,7 @@ impl Unused {
             self.names.insert(name.clone());
         }
         let room = MAX_NAMES.saturating_sub(self.names.len());
-        self.names.extend(names().filter(|name| !HARMLESS.contains(&&*plain_name(name))).take(room).cloned());
+        self.names.extend(names().filter(|name| !RECORDING.contains(&&*plain_name(name))).take(room).cloned());
         // The details of a failure or a timeout change nothing.
         if has_output || found.kind == Some(Kind::Invoke) {
             self.suspects.note(at, (function, !has_input), found.key.as_ref(), leftovers);
@@ -288,62 +256,68 @@ impl Unused {
         }
     }
 
-    /// `warns`: whether a warning may name a field.
-    pub(super) fn report(self, warns: impl Fn(&str) -> bool, source: &mut Source, into: &mut Reading) {
+    /// Says which fields of the mapping no record has, and whether the values may be in fields that it does not name.
+    pub(super) fn report(self, source: &mut Source, into: &mut Reading) {
         let listed = |names: Vec<&String>| names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
-        const ADVICE: &str = "name or `ignore` it in [history]; `causet init --from FILE` proposes that section";
-        if !self.unseen.is_empty() && !into.history.is_empty() {
+        if into.history.is_empty() {
+            return;
+        }
+        if !self.unseen.is_empty() {
             source.warn(format!("no record has {}, which [history] names", listed(self.unseen.iter().collect())));
         }
-        let matters = |name: &&String| {
-            let is_meant = [INPUT, OUTPUT, VALUE, RETURN].iter().any(|known| is_among(name, known));
-            !self.has_key
-                || !self.has_status
-                || is_meant
-                || name.contains('.')
-                || SUSPICIOUS.contains(&&*plain_name(name))
-        };
         let missing = [(self.reads, "read has an output"), (self.writes, "change has an input")];
-        match missing.iter().find(|((is_needed, is_there), _)| *is_needed && !is_there) {
-            _ if self.names.is_empty() || into.history.is_empty() => {}
-            Some((_, missing)) => {
-                let reason =
-                    format!("no {missing}, and {} is not understood; {ADVICE}", listed(self.names.iter().collect()));
-                into.skipped.push("the whole history", reason);
-            }
-            None if self.names.iter().any(|name| warns(name) && matters(&name)) => {
-                let names = listed(self.names.iter().filter(|name| warns(name) && matters(name)).collect());
-                match source.options().is_literal {
-                    true => {
-                        source.assume(format!("the model checks what matters of {names}, which are in `op.fields`"));
-                    }
-                    false => {
-                        source
-                            .warn(format!("a field that is not understood may change the verdict: {names}; {ADVICE}"));
-                    }
-                }
-            }
-            None => {}
+        let missing = missing.iter().find(|((is_needed, is_there), _)| *is_needed && !is_there);
+        if let Some((_, missing)) = missing.filter(|_| !self.names.is_empty()) {
+            let reason = format!(
+                "no {missing}, and {} is not understood; name or `ignore` it in [history]; `causet init --from FILE` proposes \
+                 that section",
+                listed(self.names.iter().collect())
+            );
+            into.skipped.push("the whole history", reason);
         }
     }
 }
 
-/// Adds all values in a record that are not empty and not among the used ones.
-fn collect<'r>(record: &'r Value, path: &str, depth: usize, used: &[&Value], leftovers: &mut Leftovers<'r>) {
-    let items =
-        record.as_list().unwrap_or_default().iter().enumerate().map(|(at, item)| (Cow::Owned(at.to_string()), item));
-    let parts = fields(record).map(|(name, value)| (Cow::Borrowed(name), value)).chain(items);
-    for (name, value) in parts.filter(|(_, value)| !is_used(value, used, 0)) {
-        match value {
-            Value::Nil => {}
-            Value::Str(text) if text.is_empty() => {}
-            Value::Map(_) if depth == 0 && HARMLESS.contains(&&*plain_name(&name)) => {}
-            // A list is one value, unless a path leads into it.
-            Value::List(_) if !is_used(value, used, MAX_DEPTH) => leftovers.push((format!("{path}{name}"), value)),
-            Value::Map(_) | Value::List(_) if depth < MAX_DEPTH => {
-                collect(value, &format!("{path}{name}."), depth + 1, used, leftovers);
+/// The values in a record that the mapping does not use.
+#[derive(Default)]
+pub(super) struct Further<'r> {
+    used: Vec<&'r Value>,
+    /// Values under names that mean something in other records.
+    misplaced: Vec<&'r Value>,
+    /// Those that may have a role.
+    pub(super) leftovers: Leftovers<'r>,
+    /// Those about which nothing is guessed: empty and misplaced ones, and the parts of `metadata` and the like.
+    pub(super) others: Leftovers<'r>,
+}
+
+impl<'r> Further<'r> {
+    fn collect(&mut self, record: &'r Value, path: &str, depth: usize, is_other: bool) {
+        let items = record
+            .as_list()
+            .unwrap_or_default()
+            .iter()
+            .enumerate()
+            .map(|(at, item)| (Cow::Owned(at.to_string()), item));
+        for (name, value) in fields(record).map(|(name, value)| (Cow::Borrowed(name), value)).chain(items) {
+            if is_used(value, &self.used, 0) {
+                continue;
             }
-            _ => leftovers.push((format!("{path}{name}"), value)),
+            let is_other = is_other || is_used(value, &self.misplaced, 0);
+            let has_parts = match value {
+                Value::Map(pairs) => !pairs.is_empty(),
+                // A list is one value, unless a path leads into it.
+                Value::List(_) => [&self.used, &self.misplaced].iter().any(|known| is_used(value, known, MAX_DEPTH)),
+                _ => false,
+            };
+            if has_parts && depth < MAX_DEPTH {
+                let is_recording = depth == 0 && value.as_list().is_none() && RECORDING.contains(&&*plain_name(&name));
+                self.collect(value, &format!("{path}{name}."), depth + 1, is_other || is_recording);
+                continue;
+            }
+            let is_empty =
+                value.is_nil() || value.as_str() == Some("") || matches!(value, Value::Map(it) if it.is_empty());
+            if is_other || is_empty { &mut self.others } else { &mut self.leftovers }
+                .push((format!("{path}{name}"), value));
         }
     }
 }

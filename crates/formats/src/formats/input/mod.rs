@@ -194,6 +194,9 @@ pub struct Loaded {
     /// See [`Source::unread`].
     #[doc(hidden)]
     pub unread: Option<crate::outcome::Skip>,
+    /// See [`Source::unread_fields`].
+    #[doc(hidden)]
+    pub unread_fields: Vec<crate::outcome::UnreadField>,
 }
 
 impl From<InputAccount> for Loaded {
@@ -358,7 +361,8 @@ fn load_source(
     match source.refusal() {
         Some(limit) => Err(fail(Some(format!("byte {}", source.offset())), limit.clone())),
         None => {
-            Ok(Loaded { account: input, notes: source.take_notes(), unread: source.unread.take(), ..Loaded::default() })
+            let (unread, unread_fields) = (source.unread.take(), std::mem::take(&mut source.unread_fields));
+            Ok(Loaded { account: input, notes: source.take_notes(), unread, unread_fields, ..Loaded::default() })
         }
     }
 }

@@ -42,8 +42,10 @@ pub struct Source {
     /// The limit that ended the input.
     refusal: Option<String>,
     notes: Vec<(RemarkKind, String)>,
-    /// A field that the reader did not understand, and that may change the verdict.
+    /// A result that was not recorded, and would be taken for null.
     pub(crate) unread: Option<Skip>,
+    /// The fields of a history that the reader did not understand.
+    pub(crate) unread_fields: Vec<crate::outcome::UnreadField>,
     /// The bytes that a file had when it was opened: log rotation may cut it while it is read.
     size: u64,
     /// Whether the first bytes were already checked for UTF-16.
@@ -265,6 +267,7 @@ impl Source {
             refusal: None,
             notes: Vec::new(),
             unread: None,
+            unread_fields: Vec::new(),
             size: 0,
             is_decoded: true,
             watch: None,

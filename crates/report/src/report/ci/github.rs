@@ -1,8 +1,8 @@
 //! `github`: annotations for GitHub Actions, and a step summary in Markdown.
 
-use crate::outcome::{Answer, FullReport, Report};
+use crate::outcome::{Answer, FullReport};
 use crate::report::cases::{Case, Level, cases};
-use crate::report::headline::{coverage, headline, ignored_files, warnings};
+use crate::report::headline::{condition, coverage, headline, ignored_files, warnings};
 use crate::report::markup::{escape, shorten};
 use crate::report::printable::{is_wild, printable};
 use crate::report::{Look, Renderer, Syntax};
@@ -10,7 +10,7 @@ use causet_checkers::order::Sort;
 use std::fmt::Write;
 
 pub(crate) const RENDERER: Renderer = Renderer {
-    summary: Some(summary),
+    summary: Some(|report| summary(&report.clone().into())),
     ..Renderer::new("github", include_str!("../docs/github.md"), Syntax::Commands, render)
 };
 
@@ -69,7 +69,7 @@ fn data(text: &str) -> String {
     text.replace(is_wild, "\u{fffd}")
 }
 
-fn summary(report: &Report) -> String {
+pub(crate) fn summary(report: &FullReport) -> String {
     let report = &printable(report);
     let all = cases(report);
     let open = by_severity(all.iter().filter(|case| case.is_open()));
@@ -78,7 +78,12 @@ fn summary(report: &Report) -> String {
         None => format!("## causet {}: {headline}\n\n", report.command),
         Some(answer) => {
             let sign = if answer == Answer::Holds { "✅" } else { "❌" };
-            format!("## {sign} causet {}: {}\n\n{headline}\n\n", report.command, answer.id())
+            format!(
+                "## {sign} causet {}: {}{}\n\n{headline}\n\n",
+                report.command,
+                answer.id(),
+                markdown(&condition(report))
+            )
         }
     };
     let known = all.iter().filter(|case| case.level() == Level::Note && !case.is_open() && !case.is_suppressed());
@@ -158,7 +163,7 @@ fn longest_run(text: &str) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::outcome::InputError;
+    use crate::outcome::{InputError, Report};
 
     #[test]
     fn annotations_are_escaped_and_limited() {
@@ -169,7 +174,7 @@ mod tests {
         assert_eq!(text.lines().filter(|line| line.starts_with("::error file=a%2C")).count(), 10);
         assert!(text.contains("50%25%0A::error::no"));
         assert!(text.contains("10 of 12 error annotations"));
-        assert!(summary(&report).contains("## ❌"));
+        assert!(summary(&report.into()).contains("## ❌"));
     }
 
     #[test]

@@ -60,6 +60,7 @@ fn test_case(out: &mut String, case: &Case<'_>, most: usize) {
     let text = escape(&case.story(most));
     let headline = shorten(&case.headline, most);
     let _ = match outcome(case) {
+        None if case.condition.is_some() => writeln!(out, ">\n      <system-out>{text}</system-out>\n    </testcase>"),
         None => writeln!(out, "/>"),
         Some("skipped") => {
             let note = Some(case.note()).filter(|note| !note.is_empty());

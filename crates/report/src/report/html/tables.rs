@@ -51,7 +51,8 @@ fn judged(out: &mut String, all: &[Case<'_>], most: usize) {
             // If a check has no name, the group is the property, which the name of the case already contains.
             let group = if case.group == case.rule { "" } else { &case.group };
             let (word, group, note) = (case.word(), name(group), name(&case.note()));
-            vec![format!("<span class=\"{word}\">{word}</span>"), name(&case.name), group, note]
+            let condition = case.condition.as_ref().map(|text| format!(" {}", name(text))).unwrap_or_default();
+            vec![format!("<span class=\"{word}\">{word}</span>{condition}"), name(&case.name), group, note]
         };
         table(out, &["verdict", "what", "by", "note"], 4, most, shown.iter().map(row).collect());
     }

@@ -2,12 +2,12 @@
 
 use super::overview::more;
 use super::{BAD, DIM, HEAD, ODD, mark};
-use crate::outcome::{Answer, ExcuseKind, Gate, Report, SpanRef};
+use crate::outcome::{Answer, ExcuseKind, FullReport, Gate, Report, SpanRef};
 use crate::report::Look;
 use crate::report::numbers::counted;
 
 /// Everything except the results of checks.
-pub(super) fn gate(out: &mut String, report: &Report, gate: &Gate, look: &Look) {
+pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Look) {
     for expectation in &gate.expectations {
         let excuse = report.excuse(&expectation.fingerprint).filter(|_| expectation.answer == Answer::Violated);
         if look.verbosity <= 0 && excuse.is_some_and(|excuse| excuse.kind == ExcuseKind::Suppressed) {
@@ -59,7 +59,7 @@ fn findings(out: &mut String, report: &Report, look: &Look) {
     more(out, shown.len().saturating_sub(limit) as u64);
 }
 
-fn last_line(out: &mut String, report: &Report, gate: &Gate) {
+fn last_line(out: &mut String, report: &FullReport, gate: &Gate) {
     let answer = report.answer().unwrap_or(Answer::Holds);
     let (style, sign) = mark(answer);
     let mut parts = Vec::new();
@@ -79,5 +79,6 @@ fn last_line(out: &mut String, report: &Report, gate: &Gate) {
         }
     }
     let of = if parts.is_empty() { "nothing".to_owned() } else { parts.join(", ") };
-    put!(out, "{style}{sign}{style:#} {HEAD}gate: {}{HEAD:#} ({of}; {})", answer.id(), gate.config);
+    let condition = crate::report::headline::condition(report);
+    put!(out, "{style}{sign}{style:#} {HEAD}gate: {}{condition}{HEAD:#} ({of}; {})", answer.id(), gate.config);
 }

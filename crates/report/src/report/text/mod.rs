@@ -210,7 +210,7 @@ pub(super) fn mark(answer: Answer) -> (Style, char) {
 
 fn results(out: &mut String, report: &FullReport, look: &Look) {
     let width = report.results.iter().map(|result| result.input.chars().count()).max().unwrap_or(0);
-    let (mut told, mut remarked) = (0, BTreeSet::new());
+    let (mut told, mut remarked, mut advised) = (0, BTreeSet::new(), BTreeSet::new());
     for result in &report.results {
         let excuse = report.excuse_of(result);
         // Suppressed results are only counted in the last line.
@@ -235,9 +235,10 @@ fn results(out: &mut String, report: &FullReport, look: &Look) {
         };
         let undecided =
             if result.undecided > 0 { format!(", {} undecided", count(result.undecided)) } else { String::new() };
+        let condition = report.condition([result]).map(|text| format!(", {ODD}{text}{ODD:#}")).unwrap_or_default();
         put!(
             out,
-            "{style}{sign} {:<8}{style:#} {:<width$}  {DIM}{check}{about}{pending}{partitions}{undecided}{took}{known}{DIM:#}",
+            "{style}{sign} {:<8}{style:#} {:<width$}  {DIM}{check}{about}{pending}{partitions}{undecided}{took}{known}{DIM:#}{condition}",
             word,
             result.input,
         );
@@ -246,6 +247,9 @@ fn results(out: &mut String, report: &FullReport, look: &Look) {
         }
         if let Some(Unknown { kind, detail }) = &result.cause {
             put!(out, "    {kind}: {detail}");
+        }
+        if advised.insert((&result.check, &result.input)) && look.verbosity >= 0 {
+            report.choices(result).iter().for_each(|line| put!(out, "        {line}"));
         }
         undecided_keys(out, result, look);
         if !result.measures.is_empty() {

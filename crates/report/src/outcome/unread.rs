@@ -1,0 +1,120 @@
+//! The fields of a history that nothing has read. They are the condition of a verdict, or the reason why there is none.
+
+use super::{Answer, CheckResult, FullReport};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// The most fields that a sentence names.
+const MAX_NAMED: usize = 12;
+
+/// A field of a history that is neither read by the model, nor part of the format, nor ignored.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct UnreadField {
+    /// The input, as in the results.
+    pub input: String,
+    /// The name of the `[[check]]`; set only by `causet gate`.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub check: String,
+    /// Its path, such as `Input.Mode`.
+    pub field: String,
+    /// A record that has it; empty if that is not known.
+    pub position: String,
+    /// What is known about it.
+    pub kind: UnreadKind,
+    /// If the verdict is unknown because of such fields: lines for `[history]` that would give it a meaning.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub settings: Vec<String>,
+}
+
+/// The kinds of [`UnreadField`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum UnreadKind {
+    /// Nothing is known.
+    #[default]
+    Plain,
+    /// It behaves like a condition, an outcome or a part of the key, so that no verdict is definite.
+    Suspect,
+    /// Its meaning is only a guess.
+    Guessed,
+}
+
+impl UnreadField {
+    /// The names of some fields, for a sentence.
+    #[doc(hidden)]
+    pub fn names<'a>(fields: impl IntoIterator<Item = &'a Self>) -> String {
+        let names: BTreeSet<&str> = fields.into_iter().map(|field| &*field.field).collect();
+        let named: Vec<String> = names.iter().take(MAX_NAMED).map(|name| format!("`{name}`")).collect();
+        match &named[..] {
+            _ if names.len() > MAX_NAMED => format!("{} and {} more", named.join(", "), names.len() - MAX_NAMED),
+            [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
+            _ => named.concat(),
+        }
+    }
+
+    /// The sentence that these fields do not matter; `None` if there are none.
+    #[doc(hidden)]
+    pub fn irrelevant(fields: &[&Self]) -> Option<String> {
+        let first = fields.first()?;
+        let verb = if fields.iter().all(|other| other.field == first.field) { "does" } else { "do" };
+        Some(format!("{} {verb} not matter", Self::names(fields.iter().copied())))
+    }
+
+    /// The lines from which a user chooses those that are true of these fields, each under a comment by `describe`.
+    #[doc(hidden)]
+    pub fn choices(fields: &[&Self], describe: impl Fn(&Self) -> String) -> Vec<String> {
+        let mut lines = Vec::new();
+        for field in fields {
+            lines.push(format!("# {}", describe(field)));
+            lines.extend(field.settings.iter().cloned());
+        }
+        let unread = fields.iter().filter(|field| field.kind != UnreadKind::Guessed);
+        let quoted: Vec<String> = unread.map(|field| serde_json::Value::from(&*field.field).to_string()).collect();
+        lines.extend(
+            (!quoted.is_empty()).then(|| format!("ignore = [{}]  # those that do not matter", quoted.join(", "))),
+        );
+        lines
+    }
+}
+
+impl FullReport {
+    /// Adds unread fields, except those that it has already.
+    #[doc(hidden)]
+    pub fn add_unread(&mut self, fields: impl IntoIterator<Item = UnreadField>) {
+        let earlier = self.unread_fields.len();
+        for field in fields {
+            let is_same = |known: &UnreadField| {
+                (&known.field, &known.input, &known.check) == (&field.field, &field.input, &field.check)
+            };
+            if !self.unread_fields[..earlier].iter().any(is_same) {
+                self.unread_fields.push(field);
+            }
+        }
+    }
+
+    fn unread_of<'a>(&'a self, result: &'a CheckResult) -> impl Iterator<Item = &'a UnreadField> {
+        self.unread_fields.iter().filter(|field| field.input == result.input && field.check == result.check)
+    }
+
+    /// What the definite ones among some results rest on, as the end of a sentence: "if `cf` does not matter".
+    #[doc(hidden)]
+    pub fn condition<'a>(&'a self, results: impl IntoIterator<Item = &'a CheckResult>) -> Option<String> {
+        let definite = results.into_iter().filter(|result| matches!(result.answer, Answer::Holds | Answer::Violated));
+        let fields: Vec<&UnreadField> = definite.flat_map(|result| self.unread_of(result)).collect();
+        UnreadField::irrelevant(&fields).map(|sentence| format!("if {sentence}"))
+    }
+
+    /// The lines for `[history]` that would settle a result which is unknown because of its fields.
+    pub(crate) fn choices(&self, result: &CheckResult) -> Vec<String> {
+        let fields: Vec<&UnreadField> = self.unread_of(result).collect();
+        if result.answer != Answer::Unknown || fields.iter().all(|field| field.settings.is_empty()) {
+            return Vec::new();
+        }
+        UnreadField::choices(&fields, |field| {
+            format!("`{}`, {}", field.field, field.position).trim_end_matches(", ").to_owned()
+        })
+    }
+}

@@ -1,0 +1,244 @@
+//! With `unknown-fields = "deny"`, no field and no guess gives a wrong verdict, and the proposed lines give the right one.
+
+use super::unread::{check, proposed};
+use super::{STALE, expect, folder};
+use causet::config;
+use causet::formats::UnknownFields;
+use causet::outcome::{Answer, FullReport};
+use causet::pipeline::{CheckRequest, Context, read_bytes};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::path::Path;
+
+const DENY: &str = "--unknown-fields deny";
+
+struct Random(u64);
+
+impl Random {
+    fn below(&mut self, bound: usize) -> usize {
+        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        (self.0 >> 33) as usize % bound
+    }
+
+    /// Random letters, or a name that sounds harmless; sometimes in an object.
+    fn name(&mut self) -> String {
+        let plain =
+            ["node", "host", "index", "level", "id", "seq", "note", "trace_id", "attempts", "span_id", "n", "thread"];
+        let letters: String = (0..4 + self.below(5)).map(|_| char::from(b'a' + self.below(26) as u8)).collect();
+        let name = if self.below(2) == 0 { letters } else { plain[self.below(plain.len())].to_owned() };
+        format!("{}{name}", ["", "", "", "metadata.", "options."][self.below(5)])
+    }
+}
+
+/// What the further field of a history means.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Meaning {
+    PartOfKey,
+    Refused,
+    Applied,
+}
+
+/// Puts and gets, one after the other. If `is_wrong`, the last get returns what it would if the field meant nothing.
+fn records(random: &mut Random, (path, meaning): (&str, Meaning), is_wrong: bool) -> Vec<Value> {
+    let flags = [[json!(false), json!(true)], [json!(0), json!(1)]];
+    let parts = [[json!("a"), json!("b")], [json!(3), json!(4)], [json!(0), json!(1)]];
+    let values =
+        if meaning == Meaning::PartOfKey { parts[random.below(3)].clone() } else { flags[random.below(2)].clone() };
+    let mut steps: Vec<(bool, bool)> =
+        (0..random.below(8)).map(|_| (random.below(2) == 0, random.below(2) == 0)).collect();
+    steps.extend([(true, false), (true, true), (false, false)]);
+    let (mut stored, last) = (BTreeMap::new(), steps.len() - 1);
+    let record = |(at, (is_put, is_marked)): (usize, (bool, bool))| {
+        let object = meaning == Meaning::PartOfKey && is_marked;
+        let is_refused = meaning != Meaning::PartOfKey && is_marked && is_put;
+        stored.extend((is_put && !is_refused).then_some((object, at)));
+        let mut record = json!({"process": at % 2, "f": if is_put { "put" } else { "get" }, "key": "k"});
+        let seen = if is_wrong && at == last { Some(at - 1) } else { stored.get(&object).copied() };
+        record["value"] = if is_put { json!(at) } else { json!(seen) };
+        let slot = path.split('.').fold(&mut record, |record, name| &mut record[name]);
+        *slot = values[usize::from((object || is_refused) != (meaning == Meaning::Applied))].clone();
+        record
+    };
+    steps.into_iter().enumerate().map(record).collect()
+}
+
+/// As complete operations with causet's names, or with others, or as events.
+fn written(records: &[Value], style: usize) -> String {
+    let line = |(at, record): (usize, &Value)| {
+        let with = |more: Value| {
+            let mut record = record.clone();
+            record.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+            record.to_string() + "\n"
+        };
+        let is_put = record["f"] == "put";
+        match style {
+            0 => with(json!({"call": 2 * at, "return": 2 * at + 1}))
+                .replace("\"value\"", if is_put { "\"input\"" } else { "\"output\"" }),
+            1 => with(json!({"start": 2 * at, "end": 2 * at + 1})).replace("\"f\"", "\"op\""),
+            _ if is_put => with(json!({"type": "invoke"})) + &with(json!({"type": "ok"})),
+            _ => with(json!({"type": "invoke", "value": null})) + &with(json!({"type": "ok"})),
+        }
+    };
+    records.iter().enumerate().map(line).collect()
+}
+
+fn report(history: &str, section: &str, unknown_fields: UnknownFields) -> FullReport {
+    let loaded = config::parse(Path::new("causet.toml"), format!("[history]\n{section}")).unwrap();
+    let context = Context::default().with_reading(|reading| {
+        reading.mapping = loaded.history;
+        reading.unknown_fields = unknown_fields;
+    });
+    CheckRequest::default().check(&read_bytes("h", history.as_bytes(), &context), &context)
+}
+
+#[test]
+fn a_field_of_any_name_gives_no_wrong_verdict_and_one_line_gives_the_right_one() {
+    for seed in 0..600 {
+        let mut random = Random(seed);
+        let (path, is_wrong) = (random.name(), random.below(2) == 0);
+        let meaning = [Meaning::PartOfKey, Meaning::Refused, Meaning::Applied][random.below(3)];
+        let history = written(&records(&mut random, (&path, meaning), is_wrong), random.below(3));
+        let denied = report(&history, "", UnknownFields::Deny);
+        assert_eq!(denied.answer(), Some(Answer::Unknown), "seed {seed}:\n{history}");
+        let [field] = &denied.unread_fields[..] else { panic!("seed {seed}: {:?}\n{history}", denied.unread_fields) };
+        assert_eq!(field.field, path, "seed {seed}");
+        let warned = report(&history, "", UnknownFields::Warn);
+        let condition = warned.condition(&warned.results);
+        let is_named = condition == Some(format!("if `{path}` does not matter"));
+        assert!(is_named || warned.answer() == Some(Answer::Unknown), "seed {seed}:\n{history}");
+        let line = match meaning {
+            Meaning::PartOfKey => proposed(&field.settings.join("\n"), &["key"]),
+            Meaning::Refused => format!("roles.{path:?} = \"refused\""),
+            Meaning::Applied => format!("roles.{path:?} = \"applied\""),
+        };
+        let (settled, right) = (report(&history, &line, UnknownFields::Deny), [Answer::Holds, Answer::Violated]);
+        assert_eq!(settled.answer(), Some(right[usize::from(is_wrong)]), "seed {seed}: {line}\n{history}{settled:?}");
+    }
+}
+
+#[test]
+fn neither_an_empty_value_nor_a_failure_excuses_a_field() {
+    for (rest, field) in [
+        ("'expected':null", "expected"),
+        ("'filter':{}", "filter"),
+        ("'mode':''", "mode"),
+        ("'time':7", "time"),
+        ("'status':'fail','later':true", "later"),
+    ] {
+        let operations = ["put 'input':1", &format!("put 'input':1,{rest}"), "get 'output':1"];
+        check("denied", &operations, ("", DENY), 3, &[&format!("line 2: the field `{field}`")]);
+        check("denied", &operations, ("", &format!("{DENY} --ignore-field {field}")), 0, &[]);
+    }
+    check("denied", &["put 'input':1,'output':{'dryRun':true}", "get 'output':1"], ("", DENY), 3, &["`put.output`"]);
+    check("denied", &["put 'input':1", "get 'input':'stale','output':null"], ("", DENY), 3, &["`get.input`"]);
+    check("denied", &["put 'input':1,'row':1", "get 'output':1,'row':1"], ("key = 'row'", DENY), 3, &["field `key`"]);
+    let swap = "operations.swap = { f = 'cas', input = ['old', 'input'] }";
+    check("denied", &["put 'input':1,'old':5", "get 'output':1"], (swap, DENY), 3, &["field `old`"]);
+    let null = ["put 'input':1", "put 'input':2,'old':null"];
+    check("denied", &null, ("roles.old = 'if-value'", DENY), 3, &["field `old`"]);
+}
+
+#[test]
+fn a_guess_needs_its_line() {
+    for (second, start, code) in [
+        ("put 'input':2,'error':'not the leader'", "words.fail", 1),
+        ("put 'input':2,'status':'error'", "words.fail", 1),
+        ("put 'input':2,'status':'failed','error':'connection reset'", "words.info", 0),
+        ("put 'input':2,'status':'fail','error':'connection reset'", "words.info", 0),
+        ("put 'input':2,'success':false", "roles", 1),
+        ("put 'input':2,'if_absent':true", "roles", 1),
+    ] {
+        let operations = ["put 'input':1", second, "get 'output':2"];
+        let said = check("guess", &operations, ("", DENY), 3, &["not understood"]);
+        check("guess", &operations, (&proposed(&said, &[start]), DENY), code, &[]);
+    }
+    for error in ["read timeout", "read ETIMEDOUT"] {
+        let failed = format!("put 'input':2,'status':'failed','error':'{error}'");
+        check("guess", &["put 'input':1", &failed, "get 'output':2"], ("", DENY), 0, &[]);
+    }
+}
+
+#[test]
+fn a_further_convention_is_a_line_of_configuration() {
+    let create = |value: u8| format!("put 'input':{value},'condition':'attribute_not_exists(pk)'");
+    let section = "roles.condition = 'if-absent'\nwords.if-absent = 'attribute_not_exists*'";
+    check("conventions", &[&create(1), "get 'output':1"], (section, DENY), 0, &[]);
+    check("conventions", &[&create(1), &create(2)], (section, DENY), 1, &[]);
+    for (took, answer) in [(900, Answer::Holds), (100, Answer::Violated)] {
+        let line = |(f, value, ts, took)| {
+            json!({"client": f, "op": f, "value": value, "ts": ts, "elapsed": took}).to_string() + "\n"
+        };
+        let history = [("write", 1, 1000, 10), ("write", 2, 2000, 10), ("read", 1, 2500, took)].map(line).concat();
+        assert_eq!(report(&history, "", UnknownFields::Deny).answer(), Some(Answer::Unknown));
+        assert_eq!(report(&history, "return = 'ts'\ntime-unit = 'ms'", UnknownFields::Deny).answer(), Some(answer));
+    }
+    // Only the calls have the whole key.
+    for (slot, answer) in [(1, Answer::Holds), (0, Answer::Violated)] {
+        let events = |(f, value, slot): (&str, u8, u8)| {
+            let call = json!({"process": 0, "type": "invoke", "f": f, "key": "k", "slot": slot, "value": value});
+            format!("{call}\n{}\n", json!({"process": 0, "type": "ok", "f": f, "key": "k", "value": value}))
+        };
+        let history = [("put", 1, 0), ("put", 2, slot), ("get", 1, 0)].map(events).concat();
+        assert_eq!(report(&history, "key = ['slot', 'key']", UnknownFields::Deny).answer(), Some(answer));
+    }
+}
+
+#[test]
+fn every_report_has_the_condition() {
+    let history = STALE.replace("\"key\"", "\"cf\":1,\"key\"");
+    for (history, code) in [(history.replace("\"output\":1", "\"output\":2"), 0), (history, 1)] {
+        let folder = folder("conditions", &[("h", history.as_bytes()), ("causet.toml", b"[check]\ninputs = 'h'")]);
+        for report in ["text", "json", "ndjson", "junit", "sarif", "github", "html"] {
+            for command in ["check h", "gate"] {
+                let command = format!("{command} --report {report}=out");
+                expect(&folder, &command, code, &[]);
+                let written = std::fs::read_to_string(folder.join("out")).unwrap();
+                assert!(written.contains("if `cf` does not matter"), "{command}: {written}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_fields_of_jepsen_and_of_our_recorders_need_no_entry() {
+    let event = |index: u8, kind: &str, rest: &str| {
+        format!("{{:index {index} :process 0 :type :{kind} :f :write :value 1 {rest}}}\n")
+    };
+    let edn =
+        [event(0, "invoke", ""), event(1, "fail", ":error :busy"), event(2, "invoke", ""), event(3, "ok", "")].concat();
+    let nemesis = format!("{edn}{{:process :nemesis :type :info :f :kill :targets [1]}}");
+    let further = edn.replace(":index 2", ":index 2 :cf 1");
+    let files = [("a.edn", nemesis.as_bytes()), ("b.edn", further.as_bytes()), ("run/history.edn", further.as_bytes())];
+    let folder = folder("formats", &files[..2]);
+    expect(&folder, &format!("check a.edn {DENY}"), 0, &[]);
+    expect(&folder, &format!("check b.edn {DENY}"), 3, &["line 3: the field `cf`"]);
+    std::fs::create_dir(folder.join("run")).unwrap();
+    std::fs::write(folder.join(files[2].0), files[2].1).unwrap();
+    std::fs::write(folder.join("run/results.edn"), "{:valid? true}").unwrap();
+    expect(&folder, &format!("check run {DENY}"), 0, &["as in Jepsen, `cf` does not matter"]);
+    expect(&folder, "simulate raft --ops 40 --seed 1 --out simulated", 0, &[]);
+    std::fs::copy(folder.join("simulated/history.jsonl"), folder.join("copy.jsonl")).unwrap();
+    expect(&folder, &format!("check copy.jsonl {DENY}"), 0, &[]);
+}
+
+#[test]
+fn init_shows_each_field_and_sets_no_guess() {
+    let history = STALE.replace("\"key\"", "\"cf\":\"lock\",\"if_absent\":false,\"key\"");
+    let folder = folder("init-fields", &[("h", history.as_bytes())]);
+    let shown = [
+        "# \"ann\", \"bob\"",
+        "## \"cf\": \"lock\"",
+        "# key = [\"cf\", \"key\"]",
+        "# roles.\"if_absent\" = \"if-absent\"",
+    ];
+    expect(&folder, "init --from h", 0, &shown);
+    expect(&folder, "convert h --to jsonl", 0, &["not converted: `cf`"]);
+    let table =
+        super::folder("init-table", &[("t", b"client,op,key,value,start,end,cf\n1,put,k,1,0,5,a\n2,get,k,,6,9,a\n")]);
+    expect(table, "init --from t", 0, &["# ignore = [\"cf\"]"]);
+    expect(&folder, "gate", 3, &["`cf` and `if_absent`"]);
+    let config = std::fs::read_to_string(folder.join("causet.toml")).unwrap();
+    let config = config.replace(shown[2], &shown[2][2..]).replace(shown[3], &shown[3][2..]);
+    std::fs::write(folder.join("causet.toml"), config).unwrap();
+    expect(&folder, "gate", 1, &[]);
+}
