@@ -246,6 +246,15 @@ pub(super) struct Configuration {
 impl Configuration {
     /// The file given with `--config`, or the nearest causet.toml; `None` if there is none or `--no-config` is set.
     pub(super) fn load(&self) -> Result<Option<Loaded>, InputError> {
+        let loaded = self.find()?;
+        if let Some(loaded) = &loaded {
+            let parts = [toml::Value::try_from(&loaded.config), toml::Value::try_from(&loaded.later)];
+            parts.iter().flatten().for_each(super::passwords::learn);
+        }
+        Ok(loaded)
+    }
+
+    fn find(&self) -> Result<Option<Loaded>, InputError> {
         if self.no_config {
             return Ok(None);
         }

@@ -36,7 +36,7 @@ pub fn main() -> ExitCode {
     let cli = match shortcut::parse(&words).map_or_else(whole, Ok) {
         Ok(cli) => cli,
         Err(error) if error.use_stderr() && passwords::are_given() => {
-            output::note(error.to_string().trim_end());
+            error.to_string().trim_end().lines().for_each(output::note);
             return ExitCode::from(exit::USAGE);
         }
         Err(error) => error.exit(),
@@ -121,10 +121,8 @@ fn install_panic_hook() {
             return;
         }
         let message = panic.payload_as_str().unwrap_or_default();
-        output::note(&format!(
-            "causet: this is a bug in causet{place}: {message}\n\
-             Please report it, with the command and, if you can, the input."
-        ));
+        output::note(&format!("causet: this is a bug in causet{place}: {message}"));
+        output::note("Please report it, with the command and, if you can, the input.");
     }));
 }
 

@@ -53,8 +53,16 @@ fn print_as(text: &str, syntax: Syntax) -> u8 {
     }
 }
 
-/// Writes a line to standard error. Errors are ignored, whereas `eprintln!` would panic.
+/// Writes a line to standard error, without characters that control a terminal or begin another line.
 pub(super) fn note(text: &str) {
+    // A password may have such a character.
+    let mut line = super::passwords::hidden(text.to_owned());
+    report::tame(&mut line);
+    note_formatted(&line);
+}
+
+/// Writes a text with its own lines and colors to standard error. Errors are ignored, whereas `eprintln!` would panic.
+pub(super) fn note_formatted(text: &str) {
     let mut err = anstream::stderr().lock();
     let text = printed(text, Syntax::Text, err.current_choice());
     let _ = writeln!(err, "{text}");
@@ -72,15 +80,13 @@ pub(super) fn complain(text: &str) {
     }
     let text = lines.join("\n  | ");
     let _ = write!(line, "{red}error{red:#}: {text}");
-    note(&line);
+    note_formatted(&line);
 }
 
 /// Prints the warnings of a report on standard error, for runs that do not show its text.
 fn warn_of(report: &FullReport) {
     for remark in report.remarks.iter().filter(|remark| remark.kind == RemarkKind::Warning) {
-        let mut line = format!("warning: {}: {}", remark.input, remark.text);
-        report::tame(&mut line);
-        note(&line);
+        note(&format!("warning: {}: {}", remark.input, remark.text));
     }
 }
 
@@ -89,8 +95,7 @@ fn warn_of_missing_rows(report: &FullReport) {
     let lost = report.inputs.iter().filter_map(|input| Some(format!("{}: {}", input.path, input.lost()?)));
     let cause = report.cause.iter().map(|Unknown { kind, detail }| format!("{kind}: {detail}"));
     let empty = (report.answer() == Some(Answer::Empty)).then(|| "no span matches".to_owned());
-    for mut line in lost.chain(cause).chain(empty) {
-        report::tame(&mut line);
+    for line in lost.chain(cause).chain(empty) {
         note(&format!("warning: {line}"));
     }
 }
@@ -252,9 +257,7 @@ impl Destinations {
         let files = self.reports.iter().map(|(_, path)| Some(path.as_ref()?.display().to_string()));
         let Some(files) = files.collect::<Option<Vec<String>>>().filter(|files| !files.is_empty()) else { return };
         if matches!(report.answer(), Some(Answer::Violated | Answer::Unknown | Answer::Empty)) {
-            let mut line = format!("{}; see {}", report::headline(report), files.join(", "));
-            report::tame(&mut line);
-            note(&line);
+            note(&format!("{}; see {}", report::headline(report), files.join(", ")));
         }
     }
 

@@ -1,23 +1,35 @@
-//! Keeps the passwords of URLs on the command line out of everything that is printed, whichever verb got them.
+//! Keeps the passwords of URLs on the command line and in causet.toml out of everything that is printed, whichever verb got them.
 
 use causet_checkers::order::Sort;
-use std::sync::LazyLock;
+use std::sync::{LazyLock, Mutex, MutexGuard, PoisonError};
 
 /// Each password with the characters around it, and what is shown instead.
-static REPLACEMENTS: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
-    let mut found: Vec<_> =
-        std::env::args_os().flat_map(|argument| replacements(&argument.to_string_lossy())).collect();
-    // One password may be a part of another.
-    found.order_by_number(|(secret, _)| std::cmp::Reverse(secret.len()));
-    found
-});
+fn known() -> MutexGuard<'static, Vec<(String, String)>> {
+    static REPLACEMENTS: LazyLock<Mutex<Vec<(String, String)>>> = LazyLock::new(|| {
+        Mutex::new(std::env::args_os().flat_map(|argument| replacements(&argument.to_string_lossy())).collect())
+    });
+    REPLACEMENTS.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Adds the passwords in all texts of a configuration.
+pub(super) fn learn(value: &toml::Value) {
+    match value {
+        toml::Value::String(text) => known().extend(replacements(text)),
+        toml::Value::Array(items) => items.iter().for_each(learn),
+        toml::Value::Table(table) => table.values().for_each(learn),
+        _ => {}
+    }
+}
 
 pub(super) fn are_given() -> bool {
-    !REPLACEMENTS.is_empty()
+    !known().is_empty()
 }
 
 pub(super) fn hidden(text: String) -> String {
-    REPLACEMENTS.iter().fold(text, |text, (secret, shown)| text.replace(secret, shown))
+    let mut known = known().clone();
+    // One password may be a part of another.
+    known.order_by_number(|(secret, _)| std::cmp::Reverse(secret.len()));
+    known.iter().fold(text, |text, (secret, shown)| text.replace(secret, shown))
 }
 
 fn replacements(argument: &str) -> Vec<(String, String)> {

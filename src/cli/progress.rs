@@ -64,10 +64,13 @@ impl Line {
             Done::Bytes(at, all) => ("{msg:.dim} {bar:30} {bytes} of {total_bytes}, {eta} left", at, all),
             Done::Items(at, all) => ("{msg:.dim} {bar:30} {pos} of {len}, {eta} left", at, Some(all)),
         };
-        if self.bar.message() != self.stage {
+        // The stage names the input.
+        let mut stage = super::passwords::hidden(self.stage.clone());
+        crate::report::tame(&mut stage);
+        if self.bar.message() != stage {
             self.bar.finish_and_clear();
             let bar = ProgressBar::with_draw_target(length, ProgressDrawTarget::stderr());
-            self.bar = bar.with_message(self.stage.clone());
+            self.bar = bar.with_message(stage);
             self.bar.set_style(ProgressStyle::with_template(template).expect("our own templates are templates"));
         }
         self.bar.set_position(position);

@@ -24,7 +24,7 @@ pub(super) const LATER_KEYS: [(&str, &str); 7] = [
 
 /// The keys whose values are words of a fixed list, by their section.
 const WORDS: [(&str, &[&str]); 7] = [
-    ("spans", &["time-unit", "duration-unit"]),
+    ("spans", &["time-unit", "duration-unit", "trust"]),
     ("traces", &["incomplete"]),
     ("check", &["model", "property", "at-least", "key", "shrink", "fail-on"]),
     ("analyze", &["fail-on", "severity"]),

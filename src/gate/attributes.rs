@@ -18,7 +18,7 @@ pub(super) fn measure(name: &str, node: &Node, arguments: &[Node], judge: &Judge
     let selected = selection(node, others, names)?;
     let nothing = || {
         let of = format!("no selected span has a number in `{text}`");
-        Ok(Measured { value: None, range: (f64::MIN, f64::MAX), exemplars: Vec::new(), of })
+        Ok(Measured { value: None, range: (f64::MIN, f64::MAX), of, ..Measured::default() })
     };
     let Some(key) = names.attribute(text, *at)? else { return nothing() };
     let spans = || store.iter().filter(|span| selected.meets(store, *span));
@@ -58,5 +58,5 @@ pub(super) fn measure(name: &str, node: &Node, arguments: &[Node], judge: &Judge
     if unreadable > 0 {
         of += &format!(" (without {unreadable} whose value is not a number)");
     }
-    Ok(Measured { value: Some(value), range, exemplars, of })
+    Ok(Measured { value: Some(value), range, exemplars, of, ..Measured::default() })
 }

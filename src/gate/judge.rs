@@ -1,11 +1,12 @@
 //! Evaluates an expectation: it holds, is violated, is unknown, or had no data, with an explanation and example spans. It is
 //! unknown if it holds only as long as missing spans and spans that have not ended do not matter. With a condition on
-//! relatives, a missing span can also fake a violation, so both answers must be certain.
+//! relatives, a missing span can also fake a violation, so both answers must be certain. The same holds for spans whose outcome
+//! is undecided.
 
 use super::measure::{self, Measured, Unit};
 use crate::causal::{CausalGraph, EventId, span_ref};
 use crate::conditions::syntax::{self, Node, NodeKind, Operator};
-use crate::conditions::{Condition, Names, concerns_relatives, condition};
+use crate::conditions::{Condition, Names, absent_attributes, concerns_outcome, concerns_relatives, condition};
 use crate::outcome::{Answer, Finding, SpanRef};
 use crate::registry::suggest;
 use crate::store::{SpanStore, StoredSpan};
@@ -53,6 +54,17 @@ impl Subject<'_> {
 /// A valid expression.
 #[derive(Clone, Debug)]
 pub struct Expression(Node);
+
+impl Expression {
+    /// The attributes that its conditions name, and that no span has.
+    pub(crate) fn absent_attributes(&self, store: &SpanStore) -> Vec<&str> {
+        absent_attributes(&self.0, store)
+    }
+
+    pub(crate) fn concerns_spans(&self) -> bool {
+        !concerns_checks(&self.0)
+    }
+}
 
 /// The result of an expectation.
 #[derive(Clone, Debug, PartialEq)]
@@ -181,17 +193,18 @@ impl Judge<'_> {
             }
             NodeKind::Call(name, arguments) => {
                 let (judged, is_certain) = self.claim(node, name, arguments)?;
-                self.unless_faked(self.unless_uncertain(judged, is_certain, pass, arguments)?, node, node, pass)
+                self.unless_faked(self.unless_uncertain(judged, is_certain, pass, (arguments, &[]))?, node, node, pass)
             }
             NodeKind::Text(_) | NodeKind::Number(..) => check(node).map(|()| empty("")),
         }
     }
 
     /// Accepting incomplete traces lets an undecided condition on relatives pass, but never fail: a failure of `node`, whose
-    /// metric or claim is `call`, is judged again with these spans undecided.
+    /// metric or claim is `call`, is judged again with these spans undecided. It accepts no undecided outcome at all.
     fn unless_faked(&self, judged: Judged, node: &Node, call: &Node, pass: Answer) -> Result<Judged, SyntaxError> {
         let is_related = matches!(&call.kind, NodeKind::Call(_, arguments) if arguments.iter().any(concerns_relatives));
-        if !is_related || self.subject.missing.is_some() || judged.answer == pass {
+        let has_undecided = || concerns_outcome(call) && !self.subject.store.undecided_spans().is_clear();
+        if self.subject.missing.is_some() || (!is_related || judged.answer == pass) && !has_undecided() {
             return Ok(judged);
         }
         let subject = Subject { missing: Some(&[]), ..*self.subject };
@@ -199,15 +212,31 @@ impl Judge<'_> {
     }
 
     /// What would pass, but could be otherwise with the spans that are missing or open, is unknown. If one of the arguments is
-    /// a condition on relatives, so is every other answer that could be otherwise.
+    /// a condition on relatives, so is every other answer that could be otherwise; also if the metric or an argument depends on
+    /// spans whose outcome is undecided. `unsure` has those of the metric.
     fn unless_uncertain(
         &self,
         judged: Judged,
         is_certain: bool,
         pass: Answer,
-        arguments: &[Node],
+        (arguments, unsure): (&[Node], &[usize]),
     ) -> Result<Judged, SyntaxError> {
         let store = self.subject.store;
+        let mut unsure = unsure.to_vec();
+        for node in arguments.iter().filter(|node| concerns_outcome(node) && !store.undecided_spans().is_clear()) {
+            let (condition, spans) = (condition(node, &self.names)?, store.undecided_spans().ones());
+            unsure.extend(
+                spans.filter(|span| concerns_relatives(node) || condition.answer(store, store.span(*span)).is_none()),
+            );
+        }
+        unsure.sort_unstable();
+        unsure.dedup();
+        if (!is_certain || judged.answer == Answer::Empty)
+            && let Some(reason) = store.describe_undecided(unsure.iter().copied())
+        {
+            let detail = format!("{}; {reason}", judged.detail);
+            return Ok(Judged { answer: Answer::Unknown, detail, exemplars: self.exemplars(&unsure) });
+        }
         let related = arguments.iter().filter(|node| concerns_relatives(node)).map(|node| condition(node, &self.names));
         let related = related.collect::<Result<Vec<_>, _>>()?;
         let is_undecided = |span: &usize| related.iter().any(|each| each.answer(store, store.span(*span)).is_none());
@@ -237,9 +266,10 @@ impl Judge<'_> {
         let NodeKind::Call(name, arguments) = &left.kind else { return check(left).map(|()| empty("")) };
         let unit = measure::unit(name).ok_or_else(|| unknown(left, name))?;
         let limit = limit(unit, operator, right)?;
-        let Measured { value, range: (low, high), mut exemplars, of } = measure::measure(name, left, arguments, self)?;
+        let Measured { value, range: (low, high), mut exemplars, of, undecided, without_background } =
+            measure::measure(name, left, arguments, self)?;
         let Some(value) = value else {
-            return self.unless_uncertain(empty(format!("{name}: {of}")), true, pass, arguments);
+            return self.unless_uncertain(empty(format!("{name}: {of}")), true, pass, (arguments, &[]));
         };
         let good = operator.holds(value, limit);
         let over = if of.is_empty() { of } else { format!(" over {of}") };
@@ -253,11 +283,20 @@ impl Judge<'_> {
         }
         let answer = if good { Answer::Holds } else { Answer::Violated };
         let judged = Judged { answer, detail, exemplars: if good { Vec::new() } else { self.exemplars(&exemplars) } };
-        let is_certain = match operator {
+        let is_certain = |(low, high): (f64, f64)| match operator {
             Operator::Equal | Operator::NotEqual => low == high || limit < low || limit > high,
             _ => operator.holds(low, limit) == operator.holds(high, limit),
         };
-        self.unless_uncertain(judged, is_certain, pass, arguments)
+        let judged = self.unless_uncertain(judged, is_certain((low, high)), pass, (arguments, &undecided))?;
+        Ok(match without_background.filter(|rate| judged.answer == pass && !is_certain((low, rate.max(high)))) {
+            None => judged,
+            Some(rate) => {
+                let advice = "select the requests, as by the condition kind == \"server\"";
+                let reason =
+                    format!("{} without the traces that serve no call or message, which may be polls", unit.show(rate));
+                Judged { answer: Answer::Unknown, detail: format!("{}; {reason}; {advice}", judged.detail), ..judged }
+            }
+        })
     }
 
     /// The answer to a claim, and whether it is certain although spans are missing or open.

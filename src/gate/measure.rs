@@ -63,6 +63,7 @@ pub(super) fn unit(name: &str) -> Option<Unit> {
     METRICS.iter().find(|(known, _)| *known == name).map(|(_, unit)| *unit)
 }
 
+#[derive(Default)]
 pub(super) struct Measured {
     /// `None` if there was no data.
     pub value: Option<f64>,
@@ -72,11 +73,15 @@ pub(super) struct Measured {
     pub exemplars: Vec<usize>,
     /// The number of measured calls or traces, such as `3 calls`.
     pub of: String,
+    /// The spans that widen the range because their outcome is undecided.
+    pub undecided: Vec<usize>,
+    /// The highest error rate if traces that may be background work are no requests.
+    pub without_background: Option<f64>,
 }
 
 impl Measured {
     fn exact(value: f64, exemplars: Vec<usize>, of: String) -> Self {
-        Self { value: Some(value), range: (value, value), exemplars, of }
+        Self { value: Some(value), range: (value, value), exemplars, of, ..Self::default() }
     }
 }
 
@@ -136,7 +141,7 @@ fn share_or_count(name: &str, found: Vec<usize>, all: usize, unseen: usize, what
         }
         (false, _) => (Some(number), (number, number + unseen as f64)),
     };
-    Measured { value, range, exemplars: found, of: counted(all as u64, what) }
+    Measured { value, range, exemplars: found, of: counted(all as u64, what), ..Measured::default() }
 }
 
 /// The spans that the arguments of a metric select.
@@ -166,7 +171,9 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
     let family = subject.graph.family();
     let whole = arguments.is_empty() && name.starts_with("latency");
     let is_of_services = arguments.is_empty() && name == "errors.rate";
+    let polls = if whole || is_of_services { family.idle_polls(store) } else { Vec::new() };
     let chosen = |span: &StoredSpan<'_>| match &condition {
+        _ if polls.get(span.trace()) == Some(&true) => false,
         _ if is_of_services => family.is_entry(*span),
         _ if whole => family.roots()[span.trace()] == Some(span.index() as u32),
         Condition::Named(Name::Service(_)) => condition.meets(store, *span) && family.is_entry(*span),
@@ -178,28 +185,11 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
     if name == "calls.count" {
         return Ok(share_or_count(name, spans, all, unseen, what));
     }
+    if !name.starts_with("latency") {
+        return Ok(errors(name, &spans, (is_of_services, unseen), subject));
+    }
     let each = || spans.iter().map(|&span| store.span(span));
     let sampling = Sampling::new(store);
-    if !name.starts_with("latency") {
-        // A span without an end may still fail.
-        let is_open = |span: &StoredSpan<'_>| Condition::Failed.answer(store, *span).is_none();
-        unseen += if is_of_services {
-            subject.count_open(store.iter().filter(is_open))
-        } else {
-            subject.count_open(each().filter(is_open))
-        };
-        let failed: Vec<usize> = match is_of_services {
-            true => failed_entries(store, family),
-            false => each().filter(|span| span.has_failed()).map(StoredSpan::index).collect(),
-        };
-        if name != "errors.rate" || all == 0 {
-            return Ok(share_or_count(name, failed, all, unseen, what));
-        }
-        let weight = |spans: &[usize]| spans.iter().fold(0.0, |sum, span| sum + sampling.weight(store.span(*span)));
-        let (errors, calls, unseen) = (weight(&failed), weight(&spans), unseen as f64 * sampling.max_weight());
-        let range = (errors / (calls + unseen), ((errors + unseen) / (calls + unseen)).min(1.0));
-        return Ok(Measured { value: Some(errors / calls), range, exemplars: failed, of: counted(all as u64, what) });
-    }
     unseen += subject.count_open(each().filter(|span| !span.is_timed()));
     let mut spans: Vec<usize> = spans.into_iter().filter(|&span| store.span(span).is_timed()).collect();
     spans.order_by_number(|&span| (std::cmp::Reverse(store.span(span).duration()), span));
@@ -207,20 +197,53 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
     let durations: Vec<(f64, f64)> = spans.iter().rev().map(weighted).collect();
     if durations.is_empty() {
         let of = format!("no {what} has a known duration");
-        return Ok(Measured { value: None, range: (0.0, f64::MAX), exemplars: Vec::new(), of });
+        return Ok(Measured { value: None, range: (0.0, f64::MAX), of, ..Measured::default() });
     }
     let of = counted(durations.len() as u64, what);
     let [fastest, slowest] = [0.0, u64::MAX as f64].map(|ns| vec![(ns, sampling.max_weight()); unseen]);
     let range =
         (statistic(name, &[&fastest[..], &durations].concat()), statistic(name, &[&durations[..], &slowest].concat()));
-    Ok(Measured { value: Some(statistic(name, &durations)), range, exemplars: spans, of })
+    Ok(Measured { value: Some(statistic(name, &durations)), range, exemplars: spans, of, ..Measured::default() })
 }
 
-/// The calls of services in which any span of the service failed, so that the rate is only 0 if nothing failed. O(spans).
-fn failed_entries(store: &SpanStore, family: &Family) -> Vec<usize> {
+/// Computes `errors.…` of some calls, beside which there may be `unseen` ones.
+fn errors(name: &str, calls: &[usize], (is_of_services, unseen): (bool, usize), subject: &Subject<'_>) -> Measured {
+    let (store, family) = (subject.store, subject.graph.family());
+    let each = || calls.iter().map(|&span| store.span(span));
+    let those = |test: &dyn Fn(StoredSpan<'_>) -> bool| -> Vec<usize> {
+        match is_of_services {
+            true => store.iter().filter(|span| test(*span)).map(StoredSpan::index).collect(),
+            false => each().filter(|span| test(*span)).map(StoredSpan::index).collect(),
+        }
+    };
+    let calls_of = |spans: Vec<usize>| if is_of_services { entries(store, family, spans) } else { spans };
+    // A span without an end may still fail.
+    let open = those(&|span| Condition::Failed.answer(store, span).is_none() && !span.is_undecided());
+    let unseen = unseen + subject.count_open(open.into_iter().map(|span| store.span(span)));
+    let (failed, undecided) = (calls_of(those(&|span| span.has_failed())), those(&|span| span.is_undecided()));
+    if name != "errors.rate" || calls.is_empty() {
+        let counted = share_or_count(name, failed, calls.len(), unseen + undecided.len(), "call");
+        return Measured { undecided, ..counted };
+    }
+    let sampling = Sampling::new(store);
+    let weight = |spans: &[usize]| spans.iter().fold(0.0, |sum, span| sum + sampling.weight(store.span(*span)));
+    let (errors, all, unseen) = (weight(&failed), weight(calls), unseen as f64 * sampling.max_weight());
+    let worst = calls_of(those(&|span| span.has_failed() || span.is_undecided()));
+    let highest = |worst: f64, all: f64| ((worst + unseen) / (all + unseen)).min(1.0);
+    let without_background = is_of_services.then(|| {
+        let background = family.may_be_background(store);
+        let is_request = |span: &usize| !background[store.span(*span).trace()] || worst.binary_search(span).is_ok();
+        highest(weight(&worst), weight(&calls.iter().copied().filter(is_request).collect::<Vec<_>>()))
+    });
+    let (range, of) = ((errors / (all + unseen), highest(weight(&worst), all)), counted(calls.len() as u64, "call"));
+    Measured { value: Some(errors / all), range, exemplars: failed, of, undecided, without_background }
+}
+
+/// The calls of services that have any of these spans, ascending. So the error rate is only 0 if nothing failed. O(spans).
+fn entries(store: &SpanStore, family: &Family, spans: Vec<usize>) -> Vec<usize> {
     let (mut is_seen, mut entries) = (vec![false; store.len()], Vec::new());
-    for failed in store.failed_spans().ones() {
-        let ancestors = std::iter::successors(Some(failed), |span| family.parent(*span));
+    for inner in spans {
+        let ancestors = std::iter::successors(Some(inner), |span| family.parent(*span));
         let mut unseen = ancestors.take_while(|span| !std::mem::replace(&mut is_seen[*span], true));
         entries.extend(unseen.find(|span| family.is_entry(store.span(*span))));
     }
@@ -275,5 +298,5 @@ fn findings(arguments: &[Node], subject: &Subject<'_>) -> Result<Measured, Synta
     let number = found.len() as f64;
     // With more spans, there may be further findings, and others may concern too small a share of the calls.
     let range = if subject.lacks_spans() { (0.0, f64::MAX) } else { (number, number) };
-    Ok(Measured { value: Some(number), range, exemplars, of: String::new() })
+    Ok(Measured { value: Some(number), range, exemplars, ..Measured::default() })
 }

@@ -7,7 +7,8 @@ use crate::conditions::Condition;
 use crate::store::StoredSpan;
 use crate::units::counted;
 
-/// What a trace shows of its request. `None`: it depends on a span that is missing, has not ended or lacks attributes.
+/// What a trace shows of its request. `None`: it depends on a span that is missing, has not ended, lacks attributes or
+/// is undecided.
 struct Request<'a> {
     /// Its root span, or a failed one of several.
     root: StoredSpan<'a>,
@@ -33,7 +34,7 @@ fn request<'a>(spans: &[u32], selection: Option<&Condition>, subject: &Subject<'
     let candidates = roots.into_iter().map(|root| Request {
         root,
         is_selected: selection.map_or(Some(true), |selection| answer(selection, root)),
-        has_failed: answer(&Condition::Failed, root),
+        has_failed: answer(&Condition::Failed, root).filter(|_| !root.is_undecided()),
     });
     let rank = |answer: Option<bool>| answer.map_or(1, |is_true| 2 * u8::from(is_true));
     let candidates = candidates.filter(|request| request.is_selected != Some(false));
@@ -44,13 +45,18 @@ fn request<'a>(spans: &[u32], selection: Option<&Condition>, subject: &Subject<'
 pub(super) fn error_rate(selection: Option<&Condition>, subject: &Subject<'_>) -> Measured {
     let sampling = Sampling::new(subject.store);
     let max_weight = sampling.max_weight();
-    let traces = subject.graph.family().by_trace();
-    let (mut exemplars, mut requests) = (Vec::new(), 0);
+    let (store, family) = (subject.store, subject.graph.family());
+    let found = family.by_trace().iter().filter_map(|spans| request(spans, selection, subject));
+    let (polls, background) = (family.idle_polls(store), family.may_be_background(store));
+    let (mut found, polls): (Vec<_>, Vec<_>) = found.partition(|request| !polls[request.root.trace()]);
+    // A selection of nothing else is meant for them.
+    if found.is_empty() && selection.is_some() {
+        found = polls;
+    }
+    let (mut exemplars, mut undecided, mut requests, mut in_background) = (Vec::new(), Vec::new(), 0, 0.0);
     // Weights of the requests that are certainly selected, and of those that may be further failures or successes.
     let (mut all, mut failed, mut succeeded, mut may_fail, mut may_succeed) = (0.0, 0.0, 0.0, 0.0, 0.0);
-    for Request { root, is_selected, has_failed } in
-        traces.iter().filter_map(|spans| request(spans, selection, subject))
-    {
+    for Request { root, is_selected, has_failed } in found {
         let weight = sampling.weight(root);
         if is_selected.is_some() {
             requests += 1;
@@ -61,21 +67,38 @@ pub(super) fn error_rate(selection: Option<&Condition>, subject: &Subject<'_>) -
                 failed += weight;
                 exemplars.push(root.index());
             }
-            (Some(_), Some(false)) => succeeded += weight,
+            (Some(_), Some(false)) => {
+                succeeded += weight;
+                in_background += if background[root.trace()] { weight } else { 0.0 };
+            }
             (None, Some(true)) => may_fail += weight,
             (None, Some(false)) => may_succeed += weight,
+            (_, None) if root.is_undecided() && root.parent() == 0 => {
+                may_fail += weight;
+                may_succeed += weight;
+                undecided.push(root.index());
+            }
             // A missing root may have had any weight.
             (_, None) => {
                 may_fail += max_weight;
                 may_succeed += max_weight;
+                undecided.extend(root.is_undecided().then_some(root.index()));
             }
         }
     }
     if requests == 0 {
         let of = "no root span matches".to_owned();
-        return Measured { value: None, range: (0.0, 1.0), exemplars, of };
+        return Measured { value: None, range: (0.0, 1.0), of, ..Measured::default() };
     }
     let known = failed + succeeded;
     let range = (failed / (known + may_succeed), (failed + may_fail) / (known + may_fail));
-    Measured { value: Some(failed / all), range, exemplars, of: counted(requests, "request") }
+    let without_background = selection.is_none().then(|| (failed + may_fail) / (known - in_background + may_fail));
+    Measured {
+        value: Some(failed / all),
+        range,
+        exemplars,
+        of: counted(requests, "request"),
+        undecided,
+        without_background,
+    }
 }

@@ -1,6 +1,7 @@
 //! Analyzes traces: overview, causal order, critical paths, findings and root causes.
 
 use super::repair::leaked_contexts;
+use super::undecided::{hidden_finding, worst_findings};
 use super::{Context, Data, Filter, filter::Selection};
 use crate::calls::Family;
 use crate::causal::CausalOutline;
@@ -101,8 +102,31 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
         report.analysis.changes = Some(changes(calls, &Calls::new(&store, &Family::new(&store), |_| true)));
     }
     report.note_losses();
+    note_undecided(&store, &options, context, &mut report);
     context.exhibit_traces(&store, &report);
     Ok(report)
+}
+
+/// Undecided spans leave the verdict unknown if their failures would be a finding that fails the run.
+fn note_undecided(store: &SpanStore, options: &AnalyzeOptions, context: &Context, report: &mut FullReport) {
+    let Some(undecided) = report.cause.is_none().then(|| store.describe_undecided(0..store.len())).flatten() else {
+        return;
+    };
+    let hidden = options.fail_on.and_then(|limit| {
+        let mut worst = worst_findings(store, |store, graph| {
+            detect::detect(
+                &View::new(store, graph, &options.thresholds),
+                options.reference.as_ref(),
+                &options.thresholds,
+            )
+        })?;
+        worst.retain(|finding| options.filter.shows(finding));
+        hidden_finding(store, &report.analysis.findings, &worst, limit)
+    });
+    match hidden {
+        Some(detail) => report.cause = Some(Unknown::new("missing-data", &detail)),
+        None => context.note(&undecided),
+    }
 }
 
 /// Links that can only be found while the traces omitted by a filter are still there.

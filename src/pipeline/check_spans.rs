@@ -2,7 +2,9 @@
 
 use super::Context;
 use super::check::{CheckOptions, Source};
+use super::undecided::Proviso;
 use crate::calls::Family;
+use crate::calls::undecided::{CONTRADICTION_KEY, UNDECIDED_KEY};
 use crate::config::FailOn;
 use crate::extract::{self, Doubt, Extraction};
 use crate::formats::json_value;
@@ -11,6 +13,18 @@ use crate::store::SpanStore;
 use causet_checkers::Shrink;
 use causet_checkers::history::{History, Value};
 use std::collections::BTreeSet;
+
+/// Describes the rows of tables that do not say whether they failed, and have no status of an operation in its place.
+fn undecided(spans: &SpanStore) -> Option<String> {
+    let keys = [UNDECIDED_KEY, CONTRADICTION_KEY].map(|key| spans.key(key));
+    let (function, status) = (spans.key("causet.op.f"), spans.key("causet.op.status"));
+    let rows = keys.iter().flatten().flat_map(|key| spans.iter().filter(|span| span.attribute(*key).is_some()));
+    // Without such attributes, rules may make an operation of any span.
+    let rows = rows.filter(|span| function.is_none_or(|key| span.attribute(key).is_some()));
+    spans.describe_undecided(
+        rows.filter(|span| status.is_none_or(|key| span.attribute(key).is_none())).map(|span| span.index()),
+    )
+}
 
 impl CheckOptions {
     pub(super) fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut FullReport) {
@@ -30,7 +44,14 @@ impl CheckOptions {
         // A node that crashes loses its last spans, but the clients of a run have recorded every operation.
         let may_lack_operations = source.run.as_ref().is_none_or(|run| run.servers_trace_operations);
         let orphan = || may_lack_operations.then(|| missing_parent(spans)).flatten();
-        let lost = lost.or_else(|| orphan().or_else(idle).filter(|_| !history.is_empty()));
+        let unread = || {
+            Proviso::of_unread(spans, context.reading())
+                .filter(|unread| unread.is_denied)
+                .map(|unread| unread.message())
+        };
+        let lost = lost.or_else(|| {
+            orphan().or_else(idle).or_else(unread).or_else(|| undecided(spans)).filter(|_| !history.is_empty())
+        });
         let source = Source { spans: Some(spans), lost, ..source };
         let first = report.results.len();
         self.each_property(&history, &source, context, report);

@@ -118,5 +118,11 @@ fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Contex
     report.analysis.findings.splice(..0, causes);
     report.analysis.findings.retain(|finding| filter.shows(finding));
     report.note_losses();
+    match head.describe_undecided(0..head.len()) {
+        Some(detail) if report.fail_on.is_some() && report.cause.is_none() => {
+            report.cause = Some(crate::outcome::Unknown::new("missing-data", &detail));
+        }
+        undecided => undecided.iter().for_each(|text| context.note(text)),
+    }
     context.exhibit_traces(head, report);
 }

@@ -3,14 +3,16 @@
 use super::check::{Source, absolute, known_as};
 use super::plan::{Plan, beside, key_mode};
 use super::read::read_places;
+use super::undecided::{Proviso, hidden_finding, worst_findings};
 use super::{CheckRequest, Context, Data, Inputs, faults};
+use crate::calls::undecided::is_outcome_key;
 use crate::causal::CausalGraph;
 use crate::config::Incomplete;
 use crate::detect::{self, View};
 use crate::extract;
 use crate::formats::input::{self, InputPlace};
 use crate::formats::json_value;
-use crate::gate::{self, baseline, complete, judge::Subject, rules, suppress};
+use crate::gate::{self, baseline, complete, judge::Judged, judge::Subject, rules, suppress};
 use crate::outcome::{
     Answer, Expectation, Finding, FullReport, Gap, Gate, InputAccount, InputState, Report, Skip, Warning, fingerprint,
     path_from,
@@ -298,8 +300,9 @@ impl Run<'_> {
         // Expectations only count findings that are neither known nor suppressed; they can be known or suppressed
         // themselves.
         self.excuse(false);
+        let worst = self.worst_findings(store);
         context.begin("expectations");
-        self.expectations(store, &graph);
+        self.expectations(store, &graph, worst.as_deref());
         self.excuse(true);
         context.exhibit_traces(store, &self.report);
     }
@@ -405,6 +408,47 @@ impl Run<'_> {
         }
     }
 
+    /// The findings that would count if the undecided spans have failed. One that would fail the gate makes it inconclusive.
+    fn worst_findings(&mut self, store: &SpanStore) -> Option<Vec<Finding>> {
+        let worst = worst_findings(store, |store, graph| self.findings(store, graph))?;
+        // Suppressions and the baseline apply to them too.
+        let (found, gate) = (std::mem::replace(&mut self.report.analysis.findings, worst), self.report.gate.clone());
+        self.excuse(false);
+        let mut worst = std::mem::replace(&mut self.report.analysis.findings, found);
+        worst.retain(|finding| self.report.excuse(&finding.fingerprint).is_none());
+        self.report.gate = gate;
+        let found = &self.report.analysis.findings;
+        if let Some(message) = self.plan.fail_on.and_then(|limit| hidden_finding(store, found, &worst, limit)) {
+            self.gap(Answer::Unknown, "traces".to_owned(), message);
+        }
+        Some(worst)
+    }
+
+    /// An answer with what it rests on: fields that nothing has read, and attributes that no span has.
+    fn qualified(
+        &self,
+        mut judged: Judged,
+        that: &gate::Expression,
+        store: &SpanStore,
+        unread: Option<&Proviso>,
+    ) -> Judged {
+        let absent = if judged.answer == Answer::Holds { that.absent_attributes(store) } else { Vec::new() };
+        let is_denied = absent.iter().any(|key| !is_outcome_key(key));
+        let supposed = ["is rightly absent from all spans", "are rightly absent from all spans"];
+        let absent = Proviso::new(absent, supposed, self.context.reading());
+        let absent = absent.map(|proviso| Proviso { is_denied: proviso.is_denied && is_denied, ..proviso });
+        let provisos: Vec<&Proviso> = unread.filter(|_| that.concerns_spans()).into_iter().chain(&absent).collect();
+        if !provisos.is_empty() && matches!(judged.answer, Answer::Holds | Answer::Violated) {
+            let condition = provisos.iter().map(|proviso| &*proviso.condition).collect::<Vec<_>>().join(", and ");
+            judged.detail = Expectation::conditional_detail(&judged.detail, judged.answer, &condition);
+            if provisos.iter().any(|proviso| proviso.is_denied) {
+                judged.answer = Answer::Unknown;
+                absent.iter().for_each(|proviso| judged.detail += &format!("; {}", proviso.advice));
+            }
+        }
+        judged
+    }
+
     /// Applies suppressions and the baseline. With `last`, entries that match nothing cause a warning.
     fn excuse(&mut self, last: bool) {
         let path = self.config();
@@ -422,7 +466,13 @@ impl Run<'_> {
         }
     }
 
-    fn expectations(&mut self, store: &SpanStore, graph: &CausalGraph) {
+    fn expectations(&mut self, store: &SpanStore, graph: &CausalGraph, worst: Option<&[Finding]>) {
+        let unread = Proviso::of_unread(store, self.context.reading());
+        match &unread {
+            Some(unread) if unread.is_denied => self.gap(Answer::Unknown, "traces".to_owned(), unread.message()),
+            Some(unread) => self.warn("traces".to_owned(), unread.message()),
+            None => {}
+        }
         let counts = |finding: &&Finding| self.report.excuse(&finding.fingerprint).is_none();
         let findings: Vec<Finding> = self.report.analysis.findings.iter().filter(counts).cloned().collect();
         let violated = self.report.results.iter().filter(|result| result.answer == Answer::Violated);
@@ -437,7 +487,14 @@ impl Run<'_> {
         let subject = Subject { store, graph, findings: &findings, violations, missing };
         for (planned, expect) in self.plan.expectations.iter().zip(&self.plan.loaded.config.expectations) {
             match gate::judge(&planned.that, &subject) {
-                Ok(judged) => {
+                Ok(mut judged) => {
+                    let worst =
+                        worst.and_then(|findings| gate::judge(&planned.that, &Subject { findings, ..subject }).ok());
+                    if worst.is_some_and(|worst| worst.answer != judged.answer) {
+                        judged.answer = Answer::Unknown;
+                        judged.detail += &format!("; {}", store.describe_undecided(0..store.len()).unwrap_or_default());
+                    }
+                    let judged = self.qualified(judged, &planned.that, store, unread.as_ref());
                     let expectation = Expectation {
                         name: planned.name.clone(),
                         expression: expect.that.as_ref().clone(),

@@ -46,6 +46,7 @@ mod simulate;
 mod small;
 mod suggest;
 mod trial;
+mod undecided;
 mod unread;
 mod why;
 mod workload;

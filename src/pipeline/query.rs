@@ -2,7 +2,9 @@
 
 use super::{Context, Data, Filter, Inputs};
 use crate::conditions::syntax::{self, Node, NodeKind, SyntaxError};
-use crate::conditions::{attribute, attribute_keys, concerns_relatives, is_similar, number_in, predicate};
+use crate::conditions::{
+    attribute, attribute_keys, concerns_outcome, concerns_relatives, is_similar, number_in, predicate,
+};
 use crate::formats::input::{self, InputPlace};
 use crate::formats::traces::parquet;
 use crate::outcome::{Extent, FilterFlag, Filtered, FullReport, InputAccount, QueryRow, RemarkKind, Unknown};
@@ -67,11 +69,13 @@ pub(crate) fn read_for_query(inputs: &Inputs, options: &QueryOptions, context: &
     let needs_more = !measures.is_empty()
         || by.iter().any(|field| matches!(field, SpanField::Attribute(_)))
         || conditions.iter().any(|node| concerns_relatives(node) || !keys_in(node).is_empty());
-    let outlines = if needs_more { None } else { read_outlines(inputs, context) };
+    let needs_outcomes =
+        conditions.iter().any(concerns_outcome) || context.reading().spans.contradiction_fails().is_some();
+    let outlines = if needs_more { None } else { read_outlines(inputs, needs_outcomes, context) };
     Ok(outlines.unwrap_or_else(|| super::read(inputs, context)))
 }
 
-fn read_outlines(inputs: &Inputs, context: &Context) -> Option<Data> {
+fn read_outlines(inputs: &Inputs, needs_outcomes: bool, context: &Context) -> Option<Data> {
     const FORMAT: &str = "parquet";
     let [only] = &inputs.paths[..] else { return None };
     // What is read from a pipe can't be read again.
@@ -81,7 +85,7 @@ fn read_outlines(inputs: &Inputs, context: &Context) -> Option<Data> {
     let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &go_on);
     let ([place @ InputPlace::File { path, .. }], []) = (&places[..], &errors[..]) else { return None };
     context.begin(&format!("reading {}", place.name()));
-    let (spans, bytes) = parquet::read_outlines(std::fs::File::open(path).ok()?, &go_on)?;
+    let (spans, bytes) = parquet::read_outlines(std::fs::File::open(path).ok()?, needs_outcomes, &go_on)?;
     let (path, format) = (place.name(), FORMAT.to_owned());
     let account = InputAccount { path, format, bytes, spans: spans.len() as u64, ..InputAccount::default() };
     (!spans.is_empty()).then(|| Data { spans, inputs: vec![account], ..Data::default() })
@@ -185,6 +189,7 @@ fn note_undecided(store: &SpanStore, undecided: &[u32], is_about_relatives: bool
             let (trace, span) = (first.trace_id(), first.id());
             format!("their traces have missing or incomplete spans (first: span {span:016x} of trace {trace:032x})")
         }
+        false if let Some(reason) = store.describe_undecided(undecided.iter().map(|span| *span as usize)) => reason,
         false => "have no end, no duration or dropped attributes".to_owned(),
     };
     let text = format!("{} of the spans may match, but {reason}", undecided.len());

@@ -90,7 +90,7 @@ impl Data {
 
     /// Adds an input of a known format.
     fn add(&mut self, place: &InputPlace, loaded: Loaded, context: &Context) {
-        let Loaded { account, history, run, notes, unread, mut unread_fields } = loaded;
+        let Loaded { account, history, run, notes, unread, mut unread_fields, .. } = loaded;
         let path = &account.path;
         if let Some(history) = history {
             let origin = run.map(|run| Origin { run, is_whole_run: true }).or_else(|| origin(place));
@@ -108,6 +108,16 @@ impl Data {
             self.traces.push(InputAccount { skipped, ..account.clone() });
         }
         self.inputs.push(account);
+    }
+
+    /// The pages of an export may be several inputs, each with whether it names a further one. The last page names none.
+    fn note_missing_page(&mut self, pages: &[(String, bool)]) {
+        let Some((path, _)) = pages.last().filter(|_| pages.iter().all(|(_, has_next)| *has_next)) else { return };
+        for account in self.inputs.iter_mut().chain(&mut self.traces).filter(|account| account.path == *path) {
+            account
+                .skipped
+                .push("the end", "the response has a token for a further page, but no input is the last page");
+        }
     }
 
     /// Says which inputs are histories, where traces are expected.
@@ -148,7 +158,7 @@ pub(super) fn read_streams<'a>(
 pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context) -> Data {
     let mut data = Data::default();
     let mut reading = Reading { key_mode: how.keys, log_regex: how.log_regex.clone(), ..Reading::default() };
-    let mut stream = RotatedStream::default();
+    let (mut stream, mut pages) = (RotatedStream::default(), Vec::new());
     let files = places.iter().filter(|place| !matches!(place, InputPlace::Ignored { .. })).count();
     let loading = Loading { format: how.format, ignore: &how.ignore, options: context.reading() };
     for (at, place) in places.iter().enumerate() {
@@ -164,6 +174,7 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
         data.errors.extend(errors.into_iter().filter(|_| !cut));
         for mut loaded in loaded {
             let account = &mut loaded.account;
+            pages.extend(loaded.has_next_page.map(|has_next| (account.path.clone(), has_next)));
             if cut && account.state == InputState::Read {
                 account.skipped = Skipped::default();
             }
@@ -180,6 +191,7 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
             if is_read { data.add(place, loaded, context) } else { data.inputs.push(loaded.account) }
         }
     }
+    data.note_missing_page(&pages);
     if !reading.spans.is_empty() {
         context.begin("joining");
     }
@@ -192,6 +204,7 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
     }
     note_duplicates(&data.inputs, context);
     data.spans = spans;
+    data.spans.settle_contradictions(context.reading().spans.contradiction_fails());
     if !context.reading().omits_logs {
         data.join_logs(logs, context);
     }

@@ -57,6 +57,11 @@ fn spans_that_follow_the_conventions() {
 }
 
 #[test]
+fn outcomes_of_requests() {
+    run("outcomes");
+}
+
+#[test]
 fn patterns_of_failure() {
     run("causes");
 }

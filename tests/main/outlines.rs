@@ -26,7 +26,7 @@ fn spans(count: u64, change: impl Fn(NewSpan) -> NewSpan) -> SpanStore {
 }
 
 fn has_outlines(file: &[u8]) -> bool {
-    read_outlines(file, &|| true).is_some()
+    read_outlines(file, false, &|| true).is_some()
 }
 
 /// Asserts that the command line, which may read outlines, reports what the library does for the whole spans.
@@ -55,9 +55,13 @@ fn assert_same_answers(name: &str, file: &[u8], conditions: &[&str]) {
 #[test]
 fn outlines_give_the_answers_of_whole_spans() {
     let file = encode(&spans(2100, |span| span), 0).unwrap();
-    assert!(has_outlines(&file) && read_outlines(&file[..], &|| false).is_none());
+    assert!(has_outlines(&file) && read_outlines(&file[..], false, &|| false).is_none());
     let conditions = ["not 'scan'", "failed or duration > 500us", "attribute('http.response.status_code') > 500"];
     assert_same_answers("sound", &file, &conditions);
+    // Without the status `ok`, no code contradicts it.
+    let decided = encode(&spans(300, |span| NewSpan { status_code: span.status_code & 2, ..span }), 0).unwrap();
+    assert_eq!([&file, &decided].map(|file| read_outlines(&file[..], true, &|| true).is_some()), [false, true]);
+    assert_same_answers("decided", &decided, &conditions[1..2]);
 }
 
 #[test]

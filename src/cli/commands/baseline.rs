@@ -1,7 +1,7 @@
 //! `causet baseline`: manages the known violations and findings, so that only new ones fail the gate.
 
 use crate::cli::args::{Configuration, Fields, Global, Reporting};
-use crate::cli::output::{complain, note, print};
+use crate::cli::output::{complain, note_formatted, print};
 use crate::cli::{exit, limits};
 use crate::pipeline::{self, Inputs};
 use crate::report::{self, Look};
@@ -65,7 +65,7 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
     if !pipeline::is_conclusive(&report) {
         report.errors.iter().for_each(|error| complain(&error.to_string()));
         let text = report::by_id("text").map(|text| text.render(&report, &Look::default()));
-        note(&text.unwrap_or_default());
+        note_formatted(&text.unwrap_or_default());
         complain("the baseline is unchanged, because not everything could be checked");
         let code = exit::code(&report, &Reporting::default());
         return Ok(if code == 1 { 3 } else { code });

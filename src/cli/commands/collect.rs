@@ -315,7 +315,7 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
                 );
                 let Addresses { grpc, http, page } = addresses;
                 let scheme = if args.tls_cert.is_some() { "https" } else { "http" };
-                output::note(&format!(
+                output::note_formatted(&format!(
                     "OTLP/gRPC on {grpc}\nOTLP/HTTP on {scheme}://{http}\nlive page {scheme}://{page}\n{stored}"
                 ));
             }

@@ -6,11 +6,13 @@
 use crate::pipeline::Filter;
 use crate::registry::suggest;
 use base64::Engine;
+use causet_checkers::order::Sort;
 use hyper::header::{AUTHORIZATION, HeaderMap, HeaderName, HeaderValue};
+use regex::Regex;
 use std::time::Duration;
 use url::Url;
 
-const PARAMETERS: [&str; 16] = [
+const PARAMETERS: [&str; 17] = [
     "since",
     "until",
     "service",
@@ -25,6 +27,7 @@ const PARAMETERS: [&str; 16] = [
     "ca-file",
     "concurrency",
     "page-size",
+    "server-limit",
     "timeout",
     "retries",
 ];
@@ -47,11 +50,13 @@ pub(super) struct Address {
     pub(super) concurrency: usize,
     /// The number of traces that a search asks for.
     pub(super) page_size: usize,
+    /// The number of traces that the server is known to return if it is asked for them.
+    pub(super) server_limit: usize,
     pub(super) timeout: Duration,
     pub(super) retries: u32,
     pub(super) headers: HeaderMap,
-    /// The texts that no message may have.
-    pub(super) secrets: Vec<String>,
+    /// The texts that no message may have, the longest first.
+    pub(super) secrets: Vec<Regex>,
     pub(super) ca_file: Option<String>,
     user: Option<String>,
     token: Option<String>,
@@ -102,6 +107,7 @@ impl Address {
             max_traces: 10_000,
             concurrency: 4,
             page_size,
+            server_limit: 2,
             timeout: Duration::from_secs(60),
             retries: 4,
             headers: HeaderMap::new(),
@@ -118,6 +124,7 @@ impl Address {
             address.set(name, &percent_encoding::percent_decode_str(value).decode_utf8_lossy())?;
         }
         address.authorize()?;
+        address.secrets.order_by_number(|secret| std::cmp::Reverse(secret.as_str().len()));
         Ok(address)
     }
 
@@ -135,6 +142,7 @@ impl Address {
             "max-traces" => self.max_traces = number(1, 1_000_000_000)?,
             "concurrency" => self.concurrency = number(1, 64)?,
             "page-size" => self.page_size = number(2, 100_000)?,
+            "server-limit" => self.server_limit = number(2, 1_000_000_000)?,
             "retries" => self.retries = number(0, 100)? as u32,
             "timeout" => self.timeout = crate::units::duration(value).map_err(wrong)?,
             "ca-file" => self.ca_file = Some(value.to_owned()),
@@ -149,7 +157,11 @@ impl Address {
                     let pair = line.split_once(':').ok_or("expected `Name: value` on each line".to_owned());
                     let (header, text) = pair.map_err(wrong)?;
                     self.header(header.trim(), text.trim()).map_err(wrong)?;
-                    self.secrets.extend(text.split_whitespace().last().map(str::to_owned));
+                    // A server may repeat only one of several cookies or parameters. A shorter part is in any text.
+                    let parts = text.split([' ', '\t', ';', ',', '=', '"']).filter(|part| part.len() >= 4);
+                    for part in parts.chain([text.trim()]).filter(|part| !part.is_empty()) {
+                        self.secrets.push(any_spelling(part)?);
+                    }
                 }
             }
             // The state of Jaeger's UI, in an address that was copied from it.
@@ -175,12 +187,12 @@ impl Address {
             (None, Some(token)) => ("Bearer", token),
             (Some(user), Some(password)) => {
                 let login = base64::engine::general_purpose::STANDARD.encode(format!("{user}:{password}"));
-                self.secrets.push(password);
+                self.secrets.push(any_spelling(&password)?);
                 ("Basic", login)
             }
         };
         self.header(AUTHORIZATION.as_str(), &format!("{scheme} {credentials}"))?;
-        self.secrets.push(credentials);
+        self.secrets.push(any_spelling(&credentials)?);
         Ok(())
     }
 
@@ -196,6 +208,18 @@ impl Address {
             ..filter.clone()
         }
     }
+}
+
+/// Matches a secret also as JSON, a URL or HTML has it, or several of them: they keep letters and digits, and escape the rest.
+fn any_spelling(secret: &str) -> Result<Regex, String> {
+    const ESCAPE: &str =
+        r"(?:(?:\\|%5[Cc])+u[[:xdigit:]]{4}){1,2}|(?:%(?:25)*[[:xdigit:]]{2}){1,4}|&#?[[:alnum:];]+?;|\+";
+    let pattern = |letter: char| match letter.is_ascii_alphanumeric() {
+        true => letter.to_string(),
+        false => format!(r"(?:\\|%5[Cc])*(?:{ESCAPE}|{}|\\[a-z])", regex::escape(&letter.to_string())),
+    };
+    // The library's message would quote the secret.
+    Regex::new(&secret.chars().map(pattern).collect::<String>()).map_err(|_| "a secret is too long".to_owned())
 }
 
 /// The text in a variable or a file. The message does not repeat `place`, which is the secret itself if the user erred.

@@ -6,7 +6,8 @@ use super::timestamp;
 use crate::formats::{Reading, Source, by_id};
 use crate::pipeline::Context;
 use crate::registry::suggest;
-use crate::store::SpanStore;
+use crate::statistics::sorted;
+use crate::store::{SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 use memchr::memmem;
 use serde_json::Value;
@@ -14,6 +15,7 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+const MICROSECOND: u64 = 1000;
 const MILLISECOND: u64 = 1_000_000;
 const SECOND: u64 = 1_000_000_000;
 /// From version 3 on, Tempo silently omits this much from the end of a search (`query_end_cutoff`).
@@ -45,8 +47,6 @@ pub(super) struct Listed {
     pub(super) id: u128,
     pub(super) start: u64,
     pub(super) end: u64,
-    /// A time at which a search finds it.
-    pub(super) found_at: u64,
     /// 0 if the response has only its id.
     pub(super) spans: usize,
 }
@@ -56,6 +56,8 @@ pub(super) struct Listed {
 pub(super) struct Page {
     pub(super) traces: Vec<Listed>,
     pub(super) spans: SpanStore,
+    /// The spans that a search may have matched, ascending: the start of each, and the position of its trace.
+    pub(super) matches: Vec<(u64, usize)>,
     /// What the server omitted, and what was unreadable.
     pub(super) gaps: Vec<String>,
     /// Whether the server refused to search so long a time at once.
@@ -179,25 +181,26 @@ impl<'a> Api<'a> {
         if self.dialect != Dialect::Tempo || pause == 0 {
             return Ok(end);
         }
-        // A proxy may forbid the path; whatever else is wrong, the search reports it.
+        // A proxy may forbid the path, and then the version may be any. Whatever else is wrong, the search reports it.
         let about = self.optional("/api/status/buildinfo").ok().flatten().unwrap_or_default();
         let is_old =
             |version: &str| ["0.", "1.", "2."].iter().any(|old| version.trim_start_matches('v').starts_with(old));
-        if about["version"].as_str().is_none_or(is_old) {
+        if about["version"].as_str().is_some_and(is_old) {
             return Ok(end);
         }
-        context.note("waiting, because Tempo does not search the last 30 s; --until -30s avoids that");
+        context.note("waiting, because Tempo 3 does not search the last 30 s; --until -30s avoids that");
         self.client.wait(Instant::now() + Duration::from_nanos(pause + SECOND))?;
         Ok(end.min(now))
     }
 
-    /// At most `limit` traces between two multiples of the [tick](Self::tick). All servers include both ends.
+    /// At most `limit` traces between two multiples of the [tick](Self::tick), perhaps with those at the end.
     pub(super) fn search(&self, service: Option<&str>, time: &Range<u64>, limit: usize) -> Result<Page, Failure> {
         let name = || service.unwrap_or_default().to_owned();
-        let [start, end] = [time.start, time.end];
+        // Jaeger on Cassandra excludes both ends.
+        let [start, end] = [time.start - if self.finds_by_span() { MICROSECOND } else { 0 }, time.end];
         let (path, parameters) = match self.dialect {
             Dialect::JaegerUi => {
-                let [start, end] = [start, end].map(|time| (time / 1000).to_string());
+                let [start, end] = [start, end].map(|time| (time / MICROSECOND).to_string());
                 ("/api/traces", vec![("service", name()), ("start", start), ("end", end), ("limit", limit.to_string())])
             }
             Dialect::JaegerV3 => {
@@ -222,7 +225,17 @@ impl<'a> Api<'a> {
         };
         match self.client.get(path, &parameters) {
             Ok(body) if self.dialect == Dialect::Tempo => Ok(self.summaries(&body)?),
-            Ok(body) => Ok(self.page(body, service)?),
+            Ok(body) => {
+                let page = self.page(body)?;
+                // A database may round the ends.
+                let near = time.start - self.tick()..time.end + self.tick();
+                let is_match = |span: &StoredSpan<'_>| {
+                    near.contains(&span.start())
+                        && service.is_none_or(|name| name.eq_ignore_ascii_case(span.service_text()))
+                };
+                let matches = sorted(page.spans.iter().filter(is_match).map(|span| (span.start(), span.trace())));
+                Ok(Page { matches, ..page })
+            }
             Err(failure) if failure.is_not_found() && failure.message.to_lowercase().contains("no traces found") => {
                 Ok(Page::default())
             }
@@ -240,7 +253,7 @@ impl<'a> Api<'a> {
             // Zipkin and Jaeger store an id of 64 bits with 16 digits.
             let digits = if id >> 64 == 0 && self.dialect != Dialect::Tempo { 16 } else { 32 };
             match self.client.get(&format!("{path}/{id:0digits$x}"), &[]) {
-                Ok(body) => Ok(Some(self.page(body, None)?)),
+                Ok(body) => Ok(Some(self.page(body)?)),
                 Err(failure) if failure.is_not_found() => Ok(None),
                 Err(failure) => Err(failure),
             }
@@ -272,15 +285,15 @@ impl<'a> Api<'a> {
             let id = trace["traceID"].as_str().and_then(|id| u128::from_str_radix(id, 16).ok());
             let (id, start) = (id.ok_or_else(|| self.unexpected(body))?, number(&trace["startTimeUnixNano"]));
             let end = start.saturating_add(number(&trace["durationMs"]).saturating_mul(MILLISECOND));
-            page.traces.push(Listed { id, start, end, found_at: start, spans: 0 });
+            page.traces.push(Listed { id, start, end, spans: 0 });
         }
         let [done, all] = ["completedJobs", "totalJobs"].map(|name| number(&json["metrics"][name]));
         page.gaps.extend((done < all).then(|| "Tempo ended a search before all its jobs were completed".to_owned()));
         Ok(page)
     }
 
-    /// Reads a response with whole traces, which were found by a service.
-    fn page(&self, mut body: Vec<u8>, service: Option<&str>) -> Result<Page, String> {
+    /// Reads a response with whole traces.
+    fn page(&self, mut body: Vec<u8>) -> Result<Page, String> {
         let text = body.trim_ascii();
         let (opening, id) = match self.dialect {
             Dialect::Zipkin => ("[", "\"id\""),
@@ -322,29 +335,17 @@ impl<'a> Api<'a> {
         format.read(&mut Source::plain(body), &mut reading).map_err(|error| error.to_string())?;
         gaps.extend(reading.skipped.first().iter().map(|skip| self.client.hidden(&skip.reason)));
         let spans = reading.spans.finish();
-        Ok(Page { traces: listed(&spans, service.filter(|_| self.finds_by_span())), spans, gaps, is_too_long: false })
+        Ok(Page { traces: listed(&spans), spans, gaps, ..Page::default() })
     }
 }
 
-/// The traces of a store. With a service, each is found at the start of its first span there.
-fn listed(spans: &SpanStore, service: Option<&str>) -> Vec<Listed> {
-    let starts = spans.trace_starts();
-    let new = |(id, start): (&u128, Option<u64>)| Listed {
-        id: *id,
-        start: start.unwrap_or(0),
-        end: 0,
-        found_at: u64::MAX,
-        spans: 0,
-    };
-    let mut traces: Vec<Listed> = spans.traces().iter().zip(starts).map(new).collect();
+fn listed(spans: &SpanStore) -> Vec<Listed> {
+    let new = |(id, start): (&u128, Option<u64>)| Listed { id: *id, start: start.unwrap_or(0), end: 0, spans: 0 };
+    let mut traces: Vec<Listed> = spans.traces().iter().zip(spans.trace_starts()).map(new).collect();
     for span in spans.iter() {
         let trace = &mut traces[span.trace()];
         trace.spans += 1;
         trace.end = trace.end.max(span.end()).max(span.start());
-        if service == Some(span.service_text()) {
-            trace.found_at = trace.found_at.min(span.start());
-        }
     }
-    traces.iter_mut().filter(|trace| trace.found_at == u64::MAX).for_each(|trace| trace.found_at = trace.start);
     traces
 }

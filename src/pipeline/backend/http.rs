@@ -48,6 +48,11 @@ impl Failure {
     pub(super) fn is_not_found(&self) -> bool {
         self.status == Some(StatusCode::NOT_FOUND) || self.message.contains("trace not found")
     }
+
+    /// Whether the server refuses what was asked for, and not the client.
+    pub(super) fn concerns_only_its_request(&self) -> bool {
+        self.status.is_some_and(|status| matches!(status.as_u16(), 400 | 413 | 422))
+    }
 }
 
 impl From<String> for Failure {
@@ -117,7 +122,7 @@ impl<'a> Client<'a> {
 
     /// A server may repeat a request's headers in its response.
     pub(super) fn hidden(&self, text: &str) -> String {
-        self.address.secrets.iter().fold(text.to_owned(), |text, secret| text.replace(secret, "***"))
+        self.address.secrets.iter().fold(text.to_owned(), |text, secret| secret.replace_all(&text, "***").into_owned())
     }
 
     /// The beginning of a body, for a message.

@@ -1,10 +1,11 @@
 //! Backends as inputs: reads the traces of a window from Jaeger, Tempo or Zipkin.
 //!
-//! `address` parses the input, `http` sends requests, `api` knows each server's paths, and `search` divides the window until no
-//! response is cut. The responses go through the readers of files.
+//! `address` parses the input, `http` sends requests, `api` knows each server's paths, and `search` divides the window until
+//! `capacity` shows that no response is cut. The responses go through the readers of files.
 
 mod address;
 mod api;
+mod capacity;
 mod http;
 mod sample;
 mod search;

@@ -1,9 +1,11 @@
-//! Gets all traces of a window from a search that silently cuts its result: divides the window until no part is cut.
+//! Gets all traces of a window from a search that silently cuts its result: divides the window until no part can be cut.
 //!
 //! A response with fewer traces than were asked for may be cut too, by a limit of the server or its database. So a part is only
-//! complete if it found nothing that the search around it had not, or if the server has shown that it returns many more.
+//! complete if its response is below the server's [`Capacity`]. The times before and after what it found are searched again, which
+//! exposes a limit of any other kind.
 
 use super::api::{Api, Listed, Page};
+use super::capacity::{Capacity, Volume};
 use super::http::Failure;
 use super::sample::Sample;
 use super::show_window;
@@ -26,6 +28,8 @@ const MAX_LIMIT: usize = 100_000;
 const MAX_SPAN_DELAY_NS: u64 = 60_000_000_000;
 /// After so many divisions, the traces that were seen show in which time the window has traffic.
 const SURVEY_DEPTH: u32 = 2;
+/// How far before the window a search for a larger response reaches.
+const WITNESS_LOOKBACK_NS: u64 = 86_400_000_000_000;
 
 /// A part of the window, for one service.
 #[derive(Clone)]
@@ -34,16 +38,15 @@ struct Slice {
     time: Range<u64>,
     limit: usize,
     depth: u32,
-    /// The largest limit that a search around it has reached.
-    proven_limit: usize,
-    /// What the search around it returned, and whether that was all that it asked for.
-    known: Arc<BTreeSet<u128>>,
-    was_full: bool,
+    /// What the search around it returned, if that was fewer traces and fewer spans than it asked for.
+    known: Option<Arc<BTreeSet<u128>>>,
 }
 
 /// A trace that will be part of the result.
 struct Kept {
-    listed: Listed,
+    spans: usize,
+    /// A time at which a search finds it.
+    found_at: u64,
     /// The chunk that has its spans.
     chunk: Option<usize>,
 }
@@ -61,8 +64,13 @@ pub(super) struct Harvest<'a> {
     sample: Option<Sample>,
     /// The new traces of each response, as OTLP. A store would keep the strings of all others.
     chunks: Vec<Vec<u8>>,
-    /// The sizes of responses that were smaller than asked for, and yet incomplete.
-    silent_limits: BTreeSet<usize>,
+    capacity: Capacity,
+    /// Whether a response was incomplete although it had less than was asked for.
+    has_hidden_limit: bool,
+    /// The parts that are complete unless the server has such a limit on spans.
+    trusted: Vec<Slice>,
+    /// The parts that can't be divided, and whose responses were as large as any so far.
+    unproven: Vec<(Slice, Volume)>,
     /// Positions and reasons.
     gaps: BTreeSet<(String, String)>,
     pub(super) has_searched: bool,
@@ -81,6 +89,18 @@ fn chunk_of(spans: &SpanStore, is_wanted: impl Fn(u128) -> bool) -> io::Result<V
     Ok(bytes)
 }
 
+/// The parts of a time up to the first and from the last span that a search has found in it. They include the ticks of these
+/// spans, because a response may be cut between two traces of one tick.
+fn flanks(page: &Page, time: &Range<u64>, tick: u64) -> impl Iterator<Item = Range<u64>> {
+    let flanks = page.matches.first().zip(page.matches.last()).map(|((first, _), (last, _))| {
+        let (first, last) = (first / tick * tick, last / tick * tick);
+        let (until, since) = if first == last { (first, last + tick) } else { (first + tick, last) };
+        // A trace at an end of the time may fill the response, so that end is omitted.
+        [time.start..until.min(time.end - tick), since.max(time.start + tick)..time.end]
+    });
+    flanks.into_iter().flatten().filter(|flank| !flank.is_empty())
+}
+
 impl<'a> Harvest<'a> {
     pub(super) fn new(
         api: &'a Api<'a>,
@@ -88,7 +108,7 @@ impl<'a> Harvest<'a> {
         (context, stage): (&'a Context, &'a str),
         now: u64,
     ) -> Self {
-        let (found, settled, chunks, silent_limits, gaps) = Default::default();
+        let (found, settled, chunks, trusted, unproven, gaps) = Default::default();
         Self {
             api,
             filter,
@@ -99,7 +119,10 @@ impl<'a> Harvest<'a> {
             settled,
             sample: None,
             chunks,
-            silent_limits,
+            capacity: Capacity::new(api.client.address.server_limit),
+            has_hidden_limit: false,
+            trusted,
+            unproven,
             gaps,
             has_searched: false,
         }
@@ -153,9 +176,7 @@ impl<'a> Harvest<'a> {
             time: time.clone(),
             limit: api.client.address.page_size,
             depth: 0,
-            proven_limit: 0,
-            known: Arc::default(),
-            was_full: true,
+            known: None,
         };
         let mut queue: VecDeque<Slice> = api.searches(&self.filter.services)?.into_iter().map(whole).collect();
         let is_wanted =
@@ -167,19 +188,24 @@ impl<'a> Harvest<'a> {
             done += slices.len();
             let pages =
                 self.in_parallel(&slices, |slice| api.search(slice.service.as_deref(), &slice.time, slice.limit));
+            for (slice, page) in slices.iter().zip(&pages) {
+                page.iter().for_each(|page| self.capacity.learn(page, &slice.time, slice.limit));
+            }
             for (slice, page) in slices.iter().zip(pages) {
                 let page = page?;
                 self.take(&page, is_wanted)?;
-                let parts = self.divide(slice, &page);
-                if parts.is_empty() {
-                    self.note_gaps(&page);
-                }
-                queue.extend(parts);
+                // Jaeger's traces about these searches would never end the reading.
+                let last = self.now.max(window.end);
+                queue.extend(self.next_searches(slice, &page).into_iter().filter(|part| part.time.start < last));
+            }
+            if self.has_hidden_limit {
+                queue.extend(self.trusted.drain(..));
             }
             if queue.front().is_some_and(|next| next.depth > SURVEY_DEPTH) && self.limit_to_sample() {
                 queue = queue.iter().flat_map(|slice| self.sampled_parts(slice)).collect();
             }
         }
+        self.report_unproven(&time);
         Ok(())
     }
 
@@ -188,61 +214,86 @@ impl<'a> Harvest<'a> {
         times.map(|time| Slice { time, ..slice.clone() }).collect()
     }
 
-    /// The searches that must follow one whose response may be cut.
-    fn divide(&mut self, slice: &Slice, page: &Page) -> Vec<Slice> {
-        let (count, tick, time) = (page.traces.len(), self.api.tick(), &slice.time);
+    /// Whether a response has reached no limit. Until the server shows otherwise, it is taken to look at as many spans as it was
+    /// asked for traces, because a trace would be read again for each part of its time.
+    fn is_uncut(&self, volume: Volume) -> bool {
+        self.capacity.exceeds_traces(volume)
+            && (self.capacity.exceeds_spans(volume) || !self.has_hidden_limit && volume.spans < volume.limit)
+    }
+
+    /// The searches that must follow a response before its part is complete.
+    fn next_searches(&mut self, slice: &Slice, page: &Page) -> Vec<Slice> {
+        let (tick, time) = (self.api.tick(), &slice.time);
+        let ticks = (time.end - time.start) / tick;
         if page.is_too_long {
-            let middle = time.start + (time.end - time.start) / tick / 2 * tick;
+            let middle = time.start + ticks / 2 * tick;
             return [time.start..middle, middle..time.end].map(|time| Slice { time, ..slice.clone() }).into();
         }
-        let is_full = count >= slice.limit;
-        // Traces that began after the reading did, such as those of Jaeger about these searches, would never end it.
-        let has_news = page.traces.iter().any(|trace| trace.start < self.now && !slice.known.contains(&trace.id));
-        // The limits that a server applies without a word are round numbers.
-        if has_news && !slice.was_full && slice.known.len().is_multiple_of(10) {
-            self.silent_limits.insert(slice.known.len());
+        let volume = Volume { traces: page.traces.len(), spans: page.matches.len(), limit: slice.limit };
+        let ids = || page.traces.iter().map(|trace| trace.id);
+        self.has_hidden_limit |= slice.known.as_ref().is_some_and(|known| ids().any(|id| !known.contains(&id)));
+        let is_full = volume.traces.max(volume.spans) >= slice.limit;
+        let part =
+            Slice { depth: slice.depth + 1, known: (!is_full).then(|| Arc::new(ids().collect())), ..slice.clone() };
+        if self.is_uncut(volume) {
+            self.note_gaps(page);
+            if !self.capacity.exceeds_spans(volume) {
+                self.trusted.push(slice.clone());
+            }
+            return flanks(page, time, tick).map(|time| Slice { time, ..part.clone() }).collect();
         }
-        let may_be_capped =
-            count > slice.proven_limit / 4 * 3 && (count.is_multiple_of(100) || self.silent_limits.contains(&count));
-        if !is_full && !may_be_capped && (!has_news || count <= slice.proven_limit / 4 * 3) {
-            return Vec::new();
-        }
-        let part = Slice {
-            depth: slice.depth + 1,
-            proven_limit: if is_full { count.max(slice.proven_limit) } else { slice.proven_limit },
-            known: Arc::new(page.traces.iter().map(|trace| trace.id).collect()),
-            was_full: is_full,
-            ..slice.clone()
-        };
-        let ticks = (time.end - time.start) / tick;
-        let most = |test: &dyn Fn(&Listed) -> bool| 2 * page.traces.iter().filter(|trace| test(trace)).count() > count;
-        let is_ignored = most(&|trace| trace.end.saturating_add(tick) < time.start || trace.start > time.end + tick);
-        let is_covered = most(&|trace| trace.found_at <= time.start && trace.end >= time.end);
-        let is_indivisible = ticks < 2 || is_ignored;
-        if is_full && (is_indivisible || is_covered) && slice.limit < MAX_LIMIT {
+        let count = |test: &dyn Fn(&Listed) -> bool| page.traces.iter().filter(|trace| test(trace)).count();
+        let outside = count(&|trace| trace.end.saturating_add(tick) < time.start || trace.start > time.end + tick);
+        let covering = count(&|trace| volume.spans == 0 && trace.start <= time.start && trace.end >= time.end);
+        let is_indivisible = ticks < 2 || 2 * outside > volume.traces || covering == volume.traces;
+        // A few long traces fill a limit on spans, and most parts of the time would return them again.
+        let has_long_traces =
+            !self.has_hidden_limit && self.capacity.exceeds_traces(volume) && 10 * volume.traces < slice.limit;
+        if is_full && slice.limit < MAX_LIMIT && (is_indivisible || 2 * covering > volume.traces || has_long_traces) {
             return vec![Slice { limit: (10 * slice.limit).min(MAX_LIMIT), ..part }];
         }
         if is_indivisible {
-            // It was asked for more than it has, and no limit of its own explains the number.
-            if is_full || may_be_capped {
-                let reason =
-                    format!("the server returns at most {}, and there may be more", counted(count as u64, "trace"));
-                self.gaps.insert((format!("the time {}", show_window(time)), reason));
-            }
+            self.note_gaps(page);
+            self.unproven.push((slice.clone(), volume));
             return Vec::new();
         }
         // The median divides what was returned, wherever in the time it is. The quarters divide what was not.
-        let times = sorted(page.traces.iter().map(|trace| trace.found_at));
-        let median = times[count / 2].saturating_sub(time.start);
-        // Both sides must lack it: a side that has all that was returned is cut in the same way, and seems to confirm it.
-        let around_median = [median.div_ceil(tick).saturating_sub(1), median / tick + 1];
-        let quarters = (1..4).map(|quarter| ticks * quarter / 4).filter(|_| is_full || may_be_capped);
-        let inner = quarters
-            .chain(around_median.into_iter().take(if is_full { 1 } else { 2 }))
-            .map(|cut| cut.clamp(1, ticks - 1));
-        let cuts: Vec<u64> = BTreeSet::from_iter(inner.chain([0, ticks])).into_iter().collect();
-        let at = |cut: u64| time.start + cut * tick;
-        cuts.windows(2).map(|pair| Slice { time: at(pair[0])..at(pair[1]), ..part.clone() }).collect()
+        let median = match page.matches.get(volume.spans / 2) {
+            Some((start, _)) => *start,
+            None => sorted(page.traces.iter().map(|trace| trace.start))[volume.traces / 2],
+        };
+        let median = median.saturating_sub(time.start) / tick;
+        let quarters = (1..4).map(|quarter| ticks * quarter / 4).filter(|_| is_full || slice.depth > 0);
+        let inner = quarters.chain((median..=median + 1).take(if is_full { 1 } else { 2 }));
+        let cuts = BTreeSet::from_iter(inner.map(|cut| cut.clamp(1, ticks - 1)).chain([0, ticks]));
+        let cuts: Vec<u64> = cuts.into_iter().map(|cut| time.start + cut * tick).collect();
+        cuts.windows(2).map(|pair| Slice { time: pair[0]..pair[1], ..part.clone() }).collect()
+    }
+
+    /// Reports the parts that no larger response has proved, also not one for the whole time or for the day before it.
+    fn report_unproven(&mut self, whole: &Range<u64>) {
+        let (tick, mut unproven) = (self.api.tick(), std::mem::take(&mut self.unproven));
+        let mut lookbacks = [0, WITNESS_LOOKBACK_NS].into_iter();
+        loop {
+            unproven.retain(|(_, volume)| !self.is_uncut(*volume));
+            let largest = unproven.iter().max_by_key(|(_, volume)| volume.traces);
+            let Some(((slice, _), lookback)) = largest.zip(lookbacks.next()) else { break };
+            let time = whole.start.saturating_sub(lookback).max(tick)..whole.end;
+            if let Ok(page) = self.api.search(slice.service.as_deref(), &time, slice.limit) {
+                self.capacity.learn(&page, &time, slice.limit);
+            }
+        }
+        for (slice, volume) in unproven {
+            let reason = match self.capacity.exceeds_traces(volume) {
+                true => format!("the server may have stopped after {}", counted(volume.spans as u64, "span")),
+                false => format!(
+                    "no response had more than these {}, which may be the server's limit; ?server-limit=N states that it \
+                     returns up to N",
+                    counted(volume.traces as u64, "trace")
+                ),
+            };
+            self.gaps.insert((format!("the time {}", show_window(&slice.time)), reason));
+        }
     }
 
     /// Keeps the wanted traces of a response that are new, or have grown.
@@ -260,14 +311,15 @@ impl<'a> Harvest<'a> {
         let traces = page.traces.iter().zip(times);
         for (trace, time) in traces.filter(|(trace, _)| is_wanted(trace) && !self.settled.contains_key(&trace.id)) {
             let found_at = time.unwrap_or(trace.start);
-            let known = self.found.get(&trace.id).map(|known| known.listed);
+            let known = self.found.get(&trace.id);
             let is_better = match known {
                 Some(known) => trace.spans > known.spans,
                 None => self.sample.as_ref().is_none_or(|sample| sample.contains(trace.id, found_at)),
             };
             if is_better {
-                let listed = Listed { found_at: known.map_or(found_at, |known| known.found_at), ..*trace };
-                self.found.insert(trace.id, Kept { listed, chunk: (trace.spans > 0).then_some(chunk) });
+                let found_at = known.map_or(found_at, |known| known.found_at);
+                self.found
+                    .insert(trace.id, Kept { spans: trace.spans, found_at, chunk: (trace.spans > 0).then_some(chunk) });
                 new.insert(trace.id);
             }
         }
@@ -285,11 +337,11 @@ impl<'a> Harvest<'a> {
     fn limit_to_sample(&mut self) -> bool {
         while self.found.len() > self.api.client.address.max_traces {
             let sample = self.sample.get_or_insert_with(|| {
-                let times = || self.found.values().map(|kept| kept.listed.found_at).filter(|time| *time > 0);
+                let times = || self.found.values().map(|kept| kept.found_at).filter(|time| *time > 0);
                 Sample::new(times().max().unwrap_or(0) - times().min().unwrap_or(0), self.api.tick())
             });
             sample.shrink();
-            self.found.retain(|id, kept| sample.contains(*id, kept.listed.found_at));
+            self.found.retain(|id, kept| sample.contains(*id, kept.found_at));
         }
         self.sample.is_some()
     }
@@ -298,15 +350,23 @@ impl<'a> Harvest<'a> {
     fn fetch(&mut self) -> Result<(), String> {
         let ids: Vec<u128> = self.found.iter().filter(|(_, kept)| kept.chunk.is_none()).map(|(id, _)| *id).collect();
         let (api, batch) = (self.api, 4 * self.batch());
+        // Such as one that is too large: the others can still be read.
+        let lookup = |id: &u128| match api.lookup(*id) {
+            Err(failure) if failure.concerns_only_its_request() => {
+                Ok(Page { gaps: vec![failure.message], ..Page::default() })
+            }
+            page => page,
+        };
         for (at, some) in ids.chunks(batch).enumerate() {
             self.context.at(self.stage, Done::Items((at * batch) as u64, ids.len() as u64));
-            for (id, page) in some.iter().zip(self.in_parallel(some, |id| api.lookup(*id))) {
+            for (id, page) in some.iter().zip(self.in_parallel(some, lookup)) {
                 let page = page?;
                 self.take(&page, |trace| trace.id == *id)?;
-                self.note_gaps(&page);
-                if self.found[id].chunk.is_none() {
-                    self.gaps
-                        .insert((format!("trace {id:032x}"), "the search lists it, but it was not found".to_owned()));
+                if self.found[id].chunk.is_some() {
+                    self.note_gaps(&page);
+                } else {
+                    let reason = page.gaps.first().map_or("the search lists it, but it was not found", String::as_str);
+                    self.gaps.insert((format!("trace {id:032x}"), reason.to_owned()));
                 }
             }
         }

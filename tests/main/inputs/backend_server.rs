@@ -4,7 +4,7 @@
 //! its root. Each returns the newest traces first, and says nothing if it has more.
 
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::TcpListener;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -23,6 +23,8 @@ pub(super) struct Stored {
     pub(super) start: u64,
     pub(super) has_failed: bool,
     pub(super) calls_stock: bool,
+    /// The number of further spans of `web`, one in each 100 microseconds.
+    pub(super) steps: u64,
 }
 
 const DURATION: u64 = 40 * MILLISECOND;
@@ -31,7 +33,8 @@ impl Stored {
     /// The id, service, start and duration of each span.
     fn spans(&self) -> Vec<(u64, &'static str, u64, u64)> {
         let child = self.calls_stock.then_some((2, "stock", self.start + DURATION / 2, DURATION / 4));
-        std::iter::once((1, "web", self.start, DURATION)).chain(child).collect()
+        let steps = (1..=self.steps).map(|step| (2 + step, "web", self.start + step * 100_000, 1000));
+        std::iter::once((1, "web", self.start, DURATION)).chain(child).chain(steps).collect()
     }
 
     fn jaeger(&self) -> Value {
@@ -102,41 +105,75 @@ pub(super) fn refusal(status: &str, body: &str) -> Response {
     (status.to_owned(), body.to_owned())
 }
 
+/// What a search counts and stops at.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Limit {
+    Traces,
+    /// Traces, in no order.
+    AnyTraces,
+    /// Matching spans: three times as many as it was asked for traces, with both ends of the time excluded. So does Cassandra.
+    Rows,
+    /// All spans of the response, as for a limit on bytes: the trace that would exceed it is omitted, unless it is the first.
+    Size,
+}
+
 pub(super) struct Backend {
     pub(super) kind: Kind,
     pub(super) traces: Vec<Stored>,
-    /// The most traces in a response, whatever the request asks for.
+    /// The most that a search counts, whatever the request asks for.
     pub(super) cap: usize,
+    pub(super) limit: Limit,
 }
 
 impl Backend {
     pub(super) fn new(kind: Kind, traces: &[Stored]) -> Self {
         let mut traces = traces.to_vec();
         traces.sort_by_key(|trace| std::cmp::Reverse(trace.start));
-        Self { kind, traces, cap: usize::MAX }
+        Self { kind, traces, cap: usize::MAX, limit: Limit::Traces }
     }
 
     pub(super) fn start(self) -> Server {
         Server::start(self.kind, move |request| self.respond(request))
     }
 
+    fn search(&self, limit: usize, service: Option<&str>, is_match: &dyn Fn(&Stored, u64) -> bool) -> Vec<Stored> {
+        let mut rows: Vec<(u64, &Stored)> = Vec::new();
+        for trace in &self.traces {
+            let spans = trace.spans().into_iter().filter(|(_, own, ..)| *own == service.unwrap_or("web"));
+            let starts = spans.map(|(_, _, start, _)| start).filter(|start| is_match(trace, *start));
+            rows.extend(starts.map(|start| (start, trace)));
+        }
+        match self.limit {
+            Limit::AnyTraces => rows.sort_by_key(|(_, trace)| trace.id),
+            Limit::Rows => {
+                rows.sort_by_key(|(start, _)| std::cmp::Reverse(*start));
+                rows.truncate(self.cap.min(3 * limit));
+            }
+            Limit::Traces | Limit::Size => {}
+        }
+        let (mut seen, mut size) = (BTreeSet::new(), 0);
+        let fits = |(at, trace): &(usize, Stored)| {
+            size += if matches!(self.limit, Limit::Size) { trace.spans().len() } else { 1 };
+            *at == 0 || size <= self.cap
+        };
+        let traces = rows.into_iter().map(|(_, trace)| *trace).filter(|trace| seen.insert(trace.id));
+        traces.enumerate().take_while(fits).take(limit).map(|(_, trace)| trace).collect()
+    }
+
     pub(super) fn respond(&self, request: &Request) -> Response {
         let text = |name: &str| request.query.get(name).map(|text| &**text);
         let number = |name: &str| text(name).unwrap().parse::<u64>().unwrap();
         let date = |name: &str| text(name).unwrap().parse::<jiff::Timestamp>().unwrap().as_nanosecond() as u64;
-        let search = |limit: u64, service: Option<&str>, is_match: &dyn Fn(&Stored, u64) -> bool| -> Vec<Stored> {
-            let has = |trace: &&Stored| match service {
-                Some("stock") => trace.calls_stock && is_match(trace, trace.start + DURATION / 2),
-                other => matches!(other, None | Some("web")) && is_match(trace, trace.start),
-            };
-            self.traces.iter().filter(has).take(self.cap.min(limit as usize)).copied().collect()
+        let search = |limit: u64, service, is_match: &dyn Fn(&Stored, u64) -> bool| {
+            self.search(limit as usize, service, is_match)
         };
+        let margin = u64::from(matches!(self.limit, Limit::Rows));
         let (folder, id) = request.path.rsplit_once('/').unwrap();
         let trace = self.traces.iter().find(|trace| u128::from_str_radix(id, 16) == Ok(trace.id));
         match (self.kind, &*request.path, folder, trace) {
             (Kind::Jaeger, "/api/services", ..) => ok(&json!({"data": ["web", "stock"], "errors": null})),
             (Kind::Jaeger, "/api/traces", ..) => {
-                let time = number("start") * 1000..=number("end") * 1000;
+                let time = number("start") * 1000 + margin..=number("end") * 1000 - margin;
                 let found = search(number("limit"), text("service"), &|_, start| time.contains(&start));
                 ok(&json!({"data": Vec::from_iter(found.iter().map(Stored::jaeger)), "errors": null}))
             }
@@ -144,7 +181,7 @@ impl Backend {
             (Kind::JaegerV3, "/api/services", ..) => ("200 OK".to_owned(), "<!doctype html>".to_owned()),
             (Kind::JaegerV3, "/api/v3/services", ..) => ok(&json!({"services": ["web", "stock"]})),
             (Kind::JaegerV3, "/api/v3/traces", ..) => {
-                let time = date("query.start_time_min")..=date("query.start_time_max");
+                let time = date("query.start_time_min") + margin..=date("query.start_time_max") - margin;
                 assert!(time.start() < time.end());
                 match &search(number("query.search_depth"), text("query.service_name"), &|_, start| {
                     time.contains(&start)

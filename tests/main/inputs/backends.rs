@@ -1,7 +1,7 @@
 //! A backend gives the traces that a file with the same traces gives, or the result says that it is incomplete.
 
-use super::backend_server::{Backend, Kind, MILLISECOND, Request, SECOND, Server, Stored, ok, refusal};
-use super::{expect, folder};
+use super::backend_server::{Backend, Kind, Limit, MILLISECOND, Request, SECOND, Server, Stored, ok, refusal};
+use super::{expect, folder, random};
 use causet::pipeline::{Context, Data, Inputs, read};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -11,16 +11,6 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 const BEGIN: u64 = 1_790_000_000 * SECOND;
 const HOUR: u64 = 3600 * SECOND;
 
-fn random(seed: u64) -> impl FnMut(u64) -> u64 {
-    let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1;
-    move |bound| {
-        state ^= state << 13;
-        state ^= state >> 7;
-        state ^= state << 17;
-        (state >> 8) % bound
-    }
-}
-
 /// Traces at these times, of which every third fails and every second calls `stock`.
 fn traces(starts: impl IntoIterator<Item = u64>) -> Vec<Stored> {
     let trace = |(start, at): (u64, u128)| Stored {
@@ -28,6 +18,7 @@ fn traces(starts: impl IntoIterator<Item = u64>) -> Vec<Stored> {
         start: start / 1000 * 1000,
         has_failed: at % 3 == 0,
         calls_stock: at % 2 == 0,
+        steps: 0,
     };
     starts.into_iter().zip(0..).map(trace).collect()
 }
@@ -89,6 +80,71 @@ fn every_trace_of_the_window_is_read_once_whatever_the_server_cuts() {
 }
 
 #[test]
+fn a_window_is_whole_or_reported_whatever_the_server_limits() {
+    let (seeds, mut reported) = (if crate::stride() == 1 { 400 } else { 40 }, 0);
+    // In the last one, a trace at the very end of a search fills its response.
+    for seed in (0..seeds).chain([371]) {
+        let mut random = random(seed);
+        let limit = [Limit::Traces, Limit::AnyTraces, Limit::Rows, Limit::Size][seed as usize % 4];
+        let is_by_traces = matches!(limit, Limit::Traces | Limit::AnyTraces);
+        let kind = Kind::ALL[random(if is_by_traces { 5 } else { 2 }) as usize];
+        // Traces that are far apart or overlap, on whole milliseconds and seconds too; some are long.
+        let grain = [MILLISECOND, 7 * MILLISECOND, SECOND, 60 * SECOND][random(4) as usize];
+        let mut all = traces((0..1 + random(30)).map(|_| BEGIN + random(60) * grain));
+        all.iter_mut().for_each(|trace| trace.steps = if random(8) == 0 { random(40) } else { random(3) });
+        let cap = if is_by_traces { 2 + random(20) } else { 45 + random(60) } as usize;
+        let page = [2, 5, 10, 100][random(4) as usize];
+        let data = fetch(&Backend { cap, limit, ..Backend::new(kind, &all) }.start(), &format!("page-size={page}"));
+        let is_whole = ids(&data) == all.iter().map(|trace| trace.id).collect();
+        assert!(is_whole || !problem(&data).is_empty(), "seed {seed}: {kind:?}, {limit:?} {cap}, page {page}");
+        reported += u64::from(!problem(&data).is_empty());
+    }
+    assert!(4 * reported < seeds, "{reported}");
+}
+
+#[test]
+fn a_long_trace_does_not_hide_the_window_on_cassandra() {
+    let mut all = traces((0..200).map(|at| BEGIN + at * 10 * SECOND));
+    all[190].steps = 350;
+    for kind in [Kind::Jaeger, Kind::JaegerV3] {
+        let server = Backend { limit: Limit::Rows, ..Backend::new(kind, &all) }.start();
+        let data = fetch(&server, "");
+        assert_eq!((problem(&data), ids(&data).len()), (String::new(), 200));
+        assert!(server.requests().len() < 100, "{}", server.requests().len());
+    }
+}
+
+#[test]
+fn a_trace_that_is_refused_costs_no_other() {
+    let all = traces((0..80).map(|at| BEGIN + at * 10 * SECOND));
+    let (backend, refused) = (Backend::new(Kind::Tempo, &all), format!("{:032x}", all[0].id));
+    let server = Server::start(Kind::Tempo, move |request| match request.path.ends_with(&refused) {
+        true => refusal("422 Unprocessable Entity", "trace exceeds max size"),
+        false => backend.respond(request),
+    });
+    let data = fetch(&server, "");
+    assert!(ids(&data).len() == 79 && problem(&data).contains("exceeds max size"), "{}", problem(&data));
+}
+
+#[test]
+fn a_secret_is_hidden_in_any_spelling() {
+    const TOKEN: &str = "Qx7/Zk9+Wm\"4&Jv5==";
+    let headers = "Cookie: first=Hp3Tn8; second=Rd6Ls2";
+    let folder = folder("backend-spellings", &[("token", TOKEN.as_bytes()), ("headers", headers.as_bytes())]);
+    let encoded = |text: &str| url::form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
+    let escaped = json!(TOKEN).to_string().replace('/', "\\/").replace('&', "\\u0026");
+    let html = TOKEN.replace('&', "&amp;").replace('"', "&#34;");
+    for echo in
+        [json!(escaped).to_string(), encoded(&escaped), escaped, encoded(&encoded(TOKEN)), html, "Hp3Tn8".to_owned()]
+    {
+        let server = Server::start(Kind::Zipkin, move |_| refusal("401 Unauthorized", &format!("wrong: {echo}")));
+        let said =
+            expect(&folder, &format!("analyze {}?token-file=token&header-file=headers", server.url), 2, &["***"]);
+        assert!(!["Qx7", "Zk9", "Jv5", "Hp3Tn8"].iter().any(|part| said.contains(part)), "{said}");
+    }
+}
+
+#[test]
 fn a_window_that_is_too_long_for_the_server_is_divided() {
     let all = traces((0..30).map(|at| BEGIN + at * 100 * SECOND));
     let backend = Backend::new(Kind::Tempo, &all);
@@ -121,7 +177,9 @@ fn the_traces_of_jaeger_itself_are_read_only_on_request() {
 fn what_no_search_can_reach_is_reported() {
     let all = traces([BEGIN + SECOND; 130]);
     let data = fetch(&Backend { cap: 100, ..Backend::new(Kind::Tempo, &all) }.start(), "");
-    assert!(problem(&data).contains("returns at most 100 traces"), "{}", problem(&data));
+    assert!(problem(&data).contains("no response had more than these 100 traces"), "{}", problem(&data));
+    let server = Backend::new(Kind::Tempo, &all).start();
+    assert_eq!(problem(&fetch(&server, "server-limit=1000")), "");
     // A server that ignores the window.
     let all = traces((0..30).map(|at| BEGIN + at * 100 * SECOND));
     let summary =
@@ -139,15 +197,18 @@ fn what_no_search_can_reach_is_reported() {
 #[test]
 fn the_seconds_that_tempo_does_not_search_yet_are_awaited() {
     let now = || Context::default().now().as_nanos() as u64;
-    let start = now() - 29_900 * MILLISECOND;
-    let backend = Backend::new(Kind::Tempo, &traces([start]));
-    let server = Server::start(Kind::Tempo, move |request| match &*request.path {
-        "/api/status/buildinfo" => ok(&json!({"version": "3.0.0"})),
-        "/api/search" if now() - 30 * SECOND < start => ok(&json!({"metrics": {}})),
-        _ => backend.respond(request),
-    });
-    let input = format!("{}?until={}", server.url, start + MILLISECOND);
-    assert_eq!(ids(&read(&Inputs::new([input]), &Context::default())).len(), 1);
+    // Behind a proxy, the version is unknown.
+    for about in [ok(&json!({"version": "3.0.0"})), refusal("403 Forbidden", "")] {
+        let start = now() - 29_900 * MILLISECOND;
+        let backend = Backend::new(Kind::Tempo, &traces([start]));
+        let server = Server::start(Kind::Tempo, move |request| match &*request.path {
+            "/api/status/buildinfo" => about.clone(),
+            "/api/search" if now() - 30 * SECOND < start => ok(&json!({"metrics": {}})),
+            _ => backend.respond(request),
+        });
+        let input = format!("{}?until={}", server.url, start + MILLISECOND);
+        assert_eq!(ids(&read(&Inputs::new([input]), &Context::default())).len(), 1);
+    }
 }
 
 #[test]

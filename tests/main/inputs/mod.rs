@@ -9,6 +9,7 @@ mod denied;
 mod exporters;
 mod limits;
 mod logs;
+mod outcomes;
 mod recorders;
 mod shapes;
 mod tables;
@@ -26,6 +27,16 @@ const STALE: &str = r#"{"process":"ann","f":"write","key":"x","input":1,"call":1
 {"process":"ann","f":"write","key":"x","input":2,"call":200,"return":250}
 {"process":"bob","f":"read","key":"x","output":1,"call":300,"return":350}
 "#;
+
+fn random(seed: u64) -> impl FnMut(u64) -> u64 {
+    let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1;
+    move |bound| {
+        state ^= state << 13;
+        state ^= state >> 7;
+        state ^= state << 17;
+        (state >> 8) % bound
+    }
+}
 
 fn read(bytes: impl AsRef<[u8]>) -> Data {
     read_bytes("input", bytes.as_ref(), &Context::default())

@@ -20,85 +20,63 @@ fn failed(data: &Data) -> Vec<bool> {
     data.spans.iter().map(|span| span.has_failed()).collect()
 }
 
+/// A letter for each span: `f` if it failed, `?` if it is undecided, and `s` if it succeeded.
+fn outcomes(data: &Data) -> String {
+    assert_eq!(content(data).err(), None);
+    data.spans
+        .iter()
+        .map(|span| {
+            if span.has_failed() {
+                'f'
+            } else if span.is_undecided() {
+                '?'
+            } else {
+                's'
+            }
+        })
+        .collect()
+}
+
 #[test]
-fn flags_and_statuses_are_understood() {
-    for (column, cells) in [
-        ("has_error", ["true", "false", "", "1"]),
-        ("isError", ["True", "False", "0", "yes"]),
-        ("error", ["connection refused", "", "null", "1"]),
-        ("FAILED", ["Y", "N", "0.0", "1.0"]),
-        ("success", ["false", "true", "", "0"]),
-        ("status", ["FAILED", "success", "completed", "timeout"]),
-        ("status", ["STATUS_CODE_ERROR", "StatusCode.OK", "Unset", "internal_error"]),
-        ("status", ["503 Service Unavailable", "200 OK", "404", "500.0"]),
-        ("statusCode", ["14.0", "0.0", "", "4"]),
-        ("status_code", ["UNAVAILABLE", "OK", "", "DEADLINE_EXCEEDED"]),
-        ("status_code", ["2", "1", "0", "2"]),
-        ("event.outcome", ["failure", "success", "", "failure"]),
-        ("http_status", ["500", "200", "404", "503"]),
-        ("success", ["false", "NaN", "N/A", "no"]),
-        ("status", ["5xx", "2xx", "4xx", "KO"]),
-        ("attributes.success", ["false", "true", "", "false"]),
-        ("attributes.status", ["failed", "shipped", "", "ERROR"]),
-        ("response_status_code", ["14", "0", "200", "502"]),
+fn documented_flags_and_statuses_decide_and_no_others() {
+    for (column, cells, expected) in [
+        ("has_error", ["true", "false", "", "1"], "fssf"),
+        ("isError", ["True", "False", "0", "yes"], "fssf"),
+        ("error", ["connection refused", "", "null", "1"], "fssf"),
+        ("FAILED", ["Y", "N", "0.0", "1.0"], "fssf"),
+        ("success", ["false", "true", "NaN", "0"], "fs?f"),
+        ("status", ["FAILED", "success", "completed", "timeout"], "fs?f"),
+        ("status", ["STATUS_CODE_ERROR", "StatusCode.OK", "Unset", "internal_error"], "fss?"),
+        ("status", ["503 Service Unavailable", "200 OK", "404", "500.0"], "f??f"),
+        ("status", ["ok", "degraded", "", "NOT_OK"], "s???"),
+        ("status", ["true", "false", "NOT_FOUND", "!ok"], "????"),
+        ("status", ["0", "1", "2", "14"], "????"),
+        ("statusCode", ["14.0", "0.0", "1", "2"], "f??f"),
+        ("status_code", ["UNAVAILABLE", "OK", "", "DEADLINE_EXCEEDED"], "fs?f"),
+        ("event.outcome", ["failure", "success", "unknown", ""], "fs??"),
+        ("http_status", ["500", "200", "404", "0"], "fss?"),
+        ("grpc_status", ["14", "0", "NOT_FOUND", "99"], "fss?"),
+        ("attributes.success", ["false", "true", "", "false"], "????"),
+        ("tag", ["broken", "fine", "", "true"], "????"),
+        ("exit_code", ["0", "137", "0", "0"], "????"),
     ] {
-        for table in tables(column, cells) {
-            let data = read(&table);
-            assert_eq!((content(&data).err(), failed(&data)), (None, vec![true, false, false, true]), "{table}");
-        }
+        tables(column, cells).iter().for_each(|table| assert_eq!(outcomes(&read(table)), expected, "{table}"));
     }
 }
 
 #[test]
-fn what_may_be_a_failure_keeps_its_row_and_is_reported_once() {
-    for (column, cells) in [
-        ("status", ["ok", "degraded", "degraded", "NOT_OK"]),
-        ("status", ["true", "false", "true", "true"]),
-        ("status", ["0", "-1", "0", "1001"]),
-        ("status", ["0", "1", "14", "0"]),
-        ("db_error_count", ["0", "2", "1", "0"]),
-        ("errorMessage", ["", "refused", "", ""]),
-        ("call_succeeded", ["true", "false", "true", "true"]),
-        ("rpc_result", ["ok", "failed", "ok", "ok"]),
-        ("upstream_code", ["200", "503", "200", "200"]),
-        ("status", ["0", "1", "0", "0"]),
-        ("conclusion", ["success", "failure", "success", "success"]),
-        ("result", ["OK", "KO", "OK", "OK"]),
-        ("rpc_status", ["OK", "UNAVAILABLE", "OK", "OK"]),
-        ("timeout", ["false", "true", "false", "false"]),
-        ("failed_at", ["", "2026-09-21T14:13:20Z", "", ""]),
-        ("exit_code", ["0", "137", "0", "0"]),
-        ("healthy", ["true", "false", "true", "true"]),
-        ("http_status", ["200", "0", "200", "200"]),
-        ("event_status", ["ok", "failed", "ok", "ok"]),
-        ("link_success", ["true", "false", "true", "true"]),
-        ("events_failed", ["0", "3", "0", "0"]),
-        ("errorcode", ["", "E17", "", ""]),
-        ("lastexception", ["", "refused", "", ""]),
+fn fields_that_contradict_each_other_decide_nothing() {
+    for (fields, expected) in [
+        (r#""status":"ok","http_status":500"#, '?'),
+        (r#""status":"ok","error":"refused""#, '?'),
+        (r#""status":"ok","attributes":{"error":true}"#, '?'),
+        (r#""status":"error","success":true"#, '?'),
+        (r#""status":"unset","http_status":500"#, 'f'),
+        (r#""status":"error","http_status":200"#, 'f'),
+        (r#""status":"ok","http_status":0"#, 's'),
     ] {
-        for table in tables(column, cells) {
-            let data = read(&table);
-            assert_eq!((data.spans.len(), data.inputs[0].skipped.total()), (4, 1), "{table}");
-            assert!(content(&data).unwrap_err().contains(&format!("`{column}`")), "{table}");
-        }
-    }
-    for (column, cells) in [
-        ("status_code", ["0", "1", "0", "1"]),
-        ("path", ["/error", "/", "no error", "errors.html"]),
-        ("grpc_status", ["0", "0", "0", "0"]),
-        ("errorrate", ["0.1", "0", "0", "0"]),
-        ("error_rate", ["0.1", "0", "0", "0"]),
-        ("error_count", ["0", "0", "", "0"]),
-        ("timeout", ["30", "30", "30", "30"]),
-        ("country_code", ["de", "fr", "us", "49"]),
-        ("result", ["42", "cached", "ok", "7"]),
-        ("kind", ["LLM", "Entry", "tool", "server"]),
-        ("attributes.error_count", ["1", "0", "0", "0"]),
-    ] {
-        for table in tables(column, cells) {
-            let data = read(&table);
-            assert_eq!((content(&data).err(), failed(&data)), (None, vec![false; 4]), "{table}");
-        }
+        let data = second(&format!(r#""start":1790000000000,"duration_ms":5,{fields}"#));
+        assert_eq!(outcomes(&data).pop(), Some(expected), "{fields}");
     }
 }
 
@@ -122,12 +100,6 @@ fn parents_are_found_by_their_values() {
     }
     assert!(content(&table("parent_name", ["", "GET /a", "GET /b"])).unwrap_err().contains("may have the parents"));
     assert!(table("retries", ["1", "2", "3"]).spans.iter().all(|span| span.parent() == 0));
-}
-
-#[test]
-fn a_server_error_beside_ok_is_reported() {
-    let data = read("trace_id,span_id,name,start,duration_ms,status,http_status\nb1,a1,GET,1790000000000,5,ok,500\n");
-    assert!(content(&data).unwrap_err().contains("`http_status` is 500"));
 }
 
 /// A span that is whole, and one with these fields.
@@ -195,7 +167,9 @@ fn a_mapping_decides_in_its_own_table_and_its_flags_in_all() {
         ("duration = 'took'\nduration-unit = 'us'", format!(r#"{ids},"duration":900"#), 1, "900ms"),
         ("error = 'declined'", azure.to_owned(), 1, "100"),
         ("ignore = 'failed'", azure.replace("declined", "failed"), 0, "holds"),
-        ("failed = 'NACK'", format!(r#"{ids},"duration":9,"status":"ACK""#), 0, "holds"),
+        ("failed = 'NACK'", format!(r#"{ids},"duration":9,"status":"ACK""#), 3, "list it in `ok` or `failed`"),
+        ("ok = ['2xx', '404']", format!(r#"{ids},"duration":9,"status":204"#), 0, "holds"),
+        ("ok = ['2xx', '404']", format!(r#"{ids},"duration":9,"status":400"#), 1, "100"),
         ("duration = 'took_ms'", format!(r#"{ids},"took_ms":null,"end":1790000000900"#), 1, "900ms"),
         ("error = 'brokn'", format!(r#"{ids},"duration":9,"broken":true"#), 3, "did you mean `broken`?"),
         ("error = 'broken'", format!(r#"{ids},"duration":9"#), 0, "no span has a value in `broken`"),
@@ -238,7 +212,7 @@ fn a_mapping_names_the_fields_for_every_verb() {
         trace-id = \"req\"\nspan-id = \"hop\"\nparent = \"via\"\nservice = \"app\"\nname = \"endpoint\"\nstart = \"begin\"\n\
         duration = \"took\"\nduration-unit = \"ms\"\nstatus = \"verdict\"\n";
     let nested = r#"{"at":{"req":"order-19"},"hop":"x","endpoint":"/order","begin":"2026-09-21T14:13:20Z","took":7,"verdict":"red"}"#;
-    let complete = format!("{mapping}failed = \"red\"\nignore = \"db_errors\"\n");
+    let complete = format!("{mapping}failed = \"red\"\nok = \"green\"\nignore = \"db_errors\"\n");
     let files = [
         ("own.csv", OWN.to_owned()),
         ("own.jsonl", nested.to_owned()),
@@ -258,7 +232,7 @@ fn a_mapping_names_the_fields_for_every_verb() {
     expect(&folder, "convert own.csv --to zipkin-json", 0, &["/reserve"]);
     expect(&folder, "analyze own.csv --no-config", 2, &["unknown format"]);
     expect(&folder, "config show", 0, &["[spans]\ntrace-id = \"req\""]);
-    expect(&folder, "analyze own.csv --config words.toml --strict", 2, &["`status` is \"red\""]);
+    expect(&folder, "analyze own.csv --config words.toml --fail-on high", 3, &["`status` is \"red\""]);
     expect(&folder, "gate --config flag.toml", 3, &["`db_errors` is 1"]);
     expect(&folder, "gate --config slip.toml", 3, &["`status` is \"red\""]);
     expect(&folder, "gate --config typo.toml", 3, &["did you mean `db_errors`?"]);

@@ -56,6 +56,20 @@ pub struct Expectation {
     pub fingerprint: String,
 }
 
+impl Expectation {
+    /// A detail that ends with a condition of the verdict, such as "if `region` does not matter".
+    #[doc(hidden)]
+    pub fn conditional_detail(detail: &str, answer: Answer, condition: &str) -> String {
+        format!("{detail}; {} {condition}", answer.id())
+    }
+
+    /// The condition that the detail ends with.
+    pub(crate) fn condition(&self) -> Option<&str> {
+        let before = format!("; {} ", self.answer.id());
+        Some(&self.detail[self.detail.rfind(&format!("{before}if `"))? + before.len()..])
+    }
+}
+
 /// Missing or unreadable data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Gap {

@@ -1,13 +1,18 @@
-//! Which spans failed.
+//! Which spans failed, and which succeeded.
 
+use super::protocols::{CodeClass, Protocol, ResponseCodes, grpc_code};
+use super::undecided::{CONTRADICTION_KEY, UNDECIDED_KEY, UNREAD_KEY};
 use crate::store::{Any, LogKeys, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
 use fixedbitset::FixedBitSet;
 use std::borrow::Cow;
 
 /// The attributes and events that tell failures, as symbols of a store.
 pub struct Failures {
-    http: Vec<Sym>,
-    grpc: Vec<Sym>,
+    codes: ResponseCodes,
+    /// What the readers of tables write.
+    undecided: Option<Sym>,
+    contradiction: Option<Sym>,
+    unread: Option<Sym>,
     /// OpenTracing's `error`.
     flag: Option<Sym>,
     error_type: Option<Sym>,
@@ -17,6 +22,15 @@ pub struct Failures {
     /// The type and the message of an exception.
     descriptions: Vec<Sym>,
     logs: LogKeys,
+}
+
+/// The outcome of a span. An undecided one has the key of the attribute that is in the way.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum SpanOutcome {
+    Succeeded,
+    Failed,
+    Undecided(Sym),
+    Contradictory(Sym),
 }
 
 /// How a span with an error ended.
@@ -51,24 +65,15 @@ const ENDINGS: [(Ending, &[&str]); 3] = [
     ),
 ];
 
-/// The gRPC codes that semantic conventions call errors of a server, and that of a rate limit, as numbers and names.
-const GRPC_ERRORS: [(i64, &str); 7] = [
-    (2, "UNKNOWN"),
-    (4, "DEADLINE_EXCEEDED"),
-    (8, "RESOURCE_EXHAUSTED"),
-    (12, "UNIMPLEMENTED"),
-    (13, "INTERNAL"),
-    (14, "UNAVAILABLE"),
-    (15, "DATA_LOSS"),
-];
-
 impl Failures {
     /// Those that occur in a store.
     pub fn new(store: &SpanStore) -> Self {
         let find = |names: &[&str]| names.iter().filter_map(|name| store.key(name)).collect();
         Self {
-            http: find(&["http.response.status_code", "http.status_code"]),
-            grpc: find(&["rpc.grpc.status_code", "rpc.response.status_code", "rpc.status_code"]),
+            codes: ResponseCodes::new(store),
+            undecided: store.key(UNDECIDED_KEY),
+            contradiction: store.key(CONTRADICTION_KEY),
+            unread: store.key(UNREAD_KEY),
             flag: store.key("error"),
             error_type: store.key("error.type"),
             exception: store.event_name("exception"),
@@ -79,30 +84,47 @@ impl Failures {
         }
     }
 
-    /// The attributes with codes of HTTP and gRPC.
+    /// The attributes that only describe the outcome, such as the codes of HTTP and gRPC.
     pub fn codes(&self) -> impl Iterator<Item = Sym> {
-        self.http.iter().chain(&self.grpc).copied()
+        self.codes
+            .keys
+            .iter()
+            .map(|(key, _)| *key)
+            .chain([self.undecided, self.contradiction, self.unread].into_iter().flatten())
     }
 
     /// By the status. Where none was set: by the codes that semantic conventions call errors of a server, a rate limit
     /// (HTTP 429, gRPC's `RESOURCE_EXHAUSTED`), `error=true`, an `error.type`, or an exception that was not handled.
-    pub fn has_failed(&self, store: &SpanStore, span: StoredSpan<'_>) -> bool {
-        let is_error = match span.status() {
-            StatusCode::Error => true,
-            StatusCode::Ok => false,
-            StatusCode::Unset => self.shows_failure(store, span),
+    /// A span whose outcome is undecided has not failed.
+    pub fn has_failed(&self, _: &SpanStore, span: StoredSpan<'_>) -> bool {
+        self.outcome(span) == SpanOutcome::Failed
+    }
+
+    pub(super) fn outcome(&self, span: StoredSpan<'_>) -> SpanOutcome {
+        let has = |key: &Sym| span.attribute(*key).is_some();
+        let stated = match span.status() {
+            _ if self.is_echo(span) => SpanOutcome::Succeeded,
+            StatusCode::Error => SpanOutcome::Failed,
+            _ if let Some(key) = self.contradiction.filter(has) => SpanOutcome::Contradictory(key),
+            _ => self.by_attributes(span),
         };
-        is_error && !self.is_echo(span)
+        match (stated, span.store().contradiction_fails) {
+            (SpanOutcome::Contradictory(_), Some(true)) => SpanOutcome::Failed,
+            (SpanOutcome::Contradictory(_), Some(false)) | (SpanOutcome::Succeeded, _) => {
+                self.undecided.filter(has).map_or(SpanOutcome::Succeeded, SpanOutcome::Undecided)
+            }
+            _ => stated,
+        }
     }
 
     /// Whether the code of a span says that it ran out of time: HTTP 504, or gRPC's `DEADLINE_EXCEEDED`.
     pub(crate) fn is_deadline(&self, span: StoredSpan<'_>) -> bool {
-        self.has_code(span, 504, (4, "DEADLINE_EXCEEDED"))
+        self.has_code(span, 504, 4)
     }
 
     /// Whether it says that the caller left: nginx's 499, or gRPC's `CANCELLED`.
     pub(super) fn has_cancel_code(&self, span: StoredSpan<'_>) -> bool {
-        self.has_code(span, 499, (1, "CANCELLED"))
+        self.has_code(span, 499, 1)
     }
 
     pub(super) fn has_http_code(&self, span: StoredSpan<'_>) -> bool {
@@ -112,7 +134,7 @@ impl Failures {
     /// Whether the error is a proper response to a wrong request, which no retry would change.
     pub(crate) fn is_rejection(&self, span: StoredSpan<'_>) -> bool {
         self.http_codes(span).any(|code| (400..500).contains(&code) && ![408, 409, 423, 425, 429, 499].contains(&code))
-            || self.has_code(span, 404, (5, "NOT_FOUND"))
+            || self.has_code(span, 404, 5)
             || ["not found", "redis: nil", "cache miss"].iter().any(|text| self.reason(span).contains(text))
     }
 
@@ -130,15 +152,12 @@ impl Failures {
     }
 
     fn http_codes(&self, span: StoredSpan<'_>) -> impl Iterator<Item = i64> {
-        self.http.iter().filter_map(move |key| span.store().integer(span.attribute(*key)?))
+        self.codes.of(span, Protocol::Http).filter_map(move |code| span.store().integer(code))
     }
 
-    fn has_code(&self, span: StoredSpan<'_>, http: i64, (grpc, name): (i64, &str)) -> bool {
-        let store = span.store();
-        let is_it =
-            |value| store.integer(value) == Some(grpc) || matches!(value, Any::Str(of) if store.text(of) == name);
+    fn has_code(&self, span: StoredSpan<'_>, http: i64, grpc: i64) -> bool {
         self.http_codes(span).any(|code| code == http)
-            || self.grpc.iter().filter_map(|key| span.attribute(*key)).any(is_it)
+            || self.codes.of(span, Protocol::Rpc).any(|code| grpc_code(span.store(), code) == Some(grpc))
     }
 
     /// Empty if the span has none.
@@ -179,23 +198,34 @@ impl Failures {
         self.echo.is_some_and(|key| span.kind() == SpanKind::Internal && span.attribute(key).is_some())
     }
 
-    fn shows_failure(&self, store: &SpanStore, span: StoredSpan<'_>) -> bool {
-        let http = self.http_codes(span);
-        let grpc = self.grpc.iter().filter_map(|key| span.attribute(*key));
-        let codes = http.map(|code| code >= 500 || code == 429).chain(grpc.map(|code| is_grpc_error(store, code)));
-        let by_code = codes.reduce(|one, other| one || other);
-        let by_flag = || self.flag.and_then(|key| truth(store, span.attribute(key)?)) == Some(true);
-        // Unless the event says otherwise, an exception was handled if a response without an error code followed.
-        let by_exception = |name: Sym| {
-            let escaped = |attributes| truth(store, store.attributes().find(attributes, self.escaped?)?);
-            span.events().any(|event| event.name == name && escaped(event.attributes).unwrap_or(by_code.is_none()))
-        };
+    /// The outcome of a span whose status is not an error.
+    fn by_attributes(&self, span: StoredSpan<'_>) -> SpanOutcome {
+        let (store, code, is_ok) = (span.store(), self.codes.worst(span), span.status() == StatusCode::Ok);
+        let by_code = code.filter(|(class, _)| *class == CodeClass::Error).map(|(_, key)| key);
+        let by_flag = || self.flag.filter(|key| span.attribute(*key).and_then(|flag| truth(store, flag)) == Some(true));
         // Some servers give the 4xx of a wrong request as the type, although the conventions say that they have not failed.
         let is_wrong_request = |name: &str| {
             span.kind() == SpanKind::Server && name.parse::<u16>().is_ok_and(|code| code < 500 && code != 429)
         };
-        let by_type = || Some(self.error_type(span)).is_some_and(|name| !name.is_empty() && !is_wrong_request(name));
-        by_code == Some(true) || by_flag() || by_type() || self.exception.is_some_and(by_exception)
+        let by_type = || {
+            self.error_type.filter(|_| !self.error_type(span).is_empty() && !is_wrong_request(self.error_type(span)))
+        };
+        // Unless the event says otherwise, an exception was handled if a response or the status `ok` followed.
+        let by_exception = || {
+            let escaped = |attributes| truth(store, store.attributes().find(attributes, self.escaped?)?);
+            let mut exceptions =
+                self.exception.iter().flat_map(|name| span.events().filter(|event| event.name == *name));
+            let has_escaped = exceptions.any(|event| escaped(event.attributes).unwrap_or(code.is_none() && !is_ok));
+            self.escaped.or(self.exception).filter(|_| has_escaped)
+        };
+        match (by_code.or_else(by_flag).or_else(by_type).or_else(by_exception), code) {
+            (Some(key), _) if is_ok => SpanOutcome::Contradictory(key),
+            (Some(_), _) => SpanOutcome::Failed,
+            // The conventions require the status `error`, unless the program has decided that it is none.
+            (None, Some((CodeClass::CallerError, key))) if !is_ok => SpanOutcome::Contradictory(key),
+            (None, Some((CodeClass::Unknown, key))) if !is_ok => SpanOutcome::Undecided(key),
+            (None, _) => SpanOutcome::Succeeded,
+        }
     }
 }
 
@@ -218,17 +248,6 @@ impl SpanStore {
             self.iter().filter(|span| failures.has_failed(self, *span)).map(StoredSpan::index).collect()
         })
     }
-}
-
-/// Whether a server with this code of gRPC has failed.
-#[doc(hidden)]
-pub fn is_grpc_server_error(code: i64) -> bool {
-    GRPC_ERRORS.iter().any(|(error, _)| *error == code)
-}
-
-fn is_grpc_error(store: &SpanStore, code: Any) -> bool {
-    let name = if let Any::Str(name) = code { store.text(name) } else { "" };
-    store.integer(code).is_some_and(is_grpc_server_error) || GRPC_ERRORS.iter().any(|(_, text)| name == *text)
 }
 
 /// A boolean, also as text: Python's SDK writes `False`.

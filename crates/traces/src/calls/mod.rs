@@ -6,7 +6,8 @@
 //!   different operations ([`Peers`]). Comparisons also separate statements, routes and tasks (`work.rs`).
 //! - A *call* is a span whose parent belongs to another process. It takes as long as its client span, and fails if either
 //!   end fails. [`ServiceGraph`] has the calls between services.
-//! - A span *failed* if its status says so, or else its codes or an exception do ([`Failures`]).
+//! - A span *failed* if its status says so, or else its codes or an exception do ([`Failures`]). It is *undecided* if its
+//!   fields contradict each other, or if nothing shows that it succeeded (`undecided.rs`).
 //! - Spans inside a process are transparent (`reduction.rs`). Each failure, and each stretch of a request's time, belongs to
 //!   one of the others (`account.rs`).
 
@@ -21,12 +22,15 @@ mod family;
 mod idle;
 mod inner_errors;
 mod operation;
+mod protocols;
 mod reduction;
 mod request;
 mod retries;
 mod sampling;
 mod service_graph;
 mod timeouts;
+#[doc(hidden)]
+pub mod undecided;
 #[doc(hidden)]
 pub mod waiting;
 mod work;
@@ -40,11 +44,11 @@ pub use conventions::Peers;
 pub(crate) use conventions::{is_loopback, remote_address};
 pub(crate) use devices::Devices;
 pub use failure::Failures;
-#[doc(hidden)]
-pub use failure::is_grpc_server_error;
 pub(crate) use family::SpanIndex;
 pub use family::{Family, linked_spans};
 pub(crate) use operation::{Operation, Operations};
+#[doc(hidden)]
+pub use protocols::{grpc_code_named, is_grpc_server_error};
 pub(crate) use request::RequestKinds;
 #[doc(hidden)]
 pub use sampling::Sampling;

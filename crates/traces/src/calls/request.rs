@@ -36,6 +36,28 @@ impl Family {
         self.roots().iter().flatten().map(|&root| store.span(root as usize))
     }
 
+    /// By trace: whether it is an idle worker's poll, which only waited for work and did not fail. That is no request.
+    #[doc(hidden)]
+    pub fn idle_polls(&self, store: &SpanStore) -> Vec<bool> {
+        let account = self.account(store);
+        // Beside the receives, there may be a span of the worker's loop around them.
+        let is_idle = |span: StoredSpan<'_>| {
+            let is_loop =
+                || span.parent() == 0 && span.kind() != SpanKind::Server && !self.children(span.index()).is_empty();
+            (account.is_idle(span) || is_loop()) && !span.has_failed() && !span.is_undecided()
+        };
+        self.by_trace().iter().map(|spans| spans.iter().all(|&span| is_idle(store.span(span as usize)))).collect()
+    }
+
+    /// By trace: whether it may be a poll or other background work. It serves no call and no message, although other traces do.
+    #[doc(hidden)]
+    pub fn may_be_background(&self, store: &SpanStore) -> Vec<bool> {
+        let serves = |&span: &u32| matches!(store.span(span as usize).kind(), SpanKind::Server | SpanKind::Consumer);
+        let serving: Vec<bool> = self.by_trace().iter().map(|spans| spans.iter().any(serves)).collect();
+        let has_requests = serving.contains(&true);
+        serving.into_iter().map(|serves| has_requests && !serves).collect()
+    }
+
     /// Whether a request enters a service with this span.
     #[doc(hidden)]
     pub fn is_entry(&self, span: StoredSpan<'_>) -> bool {

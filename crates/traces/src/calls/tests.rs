@@ -57,6 +57,37 @@ fn a_span_fails_by_status_code_flag_or_an_exception_that_was_not_handled() {
 }
 
 #[test]
+fn the_conventions_of_each_protocol_decide_or_the_span_is_undecided() {
+    for (said, has_failed) in [
+        ("server 1 2 rpc.system.name=jsonrpc rpc.response.status_code=7", Some(true)),
+        ("server 1 2 rpc.jsonrpc.error_code=100", Some(true)),
+        ("server 1 2 rpc.status_code=-32603", Some(true)),
+        ("server 1 2 rpc.system=connect_rpc rpc.connect_rpc.error_code=unavailable", Some(true)),
+        ("server 1 2 rpc.system.name=dubbo rpc.status_code=SERVER_TIMEOUT", Some(true)),
+        ("server 1 2 rpc.system.name=dubbo rpc.status_code=BAD_REQUEST", Some(false)),
+        ("server 1 2 rpc.grpc.status_code=5", Some(false)),
+        ("client 1 2 rpc.grpc.status_code=5", None),
+        ("client 1 2 rpc.grpc.status_code=5 status=1", Some(false)),
+        ("server 1 2 rpc.system.name=own rpc.status_code=5", None),
+        ("client 1 2 http.status_code=404", Some(false)),
+        ("client 1 2 http.status_code=0", None),
+        ("client 1 2 db.response.status_code=00000", Some(false)),
+        ("client 1 2 db.response.status_code=40001", None),
+        ("server 1 2 status=1 http.status_code=500", None),
+        ("server 1 2 status=1 exception=true", None),
+        ("server 1 2 status=1 exception", Some(false)),
+    ] {
+        let store = trace(&format!("1 0 shop {said}"));
+        let span = store.span(0);
+        assert_eq!(
+            (span.has_failed(), span.is_undecided()),
+            (has_failed == Some(true), has_failed.is_none()),
+            "{said}"
+        );
+    }
+}
+
+#[test]
 fn a_call_takes_as_long_as_its_caller_saw_it_and_fails_at_either_end() {
     for (caller, callee, latency, has_failed) in [
         ("client 100 200", "server 130 150", Some(100), false),

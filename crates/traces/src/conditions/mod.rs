@@ -3,8 +3,8 @@
 //! Names are looked up when the condition is built: a service, an operation or a kind that is not in the
 //! data is an error, not a condition that no span meets. So is an attribute that no span has, if its key looks like a typo or an old name.
 //!
-//! A condition on a span has three answers: it is unknown while the span has not ended, if its attributes were dropped, or
-//! if it depends on a relative that is missing.
+//! A condition on a span has three answers: it is unknown while the span has not ended, if its attributes were dropped, if it is
+//! about an outcome that is undecided, or if it depends on a relative that is missing.
 
 mod numbers;
 mod relatives;
@@ -243,6 +243,37 @@ pub fn concerns_relatives(node: &Node) -> bool {
     }
 }
 
+/// Whether an expression asks for `failed` or for the status of a span.
+#[doc(hidden)]
+pub fn concerns_outcome(node: &Node) -> bool {
+    calls_in(node).iter().any(|(name, _)| matches!(*name, "failed" | "status"))
+}
+
+/// The keys in the conditions of an expression that no span has.
+#[doc(hidden)]
+pub fn absent_attributes<'n>(node: &'n Node, store: &SpanStore) -> Vec<&'n str> {
+    let calls = calls_in(node).into_iter().filter(|(name, _)| *name == "attribute");
+    let mut keys = sorted(calls.filter_map(|(_, arguments)| attribute_key(node, arguments).ok()));
+    keys.dedup();
+    if !keys.is_empty() {
+        let known = attribute_keys(store);
+        keys.retain(|key| !known.contains(key));
+    }
+    keys
+}
+
+/// The names in an expression, each with its arguments.
+fn calls_in(node: &Node) -> Vec<(&str, &[Node])> {
+    match &node.kind {
+        Syntax::Or(parts) | Syntax::And(parts) => parts.iter().flat_map(calls_in).collect(),
+        Syntax::Not(inner) | Syntax::Compare(_, inner, _) => calls_in(inner),
+        Syntax::Call(name, arguments) => {
+            arguments.iter().flat_map(calls_in).chain([(&**name, &arguments[..])]).collect()
+        }
+        Syntax::Text(_) | Syntax::Number(..) => Vec::new(),
+    }
+}
+
 fn attribute_key<'n>(node: &Node, arguments: &'n [Node]) -> Result<&'n str, SyntaxError> {
     match arguments {
         [Node { kind: Syntax::Text(key), .. }] => Ok(key),
@@ -357,6 +388,7 @@ impl Condition {
             Self::Named(Name::Operation(sym)) => Some(span.name() == *sym),
             Self::Named(Name::Service(sym)) => Some(span.service() == *sym),
             Self::Has(key) => of_attribute(attribute(store, span, *key).map(|_| true)),
+            Self::Failed | Self::Text(Field::Status, ..) if span.is_undecided() => None,
             Self::Failed if is_open && span.status() == StatusCode::Unset => span.has_failed().then_some(true),
             Self::Failed => Some(span.has_failed()),
             Self::Duration(..) if !span.is_timed() => None,

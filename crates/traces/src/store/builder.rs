@@ -138,6 +138,7 @@ impl StoreBuilder {
             store.attributes.rename_values(&symbols);
         }
         store.failed.take();
+        store.undecided.take();
         store.listeners.take();
         store.strings.shrink();
         store.attributes.shrink();

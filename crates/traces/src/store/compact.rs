@@ -16,7 +16,7 @@ impl SpanStore {
             scopes: vec![None; self.scopes.len()],
         };
         self.iter().filter(|span| keep[span.index()]).for_each(|span| copy.span(span));
-        copy.to.finish()
+        Self { contradiction_fails: self.contradiction_fails, ..copy.to.finish() }
     }
 }
 

@@ -12,6 +12,7 @@ use foldhash::{HashMap, HashSet};
 #[doc(hidden)]
 pub const OUTLINE_RULES: u64 = fnv1a(&[
     include_bytes!("../calls/failure.rs"),
+    include_bytes!("../calls/protocols.rs"),
     include_bytes!("duplicates.rs"),
     include_bytes!("repair/ids.rs"),
     include_bytes!("repair/mod.rs"),
@@ -35,12 +36,14 @@ const fn fnv1a(mut sources: &[&[u8]]) -> u64 {
 }
 
 impl SpanStore {
-    /// Whether no two spans have the same ids, and nothing needs a repair. O(spans).
+    /// Whether no two spans have the same ids, nothing needs a repair, and no setting decides an outcome. O(spans).
     #[doc(hidden)]
     pub fn is_sound(&self) -> bool {
         let mut ids = HashSet::default();
         let mut suspects = self.suspects(0).into_iter().map(|span| self.span(span as usize));
-        suspects.all(|span| ids.insert((span.trace(), span.id()))) && self.repaired().defects.is_empty()
+        suspects.all(|span| ids.insert((span.trace(), span.id())))
+            && self.repaired().defects.is_empty()
+            && self.contradiction_fails.is_none()
     }
 }
 

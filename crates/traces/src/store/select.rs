@@ -58,6 +58,8 @@ impl SpanStore {
             urls: self.urls.clone(),
             has_distinct_ids: self.has_distinct_ids,
             failed: std::sync::OnceLock::new(),
+            undecided: std::sync::OnceLock::new(),
+            contradiction_fails: self.contradiction_fails,
             listeners: std::sync::OnceLock::new(),
             traces,
             spans,

@@ -129,6 +129,9 @@ pub struct SpanStore {
     pub(super) has_distinct_ids: bool,
     /// Filled by `calls`, which defines what a failure is.
     pub(crate) failed: OnceLock<FixedBitSet>,
+    pub(crate) undecided: OnceLock<FixedBitSet>,
+    /// Whether a span whose fields contradict each other has failed; `None`: it is undecided.
+    pub(crate) contradiction_fails: Option<bool>,
     /// Filled by `calls`: the spans that only listen beside the work of their parent.
     pub(crate) listeners: OnceLock<FixedBitSet>,
 }

@@ -113,6 +113,8 @@ pub(crate) fn analyze(
     report.analysis.findings = findings;
     totals.replace_in(&mut report);
     report.note_losses();
+    let undecided = survey.contents.iter().find_map(|split| split.undecided.as_ref());
+    report.cause = report.cause.take().or(undecided.map(|detail| crate::outcome::Unknown::new("missing-data", detail)));
     Ok(report)
 }
 

@@ -50,7 +50,7 @@ pub(super) fn count(engine: &mut dyn Engine, agreed: &Agreed, sent: &[Vec<u64>; 
 }
 
 pub(super) fn answer(agreed: &Agreed, question: &Question, task: &Task<'_>) -> Result<Output, String> {
-    let read = decode(task.blocks, question.is_reference, &[])?;
+    let read = decode(task, question.is_reference, &[])?;
     // A link within a trace counts too: it begins a request, and those of one trace are not spread over the partitions.
     let linked = related_traces(&read, |span| span.links().len() > 0);
     let spans: Vec<_> = read.spans(|trace| linked.contains(&trace)).collect();
@@ -64,7 +64,7 @@ pub(super) fn answer(agreed: &Agreed, question: &Question, task: &Task<'_>) -> R
 }
 
 pub(super) fn merge(agreed: &Agreed, question: &Question, task: &Task<'_>) -> Result<Output, String> {
-    let (linked, parts) = (decode(task.blocks, question.is_reference, &[])?, answers(task.blocks)?);
+    let (linked, parts) = (decode(task, question.is_reference, &[])?, answers(task.blocks)?);
     if !parts.iter().map(|(partition, _)| *partition).eq(0..agreed.partitions) {
         return Err(format!("the cluster lost or repeated data: {} answers of {}", parts.len(), agreed.partitions));
     }

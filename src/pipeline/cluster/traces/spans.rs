@@ -1,7 +1,7 @@
 //! Spans as they travel between machines, with their positions and their order in the inputs.
 
 use crate::pipeline::cluster::splits::Shift;
-use crate::pipeline::cluster::{from_block, to_block};
+use crate::pipeline::cluster::{Task, from_block, to_block};
 use crate::store::{
     Any, NewEvent, NewLink, NewResource, NewScope, NewSpan, ReadPosition, ResourceId, Rows, ScopeId, SpanStore,
     StoreBuilder, StoredSpan, Sym,
@@ -213,9 +213,9 @@ pub(super) fn answers(encoded: &[Vec<u8>]) -> Result<Vec<(usize, &[u8])>, String
 }
 
 /// Decodes the blocks of the reference, or the others. `shifts` are by split.
-pub(super) fn decode(encoded: &[Vec<u8>], is_reference: bool, shifts: &[Shift]) -> Result<Received, String> {
+pub(super) fn decode(task: &Task<'_>, is_reference: bool, shifts: &[Shift]) -> Result<Received, String> {
     let mut blocks: Vec<Block<'_>> = Vec::new();
-    for bytes in encoded {
+    for bytes in task.blocks {
         // A block begins with that field.
         if from_block::<bool>(bytes)? == is_reference {
             blocks.push(from_block(bytes)?);
@@ -238,7 +238,9 @@ pub(super) fn decode(encoded: &[Vec<u8>], is_reference: bool, shifts: &[Shift]) 
     }
     let linked = blocks.iter().flat_map(|block| block.linked.iter().copied()).collect();
     let ordinals = order.into_iter().map(|(ordinal, ..)| ordinal).collect();
-    Ok(Received { store: builder.finish(), ordinals, linked })
+    let mut store = builder.finish();
+    store.settle_contradictions(task.context.reading().spans.contradiction_fails());
+    Ok(Received { store, ordinals, linked })
 }
 
 /// What the numbers of a block mean in a store.

@@ -24,6 +24,8 @@ pub(super) const SAMPLE: usize = 1;
 /// What the driver knows of a split.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Scattered {
+    /// Describes the spans whose outcome is undecided, if findings can fail the run.
+    pub undecided: Option<String>,
     pub is_reference: bool,
     /// By partition: the number of spans, and of links into it.
     pub sent: Vec<(usize, u64)>,
@@ -112,6 +114,9 @@ pub(super) fn scatter(
         is_reference: split.is_reference,
         sent,
         spans: store.len() as u64,
+        undecided: store
+            .describe_undecided(0..store.len())
+            .filter(|_| !split.is_reference && options.fail_on.is_some()),
         names: telling_names(store),
         has_exact_order: store.key("causet.seq").or(store.key("causet.event.id")).is_some()
             || has_recorded_clocks(store),
@@ -154,14 +159,14 @@ pub(super) fn without(traces: &HashSet<u64>, store: SpanStore) -> SpanStore {
 /// Counts the traces of a partition that stand alone. Those that are related to others, and those of the sample, are sent on.
 pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
     let mut sent = SentOn::default();
-    let normal = decode(task.blocks, true, &agreed.shifts)?;
+    let normal = decode(task, true, &agreed.shifts)?;
     sent.sample(&normal, true, agreed);
     let mut received = normal.count();
     let normal = repaired(normal.store, &agreed.reference_renaming);
     let reference = Tallies::reference(&normal, &Family::new(&normal), |_| true);
     drop(normal);
 
-    let read = decode(task.blocks, false, &agreed.shifts)?;
+    let read = decode(task, false, &agreed.shifts)?;
     received += read.count();
     let related =
         related_traces(&read, |span| agreed.has_exact_order || agreed.consensus_services.contains(span.service_text()));
@@ -183,7 +188,7 @@ pub(super) fn conclude(
     options: &AnalyzeOptions,
     task: &Task<'_>,
 ) -> Result<Output, String> {
-    let [read, normal] = [false, true].map(|is_reference| decode(task.blocks, is_reference, &[]));
+    let [read, normal] = [false, true].map(|is_reference| decode(task, is_reference, &[]));
     let (read, normal) = (read?.store, normal?.store);
     let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
     if task.number == RELATED {

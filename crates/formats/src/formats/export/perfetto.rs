@@ -249,6 +249,8 @@ fn details<'a>(store: &'a SpanStore, span: StoredSpan<'_>) -> Details<'a> {
     }
     if span.status() == StatusCode::Error {
         fields["error"] = json!(store.text(span.status_message()));
+    } else if span.status() == StatusCode::Ok && span.is_undecided() {
+        fields["status"] = json!("ok");
     }
     let attributes = Some(span.attributes()).filter(|rows| !rows.is_empty());
     Details { fields, attributes: attributes.map(|rows| Plain(store, Any::Map(rows))) }

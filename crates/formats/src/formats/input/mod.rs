@@ -191,6 +191,9 @@ pub struct Loaded {
     /// What the reader assumed, and what it warns about.
     #[doc(hidden)]
     pub notes: Vec<(RemarkKind, String)>,
+    /// See [`Source::has_next_page`].
+    #[doc(hidden)]
+    pub has_next_page: Option<bool>,
     /// See [`Source::unread`].
     #[doc(hidden)]
     pub unread: Option<crate::outcome::Skip>,
@@ -358,11 +361,12 @@ fn load_source(
         if format.has_histories { source.warn(text) } else { source.assume(text) }
     }
     account(&mut input, format, source, spans, reading);
+    let has_next_page = source.has_next_page;
     match source.refusal() {
         Some(limit) => Err(fail(Some(format!("byte {}", source.offset())), limit.clone())),
         None => {
             let (unread, unread_fields) = (source.unread.take(), std::mem::take(&mut source.unread_fields));
-            Ok(Loaded { account: input, notes: source.take_notes(), unread, unread_fields, ..Loaded::default() })
+            Ok(Loaded { account: input, has_next_page, notes: source.take_notes(), unread, unread_fields, ..Loaded::default() })
         }
     }
 }
@@ -377,6 +381,8 @@ fn read_filtered(format: &Format, filter: LineFilter, source: &mut Source, readi
         if format.has_histories {
             let lines = crate::units::counted(count, "line");
             source.assume(format!("{lines} without an operation passed over, first line {line}: {text}"));
+        } else if format.entry.id == "jaeger-json" && text.starts_with(['{', '<']) {
+            reading.skipped.push(format!("line {line}"), format!("expected a response with traces, found {text}"));
         }
     }
     Ok(())

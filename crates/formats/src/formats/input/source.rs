@@ -46,6 +46,8 @@ pub struct Source {
     pub(crate) unread: Option<Skip>,
     /// The fields of a history that the reader did not understand.
     pub(crate) unread_fields: Vec<crate::outcome::UnreadField>,
+    /// For the pages of an export: whether the last one has a token for a further page.
+    pub(crate) has_next_page: Option<bool>,
     /// The bytes that a file had when it was opened: log rotation may cut it while it is read.
     size: u64,
     /// Whether the first bytes were already checked for UTF-16.
@@ -182,7 +184,7 @@ impl Source {
     }
 
     /// The number of lines that the filter took for other lines of a log, and the first of them with its number.
-    pub(super) fn dropped_lines(&mut self) -> (u64, Option<(u64, String)>) {
+    pub(crate) fn dropped_lines(&mut self) -> (u64, Option<(u64, String)>) {
         self.filter.as_mut().map(|filter| std::mem::take(&mut filter.dropped)).unwrap_or_default()
     }
 
@@ -268,6 +270,7 @@ impl Source {
             notes: Vec::new(),
             unread: None,
             unread_fields: Vec::new(),
+            has_next_page: None,
             size: 0,
             is_decoded: true,
             watch: None,

@@ -252,6 +252,8 @@ impl Timeline {
             if let Some(message) = field(event, "args.error") {
                 span.set("status", "error".into());
                 span.set("statusMessage", message.clone());
+            } else {
+                span.set("status", field(event, "args.status").cloned().unwrap_or_default());
             }
             return span;
         }

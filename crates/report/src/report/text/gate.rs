@@ -2,9 +2,10 @@
 
 use super::overview::more;
 use super::{BAD, DIM, HEAD, ODD, mark};
-use crate::outcome::{Answer, ExcuseKind, FullReport, Gate, Report, SpanRef};
+use crate::outcome::{Answer, ExcuseKind, Expectation, FullReport, Gate, Report, SpanRef};
 use crate::report::Look;
 use crate::report::numbers::counted;
+use std::collections::BTreeSet;
 
 /// Everything except the results of checks.
 pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Look) {
@@ -16,7 +17,8 @@ pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Lo
         let (style, sign) = if excuse.is_some() { (DIM, '~') } else { mark(expectation.answer) };
         let known =
             excuse.map_or_else(String::new, |excuse| format!("  {DIM}{}: {}{DIM:#}", excuse.kind.id(), excuse.reason));
-        put!(out, "{style}{sign} {:<8}{style:#} {}{known}", expectation.answer.id(), expectation.name);
+        let condition = expectation.condition().map(|condition| format!(", {condition}")).unwrap_or_default();
+        put!(out, "{style}{sign} {:<8}{style:#} {}{condition}{known}", expectation.answer.id(), expectation.name);
         if look.verbosity < 0 || (expectation.answer == Answer::Holds && look.verbosity == 0) {
             continue;
         }
@@ -72,6 +74,8 @@ fn last_line(out: &mut String, report: &FullReport, gate: &Gate) {
     add(gate.expectations.len(), "expectation");
     add(report.analysis.findings.len(), "finding");
     add(report.analysis.spans() as usize, "span");
+    let conditions: BTreeSet<&str> = gate.expectations.iter().filter_map(Expectation::condition).collect();
+    parts.extend(conditions.into_iter().map(str::to_owned));
     let excused = |kind| gate.excuses.iter().filter(|excuse| excuse.kind == kind).count();
     for (kind, word) in [(ExcuseKind::Baseline, "known"), (ExcuseKind::Suppressed, "suppressed")] {
         if excused(kind) > 0 {

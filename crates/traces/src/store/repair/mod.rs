@@ -54,7 +54,11 @@ impl SpanStore {
 
 impl Repaired<'_> {
     fn apply(&mut self, defect: Defect, repair: impl FnOnce(&mut Cow<'_, SpanStore>) -> usize) {
+        let contradiction_fails = self.store.contradiction_fails;
         let spans = repair(&mut self.store);
+        if let Cow::Owned(store) = &mut self.store {
+            store.settle_contradictions(contradiction_fails);
+        }
         self.defects.extend((spans > 0).then_some((defect, spans)));
     }
 

@@ -1,8 +1,8 @@
 //! Reads only the columns of [outlines](OutlineBuilder), of a file that records what the other columns would show.
 //!
 //! If the spans of a file are distinct and need no repairs, the metadata in each marker has a note: the name of the rules that say
-//! so, and a bit for each row that failed. The note is not in the footer, whose keys other programs copy to files with other rows.
-//! It only counts while the whole file matches its checksums.
+//! so, a bit for each row that failed, and a last byte that is 1 if any span of the file is undecided. The note is not in the footer,
+//! whose keys other programs copy to files with other rows. It only counts while the whole file matches its checksums.
 
 use super::markers::{self, Stretch};
 use super::piece::Piece;
@@ -22,6 +22,7 @@ const NUMBERS: [&str; 4] = ["kind", "status_code", "start_time_unix_nano", "end_
 pub(super) fn note(store: &SpanStore, rows: Range<usize>) -> String {
     let mut failed = vec![0_u8; rows.len().div_ceil(8)];
     rows.enumerate().for_each(|(row, span)| failed[row / 8] |= u8::from(store.span(span).has_failed()) << (row % 8));
+    failed.push(u8::from(!store.undecided_spans().is_clear()));
     format!("{OUTLINE_RULES:016x} {}", hex::encode(failed))
 }
 
@@ -31,12 +32,14 @@ fn failed_rows(note: &str) -> Option<Vec<u8>> {
 }
 
 /// The outlines of the spans in a file, and its length. `None` if the file has to be read whole: it is no intact file of this
-/// version with notes, or `go_on` said no.
+/// version with notes, or `go_on` said no. Outlines do not show which spans are undecided, so with `needs_outcomes` there must be none.
 #[doc(hidden)]
-pub fn read_outlines(mut file: impl Read, go_on: &dyn Fn() -> bool) -> Option<(SpanStore, u64)> {
+pub fn read_outlines(mut file: impl Read, needs_outcomes: bool, go_on: &dyn Fn() -> bool) -> Option<(SpanStore, u64)> {
     let mut bytes = Vec::new();
     file.by_ref().take(markers::HEAD_WITH_METADATA as u64).read_to_end(&mut bytes).ok()?;
-    failed_rows(&markers::first_note(&bytes)?)?;
+    failed_rows(&markers::first_note(&bytes)?)?
+        .last()
+        .filter(|has_undecided| !needs_outcomes || **has_undecided == 0)?;
     file.read_to_end(&mut bytes).ok()?;
     let length = bytes.len() as u64;
     let verified = parity::verify(&mut bytes, VERSION);

@@ -2,6 +2,9 @@
 //! has its subsegments.
 
 use super::Draft;
+use super::roles::SCHEMA_STATUS;
+use super::vendors::draft;
+use crate::calls::undecided::CONTRADICTION_KEY;
 use crate::formats::syntax::names::{field, fields};
 use causet_checkers::history::Value;
 
@@ -14,6 +17,7 @@ fn is_zipkin(record: &Value) -> bool {
 
 fn is_xray(record: &Value) -> bool {
     field(record, "trace_id").and_then(Value::as_str).is_some_and(|id| id.len() == 35 && id.starts_with("1-"))
+        && field(record, "id").is_some()
 }
 
 pub(super) fn is_legacy(record: &Value) -> bool {
@@ -35,8 +39,7 @@ fn list<'r>(record: &'r Value, name: &str) -> &'r [Value] {
     field(record, name).and_then(Value::as_list).unwrap_or_default()
 }
 
-fn copy(record: &Value, names: &[(&str, &str)]) -> Draft {
-    let mut draft = Draft::default();
+fn copy(mut draft: Draft, record: &Value, names: &[(&str, &str)]) -> Draft {
     names.iter().for_each(|(from, to)| draft.set(to, field(record, from).cloned().unwrap_or_default()));
     draft
 }
@@ -57,8 +60,11 @@ fn zipkin(record: &Value) -> Vec<Value> {
         .filter_map(|(kind, start, end)| Some((*kind, annotation(start).or(annotation(end))?, *end)))
         .collect();
     let span = |at: usize, side: Option<&(&str, &Value, &str)>| {
-        let mut span =
-            copy(record, &[("traceId", "traceId"), ("id", "spanId"), ("parentId", "parentId"), ("name", "name")]);
+        let mut span = copy(
+            draft(record, "annotations binaryAnnotations debug"),
+            record,
+            &[("traceId", "traceId"), ("id", "spanId"), ("parentId", "parentId"), ("name", "name")],
+        );
         let first = side
             .map(|side| side.1)
             .or_else(|| annotations.iter().chain(tags.iter().filter(|tag| !is_address(tag))).next());
@@ -79,13 +85,17 @@ fn zipkin(record: &Value) -> Vec<Value> {
             .map(|tag| Value::list(["peer.service".into(), Value::str(&service(tag))]));
         span.set("tags", Value::list(tags.iter().filter(|tag| !is_address(tag)).filter(of_side).cloned().chain(peer)));
         if let Some(error) = tags.iter().filter(of_side).find(|tag| text(tag, "key") == "error") {
-            span.set("status", "error".into());
+            span.set(SCHEMA_STATUS, "error".into());
             span.set("statusMessage", Value::str(&text(error, "value")));
+        } else {
+            span.set(SCHEMA_STATUS, "unset".into());
         }
         let events = annotations.iter().filter(|item| !is_side(item)).filter(of_side);
         span.set(
             "events",
-            Value::list(events.map(|event| copy(event, &[("timestamp", "timestamp"), ("value", "name")]).into_value())),
+            Value::list(events.map(|event| {
+                copy(Draft::default(), event, &[("timestamp", "timestamp"), ("value", "name")]).into_value()
+            })),
         );
         span.into_value()
     };
@@ -99,8 +109,13 @@ fn zipkin(record: &Value) -> Vec<Value> {
 /// `parent` is the id and the service of the segment that a subsegment is in.
 fn xray(segment: &Value, trace: &Value, parent: Option<(&Value, &Value)>, spans: &mut Vec<Value>) {
     let get = |path: &str| field(segment, path).cloned().unwrap_or_default();
-    let mut span =
-        copy(segment, &[("id", "spanId"), ("name", "name"), ("start_time", "start_s"), ("end_time", "end_s")]);
+    let known = "type namespace in_progress http aws sql error fault throttle cause annotations metadata subsegments user origin \
+        resource_arn precursor_ids inferred traced";
+    let mut span = copy(
+        draft(segment, known),
+        segment,
+        &[("id", "spanId"), ("name", "name"), ("start_time", "start_s"), ("end_time", "end_s")],
+    );
     let is_part = parent.is_some() || get("type").as_str() == Some("subsegment");
     let service = parent.map_or_else(|| if is_part { Value::Nil } else { get("name") }, |(_, service)| service.clone());
     span.set("traceId", trace.clone());
@@ -121,9 +136,10 @@ fn xray(segment: &Value, trace: &Value, parent: Option<(&Value, &Value)>, spans:
     let is_own_error = is_part || get("http.response.status").is_nil();
     let has_failed =
         ["fault", "throttle"].into_iter().chain(is_own_error.then_some("error")).any(|flag| get(flag) == true.into());
-    span.set("status", if has_failed { "error" } else { "unset" }.into());
+    span.set(SCHEMA_STATUS, if has_failed { "error" } else { "unset" }.into());
     span.set("statusMessage", if has_failed { get("cause.exceptions.0.message") } else { Value::Nil });
     let mut attributes = copy(
+        Draft::default(),
         segment,
         &[
             ("http.request.method", "http.request.method"),
@@ -132,6 +148,12 @@ fn xray(segment: &Value, trace: &Value, parent: Option<(&Value, &Value)>, spans:
             ("sql.sanitized_query", "db.query.text"),
         ],
     );
+    if !has_failed
+        && get("error") == true.into()
+        && let Some(code @ ..400) = get("http.response.status").as_int()
+    {
+        attributes.set(CONTRADICTION_KEY, Value::str(&format!("the HTTP status is {code}, but `error` is true")));
+    }
     fields(&get("annotations")).for_each(|(key, value)| attributes.set(key, value.clone()));
     span.set("attributes", attributes.into_value());
     spans.push(span.into_value());

@@ -1,9 +1,7 @@
 //! `[spans]` in causet.toml: the names that a table gives to the fields of a span. It renames them to those that `roles.rs` knows.
 
-use super::failures::{is_clear, is_missing, is_raised, truth};
-use super::roles::{Role, role_of};
-use super::values::any_id;
-use crate::conditions::is_similar;
+use super::roles::{REPLACED, Role, SCHEMA_STATUS, role_of};
+use super::values::{any_id, is_missing, is_raised, truth};
 use crate::formats::histories::mapping::OneOrMore;
 use crate::formats::syntax::names::{field, fields, same_name, word, words_of};
 use crate::formats::syntax::times::{TimeUnit, magnitude};
@@ -38,6 +36,26 @@ pub struct SpanMapping {
     attributes: Option<String>,
     /// Fields that are only attributes, whatever their names suggest.
     ignore: Option<OneOrMore>,
+    /// Which of two fields that contradict each other is right, in traces of any format.
+    trust: Option<TrustedField>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+enum TrustedField {
+    Failure,
+    Success,
+}
+
+/// What `[spans]` says about the outcome of a record.
+#[derive(Default)]
+pub(super) struct Declared {
+    /// Whether it says which field has the outcome.
+    pub(super) has_outcome: bool,
+    /// Whether a flag that it names would show a failure.
+    pub(super) denies_failure: bool,
+    /// The flag or the message, if the flags that it names say that the span failed.
+    pub(super) failure: Option<Value>,
 }
 
 /// The unit that the last word of a name states.
@@ -63,9 +81,31 @@ impl SpanMapping {
         *self == Self::default()
     }
 
-    /// Whether a status that is unknown, as after a slip in `failed`, counts as no failure.
-    pub(super) fn lists_only_failures(&self) -> bool {
-        self.failed.is_some() && self.ok.is_none()
+    /// Whether a span whose fields contradict each other has failed; `None`: it is undecided.
+    #[doc(hidden)]
+    pub fn contradiction_fails(&self) -> Option<bool> {
+        self.trust.map(|trust| trust == TrustedField::Failure)
+    }
+
+    /// The fields in `ignore`.
+    #[doc(hidden)]
+    pub fn ignored(&self) -> &[String] {
+        self.ignore.as_ref().map_or(&[], OneOrMore::all)
+    }
+
+    /// A copy with further fields in `ignore`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn ignoring(&self, fields: &[String]) -> Self {
+        let all = [self.ignored(), fields].concat();
+        Self { ignore: (!all.is_empty()).then_some(OneOrMore::More(all)), ..self.clone() }
+    }
+
+    /// Whether a field, or a map that it is in, is in `ignore`.
+    #[doc(hidden)]
+    pub fn ignores(&self, path: &str) -> bool {
+        let mut holders = path.match_indices('.').map(|(end, _)| &path[..end]).chain([path]);
+        holders.any(|holder| self.ignored().iter().any(|ignored| same_name(ignored, holder)))
     }
 
     /// Each field with a role, and its usual name.
@@ -99,7 +139,7 @@ impl SpanMapping {
 
     /// Whether a field is named here, so that nothing is inferred from it.
     pub(super) fn settles(&self, path: &str) -> bool {
-        self.paths().chain(self.ignore.iter().flat_map(OneOrMore::all)).any(|named| same_name(named, path))
+        self.paths().any(|named| same_name(named, path)) || self.ignores(path)
     }
 
     /// The record with the usual names. It may be the header of a table.
@@ -118,12 +158,18 @@ impl SpanMapping {
         let duration_unit = self.duration_unit.filter(|_| !lacks(&self.duration));
         let mut pairs: Vec<(Value, Value)> = Vec::new();
         for (name, value) in fields(record).filter(|(name, _)| !named.clone().any(|(path, _)| same_name(path, name))) {
+            if name == SCHEMA_STATUS {
+                pairs.push((Value::str(name), value.clone()));
+                continue;
+            }
             let role = role_of(name);
             let is_replaced =
                 applies && role != Some(Role::Attributes) && named.clone().any(|(_, own)| Some(own) == role)
                     || role == Some(Role::End) && has_own_duration;
+            // A second status may say more than the one that is named.
+            let holder = if role == Some(Role::Status) && !self.settles(name) { REPLACED } else { "attributes." };
             match is_replaced || self.settles(name) {
-                true => pairs.push((Value::str(&format!("attributes.{name}")), value.clone())),
+                true => pairs.push((Value::str(&format!("{holder}{name}")), value.clone())),
                 false => cells.push((name, role, value)),
             }
         }
@@ -147,46 +193,57 @@ impl SpanMapping {
             };
             pairs.push((Value::str(&name), value));
         }
-        self.flagged(&Value::Map(pairs.into()), record)
+        Value::Map(pairs.into())
     }
 
-    /// A span with the usual names, which has failed if the flags of the record that it was made of say so.
-    pub(super) fn flagged(&self, span: &Value, record: &Value) -> Value {
-        let Some(error) = self.failure(record) else { return span.clone() };
-        let pairs: Vec<_> = fields(span).map(|(name, value)| (Value::str(name), value.clone())).collect();
-        Value::Map([pairs, vec![("has_error".into(), error)]].concat().into())
+    /// The span that was made of a vendor's record, with the status that is named here beside its own.
+    pub(super) fn with_status(&self, span: Value, record: &Value) -> Value {
+        let Some(status) = self.status.as_ref().and_then(|path| field(record, path)) else { return span };
+        let pairs = fields(&span).map(|(name, value)| (Value::str(name), value.clone()));
+        Value::Map(pairs.chain([("status".into(), self.status_of(status))]).collect())
     }
 
-    /// With one list, the values that are in neither mean the opposite, unless `failed` seems to have one misspelled.
+    /// A listed value as OTLP's status. With `ok` alone, every other value is a failure.
     fn status_of(&self, status: &Value) -> Value {
-        let Some(text) = word(status).or_else(|| Some(magnitude(status)?.to_string())) else { return status.clone() };
-        let is_same = |listed: &String| {
-            listed.eq_ignore_ascii_case(&text) || magnitude(status).is_some_and(|number| listed.parse() == Ok(number))
+        let text = word(status).or_else(|| Some(magnitude(status)?.to_string()));
+        let is_empty = is_missing(status);
+        let Some(text) = text.or(is_empty.then(String::new)) else { return status.clone() };
+        let number = magnitude(status).or_else(|| text.split_once(' ')?.0.parse().ok());
+        let is_same = |listed: &String| match listed.strip_suffix("xx").and_then(|class| class.parse::<f64>().ok()) {
+            _ if listed.is_empty() => is_empty,
+            Some(class) if let Some(number) = number => (number / 100.0).floor() == class,
+            _ => listed.eq_ignore_ascii_case(&text) || number.is_some_and(|number| listed.parse() == Ok(number)),
         };
         let is_in = |list: &Option<OneOrMore>| list.as_ref().map(|list| list.all().iter().any(is_same));
         match (is_in(&self.failed), is_in(&self.ok)) {
-            (Some(true), _) | (None, Some(false)) => "error".into(),
+            (Some(true), _) => "error".into(),
             (_, Some(true)) => "unset".into(),
-            (Some(false), None) if !is_clear(status) && !self.is_misspelled(&text) => "unset".into(),
+            (None, Some(false)) if !is_empty => "error".into(),
             _ => status.clone(),
         }
     }
 
-    /// Whether a word in `failed` differs from this one by a letter. Short words and codes often do so on purpose.
-    fn is_misspelled(&self, status: &str) -> bool {
-        let is_word = |text: &str| text.len() >= 3 && !text.contains(|letter: char| letter.is_ascii_digit());
-        let status = &status.to_lowercase();
-        // A first letter may turn the meaning, as in `NACK`.
-        let is_near = |listed: String| is_similar(&listed, status) && !listed.ends_with(status);
-        is_word(status) && self.failed.iter().flat_map(OneOrMore::all).map(|listed| listed.to_lowercase()).any(is_near)
+    /// Whether a record has a field that is named for the outcome.
+    pub(super) fn names_outcome_of(&self, record: &Value) -> bool {
+        let flags = self.error.iter().flat_map(OneOrMore::all).chain(&self.success);
+        flags.chain(&self.status).any(|path| field(record, path).is_some())
     }
 
-    /// The flag or the message, if the fields that are named say that the span failed.
-    fn failure(&self, record: &Value) -> Option<Value> {
+    pub(super) fn declared(&self, record: &Value) -> Declared {
+        let has = |path: &String| field(record, path).is_some();
         let mut errors = self.error.iter().flat_map(OneOrMore::all).filter_map(|path| field(record, path));
         let success = self.success.as_ref().and_then(|path| field(record, path)).filter(|value| !is_missing(value));
         // Any other text is a reason.
         let is_refusal = |value: &&Value| truth(value).map_or_else(|| is_raised(value), |has_succeeded| !has_succeeded);
-        errors.find(|value| is_raised(value)).cloned().or(success.filter(is_refusal).map(|_| true.into()))
+        let failure =
+            errors.find(|value| is_raised(value)).cloned().or(success.filter(is_refusal).map(|_| true.into()));
+        // JSON omits a field that has no value, but a record without any of the fields is of another table.
+        let applies = || !self.has_roles() || self.paths().any(has);
+        let lists_empty = || self.status_of(&Value::Nil).as_str() == Some("unset");
+        let denies_failure = success.is_some()
+            || self.error.is_some() && applies()
+            || !self.status.as_ref().is_some_and(has) && lists_empty() && applies();
+        let has_status = self.status.as_ref().map_or(self.ok.is_some(), has);
+        Declared { has_outcome: denies_failure || has_status, denies_failure, failure }
     }
 }

@@ -4,9 +4,9 @@
 
 mod collector_debug;
 mod dotnet;
-mod failures;
 mod legacy;
 pub(crate) mod mapping;
+mod outcome;
 mod parents;
 pub(crate) mod propose;
 mod responses;
@@ -21,7 +21,7 @@ use crate::formats::syntax::table::{self, Header, TableRows};
 use crate::formats::{Format, HEAD, Layout, Reading, Source};
 use causet_checkers::history::Value;
 use mapping::SpanMapping;
-use responses::Contents;
+use responses::{Contents, OtherDocuments};
 use roles::is_span;
 use span::SpanRecords;
 use std::io;
@@ -87,7 +87,9 @@ pub(crate) fn is_mapped_span(record: &Value, mapping: &SpanMapping) -> bool {
 
 /// The format of a table that only the mapping makes one of spans.
 pub(crate) fn mapped(head: &[u8], mapping: &SpanMapping) -> Option<&'static Format> {
-    let needs_mapping = |record: &Value| !is_span(record) && is_mapped_span(record, mapping);
+    // Zipkin's reader takes no mapping.
+    let is_own_zipkin = |record: &Value| field(record, "localEndpoint").is_some() && mapping.names_outcome_of(record);
+    let needs_mapping = |record: &Value| (!is_span(record) || is_own_zipkin(record)) && is_mapped_span(record, mapping);
     if mapping.is_empty() {
         None
     } else if leads_to(head, Notation::Json, &needs_mapping) {
@@ -101,7 +103,7 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
     let options = source.options().clone();
     let is_span = |record: &Value| is_mapped_span(record, &options.spans);
     let (mut spans, mut objects) = (SpanRecords::new(source), Records::new(source, notation));
-    let (mut is_legacy, mut has_next_page) = (false, false);
+    let (mut is_legacy, mut has_next_page, mut others) = (false, false, OtherDocuments::default());
     while let Some((at, document)) = objects.next()? {
         let document = match document {
             Ok(document) => document,
@@ -111,13 +113,18 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
             }
         };
         let contents = Contents::of(&document, &is_span);
-        contents.gaps.into_iter().for_each(|gap| into.skipped.push(at, gap));
+        contents.gaps.iter().for_each(|gap| into.skipped.push(at, gap.clone()));
         has_next_page = contents.has_next_page;
+        let mut has_span = false;
         for record in &contents.records {
-            // The same console has the logs and metrics of the SDK, the program's own objects, and the headers of a bulk request.
             if !is_span(record) && !roles::may_be_span(&options.spans.apply(record)) {
-                into.ignored.logs += 1;
-            } else if let Some(parts) = legacy::spans(record) {
+                others.add(at, record);
+                continue;
+            }
+            if !std::mem::replace(&mut has_span, true) {
+                others.see_span(&document, record, contents.is_page);
+            }
+            if let Some(parts) = legacy::spans(record) {
                 is_legacy = true;
                 parts.iter().for_each(|part| spans.add(at.into(), part, None, into));
             } else {
@@ -125,11 +132,8 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
             }
         }
     }
-    if has_next_page {
-        source.assume(
-            "the response has a token for a further page; the spans of that page must be an input too".to_owned(),
-        );
-    }
+    source.has_next_page = others.has_pages().then_some(has_next_page);
+    others.report(source, into);
     spans.finish(source, into, is_legacy);
     Ok(())
 }

@@ -1,15 +1,18 @@
 //! Proposes `[spans]` for a table, for `causet init --from`. It guesses from names and values, because a person reviews the result.
 
-use super::failures::{Indicator, is_clear};
 use super::mapping::{SpanMapping, stated_unit};
+use super::outcome::{Indicator, is_clear, is_error_like};
 use super::parents::is_parent_like;
 use super::roles::{Role, role_of};
 use super::vendors;
+use crate::calls::undecided::is_outcome_key;
 use crate::formats::histories::mapping::OneOrMore;
 use crate::formats::syntax::names::{field, fields, leaves, words_of};
 use crate::formats::syntax::times::magnitude;
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
+
+const MAX_SAMPLES: usize = 8;
 
 /// The first records, and their fields that have no meaning yet.
 struct Columns<'r> {
@@ -83,20 +86,43 @@ pub(crate) fn proposed(records: &[Value]) -> Option<String> {
     mapping.end = columns.named(Role::End, "end ended finish finished stop");
     mapping.start = columns.named(Role::Start, "start started begin began timestamp ts time");
     mapping.kind = columns.take(|_, path| role_of(path) == Some(Role::Kind));
-    let mut indicator = |kinds: &[Indicator]| {
-        kinds
-            .iter()
-            .find_map(|kind| columns.take(|_, path| role_of(path).is_none() && Indicator::of(path) == Some(*kind)))
-    };
-    mapping.error = indicator(&[Indicator::Error, Indicator::MaybeError]).map(OneOrMore::One);
-    mapping.success = indicator(&[Indicator::Success, Indicator::MaybeSuccess]);
+    let is_flag = |path: &str, kind: Indicator| Indicator::of(path) == Some(kind);
+    let error = columns.take(|_, path| is_flag(path, Indicator::Error));
+    mapping.error =
+        error.or_else(|| columns.take(|_, path| role_of(path).is_none() && is_error_like(path))).map(OneOrMore::One);
+    mapping.success = columns.take(|_, path| is_flag(path, Indicator::Success));
+    columns.take(|_, path| role_of(path) == Some(Role::Message));
     mapping.status = columns.named(Role::Status, "status outcome result verdict conclusion");
     // With one of these missing, the fields are more likely those of a history.
     (mapping.start.is_some() && (mapping.name.is_some() || mapping.service.is_some())).then(|| {
         let notes = to_do(&mapping, &columns).into_iter().map(|task| format!("# To do: {task}.\n"));
-        let rest = (!columns.free.is_empty()).then(|| format!("# Other fields: {:?}\n", columns.free));
-        notes.chain(rest).chain([mapping.to_toml()]).collect()
+        notes.chain([mapping.to_toml(), unread(&columns)]).collect()
     })
+}
+
+/// The fields that remain, with sample values. Only a person can say that they do not matter.
+fn unread(columns: &Columns<'_>) -> String {
+    let has_role = |path: &str| {
+        role_of(path).or_else(|| role_of(path.split('.').next()?)).is_some_and(|role| role != Role::Status)
+    };
+    let is_unread = |path: &&String| !has_role(path) && Indicator::of(path).is_none() && !is_outcome_key(path);
+    let fields: Vec<&str> = columns.free.iter().filter(is_unread).map(String::as_str).collect();
+    if fields.is_empty() {
+        return String::new();
+    }
+    let line = |path: &&str| format!("#   {}: {}\n", path.escape_debug(), samples(columns.values(path).into_iter()));
+    format!(
+        "# To do: nothing reads these fields. Name one that marks failures as `status`, `error` or `success`, and ignore the others.\n\
+         {}# ignore = {fields:?}\n",
+        fields.iter().map(line).collect::<String>()
+    )
+}
+
+fn samples<'v>(values: impl Iterator<Item = &'v Value>) -> String {
+    let distinct: BTreeSet<String> =
+        values.map(|value| value.to_string().chars().filter(|c| !c.is_control()).take(40).collect()).collect();
+    let more = (distinct.len() > MAX_SAMPLES).then(|| "…".to_owned());
+    distinct.into_iter().take(MAX_SAMPLES).chain(more).collect::<Vec<_>>().join(", ")
 }
 
 fn to_do(mapping: &SpanMapping, columns: &Columns<'_>) -> Vec<String> {
@@ -105,6 +131,10 @@ fn to_do(mapping: &SpanMapping, columns: &Columns<'_>) -> Vec<String> {
         ("`parent`", mapping.parent.is_some()),
         ("`service`", mapping.service.is_some()),
         ("`end` or `duration`", mapping.end.is_some() || mapping.duration.is_some()),
+        (
+            "`status`, `error` or `success`",
+            mapping.status.is_some() || mapping.error.is_some() || mapping.success.is_some(),
+        ),
     ];
     let missing = needed.iter().filter(|(_, is_there)| !is_there);
     let mut tasks: Vec<String> = missing.map(|(key, _)| format!("no field looks like {key}; name it")).collect();
@@ -114,12 +144,12 @@ fn to_do(mapping: &SpanMapping, columns: &Columns<'_>) -> Vec<String> {
     if let Some(path) = mapping.duration.as_ref().filter(|_| mapping.end.is_none()).filter(is_bare) {
         tasks.push(format!("`{path}` does not state its unit; set `duration-unit` to s, ms, us or ns"));
     }
-    let statuses = mapping.status.iter().flat_map(|path| columns.values(path));
-    let unclear: BTreeSet<String> = statuses.filter(|value| !is_clear(value)).map(Value::to_string).collect();
-    if !unclear.is_empty() {
-        let values: Vec<String> = unclear.into_iter().take(8).collect();
-        tasks
-            .push(format!("list the values of the status that mean failure in `failed`; it has {}", values.join(", ")));
+    let statuses: Vec<&Value> = mapping.status.iter().flat_map(|path| columns.values(path)).collect();
+    if !statuses.iter().all(|status| is_clear(status)) {
+        tasks.push(format!(
+            "list the values of the status that mean success in `ok`; it has {}",
+            samples(statuses.into_iter())
+        ));
     }
     tasks
 }

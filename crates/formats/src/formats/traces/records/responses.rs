@@ -1,11 +1,15 @@
 //! The spans in the response of a vendor's API, and what the response says that it lacks.
 
-use super::roles::may_be_span;
+use super::roles::{Found, Role, may_be_span};
+use super::values::is_raised;
 use super::vendors;
-use crate::formats::json_value;
+use crate::formats::input::lines::At;
 use crate::formats::syntax::names::{field, fields};
 use crate::formats::syntax::records::unwrapped;
+use crate::formats::{Reading, Source, json_text, json_value};
+use crate::units::counted;
 use causet_checkers::history::Value;
+use std::collections::BTreeSet;
 
 /// Responses have their spans within so many lists and maps.
 const MAX_DEPTH: usize = 8;
@@ -16,6 +20,8 @@ pub(super) struct Contents {
     pub(super) gaps: Vec<String>,
     /// Whether the response says that another follows it.
     pub(super) has_next_page: bool,
+    /// Whether the records were inside the document.
+    pub(super) is_page: bool,
 }
 
 impl Contents {
@@ -30,6 +36,7 @@ impl Contents {
             ref records => contents.records.extend(records.iter().copied().cloned()),
         }
         contents.note_gaps(document);
+        contents.is_page = !contents.records.is_empty() && field(document, "_source").is_none();
         if contents.records.is_empty() {
             contents.records.push(document.clone());
         }
@@ -51,9 +58,7 @@ impl Contents {
                 self.gaps.push("X-Ray cut a trace at its limit of size (`LimitExceeded`)".to_owned());
             }
             let inner = value.as_list().unwrap_or_default().iter().chain(fields(value).map(|(_, inner)| inner));
-            inner
-                .filter(|inner| matches!(inner, Value::List(_) | Value::Map(_)))
-                .for_each(|inner| self.search(inner, is_span, depth + 1));
+            inner.filter(|inner| is_container(inner)).for_each(|inner| self.search(inner, is_span, depth + 1));
         }
     }
 
@@ -67,10 +72,101 @@ impl Contents {
         if text("meta.status") == Some("timeout") || count("meta.warnings") > 0 {
             self.gaps.push("Datadog says that the result may be partial (`meta`)".to_owned());
         }
-        if let Some(code) = text("error.code").filter(|_| count("tables") > 0) {
-            self.gaps.push(format!("Azure says that the result is partial ({code})"));
+        if field(document, "timed_out") == Some(&true.into())
+            || field(document, "_shards.failed").is_some_and(is_raised)
+        {
+            self.gaps.push("Elasticsearch says that the result is partial".to_owned());
+        }
+        let errors = ["error", "errors", "exception"].into_iter().filter_map(|name| field(document, name));
+        for error in errors.filter(|error| !self.records.is_empty() && error.as_int().is_none() && is_raised(error)) {
+            self.gaps.push(format!("the response has an error, so it may be partial: {}", excerpt(error)));
         }
     }
+}
+
+/// The objects and lines of an input that have no spans. A console has the output of the program too. In an export, each may be
+/// an error in the place of spans.
+#[derive(Default)]
+pub(super) struct OtherDocuments {
+    is_console: Option<bool>,
+    /// The fields that all pages with spans have; `None` without pages.
+    page_fields: Option<BTreeSet<String>>,
+    /// The fields that any of them has.
+    usual_fields: BTreeSet<String>,
+    /// The first ones, except for the records of a log.
+    suspects: Vec<(At, Value)>,
+    count: u64,
+    omitted: u64,
+}
+
+impl OtherDocuments {
+    const MAX_SUSPECTS: usize = 10_000;
+
+    pub(super) fn see_span(&mut self, document: &Value, span: &Value, is_page: bool) {
+        self.is_console.get_or_insert_with(|| !is_page && Found::of(span).is_of_sdk());
+        if is_page {
+            self.usual_fields.extend(fields(document).map(|(name, _)| name.to_owned()));
+            let own = || fields(document).filter(|(_, value)| is_container(value)).map(|(name, _)| name.to_owned());
+            self.page_fields.get_or_insert_with(|| own().collect()).retain(|name| field(document, name).is_some());
+        }
+    }
+
+    pub(super) fn has_pages(&self) -> bool {
+        self.page_fields.is_some()
+    }
+
+    pub(super) fn add(&mut self, at: At, record: &Value) {
+        self.count += 1;
+        let found = Found::of(record);
+        // An error may have a time or the id of its own trace, but it has a code too.
+        let is_log = found.get(Role::SpanId).is_some() && found.get(Role::TraceId).is_some()
+            || field(record, "level").is_some() && field(record, "code").is_none();
+        let is_bulk_header = matches!(fields(record).collect::<Vec<_>>()[..], [("index" | "create", Value::Map(_))]);
+        match self.suspects.len() {
+            _ if is_log || is_bulk_header || self.is_console == Some(true) => {}
+            Self::MAX_SUSPECTS => self.omitted += 1,
+            _ => self.suspects.push((at, record.clone())),
+        }
+    }
+
+    /// A page without spans has the fields of the others, and no more. Protobuf's JSON omits empty lists.
+    fn is_empty_page(&self, document: &Value) -> bool {
+        let Some(known) = &self.page_fields else { return false };
+        let has = |name: &String| field(document, name).is_some_and(is_container);
+        let is_known = |(name, value): (&str, &Value)| self.usual_fields.contains(name) || !is_raised(value);
+        known.iter().all(has) && fields(document).all(is_known)
+            || fields(document).all(|(name, _)| name == "nextPageToken")
+    }
+
+    pub(super) fn report(self, source: &mut Source, into: &mut Reading) {
+        let (lines, first) = source.dropped_lines();
+        into.ignored.logs += self.count + lines;
+        // What begins with plain text is a log.
+        let is_log = first.as_ref().is_some_and(|(line, text)| *line == 1 && !text.starts_with(['{', '<']));
+        if self.is_console != Some(false) || is_log && self.page_fields.is_none() {
+            return;
+        }
+        let reason = |text: &str| format!("expected spans, found what may be an error in their place: {text}");
+        for (at, document) in self.suspects.iter().filter(|(_, document)| !self.is_empty_page(document)) {
+            into.ignored.logs -= 1;
+            into.skipped.push(*at, reason(&excerpt(document)));
+        }
+        if self.omitted > 0 {
+            into.skipped.push("the rest", format!("{} without spans", counted(self.omitted, "further object")));
+        }
+        if let Some((line, text)) = first {
+            into.ignored.logs -= 1;
+            into.skipped.push(format!("line {line}"), reason(&text));
+        }
+    }
+}
+
+fn excerpt(value: &Value) -> String {
+    json_text(value).chars().take(100).collect()
+}
+
+fn is_container(value: &Value) -> bool {
+    matches!(value, Value::List(_) | Value::Map(_))
 }
 
 /// A table of spans with the names in one list and a list for each row, as Azure, ClickHouse and pandas write it.

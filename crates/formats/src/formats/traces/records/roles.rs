@@ -1,5 +1,6 @@
 //! Finds the fields of a span in a record, by the names that exporters give them.
 
+use super::values::is_missing;
 use super::vendors;
 use crate::formats::syntax::names::{field, fields, plain_name};
 use crate::formats::syntax::times::TimeUnit;
@@ -30,11 +31,21 @@ pub(super) enum Role {
     ScopeVersion,
     Events,
     Links,
+    /// The mark of a record that was made of a vendor's, whose schema defines the outcome.
+    Schema,
     /// A field that says nothing more.
     Other,
 }
 
-const NAMES: [(Role, &[&str]); 21] = [
+/// The name of the field with [`Role::Schema`].
+pub(super) const SCHEMA: &str = "causetschema";
+/// The name of the status in such a record. The values in `[spans]` do not apply to it.
+pub(super) const SCHEMA_STATUS: &str = "otel status code";
+/// The prefix of a field whose role `[spans]` gives to another.
+pub(super) const REPLACED: &str = "replaced by [spans]: ";
+
+const NAMES: [(Role, &[&str]); 22] = [
+    (Role::Schema, &[SCHEMA]),
     (Role::TraceId, &["traceid", "traceidlow", "tracetraceid", "contexttraceid"]),
     (Role::SpanId, &["spanid", "tracespanid", "contextspanid", "id"]),
     (Role::Context, &["context", "spancontext"]),
@@ -154,7 +165,15 @@ impl<'r> Found<'r> {
         let (statuses, attributes, others) = Default::default();
         let mut found = Self { record, slots: [None; NAMES.len()], statuses, attributes, others };
         for (name, value) in fields(record) {
-            let Some((role, rank, unit)) = role(name) else {
+            // A word or a flag is no list, whatever the name of its field.
+            let is_plain = || match value {
+                Value::Str(text) => !is_missing(value) && !text.trim_start().starts_with(['[', '{']),
+                _ => matches!(value, Value::Bool(_) | Value::Int(_)),
+            };
+            let has_role = |(role, ..): &(Role, _, _)| {
+                !matches!(role, Role::Attributes | Role::Events | Role::Links) || !is_plain()
+            };
+            let Some((role, rank, unit)) = role(name).filter(has_role) else {
                 found.others.push((name, value));
                 continue;
             };
@@ -197,6 +216,26 @@ impl<'r> Found<'r> {
 
     pub(super) fn get(&self, role: Role) -> Option<&'r Value> {
         self.slots[role as usize].map(|slot| slot.2).filter(|value| !value.is_nil() && value.as_str() != Some(""))
+    }
+
+    /// Whether the record is as an SDK of OpenTelemetry prints it: with a status that is an object, and its own attributes.
+    pub(super) fn is_of_sdk(&self) -> bool {
+        let has_status = matches!(self.get(Role::Status), Some(Value::Map(_)))
+            || fields(self.record).any(|(name, _)| name == "status.code");
+        has_status && self.has(Role::Kind) && (self.has(Role::Attributes) || self.has(Role::Resource))
+    }
+
+    /// Whether the schema of the record defines its outcome: a vendor's, SigNoz's, or Jaeger's, where only a failure has a tag.
+    pub(super) fn has_schema(&self, has_process: bool) -> bool {
+        let has_all = |names: &[&str]| names.iter().all(|name| fields(self.record).any(|(own, _)| own == *name));
+        let is_jaeger = || {
+            let has_process = has_process || field(self.record, "process.serviceName").is_some();
+            has_process
+                && field(self.record, "operationName").is_some()
+                && self.others.is_empty()
+                && self.statuses.is_empty()
+        };
+        self.has(Role::Schema) || has_all(&["has_error", "duration_nano", "kind_string"]) || is_jaeger()
     }
 
     fn has_ids(&self) -> bool {

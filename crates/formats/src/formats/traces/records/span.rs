@@ -1,11 +1,12 @@
 //! Stores a record whose fields have [known roles](super::roles) like a span of OTLP.
 
-use super::failures::{FailureFields, is_failed_status, is_raised};
-use super::mapping::SpanMapping;
+use super::mapping::{Declared, SpanMapping};
+use super::outcome::{Indicator, OutcomeFields};
 use super::parents::ParentCandidates;
-use super::roles::{Found, Role, has_usual_fields, is_text, is_time, role_of};
-use super::values::{attribute_pairs, attributes, id, items, parsed, text_of, trace_id};
+use super::roles::{Found, REPLACED, Role, has_usual_fields, is_text, is_time, role_of};
+use super::values::{attribute_pairs, attributes, id, is_raised, items, parsed, text_of, trace_id};
 use super::vendors;
+use crate::calls::undecided::CONTRADICTION_KEY;
 use crate::conditions::is_similar;
 use crate::formats::input::lines::At;
 use crate::formats::syntax::json::{KeyValue, List, Scalar, Text};
@@ -14,7 +15,7 @@ use crate::formats::syntax::table::Header;
 use crate::formats::syntax::times::{self, TimeUnit};
 use crate::formats::traces::jaeger::{self, KINDS, text};
 use crate::formats::traces::otlp::json_decode::{EventFields, LinkFields, ResourceFields, Sink, SpanFields};
-use crate::formats::{ReadOptions, Reading, Source};
+use crate::formats::{Reading, Source};
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -38,29 +39,29 @@ impl From<At> for Place {
 /// Stores the spans of one input.
 #[derive(Default)]
 pub(crate) struct SpanRecords {
-    options: Arc<ReadOptions>,
+    mapping: Arc<SpanMapping>,
     is_table: bool,
+    /// The columns without a role. A row omits those that are empty, which may say something too.
+    other_columns: Vec<String>,
+    is_of_exporter: bool,
     first: Option<usize>,
     assumptions: BTreeSet<String>,
-    failures: FailureFields,
     parents: ParentCandidates,
     /// The fields of the mapping that no record had yet.
     unseen: Vec<String>,
     /// Meanwhile, the fields that had a value other than false or 0.
     seen: BTreeSet<String>,
-    /// Whether any span had a status that says it failed.
-    has_failures: bool,
 }
 
 impl SpanRecords {
     /// For the records of an exporter, to which no mapping applies.
     pub(crate) fn of_exporter() -> Self {
-        Self { parents: ParentCandidates::unneeded(), ..Self::default() }
+        Self { parents: ParentCandidates::unneeded(), is_of_exporter: true, ..Self::default() }
     }
 
     pub(crate) fn new(source: &Source) -> Self {
-        let options = Arc::clone(source.options());
-        Self { unseen: options.spans.paths().cloned().collect(), options, ..Self::default() }
+        let mapping = Arc::new(source.options().spans.ignoring(&source.options().ignored_fields));
+        Self { unseen: mapping.paths().cloned().collect(), mapping, ..Self::default() }
     }
 
     /// For a table with these columns. If the mapping names one that it lacks, a failure or a parent may be lost.
@@ -71,7 +72,13 @@ impl SpanRecords {
             let similar = crate::registry::suggest(path, fields(columns).map(|(name, _)| name));
             into.skipped.push("the header", format!("[spans] names the column `{path}`, which is missing{similar}"));
         }
-        Self { is_table: true, unseen: Vec::new(), ..Self::new(source) }
+        let others = fields(columns).map(|(name, _)| name).filter(|name| role_of(name).is_none());
+        Self {
+            is_table: true,
+            other_columns: others.map(str::to_owned).collect(),
+            unseen: Vec::new(),
+            ..Self::new(source)
+        }
     }
 
     /// Stores a span, or reports why not. `process` is the resource of all spans of a batch.
@@ -84,6 +91,17 @@ impl SpanRecords {
         self.add_record(at.into(), row, (None, Some(header)), into);
     }
 
+    fn with_empty_cells(&self, row: &Value) -> Value {
+        let mut empty =
+            self.other_columns.iter().filter(|column| fields(row).all(|(name, _)| name != *column)).peekable();
+        match row {
+            Value::Map(cells) if empty.peek().is_some() => {
+                Value::Map(cells.iter().cloned().chain(empty.map(|column| (Value::str(column), Value::Nil))).collect())
+            }
+            _ => row.clone(),
+        }
+    }
+
     fn add_record(
         &mut self,
         place: Place,
@@ -92,19 +110,23 @@ impl SpanRecords {
         into: &mut Reading,
     ) {
         self.first.get_or_insert(into.spans.len());
+        let record = &self.with_empty_cells(record);
         self.unseen.retain(|path| field(record, path).is_none());
         for (name, _) in fields(record).filter(|(_, value)| !self.unseen.is_empty() && is_raised(value)) {
             if self.seen.len() < MOST_SEEN && !self.seen.contains(name) {
                 self.seen.insert(name.to_owned());
             }
         }
-        let options = Arc::clone(&self.options);
-        let mapped = if options.spans.is_empty() { record.clone() } else { options.spans.apply(record) };
+        let mapping = Arc::clone(&self.mapping);
+        let mapped = if mapping.is_empty() { record.clone() } else { mapping.apply(record) };
         // A mapping that is meant for another table may name some fields of a vendor too.
-        let is_mapped = || options.spans.paths().any(|path| field(record, path).is_some()) && has_usual_fields(&mapped);
-        let of_vendor = vendors::span(record, &options.spans).filter(|_| !is_mapped());
-        let flagged = |span: Option<Value>| Some(options.spans.flagged(&span?, record));
-        let Some(record) = of_vendor.map_or(Some(mapped), flagged) else {
+        let is_mapped = || {
+            mapping.has_roles()
+                && mapping.paths().any(|path| field(record, path).is_some())
+                && has_usual_fields(&mapped)
+        };
+        let (of_vendor, declared) = (vendors::span(record).filter(|_| !is_mapped()), mapping.declared(record));
+        let Some(record) = of_vendor.map_or(Some(mapped), |span| Some(mapping.with_status(span?, record))) else {
             into.ignored.logs += 1;
             return;
         };
@@ -117,12 +139,12 @@ impl SpanRecords {
         let stored = typed.and_then(|typed| {
             let found = Found::of(&typed);
             self.parents.are_named |= found.get(Role::Parent).or(found.get(Role::References)).is_some();
-            self.store(&found, process, &mut sink).map_err(|reason| format!("span skipped: {reason}"))
+            self.store(&found, (process, &declared), &mut sink).map_err(|reason| format!("span skipped: {reason}"))
         });
         match stored {
             // Before the cells were typed, an id of digits is still hexadecimal.
             Ok(span) if !self.parents.are_named => {
-                self.parents.see(span, unsettled(&Found::of(&record), &options.spans));
+                self.parents.see(span, unsettled(&Found::of(&record), &mapping));
             }
             Ok(_) => {}
             Err(reason) => sink.skip(reason),
@@ -131,10 +153,7 @@ impl SpanRecords {
 
     /// With `shares_ids`, a client and a server may have reported the two sides of a call under one id.
     pub(crate) fn finish(self, source: &mut Source, into: &mut Reading, shares_ids: bool) {
-        if let Some(doubt) = self.failures.last_doubt() {
-            into.skipped.push("the status", doubt);
-        }
-        let mapping = &self.options.spans;
+        let mapping = &self.mapping;
         let applies = !mapping.has_roles() || self.unseen.len() < mapping.paths().count();
         for path in self.unseen.iter().filter(|_| self.first.is_some() && applies) {
             // A field for errors may well be absent while all is well.
@@ -144,11 +163,6 @@ impl SpanRecords {
                 None => source.assume(absent),
             }
         }
-        if mapping.lists_only_failures() && self.first.is_some() && !self.has_failures {
-            source.assume(
-                "no span has a status that `failed` in [spans] lists; with `ok` too, others are reported".to_owned(),
-            );
-        }
         self.parents.settle(self.first.unwrap_or(into.spans.len()), source, into);
         self.assumptions.into_iter().for_each(|text| source.assume(text));
         if let Some(first) = self.first.filter(|_| shares_ids) {
@@ -156,14 +170,19 @@ impl SpanRecords {
         }
     }
 
-    fn store(&mut self, found: &Found<'_>, process: Option<&Value>, sink: &mut Sink<'_>) -> Result<usize, String> {
+    fn store(
+        &mut self,
+        found: &Found<'_>,
+        (process, declared): (Option<&Value>, &Declared),
+        sink: &mut Sink<'_>,
+    ) -> Result<usize, String> {
         let context = found.get(Role::Context).unwrap_or(found.record);
         let trace =
             trace_id(context).or_else(|| found.get(Role::TraceId).map(|trace| id(trace, 32))).unwrap_or_default();
         let own = field(context, "spanid").or(found.get(Role::SpanId));
         let (start, end, unit) = self.times(found)?;
         let (parent, links) = relations(found, &trace);
-        let mut tags = self.tags(found, sink);
+        let mut tags = self.tags(found, declared, process.is_some());
         let scope = found.get(Role::Scope);
         for (name, value) in [
             ("otel.scope.name", scope.map(|scope| field(scope, "name").unwrap_or(scope))),
@@ -195,31 +214,37 @@ impl SpanRecords {
     }
 
     /// The attributes, the kind and the status.
-    fn tags(&mut self, found: &Found<'_>, sink: &mut Sink<'_>) -> jaeger::Tags<'static> {
+    fn tags(&self, found: &Found<'_>, declared: &Declared, has_process: bool) -> jaeger::Tags<'static> {
         let mut pairs = attribute_fields(found);
         let kind = found.get(Role::Kind).map(|kind| self::kind(found, kind).ok_or(kind));
         pairs.extend(kind.and_then(Result::err).map(|other| ("kind".to_owned(), other.clone())));
         let kind = kind.and_then(Result::ok);
-        let is_server = kind.is_some_and(|kind| KINDS[kind] == "server");
-        let mut ending = self.failures.read(&found.statuses, &unsettled(found, &self.options.spans), is_server);
-        let says_failed =
-            |(key, value): &(String, Value)| is_failed_status(key, value) && !self.options.spans.settles(key);
-        ending.has_failed |= found.statuses.is_empty() && pairs.iter().any(says_failed);
-        ending.move_attributes(&mut pairs);
-        let doubts = self.failures.doubts(&ending, &pairs);
+        let mut said = OutcomeFields::default();
+        said.is_server = kind.is_some_and(|kind| KINDS[kind] == "server");
+        said.has_schema = self.is_of_exporter || found.has_schema(has_process);
+        said.has_otlp_codes = self.is_of_exporter || found.is_of_sdk();
+        // In a schema, a status may be absent if it is unset. A vendor's record has one if it says anything.
+        let is_unset = matches!(found.get(Role::Status), Some(Value::Map(_))) && said.has_otlp_codes;
+        said.denies_failure = is_unset || said.has_schema && found.get(Role::Schema).is_none();
+        found.statuses.iter().for_each(|(name, value)| said.status(name, value));
+        for (name, value) in unsettled(found, &self.mapping) {
+            match name.strip_prefix(REPLACED) {
+                Some(name) => said.unread(name, value),
+                None if self.is_of_exporter && Indicator::of(&name).is_none() => {}
+                None => said.other(&name, value),
+            }
+        }
+        let code = said.finish(declared, &mut pairs);
+        let is_contradictory = pairs.iter().any(|(key, _)| key == CONTRADICTION_KEY);
         let mut tags = jaeger::Tags::of_attributes(attributes(pairs));
         tags.kind = kind.unwrap_or(tags.kind);
-        self.has_failures |= ending.has_failed;
-        tags.code = if ending.has_failed {
-            2
-        } else if ending.is_ok {
-            1
-        } else {
-            tags.code
-        };
-        doubts.into_iter().for_each(|doubt| sink.skip(doubt));
+        // The tag `error` has become the code; beside the status `ok`, it must stay an attribute.
+        if code == 1 && tags.code == 2 && !is_contradictory {
+            tags.attributes.extend(attributes(vec![("error".to_owned(), true.into())]));
+        }
+        tags.code = if code > 0 || is_contradictory { code } else { tags.code };
         let inner = ["description", "message"].into_iter().find_map(|name| field(found.get(Role::Status)?, name));
-        if let Some(message) = inner.or(found.get(Role::Message)).or(ending.message.as_ref()) {
+        if let Some(message) = inner.or(found.get(Role::Message)).or(said.message.as_ref()) {
             tags.message = text_of(message);
         }
         tags
@@ -313,7 +338,8 @@ fn attribute_fields(found: &Found<'_>) -> Vec<(String, Value)> {
         Value::Str(text) if !text.is_empty() => vec![((*name).to_owned(), Value::Str(text))],
         list => attribute_pairs(&list),
     };
-    let other = |(name, value): (String, &Value)| (flattened(&name).unwrap_or(&name).to_owned(), value.clone());
+    let key = |name: &str| flattened(name).or(name.strip_prefix(REPLACED)).unwrap_or(name).to_owned();
+    let other = |(name, value): (String, &Value)| (key(&name), value.clone());
     found.attributes.iter().flat_map(of_list).chain(other_fields(found).into_iter().map(other)).collect()
 }
 

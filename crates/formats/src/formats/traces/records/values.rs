@@ -1,9 +1,10 @@
-//! Ids, attributes and lists in the forms that exporters give them.
+//! Ids, flags, attributes and lists in the forms that exporters give them.
 
 use crate::formats::json_text;
 use crate::formats::syntax::json::{AnyValue, KeyValue, MAX_DEPTH, Scalar, Text};
 use crate::formats::syntax::literal;
 use crate::formats::syntax::names::{field, fields, plain_name};
+use crate::formats::syntax::times::magnitude;
 use crate::formats::traces::jaeger::{padded, text};
 use crate::formats::traces::otlp::json_sink::base64;
 use causet_checkers::history::Value;
@@ -14,6 +15,40 @@ pub(super) fn text_of(value: &Value) -> Text<'static> {
         Value::Str(string) => text(string.to_string()),
         other => text(json_text(other)),
     }
+}
+
+/// Whether a cell says that it has no value.
+pub(super) fn is_missing(value: &Value) -> bool {
+    match value {
+        Value::Float(number) => number.get().is_nan(),
+        Value::Str(text) if text.len() < 5 => {
+            matches!(text.trim(), "" | "-" | "\\N")
+                || matches!(&*plain_name(text), "none" | "null" | "nil" | "nan" | "na")
+        }
+        _ => value.is_nil(),
+    }
+}
+
+/// A flag in any spelling; `None` for other text, such as a message.
+pub(super) fn truth(value: &Value) -> Option<bool> {
+    match value {
+        _ if is_missing(value) => Some(false),
+        Value::Bool(flag) => Some(*flag),
+        _ if let Some(number) = magnitude(value) => Some(number != 0.0),
+        Value::List(items) => items.is_empty().then_some(false),
+        Value::Map(pairs) => pairs.is_empty().then_some(false),
+        _ => match &*value.as_str()?.trim().to_lowercase() {
+            "true" | "t" | "yes" | "y" => Some(true),
+            "false" | "f" | "no" | "n" | "{}" | "[]" => Some(false),
+            _ => None,
+        },
+    }
+}
+
+/// Whether the value of a field for errors says that there was one.
+pub(super) fn is_raised(value: &Value) -> bool {
+    let is_denial = |text: &str| matches!(&*plain_name(text), "ok" | "success" | "noerror");
+    truth(value).unwrap_or_else(|| !value.as_str().is_some_and(is_denial))
 }
 
 /// An id with so many hexadecimal digits: from fewer, with `0x` or dashes, in base64, or as a decimal number in JSON.

@@ -1,9 +1,8 @@
 //! The spans of Datadog, Azure Application Insights and Google Cloud Trace, under the names that `roles.rs` knows.
 
 use super::Draft;
-use super::failures::{is_raised, may_tell_failure, truth};
-use super::mapping::SpanMapping;
-use super::values::{any_id, parsed};
+use super::roles::{Role, SCHEMA, role_of};
+use super::values::{any_id, is_missing, is_raised, parsed, truth};
 use crate::formats::syntax::names::{field, fields, leaves, plain_name, same_name};
 use crate::formats::syntax::times::magnitude;
 use causet_checkers::history::Value;
@@ -17,15 +16,14 @@ fn get(record: &Value, names: &[&str]) -> Value {
     any(record, names).cloned().unwrap_or_default()
 }
 
-/// The start of a span: the fields about failures, but for those that are `known`. A table of one's own can look like a
-/// vendor's.
-fn draft(record: &Value, known: &[&str], mapping: &SpanMapping) -> Draft {
+/// The start of a span: the fields of a vendor's record that its reader does not know. A table of one's own can look like a vendor's.
+pub(super) fn draft(record: &Value, known: &str) -> Draft {
     let mut span = Draft::default();
-    let others =
-        fields(record).filter(|(name, _)| !mapping.settles(name) && !known.iter().any(|known| same_name(known, name)));
-    others
-        .filter(|(name, value)| may_tell_failure(name, value))
-        .for_each(|(name, value)| span.set(name, value.clone()));
+    span.set(SCHEMA, true.into());
+    let is_other = |name: &str| {
+        matches!(role_of(name), None | Some(Role::Status)) && !known.split(' ').any(|known| same_name(known, name))
+    };
+    fields(record).filter(|(name, _)| is_other(name)).for_each(|(name, value)| span.set(name, value.clone()));
     span
 }
 
@@ -35,13 +33,17 @@ pub(super) fn is_record(record: &Value) -> bool {
 }
 
 /// The span that a vendor's record is: `None` if it is not such a record, and `Some(None)` if it is a log or a metric.
-pub(super) fn span(record: &Value, mapping: &SpanMapping) -> Option<Option<Value>> {
+pub(super) fn span(record: &Value) -> Option<Option<Value>> {
     if is_azure(record) {
-        Some(azure(record, mapping))
+        Some(azure(record))
     } else if is_datadog_event(record) {
-        field(record, "attributes").map(|inner| Some(datadog(inner, draft(inner, &["error", "status"], mapping))))
+        // The envelope leaves no doubt about the schema.
+        field(record, "attributes").map(|inner| Some(datadog(inner, draft(&Value::Nil, ""), true)))
     } else {
-        is_datadog(record).then(|| Some(datadog(record, draft(record, &["error"], mapping))))
+        // Tracers omit `error` if it is 0, but an export may have omitted its column.
+        let is_whole = ["error", "meta", "metrics"].iter().any(|name| field(record, name).is_some());
+        let known = "error metrics type meta_struct span_links span_events";
+        is_datadog(record).then(|| Some(datadog(record, draft(record, known), is_whole)))
     }
 }
 
@@ -79,7 +81,7 @@ fn is_datadog_event(record: &Value) -> bool {
     field(record, "type").and_then(Value::as_str) == Some("spans") && field(record, "attributes").is_some_and(has)
 }
 
-fn datadog(record: &Value, mut span: Draft) -> Value {
+fn datadog(record: &Value, mut span: Draft, is_whole: bool) -> Value {
     let holders = ["meta", "metrics", "custom", "attributes"].map(|name| parsed(&get(record, &[name])));
     let mut tags = Draft::default();
     leaves(holders.iter().flat_map(fields)).into_iter().for_each(|(key, value)| tags.set(&key, value.clone()));
@@ -119,6 +121,8 @@ fn datadog(record: &Value, mut span: Draft) -> Value {
         span.set("status", "error".into());
         let texts = ["error.message", "error.msg", "error.type"];
         span.set("statusMessage", any(&tags, &texts).or_else(|| any(record, &texts)).cloned().unwrap_or_default());
+    } else if is_whole {
+        span.set("status", "unset".into());
     }
     span.set("attributes", tags);
     span.into_value()
@@ -142,7 +146,7 @@ fn is_azure(record: &Value) -> bool {
     has(&["operation_Id"]) && has(&own) && has(AZURE_FIELDS[4].1) && !has(&["trace_id"])
 }
 
-fn azure(record: &Value, mapping: &SpanMapping) -> Option<Value> {
+fn azure(record: &Value) -> Option<Value> {
     let text = |names: &[&str]| any(record, names).and_then(Value::as_str).unwrap_or_default().to_lowercase();
     let table = any(record, &["itemType", "Type"]).and_then(Value::as_str).unwrap_or_default().to_lowercase();
     let table = table.strip_prefix("app").unwrap_or(&table);
@@ -150,7 +154,9 @@ fn azure(record: &Value, mapping: &SpanMapping) -> Option<Value> {
     if is_other.iter().any(|other| table.trim_end_matches('s') == *other) {
         return None;
     }
-    let mut span = draft(record, &["success", "resultCode"], mapping);
+    let known = "operation_Id operation_ParentId TimeGenerated TimeGeneratedUTC success resultCode itemType type DependencyType target \
+        url data itemCount cloud_RoleName AppRoleName appName cloud_RoleInstance AppRoleInstance customDimensions Properties";
+    let mut span = draft(record, known);
     let trace = any_id(&get(record, &["operation_Id"]), 32);
     for (name, theirs) in AZURE_FIELDS {
         let value = get(record, theirs);
@@ -176,7 +182,9 @@ fn azure(record: &Value, mapping: &SpanMapping) -> Option<Value> {
     span.set("service", get(record, &["cloud_RoleName", "AppRoleName", "appName"]));
     let instance = get(record, &["cloud_RoleInstance", "AppRoleInstance"]);
     span.set("resource", Value::map([("service.instance.id".into(), instance)]));
-    span.set("has_error", (any(record, &["success"]).and_then(truth) == Some(false)).into());
+    if let Some(success) = field(record, "success").filter(|success| !is_missing(success)).and_then(truth) {
+        span.set("has_error", (!success).into());
+    }
     let mut attributes = Draft::default();
     let custom = parsed(&get(record, &["customDimensions", "Properties"]));
     fields(&custom).for_each(|(key, value)| attributes.set(key, value.clone()));
@@ -223,7 +231,7 @@ pub(super) fn cloud_trace(trace: &Value) -> Option<Vec<Value>> {
         return None;
     }
     let span = |theirs: &Value| {
-        let (mut span, labels) = (draft(theirs, &[], &SpanMapping::default()), get(theirs, &["labels"]));
+        let (mut span, labels) = (draft(theirs, ""), get(theirs, &["labels"]));
         span.set("traceId", id.clone());
         span.set("spanId", from_decimal(&get(theirs, &["spanId"])));
         span.set("parentId", from_decimal(&get(theirs, &["parentSpanId"])));

@@ -12,12 +12,18 @@ mod write;
 use super::jaeger::{DROPPED, KINDS, STATUS_CODES, Tags, nanoseconds, padded, plain, text, times};
 use super::otlp;
 use super::otlp::json_decode::{EventFields, Level, LinkFields, ResourceFields, Sink, SpanFields, each};
+use super::records::roles::is_span;
+use crate::calls::undecided::{UNDECIDED_KEY, UNREAD_KEY};
 use crate::formats::syntax::json::{AnyValue, At, Decode, Entries, KeyValue, List, Scalar, Text, message};
+use crate::formats::syntax::names::{field, fields};
+use crate::formats::syntax::records::{Notation, SAMPLE, leading};
+use crate::formats::syntax::times::magnitude;
 use crate::formats::{Format, Reading, Source, Writes};
 use crate::store::repair::shared_ids;
-use serde::de::value::MapAccessDeserializer;
-use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde::de::value::{MapAccessDeserializer, StrDeserializer};
+use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
+use std::borrow::Cow;
 use std::cell::Cell;
 use std::fmt;
 use std::io;
@@ -52,7 +58,58 @@ fn recognises(head: &[u8]) -> bool {
     let has_object = |name: &str| has(&format!("\"{name}\":{{")) || has(&format!("\"{name}\": {{"));
     let is_other =
         has("\"spanId\"") || has("\"binaryAnnotations\"") || has_object("endpoint") || has_object("attributes");
-    starts && has("\"traceId\"") && has("\"id\"") && named && !is_other
+    let is_named = starts && has("\"traceId\"") && has("\"id\"") && named && !is_other;
+    is_named && (has("\"localEndpoint\"") || !is_lookalike(head))
+}
+
+/// The fields of a span in Zipkin's API, and the two that it adds in Elasticsearch.
+const FIELDS: [&str; 15] = [
+    "traceId",
+    "id",
+    "parentId",
+    "name",
+    "kind",
+    "timestamp",
+    "duration",
+    "localEndpoint",
+    "remoteEndpoint",
+    "annotations",
+    "tags",
+    "debug",
+    "shared",
+    "timestamp_millis",
+    "_q",
+];
+
+/// Whether the first rows have other fields, or times since 1970 in seconds or milliseconds.
+fn is_lookalike(head: &[u8]) -> bool {
+    let is_foreign = |row: &_| {
+        let time = field(row, "timestamp").and_then(magnitude);
+        fields(row).any(|(name, _)| !FIELDS.contains(&name)) || time.is_some_and(|time| (1e9..1e13).contains(&time))
+    };
+    leading(head, Notation::Json, SAMPLE, &is_span).iter().filter(|row| is_span(row)).any(is_foreign)
+}
+
+/// The fields of a span, of which it collects those that Zipkin does not have.
+struct Watched<'u, A> {
+    fields: A,
+    unread: &'u mut Vec<String>,
+}
+
+impl<'de, A: MapAccess<'de>> MapAccess<'de> for Watched<'_, A> {
+    type Error = A::Error;
+    fn next_key_seed<K: DeserializeSeed<'de>>(&mut self, seed: K) -> Result<Option<K::Value>, A::Error> {
+        #[derive(serde::Deserialize)]
+        struct Key<'k>(#[serde(borrow)] Cow<'k, str>);
+        let Some(Key(name)) = self.fields.next_key()? else { return Ok(None) };
+        if !FIELDS.contains(&&*name) {
+            self.unread.push(name.to_string());
+        }
+        seed.deserialize(StrDeserializer::new(&name)).map(Some)
+    }
+    fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, A::Error> {
+        self.fields.next_value_seed(seed)
+    }
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
@@ -129,9 +186,11 @@ impl<'de> Visitor<'de> for Fields<'_, '_> {
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<(), A::Error> {
         self.sink.begin_span();
         let fault = Cell::new(None);
+        let mut unread = Vec::new();
+        let map = Watched { fields: map, unread: &mut unread };
         let span = Span::decode(MapAccessDeserializer::new(map), At::top(&fault))?;
         self.sink.tell(&fault);
-        if let Err(reason) = take(self.sink, span) {
+        if let Err(reason) = take(self.sink, span, &unread) {
             self.sink.skip(format!("span skipped: {reason}"));
         }
         Ok(())
@@ -147,7 +206,7 @@ pub(super) fn part_shared(into: &mut Reading, first: usize) {
 
 // ---- a span, into OTLP's terms ---------------------------------------------------------------------------------
 
-fn take(sink: &mut Sink<'_>, span: Span<'_>) -> Result<(), String> {
+fn take(sink: &mut Sink<'_>, span: Span<'_>, unread: &[String]) -> Result<(), String> {
     let (start, end) = times(("timestamp", &span.start), &span.duration)?;
     let Said { mut tags, mut resource, links } = said(span.tags.0);
     let number = |text: &Text<'_>| KINDS.iter().position(|kind| text.0.eq_ignore_ascii_case(kind.as_bytes()));
@@ -169,6 +228,16 @@ fn take(sink: &mut Sink<'_>, span: Span<'_>) -> Result<(), String> {
     }
     if matches!(span.debug, Scalar::Bool(true)) {
         tags.attributes.push(KeyValue::new(text(DEBUG), AnyValue::Bool(span.debug)));
+    }
+    if let Some(first) = unread.first() {
+        let mut add = |key, value| tags.attributes.push(KeyValue::new(text(key), AnyValue::Str(text(value))));
+        add(UNREAD_KEY, unread.join(", "));
+        if span.local.service.is_empty() {
+            add(
+                UNDECIDED_KEY,
+                format!("Zipkin has no field `{first}`, which may have the outcome; --input-format span-json reads it"),
+            );
+        }
     }
     let fields = SpanFields {
         trace_id: padded(&span.trace_id, 32),

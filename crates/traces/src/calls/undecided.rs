@@ -1,0 +1,103 @@
+//! Spans of which the data does not say whether they failed.
+//!
+//! A reader that can't tell writes its reason into an attribute, so that every format and the collector's store keep it.
+
+use super::Failures;
+use super::failure::SpanOutcome;
+use super::protocols::CODE_KEYS;
+use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use crate::units::counted;
+use fixedbitset::FixedBitSet;
+use std::collections::BTreeSet;
+
+/// Why nothing shows that the span succeeded.
+pub const UNDECIDED_KEY: &str = "causet.outcome.undecided";
+/// The fields of which one says that the span failed, and another that it did not.
+pub const CONTRADICTION_KEY: &str = "causet.outcome.contradiction";
+/// The fields of its record that nothing has read, separated by `, `.
+pub const UNREAD_KEY: &str = "causet.unread";
+
+/// Whether the conventions define an attribute as a part of the outcome. It may be absent while all is well.
+pub fn is_outcome_key(key: &str) -> bool {
+    key == "error" || key == "error.type" || CODE_KEYS.iter().any(|(known, _)| *known == key)
+}
+
+impl StoredSpan<'_> {
+    /// Whether the span is neither known to have failed nor to have succeeded.
+    #[inline]
+    #[doc(hidden)]
+    pub fn is_undecided(self) -> bool {
+        self.store().undecided_spans().contains(self.index())
+    }
+}
+
+impl SpanStore {
+    /// The positions of the spans whose outcome is undecided. None of them is among the failed ones.
+    #[doc(hidden)]
+    pub fn undecided_spans(&self) -> &FixedBitSet {
+        self.undecided.get_or_init(|| {
+            let failures = Failures::new(self);
+            let is_undecided = |span: &StoredSpan<'_>| {
+                !matches!(failures.outcome(*span), SpanOutcome::Succeeded | SpanOutcome::Failed)
+            };
+            self.iter().filter(is_undecided).map(StoredSpan::index).collect()
+        })
+    }
+
+    /// Counts the spans whose fields contradict each other as failed, as successful, or with `None` as undecided.
+    #[doc(hidden)]
+    pub fn settle_contradictions(&mut self, as_failed: Option<bool>) {
+        self.contradiction_fails = as_failed;
+        self.failed.take();
+        self.undecided.take();
+    }
+
+    /// A copy in which the undecided spans have failed; `None` if there are none.
+    #[doc(hidden)]
+    pub fn with_undecided_failed(&self) -> Option<Self> {
+        let (mut failed, undecided) = (self.failed_spans().clone(), self.undecided_spans());
+        failed.union_with(undecided);
+        (!undecided.is_clear()).then(|| {
+            let mut copy = self.clone();
+            copy.failed = failed.into();
+            copy.undecided = FixedBitSet::new().into();
+            copy
+        })
+    }
+
+    /// How many of these spans are undecided, why the first one is, and what settles it; `None` if none is.
+    #[doc(hidden)]
+    pub fn describe_undecided(&self, spans: impl Iterator<Item = usize>) -> Option<String> {
+        let mut spans = spans.map(|span| self.span(span)).filter(|span| span.is_undecided());
+        let first = spans.next()?;
+        let value = |key: Sym| match first.attribute(key) {
+            Some(Any::Str(text)) => self.text(text).to_owned(),
+            Some(Any::Int(number)) => number.to_string(),
+            Some(Any::Double(number)) => number.to_string(),
+            Some(Any::Bool(flag)) => flag.to_string(),
+            _ => "set".to_owned(),
+        };
+        let trust = "in [spans] of causet.toml, set `trust` to \"failure\" or \"success\"";
+        let reason = match Failures::new(self).outcome(first) {
+            SpanOutcome::Undecided(key) if self.text(key) == UNDECIDED_KEY => value(key),
+            SpanOutcome::Contradictory(key) if self.text(key) == CONTRADICTION_KEY => {
+                format!("{}; {trust}", value(key))
+            }
+            SpanOutcome::Undecided(key) => format!("`{}` is {}, which is no known code", self.text(key), value(key)),
+            SpanOutcome::Contradictory(key) => {
+                format!("the status is {}, but `{}` is {}; {trust}", first.status().id(), self.text(key), value(key))
+            }
+            SpanOutcome::Succeeded | SpanOutcome::Failed => return None,
+        };
+        Some(format!("the outcome of {} is undecided: {reason}", counted(1 + spans.count() as u64, "span")))
+    }
+
+    /// The fields that the readers of tables have not read.
+    #[doc(hidden)]
+    pub fn unread_fields(&self) -> BTreeSet<&str> {
+        let Some(key) = self.key(UNREAD_KEY) else { return BTreeSet::new() };
+        let list = |span: StoredSpan<'_>| if let Any::Str(list) = span.attribute(key)? { Some(list) } else { None };
+        let lists: BTreeSet<Sym> = self.iter().filter_map(list).collect();
+        lists.into_iter().flat_map(|list| self.text(list).split(", ")).collect()
+    }
+}

@@ -1,0 +1,66 @@
+//! What a verdict on traces may not rest on: spans whose outcome is undecided, and fields of tables that nothing has read.
+
+use crate::causal::CausalGraph;
+use crate::formats::{ReadOptions, UnknownFields};
+use crate::outcome::{Finding, Severity};
+use crate::store::SpanStore;
+
+/// The findings if all undecided spans have failed; `None` if there are none.
+pub(super) fn worst_findings(
+    store: &SpanStore,
+    detect: impl FnOnce(&SpanStore, &CausalGraph) -> Vec<Finding>,
+) -> Option<Vec<Finding>> {
+    store.with_undecided_failed().map(|store| detect(&store, &CausalGraph::new(&store)))
+}
+
+/// Says which of those findings would reach a severity that it has not reached so far.
+pub(super) fn hidden_finding(
+    store: &SpanStore,
+    found: &[Finding],
+    worst: &[Finding],
+    limit: Severity,
+) -> Option<String> {
+    let is_found = |of: &Finding| found.iter().any(|own| own.fingerprint == of.fingerprint && own.severity >= limit);
+    let Finding { severity, rule, .. } =
+        worst.iter().find(|finding| finding.severity >= limit && !is_found(finding))?;
+    Some(format!(
+        "there may be a finding `{rule}` of severity {severity}; {}",
+        store.describe_undecided(0..store.len())?
+    ))
+}
+
+/// Fields that a verdict depends on, although nothing says what they mean.
+pub(super) struct Proviso {
+    /// As in "if `region` does not matter".
+    pub(super) condition: String,
+    /// The line of causet.toml that declares it.
+    pub(super) advice: String,
+    pub(super) is_denied: bool,
+}
+
+impl Proviso {
+    /// For those of some fields that are not ignored, with what is supposed of one and of several.
+    pub(super) fn new<'f>(
+        fields: impl IntoIterator<Item = &'f str>,
+        [one, several]: [&str; 2],
+        options: &ReadOptions,
+    ) -> Option<Self> {
+        let mapping = options.spans.ignoring(&options.ignored_fields);
+        let fields: Vec<&str> = fields.into_iter().filter(|field| !mapping.ignores(field)).collect();
+        let all: Vec<&str> = options.spans.ignored().iter().map(String::as_str).chain(fields.iter().copied()).collect();
+        (!fields.is_empty()).then(|| Self {
+            condition: format!("if `{}` {}", fields.join("`, `"), if fields.len() == 1 { one } else { several }),
+            advice: format!("if so, write in [spans] of causet.toml: ignore = {}", toml::Value::from(all)),
+            is_denied: options.unknown_fields == UnknownFields::Deny,
+        })
+    }
+
+    /// For the fields of tables.
+    pub(super) fn of_unread(store: &SpanStore, options: &ReadOptions) -> Option<Self> {
+        Self::new(store.unread_fields(), ["does not matter", "do not matter"], options)
+    }
+
+    pub(super) fn message(&self) -> String {
+        format!("a verdict is only right {}; {}", self.condition, self.advice)
+    }
+}

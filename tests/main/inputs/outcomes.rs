@@ -1,0 +1,248 @@
+//! A request succeeded, failed, or is undecided: no gate passes on a guess, and one round of configuration settles it.
+
+use super::{content, expect, folder, random, read};
+use causet::config::parse;
+use causet::outcome::Answer;
+use causet::pipeline::{Context, Inputs, Plan};
+use serde_json::{Value, json};
+
+const RATE: &str = "[[expect]]\nthat = 'requests.error_rate < 10%'\n";
+
+/// The verdict of a gate on one file.
+fn verdict(name: &str, data: &str, top: &str, rest: &str) -> Answer {
+    let folder = folder(name, &[("data", data.as_bytes())]);
+    let text = format!("{top}\n[traces]\ninputs = 'data'\n{rest}");
+    let plan = Plan::new(parse(&folder.join("causet.toml"), text).unwrap()).unwrap();
+    plan.run(&Inputs::default(), &Context::default()).answer().unwrap()
+}
+
+/// The fields that every span has in two styles of an own table, and in those of Zipkin, Datadog, Application Insights and X-Ray.
+fn row(style: u64, at: u64) -> Value {
+    let (trace, id, time) = (format!("{:032x}", 0xabc0 + at), format!("{:016x}", 0xdef0 + at), 1_790_000_000 + at);
+    match style {
+        0 => json!({"trace_id": trace, "span_id": id, "name": "GET", "start": time, "duration_ms": 5}),
+        1 => json!({"trace_id": trace, "span_id": id, "name": "GET", "start": time, "duration_ms": 5, "status": "ok"}),
+        2 => json!({"traceId": trace, "id": id, "name": "GET", "timestamp": time * 1_000_000, "duration": 5000}),
+        3 => json!({"traceId": trace, "id": id, "name": "GET", "timestamp": time * 1_000_000, "duration": 5000,
+            "localEndpoint": {"serviceName": "web"}}),
+        4 => {
+            json!({"trace_id": at + 1, "span_id": at + 1, "resource": "GET", "start": time * 1_000_000_000, "duration": 5000, "error": 0})
+        }
+        5 => {
+            json!({"operation_Id": trace, "id": id, "name": "GET", "timestamp": time, "duration": 5, "itemType": "request", "success": true})
+        }
+        _ => {
+            json!({"trace_id": format!("1-{}-{}", &trace[..8], &trace[8..]), "id": id, "name": "web", "start_time": time, "end_time": time + 1})
+        }
+    }
+}
+
+fn csv(rows: &[Value]) -> String {
+    let names: Vec<&str> = rows[0].as_object().unwrap().keys().map(String::as_str).collect();
+    let cell = |cell: &Value| if cell.is_null() { String::new() } else { cell.to_string() };
+    let line = |row: &Value| names.iter().map(|name| cell(&row[*name])).collect::<Vec<_>>().join(",") + "\n";
+    format!("{}\n{}", names.join(","), rows.iter().map(line).collect::<String>())
+}
+
+#[test]
+fn a_column_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
+    for seed in 0..if crate::stride() == 1 { 700 } else { 140 } {
+        let mut random = random(seed);
+        let mut word = || (0..4 + random(6)).map(|_| char::from(b'a' + random(26) as u8)).collect::<String>();
+        let (column, one, other) = (word(), word(), word());
+        let marks = [
+            [json!(true), json!(false)],
+            [json!(false), json!(true)],
+            [json!(one), json!(other)],
+            [json!("ok"), json!(other)],
+            [json!(null), json!(other)],
+            [json!("-"), json!(other)],
+            [json!(0), json!(1 + random(20))],
+            [json!(1), json!(0)],
+            [json!(200), json!(201 + random(200))],
+        ];
+        let ([good, bad], style, is_healthy) = (&marks[random(9) as usize], seed % 7, random(3) == 0);
+        let marked = |at: u64| {
+            let mut row = row(style, at);
+            row[&column] = if !is_healthy && at % 3 == 1 { bad.clone() } else { good.clone() };
+            row
+        };
+        let rows: Vec<Value> = (0..9).map(marked).collect();
+        let data =
+            if style < 2 && random(2) == 0 { csv(&rows) } else { rows.iter().map(|row| format!("{row}\n")).collect() };
+        let gate = |top: &str, spans: &str| verdict("marked", &data, top, &format!("{RATE}[spans]\n{spans}"));
+        assert_eq!(gate("unknown-fields = 'deny'", ""), Answer::Unknown, "seed {seed}\n{data}");
+        // Only a vendor's schema says what a success is.
+        assert!(style > 2 || gate("", "") == Answer::Unknown, "seed {seed}\n{data}");
+        let ok = if good.is_null() { String::new() } else { good.to_string().replace('"', "") };
+        let declared = format!("status = '{column}'\nok = '{ok}'\nignore = ['status', 'localEndpoint']");
+        let right = if is_healthy { Answer::Holds } else { Answer::Violated };
+        assert_eq!(gate("unknown-fields = 'deny'", &declared), right, "seed {seed}\n{data}");
+    }
+}
+
+/// Spans of OTLP, each a trace: its kind, the code of its status, and an attribute.
+fn otlp(spans: &[(u8, u8, &str, &str)]) -> String {
+    let span = |(&(kind, code, key, value), at): (&(u8, u8, &str, &str), u64)| {
+        json!({"traceId": format!("{at:032x}"), "spanId": format!("{at:016x}"), "name": "work", "kind": kind, "status": {"code": code},
+            "startTimeUnixNano": 1_790_000_000_000_000_000 + at, "endTimeUnixNano": 1_790_000_001_000_000_000_u64,
+            "attributes": [{"key": key, "value": {"stringValue": value}}]})
+    };
+    json!({"resourceSpans": [{"scopeSpans": [{"spans": Vec::from_iter(spans.iter().zip(1..).map(span))}]}]}).to_string()
+}
+
+const FINE: (u8, u8, &str, &str) = (2, 0, "http.status_code", "200");
+const DISPUTED: (u8, u8, &str, &str) = (2, 1, "http.status_code", "500");
+
+#[test]
+fn an_expectation_is_definite_only_if_every_outcome_of_the_undecided_gives_its_answer() {
+    let data = otlp(&[FINE, FINE, FINE, DISPUTED]);
+    for (that, undecided, as_failed) in [
+        ("requests.error_rate < 10%", Answer::Unknown, Answer::Violated),
+        ("requests.error_rate < 30%", Answer::Holds, Answer::Holds),
+        ("requests.error_rate > 30%", Answer::Violated, Answer::Violated),
+        ("errors.rate < 10%", Answer::Unknown, Answer::Violated),
+        ("errors.rate(\"work\") <= 25%", Answer::Holds, Answer::Holds),
+        ("errors.count > 0", Answer::Unknown, Answer::Holds),
+        ("not errors.count > 0", Answer::Unknown, Answer::Violated),
+        ("none(failed)", Answer::Unknown, Answer::Violated),
+        ("spans.count(not failed) == 4", Answer::Unknown, Answer::Violated),
+        ("requires(failed, kind == \"client\")", Answer::Unknown, Answer::Violated),
+        ("findings(\"error-status\") == 0", Answer::Unknown, Answer::Violated),
+        ("findings(\"n-plus-one\") == 0 and latency.max < 2s", Answer::Holds, Answer::Holds),
+    ] {
+        for incomplete in ["fail", "warn"] {
+            let rest = format!("incomplete = '{incomplete}'\n[[expect]]\nthat = '{that}'\n");
+            assert_eq!(verdict("undecided", &data, "", &rest), undecided, "{rest}");
+            assert_eq!(
+                verdict("undecided", &data, "", &format!("{rest}[spans]\ntrust = 'failure'")),
+                as_failed,
+                "{rest}"
+            );
+        }
+    }
+    assert_eq!(verdict("undecided", &data, "", &format!("{RATE}[spans]\ntrust = 'success'")), Answer::Holds);
+    let findings = "[analyze]\nfail-on = 'medium'\n";
+    assert_eq!(verdict("undecided", &data, "", findings), Answer::Unknown);
+    let suppressed = format!("{findings}[[suppress]]\nrule = 'error-status'\nreason = 'known'");
+    assert_eq!(verdict("undecided", &data, "", &suppressed), Answer::Holds);
+}
+
+#[test]
+fn an_undecided_outcome_survives_every_format() {
+    let mut x_ray = row(6, 1);
+    (x_ray["error"], x_ray["http"]) = (json!(true), json!({"response": {"status": 200}}));
+    let mut flagged = row(1, 1);
+    flagged["has_error"] = json!(true);
+    let config = format!("[traces]\n{RATE}");
+    let trusting = format!("{config}[spans]\ntrust = 'failure'");
+    for (data, trusted) in
+        [(row(0, 1).to_string(), 3), (x_ray.to_string(), 1), (flagged.to_string(), 1), (otlp(&[DISPUTED]), 1)]
+    {
+        let files =
+            [("data", data.as_bytes()), ("causet.toml", config.as_bytes()), ("trust.toml", trusting.as_bytes())];
+        let folder = folder("undecided-formats", &files);
+        expect(&folder, "analyze data --fail-on medium", 3, &["undecided"]);
+        for format in ["otlp-json", "otlp-proto", "jaeger-json", "zipkin-json", "parquet", "perfetto"] {
+            expect(&folder, &format!("convert data --to {format}={format}"), 0, &[]);
+            expect(&folder, &format!("gate {format}"), 3, &["undecided"]);
+        }
+        expect(&folder, "gate parquet --config trust.toml", trusted, &[]);
+        expect(&folder, "query parquet --where failed", 4, &["may match"]);
+    }
+}
+
+#[test]
+fn background_work_does_not_dilute_an_error_rate() {
+    let with = |other| otlp(&[[FINE, (2, 2, "http.status_code", "500")].to_vec(), vec![other; 30]].concat());
+    for that in ["requests.error_rate", "errors.rate"] {
+        let rest = format!("[[expect]]\nthat = '{that} < 10%'");
+        assert_eq!(verdict("polls", &with((3, 0, "db.operation", "BRPOP")), "", &rest), Answer::Violated, "{that}");
+        assert_eq!(verdict("polls", &with((3, 0, "db.operation", "SELECT")), "", &rest), Answer::Unknown, "{that}");
+        assert_eq!(verdict("polls", &with(FINE), "", &rest), Answer::Holds, "{that}");
+    }
+    let selected = "[[expect]]\nthat = 'requests.error_rate(kind == \"server\") < 10%'";
+    assert_eq!(verdict("polls", &with((3, 0, "db.operation", "SELECT")), "", selected), Answer::Violated);
+}
+
+#[test]
+fn a_verdict_names_the_fields_that_it_rests_on() {
+    let table = "trace_id,span_id,name,start,duration_ms,verdict,region\nb1,a1,GET,1790000000000,5,green,eu\n";
+    let config = format!("[traces]\ninputs = 'data'\n{RATE}[spans]\nstatus = 'verdict'\nok = 'green'");
+    let absent =
+        |key: &str| format!("[traces]\ninputs = 'otlp'\n[[expect]]\nthat = 'none(attribute(\"{key}\") == \"x\")'");
+    let files = [
+        ("data", table.to_owned()),
+        ("otlp", otlp(&[FINE])),
+        ("causet.toml", config),
+        ("absent.toml", absent("tenant")),
+        ("type.toml", absent("error.type")),
+    ];
+    let folder = folder("provisos", &files.each_ref().map(|(name, text)| (*name, text.as_bytes())));
+    expect(&folder, "gate -q", 0, &["< 10%, if `region` does not matter"]);
+    expect(&folder, "gate --report json", 0, &["holds if `region` does not matter"]);
+    expect(&folder, "gate --unknown-fields deny", 3, &["ignore = [\"region\"]"]);
+    assert!(!expect(&folder, "gate --unknown-fields deny --ignore-field region", 0, &[]).contains("region"));
+    expect(&folder, "gate --config absent.toml", 0, &["if `tenant` is rightly absent"]);
+    expect(&folder, "gate --config absent.toml --unknown-fields deny", 3, &["ignore = [\"tenant\"]"]);
+    expect(&folder, "gate --config absent.toml --unknown-fields deny --ignore-field tenant", 0, &[]);
+    expect(&folder, "gate --config type.toml --unknown-fields deny", 0, &["if `error.type` is rightly absent"]);
+}
+
+#[test]
+fn an_error_in_the_place_of_a_page_is_a_gap() {
+    let page = |at| json!({"data": [row(1, at)], "meta": {"page": at}}).to_string();
+    let rows = |at| row(1, at).to_string();
+    let errors = [
+        r#"{"errors":["Rate limit exceeded"]}"#,
+        r#"{"data":null,"meta":{},"errors":[{"code":429}]}"#,
+        r#"{"data":[],"meta":{},"errors":[{"code":500}]}"#,
+        r#"{"timestamp":"2026-09-21T14:13:20Z","status":503,"error":"Service Unavailable"}"#,
+        r#"{"data":[],"meta":{},"message":"try again"}"#,
+        "<html><body>502 Bad Gateway</body></html>",
+    ];
+    for (part, error) in
+        [&page as &dyn Fn(u64) -> String, &rows].into_iter().flat_map(|part| errors.map(|error| (part, error)))
+    {
+        for at in 0..3 {
+            let mut lines = vec![part(1), part(2)];
+            lines.insert(at, error.to_owned());
+            let text = lines.join("\n");
+            assert!(content(&read(&text)).is_err(), "{text}");
+        }
+    }
+    let like_clickhouse = r#"{"TraceId":"b1","SpanId":"a1","SpanName":"GET","SpanKind":"Server","Timestamp":1790000000,"Duration":5,"StatusCode":"Ok","SpanAttributes":{}}"#;
+    let jaeger = format!("{}\n{}", errors[0], std::fs::read_to_string("testdata/jaeger/cycle.json").unwrap());
+    for text in [
+        jaeger,
+        format!("{like_clickhouse}\nCode: 241. DB::Exception"),
+        json!({"data": [row(1, 1)], "errors": ["shard 2"]}).to_string(),
+    ] {
+        assert!(content(&read(&text)).is_err(), "{text}");
+    }
+    let data = read([page(1), r#"{"data":[],"meta":{}}"#.to_owned(), page(2)].join("\n"));
+    assert_eq!((content(&data).err(), data.spans.len()), (None, 2));
+}
+
+#[test]
+fn an_export_is_complete_only_with_its_last_page() {
+    let page = |at, token: &str| json!({"spans": [row(1, at)], "nextPageToken": token}).to_string();
+    let (first, last, config) = (page(1, "more"), page(2, ""), format!("[traces]\n{RATE}"));
+    let files = [("first", first.as_bytes()), ("last", last.as_bytes()), ("causet.toml", config.as_bytes())];
+    let folder = folder("pages", &files);
+    expect(&folder, "gate first", 3, &["a token for a further page"]);
+    expect(&folder, "gate first last", 0, &[]);
+    expect(&folder, "gate last first", 0, &[]);
+}
+
+#[test]
+fn notes_have_no_control_characters_and_settings_no_passwords() {
+    let table =
+        "trace_id,span_id,name,start,duration_ms,status,\"a\u{1b}[2J\u{202e}\"\nb1,a1,GET,1790000000000,5,ok,1\n";
+    let config = "[traces]\ninputs = 'jaeger+http://ann:s3cret@localhost:1'\n[analyze]\n";
+    let folder = folder("printed", &[("da\u{7}ta", table.as_bytes()), ("login.toml", config.as_bytes())]);
+    let said = expect(&folder, "analyze da\u{7}ta --report json --color always", 0, &["note: "]);
+    assert!(!said.contains(['\u{1b}', '\u{7}', '\u{202e}']), "{said:?}");
+    assert!(!expect(&folder, "config show --config login.toml", 0, &["ann:***@"]).contains("s3cret"));
+    assert!(!expect(&folder, "gate --config login.toml --report json", 2, &[]).contains("s3cret"));
+}
