@@ -31,7 +31,14 @@ pub(super) fn execution<'a>(
     go_on(stop)?;
     let (family, mut draft) = (Family::new(spans), Draft::new(stop));
     go_on(stop)?;
-    let mut reader = Reader { spans, family, peers: Peers::new(spans), places: places(spans, &mut draft), guests: BTreeMap::new(), draft };
+    let mut reader = Reader {
+        spans,
+        family,
+        peers: Peers::new(spans),
+        places: places(spans, &mut draft),
+        guests: BTreeMap::new(),
+        draft,
+    };
     reader.find_guests(operations.values().copied())?;
     let callers: Vec<usize> = operations.values().copied().collect();
     operations.values_mut().for_each(|span| *span = reader.delegate(*span).unwrap_or(*span));
@@ -369,7 +376,8 @@ impl<'a> Reader<'a> {
         let is_retried = siblings.iter().take(256).any(|other| spans.span(*other as usize).start() >= call.end());
         let has_failed =
             call.has_failed() || self.family.parent(call.index()).is_some_and(|parent| spans.span(parent).has_failed());
-        if let Some(address) = self.peers.named(spans, call).map(|peer| spans.text(peer)).filter(|_| served.is_empty()) {
+        if let Some(address) = self.peers.named(spans, call).map(|peer| spans.text(peer)).filter(|_| served.is_empty())
+        {
             let is_traced = self.draft.find(address).is_some_and(|node| !self.draft.nodes[node].is_opaque);
             let answered = (!is_traced && !has_failed).then(|| signed(call.end()));
             self.draft.opaque_exchange(&Event { label: "", ..self.event(call, Act::Send) }, address, answered);
@@ -396,7 +404,7 @@ impl<'a> Reader<'a> {
             });
             // A refusal arrived before the client turned to another server.
             let later =
-                self.children(call).map(StoredSpan::start).filter(|start| is_error(server) && *start > server.end());
+                self.children(call).map(StoredSpan::start).filter(|start| server.has_failed() && *start > server.end());
             let arrival = later.min().map_or(call.end(), |next| next.midpoint(server.end()).min(call.end()));
             if !gave_up || waited <= GIVEN_UP {
                 self.draft.push(Event {

@@ -43,7 +43,8 @@ mod rust_items {
 
 /// A file of each release.
 fn promised(name: &str) -> [String; 3] {
-    [RELEASE, LATER_RELEASE, LATEST_RELEASE].map(|release| fs::read_to_string(Path::new(release).join("promised").join(name)).unwrap())
+    [RELEASE, LATER_RELEASE, LATEST_RELEASE]
+        .map(|release| fs::read_to_string(Path::new(release).join("promised").join(name)).unwrap())
 }
 
 /// The distinct lines of these files, sorted.

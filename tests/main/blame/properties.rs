@@ -23,8 +23,11 @@ struct Truth {
 fn recordings() -> &'static [(Truth, SpanStore)] {
     static ALL: OnceLock<Vec<(Truth, SpanStore)>> = OnceLock::new();
     ALL.get_or_init(|| {
-        let truths: Vec<Truth> = serde_json::from_slice(&std::fs::read("testdata/bookshop/truth.json").unwrap()).unwrap();
-        let spans = |truth: &Truth| read(&Inputs::new([format!("testdata/bookshop/{}", truth.file)]), &Context::default()).spans;
+        let truths: Vec<Truth> =
+            serde_json::from_slice(&std::fs::read("testdata/bookshop/truth.json").unwrap()).unwrap();
+        let spans = |truth: &Truth| {
+            read(&Inputs::new([format!("testdata/bookshop/{}", truth.file)]), &Context::default()).spans
+        };
         truths.into_iter().map(|truth| (spans(&truth), truth)).map(|(spans, truth)| (truth, spans)).collect()
     })
 }
@@ -58,13 +61,15 @@ fn assert_keeps_the_suspect(rewrite: Rewrite, one_in: u64) {
     for ((truth, store), seed) in others.iter().zip(0..).filter(|(_, seed)| is_exhaustive || seed % one_in == first) {
         let [rewritten, normal] = rewrite.apply([store, reference], seed);
         for has_reference in [false, true] {
-            let name = |service: &String| if rewrite == Rewrite::Rename { renamed(service, seed) } else { service.clone() };
+            let name =
+                |service: &String| if rewrite == Rewrite::Rename { renamed(service, seed) } else { service.clone() };
             let before = first_suspect(store, has_reference.then_some(reference)).map(|cause| cause.service);
             let after = first_suspect(&rewritten, has_reference.then_some(&normal));
             let is_same = match (&before, &after) {
                 // A peer without spans keeps its name, and of two faults at once either may lead.
                 (Some(before), Some(after)) => {
-                    let mut same = truth.services.iter().filter(|_| truth.file == "two-faults.otlp.zst").chain([before]);
+                    let mut same =
+                        truth.services.iter().filter(|_| truth.file == "two-faults.otlp.zst").chain([before]);
                     same.any(|service| [service.clone(), name(service)].contains(&after.service))
                 }
                 (before, after) => before.is_none() && after.is_none(),
@@ -98,11 +103,15 @@ fn the_clock_of_a_host_does_not_matter() {
 
 #[test]
 fn ten_times_the_traffic_has_the_same_cause() {
-    [Rewrite::Denser(10), Rewrite::Repeat(10), Rewrite::Surround(10)].into_iter().for_each(|rewrite| assert_keeps_the_suspect(rewrite, 15));
+    [Rewrite::Denser(10), Rewrite::Repeat(10), Rewrite::Surround(10)]
+        .into_iter()
+        .for_each(|rewrite| assert_keeps_the_suspect(rewrite, 15));
 }
 
 #[test]
 #[ignore = "slow"]
 fn a_hundred_times_the_traffic_has_the_same_cause() {
-    [Rewrite::Denser(100), Rewrite::Repeat(100), Rewrite::Surround(100)].into_iter().for_each(|rewrite| assert_keeps_the_suspect(rewrite, 29));
+    [Rewrite::Denser(100), Rewrite::Repeat(100), Rewrite::Surround(100)]
+        .into_iter()
+        .for_each(|rewrite| assert_keeps_the_suspect(rewrite, 29));
 }

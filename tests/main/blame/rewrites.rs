@@ -63,7 +63,8 @@ pub fn stored(spans: &[Span<'_>]) -> SpanStore {
         }
         let attributes = rows(&mut to, if span.is_inserted { Rows::default() } else { like.attributes() });
         let (name, status_message, [start, end]) = (to.string(&span.name), to.string(span.status.1), span.times);
-        let new = NewSpan { trace_id: span.trace, id: span.id, parent: span.parent, kind: span.kind, ..NewSpan::default() };
+        let new =
+            NewSpan { trace_id: span.trace, id: span.id, parent: span.parent, kind: span.kind, ..NewSpan::default() };
         to.span(NewSpan { name, start, end, attributes, status_code: span.status.0, status_message, resource, ..new });
     }
     to.finish()
@@ -107,7 +108,9 @@ impl Rewrite {
                 [now, normal].map(|spans| with_status_at(spans, self == Self::StatusAtClient))
             }
             Self::ShiftClock => [with_shifted_clock(now, seed), normal],
-            Self::Denser(times) => [(0..times).flat_map(|copy| moved(&now, seed ^ copy, copy * SECOND / 10 / times)).collect(), normal],
+            Self::Denser(times) => {
+                [(0..times).flat_map(|copy| moved(&now, seed ^ copy, copy * SECOND / 10 / times)).collect(), normal]
+            }
             Self::Repeat(times) => [in_a_row(&vec![&now[..]; times as usize], seed), normal],
             Self::Surround(copies) => {
                 let mut parts = vec![&normal[..]; copies as usize];
@@ -124,13 +127,18 @@ fn with_inner_spans(mut spans: Vec<Span<'_>>, seed: u64) -> Vec<Span<'_>> {
     let mut inserted = Vec::new();
     for span in spans.iter_mut().filter(|span| mixed(seed ^ span.id).is_multiple_of(2)) {
         let id = mixed(span.id ^ !seed);
-        let inner = Span { is_inserted: true, id, kind: 1, name: format!("inner {}", id % 3), status: (0, ""), ..span.clone() };
+        let inner =
+            Span { is_inserted: true, id, kind: 1, name: format!("inner {}", id % 3), status: (0, ""), ..span.clone() };
         match span.like.kind() {
             SpanKind::Client if span.parent != 0 => {
                 span.parent = id;
                 inserted.push(inner);
             }
-            SpanKind::Server => inserted.push(Span { parent: span.id, times: [span.times[0], span.times[0].midpoint(span.times[1])], ..inner }),
+            SpanKind::Server => inserted.push(Span {
+                parent: span.id,
+                times: [span.times[0], span.times[0].midpoint(span.times[1])],
+                ..inner
+            }),
             _ => {}
         }
     }
@@ -151,12 +159,16 @@ fn without_inner_spans(mut spans: Vec<Span<'_>>) -> Vec<Span<'_>> {
 
 /// Leaves the error of each answered call at one of its ends, and says that the other end is fine.
 fn with_status_at(mut spans: Vec<Span<'_>>, is_client: bool) -> Vec<Span<'_>> {
-    let places: HashMap<(u128, u64), usize> = spans.iter().enumerate().map(|(at, span)| ((span.trace, span.id), at)).collect();
+    let places: HashMap<(u128, u64), usize> =
+        spans.iter().enumerate().map(|(at, span)| ((span.trace, span.id), at)).collect();
     for server in 0..spans.len() {
         let Some(&client) = places.get(&(spans[server].trace, spans[server].parent)) else { continue };
         let [caller, callee] = [client, server].map(|at| spans[at].like);
-        let is_answered = (caller.kind(), callee.kind()) == (SpanKind::Client, SpanKind::Server) && callee.duration() <= caller.duration();
-        if let Some(error) = [server, client].map(|at| spans[at].status).into_iter().find(|(code, _)| *code == 2 && is_answered) {
+        let is_answered = (caller.kind(), callee.kind()) == (SpanKind::Client, SpanKind::Server)
+            && callee.duration() <= caller.duration();
+        if let Some(error) =
+            [server, client].map(|at| spans[at].status).into_iter().find(|(code, _)| *code == 2 && is_answered)
+        {
             let [failed, other] = if is_client { [client, server] } else { [server, client] };
             spans[failed].status = error;
             // Without its attributes and events, nothing else shows the failure there.
@@ -179,8 +191,17 @@ fn with_shifted_clock(mut spans: Vec<Span<'_>>, seed: u64) -> Vec<Span<'_>> {
 
 /// Other traces that are the same, some time later. The time wraps around for an earlier one.
 fn moved<'a>(spans: &[Span<'a>], seed: u64, ns: u64) -> Vec<Span<'a>> {
-    let trace = |trace: u128| u128::from(mixed(trace as u64 ^ mixed(seed))) << 64 | u128::from(mixed((trace >> 64) as u64 ^ seed));
-    spans.iter().map(|span| Span { trace: trace(span.trace), times: span.times.map(|time| time.wrapping_add(ns)), ..span.clone() }).collect()
+    let trace = |trace: u128| {
+        u128::from(mixed(trace as u64 ^ mixed(seed))) << 64 | u128::from(mixed((trace >> 64) as u64 ^ seed))
+    };
+    spans
+        .iter()
+        .map(|span| Span {
+            trace: trace(span.trace),
+            times: span.times.map(|time| time.wrapping_add(ns)),
+            ..span.clone()
+        })
+        .collect()
 }
 
 fn in_a_row<'a>(parts: &[&[Span<'a>]], seed: u64) -> Vec<Span<'a>> {

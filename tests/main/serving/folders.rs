@@ -280,7 +280,8 @@ fn the_folders_of_release_c1bfe2f_open_whole() {
         team.data = team.data.join("serve").join(system);
         (1..=3).for_each(|server| team.start(server, &[]));
         for mut client in (1..=3).map(|server| team.client(server)) {
-            let replies = ["GET greeting", "GET changed", "EXISTS gone", "STRLEN big"].map(|command| client.say(command));
+            let replies =
+                ["GET greeting", "GET changed", "EXISTS gone", "STRLEN big"].map(|command| client.say(command));
             assert_eq!(replies, ["hello", "new", ":0", ":20000"], "{system}");
         }
     }

@@ -38,7 +38,13 @@ impl CallChange {
     /// The name of one of several operations whose spans have the same name.
     #[doc(hidden)]
     pub fn with_work(name: &str, work: &str) -> String {
-        format!("{name} [{}]", work.strip_prefix(name).and_then(|rest| rest.strip_prefix(' ')).filter(|rest| !rest.contains(' ')).unwrap_or(work))
+        format!(
+            "{name} [{}]",
+            work.strip_prefix(name)
+                .and_then(|rest| rest.strip_prefix(' '))
+                .filter(|rest| !rest.contains(' '))
+                .unwrap_or(work)
+        )
     }
 
     /// The names that the spans of this operation may have.

@@ -57,7 +57,9 @@ enum Key<'a> {
 pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
     let findings = &analysis.findings;
     let causes = analysis.root_causes.iter().filter(|cause| cause.confidence > Confidence::Low);
-    let finding_of = |cause: &RootCause| findings.iter().position(|of| of.rule == Finding::CAUSE && of.title.ends_with(&cause.reason));
+    let finding_of = |cause: &RootCause| {
+        findings.iter().position(|of| of.rule == Finding::CAUSE && of.title.ends_with(&cause.reason))
+    };
     let causes: Vec<(&RootCause, usize)> = causes.filter_map(|cause| Some((cause, finding_of(cause)?))).collect();
     let wordings: Vec<String> = findings.iter().map(|finding| wording(&finding.title)).collect();
     let key = |(at, finding): (usize, &Finding)| {
@@ -98,9 +100,10 @@ fn explains(cause: &RootCause, finding: &Finding) -> bool {
     let is_there = |service: &str, operation: &str| {
         service == cause.service || cause.exemplars.iter().any(|of| of.service == service && of.operation == operation)
     };
-    let passes_on = !is_own && finding.cause.as_ref().map_or_else(
-        || cause.waiting.contains(&span.service),
-        |origin| is_there(&origin.service, &origin.operation),
-    );
+    let passes_on = !is_own
+        && finding.cause.as_ref().map_or_else(
+            || cause.waiting.contains(&span.service),
+            |origin| is_there(&origin.service, &origin.operation),
+        );
     OF_SYMPTOMS.contains(&&*finding.rule) && (is_there(&span.service, &span.operation) || passes_on)
 }

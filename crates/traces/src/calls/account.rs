@@ -140,12 +140,14 @@ impl Account {
     pub(crate) fn is_survived(&self, family: &Family, origin: StoredSpan<'_>) -> bool {
         let first = self.timed_out(origin).unwrap_or(origin);
         let mut calls = family.upwards(first).zip(family.upwards(first).skip(1)).take(FAR);
-        !self.carries_error(first) || calls.any(|(call, caller)| {
-            let is_next =
-                |other: &StoredSpan<'_>| other.start() >= call.start() + call.duration() && other.name() != call.name();
-            let mut later = family.children_of(caller).take(FAR).filter(is_next);
-            !self.carries_error(caller) || later.any(|other| self.carries_error(other) && !self.is_fallout(other))
-        })
+        !self.carries_error(first)
+            || calls.any(|(call, caller)| {
+                let is_next = |other: &StoredSpan<'_>| {
+                    other.start() >= call.start() + call.duration() && other.name() != call.name()
+                };
+                let mut later = family.children_of(caller).take(FAR).filter(is_next);
+                !self.carries_error(caller) || later.any(|other| self.carries_error(other) && !self.is_fallout(other))
+            })
     }
 
     /// When the next attempt began, if a span is a failed attempt that was repeated.

@@ -79,8 +79,7 @@ impl Blame {
                 blame.because.extend(decisive.map(|call| (span.index(), Because::Call(call.index()))));
                 continue;
             };
-            let holder =
-                *holders.entry(expired.index()).or_insert_with(|| holder(family, retries, expired));
+            let holder = *holders.entry(expired.index()).or_insert_with(|| holder(family, retries, expired));
             blame.because.insert(span.index(), Because::Waited(holder.index()));
             // An attempt that was repeated has an explanation of its own.
             if holder.index() == span.index() || retries.next(holder).is_none() {
@@ -112,8 +111,12 @@ impl<'a, 'b> Errors<'a, 'b> {
         let mut errors = Self { family, erring, endings: HashMap::default(), failed_calls: BTreeMap::new() };
         for span in erring.ones().map(|span| store.span(span)) {
             let ending = match failures.ending(span) {
-                Ending::Error if let Some(inner) = inner.of(span).map(|inner| failures.ending(inner))
-                    && inner != Ending::Error => inner,
+                Ending::Error
+                    if let Some(inner) = inner.of(span).map(|inner| failures.ending(inner))
+                        && inner != Ending::Error =>
+                {
+                    inner
+                }
                 Ending::Error if gave_up(family, &failures, span) => Ending::GaveUp,
                 ending => ending,
             };

@@ -119,7 +119,10 @@ struct Connections {
 impl Connections {
     fn new(store: &SpanStore) -> Self {
         let find = |names: [&str; 2]| names.iter().filter_map(|name| store.key(name)).collect();
-        Self { codes: find(["http.response.status_code", "http.status_code"]), schemes: find(["url.scheme", "http.scheme"]) }
+        Self {
+            codes: find(["http.response.status_code", "http.status_code"]),
+            schemes: find(["url.scheme", "http.scheme"]),
+        }
     }
 
     fn has(&self, span: StoredSpan<'_>) -> bool {

@@ -43,7 +43,10 @@ fn inner_spans(store: &SpanStore, family: &Family, idle: &IdleTimes) -> FixedBit
         SpanKind::Server => !matches!(owner.kind(), SpanKind::Client | SpanKind::Producer),
         SpanKind::Internal | SpanKind::Unspecified => {
             let is_background = owner.is_timed() && span.start() + span.duration() / 2 > owner.end() + promptly(owner);
-            !(is_background || idle.receives.contains(span.index()) || idle.receives.contains(owner.index()) || is_call(span))
+            !(is_background
+                || idle.receives.contains(span.index())
+                || idle.receives.contains(owner.index())
+                || is_call(span))
         }
     };
     let mut inner = FixedBitSet::with_capacity(store.len());

@@ -2,8 +2,8 @@
 
 use super::blame::FAR;
 use super::failure::Ending;
-use super::{Failures, Family};
 use super::retries::Retries;
+use super::{Failures, Family};
 use crate::statistics::{covered, grouped};
 use crate::store::{SpanKind, StoredSpan};
 

@@ -8,7 +8,8 @@ use regex::Regex;
 use std::sync::LazyLock;
 
 /// Attributes that name an operation, the most specific first. All have few values.
-const OPERATIONS: [&str; 5] = ["graphql.operation.name", "celery.task_name", "http.route", "url.template", "rpc.method"];
+const OPERATIONS: [&str; 5] =
+    ["graphql.operation.name", "celery.task_name", "http.route", "url.template", "rpc.method"];
 /// The statements of these systems are a command and its keys, which can't be told from names.
 const KEY_VALUE_STORES: [&str; 3] = ["redis", "valkey", "memcached"];
 
@@ -104,7 +105,8 @@ impl Works {
         if keys.is_empty() && !databases.has_statements() {
             return works;
         }
-        let operation = |span: StoredSpan<'_>| (0..keys.len()).find_map(|rank| Some((rank, text(span, &keys[rank..=rank])?)));
+        let operation =
+            |span: StoredSpan<'_>| (0..keys.len()).find_map(|rank| Some((rank, text(span, &keys[rank..=rank])?)));
         // A library inside the server may know more than the server's span.
         let mut of_inner_spans: HashMap<usize, (usize, &str)> = HashMap::default();
         for span in store.iter().filter(|span| calls.is_inner(*span)) {
@@ -118,12 +120,16 @@ impl Works {
         for span in store.iter() {
             let statement = databases.statements.recorded(span);
             let own = || operation(span).map(|(rank, value)| (rank, store.text(value)));
-            let named = || [own(), of_inner_spans.get(&span.index()).copied()].into_iter().flatten().min_by_key(|of| of.0);
-            let detail = if statement == Sym::EMPTY { named().map_or("", |(_, value)| value) } else { store.text(statement) };
+            let named =
+                || [own(), of_inner_spans.get(&span.index()).copied()].into_iter().flatten().min_by_key(|of| of.0);
+            let detail =
+                if statement == Sym::EMPTY { named().map_or("", |(_, value)| value) } else { store.text(statement) };
             let label = || match detail {
                 _ if statement == Sym::EMPTY && span.name_text().contains(detail) => String::new(),
                 _ if statement == Sym::EMPTY => format!("{} {detail}", span.name_text()),
-                command if databases.is_key_value_store(span) => command.split(' ').next().unwrap_or_default().to_owned(),
+                command if databases.is_key_value_store(span) => {
+                    command.split(' ').next().unwrap_or_default().to_owned()
+                }
                 statement => without_lists(&without_values(statement)),
             };
             let mut number = || {
@@ -132,7 +138,8 @@ impl Works {
                     works.labels.len() as u32 - 1
                 })
             };
-            let number = if detail.is_empty() { 0 } else { *known.entry((span.name(), detail)).or_insert_with(&mut number) };
+            let number =
+                if detail.is_empty() { 0 } else { *known.entry((span.name(), detail)).or_insert_with(&mut number) };
             works.by_span.push(number);
         }
         works

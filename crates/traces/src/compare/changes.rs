@@ -1,7 +1,9 @@
 //! Compares the calls of two groups of traces.
 
 use super::calls::{CallKind, Calls, Group};
-use crate::change::{self, CHANCE, Durations, LOW_SLOWDOWN, MAX_WEIGHT, log_factor, severity_of_failures, shares_differ};
+use crate::change::{
+    self, CHANCE, Durations, LOW_SLOWDOWN, MAX_WEIGHT, log_factor, severity_of_failures, shares_differ,
+};
 use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Severity};
 use crate::statistics::{grouped, two_sided};
 use causet_checkers::order::Sort;

@@ -150,7 +150,8 @@ impl<'a> Calls<'a> {
         let (start, end) = (span.start(), span.start() + span.duration());
         let [mut local, mut remote] = [Vec::new(), Vec::new()];
         for child in self.family.children_of(span) {
-            let (is_local, times) = (child.resource_id() == span.resource_id(), [child.start(), child.start() + child.duration()]);
+            let (is_local, times) =
+                (child.resource_id() == span.resource_id(), [child.start(), child.start() + child.duration()]);
             match child.kind() {
                 SpanKind::Consumer if !is_local || span.kind() == SpanKind::Producer => {}
                 _ if is_local => local.push(times.map(|time| time.clamp(start, end)).into()),

@@ -15,7 +15,8 @@ use crate::change::CHANCE;
 use crate::outcome::Comparison;
 use causet_checkers::order::Sort;
 
-/// A stretch has at least this many traces, or a quarter of all. Shorter ones are bursts, which all traffic has.
+/// A stretch has at least this many traces and those of a second, or else a quarter of all. Shorter ones are bursts, which all
+/// traffic has.
 const MIN_TRACES: u64 = 30;
 /// Maximum number of periods that are compared with the rest.
 const MAX_PERIODS: usize = 3;
@@ -32,7 +33,8 @@ pub(super) fn find<E>(survey: &Survey, poll: &mut Poll<'_, E>) -> Result<Vec<Com
     }
     let (timeline, traces) = (survey.timeline(), survey.timed());
     let blocks = timeline.cuts.len() + 1;
-    let segmenter = Segmenter { blocks, min_length: (MIN_TRACES.min(traces / 4) * blocks as u64).div_ceil(traces) as usize };
+    let least = MIN_TRACES.max(survey.per_second()).min(traces / 4);
+    let segmenter = Segmenter { blocks, min_length: (least * blocks as u64).div_ceil(traces) as usize };
     let candidates = candidates(&poll.blocks(&timeline, survey.thinning())?, &segmenter);
     let period = |is_inside: Vec<bool>| Sides::Period(Period { timeline: timeline.clone(), is_inside });
     let compared = poll.compared(candidates.iter().map(|found| period(found.is_high.clone())).collect())?;
@@ -42,7 +44,10 @@ pub(super) fn find<E>(survey: &Survey, poll: &mut Poll<'_, E>) -> Result<Vec<Com
             counted.traffic.reverse();
             counted.requests.reverse();
         }
-        Some((score, Compared { sides: period(candidate.is_high.iter().map(|block| *block == is_high).collect()), counted }))
+        Some((
+            score,
+            Compared { sides: period(candidate.is_high.iter().map(|block| *block == is_high).collect()), counted },
+        ))
     });
     let mut incidents: Vec<(f64, Compared)> = directed.collect();
     incidents.order_by(|(a, _), (b, _)| b.total_cmp(a));
@@ -81,11 +86,14 @@ impl Candidate {
 fn candidates(blocks: &Blocks, segmenter: &Segmenter) -> Vec<Candidate> {
     let min_evidence = (blocks.0.len() as f64 / CHANCE).ln();
     let divided = blocks.0.iter().filter_map(|(subject, series)| {
-        let Segmentation { is_high, log_odds, levels } = segmenter.divide(&series.blocks, subject.is_share(), min_evidence)?;
+        let Segmentation { is_high, log_odds, levels } =
+            segmenter.divide(&series.blocks, subject.is_share(), min_evidence)?;
         let [low, high] = levels;
         let size = match subject {
             Subject::Time(..) | Subject::Duration(_) if high - low < MIN_EFFECT => return None,
-            Subject::Time(..) | Subject::Duration(_) => weight(high - low, harm_of(high.exp() - low.exp(), series.requests.mean().exp())),
+            Subject::Time(..) | Subject::Duration(_) => {
+                weight(high - low, harm_of(high.exp() - low.exp(), series.requests.mean().exp()))
+            }
             Subject::Stops(_) => SYMPTOM * weight_of_rise(high - low),
             Subject::Failures(_) | Subject::AnyFailure(_) => weight_of_rise(high - low),
         };
@@ -106,7 +114,6 @@ fn candidates(blocks: &Blocks, segmenter: &Segmenter) -> Vec<Candidate> {
     if let Some(failing) = candidates.iter().position(|candidate| candidate.has_failures) {
         candidates[..=failing].rotate_right(1);
     }
-    if std::env::var("D").is_ok() { for c in candidates.iter().take(6) { eprintln!("{:.2} {} {}", c.size, c.has_failures, c.is_high.chunks(c.is_high.len().div_ceil(120)).map(|b| if b[0] {'#'} else {'.'}).collect::<String>()); } } // DEBUG
     candidates.truncate(MAX_PERIODS);
     for candidate in &mut candidates {
         // The series share their requests, so they are not independent evidence for a change of the level.
@@ -119,8 +126,8 @@ fn candidates(blocks: &Blocks, segmenter: &Segmenter) -> Vec<Candidate> {
 
 /// The score of the worse side of a period, and whether that is the high one; nothing if neither is worth a report.
 fn worse_side([low, high]: &[Traffic; 2], candidate: &Candidate) -> Option<(f64, bool)> {
-    let causes =
-        [[high, low], [low, high]].map(|[normal, now]| causes::find(Contrast { normal, now, baseline: Baseline::Period }));
+    let causes = [[high, low], [low, high]]
+        .map(|[normal, now]| causes::find(Contrast { normal, now, baseline: Baseline::Period }));
     let harms = causes.each_ref().map(|causes| harm(causes));
     let (is_first, is_last) = (candidate.is_high[0], candidate.is_high[candidate.is_high.len() - 1]);
     let fails = |cause: &Cause<'_>| matches!(cause.clue.change, Change::Failures(..));

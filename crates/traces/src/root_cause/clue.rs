@@ -122,14 +122,18 @@ impl Change<'_> {
             | Self::MoreCalls(.., shift)
             | Self::Sequential(.., shift)
             | Self::Load(_, shift) => Some(shift),
-            Self::EarlyEnd(..) | Self::Unanswered(..) | Self::Failures(..) | Self::Idle(..) | Self::Vanished(..) => None,
+            Self::EarlyEnd(..) | Self::Unanswered(..) | Self::Failures(..) | Self::Idle(..) | Self::Vanished(..) => {
+                None
+            }
         }
     }
 
     /// The share of normal spans that show it too.
     pub(super) fn usual(&self) -> f64 {
         match self {
-            Self::EarlyEnd(_, [normal, _]) | Self::Unanswered(_, [normal, _], _) | Self::Failures(_, [normal, _]) => normal.value(),
+            Self::EarlyEnd(_, [normal, _]) | Self::Unanswered(_, [normal, _], _) | Self::Failures(_, [normal, _]) => {
+                normal.value()
+            }
             _ => self.shift().map_or(0.0, |shift| shift.calls.usual),
         }
     }

@@ -111,7 +111,9 @@ impl Conclusion {
         self.rank_below(|told| told.is_slow && told.cause.confidence > Confidence::Low, |told| told.has_fallen);
         let likely = self.told.iter().filter(|told| told.cause.confidence > Confidence::Low);
         let least = likely.map(|told| told.cause.score).fold(f64::INFINITY, f64::min);
-        for told in self.told.iter_mut().filter(|told| told.cause.confidence == Confidence::Low && told.cause.score > least) {
+        for told in
+            self.told.iter_mut().filter(|told| told.cause.confidence == Confidence::Low && told.cause.score > least)
+        {
             told.cause.score = explain::rounded(SYMPTOM * least);
         }
         self.told.order_by(|a, b| b.cause.score.total_cmp(&a.cause.score).then(a.is_over.cmp(&b.is_over)));

@@ -47,7 +47,9 @@ fn reaches_requests(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'
             shift.calls.of_requests.is_some() && 2.0 * here >= shift.calls.request_rise_ms && clue.symptom_of.is_none()
         }
         // Calls may have been removed on purpose, spans may be lost, and more traces may be due to sampling.
-        Change::EarlyEnd(..) | Change::Unanswered(..) | Change::Idle(..) | Change::Vanished(..) | Change::Load(..) => false,
+        Change::EarlyEnd(..) | Change::Unanswered(..) | Change::Idle(..) | Change::Vanished(..) | Change::Load(..) => {
+            false
+        }
     }
 }
 
@@ -69,7 +71,8 @@ fn has_suspect_below(contrast: Contrast<'_>, suspect: &Suspect<'_>, all: &[Suspe
 fn is_independent(suspect: &Suspect<'_>, before: &[Suspect<'_>]) -> bool {
     let strongest = before.iter().flat_map(Suspect::proven).map(|clue| clue.weight).fold(0.0, f64::max);
     let is_large = |clue: &&Clue<'_>| {
-        let is_severe = clue.symptom_of.is_none() && clue.change.shift().is_some_and(|of| of.harm() >= HIGH_SLOWDOWN.ln());
+        let is_severe =
+            clue.symptom_of.is_none() && clue.change.shift().is_some_and(|of| of.harm() >= HIGH_SLOWDOWN.ln());
         is_severe || clue.weight >= SYMPTOM * strongest
     };
     suspect.proven().filter(is_large).any(|clue| {
@@ -82,7 +85,9 @@ fn is_independent(suspect: &Suspect<'_>, before: &[Suspect<'_>]) -> bool {
 fn is_either_end(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'_>) -> bool {
     let Change::Timing(Place::Gap { caller, service, is_message: false, .. }, _) = clue.change else { return false };
     let is_between = |other: &Clue<'_>| other.scope == Scope::All && other.touches(caller) && other.touches(service);
-    caller != service && contrast.now.records(service) && suspect.proven().filter(|clue| is_noticed(clue)).all(is_between)
+    caller != service
+        && contrast.now.records(service)
+        && suspect.proven().filter(|clue| is_noticed(clue)).all(is_between)
 }
 
 /// The other side of the only connection of a service that changed: nothing else that either of them does became slower,

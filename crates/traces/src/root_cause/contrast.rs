@@ -41,7 +41,8 @@ pub(super) const NOTICEABLE_SLOWDOWN: f64 = 1.25;
 /// periods are as slow; or a few calls stall, and requests hardly notice.
 pub(super) fn is_fluctuation(shift: &Shift) -> bool {
     let (_, [before, now]) = shift.calls.telling;
-    now < 5.0 * before && shift.calls.usual > 0.2 || !shift.is_of_most_calls() && shift.harm() < NOTICEABLE_SLOWDOWN.ln()
+    now < 5.0 * before && shift.calls.usual > 0.2
+        || !shift.is_of_most_calls() && shift.harm() < NOTICEABLE_SLOWDOWN.ln()
 }
 
 impl<'a> Contrast<'a> {

@@ -57,7 +57,8 @@ impl Counts {
             let [_, all] = poll.compared(vec![Sides::All])?.pop().map(|all| all.counted.traffic).unwrap_or_default();
             Ok(all)
         };
-        let with_incidents = |poll: &mut Poll<'_, E>| Ok((all(poll)?, change_point::find(&poll.survey(None, false)?, poll)?));
+        let with_incidents =
+            |poll: &mut Poll<'_, E>| Ok((all(poll)?, change_point::find(&poll.survey(None, false)?, poll)?));
         let (normal, _) = polled(true, ask, all)?;
         let ((now, incidents), setting) = polled(false, ask, with_incidents)?;
         Ok(Self { basis: Basis::Reference(Box::new([normal, now]), incidents), setting })

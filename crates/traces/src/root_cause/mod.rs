@@ -111,7 +111,8 @@ fn add_differences(census: &Census<'_>, [normal, now]: [&Traffic; 2], incidents:
     for Compared { sides, counted } in incidents {
         let ([rest, now], is_now) = (&counted.traffic, sides.of_traces(census));
         let changed = causes::find(Contrast { normal: rest, now, baseline: Baseline::Period });
-        let weigh = |clue: &clue::Clue<'_>| changed.iter().any(|cause| cause.clue.service == clue.service).then_some(1.0);
+        let weigh =
+            |clue: &clue::Clue<'_>| changed.iter().any(|cause| cause.clue.service == clue.service).then_some(1.0);
         let contrast = Contrast { normal, now, baseline: Baseline::Incident };
         conclusion.add(census.calls, contrast, |trace| is_now[trace] == Some(true), weigh);
     }

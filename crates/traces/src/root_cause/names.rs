@@ -45,7 +45,9 @@ impl<'a> Names<'a> {
         let with_ports: BTreeSet<(&str, &str)> =
             addresses.iter().map(String::as_str).chain(elsewhere).filter_map(split).collect();
         let name = |address| match split(address) {
-            Some((host, _)) if !is_loopback(host) && with_ports.range((host, "")..=(host, "~")).nth(1).is_none() => host,
+            Some((host, _)) if !is_loopback(host) && with_ports.range((host, "")..=(host, "~")).nth(1).is_none() => {
+                host
+            }
             _ => address,
         };
         let of_peers = addresses.iter().flat_map(|address| [&**address, name(address)]);

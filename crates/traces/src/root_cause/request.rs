@@ -40,12 +40,7 @@ impl Requests {
     }
 
     /// Visits the spans of a trace, request after request. O(spans).
-    pub(super) fn visit<'a>(
-        &self,
-        calls: &Calls<'a>,
-        trace: usize,
-        mut visit: impl FnMut(Request, StoredSpan<'a>),
-    ) {
+    pub(super) fn visit<'a>(&self, calls: &Calls<'a>, trace: usize, mut visit: impl FnMut(Request, StoredSpan<'a>)) {
         let (store, family) = (calls.store, calls.family);
         let Some(root) = family.roots()[trace] else { return };
         let (request, spans) = (self.of(calls, store.span(root as usize)), family.by_trace().of(trace as u32));

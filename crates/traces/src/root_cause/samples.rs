@@ -65,7 +65,17 @@ impl Samples {
         if self.left_out.is_none_or(|left_out| request.key < left_out) {
             let Request { key, kind, duration_ns: request_ns } = request;
             let (trace, span) = (span.trace_id(), span.id());
-            self.kept.push(Observation { key, kind, request_ns, calls: 1, total_ns: ns, drawn_ns: ns, whole_ns, trace, span });
+            self.kept.push(Observation {
+                key,
+                kind,
+                request_ns,
+                calls: 1,
+                total_ns: ns,
+                drawn_ns: ns,
+                whole_ns,
+                trace,
+                span,
+            });
         }
     }
 

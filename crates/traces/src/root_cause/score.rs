@@ -60,7 +60,8 @@ impl<'a> Suspect<'a> {
         let breakage = self.facts.own_breakage();
         let is_broken = breakage > self.facts.slowness.strength();
         // A call that fails also stops early, but the error says more.
-        let is_error = |clue: &&Clue<'_>| matches!(clue.change, Change::Failures(..)) && clue.weight >= SYMPTOM * breakage;
+        let is_error =
+            |clue: &&Clue<'_>| matches!(clue.change, Change::Failures(..)) && clue.weight >= SYMPTOM * breakage;
         let error = clues.clone().find(is_error).filter(|_| is_broken);
         error.or_else(|| clues.clone().find(|clue| clue.is_timing() != is_broken)).or_else(|| clues.next())
     }
@@ -99,7 +100,8 @@ impl<'a> Suspect<'a> {
 
 /// All services with evidence against them, the highest score first.
 pub(super) fn weigh(contrast: Contrast<'_>) -> Vec<Suspect<'_>> {
-    let repertoires = if contrast.is_over_time() { repertoires(contrast.normal, contrast.now) } else { Repertoires::new() };
+    let repertoires =
+        if contrast.is_over_time() { repertoires(contrast.normal, contrast.now) } else { Repertoires::new() };
     let mut suspects = slowness::suspects(contrast);
     for clue in other_clues(contrast, &repertoires, &suspects) {
         let service = clue.service;

@@ -37,28 +37,35 @@ impl Segmenter {
         }
         let mut blocks = vec![Moments::default(); self.blocks];
         series.iter().for_each(|(block, sums)| blocks[*block as usize] = blocks[*block as usize].plus(*sums));
-        let mut levels = self.scan(&blocks, all, is_share).filter(|levels| levels.log_likelihood_ratio() >= min_evidence / 2.0)?;
+        let seeds =
+            self.scan(&blocks, all, is_share).filter(|levels| levels.log_likelihood_ratio() >= min_evidence / 2.0);
+        let best = seeds.filter_map(|levels| self.refine(&blocks, all, levels)).max_by(|(a, _), (b, _)| a.total_cmp(b));
+        best.filter(|(evidence, _)| *evidence >= min_evidence).map(|(_, division)| division)
+    }
+
+    /// The division that some levels lead to, and the evidence for it.
+    fn refine(&self, blocks: &[Moments], all: Moments, mut levels: Levels) -> Option<(f64, Segmentation)> {
         let (mut is_high, mut log_odds) = (Vec::new(), Vec::new());
         for _ in 0..ROUNDS {
             let (slope, offset) = levels.log_odds();
             log_odds = blocks.iter().map(|sums| slope * sums.sum - offset * sums.count).collect();
             is_high = self.most_likely(&log_odds);
-            if std::env::var("E").is_ok() { eprintln!("{is_share} {:.2} {:.2} {} llr {:.1} {}", levels.low.mean(), levels.high.mean(), levels.high.count, levels.log_likelihood_ratio(), is_high.chunks(18).map(|b| if b[0] {'#'} else {'.'}).collect::<String>()); } // DEBUG
             let high = blocks.iter().zip(&is_high).filter(|(_, is_high)| **is_high);
-            levels = Levels::new(high.fold(Moments::default(), |high, (sums, _)| high.plus(*sums)), all, is_share)?;
+            levels =
+                Levels::new(high.fold(Moments::default(), |high, (sums, _)| high.plus(*sums)), all, levels.is_share)?;
         }
         let changes = is_high.windows(2).filter(|pair| pair[0] != pair[1]).count();
         let evidence = levels.log_likelihood_ratio() - changes as f64 * self.cost_of_change();
-        let levels = [levels.low, levels.high].map(Moments::mean);
-        (evidence >= min_evidence).then_some(Segmentation { is_high, log_odds, levels })
+        Some((evidence, Segmentation { is_high, log_odds, levels: [levels.low, levels.high].map(Moments::mean) }))
     }
 
     fn cost_of_change(&self) -> f64 {
         (self.blocks as f64).ln()
     }
 
-    /// The levels inside and outside of the window that differs most from the rest.
-    fn scan(&self, blocks: &[Moments], all: Moments, is_share: bool) -> Option<Levels> {
+    /// Levels to start from: inside and outside of the window that differs most from the rest, and those of the highest and the
+    /// lowest window. If high stretches recur, the rest of one window is a mixture of both levels.
+    fn scan(&self, blocks: &[Moments], all: Moments, is_share: bool) -> impl Iterator<Item = Levels> {
         let mut until = vec![Moments::default()];
         blocks.iter().for_each(|sums| until.push(until[until.len() - 1].plus(*sums)));
         let lengths = std::iter::successors(Some(self.min_length), |length| Some(length + length.div_ceil(2)));
@@ -66,8 +73,19 @@ impl Segmenter {
             let last = self.blocks - length;
             (0..last).step_by(length.div_ceil(4)).chain([last]).map(move |from| (from, from + length))
         });
-        let levels = windows.filter_map(|(from, to)| Levels::new(until[to].minus(until[from]), all, is_share));
-        levels.map(|levels| (levels.explained(), levels)).max_by(|(a, _), (b, _)| a.total_cmp(b)).map(|(_, levels)| levels)
+        let mut extremes: [Option<(f64, Moments)>; 2] = [None; 2];
+        for window in windows.map(|(from, to)| until[to].minus(until[from])) {
+            let (Some(levels), side) = (Levels::new(window, all, is_share), usize::from(window.mean() > all.mean()))
+            else {
+                continue;
+            };
+            if extremes[side].is_none_or(|(most, _)| levels.explained() > most) {
+                extremes[side] = Some((levels.explained(), window));
+            }
+        }
+        let first = extremes.into_iter().flatten().max_by(|(a, _), (b, _)| a.total_cmp(b));
+        let apart = extremes[0].zip(extremes[1]).map(|((_, low), (_, high))| Levels { low, high, is_share });
+        [first.and_then(|(_, window)| Levels::new(window, all, is_share)), apart].into_iter().flatten()
     }
 
     /// The levels of all blocks that are most likely together (Viterbi's algorithm, with a minimum length).
@@ -158,12 +176,15 @@ mod tests {
     fn found(seed: u64, is_slow: impl Fn(u32) -> bool) -> Option<Vec<bool>> {
         let noise = |block: u32| (mixed(seed << 32 | u64::from(block)) % 100) as f64 / 100.0;
         let series = (0..2000).map(|block| (block, Moments::of(noise(block) + if is_slow(block) { 2.0 } else { 0.0 })));
-        Segmenter { blocks: 2000, min_length: 10 }.divide(&series.collect::<Vec<_>>(), false, 5.0).map(|found| found.is_high)
+        Segmenter { blocks: 2000, min_length: 10 }
+            .divide(&series.collect::<Vec<_>>(), false, 5.0)
+            .map(|found| found.is_high)
     }
 
     #[test]
     fn stretches_are_found_whatever_their_length_and_number() {
-        let patterns: [fn(u32) -> bool; 4] = [|at| at >= 1000, |at| (700..712).contains(&at), |at| at % 40 < 20, |at| at >= 15];
+        let patterns: [fn(u32) -> bool; 4] =
+            [|at| at >= 1000, |at| (700..712).contains(&at), |at| at % 40 < 20, |at| at >= 15];
         for (seed, is_slow) in (0..).zip(patterns) {
             assert_eq!(found(seed, is_slow), Some((0..2000).map(is_slow).collect()), "{seed}");
         }

@@ -192,8 +192,8 @@ impl CallDurations {
         let mut calls = Self { medians: at(0.5), p95: at(0.95), means, counts, telling, ..Self::default() };
         calls.of_spans = slower(sides, |request| request.whole_ns);
         calls.of_requests = slower(sides, |request| request.request_ns);
-        let [usual_ms, present_ms] =
-            sides.map(|requests| requests.iter().map(|of| of.request_ns as f64 / 1e6).sum::<f64>() / requests.len() as f64);
+        let [usual_ms, present_ms] = sides
+            .map(|requests| requests.iter().map(|of| of.request_ns as f64 / 1e6).sum::<f64>() / requests.len() as f64);
         calls.request_rise_ms = present_ms - usual_ms;
         calls.usual = drawn[0].iter().filter(|ms| calls.is_slow(**ms)).count() as f64 / drawn[0].len() as f64;
         let example_ms = quantile(&drawn[1], if telling.0 == "median" { 0.9 } else { tail.1 });

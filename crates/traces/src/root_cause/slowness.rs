@@ -133,10 +133,12 @@ pub(super) fn suspects(contrast: Contrast<'_>) -> BTreeMap<&str, Suspect<'_>> {
     for (service, (mut suspect, sums)) in tally.0 {
         let [own, incoming, outgoing] = sums.map(|side| side.fit / side.places.max(1.0));
         // A single slow outgoing call is evidence against the called service instead, unless only some instances have it.
-        let is_own = sums[Side::Outgoing as usize].places > 1.0 || suspect.clues.iter().any(|clue| clue.scope != Scope::All);
+        let is_own =
+            sums[Side::Outgoing as usize].places > 1.0 || suspect.clues.iter().any(|clue| clue.scope != Scope::All);
         suspect.facts.slowness = Slowness {
             largest_effect: largest.effect,
-            share: (sums.iter().map(|side| side.weight).sum::<f64>() / f64::max(total_weight, f64::MIN_POSITIVE)).min(1.0),
+            share: (sums.iter().map(|side| side.weight).sum::<f64>() / f64::max(total_weight, f64::MIN_POSITIVE))
+                .min(1.0),
             own,
             incoming,
             outgoing: if is_own { INDIRECT * outgoing } else { 0.0 },

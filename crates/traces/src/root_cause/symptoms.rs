@@ -22,7 +22,11 @@ struct Scene<'a, 'b> {
 }
 
 /// Marks the proven clues that other ones explain.
-pub(super) fn explain<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>, suspects: &mut BTreeMap<&'a str, Suspect<'a>>) {
+pub(super) fn explain<'a>(
+    contrast: Contrast<'a>,
+    repertoires: &Repertoires<'a>,
+    suspects: &mut BTreeMap<&'a str, Suspect<'a>>,
+) {
     let mut proven: Vec<&Clue<'a>> = suspects.values().flat_map(Suspect::proven).collect();
     proven.order_by(|a, b| b.weight.total_cmp(&a.weight));
     let scene = Scene { contrast, repertoires, suspects, proven };
@@ -51,7 +55,9 @@ impl<'a> Scene<'a, '_> {
     /// The failures of the services that a service calls.
     fn failing_callees(&self, caller: &str) -> impl Iterator<Item = (&Clue<'a>, &'a Failing<String>)> {
         let is_callee = move |clue: &&&Clue<'_>| match clue.change {
-            Change::Failures(of, _) => clue.service != caller && (of.service == caller || self.contrast.calls(caller, clue.service)),
+            Change::Failures(of, _) => {
+                clue.service != caller && (of.service == caller || self.contrast.calls(caller, clue.service))
+            }
             _ => false,
         };
         self.proven.iter().filter(is_callee).filter_map(|clue| Some((*clue, self.failing(clue)?)))
@@ -67,7 +73,9 @@ impl<'a> Scene<'a, '_> {
     fn pauses_between_attempts(&self, clue: &Clue<'a>) -> Option<&'a str> {
         let Change::Timing(Place::Own { service, .. }, shift) = &clue.change else { return None };
         let mut callees = self.failing_callees(service);
-        callees.find(|(_, failing)| 2.0 * failing.retry_ms_per_request() >= shift.added_ms).map(|(cause, _)| cause.service)
+        callees
+            .find(|(_, failing)| 2.0 * failing.retry_ms_per_request() >= shift.added_ms)
+            .map(|(cause, _)| cause.service)
     }
 
     /// A caller without client spans fails, or stops early, where it misses the responses of a service that others can't reach.
@@ -82,7 +90,8 @@ impl<'a> Scene<'a, '_> {
 
     /// The callee of the calls that an operation omits about as often as it fails or stops early.
     fn omitted_callee(&self, clue: &Clue<'a>, is_wanted: impl Fn(&Point<String>) -> bool) -> Option<&'a str> {
-        let (Change::Failures(of, [before, now]) | Change::EarlyEnd(Point { of, .. }, [before, now])) = clue.change else {
+        let (Change::Failures(of, [before, now]) | Change::EarlyEnd(Point { of, .. }, [before, now])) = clue.change
+        else {
             return None;
         };
         let repertoire = self.repertoires.get(of)?;
@@ -110,10 +119,12 @@ impl<'a> Scene<'a, '_> {
                 Change::Timing(Place::Own { service, .. }, _) => service == other.service,
                 change => matches!(change, Change::MoreCalls(..) | Change::Sequential(..)),
             };
-            let is_clear = other.change.shift().is_some_and(|of| of.is_of_most_calls() && of.harm() >= MEDIUM_SLOWDOWN.ln());
+            let is_clear =
+                other.change.shift().is_some_and(|of| of.is_of_most_calls() && of.harm() >= MEDIUM_SLOWDOWN.ln());
             other.service != caller && other.scope == Scope::All && is_clear && is_own
         };
-        let is_called = |other: &&&Clue<'a>| self.contrast.calls(caller, other.service) && self.is_overloaded(other).is_none();
+        let is_called =
+            |other: &&&Clue<'a>| self.contrast.calls(caller, other.service) && self.is_overloaded(other).is_none();
         self.proven.iter().filter(is_slow_callee).find(is_called).map(|cause| cause.service)
     }
 
@@ -123,7 +134,9 @@ impl<'a> Scene<'a, '_> {
         let calls = |service: &str| {
             let clues = self.suspects.get(service).into_iter().flat_map(|suspect| &suspect.clues);
             clues.filter(|clue| clue.scope == Scope::All).filter_map(|clue| match &clue.change {
-                Change::Timing(Place::Gap { caller, service, is_message: false, .. }, _) => Some((&**caller, &**service, clue.is_proven)),
+                Change::Timing(Place::Gap { caller, service, is_message: false, .. }, _) => {
+                    Some((&**caller, &**service, clue.is_proven))
+                }
                 _ => None,
             })
         };
@@ -147,7 +160,9 @@ impl<'a> Scene<'a, '_> {
     /// An operation whose call fails does something else instead: it asks the database if the cache is down.
     fn works_around_failure(&self, clue: &Clue<'a>) -> Option<&'a str> {
         let [service, name] = match clue.change {
-            Change::Timing(Place::Own { service, operation, .. }, _) if clue.scope == Scope::All => [service, operation],
+            Change::Timing(Place::Own { service, operation, .. }, _) if clue.scope == Scope::All => {
+                [service, operation]
+            }
             Change::MoreCalls(Point { of, .. }, ..) | Change::EarlyEnd(Point { of, .. }, _) => [&of.service, &of.name],
             _ => return None,
         };
@@ -155,11 +170,16 @@ impl<'a> Scene<'a, '_> {
         let calls = &self.repertoires.get(&operation)?.calls;
         let is_called = |cause: &Clue<'_>| {
             let Change::Failures(failing, _) = cause.change else { return false };
-            let is_it = |[answered, call]: &[String; 2]| answered == cause.service || failing.service == *service && *call == failing.name;
+            let is_it = |[answered, call]: &[String; 2]| {
+                answered == cause.service || failing.service == *service && *call == failing.name
+            };
             calls.keys().any(|point| is_it(&point.after))
         };
         // A stalled process makes its own calls time out.
-        let callees = self.failing_callees(service).map(|(cause, _)| cause).filter(|cause| !(clue.is_timing() && self.fails_late(cause)));
+        let callees = self
+            .failing_callees(service)
+            .map(|(cause, _)| cause)
+            .filter(|cause| !(clue.is_timing() && self.fails_late(cause)));
         callees.filter(|cause| cause.service != clue.service).find(|cause| is_called(cause)).map(|cause| cause.service)
     }
 
@@ -170,10 +190,13 @@ impl<'a> Scene<'a, '_> {
             Change::Failures(..) => clue.service,
             _ => return None,
         };
-        let is_skipped = |other: &&&Clue<'_>| matches!(&other.change, Change::Vanished(callers, _) if callers.contains(&caller));
+        let is_skipped =
+            |other: &&&Clue<'_>| matches!(&other.change, Change::Vanished(callers, _) if callers.contains(&caller));
         let behind_breaker = || {
             self.failing(clue).filter(|failing| failing.is_broken_circuit())?;
-            self.omitted_callee(clue, |point| self.failing_callees(caller).any(|(cause, _)| cause.service == point.after[0]))
+            self.omitted_callee(clue, |point| {
+                self.failing_callees(caller).any(|(cause, _)| cause.service == point.after[0])
+            })
         };
         self.proven.iter().find(is_skipped).map(|cause| cause.service).or_else(behind_breaker)
     }
@@ -181,14 +204,12 @@ impl<'a> Scene<'a, '_> {
     /// A service is slower while one of its callers makes many more calls to it.
     fn is_overloaded(&self, clue: &Clue<'a>) -> Option<&'a str> {
         let calls_it = |caller: &str, [answered, call]: &[String; 2]| {
-            let is_call = |place: &Place<String>| {
-                matches!(place, Place::Gap { caller: of, service, operation, .. } if of == caller && service == clue.service && operation == call)
-            };
+            let is_call = |place: &Place<String>| matches!(place, Place::Gap { caller: of, service, operation, .. } if of == caller && service == clue.service && operation == call);
             answered == clue.service || self.contrast.now.timings.keys().any(is_call)
         };
-        let cause = self.proven.iter().filter(|other| clue.is_timing() && other.service != clue.service).find(|other| {
-            matches!(other.change, Change::MoreCalls(point, ..) if calls_it(&point.of.service, &point.after))
-        });
+        let cause = self.proven.iter().filter(|other| clue.is_timing() && other.service != clue.service).find(
+            |other| matches!(other.change, Change::MoreCalls(point, ..) if calls_it(&point.of.service, &point.after)),
+        );
         cause.map(|cause| cause.service)
     }
 }

@@ -115,7 +115,10 @@ impl Targets {
         let at_address = self.by_address.get(&operation.peer).filter(|_| operation.peer != Sym::EMPTY);
         let mut known = self.by_operation.get(&operation).into_iter().chain(at_address);
         let known = known.find_map(|of| Some((of.service()?, &*of.callees)));
-        let balanced = self.by_name.get(&Operation { peer: Sym::EMPTY, ..operation }).filter(|of| of.callees.len() >= MIN_BALANCED_INSTANCES);
+        let balanced = self
+            .by_name
+            .get(&Operation { peer: Sym::EMPTY, ..operation })
+            .filter(|of| of.callees.len() >= MIN_BALANCED_INSTANCES);
         match (known, balanced.and_then(Reached::service)) {
             (Some((_, [only])), _) if operation.peer != Sym::EMPTY => calls.parties.of_process(*only),
             (Some((service, _)), _) => Party { service, instance: Sym::EMPTY },

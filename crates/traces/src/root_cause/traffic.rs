@@ -219,7 +219,11 @@ impl Traffic<Sym> {
             };
             let root = calls.store.span(root as usize);
             let request = calls.request(root);
-            traffic.roots.entry([root.service(), calls.names.work(root)]).or_default().add(request, root, request.duration_ns);
+            traffic.roots.entry([root.service(), calls.names.work(root)]).or_default().add(
+                request,
+                root,
+                request.duration_ns,
+            );
             traffic.arrivals.add(request, root, root.start());
             traffic.represented = traffic.represented.saturating_add((weights[trace] * 1000.0).round() as u64);
             counted[window].add_trace(calls, trace, purpose);
@@ -267,9 +271,11 @@ impl Counted {
             let (worker, began_here) = (calls.worker(&step), calls.account.is_origin(span));
             failing.add_span(calls, &step, worker, began_here);
             self.service_failures.entry(worker.service).or_default().add(request, span, began_here);
-            let direct = step.children.iter().filter(|child| child.kind() == SpanKind::Server).map(|child| child.service());
+            let direct =
+                step.children.iter().filter(|child| child.kind() == SpanKind::Server).map(|child| child.service());
             let callees = direct.chain(Some(worker.service).filter(|_| span.kind() != SpanKind::Producer));
-            self.callees.extend(callees.filter(|callee| *callee != span.service()).map(|callee| [span.service(), callee]));
+            self.callees
+                .extend(callees.filter(|callee| *callee != span.service()).map(|callee| [span.service(), callee]));
             self.all_failures.add(request, span, began_here);
             if calls.parties.clusters.contains(&span.service()) {
                 self.work.entry((calls.party(span), step.operation.name)).or_default().add(request, span, false);

@@ -44,7 +44,8 @@ impl<'a> MoreStrings<'a> {
             more.push(text.to_owned());
             Sym((known.len() + more.len() - 1) as u32)
         };
-        let symbols = texts.iter().map(|text| *symbols.entry(text).or_default().get_or_insert_with(|| add(text))).collect();
+        let symbols =
+            texts.iter().map(|text| *symbols.entry(text).or_default().get_or_insert_with(|| add(text))).collect();
         (Self { known, more }, symbols)
     }
 

@@ -366,7 +366,14 @@ fn load_source(
         Some(limit) => Err(fail(Some(format!("byte {}", source.offset())), limit.clone())),
         None => {
             let (unread, unread_fields) = (source.unread.take(), std::mem::take(&mut source.unread_fields));
-            Ok(Loaded { account: input, has_next_page, notes: source.take_notes(), unread, unread_fields, ..Loaded::default() })
+            Ok(Loaded {
+                account: input,
+                has_next_page,
+                notes: source.take_notes(),
+                unread,
+                unread_fields,
+                ..Loaded::default()
+            })
         }
     }
 }

@@ -58,7 +58,8 @@ pub(super) fn open(out: &mut String, report: &Report, cards: &[Card<'_>], links:
         let first = &analysis.findings[group.findings[0]];
         let others = group.findings[1..].iter().chain(group.explained.iter().flat_map(|symptoms| &symptoms.findings));
         let others: BTreeSet<&str> = others.map(|at| &*analysis.findings[*at].fingerprint).collect();
-        let is_other = |card: &&Card<'_>| card.case.fingerprint != first.fingerprint && others.contains(&*card.case.fingerprint);
+        let is_other =
+            |card: &&Card<'_>| card.case.fingerprint != first.fingerprint && others.contains(&*card.case.fingerprint);
         let others: Vec<&Card<'_>> = open.iter().copied().filter(is_other).collect();
         let how = match group.explained.is_empty() {
             true => format!("like {} of {}", first.rule, first.span.service),
@@ -168,7 +169,6 @@ fn versus(Evidence { name: title, value, baseline, unit }: &Evidence) -> Option<
         let text = name(&measured(number, unit));
         format!("<dd class=\"{class}\" style=\"--share:{share:.3}\"><i></i>{word} {text}</dd>")
     };
-    let (title, was, now) =
-        (name(&title_of(title)), bar("was", "normally", baseline), bar("now", "now", *value));
+    let (title, was, now) = (name(&title_of(title)), bar("was", "normally", baseline), bar("now", "now", *value));
     Some(format!("<div><dt>{title}</dt>{was}{now}</div>"))
 }

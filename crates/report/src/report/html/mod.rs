@@ -130,7 +130,9 @@ fn top(report: &FullReport, all: &[Case<'_>], setting: &Setting<'_>) -> String {
     let summary = setting.headline.map_or_else(|| headline(report), str::to_owned);
     let is_live_violation = setting.headline.is_some() && report.results.iter().any(|of| of.answer == Answer::Violated);
     match what_is_wrong(report, all).filter(|_| !is_live_violation) {
-        Some(wrong) => put!(out, "<h1 class=\"{class}\">{}</h1>\n<p>{}</p>", escape(&shorten(&wrong, NAME)), escape(&summary)),
+        Some(wrong) => {
+            put!(out, "<h1 class=\"{class}\">{}</h1>\n<p>{}</p>", escape(&shorten(&wrong, NAME)), escape(&summary))
+        }
         None => put!(out, "<h1 class=\"{class}\">{}</h1>", escape(&summary)),
     }
     counts(&mut out, report);
@@ -146,7 +148,13 @@ fn top(report: &FullReport, all: &[Case<'_>], setting: &Setting<'_>) -> String {
 /// The first violation of a property or an expectation, or else the cause.
 fn what_is_wrong(report: &Report, all: &[Case<'_>]) -> Option<String> {
     let violated = || all.iter().filter(|case| case.answer == Answer::Violated && case.weight == Weight::Counts);
-    let title = |case: &Case<'_>| case.headline.strip_suffix(&format!(": {}", case.why)).filter(|_| case.counterexample.is_some()).unwrap_or(&case.headline).to_owned();
+    let title = |case: &Case<'_>| {
+        case.headline
+            .strip_suffix(&format!(": {}", case.why))
+            .filter(|_| case.counterexample.is_some())
+            .unwrap_or(&case.headline)
+            .to_owned()
+    };
     let cause = report.analysis.root_causes.first().filter(|cause| cause.confidence > Confidence::Low);
     let cause = cause.map(|cause| format!("{} {}", root_causes::name(cause), root_causes::verdict(cause)));
     let violation = violated().find(|case| !["findings", "changes"].contains(&&*case.group)).map(title);

@@ -27,7 +27,12 @@ pub(crate) const DETECTOR: Detector = Detector {
             "With so few: calls are slow above this multiple of the slowest of them",
         ),
         threshold("least-slow", 3.0, "calls", "Minimum number of slow calls to report"),
-        threshold("medium-factor", MEDIUM_SLOWDOWN, "times", "Minimum multiple of the normal median for severity medium"),
+        threshold(
+            "medium-factor",
+            MEDIUM_SLOWDOWN,
+            "times",
+            "Minimum multiple of the normal median for severity medium",
+        ),
         threshold("high-factor", HIGH_SLOWDOWN, "times", "Minimum multiple of the normal median for severity high"),
     ],
     tally,
@@ -85,24 +90,25 @@ fn by_callee(
     let account = family.account(store);
     let (operations, works) = (family.operations(store), family.works(store));
     let spans = store.iter().filter(|span| counts(span.index()) && !account.is_idle(*span));
-    let calls = collected(spans.map(|span| ((operations.of(span.index()), works.number(span)), span)), |calls: &mut Calls, span: StoredSpan<'_>| {
-        calls.period.add(span);
-        if span.end() > 0 {
-            let duration = account.busy(span);
-            calls.times.push((duration, self_time(span.index()).min(duration)));
-            calls.longest.add(descending(duration), span);
-        }
-    });
-    let counts = calls.into_iter().map(|((Operation { service, name, peer }, work), Calls { period, times, longest })| {
-        let found = longest.examples(store, |_| Note::default());
-        let durations = Histogram::of(times.into_iter());
-        let mut key = named(store, &[service, name, peer]);
-        key[3].clone_from(&works.labels()[work]);
-        (
-            key,
-            Counts { calls: found.count, period, found, durations, ..Counts::default() },
-        )
-    });
+    let calls = collected(
+        spans.map(|span| ((operations.of(span.index()), works.number(span)), span)),
+        |calls: &mut Calls, span: StoredSpan<'_>| {
+            calls.period.add(span);
+            if span.end() > 0 {
+                let duration = account.busy(span);
+                calls.times.push((duration, self_time(span.index()).min(duration)));
+                calls.longest.add(descending(duration), span);
+            }
+        },
+    );
+    let counts =
+        calls.into_iter().map(|((Operation { service, name, peer }, work), Calls { period, times, longest })| {
+            let found = longest.examples(store, |_| Note::default());
+            let durations = Histogram::of(times.into_iter());
+            let mut key = named(store, &[service, name, peer]);
+            key[3].clone_from(&works.labels()[work]);
+            (key, Counts { calls: found.count, period, found, durations, ..Counts::default() })
+        });
     Tally(counts.collect())
 }
 

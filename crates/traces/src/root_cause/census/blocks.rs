@@ -131,7 +131,8 @@ impl Counter {
 impl Blocks {
     pub(super) fn new(census: &Census<'_>, timeline: &Timeline, thinning: &Thinning, weights: &[f64]) -> Self {
         let (calls, sample) = (census.calls, thinning.sample(census.calls));
-        let roots = calls.family.requests(calls.store).filter(|root| sample[root.trace()] && weights[root.trace()] > 0.0);
+        let roots =
+            calls.family.requests(calls.store).filter(|root| sample[root.trace()] && weights[root.trace()] > 0.0);
         let mut roots: Vec<_> = roots.filter_map(|root| Some((timeline.block(census, root.trace())?, root))).collect();
         roots.order_by_number(|(block, _)| *block);
         let mut counter = Counter::default();
@@ -150,9 +151,14 @@ impl Blocks {
     }
 
     pub(super) fn merge(&mut self, other: Self) {
-        add_all(&mut self.0, other.0, |subject| subject, |ours, theirs| {
-            ours.blocks.extend(theirs.blocks);
-            ours.requests = ours.requests.plus(theirs.requests);
-        });
+        add_all(
+            &mut self.0,
+            other.0,
+            |subject| subject,
+            |ours, theirs| {
+                ours.blocks.extend(theirs.blocks);
+                ours.requests = ours.requests.plus(theirs.requests);
+            },
+        );
     }
 }

@@ -188,7 +188,8 @@ impl<'a> Census<'a> {
     fn with_errors(&self) -> Vec<bool> {
         let (calls, mut traces) = (self.calls, vec![false; self.starts.len()]);
         for origin in calls.account.origins().map(|span| calls.store.span(span)) {
-            traces[origin.trace()] = traces[origin.trace()] || !calls.failures.is_rejection(calls.account.first_error(origin));
+            traces[origin.trace()] =
+                traces[origin.trace()] || !calls.failures.is_rejection(calls.account.first_error(origin));
         }
         traces
     }

@@ -1,7 +1,7 @@
 //! What must be known of the requests to choose comparisons: their times, kinds, failures and durations.
 
-use super::division::{ByKind, Period, Timeline, is_slow};
 use super::Census;
+use super::division::{ByKind, Period, Timeline, is_slow};
 use crate::root_cause::draw::{Drawn, Thinning};
 use crate::root_cause::traffic::add_all;
 use crate::statistics::{grouped, weighted_quantile};
@@ -80,6 +80,13 @@ impl Survey {
     /// The number of traces that have a time.
     pub(in crate::root_cause) fn timed(&self) -> u64 {
         self.starts.traces
+    }
+
+    /// The mean number of traces in a second; none if they all begin at once.
+    pub(in crate::root_cause) fn per_second(&self) -> u64 {
+        let starts = self.starts.ascending();
+        let ns = starts.last().zip(starts.first()).map_or(0, |(last, first)| last.0 - first.0);
+        self.timed().saturating_mul(1_000_000_000).checked_div(ns).unwrap_or(0)
     }
 
     pub(in crate::root_cause) fn timeline(&self) -> Timeline {

@@ -148,14 +148,17 @@ pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>) -> Vec<Reach<'a>> 
     };
     let mut children = step.children.iter().copied();
     match role {
-        Role::Call => add(step.operation, role, span, &mut children.filter(|child| child.resource_id() != span.resource_id())),
+        Role::Call => {
+            add(step.operation, role, span, &mut children.filter(|child| child.resource_id() != span.resource_id()))
+        }
         Role::Message => add(step.operation, role, span, &mut calls.messages.handler(span).or(step.callee).into_iter()),
         Role::Visit | Role::Inner => add(step.operation, role, span, &mut children),
     }
     let is_opaque = || !calls.account.is_origin(span) && !declares_success(calls, span);
     if role == Role::Visit && step.children.is_empty() && is_opaque() {
         for inner in calls.with_inner_spans(span) {
-            let mut parts: Vec<_> = calls.all_spans.children_of(inner).filter(|part| !calls.failures.is_echo(*part)).collect();
+            let mut parts: Vec<_> =
+                calls.all_spans.children_of(inner).filter(|part| !calls.failures.is_echo(*part)).collect();
             parts.sort_by_key(|part| part.start());
             let of = Operation { service: span.service(), name: calls.names.work(inner), peer: span.service() };
             add(of, Role::Inner, inner, &mut parts.into_iter());
@@ -181,7 +184,9 @@ fn declares_success(calls: &Calls<'_>, span: StoredSpan<'_>) -> bool {
         None => matches!(code, Any::Str(code) if calls.store.text(code) == "OK"),
     };
     let mut codes = calls.failures.codes().filter_map(|key| span.attribute(key));
-    !calls.account.is_origin(span) && !span.has_failed() && codes.next().map_or(span.status() == StatusCode::Ok, is_success)
+    !calls.account.is_origin(span)
+        && !span.has_failed()
+        && codes.next().map_or(span.status() == StatusCode::Ok, is_success)
 }
 
 pub(crate) fn add<'a>(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'a>, step: &Step<'a>) {
@@ -222,11 +227,18 @@ fn rises<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Rise<
     let are_real = discoveries(tested.iter().map(|(_, normal, now)| now.stops.test(normal.stops)));
     let rise = |((point, normal, now), is_real): ((&'a Point<String>, &Reached, &Reached), bool)| {
         let (of, size) = (repertoires.get(&point.of)?, now.stops.rise(normal.stops));
-        let matters = size >= if now.role == Role::Call { change::MIN_RISE } else { MIN_RISE } && !now.is_intended(normal);
+        let matters =
+            size >= if now.role == Role::Call { change::MIN_RISE } else { MIN_RISE } && !now.is_intended(normal);
         // If no call is missing, only their order changed.
         let is_missing = 2.0 * of.loss >= size * now.stops.all as f64 / of.runs[1].all as f64;
         let is_mix = 2.0 * (now.stops.value() - now.expected(normal)) < size;
-        (matters && is_missing && !is_mix).then_some(Rise { point, size, shares: [normal.stops, now.stops], role: now.role, is_real })
+        (matters && is_missing && !is_mix).then_some(Rise {
+            point,
+            size,
+            shares: [normal.stops, now.stops],
+            role: now.role,
+            is_real,
+        })
     };
     tested.into_iter().zip(are_real).filter_map(rise).collect()
 }
@@ -234,7 +246,12 @@ fn rises<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Rise<
 /// The services that are responsible for operations that stop early.
 pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Clue<'a>> {
     let (Contrast { normal, now, .. }, rises) = (contrast, rises(contrast, repertoires));
-    let real = || rises.iter().filter(|rise| rise.is_real && matches!(rise.role, Role::Visit | Role::Inner)).map(|rise| rise.point);
+    let real = || {
+        rises
+            .iter()
+            .filter(|rise| rise.is_real && matches!(rise.role, Role::Visit | Role::Inner))
+            .map(|rise| rise.point)
+    };
     let stopping: BTreeSet<&str> = real().map(|point| &*point.of.service).collect();
     let callers: BTreeSet<&str> = (now.timings.keys())
         .filter_map(|place| match place {
@@ -257,20 +274,27 @@ pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -
     };
     let clue = |&Rise { point, size: rise, shares, role, is_real }: &Rise<'a>| {
         // A call without a response has failed. Other early ends only suggest a failure.
-        let (service, weight, change) = match usual_callee(point).filter(|_| matches!(role, Role::Call | Role::Message) && point.after[0].is_empty()) {
+        let (service, weight, change) = match usual_callee(point)
+            .filter(|_| matches!(role, Role::Call | Role::Message) && point.after[0].is_empty())
+        {
             Some(callee) => {
                 let change = Change::Unanswered(point, shares, role == Role::Message);
                 (callee, weight_of_rise(rise).max(failures::MIN_WEIGHT), change)
             }
             None => {
                 // Within one recording, a few requests that end early are more often a test or a user with other data.
-                let many = if contrast.baseline == Baseline::Period { (shares[1].affected_requests as f64 / MANY_REQUESTS).min(1.0) } else { 1.0 };
+                let many = if contrast.baseline == Baseline::Period {
+                    (shares[1].affected_requests as f64 / MANY_REQUESTS).min(1.0)
+                } else {
+                    1.0
+                };
                 // Where an operation often stops anyway, it branches on its data, and the data may have changed.
                 let weight = SYMPTOM * weight_of_rise(rise) * many * (1.0 - 2.0 * shares[0].value());
                 (blamed(point), weight, Change::EarlyEnd(point, shares))
             }
         };
-        let called = normal.failures.get(&point.of).filter(|_| !point.of.peer.is_empty()).and_then(|of| of.instance(service));
+        let called =
+            normal.failures.get(&point.of).filter(|_| !point.of.peer.is_empty()).and_then(|of| of.instance(service));
         let scope = called.map_or(Scope::All, |instance| Scope::Only(instance.to_owned()));
         Clue { scope, is_proven: is_real, ..Clue::proven(service, weight, change) }
     };

@@ -119,7 +119,9 @@ impl Failing<String> {
     /// stuck are often missing, because they have not ended.
     pub(crate) fn lacks_spans(&self) -> bool {
         let [lost, known] = [self.unanswered, self.passed_down].map(|[count, ns]| ns / count.max(1));
-        self.unanswered[0] * 2 > self.share.some && self.passed_down[0] >= MIN_REQUESTS as u64 && lost.abs_diff(known) <= known / 10
+        self.unanswered[0] * 2 > self.share.some
+            && self.passed_down[0] >= MIN_REQUESTS as u64
+            && lost.abs_diff(known) <= known / 10
     }
 
     /// The mean duration of the spans, if most of them did not fail, but took too long for a caller.

@@ -26,7 +26,11 @@ impl<'a> Candidate<'a> {
         let [before, now] = tested.map(Share::by_request);
         let weight = weight_of_rise(now.rise(before)).max(MIN_WEIGHT);
         let matters = now.value() - before.value() >= MIN_RISE && now.value() > MEDIUM_SLOWDOWN * before.value();
-        let clue = Clue { is_proven: matters, is_survived: failing.is_tolerated(), ..Clue::proven(service, weight, Change::Failures(of, shown)) };
+        let clue = Clue {
+            is_proven: matters,
+            is_survived: failing.is_tolerated(),
+            ..Clue::proven(service, weight, Change::Failures(of, shown))
+        };
         Self { test: now.test(before), clue, failing }
     }
 }
@@ -65,7 +69,8 @@ fn of_services<'a>(contrast @ Contrast { normal, now, baseline }: Contrast<'a>) 
         let shares = [known.map_or_else(Share::default, |known| known.share), failing.share];
         if let Some(caller) = caller_at_fault(contrast, (operation, failing)) {
             let of_all = [(shares[0], normal), (shares[1], now)];
-            let tested = of_all.map(|(share, traffic)| Share::of(share.affected_requests, traffic.all_failures.requests));
+            let tested =
+                of_all.map(|(share, traffic)| Share::of(share.affected_requests, traffic.all_failures.requests));
             let mut candidate = Candidate::new(caller, (operation, failing), tested, shares);
             candidate.clue.weight = weight_of_rise(shares[1].rise(tested[0])).max(MIN_WEIGHT);
             candidates.push(candidate);

@@ -76,7 +76,8 @@ impl Runs {
         let others = durations().fold(0, u64::saturating_add) - longest;
         if others > 0 {
             let beyond_longest = covered(&mut step.intervals().collect::<Vec<_>>()).saturating_sub(longest);
-            self.at_once += if beyond_longest == others { 1 } else { at_once(step.intervals().map(without_end)) as u64 };
+            self.at_once +=
+                if beyond_longest == others { 1 } else { at_once(step.intervals().map(without_end)) as u64 };
             self.sequential.add(step.request, step.span, beyond_longest > others / 2);
             self.sequential_ns = self.sequential_ns.saturating_add(beyond_longest);
         }
@@ -93,7 +94,9 @@ impl Runs {
 /// The operations that are really slower, and whose additional or sequential calls explain at least half of that.
 pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Clue<'a>> {
     // The nodes of a cluster make other calls when their roles change.
-    let known = repertoires.iter().filter(|(operation, of)| of.is_visit && !of.calls.is_empty() && !contrast.is_cluster(&operation.service));
+    let known = repertoires
+        .iter()
+        .filter(|(operation, of)| of.is_visit && !of.calls.is_empty() && !contrast.is_cluster(&operation.service));
     let compare = |(&operation, repertoire)| {
         let runs = [contrast.normal.runs.get(operation)?, contrast.now.runs.get(operation)?];
         let shift = Box::new(Shift::new(runs[0].durations.kept(), runs[1].durations.kept()));

@@ -51,7 +51,8 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
     };
     let compared = contrast.now.timings.iter().filter_map(|(place, now)| Some((place, [normal(place)?, now])));
     let compared: Vec<(&Place<String>, [&Times<String>; 2])> = compared.collect();
-    let shifts: Vec<Shift> = compared.iter().map(|(_, [normal, now])| Shift::new(normal.all.kept(), now.all.kept())).collect();
+    let shifts: Vec<Shift> =
+        compared.iter().map(|(_, [normal, now])| Shift::new(normal.all.kept(), now.all.kept())).collect();
     let are_real = weighted_discoveries(shifts.iter().map(|shift| (shift.test, shift.potential)));
     let are_confirmed = confirmed(&compared, &shifts, callees);
     let slowdown = |(at, shift): (usize, Shift)| {

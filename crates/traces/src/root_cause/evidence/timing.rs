@@ -128,7 +128,8 @@ pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement>
     // Some tracers give the client span of a database the name of the database as its service.
     let has_peer = ![Sym::EMPTY, party.service].contains(&peer.name);
     // A library may wrap the call that goes over the network.
-    let is_call = |child: &StoredSpan<'_>| calls.names.peer(*child).name != Sym::EMPTY || calls.callee(*child).is_some();
+    let is_call =
+        |child: &StoredSpan<'_>| calls.names.peer(*child).name != Sym::EMPTY || calls.callee(*child).is_some();
     Some(match step.callee.filter(|callee| !is_message(callee)) {
         Some(callee) if step.calls_directly() => own(Some([callee.service(), calls.names.work(callee)]), ns),
         Some(callee) => gap(callee.service(), calls.names.work(callee), calls.party(callee).instance, ns),

@@ -47,7 +47,9 @@ pub(crate) fn complete(
     let bad = some(&|of| of.shows && is_now(of.span.trace()));
     let course = Course::new(&seen, clue.change.usual());
     // Filters and scripts know an operation by the name of its spans.
-    if let Some(span) = bad.first().filter(|span| cause.operation.as_deref() == Some(calls.names.text(calls.names.work(**span)))) {
+    if let Some(span) =
+        bad.first().filter(|span| cause.operation.as_deref() == Some(calls.names.text(calls.names.work(**span))))
+    {
         cause.operation = Some(span.name_text().to_owned());
     }
     match clue.change {
@@ -94,7 +96,10 @@ fn shows<'a>(calls: &Calls<'a>, clue: &Clue<'_>, request: Request, span: StoredS
         }
         Change::EarlyEnd(point, _) | Change::Unanswered(point, ..) => {
             let step = (span.service_text() == point.of.service).then(|| calls.step(request, span))?;
-            early_end::reached(calls, &step).into_iter().find(|reach| reach.point.map(|sym| calls.names.text(sym)) == point.as_ref()).map(|reach| reach.is_last)
+            early_end::reached(calls, &step)
+                .into_iter()
+                .find(|reach| reach.point.map(|sym| calls.names.text(sym)) == point.as_ref())
+                .map(|reach| reach.is_last)
         }
         Change::Failures(operation, _) => {
             let step = is_operation(calls, span, operation).then(|| calls.step(request, span))?;
@@ -108,9 +113,9 @@ fn shows<'a>(calls: &Calls<'a>, clue: &Clue<'_>, request: Request, span: StoredS
         Change::MoreCalls(Point { of, .. }, ..) | &Change::Sequential(of, ..) => {
             is_operation(calls, span, of).then(|| is_slow(calls.account.busy(span)))
         }
-        Change::Load([service, name], _) => {
-            (span.service_text() == service && calls.names.text(calls.names.work(span)) == name).then(|| is_slow(span.duration()))
-        }
+        Change::Load([service, name], _) => (span.service_text() == service
+            && calls.names.text(calls.names.work(span)) == name)
+            .then(|| is_slow(span.duration())),
         Change::Idle(..) | Change::Vanished(..) => None,
     }
 }

@@ -43,7 +43,8 @@ pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl F
         .collect();
     let mut bad = Vec::new();
     for root in calls.family.requests(calls.store).filter(|root| is_now(root.trace())) {
-        let (usual, busy) = (limits.get(&[root.service_text(), calls.names.text(calls.names.work(root))]), calls.account.busy(root));
+        let (usual, busy) =
+            (limits.get(&[root.service_text(), calls.names.text(calls.names.work(root))]), calls.account.busy(root));
         if let Some([median, _]) = usual.filter(|[_, limit]| busy > *limit) {
             let path = critical_path(calls.store, calls.family, root.index());
             let mut times: BTreeMap<usize, u64> = BTreeMap::new();

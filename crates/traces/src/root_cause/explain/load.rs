@@ -31,24 +31,35 @@ impl Load {
 }
 
 /// The end of a sentence about a slow service, if new load explains it. `is_now` selects the traces of the incident.
-pub(super) fn newcomer(calls: &Calls<'_>, service: &str, onset_ns: u64, is_now: impl Fn(usize) -> bool) -> Option<String> {
+pub(super) fn newcomer(
+    calls: &Calls<'_>,
+    service: &str,
+    onset_ns: u64,
+    is_now: impl Fn(usize) -> bool,
+) -> Option<String> {
     let (mut all, mut by_operation, mut by_value) = (Load::default(), BTreeMap::new(), BTreeMap::new());
     let step = calls.store.traces().len().div_ceil(MAX_TRACES).max(1);
     for root in calls.family.requests(calls.store).step_by(step) {
         let is_since = root.start() >= onset_ns;
         let spans = calls.family.by_trace().of(root.trace() as u32).iter().map(|span| calls.store.span(*span as usize));
         let is_there = |span: &StoredSpan<'_>| match span.kind() {
-            SpanKind::Client | SpanKind::Producer => calls.names.text(calls.names.peer(*span).name) == service && calls.callee(*span).is_none(),
+            SpanKind::Client | SpanKind::Producer => {
+                calls.names.text(calls.names.peer(*span).name) == service && calls.callee(*span).is_none()
+            }
             _ => span.service_text() == service,
         };
         let there: Vec<StoredSpan<'_>> = spans.filter(is_there).collect();
         if there.is_empty() || is_since && !is_now(root.trace()) {
             continue;
         }
-        let first_visit = there.iter().copied().filter(|span| span.service_text() == service).min_by_key(|span| span.start());
+        let first_visit =
+            there.iter().copied().filter(|span| span.service_text() == service).min_by_key(|span| span.start());
         let ns = there.iter().map(|span| calls.account.busy(*span)).fold(0, u64::saturating_add);
         all.add(is_since, ns);
-        by_operation.entry(calls.names.text(calls.names.work(first_visit.unwrap_or(root)))).or_insert_with(Load::default).add(is_since, ns);
+        by_operation
+            .entry(calls.names.text(calls.names.work(first_visit.unwrap_or(root))))
+            .or_insert_with(Load::default)
+            .add(is_since, ns);
         let visits = there.iter().copied().filter(|span| span.service_text() == service).chain([root]);
         for value in visits.flat_map(|visit| values(calls, visit)).collect::<BTreeSet<_>>() {
             by_value.entry(value).or_insert_with(Load::default).add(is_since, ns);
@@ -62,7 +73,9 @@ pub(super) fn newcomer(calls: &Calls<'_>, service: &str, onset_ns: u64, is_now: 
     let value = values.map(|(names, load)| (load.ns, names.map(|name| calls.store.text(name)))).max();
     let share = |ns: u64| format!("{:.0} % of its time", 100.0 * ns as f64 / all.ns as f64);
     match (operation, value) {
-        (Some((name, load)), Some((_, [key, value]))) => Some(format!("; new load from {key}={value}: `{name}` takes {}", share(load.ns))),
+        (Some((name, load)), Some((_, [key, value]))) => {
+            Some(format!("; new load from {key}={value}: `{name}` takes {}", share(load.ns)))
+        }
         (Some((name, load)), None) => Some(format!("; new load: `{name}` takes {}", share(load.ns))),
         (None, Some((ns, [key, value]))) => Some(format!("; new load from {key}={value} takes {}", share(ns))),
         (None, None) => None,
@@ -73,9 +86,12 @@ pub(super) fn newcomer(calls: &Calls<'_>, service: &str, onset_ns: u64, is_now: 
 fn values<'a>(calls: &'a Calls<'_>, visit: StoredSpan<'a>) -> impl Iterator<Item = [Sym; 2]> {
     let name = calls.names.text(calls.names.work(visit));
     let spans = calls.with_inner_spans(visit).into_iter();
-    spans.flat_map(|span| calls.store.attributes().pairs(span.attributes())).filter_map(move |(key, value)| match value {
+    spans.flat_map(|span| calls.store.attributes().pairs(span.attributes())).filter_map(move |(key, value)| match value
+    {
         Any::Str(text) => {
-            let is_protocol = ["http.", "url.", "net", "server.", "rpc.", "error"].iter().any(|start| calls.store.text(key).starts_with(start));
+            let is_protocol = ["http.", "url.", "net", "server.", "rpc.", "error"]
+                .iter()
+                .any(|start| calls.store.text(key).starts_with(start));
             (!is_protocol && !name.contains(calls.store.text(text))).then_some([key, text])
         }
         _ => None,

@@ -135,7 +135,9 @@ fn example(change: &Change<'_>) -> Option<SpanRef> {
         Change::Timing(Place::Own { service, operation, .. }, shift) => (service, operation, shift.calls.example),
         // The client span is often named after the called operation.
         Change::Timing(Place::Gap { caller, operation, .. }, shift) => (caller, operation, shift.calls.example),
-        Change::EarlyEnd(Point { of, .. }, [_, now]) | Change::Unanswered(Point { of, .. }, [_, now], _) => (&of.service, &of.name, now.example?),
+        Change::EarlyEnd(Point { of, .. }, [_, now]) | Change::Unanswered(Point { of, .. }, [_, now], _) => {
+            (&of.service, &of.name, now.example?)
+        }
         Change::Failures(of, [_, now]) => (&of.service, &of.name, now.example?),
         Change::MoreCalls(Point { of, .. }, _, shift) => (&of.service, &of.name, shift.calls.example),
         Change::Sequential(of, _, shift) => (&of.service, &of.name, shift.calls.example),
@@ -184,7 +186,9 @@ fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (Stri
         }
         Change::Unanswered(Point { of: Operation { service, name, .. }, .. }, shares, is_message) => {
             let text = match is_message {
-                true => format!("it does not handle what {service} sends with `{name}`, in {}", rise(shares, "normally")),
+                true => {
+                    format!("it does not handle what {service} sends with `{name}`, in {}", rise(shares, "normally"))
+                }
                 false => format!("it has no span for `{name}` of {service} in {}", rise(shares, "normally")),
             };
             (text, None, counts("stopped-early", shares))
@@ -230,7 +234,8 @@ fn failures(
     let shares = if matches!(contrast.baseline, Baseline::Successes | Baseline::FastRequests) { &all } else { shares };
     let often = rise(shares, if clue.scope == Scope::All { "normally" } else { "on other instances" });
     let (failing, is_own) = (contrast.now.failures.get(of), service == clue.service);
-    let subject = format!("`{}`", quotes::quoted(name)) + &if is_own { String::new() } else { format!(" of {service}") };
+    let subject =
+        format!("`{}`", quotes::quoted(name)) + &if is_own { String::new() } else { format!(" of {service}") };
     let text = match failing.and_then(|failing| failing.overlong_ns()) {
         Some(ns) if !contrast.is_longer_than_usual(of, ns) => {
             format!("it times out on {subject}, which takes {} as usual, in {often}", show_duration(ns))
@@ -258,7 +263,9 @@ fn change(shift: &Shift, baseline: Baseline) -> String {
     match baseline {
         Baseline::Peers => format!("is {now}, on other instances {before} {size}"),
         Baseline::FastRequests => format!("is {now} in the slowest requests, otherwise {before} {size}"),
-        Baseline::Reference | Baseline::Incident | Baseline::Period | Baseline::Successes => format!("rose from {before} to {now} {size}"),
+        Baseline::Reference | Baseline::Incident | Baseline::Period | Baseline::Successes => {
+            format!("rose from {before} to {now} {size}")
+        }
     }
 }
 
@@ -279,7 +286,9 @@ fn timing(name: &str, shift: &Shift) -> Vec<Evidence> {
         evidence("spans", shift.calls.counts.map(|count| count as f64), "spans"),
         evidence("request-time", [shift.request_ms, shift.request_ms + shift.added_ms], "ms"),
     ];
-    numbers.extend(shift.calls.of_spans.filter(|change| !change.is_rare).map(|change| evidence("call-time", change.ms, "ms")));
+    numbers.extend(
+        shift.calls.of_spans.filter(|change| !change.is_rare).map(|change| evidence("call-time", change.ms, "ms")),
+    );
     numbers
 }
 

@@ -30,14 +30,20 @@ pub(super) fn quoted(text: &str) -> String {
     let mut lines = text.lines().filter(|line| !line.trim().is_empty());
     let line = match lines.next().unwrap_or_default() {
         // Python's exception follows its stack.
-        first if first.starts_with("Traceback") => lines.rfind(|line| !line.starts_with(' ')).unwrap_or(first).to_owned(),
+        first if first.starts_with("Traceback") => {
+            lines.rfind(|line| !line.starts_with(' ')).unwrap_or(first).to_owned()
+        }
         // The first line only announces the others.
-        first if first.trim_end().ends_with(':') && text.trim_end().contains('\n') => lines.take(2).map(str::trim).collect::<Vec<_>>().join(" "),
+        first if first.trim_end().ends_with(':') && text.trim_end().contains('\n') => {
+            lines.take(2).map(str::trim).collect::<Vec<_>>().join(" ")
+        }
         first => first.to_owned(),
     };
     let letters: Vec<char> = line.chars().collect();
     match letters.len().checked_sub(MAX_QUOTED).filter(|excess| *excess > 0) {
-        Some(excess) => letters[..MAX_QUOTED / 2].iter().chain(&['…']).chain(&letters[MAX_QUOTED / 2 + excess..]).collect(),
+        Some(excess) => {
+            letters[..MAX_QUOTED / 2].iter().chain(&['…']).chain(&letters[MAX_QUOTED / 2 + excess..]).collect()
+        }
         None => line,
     }
 }
@@ -69,15 +75,22 @@ pub(super) struct InnerSpan<'a> {
     pub spans: [Vec<StoredSpan<'a>>; 2],
 }
 
-pub(super) fn inner_span<'a>(calls: &Calls<'a>, slow: &[StoredSpan<'a>], others: &[StoredSpan<'a>]) -> Option<InnerSpan<'a>> {
+pub(super) fn inner_span<'a>(
+    calls: &Calls<'a>,
+    slow: &[StoredSpan<'a>],
+    others: &[StoredSpan<'a>],
+) -> Option<InnerSpan<'a>> {
     let self_time = |span: StoredSpan<'_>| {
         let waits = calls.all_spans.children_of(span).filter_map(|child| wait(span, child));
         span.duration().saturating_sub(covered(&mut waits.map(|wait| (wait.start, wait.end)).collect::<Vec<_>>()))
     };
     let spans = slow.iter().flat_map(|visit| calls.with_inner_spans(*visit));
     let name = prevailing(spans.map(|span| (calls.family.is_inner(span).then(|| span.name_text()), self_time(span))))?;
-    let named = |visit: &StoredSpan<'a>| calls.with_inner_spans(*visit).into_iter().skip(1).find(|span| span.name_text() == name);
-    let is_whole = |visit: &&StoredSpan<'a>| named(visit).is_some_and(|span| span.duration() > visit.duration() / 10 * 9);
+    let named = |visit: &StoredSpan<'a>| {
+        calls.with_inner_spans(*visit).into_iter().skip(1).find(|span| span.name_text() == name)
+    };
+    let is_whole =
+        |visit: &&StoredSpan<'a>| named(visit).is_some_and(|span| span.duration() > visit.duration() / 10 * 9);
     let is_telling = 2 * others.iter().filter(is_whole).count() <= others.len();
     Some(InnerSpan { name, is_telling, spans: [slow, others].map(|visits| visits.iter().filter_map(named).collect()) })
 }
@@ -133,7 +146,8 @@ pub(super) fn error<'a>(calls: &Calls<'a>, origins: &[StoredSpan<'a>]) -> Option
         let ends = [Some(first), Some(*origin), calls.callee(*origin), caller].into_iter().flatten();
         let mut spans = ends.clone().flat_map(|end| calls.with_inner_spans(end));
         let reason = spans.find_map(|span| Some(calls.failures.reason(span)).filter(|reason| !reason.is_empty()));
-        let parts = [ends.into_iter().find_map(|end| code(calls, end)), reason.map(|reason| format!("`{}`", quoted(&reason)))];
+        let parts =
+            [ends.into_iter().find_map(|end| code(calls, end)), reason.map(|reason| format!("`{}`", quoted(&reason)))];
         Some(parts.into_iter().flatten().collect::<Vec<_>>().join(" and ")).filter(|said| !said.is_empty())
     };
     let reasons: Vec<String> = origins.iter().filter_map(said).collect();
@@ -150,7 +164,9 @@ fn code(calls: &Calls<'_>, span: StoredSpan<'_>) -> Option<String> {
         match (calls.store.integer(code), code) {
             (Some(code), _) if is_http => (code >= 400).then(|| format!("HTTP {code}")),
             (Some(code), _) => (code != 0).then(|| format!("RPC status {code}")),
-            (None, Any::Str(code)) => Some(calls.store.text(code)).filter(|code| *code != "OK").map(|code| format!("RPC status {code}")),
+            (None, Any::Str(code)) => {
+                Some(calls.store.text(code)).filter(|code| *code != "OK").map(|code| format!("RPC status {code}"))
+            }
             (None, _) => None,
         }
     })
@@ -162,10 +178,18 @@ mod tests {
 
     #[test]
     fn the_part_of_an_error_that_says_why_is_quoted() {
-        assert_eq!(quoted("Traceback (most recent call last):\n  File \"a.py\", line 1\nKeyError: 'tax'\n"), "KeyError: 'tax'");
-        assert_eq!(quoted("<RPC that terminated with:\n\tstatus = UNAVAILABLE\n\tdetails = \"no disk\"\n\tdebug = 1>"), "status = UNAVAILABLE details = \"no disk\"");
+        assert_eq!(
+            quoted("Traceback (most recent call last):\n  File \"a.py\", line 1\nKeyError: 'tax'\n"),
+            "KeyError: 'tax'"
+        );
+        assert_eq!(
+            quoted("<RPC that terminated with:\n\tstatus = UNAVAILABLE\n\tdetails = \"no disk\"\n\tdebug = 1>"),
+            "status = UNAVAILABLE details = \"no disk\""
+        );
         assert_eq!(quoted("no column \"coupon\"\nLINE 1: INSERT"), "no column \"coupon\"");
         let wrapped = quoted(&format!("ConnectionError: {}: Connection refused", "retries exceeded ".repeat(20)));
-        assert!(wrapped.starts_with("ConnectionError") && wrapped.ends_with("Connection refused") && wrapped.len() < 130);
+        assert!(
+            wrapped.starts_with("ConnectionError") && wrapped.ends_with("Connection refused") && wrapped.len() < 130
+        );
     }
 }
