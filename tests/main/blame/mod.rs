@@ -1,6 +1,7 @@
 //! Who is blamed on everyday patterns of failure, and what the headline says. Each pattern comes in several shapes.
 
 mod bystanders;
+mod incidents;
 mod properties;
 mod rewrites;
 
