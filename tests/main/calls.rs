@@ -58,7 +58,8 @@ fn a_call_that_fails_for_one_verb_fails_for_all() {
         assert_eq!(analysis["summary"]["errors"], errors, "{outcome}");
         let call = &analysis["dependencies"][0];
         assert_eq!((&call["errors"], &call["p50_ns"]), (&json!(errors), &json!(30_000_000)), "{outcome}");
-        assert_eq!(analysis["findings"][0]["rule"] == "error-status", fails, "{outcome}");
+        let mut findings = analysis["findings"].as_array().into_iter().flatten();
+        assert_eq!(findings.any(|finding| finding["rule"] == "error-status"), fails, "{outcome}");
         assert_eq!(analysis["root_causes"][0]["service"] == "stock", fails, "{outcome}");
 
         let diff = report(&folder, &["diff", "normal.jsonl", "now.jsonl", "--limit", "0"]);

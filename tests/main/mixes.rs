@@ -107,7 +107,12 @@ fn another_mix_of_routes_is_no_change() {
         &Context::default(),
     );
     assert!(
-        fewer_but_slower.diff.unwrap().calls.iter().any(|call| call.operation == "SELECT" && call.severity.is_some())
+        fewer_but_slower
+            .diff
+            .unwrap()
+            .calls
+            .iter()
+            .any(|call| call.operation == format!("SELECT [{SALES}]") && call.severity.is_some())
     );
 }
 
@@ -131,7 +136,7 @@ fn a_slow_statement_has_its_own_numbers_also_under_a_new_text() {
     assert!((50.0..70.0).contains(&median.baseline.unwrap()) && (350.0..450.0).contains(&median.value), "{median:?}");
     assert_eq!((&*finding.rule, finding.severity), ("root-cause", Severity::High));
     let rewritten = |ms| cause(Some(USUAL), Shop { sales: ("SELECT x FROM sales", ms), ..USUAL });
-    assert!(rewritten(400).ends_with("mostly in `SELECT x FROM sales`"), "{}", rewritten(400));
+    assert!(rewritten(400).starts_with("catalog: `GET /items` calls `SELECT x FROM sales`"), "{}", rewritten(400));
     assert_eq!(rewritten(60), "");
 }
 

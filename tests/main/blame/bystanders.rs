@@ -90,7 +90,7 @@ fn an_error_of_its_own_stays_with_the_caller() {
 
 #[test]
 fn the_heavy_statement_of_a_new_route_is_no_slowdown() {
-    for (route, expected) in [("GET /export", None), ("GET /", Some("mysql"))] {
+    for (route, expected) in [("GET /export", None), ("GET /", Some("web"))] {
         let report = compared(|request, is_hit| {
             let is_new = is_hit && request.number.is_multiple_of(3);
             let ms = if is_new { 900 } else { 8 } + request.noise(4);

@@ -53,3 +53,36 @@ fn the_wait_for_a_pool_is_not_the_time_of_the_database() {
     });
     assert_eq!(services(&analyzed(&data, None).analysis.root_causes), ["web"]);
 }
+
+#[test]
+fn calls_queue_in_front_of_a_service_whose_cache_hangs() {
+    let data = record(200, |request| {
+        let (is_hit, noise) = (request.number >= 100, request.noise(3));
+        let [queue, get] = if is_hit { [900 + noise, 250] } else { [2 + noise, 2] };
+        request.root(queue + get + 12);
+        let [_, server] = request.call(1, "stock", [1, queue + get + 11]);
+        server.times[0] = queue;
+        let parent = server.id;
+        let call =
+            request.span(parent, "stock", "get", CLIENT, [queue + 1, queue + 1 + get]).with("db.system", "memcached");
+        call.error = is_hit.then_some("timed out");
+    });
+    assert_eq!(services(&analyzed(&data, None).analysis.root_causes).first(), Some(&"memcached"));
+}
+
+#[test]
+fn a_database_on_another_port_than_in_the_reference_is_the_same_database() {
+    let recorded = |port: u16, is_read_only: bool| {
+        record(100, |request| {
+            let fails = is_read_only && request.number >= 50;
+            request.root(20).error = fails.then_some("");
+            let insert = request.span(1, "web", "INSERT", CLIENT, [1, 10]).with("db.system", "postgresql");
+            insert.with("db.statement", "INSERT INTO books").with("server.address", "db").with("server.port", port);
+            insert.error = fails.then_some("read-only transaction");
+        })
+    };
+    let first =
+        |port| analyzed(&recorded(port, true), Some(&recorded(5432, false))).analysis.root_causes.remove(0).service;
+    assert_eq!(first(6543), first(5432));
+    assert_ne!(first(6543), "web");
+}

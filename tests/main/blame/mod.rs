@@ -450,7 +450,9 @@ fn an_incident_that_is_over_does_not_hide_a_later_one() {
 #[test]
 fn a_mild_burst_is_no_incident_even_if_a_shorter_one_follows() {
     let is_slow = |at: u64| (60..90).contains(&at) || (215..223).contains(&at);
-    let report = analyzed(&shop(|at| [if is_slow(at) { 200 } else { 20 }, 200], |_| false), None);
+    let burst = |ms: u64| analyzed(&shop(|at| [if is_slow(at) { ms } else { 20 }, 200], |_| false), None);
+    assert_eq!(services(&burst(200).analysis.root_causes), ["price"]);
+    let report = burst(100);
     assert_eq!(report.analysis.root_causes, []);
     assert!(brief(&report).contains("in price, a brief slowdown"), "{}", brief(&report));
 }

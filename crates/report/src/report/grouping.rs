@@ -58,7 +58,9 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
     let findings = &analysis.findings;
     let causes = analysis.root_causes.iter().filter(|cause| cause.confidence > Confidence::Low);
     let finding_of = |cause: &RootCause| {
-        findings.iter().position(|of| of.rule == Finding::CAUSE && of.title.ends_with(&cause.reason))
+        findings.iter().position(|of| {
+            of.rule == Finding::CAUSE && of.span.service == cause.service && of.title.ends_with(&cause.reason)
+        })
     };
     let causes: Vec<(&RootCause, usize)> = causes.filter_map(|cause| Some((cause, finding_of(cause)?))).collect();
     let wordings: Vec<String> = findings.iter().map(|finding| wording(&finding.title)).collect();

@@ -38,8 +38,9 @@ pub(super) fn find<E>(survey: &Survey, poll: &mut Poll<'_, E>) -> Result<Vec<Com
     let candidates = candidates(&poll.blocks(&timeline, survey.thinning())?, &segmenter);
     let period = |is_inside: Vec<bool>| Sides::Period(Period { timeline: timeline.clone(), is_inside });
     let compared = poll.compared(candidates.iter().map(|found| period(found.is_high.clone())).collect())?;
+    let mut known = Vec::new();
     let directed = compared.into_iter().zip(candidates).filter_map(|(Compared { mut counted, .. }, candidate)| {
-        let (score, is_high) = worse_side(&counted.traffic, &candidate)?;
+        let (score, is_high) = worse_side(&counted.traffic, &candidate, &mut known)?;
         if !is_high {
             counted.traffic.reverse();
             counted.requests.reverse();
@@ -124,10 +125,15 @@ fn candidates(blocks: &Blocks, segmenter: &Segmenter) -> Vec<Candidate> {
     candidates
 }
 
-/// The score of the worse side of a period, and whether that is the high one; nothing if neither is worth a report.
-fn worse_side([low, high]: &[Traffic; 2], candidate: &Candidate) -> Option<(f64, bool)> {
-    let causes = [[high, low], [low, high]]
+/// The score of the worse side of a period, and whether that is the high one; nothing if neither is worth a report. `known`
+/// collects the suspects of the periods so far: their incidents lie on one side of this period, and do not make it the worse one.
+fn worse_side([low, high]: &[Traffic; 2], candidate: &Candidate, known: &mut Vec<String>) -> Option<(f64, bool)> {
+    let mut causes = [[high, low], [low, high]]
         .map(|[normal, now]| causes::find(Contrast { normal, now, baseline: Baseline::Period }));
+    let is_new = |cause: &Cause<'_>| !known.contains(&cause.reported.service);
+    if causes.iter().any(|causes| causes.first().is_some_and(is_new)) {
+        causes.iter_mut().for_each(|causes| causes.retain(is_new));
+    }
     let harms = causes.each_ref().map(|causes| harm(causes));
     let (is_first, is_last) = (candidate.is_high[0], candidate.is_high[candidate.is_high.len() - 1]);
     let fails = |cause: &Cause<'_>| matches!(cause.clue.change, Change::Failures(..));
@@ -142,6 +148,7 @@ fn worse_side([low, high]: &[Traffic; 2], candidate: &Candidate) -> Option<(f64,
         [Some((_, low)), Some((_, high))] if low != high && low != Harm::Other && high != Harm::Other => high > low,
         [low, high] => high.map(|(score, _)| score) >= low.map(|(score, _)| score),
     };
+    known.extend(causes[usize::from(is_high)].first().map(|cause| cause.reported.service.clone()));
     harms[usize::from(is_high)].map(|(score, _)| (score, is_high))
 }
 

@@ -8,7 +8,7 @@ use super::evidence::repertoire::Repertoires;
 use super::evidence::timing::Place;
 use super::score::Suspect;
 use crate::calls::Operation;
-use crate::change::MEDIUM_SLOWDOWN;
+use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN};
 use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
 
@@ -40,6 +40,7 @@ impl<'a> Scene<'a, '_> {
         let certain = self.pauses_between_attempts(clue).or_else(|| self.misses_responses(clue));
         let likely = || {
             (self.waits_for_slow_callee(clue))
+                .or_else(|| self.queues_behind_callee(clue))
                 .or_else(|| self.times_out(clue))
                 .or_else(|| self.works_around_failure(clue))
                 .or_else(|| self.skips_callee(clue))
@@ -126,6 +127,26 @@ impl<'a> Scene<'a, '_> {
         let is_called =
             |other: &&&Clue<'a>| self.contrast.calls(caller, other.service) && self.is_overloaded(other).is_none();
         self.proven.iter().filter(is_slow_callee).find(is_called).map(|cause| cause.service)
+    }
+
+    /// Calls and messages queue in front of a service whose workers wait for a callee, even if only some of its calls hang.
+    fn queues_behind_callee(&self, clue: &Clue<'a>) -> Option<&'a str> {
+        let worker = clue.service;
+        let is_queue = match &clue.change {
+            Change::Timing(Place::Gap { service, .. }, _) => service == worker,
+            change => matches!(change, Change::Unanswered(..)),
+        };
+        let holds_workers = |other: &&&Clue<'a>| match &other.change {
+            Change::Failures(of, _) => of.service == worker && self.fails_late(other),
+            Change::Timing(Place::Gap { caller, service, is_message: false, .. }, shift) => {
+                let is_callee = caller == worker && service == other.service && !self.stalls(worker, service);
+                let is_its_time = !self.contrast.now.records(service) || !clue.is_timing();
+                is_callee && is_its_time && shift.harm() >= HIGH_SLOWDOWN.ln()
+            }
+            _ => false,
+        };
+        let others = self.proven.iter().filter(|other| is_queue && other.service != worker);
+        others.filter(|other| other.scope == Scope::All).find(holds_workers).map(|cause| cause.service)
     }
 
     /// Whether a service itself makes its calls to a peer look slow: those to others are slow too, or most of those to the

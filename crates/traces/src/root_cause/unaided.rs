@@ -66,6 +66,8 @@ pub(super) fn search<E>(poll: &mut Poll<'_, E>) -> Result<Search, E> {
 /// Adds the causes that a search shows. The census may have only a sample of the traces that were counted.
 pub(super) fn add_causes(search: &Search, census: &Census<'_>, analysis: &mut Analysis) {
     let mut conclusion = Conclusion::default();
+    let periods = search.comparisons.iter().filter(|of| of.sides.baseline() == Baseline::Period);
+    let longest = periods.map(|of| of.counted.traffic[1].traces.traces).max().unwrap_or(1);
     for Compared { sides, counted } in &search.comparisons {
         let ([normal, now], baseline) = (&counted.traffic, sides.baseline());
         let is_outcome = matches!(baseline, Baseline::Successes | Baseline::FastRequests);
@@ -74,8 +76,12 @@ pub(super) fn add_causes(search: &Search, census: &Census<'_>, analysis: &mut An
             continue;
         }
         let (contrast, is_now) = (Contrast { normal, now, baseline }, sides.of_traces(census));
-        // If half of all requests are bad, that is as important as an incident.
-        let factor = (2.0 * share).min(1.0);
+        // If half of all requests are bad, that is as important as an incident. Incidents count by their numbers of traces.
+        let factor = if baseline == Baseline::Period {
+            now.traces.traces as f64 / longest as f64
+        } else {
+            (2.0 * share).min(1.0)
+        };
         let weigh = |clue: &Clue<'_>| match (sides, &clue.change) {
             (Sides::Masked, Change::Failures(_, [before, now])) => {
                 (before.plus(*now).value() >= MIN_MASKED_FAILURES).then_some(MASKED_WEIGHT * factor)

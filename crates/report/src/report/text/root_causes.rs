@@ -158,7 +158,8 @@ pub(crate) fn verdict(cause: &RootCause) -> &'static str {
     match cause.confidence {
         _ if cause.fault.as_deref() == Some(RootCause::MORE_WORK) => "has more work, not slower work",
         Confidence::High => "is the likely cause",
-        Confidence::Medium | Confidence::Low => "is the possible cause",
+        Confidence::Medium => "is the possible cause",
+        Confidence::Low => "changed, but requests hardly notice",
     }
 }
 

@@ -64,7 +64,7 @@ fn of_services<'a>(contrast @ Contrast { normal, now, baseline }: Contrast<'a>) 
     let mut candidates = Vec::new();
     let mut worst: BTreeMap<&str, (f64, Entry<'a>, [Share; 2])> = BTreeMap::new();
     for (operation, failing) in &now.failures {
-        let known = normal.failures.get(operation);
+        let known = known(contrast, operation);
         let service = failing.worker(known).unwrap_or(&operation.service);
         let shares = [known.map_or_else(Share::default, |known| known.share), failing.share];
         if let Some(caller) = caller_at_fault(contrast, (operation, failing)) {
@@ -106,10 +106,25 @@ fn of_services<'a>(contrast @ Contrast { normal, now, baseline }: Contrast<'a>) 
     candidates
 }
 
+/// An operation in normal traffic. If it had one peer, and now calls another port of that host, the peer has only moved.
+fn known<'a>(Contrast { normal, now, .. }: Contrast<'a>, operation: &Operation<String>) -> Option<&'a Failing<String>> {
+    normal.failures.get(operation).or_else(|| {
+        let from = Operation { peer: String::new(), ..operation.clone() };
+        let mut alike = normal
+            .failures
+            .range(from..)
+            .take_while(|(of, _)| (&of.service, &of.name) == (&operation.service, &operation.name));
+        let (moved, known) = alike.next().filter(|_| alike.next().is_none())?;
+        let is_same_host =
+            moved.peer.rsplit_once(':').zip(operation.peer.rsplit_once(':')).is_some_and(|(a, b)| a.0 == b.0);
+        (is_same_host && !now.failures.contains_key(moved)).then_some(known)
+    })
+}
+
 /// The caller, if a failure says nothing against the callee: a statement that has never worked is wrong, and so is a timeout
 /// for a callee that is as fast as ever.
 fn caller_at_fault<'a>(contrast: Contrast<'_>, (operation, failing): Entry<'a>) -> Option<&'a str> {
-    let has_worked = contrast.normal.failures.get(operation).is_some_and(|known| known.share.some < known.share.all);
+    let has_worked = known(contrast, operation).is_some_and(|known| known.share.some < known.share.all);
     if contrast.is_over_time() && !has_worked && failing.is_of_request() {
         return Some(&operation.service);
     }

@@ -1,4 +1,4 @@
-//! Who brought the load: an operation, or the value of an attribute such as a tenant, that takes most of a suspect's time since
+//! Who brought the load: an operation, or the value of an attribute such as a tenant, that takes much of a suspect's time since
 //! the onset, and was rare before.
 
 use crate::root_cause::calls::Calls;
