@@ -74,12 +74,12 @@ pub struct Impact {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Confidence {
-    /// Every suspect but the first.
+    /// A symptom of another suspect, or a change that requests hardly notice.
     #[default]
     Low,
-    /// The first suspect, if its evidence is weak or the second one's is similarly strong.
+    /// A cause of its own, without a complete chain of evidence.
     Medium,
-    /// The first suspect, if its evidence is strong and at least twice as strong as that of the second.
+    /// The first suspect, if the spans lead from the bad requests to it, and nothing below it is unexplained.
     High,
 }
 
