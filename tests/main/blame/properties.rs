@@ -19,8 +19,8 @@ fn is_known_miss(rewrite: Rewrite, file: &str) -> bool {
     match rewrite {
         // Copies of a few slow cache misses count as independent evidence.
         Rewrite::Denser(_) => name.starts_with("healthy") || name == "sequential",
-        // A restarted caller is compared with its earlier instance; a mild change is diluted.
-        Rewrite::Surround(_) => ["pricing-down", "redis-down", "sequential"].contains(&name),
+        // A mild change is diluted.
+        Rewrite::Surround(_) => name == "sequential",
         _ => false,
     }
 }

@@ -378,7 +378,6 @@ pub(super) fn title_of(evidence: &str) -> String {
         "call-time" => "duration of the whole operation",
         "request-time" => "duration of a request",
         "slow" => "slow calls",
-        "spans" => "calls",
         what => what,
     };
     format!("{}{statistic}", what.replace('-', " "))

@@ -3,7 +3,7 @@
 
 use super::calls::Calls;
 use super::causes::{self, Cause};
-use super::clue::{Change, Clue, SYMPTOM};
+use super::clue::{Change, Clue, SYMPTOM, Scope};
 use super::contrast::{Baseline, Contrast};
 use super::explain::course::Course;
 use super::{MAX_CAUSES, explain, finding};
@@ -54,7 +54,7 @@ impl Conclusion {
             let Some(factor) = weigh(&clue) else { continue };
             // An instance that only ran during an incident differs from the others in its calls to the cause.
             let is_known = |callee: &str| self.told[..known].iter().any(|told| told.cause.service == callee);
-            if contrast.baseline == Baseline::Peers && clue.callee(contrast.now).is_some_and(is_known) {
+            if clue.scope != Scope::All && clue.callee(contrast.now).is_some_and(is_known) {
                 continue;
             }
             reported.score = explain::rounded(reported.score * factor);
