@@ -2,7 +2,7 @@
 
 use causet::statistics::mixed;
 use causet::store::{Any, Event, NewSpan, Rows, SpanKind, SpanStore, StoreBuilder, StoredSpan};
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 
 const SECOND: u64 = 1_000_000_000;
 
@@ -41,7 +41,7 @@ pub fn spans<'a>(store: &'a SpanStore) -> Vec<Span<'a>> {
 }
 
 pub fn stored(spans: &[Span<'_>]) -> SpanStore {
-    let (mut to, mut resources) = (StoreBuilder::new(), HashMap::new());
+    let (mut to, mut resources) = (StoreBuilder::new(), BTreeMap::new());
     for span in spans {
         let (store, like) = (span.store, span.like);
         let rows = |to: &mut StoreBuilder, rows: Rows| {
@@ -148,7 +148,7 @@ fn with_inner_spans(mut spans: Vec<Span<'_>>, seed: u64) -> Vec<Span<'_>> {
 
 fn without_inner_spans(mut spans: Vec<Span<'_>>) -> Vec<Span<'_>> {
     let inner = spans.extract_if(.., |span| span.like.kind() == SpanKind::Internal && span.parent != 0);
-    let parents: HashMap<(u128, u64), u64> = inner.map(|span| ((span.trace, span.id), span.parent)).collect();
+    let parents: BTreeMap<(u128, u64), u64> = inner.map(|span| ((span.trace, span.id), span.parent)).collect();
     for span in &mut spans {
         while let Some(parent) = parents.get(&(span.trace, span.parent)) {
             span.parent = *parent;
@@ -159,7 +159,7 @@ fn without_inner_spans(mut spans: Vec<Span<'_>>) -> Vec<Span<'_>> {
 
 /// Leaves the error of each answered call at one of its ends, and says that the other end is fine.
 fn with_status_at(mut spans: Vec<Span<'_>>, is_client: bool) -> Vec<Span<'_>> {
-    let places: HashMap<(u128, u64), usize> =
+    let places: BTreeMap<(u128, u64), usize> =
         spans.iter().enumerate().map(|(at, span)| ((span.trace, span.id), at)).collect();
     for server in 0..spans.len() {
         let Some(&client) = places.get(&(spans[server].trace, spans[server].parent)) else { continue };

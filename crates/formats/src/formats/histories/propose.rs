@@ -87,7 +87,7 @@ fn samples(records: &[Value], path: &str) -> String {
 /// What a check of these records with this mapping would not understand.
 fn unread_fields(mapping: &HistoryMapping, records: &[Value]) -> Vec<UnreadField> {
     let options = ReadOptions { mapping: mapping.clone(), ..ReadOptions::default() };
-    let mut source = Source::plain(&[]).with_options(Arc::new(options));
+    let mut source = Source::plain([]).with_options(Arc::new(options));
     let mut assembly = Assembly::new(&source, records, KeyMode::Auto);
     assembly.mapper.unused.inventory.recognize(records);
     for record in records {

@@ -131,7 +131,7 @@ fn top(report: &FullReport, all: &[Case<'_>], setting: &Setting<'_>) -> String {
     let is_live_violation = setting.headline.is_some() && report.results.iter().any(|of| of.answer == Answer::Violated);
     match what_is_wrong(report, all).filter(|_| !is_live_violation) {
         Some(wrong) => {
-            put!(out, "<h1 class=\"{class}\">{}</h1>\n<p>{}</p>", escape(&shorten(&wrong, NAME)), escape(&summary))
+            put!(out, "<h1 class=\"{class}\">{}</h1>\n<p>{}</p>", escape(&shorten(&wrong, NAME)), escape(&summary));
         }
         None => put!(out, "<h1 class=\"{class}\">{}</h1>", escape(&summary)),
     }

@@ -149,7 +149,7 @@ pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>) -> Vec<Reach<'a>> 
     let mut children = step.children.iter().copied();
     match role {
         Role::Call => {
-            add(step.operation, role, span, &mut children.filter(|child| child.resource_id() != span.resource_id()))
+            add(step.operation, role, span, &mut children.filter(|child| child.resource_id() != span.resource_id()));
         }
         Role::Message => add(step.operation, role, span, &mut calls.messages.handler(span).or(step.callee).into_iter()),
         Role::Visit | Role::Inner => add(step.operation, role, span, &mut children),

@@ -110,7 +110,7 @@ impl OutcomeFields {
             (None, "unset") => self.denies_failure = true,
             (None, "ok" | "success") => self.states_success(name, value, word == "ok"),
             (None, word) if word == "timeout" || FAILURE_WORDS.contains(&word) => {
-                self.failure = Some(quoted(name, value))
+                self.failure = Some(quoted(name, value));
             }
             // Each is a success in OTLP, but 1 is not in gRPC, and HTTP clients write 0 if no response came.
             (Some(0 | 1), _) if is_code => {}
