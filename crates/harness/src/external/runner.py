@@ -77,7 +77,7 @@ class Fields(dict):  # type: ignore[type-arg]
         return super().__contains__(name)
 
     def get(self, name: str, default: Json = None) -> Json:
-        return self[name] if name in self else default
+        return self[name] if name in self else default  # noqa: SIM401 (this is `get`)
 
     def __iter__(self) -> Iterator[str]:
         # With this method, `dict(fields)` and `**fields` use `__getitem__`.
