@@ -59,6 +59,10 @@ impl Conclusion {
             }
             reported.score = explain::rounded(reported.score * factor);
             let course = explain::details::complete(&mut reported, &clue, calls, (contrast, &is_now));
+            // A sample of the traces may have none of its spans.
+            if let Some(name) = reported.operation.as_deref().and_then(|work| contrast.now.span_name(work)) {
+                reported.operation = Some(name.to_owned());
+            }
             let lasted = course.and_then(|course| course.lasted_ns);
             let is_echo = harmless.iter().any(|service| lasted.is_some() && clue.is_timing() || clue.touches(service));
             if reported.confidence == Confidence::Low && is_echo {

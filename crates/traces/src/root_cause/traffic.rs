@@ -42,6 +42,8 @@ pub struct Traffic<T: Ord = String> {
     callees: BTreeMap<T, BTreeSet<T>>,
     /// Service and span name of the visits and calls.
     names: BTreeSet<[T; 2]>,
+    /// Statements, routes and tasks, each with a name of its spans.
+    works: BTreeSet<[T; 2]>,
     pub(super) hosts: BTreeMap<Party<T>, T>,
 }
 
@@ -65,6 +67,7 @@ struct Counted {
     all_failures: Share,
     work: HashMap<(Party<Sym>, Sym), Share>,
     names: HashSet<[Sym; 2]>,
+    works: HashSet<[Sym; 2]>,
     callees: HashSet<[Sym; 2]>,
 }
 
@@ -121,6 +124,7 @@ impl Traffic {
         add_all(&mut self.service_failures, other.service_failures, name, Share::merge);
         add_all(&mut self.work, other.work, |(node, operation)| (node.map(name), name(operation)), Share::merge);
         self.clusters.extend(other.clusters.into_iter().map(name));
+        self.works.extend(other.works.into_iter().map(|names| names.map(name)));
         self.names.extend(other.names.into_iter().map(|names| names.map(name)));
         add_all(&mut self.callees, other.callees, name, |ours, theirs| ours.extend(theirs.into_iter().map(name)));
         let greater = |ours: &mut String, theirs: T| *ours = name(theirs).max(std::mem::take(ours));
@@ -164,6 +168,12 @@ impl Traffic {
             *distances.entry([&node.service, &node.instance]).or_default() += (share - of_others).max(0.0);
         }
         distances.into_iter().filter(|(_, distance)| *distance >= 0.25).map(|(node, _)| node).collect()
+    }
+
+    /// The name of the spans that do some work, if it is another one.
+    pub(super) fn span_name(&self, work: &str) -> Option<&str> {
+        let is_name = self.names.iter().any(|[_, name]| name == work);
+        self.works.iter().find(|[known, _]| !is_name && known == work).map(|[_, name]| &**name)
     }
 
     /// The services and peers that a service calls and waits for.
@@ -237,6 +247,7 @@ impl Traffic<Sym> {
             traffic.service_failures = counted.service_failures.into_iter().collect();
             traffic.all_failures = counted.all_failures;
             traffic.work = counted.work.into_iter().collect();
+            traffic.works = counted.works.into_iter().collect();
             traffic.names = counted.names.into_iter().collect();
             for [caller, callee] in sorted(counted.callees.into_iter()) {
                 traffic.callees.entry(caller).or_default().insert(callee);
@@ -260,6 +271,7 @@ impl Counted {
         calls.visit(trace, |request, span| {
             let step = calls.step(request, span);
             self.names.insert([span.service(), span.name()]);
+            self.works.extend(Some([calls.names.work(span), span.name()]).filter(|[work, name]| work != name));
             timing::add(&mut self.timings, calls, &step, purpose);
             if !matches!(purpose, Purpose::PeerSearch(_)) {
                 early_end::add(&mut self.points, calls, &step);
