@@ -48,7 +48,8 @@ pub(super) fn mismatch(history: &History, model: &str, initial: &Value, checks_r
     }
     written.remove(&Value::Nil);
     let shapes: BTreeSet<_> = written.iter().map(|value| shape(value)).collect();
-    let is_read = |op: &Operation| is_observation(name(op)) && op.status == Status::Ok;
+    // A drain returns a list of the written values.
+    let is_read = |op: &Operation| is_observation(name(op)) && name(op) != "drain" && op.status == Status::Ok;
     let reads = || {
         (0..).zip(history.operations()).filter(|(_, op)| is_read(op) && !op.output.is_nil() && op.output != *initial)
     };
