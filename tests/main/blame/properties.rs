@@ -13,7 +13,7 @@ use std::sync::OnceLock;
 /// Nothing in its spans says whether the calls wait in the caller's pool or in front of the callee.
 const AMBIGUOUS: &str = "client-pool.otlp.zst";
 
-/// Where a property is known not to hold; docs/performance.md counts these.
+/// Where a property is known not to hold; docs/performance.md names these.
 fn is_known_miss(rewrite: Rewrite, file: &str) -> bool {
     let name = file.trim_end_matches(".otlp.zst");
     match rewrite {
