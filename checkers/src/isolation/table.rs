@@ -73,7 +73,12 @@ impl<'h> Table<'h> {
         let mut value = |value: &Value| intern(&mut values, &mut value_ids, value.clone());
         let (_, start_number) = (value(&Value::Nil), value(start.unwrap_or(&Value::Nil)));
         let items = all().flat_map(|(_, op)| steps(op).into_iter().flatten().filter_map(parts));
-        let names: BTreeSet<&Value> = items.map(|(_, key, _)| key).collect();
+        let mut names: BTreeSet<&Value> = BTreeSet::new();
+        for (_, key, result) in items {
+            // A name in a map may stand for a number that only the rows of a result have.
+            let rows = entries(result, |_| false).into_iter().flatten().filter(|(_, value, _)| value.is_some());
+            names.extend(rows.map(|(key, ..)| key).filter(|key| key.as_int().is_some()).chain([key]));
+        }
         let mut key = |name: &Value| intern(&mut keys, &mut key_ids, key_of_name(name, |key| names.contains(key)));
         let (mut rows, mut stated) = (Vec::new(), None);
         for (index, op) in all() {

@@ -19,7 +19,7 @@ pub type Words = &'static [&'static str];
 /// Whether a name is one of these, in any letter case and with any separators.
 pub fn is_among(name: &str, known: &[&str]) -> bool {
     let letters = || name.bytes().filter(u8::is_ascii_alphanumeric).map(|letter| letter.to_ascii_lowercase());
-    known.iter().any(|known| known.bytes().eq(letters()))
+    known.iter().any(|known| known.bytes().filter(|letter| *letter != b'-').eq(letters()))
 }
 
 /// The field of a map that has one of these names.

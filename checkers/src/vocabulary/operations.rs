@@ -1,6 +1,6 @@
 //! The names of operations.
 
-use super::ranges::{LISTS, MULTI_DELETES, MULTI_GETS, MULTI_PUTS, RANGE_DELETES, is_spelling};
+use super::ranges::{LISTS, MULTI_DELETES, MULTI_GETS, MULTI_PUTS, RANGE_DELETES};
 use super::{Words, is_among};
 
 /// Reads of a key.
@@ -53,7 +53,7 @@ pub fn is_observation(function: &str) -> bool {
 
 /// Whether an operation reads several keys. Its input says which.
 pub fn reads_keys(function: &str) -> bool {
-    is_spelling(function, LISTS) || is_spelling(function, MULTI_GETS)
+    is_among(function, LISTS) || is_among(function, MULTI_GETS)
 }
 
 /// Whether an operation changes something, and returns nothing but its outcome.

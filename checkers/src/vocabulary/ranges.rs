@@ -29,9 +29,3 @@ pub const MULTI_GETS: Words = &["multi-get", "mget", "batch-get"];
 pub const MULTI_PUTS: Words = &["multi-put", "mset"];
 /// The names of a delete of several keys.
 pub const MULTI_DELETES: Words = &["multi-delete"];
-
-/// Whether a name is one of these, in any letter case and with any separators.
-pub fn is_spelling(name: &str, known: Words) -> bool {
-    let letters = || name.bytes().filter(u8::is_ascii_alphanumeric).map(|letter| letter.to_ascii_lowercase());
-    known.iter().any(|known| known.bytes().filter(|letter| *letter != b'-').eq(letters()))
-}

@@ -224,6 +224,40 @@ fn a_missed_key_is_named_and_other_keys_are_checked_apart() {
 }
 
 #[test]
+fn a_form_that_stores_understand_differently_has_no_verdict() {
+    let [a, ab, b] = [r#""a""#, r#""ab""#, r#""b""#].map(|key| ["put", key, "1", "null"]);
+    let gone = ["get", r#""ab""#, "null", "null"];
+    for (last, expected) in [
+        (vec![["delete-range", r#""a""#, "null", "null"], gone], "unknown"),
+        (vec![["delete-range", "null", r#""a""#, "null"], gone], "unknown"),
+        (vec![["delete-range", "null", r#"{"prefix":"a"}"#, "null"], gone], "holds"),
+        (vec![["list", r#""a""#, r#"{"to":""}"#, r#"["a"]"#]], "unknown"),
+        (vec![["list", "null", r#"["a",2]"#, r#"["a","ab"]"#]], "unknown"),
+        (vec![["list", "null", r#"["a","b"]"#, r#"["a","ab","b"]"#]], "unknown"),
+        (vec![["list", "null", r#"{"from":"a","to":"b"}"#, r#"["a","ab","b"]"#]], "violated"),
+        (vec![["list", "null", r#"["a","b"]"#, r#"["a"]"#]], "violated"),
+        (vec![["multi-get", "null", r#"["a","b"]"#, r#"[["a",1],["b",1]]"#]], "unknown"),
+        (vec![["multi-get", "null", r#"["a"]"#, r#"[{"key":"a","value":1}]"#]], "unknown"),
+        (vec![["multi-get", "null", r#"["a","b"]"#, "[1,2]"]], "violated"),
+    ] {
+        let history = in_sequence(&[&[a, ab, b][..], &last].concat());
+        assert_eq!(check(&history, &Query::default()).unwrap().verdict.id(), expected, "{last:?}");
+    }
+}
+
+#[test]
+fn a_number_is_the_same_key_as_its_name_in_a_map() {
+    let listed = [["multi-put", "null", r#"{"1":"a"}"#, "null"], ["list", "null", "null", "[1]"]];
+    let selected = [
+        ["init", "null", r#"{"1":10}"#, "null"],
+        ["txn", "null", r#"[["rp",true,null]]"#, r#"[["rp",true,[[1,10]]]]"#],
+    ];
+    for operations in [listed, selected] {
+        assert_eq!(check(&in_sequence(&operations), &Query::default()).unwrap().verdict.id(), "holds");
+    }
+}
+
+#[test]
 fn a_key_from_before_the_recording_needs_the_option_contents() {
     let history = in_sequence(&[["put", r#""a""#, "1", "null"], ["list", "null", "null", r#"{"a":1,"old":7}"#]]);
     let Verdict::Unknown(cause) = check(&history, &Query::default()).unwrap().verdict else { panic!() };

@@ -58,6 +58,8 @@ struct Selection {
     range: KeyRange<Value>,
     limit: Option<usize>,
     is_reverse: bool,
+    /// Whether a bound has no name, so that it may mean something else: the first key, an end that is included, or a count.
+    is_presumed: bool,
 }
 
 /// The key right after a key.
@@ -70,7 +72,9 @@ fn successor(key: &Value) -> Option<Value> {
 
 impl Selection {
     /// `key` is that of the operation: the prefix, or the first key of a range that has an end.
-    fn parse(key: &Value, input: &Value) -> Option<Self> {
+    /// A prefix without that name must not be a key: stores take it for that key alone, or for the first one.
+    fn parse(key: &Value, input: &Value, is_key: impl Fn(&Value) -> bool) -> Option<Self> {
+        let mut is_presumed = !matches!(input, Value::Nil | Value::Map(_));
         let fields = match (input, input.as_list()) {
             (Value::Nil, _) => [None; 6],
             (Value::Str(_), _) => [Some(input), None, None, None, None, None],
@@ -80,11 +84,15 @@ impl Selection {
         };
         let is_given = |value: &&Value| !value.is_nil() && value.as_str() != Some("");
         let [mut prefix, mut from, after, to, limit, reverse] = fields.map(|field| field.filter(is_given));
+        let kind = |bound: &Value| std::mem::discriminant(bound);
+        from.zip(to).is_none_or(|(from, to)| kind(from) == kind(to) || to.as_str() == Some("\0")).then_some(())?;
         if is_given(&key) && ![prefix, from].contains(&Some(key)) {
             // Beside a prefix or a first key, it may be a bucket or a table.
             prefix.or(from).is_none().then_some(())?;
             *(if to.is_some() { &mut from } else { &mut prefix }) = Some(key);
+            is_presumed = true;
         }
+        (!(is_presumed && prefix.is_some_and(is_key))).then_some(())?;
         let mut range = match prefix {
             Some(prefix) => KeyRange::of_prefix(prefix.as_str()?),
             None => KeyRange { first: Value::Nil, end: None },
@@ -100,7 +108,7 @@ impl Selection {
         let is_reverse = reverse.map_or(Some(false), Value::as_bool)?;
         // Stores differ in which bound such a listing begins with.
         let is_backward = range.end.as_ref().is_some_and(|end| *end < range.first);
-        (!(is_reverse && is_backward)).then_some(Self { range, limit, is_reverse })
+        (!(is_reverse && is_backward)).then_some(Self { range, limit, is_reverse, is_presumed })
     }
 }
 
@@ -173,8 +181,8 @@ impl Parser<'_> {
         if self.rule.initial().value().is_some() {
             return Err(Unsupported("with the option `initial`, every key is present; use `contents` instead".into()));
         }
-        Selection::parse(key, call.input).ok_or_else(|| {
-            let expected = "a prefix, [from, to], or {prefix, from, after, to, limit, reverse}";
+        Selection::parse(key, call.input, |key| self.is_key(key)).ok_or_else(|| {
+            let expected = "a prefix that is no key itself, [from, to], or {prefix, from, after, to, limit, reverse}";
             let beside = if key.is_nil() { String::new() } else { format!(" beside the key {key}") };
             Unsupported(format!("`{}` takes {expected}, not {}{beside}", call.function, call.input))
         })
@@ -182,7 +190,7 @@ impl Parser<'_> {
 
     fn list(
         &self,
-        Selection { mut range, limit, is_reverse }: Selection,
+        Selection { mut range, limit, is_reverse, is_presumed }: Selection,
         call: &Call<'_>,
     ) -> Result<Joint, Unsupported> {
         let Some(output) = call.output else { return Ok(Joint::default()) };
@@ -192,6 +200,13 @@ impl Parser<'_> {
             let key = self.key(key);
             let op = match range.contains(&key) {
                 true => self.rule.listed(value, version)?,
+                false if self.is_key(&key) && is_presumed => {
+                    let advice = "name the bounds, as in {from, to, limit}";
+                    return Err(Unsupported(format!(
+                        "{} is outside what was taken for the range; {advice}",
+                        brief(&key)
+                    )));
+                }
                 false if self.is_key(&key) => KeyOp::Impossible,
                 false => {
                     let key = brief(&key);
@@ -222,8 +237,11 @@ impl Parser<'_> {
         let Some(output) = call.output else { return Ok(Joint::default()) };
         let shapes = || bad_output(call, "a list with a value or null for each key, or a map of the present keys");
         let mut named: Vec<(Value, KeyOp)> = Vec::with_capacity(keys.len());
+        // They may be rows, or values that contain their keys.
+        let is_row = |(key, value, _): &(&Value, Option<&Value>, _)| value.is_some() && keys.contains(&self.key(key));
+        let has_rows = || entries(output, |_| false).is_some_and(|rows| rows.first().is_some_and(is_row));
         match output {
-            Value::List(values) if values.len() == keys.len() => {
+            Value::List(values) if values.len() == keys.len() && !has_rows() => {
                 for (key, value) in keys.iter().zip(&**values) {
                     named.push((key.clone(), self.rule.read(value)?));
                 }

@@ -103,15 +103,21 @@ impl Store {
         let given = given.ok_or((CONTENTS.name, "a map from keys to values, or a list of [key, value]"))?;
         let mut keys: BTreeSet<Value> = BTreeSet::new();
         let mut names: Vec<&Value> = given.iter().map(|(key, ..)| *key).collect();
+        // A name in a map may stand for a number that only listings have.
+        let mut listed = BTreeSet::new();
         for (index, op) in history.operations().iter().chain(history.failures()).enumerate() {
             match history.function(index) {
+                "list" => {
+                    let found = entries(&op.output, |_| false).into_iter().flatten();
+                    listed.extend(found.filter_map(|(key, ..)| key.as_int()));
+                }
                 "multi-put" => names.extend(entries(&op.input, |_| false).into_iter().flatten().map(|(key, ..)| key)),
                 "multi-get" | "multi-delete" => keys.extend(op.input.as_list().into_iter().flatten().cloned()),
                 function if !is_joint(function) && !keys.contains(&op.key) => drop(keys.insert(op.key.clone())),
                 _ => {}
             }
         }
-        let known = Vec::from_iter(keys.iter().cloned());
+        let known = Vec::from_iter(&keys | &listed.into_iter().map(Value::Int).collect());
         let parser = Parser { rule: &rule, keys: &known };
         keys.extend(names.into_iter().map(|name| parser.key(name)));
         let contents = given.iter().filter_map(|(key, value, _)| Some((parser.key(key), rule.holding((*value)?))));
