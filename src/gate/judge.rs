@@ -266,7 +266,7 @@ impl Judge<'_> {
         let NodeKind::Call(name, arguments) = &left.kind else { return check(left).map(|()| empty("")) };
         let unit = measure::unit(name).ok_or_else(|| unknown(left, name))?;
         let limit = limit(unit, operator, right)?;
-        let Measured { value, range: (low, high), mut exemplars, of, undecided, without_background } =
+        let Measured { value, range: (low, high), mut exemplars, of, undecided, if_mistaken } =
             measure::measure(name, left, arguments, self)?;
         let Some(value) = value else {
             return self.unless_uncertain(empty(format!("{name}: {of}")), true, pass, (arguments, &[]));
@@ -288,12 +288,15 @@ impl Judge<'_> {
             _ => operator.holds(low, limit) == operator.holds(high, limit),
         };
         let judged = self.unless_uncertain(judged, is_certain((low, high)), pass, (arguments, &undecided))?;
-        Ok(match without_background.filter(|rate| judged.answer == pass && !is_certain((low, rate.max(high)))) {
+        Ok(match if_mistaken.filter(|other| judged.answer == pass && !is_certain((low, other.max(high)))) {
             None => judged,
-            Some(rate) => {
+            Some(other) => {
                 let advice = "select the requests, as by the condition kind == \"server\"";
-                let reason =
-                    format!("{} without the traces that serve no call or message, which may be polls", unit.show(rate));
+                let doubt = match unit {
+                    Unit::Nanos => "with the polls that did more than wait, which may be jobs",
+                    _ => "without the traces that serve no call or message, which may be polls",
+                };
+                let reason = format!("{} {doubt}", unit.show(other));
                 Judged { answer: Answer::Unknown, detail: format!("{}; {reason}; {advice}", judged.detail), ..judged }
             }
         })

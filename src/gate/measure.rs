@@ -75,8 +75,8 @@ pub(super) struct Measured {
     pub of: String,
     /// The spans that widen the range because their outcome is undecided.
     pub undecided: Vec<usize>,
-    /// The highest error rate if traces that may be background work are no requests.
-    pub without_background: Option<f64>,
+    /// The highest value if polls were taken for requests, or requests for polls.
+    pub if_mistaken: Option<f64>,
 }
 
 impl Measured {
@@ -203,7 +203,25 @@ fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Resu
     let [fastest, slowest] = [0.0, u64::MAX as f64].map(|ns| vec![(ns, sampling.max_weight()); unseen]);
     let range =
         (statistic(name, &[&fastest[..], &durations].concat()), statistic(name, &[&durations[..], &slowest].concat()));
-    Ok(Measured { value: Some(statistic(name, &durations)), range, exemplars: spans, of, ..Measured::default() })
+    let busy = |(root, ns): (StoredSpan<'_>, u64)| (ns as f64, sampling.weight(root));
+    let if_mistaken =
+        whole.then(|| highest_with(name, &durations, family.busy_polls(store).into_iter().map(busy).collect()));
+    let value = Some(statistic(name, &durations));
+    Ok(Measured { value, range, exemplars: spans, of, if_mistaken, ..Measured::default() })
+}
+
+/// The highest statistic of sorted numbers together with any of some others. Only those above it can raise it.
+fn highest_with(name: &str, ascending: &[(f64, f64)], mut others: Vec<(f64, f64)>) -> f64 {
+    let mut highest = statistic(name, ascending);
+    loop {
+        others.retain(|(number, _)| *number > highest);
+        let mut all = [ascending, &others].concat();
+        all.order_by_number(|(number, _)| *number as u64);
+        match statistic(name, &all) {
+            raised if raised > highest => highest = raised,
+            _ => return highest,
+        }
+    }
 }
 
 /// Computes `errors.…` of some calls, beside which there may be `unseen` ones.
@@ -230,13 +248,13 @@ fn errors(name: &str, calls: &[usize], (is_of_services, unseen): (bool, usize), 
     let (errors, all, unseen) = (weight(&failed), weight(calls), unseen as f64 * sampling.max_weight());
     let worst = calls_of(those(&|span| span.has_failed() || span.is_undecided()));
     let highest = |worst: f64, all: f64| ((worst + unseen) / (all + unseen)).min(1.0);
-    let without_background = is_of_services.then(|| {
+    let if_mistaken = is_of_services.then(|| {
         let background = family.may_be_background(store);
         let is_request = |span: &usize| !background[store.span(*span).trace()] || worst.binary_search(span).is_ok();
         highest(weight(&worst), weight(&calls.iter().copied().filter(is_request).collect::<Vec<_>>()))
     });
     let (range, of) = ((errors / (all + unseen), highest(weight(&worst), all)), counted(calls.len() as u64, "call"));
-    Measured { value: Some(errors / all), range, exemplars: failed, of, undecided, without_background }
+    Measured { value: Some(errors / all), range, exemplars: failed, of, undecided, if_mistaken }
 }
 
 /// The calls of services that have any of these spans, ascending. So the error rate is only 0 if nothing failed. O(spans).

@@ -92,13 +92,6 @@ pub(super) fn error_rate(selection: Option<&Condition>, subject: &Subject<'_>) -
     }
     let known = failed + succeeded;
     let range = (failed / (known + may_succeed), (failed + may_fail) / (known + may_fail));
-    let without_background = selection.is_none().then(|| (failed + may_fail) / (known - in_background + may_fail));
-    Measured {
-        value: Some(failed / all),
-        range,
-        exemplars,
-        of: counted(requests, "request"),
-        undecided,
-        without_background,
-    }
+    let if_mistaken = selection.is_none().then(|| (failed + may_fail) / (known - in_background + may_fail));
+    Measured { value: Some(failed / all), range, exemplars, of: counted(requests, "request"), undecided, if_mistaken }
 }

@@ -4,7 +4,6 @@ use super::Context;
 use super::check::{CheckOptions, Source};
 use super::undecided::Proviso;
 use crate::calls::Family;
-use crate::calls::undecided::{CONTRADICTION_KEY, UNDECIDED_KEY};
 use crate::config::FailOn;
 use crate::extract::{self, Doubt, Extraction};
 use crate::formats::json_value;
@@ -14,11 +13,10 @@ use causet_checkers::Shrink;
 use causet_checkers::history::{History, Value};
 use std::collections::BTreeSet;
 
-/// Describes the rows of tables that do not say whether they failed, and have no status of an operation in its place.
+/// Describes the spans that do not say whether they failed, and have no status of an operation in its place.
 fn undecided(spans: &SpanStore) -> Option<String> {
-    let keys = [UNDECIDED_KEY, CONTRADICTION_KEY].map(|key| spans.key(key));
     let (function, status) = (spans.key("causet.op.f"), spans.key("causet.op.status"));
-    let rows = keys.iter().flatten().flat_map(|key| spans.iter().filter(|span| span.attribute(*key).is_some()));
+    let rows = spans.undecided_spans().ones().map(|span| spans.span(span));
     // Without such attributes, rules may make an operation of any span.
     let rows = rows.filter(|span| function.is_none_or(|key| span.attribute(key).is_some()));
     spans.describe_undecided(

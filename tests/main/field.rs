@@ -82,6 +82,11 @@ fn exports_of_stores() {
 }
 
 #[test]
+fn exports_of_vendors() {
+    run("exports");
+}
+
+#[test]
 fn listings_and_predicates() {
     run("ranges");
 }

@@ -169,6 +169,21 @@ fn names_that_differ_only_in_separators_keep_their_own_roles() {
 }
 
 #[test]
+fn a_field_of_other_operations_is_not_excused_by_its_role_or_by_zero() {
+    let operations = ["put 'input':1", "put 'input':2", "get 'output':1,'at':1"];
+    check("conditions", &operations, ("roles.at = 'if-version'", DENY), 3, &["`at`"]);
+    check("conditions", &operations, ("roles.at = 'if-version'\nignore = ['at']", DENY), 1, &[]);
+    let cas = "operations.cas = { f = 'cas', input = ['old', 'input'] }";
+    check("conditions", &["put 'input':1", "put 'input':2,'old':0", "get 'output':1"], (cas, DENY), 3, &["`old`"]);
+}
+
+#[test]
+fn a_flag_of_unknown_meaning_is_proposed_both_ways() {
+    let operations = ["put 'input':1,'undone':false", "put 'input':2,'undone':true", "get 'output':2"];
+    check("both", &operations, ("", DENY), 3, &["\"applied\"  # if true says", "\"refused\"  # if true says"]);
+}
+
+#[test]
 fn a_guess_needs_its_line() {
     for (second, start, code) in [
         ("put 'input':2,'error':'not the leader'", "words.fail", 1),

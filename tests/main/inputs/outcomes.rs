@@ -232,6 +232,49 @@ fn background_work_does_not_dilute_an_error_rate() {
 }
 
 #[test]
+fn a_job_without_spans_is_not_lost_among_polls() {
+    let span = |trace: u64, id: u64, kind: u8, name: &str, ms: u64| {
+        json!({"traceId": format!("{trace:032x}"), "spanId": format!("{id:016x}"), "name": name, "kind": kind,
+            "parentSpanId": if id == 2 { format!("{:016x}", 1) } else { String::new() },
+            "startTimeUnixNano": 1_790_000_000_000_000_000_u64, "endTimeUnixNano": (1_790_000_000_000 + ms) * 1_000_000})
+    };
+    for (work, answer) in [(1, Answer::Holds), (10_000, Answer::Unknown)] {
+        let mut spans = Vec::new();
+        for trace in 1..=200 {
+            let ms = 30_000 + if trace <= 2 { work } else { 0 };
+            spans.extend([span(trace, 1, 1, "loop", ms), span(trace, 2, 3, "BRPOP", 30_000)]);
+        }
+        spans.extend((201..=210).map(|trace| span(trace, 1, 2, "GET", 5)));
+        let data = json!({"resourceSpans": [{"scopeSpans": [{"spans": spans}]}]}).to_string();
+        for metric in ["max", "p95", "mean"] {
+            let rest = format!("[[expect]]\nthat = 'latency.{metric} < 1s'");
+            assert_eq!(verdict("jobs", &data, "", &rest), answer, "{metric} {work}");
+        }
+    }
+}
+
+#[test]
+fn an_operation_whose_span_contradicts_itself_has_not_simply_succeeded() {
+    let span = |at: u64, f: &str, (key, value): (&str, &str), code: &str| {
+        let text = |key: &str, value: &str| json!({"key": key, "value": {"stringValue": value}});
+        json!({"traceId": format!("{at:032x}"), "spanId": format!("{at:016x}"), "name": f, "kind": 3, "status": {"code": 1},
+            "startTimeUnixNano": 1_790_000_000_000_000_000 + 10 * at, "endTimeUnixNano": 1_790_000_000_000_000_005 + 10 * at,
+            "attributes": [text("causet.op.f", f), text(key, value), text("http.status_code", code)]})
+    };
+    let (input, output) = ("causet.op.input", "causet.op.output");
+    let spans = [
+        span(1, "write", (input, "1"), "200"),
+        span(2, "write", (input, "2"), "500"),
+        span(3, "read", (output, "1"), "200"),
+    ];
+    let data = json!({"resourceSpans": [{"scopeSpans": [{"spans": spans}]}]}).to_string();
+    for (config, code) in [("", 3), ("[spans]\ntrust = 'failure'", 0), ("[spans]\ntrust = 'success'", 1)] {
+        let folder = folder("disputed", &[("data", data.as_bytes()), ("causet.toml", config.as_bytes())]);
+        expect(&folder, "check data", code, &[]);
+    }
+}
+
+#[test]
 fn a_verdict_names_the_fields_that_it_rests_on() {
     let table = "trace_id,span_id,name,start,duration_ms,verdict,region\nb1,a1,GET,1790000000000,5,green,eu\n";
     let config = format!("[traces]\ninputs = 'data'\n{RATE}[spans]\nstatus = 'verdict'\nok = 'green'");
@@ -302,13 +345,26 @@ fn an_export_is_complete_only_with_its_last_page() {
     expect(&folder, "gate first", 3, &["a token for a further page"]);
     expect(&folder, "gate first last", 0, &[]);
     expect(&folder, "gate last first", 0, &[]);
+    for (name, text, code) in [
+        ("log", format!("{first}\n{{\"level\":\"error\",\"msg\":\"429\"}}\n"), 3),
+        ("between", format!("{first}\n{{\"level\":\"error\",\"msg\":\"429\"}}\n{last}"), 3),
+        ("refusal", "{\"errors\":[\"429\"]}".to_owned(), 2),
+        ("foreign", "{\"spans\":[{\"other\":1}]}".to_owned(), 2),
+        ("empty", "{\"spans\":[]}".to_owned(), 0),
+    ] {
+        std::fs::write(folder.join(name), text).unwrap();
+        expect(&folder, &format!("gate first {name}"), code, &[]);
+    }
 }
 
 #[test]
 fn notes_have_no_control_characters_and_settings_no_passwords() {
     let table =
         "trace_id,span_id,name,start,duration_ms,status,\"a\u{1b}[2J\u{202e}\"\nb1,a1,GET,1790000000000,5,ok,1\n";
-    let config = "[traces]\ninputs = 'jaeger+http://ann:s3cret@localhost:1'\n[analyze]\n";
+    // A server that hangs up.
+    let server = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let config = format!("[traces]\ninputs = 'jaeger+http://ann:s3cret@{}'\n[analyze]\n", server.local_addr().unwrap());
+    std::thread::spawn(move || server.incoming().for_each(drop));
     let folder = folder("printed", &[("da\u{7}ta", table.as_bytes()), ("login.toml", config.as_bytes())]);
     let said = expect(&folder, "analyze da\u{7}ta --report json --color always", 0, &["note: "]);
     assert!(!said.contains(['\u{1b}', '\u{7}', '\u{202e}']), "{said:?}");

@@ -49,6 +49,14 @@ impl Family {
         self.by_trace().iter().map(|spans| spans.iter().all(|&span| is_idle(store.span(span as usize)))).collect()
     }
 
+    /// The roots of those polls, each with the time in which it did not wait. That may be work without spans of its own.
+    #[doc(hidden)]
+    pub fn busy_polls<'a>(&self, store: &'a SpanStore) -> Vec<(StoredSpan<'a>, u64)> {
+        let polls = self.idle_polls(store);
+        let roots = self.requests(store).filter(|root| polls[root.trace()]);
+        roots.map(|root| (root, self.account(store).busy(root))).collect()
+    }
+
     /// By trace: whether it may be a poll or other background work. It serves no call and no message, although other traces do.
     #[doc(hidden)]
     pub fn may_be_background(&self, store: &SpanStore) -> Vec<bool> {

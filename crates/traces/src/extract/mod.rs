@@ -398,9 +398,10 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Whether a span ended with the status error, or is a contradictory row of a table whose failure is trusted.
+/// Whether a span ended with the status error, or contradicts itself and its failure is trusted.
 fn is_error(span: StoredSpan<'_>) -> bool {
-    let is_contradictory = || span.store().key(CONTRADICTION_KEY).is_some_and(|key| span.attribute(key).is_some());
+    let is_marked = || span.store().key(CONTRADICTION_KEY).is_some_and(|key| span.attribute(key).is_some());
+    let is_contradictory = || span.status() == StatusCode::Ok || is_marked();
     span.end() != 0 && (span.status() == StatusCode::Error || is_contradictory() && span.has_failed())
 }
 

@@ -98,6 +98,16 @@ fn roles(path: &str, class: Class, sighting: &Sighting, are_flags: bool) -> Vec<
         Class::Success | Class::Other | Class::Harmless if are_flags => Some(Role::Applied),
         _ => are_booleans.then_some(Role::Applied),
     };
+    // Nothing but the user tells these two apart.
+    if let Some(first @ (Role::Applied | Role::Refused)) = flag {
+        let line = |name: &str, when: &str| format!("roles.{} = \"{name}\"  # if true says that {when}", quoted(path));
+        let mut lines = vec![
+            line("applied", "a change took effect"),
+            line("refused", "a change had no effect; a flag can also be unknown, found or if-absent"),
+        ];
+        lines.rotate_left(usize::from(first == Role::Refused));
+        return lines;
+    }
     if let Some(flag) = flag {
         return vec![role(path, flag, "; flags can be applied, refused, unknown, found or if-absent")];
     }

@@ -125,7 +125,7 @@ impl Mapper {
         let options = source.options();
         let inferred = infer::infer(&options.mapping, &options.ignored_fields, sample);
         let has_tuples = keys == KeyMode::Tuple || keys == KeyMode::Auto && shows_tuples(&inferred.mapping, sample);
-        let mut unused = Unused::new(&inferred.mapping, &options.mapping);
+        let mut unused = Unused::new(&inferred.mapping, &options.mapping, inferred.has_structs);
         for (path, line) in &inferred.guesses {
             unused.inventory.guess(At::START, (path, &Value::Nil), Guess::Setting(line.clone()));
         }
@@ -235,6 +235,15 @@ impl Mapper {
             if !(is_error(path) && (has_failed || is_zero(value))) {
                 inventory.note(at, function, (path, value));
             }
+        }
+        // No model has a read with a condition, which may ask for an earlier version.
+        if matches!(found.kind, None | Some(Kind::Invoke)) && !is_change {
+            let roles = self.inferred.mapping.roles.iter();
+            let conditions = roles.filter(|(_, role)| matches!(role, Role::IfVersion | Role::IfValue | Role::IfAbsent));
+            let stated = conditions.filter_map(|(path, _)| Some((&**path, field(record, path)?)));
+            stated
+                .filter(|(_, value)| !is_zero(value) && !is_unset(value))
+                .for_each(|it| inventory.note(at, function, it));
         }
         for (path, role) in &self.roles.inferred {
             inventory.guess(at, (path, &Value::Nil), Guess::Role(*role));

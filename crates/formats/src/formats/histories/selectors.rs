@@ -7,7 +7,7 @@ use super::roles::Leftovers;
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::is_among;
 use causet_checkers::vocabulary::ranges::{
-    COMMIT_VERSION, KEYS, LISTS, MULTI_DELETES, MULTI_GETS, RANGE_DELETES, SELECTORS, is_spelling,
+    COMMIT_VERSION, KEYS, LISTS, MULTI_DELETES, MULTI_GETS, RANGE_DELETES, SELECTORS,
 };
 use foldhash::HashMap;
 
@@ -60,9 +60,9 @@ impl Selectors {
         let function = fields.function.as_deref().unwrap_or_default();
         let has_call = matches!(fields.kind, None | Some(Kind::Invoke));
         let has_result = fields.kind.or(fields.status).is_none_or(|kind| kind == Kind::Ok);
-        let is_list = is_spelling(function, LISTS);
-        let is_range = is_list || is_spelling(function, RANGE_DELETES);
-        let is_multi = is_spelling(function, MULTI_GETS) || is_spelling(function, MULTI_DELETES);
+        let is_list = is_among(function, LISTS);
+        let is_range = is_list || is_among(function, RANGE_DELETES);
+        let is_multi = is_among(function, MULTI_GETS) || is_among(function, MULTI_DELETES);
         if function == "txn" {
             let result = if fields.value.is_some() { &mut fields.value } else { &mut fields.output };
             remove(unread, |name, version| {

@@ -47,13 +47,15 @@ pub(super) struct Unused {
     /// The first values of a field `id` in calls.
     ids: BTreeSet<Value>,
     has_key: bool,
+    /// Whether the records are structs, which have the fields of all operations.
+    has_structs: bool,
     /// Whether a read returned; whether one had a value; the same for the calls of writes.
     reads: (bool, bool),
     writes: (bool, bool),
 }
 
 impl Unused {
-    pub(super) fn new(mapping: &HistoryMapping, configured: &HistoryMapping) -> Self {
+    pub(super) fn new(mapping: &HistoryMapping, configured: &HistoryMapping, has_structs: bool) -> Self {
         let words: Vec<String> = [&mapping.f, &mapping.kind, &mapping.status].into_iter().flatten().cloned().collect();
         let is_root = |own: &&str| {
             mapping.paths().any(|path| path.split_once('.').is_some_and(|(root, _)| root.eq_ignore_ascii_case(own)))
@@ -103,6 +105,7 @@ impl Unused {
             blanks,
             ids,
             has_key,
+            has_structs,
             reads,
             writes,
         }
@@ -116,8 +119,7 @@ impl Unused {
         further.used.extend(at(&self.words).into_iter().filter(|word| !matches!(word, Value::Map(_))));
         for (path, reader) in &self.of_operations {
             let Some(value) = field(record, path) else { continue };
-            // A struct has the fields of all operations.
-            let is_used = reader == name || is_unset(value) || *value == Value::Bool(false);
+            let is_used = reader == name || self.has_structs && (is_unset(value) || *value == Value::Bool(false));
             if is_used { further.used.push(value) } else { further.misplaced.push(value) }
         }
         further.collect(record, "", 0, false);

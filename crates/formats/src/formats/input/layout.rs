@@ -9,8 +9,8 @@ use crate::formats::syntax::brackets::{Depth, openings};
 use crate::formats::{self, Format, HEAD, Layout, ReadOptions, Source};
 use std::io;
 
-/// How much of a log is searched for its first record.
-const MAX_SEARCH_BYTES: usize = 32 << 20;
+/// How much of an input is searched for its first record.
+pub(crate) const MAX_SEARCH_BYTES: usize = 32 << 20;
 /// Recognition is tried at so many places in [`HEAD`] bytes.
 const MAX_CANDIDATES: usize = 200;
 
@@ -35,10 +35,14 @@ pub(super) fn detect(source: &mut Source, head: &[u8], given: Option<&'static Fo
         text = source.peek(8 * searched)?;
         // Windows overlap, so that the first record begins early in one of them.
         let starts = (searched - HEAD / 2..text.len()).step_by(HEAD / 2);
-        found = starts.into_iter().find_map(|start| {
+        let is_profile = given.is_none() && formats::traces::chrome::has_list(&text);
+        let profile = formats::by_id("perfetto").filter(|_| is_profile);
+        let in_window = |start: usize| {
             let window = &text[start..text.len().min(start + HEAD)];
             detection.within_log(&window[memchr::memchr(b'\n', window)? + 1..])
-        });
+        };
+        let profile = profile.map(|format| Detected { format, filter: LineFilter::default() });
+        found = profile.or_else(|| starts.into_iter().find_map(in_window));
         searched *= 8;
     }
     Ok(found.or(given.map(|format| Detected { format, filter: LineFilter::default() })))

@@ -25,6 +25,7 @@ pub(super) mod window;
 use super::histories::{cobra, etcd};
 use super::traces::otlp::segment;
 use super::traces::otlp::segment::{FileKind, StoreName};
+use super::traces::records::{self, PageShape};
 use super::{Format, HEAD, Layout, ReadOptions, Reading, Source};
 use crate::outcome::{InputAccount, InputError, InputState, RemarkKind};
 use crate::store::ReadPosition;
@@ -34,6 +35,7 @@ pub(super) use filter::is_indented;
 pub use ignore::{HIDDEN, IgnoreRules};
 use jepsen_run::JepsenRun;
 use layout::Detected;
+pub(crate) use layout::MAX_SEARCH_BYTES;
 #[doc(hidden)]
 pub use search::is_backend;
 use search::is_segment;
@@ -117,6 +119,8 @@ pub struct RotatedStream {
     joined: Vec<PathBuf>,
     /// Whether the stream is a report of etcd's tests, which was read with its first file.
     is_report: bool,
+    /// The pages of the latest export, also if they were of another stream.
+    pages: Option<PageShape>,
 }
 
 /// The files at the beginning of `places` that continue a rotated stream, without empty files.
@@ -191,7 +195,7 @@ pub struct Loaded {
     /// What the reader assumed, and what it warns about.
     #[doc(hidden)]
     pub notes: Vec<(RemarkKind, String)>,
-    /// See [`Source::has_next_page`].
+    /// For the pages of an export: whether the last one has a token for a further page.
     #[doc(hidden)]
     pub has_next_page: Option<bool>,
     /// See [`Source::unread`].
@@ -252,7 +256,7 @@ fn open_place(
     let ignored = |rule: &str| Ok(Opened::File(Box::new(InputAccount::ignored(place.name(), rule).into())));
     let io = |error: io::Error| InputError { path: place.name(), position: None, message: error.to_string() };
     if !matches!(place, InputPlace::File { goes_on: true, .. }) {
-        *stream = RotatedStream::default();
+        *stream = RotatedStream { pages: stream.pages.take(), ..RotatedStream::default() };
     }
     let (path, is_named) = match place {
         InputPlace::Ignored { rule, .. } => return ignored(rule),
@@ -286,9 +290,17 @@ fn open_place(
     if store_name(place).is_some_and(|name| name.kind == FileKind::Parquet) && source.peek(1).map_err(io)?.is_empty() {
         reading.skipped.push("byte 0", "the file is cut: it is empty");
     }
+    // An empty page has nothing by which its format could be recognized.
+    let head = if stream.pages.is_some() { source.peek(HEAD).map_err(io)? } else { Vec::new() };
+    if let Some(has_next) = stream.pages.as_ref().filter(|_| head.len() < HEAD).and_then(|it| it.empty_page(&head)) {
+        let (format, bytes) = (records::JSON.entry.id.to_owned(), head.len() as u64);
+        let account = InputAccount { path: name, format, bytes, ..InputAccount::default() };
+        return Ok(Opened::File(Box::new(Loaded { has_next_page: Some(has_next), ..account.into() })));
+    }
     let naming =
         Naming { name: &name, path: path.map(|path| &**path), is_named, presumed: presumed(place, stream.format) };
     let loaded = load_source(&mut source, &naming, how.format, rest, reading)?;
+    stream.pages = source.pages.take().map(|(shape, _)| shape).or(stream.pages.take());
     if let Some(format) = super::by_id(&loaded.account.format) {
         stream.joined = if format.has_histories { rest.to_vec() } else { Vec::new() };
         stream.begun = rest.first().cloned().zip(source.take_sequel());
@@ -340,7 +352,7 @@ fn load_source(
     }
     let presumed = naming.presumed.map(|format| Detected { format, filter: LineFilter::default() });
     let Some(Detected { format, filter }) = layout::detect(source, &head, given).map_err(io)?.or(presumed) else {
-        let message = source.refusal().cloned().unwrap_or_else(|| unknown::message(&head));
+        let message = source.refusal().cloned().unwrap_or_else(|| unknown::message(&head, &source.options().spans));
         if naming.is_named {
             return Err(fail(Some("byte 0".to_owned()), message));
         }
@@ -361,7 +373,7 @@ fn load_source(
         if format.has_histories { source.warn(text) } else { source.assume(text) }
     }
     account(&mut input, format, source, spans, reading);
-    let has_next_page = source.has_next_page;
+    let has_next_page = source.pages.as_ref().map(|(_, has_next)| *has_next);
     match source.refusal() {
         Some(limit) => Err(fail(Some(format!("byte {}", source.offset())), limit.clone())),
         None => {

@@ -46,8 +46,8 @@ pub struct Source {
     pub(crate) unread: Option<Skip>,
     /// The fields of a history that the reader did not understand.
     pub(crate) unread_fields: Vec<crate::outcome::UnreadField>,
-    /// For the pages of an export: whether the last one has a token for a further page.
-    pub(crate) has_next_page: Option<bool>,
+    /// For the pages of an export: their shape, and whether the last one has a token for a further page.
+    pub(crate) pages: Option<(crate::formats::traces::records::PageShape, bool)>,
     /// The bytes that a file had when it was opened: log rotation may cut it while it is read.
     size: u64,
     /// Whether the first bytes were already checked for UTF-16.
@@ -270,7 +270,7 @@ impl Source {
             notes: Vec::new(),
             unread: None,
             unread_fields: Vec::new(),
-            has_next_page: None,
+            pages: None,
             size: 0,
             is_decoded: true,
             watch: None,

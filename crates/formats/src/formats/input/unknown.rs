@@ -1,6 +1,7 @@
 //! The message for an input of unknown format: what it resembles, and where it departs from that.
 
 use crate::formats::syntax::names::same_name;
+use crate::formats::traces::records::mapping::SpanMapping;
 use crate::formats::{ALL, Format};
 use memchr::memmem;
 use regex::bytes::Regex;
@@ -28,7 +29,10 @@ pub(super) fn diagnosis(head: &[u8]) -> Option<String> {
     mistaken.map(|(_, advice)| (*advice).to_owned()).or_else(|| closest(&field_names(head)))
 }
 
-pub(super) fn message(head: &[u8]) -> String {
+pub(super) fn message(head: &[u8], mapping: &SpanMapping) -> String {
+    if let Some(slip) = mapping.slip(&field_names(head)) {
+        return slip;
+    }
     let start = String::from_utf8_lossy(&head[..head.len().min(24)]).into_owned();
     let known: Vec<&str> = ALL.iter().filter(|format| format.is_read()).map(|format| format.entry.id).collect();
     match diagnosis(head) {

@@ -5,6 +5,7 @@
 
 use super::records::Draft;
 use super::records::span::SpanRecords;
+use crate::formats::input::MAX_SEARCH_BYTES;
 use crate::formats::input::lines::At;
 use crate::formats::syntax::names::{field, fields};
 use crate::formats::syntax::records::{self, Notation, Records};
@@ -36,6 +37,21 @@ pub(crate) fn recognises(head: &[u8]) -> bool {
     begins
         && (has(b"\"traceEvents\"") && LIST.is_match(head)
             || has(b"\"ph\"") && records::leading(head, Notation::Json, 3, &is_event).iter().any(is_event))
+}
+
+/// Whether an object has the list of events anywhere in these bytes. The format allows any fields before it.
+pub(crate) fn has_list(text: &[u8]) -> bool {
+    text.trim_ascii_start().starts_with(b"{") && LIST.is_match(text)
+}
+
+/// The first bytes, up to the list of events if an object has them.
+fn head_with_list(source: &mut Source) -> io::Result<Vec<u8>> {
+    let (mut size, mut head) = (HEAD, source.peek(HEAD)?);
+    while !recognises(&head) && head.len() == size && size < MAX_SEARCH_BYTES {
+        size *= 8;
+        head = source.peek(size)?;
+    }
+    Ok(head)
 }
 
 fn text(event: &Value, path: &str) -> String {
@@ -71,7 +87,7 @@ struct Timeline {
 }
 
 pub(crate) fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let head = source.peek(HEAD)?;
+    let head = head_with_list(source)?;
     let origin = ORIGIN.captures(&head).and_then(|found| str::from_utf8(found.get(1)?.as_bytes()).ok()?.parse().ok());
     let list = LIST.find(&head).map(|found| found.end() - 1);
     source.pass(list.unwrap_or(0))?;

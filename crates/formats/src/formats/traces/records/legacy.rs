@@ -6,7 +6,9 @@ use super::roles::SCHEMA_STATUS;
 use super::vendors::draft;
 use crate::calls::undecided::CONTRADICTION_KEY;
 use crate::formats::syntax::names::{field, fields};
+use crate::store::{SpanKind, StoreBuilder, StoredSpan};
 use causet_checkers::history::Value;
+use foldhash::HashMap;
 
 fn is_zipkin(record: &Value) -> bool {
     let has_endpoint = |annotation: &Value| field(annotation, "endpoint").is_some();
@@ -158,4 +160,23 @@ fn xray(segment: &Value, trace: &Value, parent: Option<(&Value, &Value)>, spans:
     span.set("attributes", attributes.into_value());
     spans.push(span.into_value());
     list(segment, "subsegments").iter().for_each(|part| xray(part, trace, Some((&get("id"), &service)), spans));
+}
+
+/// Gives each subsegment from `first` on that was sent alone the service of the segment above it. O(spans).
+pub(super) fn join_subsegments(spans: &mut StoreBuilder, first: usize) {
+    let store = spans.store();
+    let lacks_service = |span: &StoredSpan<'_>| span.service_text().is_empty() && span.kind() != SpanKind::Server;
+    let mut below: HashMap<(usize, u64), Vec<usize>> = HashMap::default();
+    for span in store.iter().skip(first).filter(lacks_service) {
+        below.entry((span.trace(), span.parent())).or_default().push(span.index());
+    }
+    let named = store.iter().skip(first).filter(|span| !span.service_text().is_empty());
+    let mut next: Vec<_> = named.map(|span| (span.index(), span.resource_id())).collect();
+    while let Some((parent, resource)) = next.pop() {
+        let parent = spans.store().span(parent);
+        for part in below.remove(&(parent.trace(), parent.id())).unwrap_or_default() {
+            spans.set_resource(part..part + 1, resource);
+            next.push((part, resource));
+        }
+    }
 }

@@ -137,6 +137,15 @@ impl SpanMapping {
         self.roles().into_iter().filter_map(|(path, ..)| path.as_ref()).chain(flags)
     }
 
+    /// If a table has some of the fields that are named here: the first that it lacks.
+    pub(crate) fn slip(&self, names: &[String]) -> Option<String> {
+        let has =
+            |path: &&String| names.iter().any(|name| path.split('.').chain([&***path]).any(|it| same_name(name, it)));
+        let missing = self.paths().find(|path| !has(path)).filter(|_| self.paths().any(|path| has(&path)))?;
+        let similar = crate::registry::suggest(missing, names.iter().map(String::as_str));
+        Some(format!("[spans] names the field `{missing}`, which is missing{similar}"))
+    }
+
     /// Whether a field is named here, so that nothing is inferred from it.
     pub(super) fn settles(&self, path: &str) -> bool {
         self.paths().any(|named| same_name(named, path)) || self.ignores(path)

@@ -28,6 +28,7 @@ use std::io;
 
 pub(crate) use collector_debug::FORMAT as COLLECTOR_DEBUG;
 pub(crate) use dotnet::FORMAT as DOTNET;
+pub(crate) use responses::PageShape;
 
 pub(crate) const JSON: Format = Format {
     layout: Layout::PrintedRecords,
@@ -114,7 +115,9 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
         };
         let contents = Contents::of(&document, &is_span);
         contents.gaps.iter().for_each(|gap| into.skipped.push(at, gap.clone()));
-        has_next_page = contents.has_next_page;
+        if contents.is_page || others.is_empty_page(&document) {
+            has_next_page = contents.has_next_page;
+        }
         let mut has_span = false;
         for record in &contents.records {
             if !is_span(record) && !roles::may_be_span(&options.spans.apply(record)) {
@@ -132,7 +135,7 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
             }
         }
     }
-    source.has_next_page = others.has_pages().then_some(has_next_page);
+    source.pages = others.pages.clone().map(|shape| (shape, has_next_page));
     others.report(source, into);
     spans.finish(source, into, is_legacy);
     Ok(())

@@ -4,7 +4,7 @@ use super::roles::{Found, Role, may_be_span};
 use super::values::is_raised;
 use super::vendors;
 use crate::formats::input::lines::At;
-use crate::formats::syntax::names::{field, fields};
+use crate::formats::syntax::names::{field, fields, leaves};
 use crate::formats::syntax::records::unwrapped;
 use crate::formats::{Reading, Source, json_text, json_value};
 use crate::units::counted;
@@ -85,15 +85,48 @@ impl Contents {
     }
 }
 
+/// What the pages of an export that have spans look like.
+#[derive(Clone, Default)]
+pub(crate) struct PageShape {
+    /// The lists and maps that all of them have.
+    common: BTreeSet<String>,
+    /// The fields that any of them has.
+    usual: BTreeSet<String>,
+}
+
+impl PageShape {
+    /// A page without spans has the fields of the others, or one of their lists, and no more. Protobuf's JSON omits empty lists.
+    fn is_empty_page(&self, document: &Value) -> bool {
+        let common = || self.common.iter().map(|name| field(document, name));
+        let is_known = |(name, value): (&str, &Value)| self.usual.contains(name) || !is_raised(value);
+        let has_all = common().all(|value| value.is_some_and(is_container));
+        let has_empty_list = common().flatten().any(|value| value.as_list().is_some_and(<[Value]>::is_empty));
+        (has_all || has_empty_list) && fields(document).all(is_known)
+            || fields(document).all(|(name, _)| name == "nextPageToken")
+    }
+
+    /// If a text is a page without spans: whether it says that another follows it.
+    pub(crate) fn empty_page(&self, text: &[u8]) -> Option<bool> {
+        let document = json_value(str::from_utf8(text).ok()?).filter(|document| matches!(document, Value::Map(_)))?;
+        let contents = Contents::of(&document, &|_| false);
+        (contents.gaps.is_empty() && self.is_empty_page(&document) && !has_records(&document, &self.common))
+            .then_some(contents.has_next_page)
+    }
+}
+
+/// Whether one of these fields has a list that is not empty, at any depth.
+fn has_records(document: &Value, names: &BTreeSet<String>) -> bool {
+    let parts = fields(document).filter(|(name, _)| names.contains(*name));
+    leaves(parts).iter().any(|(_, value)| value.as_list().is_some_and(|list| !list.is_empty()))
+}
+
 /// The objects and lines of an input that have no spans. A console has the output of the program too. In an export, each may be
 /// an error in the place of spans.
 #[derive(Default)]
 pub(super) struct OtherDocuments {
     is_console: Option<bool>,
-    /// The fields that all pages with spans have; `None` without pages.
-    page_fields: Option<BTreeSet<String>>,
-    /// The fields that any of them has.
-    usual_fields: BTreeSet<String>,
+    /// `None` without pages.
+    pub(super) pages: Option<PageShape>,
     /// The first ones, except for the records of a log.
     suspects: Vec<(At, Value)>,
     count: u64,
@@ -106,14 +139,11 @@ impl OtherDocuments {
     pub(super) fn see_span(&mut self, document: &Value, span: &Value, is_page: bool) {
         self.is_console.get_or_insert_with(|| !is_page && Found::of(span).is_of_sdk());
         if is_page {
-            self.usual_fields.extend(fields(document).map(|(name, _)| name.to_owned()));
             let own = || fields(document).filter(|(_, value)| is_container(value)).map(|(name, _)| name.to_owned());
-            self.page_fields.get_or_insert_with(|| own().collect()).retain(|name| field(document, name).is_some());
+            let pages = self.pages.get_or_insert_with(|| PageShape { common: own().collect(), ..PageShape::default() });
+            pages.common.retain(|name| field(document, name).is_some());
+            pages.usual.extend(fields(document).map(|(name, _)| name.to_owned()));
         }
-    }
-
-    pub(super) fn has_pages(&self) -> bool {
-        self.page_fields.is_some()
     }
 
     pub(super) fn add(&mut self, at: At, record: &Value) {
@@ -124,19 +154,14 @@ impl OtherDocuments {
             || field(record, "level").is_some() && field(record, "code").is_none();
         let is_bulk_header = matches!(fields(record).collect::<Vec<_>>()[..], [("index" | "create", Value::Map(_))]);
         match self.suspects.len() {
-            _ if is_log || is_bulk_header || self.is_console == Some(true) => {}
+            _ if is_log && self.pages.is_none() || is_bulk_header || self.is_console == Some(true) => {}
             Self::MAX_SUSPECTS => self.omitted += 1,
             _ => self.suspects.push((at, record.clone())),
         }
     }
 
-    /// A page without spans has the fields of the others, and no more. Protobuf's JSON omits empty lists.
-    fn is_empty_page(&self, document: &Value) -> bool {
-        let Some(known) = &self.page_fields else { return false };
-        let has = |name: &String| field(document, name).is_some_and(is_container);
-        let is_known = |(name, value): (&str, &Value)| self.usual_fields.contains(name) || !is_raised(value);
-        known.iter().all(has) && fields(document).all(is_known)
-            || fields(document).all(|(name, _)| name == "nextPageToken")
+    pub(super) fn is_empty_page(&self, document: &Value) -> bool {
+        self.pages.as_ref().is_some_and(|pages| pages.is_empty_page(document))
     }
 
     pub(super) fn report(self, source: &mut Source, into: &mut Reading) {
@@ -144,7 +169,7 @@ impl OtherDocuments {
         into.ignored.logs += self.count + lines;
         // What begins with plain text is a log.
         let is_log = first.as_ref().is_some_and(|(line, text)| *line == 1 && !text.starts_with(['{', '<']));
-        if self.is_console != Some(false) || is_log && self.page_fields.is_none() {
+        if self.is_console != Some(false) || is_log && self.pages.is_none() {
             return;
         }
         let reason = |text: &str| format!("expected spans, found what may be an error in their place: {text}");

@@ -153,8 +153,9 @@ impl SpanRecords {
         }
     }
 
-    /// With `shares_ids`, a client and a server may have reported the two sides of a call under one id.
-    pub(crate) fn finish(self, source: &mut Source, into: &mut Reading, shares_ids: bool) {
+    /// With `is_legacy`, a client and a server may have reported the two sides of a call under one id, and a part of a span may
+    /// have come without its service.
+    pub(crate) fn finish(self, source: &mut Source, into: &mut Reading, is_legacy: bool) {
         let mapping = &self.mapping;
         let applies = !mapping.has_roles() || self.unseen.len() < mapping.paths().count();
         for path in self.unseen.iter().filter(|_| self.first.is_some() && applies) {
@@ -167,8 +168,9 @@ impl SpanRecords {
         }
         self.parents.settle(self.first.unwrap_or(into.spans.len()), source, into);
         self.assumptions.into_iter().for_each(|text| source.assume(text));
-        if let Some(first) = self.first.filter(|_| shares_ids) {
+        if let Some(first) = self.first.filter(|_| is_legacy) {
             crate::formats::traces::zipkin::part_shared(into, first);
+            super::legacy::join_subsegments(&mut into.spans, first);
         }
     }
 
