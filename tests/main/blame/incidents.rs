@@ -43,6 +43,20 @@ fn findings_that_the_cause_explains_stand_below_it() {
 }
 
 #[test]
+fn errors_of_another_operation_do_not_stand_below_a_slowdown() {
+    let data = record(400, |request| {
+        let is_upload = request.number % 2 == 0;
+        let ms = (20 + request.noise(7)) * if request.number >= 200 && !is_upload { 12 } else { 1 };
+        let (name, error) =
+            if is_upload { ("/upload", (request.number % 10 == 0).then_some("no space")) } else { ("/list", None) };
+        request.span(0, "web", name, SERVER, [0, ms]).error = error;
+    });
+    let text = brief(&analyzed(&data, None));
+    let errors = text.lines().find(|line| line.contains(" F-") && line.contains("error-status"));
+    assert!(errors.is_some_and(|row| !row.contains('↳')), "{text}");
+}
+
+#[test]
 fn the_wait_for_a_pool_is_not_the_time_of_the_database() {
     let data = record(200, |request| {
         let wait = 2 + request.noise(2) + if request.number >= 100 { 300 } else { 0 };

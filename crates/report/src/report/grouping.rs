@@ -84,9 +84,10 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
     grouped(findings.iter().enumerate().map(key)).into_iter().map(group).collect()
 }
 
-/// A title without its numbers and their units.
+/// A title without its numbers and their units. A name may have digits, as `db1` does.
 fn wording(title: &str) -> String {
-    let words = title.split([' ', '(', ')']).filter(|word| !word.contains(char::is_numeric));
+    let is_number = |word: &str| word.chars().find(|letter| letter.is_alphanumeric()).is_some_and(char::is_numeric);
+    let words = title.split([' ', '(', ')']).filter(|word| !is_number(word));
     words.filter(|word| !["ns", "µs", "ms", "s", "min"].contains(&word.trim_end_matches(','))).collect()
 }
 
@@ -107,5 +108,9 @@ fn explains(cause: &RootCause, finding: &Finding) -> bool {
             || cause.waiting.contains(&span.service),
             |origin| is_there(&origin.service, &origin.operation),
         );
-    OF_SYMPTOMS.contains(&&*finding.rule) && (is_there(&span.service, &span.operation) || passes_on)
+    // A cause whose calls do not fail says nothing about errors that begin in the same service.
+    let is_of_time = cause.evidence.iter().any(|number| number.name == "request-time");
+    let is_elsewhere = cause.operation.as_ref().is_some_and(|operation| *operation != span.operation);
+    let is_unrelated = is_of_time && is_elsewhere && is_own && number("errors").is_some();
+    OF_SYMPTOMS.contains(&&*finding.rule) && !is_unrelated && (is_there(&span.service, &span.operation) || passes_on)
 }

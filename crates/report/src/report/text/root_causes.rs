@@ -159,7 +159,7 @@ pub(crate) fn verdict(cause: &RootCause) -> &'static str {
         _ if cause.fault.as_deref() == Some(RootCause::MORE_WORK) => "has more work, not slower work",
         Confidence::High => "is the likely cause",
         Confidence::Medium => "is the possible cause",
-        Confidence::Low => "changed, but requests hardly notice",
+        Confidence::Low => "changed, but as a symptom or too little to matter",
     }
 }
 
