@@ -75,6 +75,19 @@ impl ChildProcess {
         signal(self.guardian.id(), GroupSignal::Stop)
     }
 
+    /// Whether the process is stopped by a signal now. Only Linux tells; elsewhere, any process that has not ended counts.
+    pub(crate) fn is_stopped(&mut self) -> bool {
+        #[cfg(target_os = "linux")]
+        {
+            use nix::sys::wait::{Id, WaitPidFlag, WaitStatus, waitid};
+            let child = Id::Pid(nix::unistd::Pid::from_raw(self.child.id() as i32));
+            let flags = WaitPidFlag::WSTOPPED | WaitPidFlag::WNOHANG | WaitPidFlag::WNOWAIT;
+            matches!(waitid(child, flags), Ok(WaitStatus::Stopped(..)))
+        }
+        #[cfg(not(target_os = "linux"))]
+        self.exit_status().is_none()
+    }
+
     /// Sends SIGINT to the process and its descendants.
     pub(crate) fn interrupt(&self) -> io::Result<()> {
         signal(self.guardian.id(), GroupSignal::Interrupt)

@@ -58,6 +58,8 @@ pub(super) struct Client<'a> {
     connection: Option<Box<dyn ClientConnection + 'a>>,
     /// The number of its operations with an unknown outcome, and of its moves to another node: each ends a process.
     unknown: u64,
+    /// A write that waits until its key has been read again after a crash.
+    postponed: Option<ClientOperation>,
     random: Random,
 }
 
@@ -65,7 +67,7 @@ impl<'a> Client<'a> {
     pub(super) fn new(stage: &'a Stage<'a>, index: usize) -> Self {
         let name: Arc<str> = format!("c{}", index + 1).into();
         let random = Random::stream(stage.trial.seed, &name);
-        Self { stage, index, seat: index, random, name, connection: None, unknown: 0 }
+        Self { stage, index, seat: index, random, name, connection: None, unknown: 0, postponed: None }
     }
 
     /// Calls operations of the workload until this time on the clock of the run, and after it while there is overtime.
@@ -147,7 +149,11 @@ impl<'a> Client<'a> {
     fn next_operation(&mut self) -> ClientOperation {
         let Stage { trial, source, latest_read, .. } = self.stage;
         let read = if self.index + trial.readers >= trial.clients { lock(latest_read).clone() } else { None };
-        read.unwrap_or_else(|| lock(source).next(self.index, &mut self.random))
+        let next = read.or_else(|| self.postponed.take());
+        let next = next.unwrap_or_else(|| lock(source).next(self.index, &mut self.random));
+        let Some(read) = self.stage.read_before(&next) else { return next };
+        self.postponed = Some(next);
+        read
     }
 
     /// Calls a final read until it returns and is up to date; each try is an operation of its own. An error says what
@@ -257,6 +263,7 @@ impl<'a> Client<'a> {
             let read = lock(&self.stage.source).read_after(&recorded.performed.operation);
             *lock(&self.stage.latest_read) = read;
         }
+        self.stage.note_read(&recorded.performed);
         lock(&self.stage.operations).push(recorded);
         if is_lost {
             self.connection = None;

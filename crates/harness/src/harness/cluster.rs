@@ -1,6 +1,6 @@
 //! What the harness needs of the servers that it tests.
 
-use super::{LiveEvent, RunClock, TraceFile};
+use super::{Disruption, LiveEvent, RunClock, TraceFile};
 use crate::node::{Attempt, ClientOperation, NodeId};
 use crate::trace_context::{Flags, TraceParent};
 use causet_checkers::budget::Stop;
@@ -26,7 +26,7 @@ pub struct Surroundings {
 
 /// Servers that clients can call and faults can disturb. Nodes and clients are numbered from 0.
 ///
-/// A fault of processes (crash, pause) and a fault of the network (partition, delay) may overlap, and come from
+/// A fault of processes (crash, pause, power loss, clock jump) and one of the network may overlap, and come from
 /// different threads. An error of any method but `connect` ends the run.
 pub trait ClusterUnderTest: Sync {
     /// The name in reports, and the `service.name` of the servers; that of the clients is `NAME-client`.
@@ -34,6 +34,15 @@ pub trait ClusterUnderTest: Sync {
 
     /// The names of the servers.
     fn nodes(&self) -> Vec<String>;
+
+    /// Called before `start` with the faults of the run, to get ready for them. An error refuses the run, and should say
+    /// what is missing. By default, only [`Disruption::ALL`] and [`Disruption::Membership`] are accepted.
+    fn prepare(&mut self, faults: &[Disruption]) -> Result<(), String> {
+        match faults.iter().find(|fault| Disruption::OPTIONAL.contains(fault)) {
+            Some(fault) => Err(format!("{} can't be given the fault {}", self.name(), fault.id())),
+            None => Ok(()),
+        }
+    }
 
     /// Starts the servers, and returns when clients may connect.
     fn start(&mut self, surroundings: &Surroundings) -> Result<(), String>;
@@ -89,9 +98,33 @@ pub trait ClusterUnderTest: Sync {
         None
     }
 
+    /// How often the active fault has taken effect since it began; asked once, just before it ends. A run in which this
+    /// is always 0 can't pass. `None`: the cluster can't tell.
+    ///
+    /// | fault | what counts |
+    /// |---|---|
+    /// | of the network | messages or packets that were dropped or delayed |
+    /// | crash, pause | nodes that are gone, or stopped |
+    /// | power loss | nodes that are gone, and had written to their disks |
+    /// | clock jump | nodes whose clocks have moved |
+    fn effects(&self, _fault: Disruption) -> Option<u64> {
+        None
+    }
+
     /// Kills a node.
     fn crash(&self, _node: usize) -> Result<(), String> {
         Err(format!("{} can't be crashed", self.name()))
+    }
+
+    /// The first step of a power loss: from now on, no sync of this node completes. A node that acknowledges a write before
+    /// it is durable goes on doing so until its power is cut, a moment later.
+    fn stall_syncs(&self, _node: usize) -> Result<(), String> {
+        Ok(())
+    }
+
+    /// The second step: kills a node, and its disk loses what was not synced. `restart` follows, as after a crash.
+    fn cut_power(&self, _node: usize) -> Result<(), String> {
+        Err(format!("{} can't lose power", self.name()))
     }
 
     /// Starts a crashed node again.
@@ -110,7 +143,6 @@ pub trait ClusterUnderTest: Sync {
     }
 
     /// Drops the messages to each server from those in its list. An empty list of lists ends that.
-    #[doc(hidden)]
     fn cut_links(&self, _unheard: &[Vec<usize>]) -> Result<(), String> {
         Err(format!("the links of {} can't be cut one by one", self.name()))
     }
@@ -123,6 +155,16 @@ pub trait ClusterUnderTest: Sync {
     /// Delays each message between one of these servers and another server by up to `longest`. An empty list ends that.
     fn delay(&self, _nodes: &[usize], _longest: Duration) -> Result<(), String> {
         Err(format!("{} can't be delayed", self.name()))
+    }
+
+    /// Drops each message between one of these servers and another server with this probability. An empty list ends that.
+    fn drop_messages(&self, _nodes: &[usize], _probability: f64) -> Result<(), String> {
+        Err(format!("the messages of {} can't be dropped", self.name()))
+    }
+
+    /// Sets the wall clock of a node ahead of the true time, or behind it. 0 ends that.
+    fn set_clock(&self, _node: usize, _offset_ms: i64) -> Result<(), String> {
+        Err(format!("the clocks of {} can't be set", self.name()))
     }
 }
 

@@ -1,14 +1,17 @@
 //! What a run has tested, and whether that is enough for a pass to mean something.
 
 use super::clients::Recorded;
-use super::nemesis::COMMAND;
+use super::nemesis::{COMMAND, STALL};
+use super::restarts::silent_since_restart;
 use super::trial::{Stage, futile};
 use super::workloads::only_reads;
 use super::{Disruption, TrialPlan, lock};
 use crate::node::{Performed, Response};
 use crate::outcome::{FaultCoverage, FaultWindow, RunCoverage, ServerCoverage};
 use crate::units::show_duration;
+use causet_checkers::history::Value;
 use causet_checkers::order::Sort;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The fewest successful operations of a run that passes, without its final reads.
@@ -42,6 +45,8 @@ pub(super) struct Evidence<'a> {
     nodes: &'a [String],
     operations: &'a [Recorded],
     windows: &'a [FaultWindow],
+    /// By fault: how often it has taken effect, if the cluster can tell.
+    effects: BTreeMap<&'static str, u64>,
     /// The planned start and end of the clients' work.
     planned_ns: (u64, u64),
     /// The successful operations with their return times, in the order of their calls.
@@ -51,10 +56,11 @@ pub(super) struct Evidence<'a> {
 impl Stage<'_> {
     pub(super) fn with_evidence<T>(&self, look: impl FnOnce(&Evidence<'_>) -> T) -> T {
         let windows = lock(&self.windows).clone();
+        let effects = lock(&self.effects).clone();
         let operations = lock(&self.operations);
         let operations = &operations[..self.before_final_reads.get().copied().unwrap_or(operations.len())];
         let begin_ns = self.begin.as_nanos() as u64;
-        look(&Evidence::new(self.trial, &self.nodes, operations, &windows, begin_ns))
+        look(&Evidence { effects, ..Evidence::new(self.trial, &self.nodes, operations, &windows, begin_ns) })
     }
 
     pub(super) fn shortfall(&self) -> Option<Shortfall> {
@@ -75,7 +81,7 @@ impl<'a> Evidence<'a> {
         let mut successes: Vec<_> = successful.filter_map(|of| Some((of, of.performed.return_ns?))).collect();
         successes.order_by_number(|(of, _)| of.performed.call_ns);
         let planned_ns = (begin_ns, begin_ns + trial.duration.as_nanos() as u64);
-        Self { trial, nodes, operations, windows, planned_ns, successes }
+        Self { trial, nodes, operations, windows, effects: BTreeMap::new(), planned_ns, successes }
     }
 
     pub(super) fn successes(&self) -> u64 {
@@ -118,7 +124,8 @@ impl<'a> Evidence<'a> {
         let count = |(_, start_ns, end_ns): (_, u64, u64)| {
             // A command needs a moment to inject its fault, and goes on for a moment after it.
             let margin = if kind == COMMAND { (end_ns - start_ns) / 10 } else { 0 };
-            self.within(start_ns + margin, end_ns - margin)
+            let stall_ns = if kind == Disruption::PowerLoss.id() { STALL.as_nanos() as u64 } else { 0 };
+            self.within(start_ns + margin + stall_ns, end_ns - margin)
         };
         self.windows_of(kind).map(count).sum()
     }
@@ -127,12 +134,35 @@ impl<'a> Evidence<'a> {
     fn outage_end_ns(&self, kind: &str) -> Option<u64> {
         let is_outage = |window: &FaultWindow| kind == COMMAND || 2 * window.nodes.len() >= self.nodes.len();
         let mut outages = self.windows_of(kind).filter(|(window, ..)| is_outage(window));
-        outages.find(|(_, start_ns, _)| self.within(0, *start_ns) >= MIN_CASES).map(|(.., end_ns)| end_ns)
+        let writes = self.successes.iter().filter(|(of, _)| of.may_have_written());
+        let written_ns = writes.map(|(_, return_ns)| *return_ns).min()?;
+        let had_operations = |start_ns: u64| written_ns <= start_ns && self.within(0, start_ns) >= MIN_CASES;
+        outages.find(|(_, start_ns, _)| had_operations(*start_ns)).map(|(.., end_ns)| end_ns)
     }
 
     /// Whether this fault must be injected again, or last longer, to test something.
     pub(super) fn needs_more_of(&self, kind: &str) -> bool {
+        self.lacks_successes(kind) || self.lacks_effects(kind)
+    }
+
+    fn lacks_successes(&self, kind: &str) -> bool {
         self.during(kind) < MIN_CASES && self.outage_end_ns(kind).is_none()
+    }
+
+    fn lacks_effects(&self, kind: &str) -> bool {
+        self.effects.get(kind) == Some(&0)
+    }
+
+    fn ineffective_fault(&self) -> Option<String> {
+        self.trial.faults.iter().find(|fault| self.lacks_effects(fault.id())).map(|fault| fault.without_effect())
+    }
+
+    /// A `cas` that is never refused may not compare at all.
+    fn unprovoked_refusal(&self) -> Option<String> {
+        let swaps = self.operations.iter().map(|of| &of.performed).filter(|of| of.operation.function == "cas");
+        let count = |outcome: Response| swaps.clone().filter(|of| of.outcome == outcome).count();
+        let (done, refused) = (count(Response::Ok(Value::Bool(true))), count(Response::Ok(Value::Bool(false))));
+        (done > 0 && refused + count(Response::Fail) == 0).then(|| format!("none of {done} `cas` was refused"))
     }
 
     /// The part of the planned duration in which nothing succeeded for a long time.
@@ -168,7 +198,10 @@ impl<'a> Evidence<'a> {
 
     pub(super) fn coverage(&self) -> RunCoverage {
         let servers = self.nodes.iter().zip(self.by_server(|outcome| matches!(outcome, Response::Ok(_))));
-        let fault = |kind: &str| filled!(FaultCoverage { kind: kind.to_owned(), ok: self.during(kind) });
+        let fault = |kind: &str| {
+            let effects = self.effects.get(kind).copied();
+            filled!(FaultCoverage { kind: kind.to_owned(), ok: self.during(kind), effects })
+        };
         filled!(RunCoverage {
             ok: self.successes(),
             servers: servers.map(|(name, ok)| filled!(ServerCoverage { name: name.clone(), ok })).collect(),
@@ -188,10 +221,13 @@ impl<'a> Evidence<'a> {
                 .map(|text| Shortfall { text, is_curable: false });
         }
         let lasting = self.unreachable(contacts).or_else(|| self.stall()).or_else(|| self.idle_fault());
+        let lasting = lasting.or_else(|| self.ineffective_fault());
         let curable = || {
             (futile(self.operations).or_else(|| self.too_few()))
                 .or_else(|| self.silent_servers(contacts))
                 .or_else(|| self.fault_kinds().find_map(|kind| self.unrecovered(kind)))
+                .or_else(|| silent_since_restart(self.nodes, self.operations, self.windows, contacts))
+                .or_else(|| self.unprovoked_refusal())
         };
         let lasting = lasting.map(|text| Shortfall { text, is_curable: false });
         lasting.or_else(|| curable().map(|text| Shortfall { text, is_curable: !self.is_hopeless() }))
@@ -219,6 +255,9 @@ impl<'a> Evidence<'a> {
             caveats.extend(counts.into_iter().find(|(ok, needed, _)| ok < needed).map(|(ok, _, when)| {
                 format!("few operations succeeded{when}: {ok}; a higher --rate or --time-limit tests more")
             }));
+            caveats.extend(self.ineffective_fault());
+            caveats.extend(self.unprovoked_refusal());
+            caveats.extend(silent_since_restart(self.nodes, self.operations, self.windows, &[]));
             if self.stalled_percent() > MAX_STALLED_PERCENT {
                 caveats.push(format!("no operation succeeded for {} % of --time-limit", self.stalled_percent()));
             }
@@ -293,8 +332,13 @@ impl<'a> Evidence<'a> {
     /// A fault may stop a correct cluster, but the end of the fault must let it work again.
     fn stall_between_faults(&self) -> Option<String> {
         let (begin_ns, end_ns) = self.planned_ns;
-        let windows = self.fault_kinds().flat_map(|kind| self.windows_of(kind));
-        let faulty_ns: u64 = windows.map(|(_, from_ns, to_ns)| to_ns.min(end_ns).saturating_sub(from_ns)).sum();
+        let mut windows: Vec<_> = self.fault_kinds().flat_map(|kind| self.windows_of(kind)).collect();
+        windows.order_by_number(|(_, from_ns, _)| *from_ns);
+        let (mut faulty_ns, mut counted_ns) = (0, 0);
+        for (_, from_ns, to_ns) in windows {
+            faulty_ns += to_ns.min(end_ns).saturating_sub(from_ns.max(counted_ns));
+            counted_ns = counted_ns.max(to_ns);
+        }
         // At least this much of the stall was outside of them.
         let stalled_ns = self.stalled_ns().saturating_sub(faulty_ns);
         let percent = 100 * stalled_ns / (end_ns - begin_ns).saturating_sub(faulty_ns).max(1);
@@ -303,7 +347,7 @@ impl<'a> Evidence<'a> {
     }
 
     fn idle_fault(&self) -> Option<String> {
-        let kind = self.fault_kinds().find(|kind| self.needs_more_of(kind))?;
+        let kind = self.fault_kinds().find(|kind| self.lacks_successes(kind))?;
         Some(match self.windows_of(kind).next() {
             None => format!("the run ended before the fault {kind} had its turn"),
             Some(_) => format!(
@@ -347,7 +391,6 @@ impl<'a> Evidence<'a> {
 mod tests {
     use super::*;
     use crate::node::{Attempt, ClientOperation, NodeId, Random};
-    use causet_checkers::history::Value;
 
     const MS: u64 = 1_000_000;
 

@@ -13,6 +13,7 @@ mod clients;
 mod clock;
 mod cluster;
 mod coverage;
+mod disruption;
 mod figures;
 mod files;
 mod inventory;
@@ -21,6 +22,7 @@ mod nemesis;
 mod outdated;
 mod partitions;
 mod replay;
+mod restarts;
 mod schedule;
 mod spans;
 mod trial;
@@ -29,10 +31,12 @@ pub mod workloads;
 pub use child::{ChildProcess, ProcessPipes};
 pub use clock::RunClock;
 pub use cluster::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings};
+pub use disruption::Disruption;
 #[doc(hidden)]
 pub use files::MANIFEST_FILE;
 pub use files::{HISTORY_FILE, RunManifest};
-pub use nemesis::Disruption;
+#[doc(hidden)]
+pub use partitions::links_across;
 #[doc(hidden)]
 pub use schedule::{RunSchedule, ScheduledFault, ScheduledOperation};
 pub use spans::{LiveEvent, LiveSpan, SpanValue, TraceFile};

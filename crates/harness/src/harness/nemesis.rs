@@ -4,11 +4,11 @@
 //! fall into a partition. The user's command is a third series.
 
 use super::coverage::{Evidence, MIN_CASES};
+use super::partitions::{bridge, one_way};
 use super::trial::Stage;
-use super::{ChildProcess, lock};
+use super::{ChildProcess, Disruption, lock};
 use crate::node::Random;
 use crate::outcome::FaultWindow;
-use crate::registry::no_such;
 use causet_checkers::order::Sort;
 use std::fs::File;
 use std::panic::resume_unwind;
@@ -17,6 +17,12 @@ use std::time::Duration;
 
 /// The longest delay of a message.
 const LONGEST_DELAY: Duration = Duration::from_millis(200);
+const DROP_PROBABILITY: f64 = 0.2;
+/// The shortest and the longest jump of a clock. Each order of magnitude between them is equally likely.
+const CLOCK_JUMPS_MS: (f64, f64) = (100.0, 100_000.0);
+/// The time before a power loss in which the disks stall, one after another. Without it, the power would have to fail in the
+/// microseconds between an early acknowledgment and its sync.
+pub(super) const STALL: Duration = Duration::from_millis(300);
 /// How long the user's command may go on after the clients have stopped.
 const COMMAND_GRACE: Duration = Duration::from_secs(60);
 /// How long a fault beyond the duration waits for successes at least, before other nodes get it.
@@ -26,61 +32,21 @@ const MAX_VICTIM_DRAWS: usize = 32;
 const POLL: Duration = Duration::from_millis(10);
 pub(super) const COMMAND: &str = "command";
 
-/// A fault that real processes can be given without privileges.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
-pub enum Disruption {
-    /// SIGKILL, then a restart.
-    Crash,
-    /// SIGSTOP, then SIGCONT.
-    Pause,
-    /// No messages between a minority and the other servers.
-    Partition,
-    /// Late messages between servers.
-    Delay,
-    /// Servers leave the cluster, and then join it again.
-    Membership,
+/// One injection of a fault.
+pub(super) struct Injection {
+    pub fault: Disruption,
+    /// Of a bridge: all other nodes, one half after the other. Of a power loss: in the order in which their disks stall.
+    pub victims: Vec<usize>,
+    /// Of a clock jump.
+    pub offset_ms: Option<i64>,
 }
 
-impl Disruption {
-    /// Those that any cluster of processes can be given.
-    pub const ALL: [Self; 4] = [Self::Crash, Self::Pause, Self::Partition, Self::Delay];
-
-    /// The word used in reports and files.
-    pub fn id(self) -> &'static str {
-        match self {
-            Self::Crash => "crash",
-            Self::Pause => "pause",
-            Self::Partition => "partition",
-            Self::Delay => "delay",
-            Self::Membership => "membership",
-        }
-    }
-
-    /// Parses ids with commas between them, `all` or `none`.
-    ///
-    /// # Errors
-    /// The unknown id, and those that exist.
-    pub fn parse_list(text: &str) -> Result<Vec<Self>, String> {
-        let mut faults = match text {
-            "all" => Self::ALL.to_vec(),
-            "none" => Vec::new(),
-            list => list.split(',').map(Self::by_id).collect::<Result<_, _>>()?,
-        };
-        faults.sort_unstable();
-        faults.dedup();
-        Ok(faults)
-    }
-
-    pub(super) fn by_id(id: &str) -> Result<Self, String> {
-        let known = [&Self::ALL[..], &[Self::Membership]].concat();
-        let found = known.iter().copied().find(|fault| fault.id() == id.trim());
-        found.ok_or_else(|| no_such("fault of real processes", id, known.iter().map(|fault| fault.id())))
-    }
-
-    pub(super) fn is_of_network(self) -> bool {
-        matches!(self, Self::Partition | Self::Delay)
-    }
+/// What a schedule needs to know of a fault beside its window.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct WindowDetails {
+    /// The leader at its start.
+    pub leader: Option<usize>,
+    pub offset_ms: Option<i64>,
 }
 
 /// Injects these faults in turn until `end`, and then those again that have not tested enough.
@@ -90,8 +56,8 @@ pub(super) fn disrupt(stage: &Stage<'_>, mut faults: Vec<Disruption>, end: Durat
     if let Some(replay) = &stage.replay {
         return replay.disrupt(stage, &faults);
     }
-    if trial.follows_jepsen && *first == Disruption::Partition {
-        return super::partitions::alternate(stage, end);
+    if trial.follows_jepsen {
+        return super::partitions::alternate(stage, &faults, end);
     }
     let mut random = Random::stream(trial.seed, first.id());
     random.shuffle(&mut faults);
@@ -101,9 +67,10 @@ pub(super) fn disrupt(stage: &Stage<'_>, mut faults: Vec<Disruption>, end: Durat
         if !clock.sleep_until(start.min(end), stop) || clock.elapsed() + SHORTEST_FAULT >= end {
             break;
         }
-        let victims = victims(stage, fault, &mut random);
+        let victims = victims(stage, fault, turn < faults.len(), &mut random);
+        let injection = Injection::draw(fault, victims, &mut random);
         let length = mean.mul_f64(0.5 + random.unit());
-        inject(stage, fault, &victims, &|| {
+        inject(stage, &injection, &|| {
             let before = attempts(stage);
             // A fault that no client has met has tested nothing.
             let is_met = || turn >= faults.len() || attempts(stage) > before;
@@ -124,7 +91,7 @@ fn make_up_for(stage: &Stage<'_>, fault: Disruption, random: &mut Random) -> Res
     let has_worked = |evidence: &Evidence<'_>| evidence.is_hopeless() || evidence.successes() >= MIN_CASES;
     wait(stage, patience(), &|| stage.with_evidence(has_worked));
     while !is_done() && stop.raised().is_none() {
-        inject(stage, fault, &new_victims(stage, fault, random), &|| {
+        inject(stage, &Injection::draw(fault, new_victims(stage, fault, random), random), &|| {
             let before = attempts(stage);
             wait(stage, patience(), &|| attempts(stage) > before && is_done())
         })?;
@@ -135,20 +102,42 @@ fn make_up_for(stage: &Stage<'_>, fault: Disruption, random: &mut Random) -> Res
     Ok(())
 }
 
+impl Injection {
+    pub(super) fn draw(fault: Disruption, victims: Vec<usize>, random: &mut Random) -> Self {
+        let offset_ms = (fault == Disruption::ClockJump).then(|| {
+            let (shortest, longest) = CLOCK_JUMPS_MS;
+            let length = (shortest * (longest / shortest).powf(random.unit())) as i64;
+            if random.chance(0.5) { length } else { -length }
+        });
+        Self { fault, victims, offset_ms }
+    }
+}
+
 /// Injects a fault, and ends it after `lasts`, unless that returns false because the run was stopped.
-pub(super) fn inject(
-    stage: &Stage<'_>,
-    fault: Disruption,
-    victims: &[usize],
-    lasts: &dyn Fn() -> bool,
-) -> Result<(), String> {
-    let window = open_window(stage, fault.id(), victims);
-    switch(stage, fault, victims, true)?;
-    if lasts() {
-        switch(stage, fault, victims, false)?;
+pub(super) fn inject(stage: &Stage<'_>, injection: &Injection, lasts: &dyn Fn() -> bool) -> Result<(), String> {
+    let Injection { fault, victims, offset_ms } = injection;
+    let window = open_window(stage, fault.id(), victims, *offset_ms);
+    let has_lasted = match fault {
+        // The stall is a part of its length, and a replay calls operations during it.
+        Disruption::PowerLoss => std::thread::scope(|scope| {
+            let cut = scope.spawn(|| switch(stage, injection, true).inspect_err(|error| stage.fail(error.clone())));
+            let has_lasted = lasts();
+            cut.join().unwrap_or_else(|panic| resume_unwind(panic)).map(|()| has_lasted)
+        })?,
+        _ => switch(stage, injection, true).map(|()| lasts())?,
+    };
+    if has_lasted {
+        note_effects(stage, *fault);
+        switch(stage, injection, false)?;
         close_window(stage, window);
     }
     Ok(())
+}
+
+pub(super) fn note_effects(stage: &Stage<'_>, fault: Disruption) {
+    if let Some(effects) = stage.cluster.effects(fault) {
+        *lock(&stage.effects).entry(fault.id()).or_default() += effects;
+    }
 }
 
 /// Waits for a condition, but not beyond a time. Returns false if the run was stopped.
@@ -163,18 +152,28 @@ fn attempts(stage: &Stage<'_>) -> u64 {
     operations + lock(&stage.refusals).values().sum::<u64>()
 }
 
-/// A minority, which has the leader more often than not; for some crashes, all nodes.
-fn victims(stage: &Stage<'_>, fault: Disruption, random: &mut Random) -> Vec<usize> {
+/// A minority, which has the leader more often than not; for some crashes and most power losses, all nodes. The first
+/// partition isolates the leader, and the first power loss hits all nodes, so that a short run has these.
+fn victims(stage: &Stage<'_>, fault: Disruption, is_first: bool, random: &mut Random) -> Vec<usize> {
     let mut nodes: Vec<usize> = (0..stage.nodes.len()).collect();
     if fault == Disruption::Crash && random.chance(0.25) && stage.cluster.survives_total_crash() {
         return nodes;
     }
     random.shuffle(&mut nodes);
-    let prefers_leader = random.chance(0.6);
-    if let Some(leader) = stage.cluster.leader().filter(|_| prefers_leader) {
-        nodes.order_by_number(|node| *node != leader);
+    // Replicas make up for what a minority loses.
+    if fault == Disruption::PowerLoss && (is_first || random.chance(0.75)) && stage.cluster.survives_total_crash() {
+        return nodes;
     }
-    nodes.truncate(random.between(1, (nodes.len() as u64 - 1) / 2) as usize);
+    let isolates_leader = is_first && fault == Disruption::Partition;
+    let prefers_leader = random.chance(0.6) || isolates_leader;
+    let leader = stage.cluster.leader().filter(|_| prefers_leader);
+    nodes.order_by_number(|node| Some(*node) != leader);
+    if fault == Disruption::Bridge {
+        nodes.pop();
+        return nodes;
+    }
+    let count = random.between(1, (nodes.len() as u64 - 1) / 2) as usize;
+    nodes.truncate(if isolates_leader && leader.is_some() { 1 } else { count });
     nodes.sort_unstable();
     nodes
 }
@@ -184,30 +183,43 @@ fn new_victims(stage: &Stage<'_>, fault: Disruption, random: &mut Random) -> Vec
     let windows = lock(&stage.windows).clone();
     let was_hit =
         |node: &usize| windows.iter().any(|of| of.kind == fault.id() && of.nodes.contains(&stage.nodes[*node]));
-    let found = (0..MAX_VICTIM_DRAWS).map(|_| victims(stage, fault, random)).find(|nodes| !nodes.iter().any(was_hit));
-    found.unwrap_or_else(|| victims(stage, fault, random))
+    let mut draw = || victims(stage, fault, false, random);
+    let found = (0..MAX_VICTIM_DRAWS).map(|_| draw()).find(|nodes| !nodes.iter().any(was_hit));
+    found.unwrap_or_else(draw)
 }
 
-fn switch(stage: &Stage<'_>, fault: Disruption, victims: &[usize], is_on: bool) -> Result<(), String> {
-    let cluster = stage.cluster;
-    let affected = if is_on { victims } else { &[] };
+fn switch(stage: &Stage<'_>, Injection { fault, victims, offset_ms }: &Injection, is_on: bool) -> Result<(), String> {
+    let (cluster, count) = (stage.cluster, stage.nodes.len());
+    let affected = if is_on { &victims[..] } else { &[] };
+    let each = |act: &dyn Fn(usize) -> Result<(), String>| victims.iter().copied().try_for_each(act);
     match fault {
-        Disruption::Crash if is_on => victims.iter().try_for_each(|&node| cluster.crash(node)),
-        Disruption::Crash => std::thread::scope(|scope| {
+        Disruption::Crash if is_on => each(&|node| cluster.crash(node)).map(|()| stage.doubt_all_keys()),
+        Disruption::PowerLoss if is_on => {
+            let wait = |()| _ = stage.clock.sleep(STALL / victims.len() as u32, &stage.stop);
+            each(&|node| cluster.stall_syncs(node).map(wait))?;
+            each(&|node| cluster.cut_power(node)).map(|()| stage.doubt_all_keys())
+        }
+        Disruption::Crash | Disruption::PowerLoss => std::thread::scope(|scope| {
+            stage.doubt_all_keys();
             let restarts: Vec<_> = victims.iter().map(|&node| scope.spawn(move || cluster.restart(node))).collect();
             restarts.into_iter().try_for_each(|restart| restart.join().unwrap_or_else(|panic| resume_unwind(panic)))
         }),
-        Disruption::Pause => victims.iter().try_for_each(|&node| cluster.pause(node, is_on)),
+        Disruption::Pause => each(&|node| cluster.pause(node, is_on)),
+        Disruption::ClockJump => each(&|node| cluster.set_clock(node, offset_ms.filter(|_| is_on).unwrap_or(0))),
         Disruption::Partition => cluster.partition(affected),
+        Disruption::OneWay | Disruption::Bridge if !is_on => cluster.cut_links(&[]),
+        Disruption::OneWay => cluster.cut_links(&one_way(victims, count)),
+        Disruption::Bridge => cluster.cut_links(&bridge(victims, count)),
         Disruption::Membership => cluster.exclude(affected),
         Disruption::Delay => cluster.delay(affected, LONGEST_DELAY),
+        Disruption::Drop => cluster.drop_messages(affected, DROP_PROBABILITY),
     }
 }
 
-pub(super) fn open_window(stage: &Stage<'_>, kind: &str, victims: &[usize]) -> usize {
+pub(super) fn open_window(stage: &Stage<'_>, kind: &str, victims: &[usize], offset_ms: Option<i64>) -> usize {
     let nodes = victims.iter().map(|&node| stage.nodes[node].clone()).collect();
     let (leader, mut windows) = (stage.cluster.leader(), lock(&stage.windows));
-    lock(&stage.leaders).push(leader);
+    lock(&stage.details).push(WindowDetails { leader, offset_ms });
     windows.push(FaultWindow { kind: kind.to_owned(), nodes, start_ns: stage.clock.now_ns() as i64, end_ns: None });
     windows.len() - 1
 }
@@ -245,7 +257,7 @@ pub(super) fn run_command(
         // Its output is kept in the folder of the run.
         command.env_remove("CAUSET_PASSWORD");
         command.stdin(Stdio::null()).stdout(output()?).stderr(output()?);
-        let window = open_window(stage, COMMAND, &[]);
+        let window = open_window(stage, COMMAND, &[], None);
         let process = match started.take() {
             Some(mut earlier) => earlier.succeed_with(&mut command).map(|()| earlier),
             None => ChildProcess::spawn(&mut command),

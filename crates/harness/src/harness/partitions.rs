@@ -1,6 +1,9 @@
-//! Partitions with the timing and the shapes of Jepsen's `nemesis.combined`, which Maelstrom uses.
+//! The shapes of partitions, and faults with the timing and the targets of Jepsen's `nemesis.combined`, which Maelstrom uses.
+//!
+//! A shape lists, for each node, the nodes whose messages it does not get.
 
-use super::nemesis::{Disruption, close_window, open_window};
+use super::Disruption;
+use super::nemesis::{Injection, close_window, inject, note_effects, open_window};
 use super::trial::Stage;
 use crate::node::Random;
 use std::time::Duration;
@@ -13,27 +16,60 @@ struct Grudge {
     unheard: Vec<Vec<usize>>,
 }
 
-/// Begins a partition at once. Each one, and each time between two, lasts up to twice the interval.
-pub(super) fn alternate(stage: &Stage<'_>, end: Duration) -> Result<(), String> {
+fn shape(count: usize, is_cut: impl Fn(usize, usize) -> bool) -> Vec<Vec<usize>> {
+    (0..count).map(|to| (0..count).filter(|&from| is_cut(from, to)).collect()).collect()
+}
+
+/// The argument of [`super::ClusterUnderTest::cut_links`] for that of `partition`, in a cluster of this size.
+pub fn links_across(side: &[usize], count: usize) -> Vec<Vec<usize>> {
+    shape(count, |from, to| side.contains(&from) != side.contains(&to))
+}
+
+pub(super) fn one_way(muted: &[usize], count: usize) -> Vec<Vec<usize>> {
+    shape(count, |from, to| muted.contains(&from) && !muted.contains(&to))
+}
+
+/// The first half of `banks` is cut off from the second one.
+pub(super) fn bridge(banks: &[usize], count: usize) -> Vec<Vec<usize>> {
+    let (left, right) = banks.split_at(banks.len() / 2);
+    let crosses = |from, to| left.contains(&from) && right.contains(&to);
+    shape(count, |from, to| crosses(from, to) || crosses(to, from))
+}
+
+/// Begins a fault at once, and takes these in turn. Each one, and each time between two, lasts up to twice the interval.
+pub(super) fn alternate(stage: &Stage<'_>, faults: &[Disruption], end: Duration) -> Result<(), String> {
     let Stage { trial, clock, stop, cluster, .. } = stage;
-    let mut random = Random::stream(trial.seed, Disruption::Partition.id());
-    let pass_time = |random: &mut Random| {
-        clock.sleep_until((clock.elapsed() + trial.fault_interval.mul_f64(2.0 * random.unit())).min(end), stop)
-    };
-    while clock.elapsed() < end {
-        let Grudge { victims, unheard } = grudge(stage.nodes.len(), &mut random);
-        let window = open_window(stage, Disruption::Partition.id(), &victims);
-        cluster.cut_links(&unheard)?;
-        if !pass_time(&mut random) {
-            break;
+    let mut random = Random::stream(trial.seed, faults[0].id());
+    let deadline = |random: &mut Random| (clock.elapsed() + trial.fault_interval.mul_f64(2.0 * random.unit())).min(end);
+    for &fault in faults.iter().cycle().take_while(|_| clock.elapsed() < end) {
+        if fault == Disruption::Partition {
+            let Grudge { victims, unheard } = grudge(stage.nodes.len(), &mut random);
+            let window = open_window(stage, fault.id(), &victims, None);
+            cluster.cut_links(&unheard)?;
+            if !clock.sleep_until(deadline(&mut random), stop) {
+                break;
+            }
+            note_effects(stage, fault);
+            cluster.cut_links(&[])?;
+            close_window(stage, window);
+        } else {
+            let (victims, until) = (targets(stage.nodes.len(), &mut random), deadline(&mut random));
+            inject(stage, &Injection::draw(fault, victims, &mut random), &|| clock.sleep_until(until, stop))?;
         }
-        cluster.cut_links(&[])?;
-        close_window(stage, window);
-        if !pass_time(&mut random) {
+        if !clock.sleep_until(deadline(&mut random), stop) {
             break;
         }
     }
     Ok(())
+}
+
+/// One node, a minority, a majority, or all of them.
+fn targets(count: usize, random: &mut Random) -> Vec<usize> {
+    let mut nodes: Vec<usize> = (0..count).collect();
+    random.shuffle(&mut nodes);
+    nodes.truncate([1, ((count - 1) / 2).max(1), count / 2 + 1, count][random.below(4) as usize]);
+    nodes.sort_unstable();
+    nodes
 }
 
 /// One node, less than a third, or up to half of them apart from the others; or a ring in which each node hears another
@@ -61,6 +97,14 @@ fn grudge(count: usize, random: &mut Random) -> Grudge {
 mod tests {
     use super::*;
     use std::collections::BTreeSet;
+
+    #[test]
+    fn a_bridge_hears_both_banks_and_a_muted_node_hears_all() {
+        let lists = |of: &[&[usize]]| of.iter().map(|list| list.to_vec()).collect::<Vec<_>>();
+        assert_eq!(bridge(&[4, 0, 1, 3], 5), lists(&[&[1, 3], &[0, 4], &[], &[0, 4], &[1, 3]]));
+        assert_eq!(one_way(&[1], 3), lists(&[&[1], &[], &[1]]));
+        assert_eq!(links_across(&[1], 3), lists(&[&[1], &[0, 2], &[1]]));
+    }
 
     #[test]
     fn every_shape_cuts_something_and_a_ring_leaves_each_node_a_majority() {

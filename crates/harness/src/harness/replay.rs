@@ -3,10 +3,10 @@
 //! The order matters more than the times, so that a schedule also works on a slower machine. But a corrected system may
 //! let an operation wait that used to return, so no step is held up for longer than twice the timeout.
 
-use super::nemesis::{self, Disruption};
+use super::nemesis::{self, Injection};
 use super::schedule::{RunSchedule, ScheduledFault};
 use super::trial::Stage;
-use super::{ClusterUnderTest, Surroundings, TrialPlan, lock};
+use super::{ClusterUnderTest, Disruption, Surroundings, TrialPlan, lock};
 use crate::node::ClientOperation;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -121,7 +121,8 @@ impl<'a> Replay<'a> {
             if !self.await_turn(stage, fault.start_ns) {
                 break;
             }
-            nemesis::inject(stage, kind, &self.victims(fault, &stage.nodes, stage.cluster.leader()), &|| {
+            let victims = self.victims(fault, &stage.nodes, stage.cluster.leader());
+            nemesis::inject(stage, &Injection { fault: kind, victims, offset_ms: fault.offset_ms }, &|| {
                 let late = (stage.clock.elapsed() - stage.begin).saturating_sub(Duration::from_nanos(fault.start_ns));
                 self.lag_ns.fetch_max(late.as_nanos() as u64, Ordering::AcqRel);
                 self.finish(fault.start_ns, Step::FaultBegins(at));

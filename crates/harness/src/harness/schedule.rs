@@ -1,6 +1,6 @@
 //! The faults and operations of a run at fixed times, so that it can be repeated, also with fewer of them.
 
-use super::nemesis::COMMAND;
+use super::nemesis::{COMMAND, WindowDetails};
 use super::{Conducted, Disruption, TrialPlan};
 use crate::formats::{json_text, json_value};
 use crate::node::ClientOperation;
@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 const LATEST_NS: u64 = 2 * 24 * 3600 * 1_000_000_000;
+const MAX_OFFSET_MS: u64 = 24 * 3600 * 1000;
 const MAX_CLIENTS: usize = 1064;
 
 /// Times count from the moment at which the clients begin.
@@ -34,6 +35,8 @@ pub struct ScheduledFault {
     pub leader: Option<String>,
     pub start_ns: u64,
     pub duration_ns: u64,
+    /// How far the clocks jump.
+    pub offset_ms: Option<i64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,7 +62,7 @@ pub(super) struct Course {
     pub calls: usize,
     pub final_reads: Vec<ClientOperation>,
     /// By fault.
-    pub leaders: Vec<Option<usize>>,
+    pub details: Vec<WindowDetails>,
 }
 
 impl Conducted {
@@ -72,12 +75,13 @@ impl Conducted {
     /// The schedule that this run has had.
     #[doc(hidden)]
     pub fn schedule(&self) -> RunSchedule {
-        let Course { begin_ns, calls, final_reads, leaders } = &self.course;
+        let Course { begin_ns, calls, final_reads, details } = &self.course;
         let nodes = &self.summary.nodes;
-        let faults = self.summary.faults.iter().zip(leaders).map(|(window, leader)| ScheduledFault {
+        let faults = self.summary.faults.iter().zip(details).map(|(window, details)| ScheduledFault {
             kind: window.kind.clone(),
             nodes: window.nodes.clone(),
-            leader: leader.map(|node| nodes[node].clone()),
+            leader: details.leader.map(|node| nodes[node].clone()),
+            offset_ms: details.offset_ms,
             start_ns: (window.start_ns as u64).saturating_sub(*begin_ns),
             duration_ns: window.end_ns.map_or(0, |end_ns| (end_ns - window.start_ns) as u64),
         });
@@ -182,7 +186,8 @@ impl RunSchedule {
         // By series: when its last fault has ended.
         let mut free_ns: BTreeMap<Option<bool>, u64> = BTreeMap::new();
         let check_fault = |fault: &ScheduledFault| {
-            let series = fault.disruption()?.map(Disruption::is_of_network);
+            let kind = fault.disruption()?;
+            let (series, jumps) = (kind.map(Disruption::is_of_network), kind == Some(Disruption::ClockJump));
             if let Some(node) = fault.nodes.iter().chain(&fault.leader).find(|node| !nodes.contains(node)) {
                 return Err(format!("there is no node `{node}`, only {}", nodes.join(", ")));
             }
@@ -190,6 +195,9 @@ impl RunSchedule {
             Err(match free_ns.insert(series, fault.end_ns()) {
                 _ if series.is_none() && !has_command => "it needs --fault-command among the options",
                 _ if series.is_some() && distinct.is_empty() => "it needs `nodes`",
+                _ if kind == Some(Disruption::Bridge) && distinct.len() < 2 => "it needs two `nodes` or more",
+                _ if jumps != fault.offset_ms.is_some() => "a clock-jump has `offset-ms`, and no other fault does",
+                _ if fault.offset_ms.is_some_and(|ms| ms.unsigned_abs() > MAX_OFFSET_MS) => "it jumps by over a day",
                 _ if distinct.len() < fault.nodes.len() => "it names a node twice",
                 _ if fault.end_ns() > LATEST_NS => "it ends after more than two days",
                 Some(free_ns) if fault.start_ns < free_ns => "it begins before the last fault of its series has ended",

@@ -5,11 +5,14 @@ use super::coverage::plans_enough;
 use super::figures;
 use super::files::{self, HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
 use super::logs::LogRotation;
-use super::nemesis::{self, Disruption};
+use super::nemesis::{self, WindowDetails};
 use super::replay::Replay;
+use super::restarts::RereadKeys;
 use super::schedule::{Course, RunSchedule};
 use super::workloads::only_reads;
-use super::{ChildProcess, ClusterUnderTest, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, lock};
+use super::{
+    ChildProcess, ClusterUnderTest, Disruption, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, lock,
+};
 use crate::node::{ClientOperation, Performed, Response};
 use crate::outcome::{ErrorCount, FaultWindow, LiveRun, MessageCounts, Unknown};
 use crate::statistics::{quantile, sorted};
@@ -150,8 +153,12 @@ pub(super) struct Stage<'a> {
     /// Why clients could not connect, and how often.
     pub refusals: Mutex<BTreeMap<String, u64>>,
     pub windows: Mutex<Vec<FaultWindow>>,
-    /// The leader at the start of each window.
-    pub leaders: Mutex<Vec<Option<usize>>>,
+    /// By window.
+    pub details: Mutex<Vec<WindowDetails>>,
+    /// By fault: how often it has taken effect, if the cluster can tell.
+    pub effects: Mutex<BTreeMap<&'static str, u64>>,
+    /// `None` until the first crash.
+    pub reread_keys: Mutex<Option<RereadKeys>>,
     pub replay: Option<Replay<'a>>,
     failure: Mutex<Option<String>>,
     unanswered_read: Mutex<Option<String>>,
@@ -171,9 +178,8 @@ pub fn conduct(
 ) -> Result<Conducted, String> {
     let in_folder = |error: std::io::Error| format!("{}: {error}", trial.out.display());
     let (clock, nodes) = (RunClock::start(), cluster.nodes());
-    if let Some(fault) = trial.faults.iter().find(|fault| fault.is_of_network() && nodes.len() < 2) {
-        return Err(format!("the fault {} needs at least two nodes", fault.id()));
-    }
+    trial.faults.iter().try_for_each(|fault| fault.fits(nodes.len()))?;
+    cluster.prepare(&trial.faults)?;
     manifest.system = cluster.name();
     manifest.nodes.clone_from(&nodes);
     manifest.seed = trial.seed;
@@ -253,7 +259,9 @@ impl<'a> Stage<'a> {
             operations: Mutex::default(),
             refusals: Mutex::default(),
             windows: Mutex::default(),
-            leaders: Mutex::default(),
+            details: Mutex::default(),
+            effects: Mutex::default(),
+            reread_keys: Mutex::default(),
             replay,
             failure: Mutex::default(),
             unanswered_read: Mutex::default(),
@@ -358,7 +366,7 @@ impl<'a> Stage<'a> {
             begin_ns: self.begin.as_nanos() as u64,
             calls: self.before_final_reads.get().copied().unwrap_or(usize::MAX),
             final_reads: self.planned_final_reads(),
-            leaders: lock(&self.leaders).clone(),
+            details: lock(&self.details).clone(),
         }
     }
 

@@ -17,6 +17,10 @@ const MAX_FINAL_KEYS: i64 = 200;
 const SET_READ_SHARE: f64 = 0.1;
 /// How often a client of logs turns to other keys.
 const ASSIGN_SHARE: f64 = 1.0 / 64.0;
+/// A value that no register ever has, and that is larger than those that they have.
+const NEVER_WRITTEN: i64 = i32::MAX as i64;
+/// Three of this many compare-and-sets are meant to be refused.
+const SWAPS_PER_CYCLE: u64 = 8;
 /// A workload has no reads if there is none among this many of its operations.
 const SAMPLED_OPERATIONS: u64 = 200;
 
@@ -132,10 +136,13 @@ pub struct KeyUse {
     pub max_writes: u64,
 }
 
+#[derive(Clone, Copy, Default)]
 struct ActiveKey {
     key: i64,
     writes: u64,
     last_value: i64,
+    /// The value that `last_value` has replaced.
+    stale_value: Option<i64>,
 }
 
 struct Generator {
@@ -144,6 +151,8 @@ struct Generator {
     active: Vec<ActiveKey>,
     next_key: i64,
     last_unique: i64,
+    /// The number of compare-and-sets so far.
+    swaps: u64,
     /// The logs that have messages, and whether a client was assigned to each since its last one.
     sent_keys: BTreeMap<i64, bool>,
     replicas_lag: bool,
@@ -156,9 +165,10 @@ impl Generator {
         Self {
             workload,
             key_use,
-            active: (0..keys).map(|key| ActiveKey { key, writes: 0, last_value: 0 }).collect(),
+            active: (0..keys).map(|key| ActiveKey { key, ..ActiveKey::default() }).collect(),
             next_key: keys,
             last_unique: 0,
+            swaps: 0,
             sent_keys: BTreeMap::new(),
             replicas_lag: true,
             follows_maelstrom: false,
@@ -183,10 +193,12 @@ impl Generator {
     /// each key begin at `first`.
     fn write(&mut self, slot: usize, first: i64, limit: u64) -> Value {
         let value = if self.follows_maelstrom { first + self.active[slot].writes as i64 } else { self.unique() };
-        self.active[slot].writes += 1;
-        self.active[slot].last_value = value;
-        if self.active[slot].writes >= limit {
-            self.active[slot] = ActiveKey { key: self.next_key, writes: 0, last_value: 0 };
+        let active = &mut self.active[slot];
+        active.stale_value = (active.writes > 0).then_some(active.last_value);
+        active.last_value = value;
+        active.writes += 1;
+        if active.writes >= limit {
+            *active = ActiveKey { key: self.next_key, ..ActiveKey::default() };
             self.next_key += 1;
         }
         Value::Int(value)
@@ -201,17 +213,27 @@ impl Generator {
 
     fn register(&mut self, random: &mut Random) -> ClientOperation {
         let slot = random.below(self.active.len() as u64) as usize;
-        let ActiveKey { key, writes, last_value } = self.active[slot];
-        let key = Value::Int(key);
+        let ActiveKey { key, writes, last_value, stale_value } = self.active[slot];
         if random.chance(0.5) {
-            return ClientOperation::new("read", key, Value::Nil);
+            return ClientOperation::new("read", Value::Int(key), Value::Nil);
         }
-        let new = self.write(slot, 0, WRITES_PER_REGISTER);
-        // The value of the last write is a good guess for a compare-and-set. Maelstrom also tries absent keys.
-        match (writes > 0 || self.follows_maelstrom) && random.chance(0.4) {
-            true => ClientOperation::new("cas", key, Value::list([Value::Int(last_value), new])),
-            false => ClientOperation::new("write", key, new),
+        if writes == 0 || random.chance(0.5) {
+            return ClientOperation::new("write", Value::Int(key), self.write(slot, 0, WRITES_PER_REGISTER));
         }
+        self.swaps += 1;
+        // The value of the last write is a good guess. The bad ones are an older value, an absent key and a larger value.
+        let (key, expected, is_good) = match self.swaps % SWAPS_PER_CYCLE {
+            2 => (key, stale_value.unwrap_or(NEVER_WRITTEN), false),
+            4 => (self.next_key, last_value, false),
+            6 => (key, NEVER_WRITTEN, false),
+            _ => (key, last_value, true),
+        };
+        let new = match is_good {
+            true => self.write(slot, 0, WRITES_PER_REGISTER),
+            // A race may let it succeed, so no other write has its value.
+            false => Value::Int(WRITES_PER_REGISTER as i64 * i64::from(self.follows_maelstrom) + self.unique()),
+        };
+        ClientOperation::new("cas", Value::Int(key), Value::list([Value::Int(expected), new]))
     }
 
     fn txn(&mut self, write: &str, random: &mut Random) -> ClientOperation {
@@ -298,6 +320,15 @@ fn written_keys(operation: &ClientOperation) -> impl Iterator<Item = &Value> {
 /// A key that a write changes.
 fn key_of(write: &ClientOperation) -> Option<&Value> {
     write.key.as_ref().or_else(|| written_keys(write).next())
+}
+
+/// The keys that an operation reads, or those that it writes.
+pub(super) fn keys_of(operation: &ClientOperation) -> Vec<&Value> {
+    if !only_reads(operation) {
+        return operation.key.iter().chain(written_keys(operation)).collect();
+    }
+    let steps = operation.input.as_list().filter(|_| operation.function == "txn").unwrap_or_default();
+    operation.key.iter().chain(steps.iter().filter_map(|step| step.as_list()?.get(1))).collect()
 }
 
 pub(super) fn only_reads(operation: &ClientOperation) -> bool {
@@ -396,6 +427,33 @@ impl OperationSource for SystemWorkload {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn registers_get_each_refusal_and_no_value_twice() {
+        let workload = by_id("lin-kv").unwrap();
+        let key_use = KeyUse { keys: 3, max_steps: 1, max_writes: 1 };
+        for mut source in [workload.source(None, false).unwrap(), workload.source_of_maelstrom(key_use)] {
+            let (mut random, mut outcomes) = (Random::new(1), BTreeMap::<&str, u32>::new());
+            let (mut registers, mut written) = (BTreeMap::<Value, Value>::new(), std::collections::BTreeSet::new());
+            for ClientOperation { function, key, input, .. } in (0..2000).map(|_| source.next(0, &mut random)) {
+                let (key, swap) = (key.unwrap(), input.as_pair());
+                let new = swap.map_or(&input, |(_, new)| new);
+                assert!(function == "read" || written.insert((key.clone(), new.clone())));
+                let outcome = match (swap, registers.get(&key)) {
+                    (None, _) => "no cas",
+                    (Some(_), None) => "absent",
+                    (Some((old, _)), Some(present)) if old == present => "done",
+                    (Some((old, _)), _) if written.contains(&(key.clone(), old.clone())) => "stale",
+                    _ => "never written",
+                };
+                *outcomes.entry(outcome).or_default() += 1;
+                if function == "write" || outcome == "done" {
+                    registers.insert(key, new.clone());
+                }
+            }
+            assert!(outcomes.len() == 5 && outcomes.values().all(|count| *count > 40), "{outcomes:?}");
+        }
+    }
 
     #[test]
     fn readers_and_final_reads_ask_for_what_was_written() {

@@ -8,7 +8,10 @@ use super::requests::{self, RawResponse};
 use super::tracing::Sent;
 use super::{LatencyDistribution, NodeWatch, Topology, services};
 use crate::harness::workloads::StandardWorkload;
-use crate::harness::{CallError, ChildProcess, ClientConnection, ClusterUnderTest, OperationCall, Surroundings, lock};
+use crate::harness::{
+    CallError, ChildProcess, ClientConnection, ClusterUnderTest, Disruption, OperationCall, Surroundings, links_across,
+    lock,
+};
 use causet_checkers::history::Value;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -155,6 +158,14 @@ impl MaelstromCluster {
         lock(&self.network().router)
     }
 
+    /// Begins or ends a fault of the network.
+    fn disturb(&self, change: impl FnOnce(&mut MessageRouter)) -> Result<(), String> {
+        let mut router = self.router();
+        router.disturbed = 0;
+        change(&mut router);
+        Ok(())
+    }
+
     fn log(&self, node: usize) -> PathBuf {
         self.network().surroundings.folder.join(format!("{}.log", self.names[node]))
     }
@@ -267,6 +278,16 @@ impl ClusterUnderTest for MaelstromCluster {
         self.names.clone()
     }
 
+    fn prepare(&mut self, faults: &[Disruption]) -> Result<(), String> {
+        match faults
+            .iter()
+            .find(|fault| matches!(fault, Disruption::ClockJump | Disruption::Membership | Disruption::PowerLoss))
+        {
+            Some(fault) => Err(format!("the nodes of --bin can't be given the fault {}", fault.id())),
+            None => Ok(()),
+        }
+    }
+
     fn start(&mut self, surroundings: &Surroundings) -> Result<(), String> {
         let router = Mutex::new(MessageRouter::new(self.nodes(), &self.program, self.watch.clone(), surroundings));
         let network = Arc::new(Network { router, has_delayed: Condvar::new(), surroundings: surroundings.clone() });
@@ -304,6 +325,17 @@ impl ClusterUnderTest for MaelstromCluster {
         Some((router.client_messages, router.server_messages))
     }
 
+    fn effects(&self, fault: Disruption) -> Option<u64> {
+        let count = |is_hit: fn(&mut Option<ChildProcess>) -> bool| {
+            self.processes.iter().filter(|process| is_hit(&mut lock(process).running)).count() as u64
+        };
+        Some(match fault {
+            Disruption::Crash => count(|process| process.is_none()),
+            Disruption::Pause => count(|process| process.as_mut().is_some_and(ChildProcess::is_stopped)),
+            _ => self.router().disturbed,
+        })
+    }
+
     fn crash(&self, node: usize) -> Result<(), String> {
         let mut router = self.router();
         // Killed first, so that the node never sees the end of its input.
@@ -327,19 +359,19 @@ impl ClusterUnderTest for MaelstromCluster {
     }
 
     fn partition(&self, side: &[usize]) -> Result<(), String> {
-        let nodes = 0..self.names.len();
-        let across = |node| nodes.clone().filter(|other| side.contains(other) != side.contains(&node)).collect();
-        self.cut_links(&nodes.clone().map(across).collect::<Vec<_>>())
+        self.cut_links(&links_across(side, self.names.len()))
     }
 
     fn cut_links(&self, unheard: &[Vec<usize>]) -> Result<(), String> {
-        self.router().unheard = unheard.to_vec();
-        Ok(())
+        self.disturb(|router| router.unheard = unheard.to_vec())
     }
 
     fn delay(&self, nodes: &[usize], longest: Duration) -> Result<(), String> {
-        self.router().delayed = (nodes.to_vec(), longest);
-        Ok(())
+        self.disturb(|router| router.delayed = (nodes.to_vec(), longest))
+    }
+
+    fn drop_messages(&self, nodes: &[usize], probability: f64) -> Result<(), String> {
+        self.disturb(|router| router.lossy = (nodes.to_vec(), probability))
     }
 }
 

@@ -57,6 +57,10 @@ pub(super) struct MessageRouter {
     /// By node: the nodes whose messages it does not get.
     pub unheard: Vec<Vec<usize>>,
     pub delayed: (Vec<usize>, Duration),
+    /// The nodes whose messages are lost, and the probability of that.
+    pub lossy: (Vec<usize>, f64),
+    /// The number of messages that the present fault has dropped or delayed.
+    pub disturbed: u64,
     /// The first thing that a node did wrong.
     pub failure: Option<String>,
     pub is_stopped: bool,
@@ -88,6 +92,8 @@ impl MessageRouter {
             last_request: (!program.numbers_requests_by_client).then_some(0),
             unheard: Vec::new(),
             delayed: (Vec::new(), Duration::ZERO),
+            lossy: (Vec::new(), 0.0),
+            disturbed: 0,
             failure: None,
             is_stopped: false,
             client_messages: 0,
@@ -211,10 +217,16 @@ impl MessageRouter {
         self.in_flight.insert((Duration::from_millis(arrival_ms), serial), (message, sent));
     }
 
+    /// Whether a message is between one of these nodes and another node.
+    fn involves(&self, nodes: &[usize], from: &str, to: Option<usize>) -> bool {
+        let ends = self.node(from).zip(to);
+        ends.is_some_and(|(from, to)| from != to && (nodes.contains(&from) || nodes.contains(&to)))
+    }
+
     fn delay(&mut self, from: &str, to: &str) -> Duration {
         let ((distribution, mean), (slow, longest)) = (self.latency, &self.delayed);
-        let ends = self.node(from).zip(self.node(to));
-        let is_slow = ends.is_some_and(|(from, to)| from != to && (slow.contains(&from) || slow.contains(&to)));
+        let is_slow = self.involves(slow, from, self.node(to));
+        self.disturbed += u64::from(is_slow);
         let extra = if is_slow { longest.mul_f64(self.random.unit()) } else { Duration::ZERO };
         distribution.draw(mean, &mut self.random) + extra
     }
@@ -266,8 +278,10 @@ impl MessageRouter {
         }
     }
 
-    fn reaches(&self, sender: &str, node: usize) -> bool {
+    fn reaches(&mut self, sender: &str, node: usize) -> bool {
         let is_cut = self.node(sender).zip(self.unheard.get(node)).is_some_and(|(from, cut)| cut.contains(&from));
+        let is_cut = is_cut || self.involves(&self.lossy.0, sender, Some(node)) && self.random.chance(self.lossy.1);
+        self.disturbed += u64::from(is_cut);
         let is_setup = || sender == ADMIN || services::NAMES.contains(&sender);
         !is_cut && self.inboxes[node].as_ref().is_some_and(|inbox| !inbox.is_restarting || is_setup())
     }

@@ -8,17 +8,18 @@
 mod connection;
 mod proxy;
 
-use crate::harness::{ChildProcess, ClientConnection, ClusterUnderTest, Surroundings, lock};
+use crate::harness::{ChildProcess, ClientConnection, ClusterUnderTest, Disruption, Surroundings, links_across, lock};
 use crate::node::{Mutant, SystemInfo};
 use causet_checkers::budget::Stop;
 use connection::Connection;
-use proxy::Network;
+use proxy::{Conditions, Network};
 use std::fs::{self, OpenOptions};
 use std::io::{self, BufRead, BufReader};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
-use std::sync::{Mutex, mpsc};
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex, mpsc};
 use std::time::{Duration, Instant};
 
 /// How long a server may take to start.
@@ -73,6 +74,15 @@ impl ServedCluster {
 
     fn network(&self) -> Result<&Network, String> {
         self.network.as_ref().ok_or_else(|| "the cluster is not running".to_owned())
+    }
+
+    /// Begins or ends a fault of the network.
+    fn disturb(&self, change: impl FnOnce(&mut Conditions)) -> Result<(), String> {
+        self.network()?.conditions.send_modify(|now| {
+            now.disturbed = Arc::default();
+            change(now);
+        });
+        Ok(())
     }
 
     fn log(&self, node: usize) -> PathBuf {
@@ -137,6 +147,15 @@ impl ClusterUnderTest for ServedCluster {
         (1..=self.servers.len()).map(|number| format!("n{number}")).collect()
     }
 
+    fn prepare(&mut self, faults: &[Disruption]) -> Result<(), String> {
+        match faults.iter().find(|fault| matches!(fault, Disruption::ClockJump | Disruption::PowerLoss)) {
+            Some(fault) => {
+                Err(format!("real servers can't be given the fault {}; `causet simulate` has it", fault.id()))
+            }
+            None => Ok(()),
+        }
+    }
+
     fn start(&mut self, surroundings: &Surroundings) -> Result<(), String> {
         self.folder.clone_from(&surroundings.folder);
         self.stop = surroundings.stop.clone();
@@ -192,6 +211,19 @@ impl ClusterUnderTest for ServedCluster {
         true
     }
 
+    fn effects(&self, fault: Disruption) -> Option<u64> {
+        let count = |is_hit: fn(&mut Option<Running>) -> bool| {
+            Some(self.servers.iter().filter(|server| is_hit(&mut lock(server))).count() as u64)
+        };
+        match fault {
+            Disruption::Crash => count(|server| server.is_none()),
+            Disruption::Pause => count(|server| server.as_mut().is_some_and(|server| server.process.is_stopped())),
+            // `exclude` waits until the servers confirm the change.
+            Disruption::Membership => None,
+            _ => Some(self.network.as_ref()?.conditions.borrow().disturbed.load(Ordering::Relaxed)),
+        }
+    }
+
     fn crash(&self, node: usize) -> Result<(), String> {
         *lock(&self.servers[node]) = None;
         // Another process may get its port.
@@ -218,7 +250,15 @@ impl ClusterUnderTest for ServedCluster {
     }
 
     fn partition(&self, side: &[usize]) -> Result<(), String> {
-        self.network().map(|network| network.conditions.send_modify(|now| now.side = side.to_vec()))
+        self.cut_links(&links_across(side, self.servers.len()))
+    }
+
+    fn cut_links(&self, unheard: &[Vec<usize>]) -> Result<(), String> {
+        self.disturb(|now| now.unheard = unheard.to_vec())
+    }
+
+    fn drop_messages(&self, nodes: &[usize], probability: f64) -> Result<(), String> {
+        self.disturb(|now| now.lossy = (nodes.to_vec(), probability))
     }
 
     fn exclude(&self, nodes: &[usize]) -> Result<(), String> {
@@ -242,6 +282,6 @@ impl ClusterUnderTest for ServedCluster {
     }
 
     fn delay(&self, nodes: &[usize], longest: Duration) -> Result<(), String> {
-        self.network().map(|network| network.conditions.send_modify(|now| now.slow = (nodes.to_vec(), longest)))
+        self.disturb(|now| now.slow = (nodes.to_vec(), longest))
     }
 }

@@ -1,8 +1,10 @@
-//! The network between the servers of a run: a TCP proxy for each ordered pair of them, which can cut or delay it.
+//! The network between the servers of a run: a TCP proxy for each ordered pair of them, which can cut, break or delay it.
 
 use crate::node::Random;
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
@@ -18,20 +20,36 @@ const UNDER_WAY: usize = 4096;
 pub(super) struct Conditions {
     /// By server: where it listens for the others.
     pub(super) targets: Vec<Option<SocketAddr>>,
-    /// The servers on one side of a partition.
-    pub(super) side: Vec<usize>,
+    /// By server: those whose messages it does not get.
+    pub(super) unheard: Vec<Vec<usize>>,
+    /// The servers whose messages are lost, and the probability of that.
+    pub(super) lossy: (Vec<usize>, f64),
+    /// What the present fault has dropped or delayed: connections, and reads from them.
+    pub(super) disturbed: Arc<AtomicU64>,
     /// The servers whose messages are late, and the longest delay.
     pub(super) slow: (Vec<usize>, Duration),
 }
 
 impl Conditions {
-    /// Where a connection between two servers goes; `None` if there is no way.
+    /// Counts an effect of the present fault, if there is one. Returns whether there is.
+    fn counted(&self, is_disturbed: bool) -> bool {
+        self.disturbed.fetch_add(u64::from(is_disturbed), Ordering::Relaxed);
+        is_disturbed
+    }
+
+    /// Where a connection between two servers goes; `None` if there is no way, and then the caller ends it.
     fn target(&self, (from, to): (usize, usize)) -> Option<SocketAddr> {
-        self.targets[to].filter(|_| self.side.contains(&from) == self.side.contains(&to))
+        self.targets[to].filter(|_| !self.counted(self.unheard.get(to).is_some_and(|cut| cut.contains(&from))))
+    }
+
+    fn loses(&self, (from, to): (usize, usize), random: &mut Random) -> bool {
+        let (nodes, probability) = &self.lossy;
+        self.counted((nodes.contains(&from) || nodes.contains(&to)) && random.chance(*probability))
     }
 
     fn longest_delay(&self, (from, to): (usize, usize)) -> Duration {
-        if self.slow.0.contains(&from) || self.slow.0.contains(&to) { self.slow.1 } else { Duration::ZERO }
+        let (nodes, longest) = &self.slow;
+        if self.counted(nodes.contains(&from) || nodes.contains(&to)) { *longest } else { Duration::ZERO }
     }
 }
 
@@ -84,6 +102,10 @@ async fn relay(
     let read = async move {
         let mut buffer = vec![0; 64 << 10];
         while let Ok(length @ 1..) = from_caller.read(&mut buffer).await {
+            // TCP loses bytes only with the rest of their connection.
+            if conditions.borrow().loses(pair, &mut random) {
+                break;
+            }
             let delay = conditions.borrow().longest_delay(pair).mul_f64(random.unit());
             let due = (!delay.is_zero()).then(|| Instant::now() + delay);
             if depart.send((due, buffer[..length].to_vec())).await.is_err() {

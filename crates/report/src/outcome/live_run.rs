@@ -179,6 +179,9 @@ pub struct FaultCoverage {
     pub kind: String,
     /// Number of operations that began and succeeded while it was active.
     pub ok: u64,
+    /// How often it took effect: messages that it dropped or delayed, or nodes that it hit. Absent if that is not known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub effects: Option<u64>,
 }
 
 /// Errors of clients that differ only in their numbers.

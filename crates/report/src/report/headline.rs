@@ -61,7 +61,11 @@ pub(super) fn covered(coverage: &RunCoverage) -> Vec<String> {
     if !idle.is_empty() && idle.len() < all {
         lines.push(format!("none at {}", idle.join(", ")));
     }
-    let faults: Vec<String> = coverage.faults.iter().map(|of| format!("{} during {}", count(of.ok), of.kind)).collect();
+    let during = |of: &crate::outcome::FaultCoverage| {
+        let effects = of.effects.map(|times| format!(" (took effect {})", counted(times, "time")));
+        format!("{} during {}{}", count(of.ok), of.kind, effects.unwrap_or_default())
+    };
+    let faults: Vec<String> = coverage.faults.iter().map(during).collect();
     lines.extend((!faults.is_empty()).then(|| faults.join(", ")));
     lines.extend((coverage.stalled_ns > 0).then(|| format!("none for {} in total", duration(coverage.stalled_ns))));
     lines

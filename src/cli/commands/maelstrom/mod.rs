@@ -76,9 +76,9 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "N", default_value = "1", value_parser = clap::value_parser!(u32).range(1..))]
     test_count: u32,
     /// Faults to inject
-    #[arg(long, value_name = "FAULTS", value_delimiter = ',', value_parser = ["partition"])]
+    #[arg(long, value_name = "FAULTS", value_delimiter = ',', value_parser = ["partition", "kill", "pause"])]
     nemesis: Vec<String>,
-    /// Mean length of a partition, and of the time between two
+    /// Mean length of a fault, and of the time between two
     #[arg(long, value_name = "SECONDS", default_value = NEMESIS_INTERVAL, value_parser = seconds)]
     nemesis_interval: Duration,
     /// Mean time that a message takes, unless it is from or to a client
@@ -261,12 +261,18 @@ impl Arguments {
             rate_period: Duration::try_from_secs_f64(self.rate.recip()).unwrap_or(defaults.rate_period),
             timeout: if has_registers { REGISTER_TIMEOUT.max(10 * program.latency) } else { TIMEOUT },
             settle: self.settle,
-            faults: Vec::from_iter((!self.nemesis.is_empty() && program.nodes > 1).then_some(Disruption::Partition)),
+            faults: self.faults(program.nodes),
             fault_interval: self.nemesis_interval,
             seed: self.seed.unwrap_or(defaults.seed),
             follows_jepsen: true,
             ..defaults.clone()
         }))
+    }
+
+    fn faults(&self, nodes: usize) -> Vec<Disruption> {
+        let known = [("kill", Disruption::Crash), ("pause", Disruption::Pause), ("partition", Disruption::Partition)];
+        let asked = known.into_iter().filter(|(name, _)| self.nemesis.iter().any(|given| given == name));
+        asked.map(|(_, fault)| fault).filter(|fault| *fault != Disruption::Partition || nodes > 1).collect()
     }
 
     fn model(&self) -> CheckOptions {
@@ -301,8 +307,8 @@ impl Arguments {
         let idle = idle.into_iter().filter(|(is_idle, _)| *is_idle);
         let mut warnings: Vec<String> =
             idle.map(|(_, flag)| format!("{flag} has no effect on the workload {}", workload.id)).collect();
-        if !self.nemesis.is_empty() && nodes == 1 {
-            warnings.push("--nemesis has no effect on one node".to_owned());
+        if self.nemesis.iter().any(|fault| fault == "partition") && nodes == 1 {
+            warnings.push("--nemesis partition has no effect on one node".to_owned());
         }
         if self.nemesis.is_empty() && seconds(NEMESIS_INTERVAL) != Ok(self.nemesis_interval) {
             warnings.push("--nemesis-interval has no effect without --nemesis".to_owned());

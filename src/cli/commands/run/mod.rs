@@ -44,7 +44,7 @@ pub(in crate::cli) struct Arguments {
     /// Number of servers [default: 3]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
     nodes: Option<u16>,
-    /// Faults to inject: crash, pause, partition, delay; all of these; membership (raft); none [default: none]
+    /// Faults to inject: crash, pause, partition, delay; all of these; power-loss, one-way, bridge, drop, clock-jump, membership (raft); none [default: none]
     #[arg(long, value_name = "IDS")]
     faults: Option<String>,
     /// Allow faults that the system does not tolerate
@@ -125,7 +125,7 @@ fn faults_of(about: &crate::node::SystemInfo, args: &Arguments) -> Result<Vec<Di
     if faults.contains(&Disruption::Membership) && about.entry.id != "raft" {
         return Err("of the real servers, only those of raft can change their members".to_owned());
     }
-    let is_allowed = |fault: &Disruption| args.beyond || about.tolerates.contains(&fault.id());
+    let is_allowed = |fault: &Disruption| args.beyond || about.tolerates.contains(&fault.simulated_id());
     if args.faults.as_deref() == Some("all") {
         faults.retain(is_allowed);
     }
