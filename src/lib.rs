@@ -92,6 +92,8 @@ use causet_formats::durable;
 /// ```
 #[doc(inline)]
 pub use causet_formats::query;
+#[cfg(target_os = "linux")]
+use causet_harness::namespaced;
 #[cfg(feature = "probe")]
 #[doc(inline)]
 pub use causet_harness::probe;

@@ -1,8 +1,10 @@
 //! `--open`: shows a file in the user's browser.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
+use std::io::{self, Write};
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::{Child, Command, Stdio};
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 /// The file of the page, unless `--report html=PATH` names one.
@@ -12,8 +14,11 @@ pub(super) const PAGE: &str = "causet-report.html";
 const PERIOD: Duration = Duration::from_millis(20);
 const PERIODS: usize = 25;
 
-/// Starts the program that BROWSER names, or else the system's, and does not wait for its end.
-pub(super) fn open(path: &Path) -> Result<(), String> {
+/// A shell that waits for the path of the page, and then becomes the browser.
+static WAITING: Mutex<Option<Child>> = Mutex::new(None);
+
+/// The program that BROWSER names, or else the system's.
+fn program() -> OsString {
     let system = if cfg!(target_os = "macos") {
         "open"
     } else if cfg!(windows) {
@@ -21,15 +26,40 @@ pub(super) fn open(path: &Path) -> Result<(), String> {
     } else {
         "xdg-open"
     };
-    let program = std::env::var_os("BROWSER").filter(|name| !name.is_empty()).unwrap_or_else(|| OsString::from(system));
+    std::env::var_os("BROWSER").filter(|name| !name.is_empty()).unwrap_or_else(|| OsString::from(system))
+}
+
+/// Lets the browser start in the present namespaces, although this process will have left them.
+#[cfg(target_os = "linux")]
+pub(super) fn reserve() {
+    let mut shell = Command::new("/bin/sh");
+    shell.args(["-c", r#"page=$(cat) && [ -n "$page" ] && exec "$0" "$page""#]).arg(program());
+    let waiting = shell.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
+    *WAITING.lock().unwrap_or_else(PoisonError::into_inner) = waiting.ok();
+}
+
+fn start(program: &OsStr, file: &Path) -> io::Result<Child> {
+    let Some(mut shell) = WAITING.lock().unwrap_or_else(PoisonError::into_inner).take() else {
+        return Command::new(program)
+            .arg(file)
+            .stdin(Stdio::null())
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .spawn();
+    };
+    shell.stdin.take().map_or(Ok(()), |mut input| input.write_all(file.as_os_str().as_encoded_bytes()))?;
+    Ok(shell)
+}
+
+/// Starts the browser, and does not wait for its end.
+pub(super) fn open(path: &Path) -> Result<(), String> {
+    let program = program();
     let failure = |reason: &dyn std::fmt::Display| {
         format!("can't open {}: {}: {reason}; set BROWSER to a program that can", path.display(), program.display())
     };
     // An absolute path can't be taken for an option.
     let file = std::path::absolute(path).map_err(|error| failure(&error))?;
-    let mut command = Command::new(&program);
-    command.arg(file).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
-    let mut child = command.spawn().map_err(|error| failure(&error))?;
+    let mut child = start(&program, &file).map_err(|error| failure(&error))?;
     for _ in 0..PERIODS {
         match child.try_wait().map_err(|error| failure(&error))? {
             // Explorer exits with 1 when it succeeds.

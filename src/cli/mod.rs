@@ -32,6 +32,10 @@ use std::process::ExitCode;
 /// Runs the program with the arguments of the process.
 pub fn main() -> ExitCode {
     let words = commands::maelstrom::command_line();
+    #[cfg(target_os = "linux")]
+    if let Some(ended) = crate::namespaced::act_as_init(&words) {
+        return ExitCode::from(ended.inspect_err(|error| output::complain(error)).unwrap_or(exit::USAGE));
+    }
     let whole = || help::command().try_get_matches_from(&words).and_then(|matches| Cli::from_arg_matches(&matches));
     let cli = match shortcut::parse(&words).map_or_else(whole, Ok) {
         Ok(cli) => cli,
@@ -47,6 +51,10 @@ pub fn main() -> ExitCode {
         unsafe {
             crate::store::frames::limit_threads(threads);
         }
+    }
+    #[cfg(target_os = "linux")]
+    if let Command::Run(args) = &cli.command {
+        commands::run::before_threads(args);
     }
     output::choose_color(cli.global.color);
     install_panic_hook();

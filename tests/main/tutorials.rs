@@ -209,6 +209,14 @@ fn from_a_database_to_its_isolation_level() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn from_a_cluster_file_to_a_stale_read() {
+    if crate::processes::servers::program("etcd", "etcd").is_some() {
+        follow("cluster", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+    }
+}
+
+#[test]
 fn each_tutorial_has_a_test_and_is_short() {
     let source = fs::read_to_string(file!()).unwrap();
     for path in fs::read_dir("docs/tutorials").unwrap().map(|entry| entry.unwrap().path()) {

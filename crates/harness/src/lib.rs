@@ -10,6 +10,9 @@ extern crate causet_report;
 pub mod external;
 pub mod harness;
 pub mod maelstrom;
+#[cfg(target_os = "linux")]
+#[doc(hidden)]
+pub mod namespaced;
 #[cfg(feature = "probe")]
 pub mod probe;
 #[cfg(feature = "serve")]

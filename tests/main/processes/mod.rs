@@ -2,6 +2,8 @@
 
 #![expect(clippy::disallowed_methods, reason = "waiting for a process needs a clock")]
 
+#[cfg(target_os = "linux")]
+mod clusters;
 #[cfg(feature = "probe")]
 mod databases;
 #[cfg(feature = "probe")]

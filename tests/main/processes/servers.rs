@@ -23,7 +23,7 @@ pub(crate) struct Server {
 }
 
 /// Whether a test of this server should run. Those that are slow to start only run on request.
-fn program(server: &str, name: &str) -> Option<PathBuf> {
+pub(crate) fn program(server: &str, name: &str) -> Option<PathBuf> {
     let is_required = std::env::var("CAUSET_SERVERS").is_ok_and(|names| names.split(',').any(|name| name == server));
     let debian =
         fs::read_dir("/usr/lib/postgresql").into_iter().flatten().map(|version| version.unwrap().path().join("bin"));

@@ -31,6 +31,14 @@ const PYTHON_LOADER: &str =
 
 const COMMAND_NAME: &str = "custom";
 
+/// The command that runs the text of a Python program, with a file of the user's as its argument.
+pub(crate) fn python_command(runner: &str, file: &Path) -> Command {
+    let python = std::env::var_os("CAUSET_PYTHON").filter(|python| !python.is_empty());
+    let mut command = Command::new(python.unwrap_or_else(|| "python3".into()));
+    command.args(["-B", "-c", PYTHON_LOADER, runner]).arg(file);
+    command
+}
+
 /// A program that is a model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ModelProgram {
@@ -125,10 +133,9 @@ impl ModelProgram {
     fn to_command(&self) -> Option<Command> {
         match &self.source {
             ProgramSource::Python(path) => {
-                let python = std::env::var_os("CAUSET_PYTHON").filter(|python| !python.is_empty());
-                let mut command = Command::new(python.unwrap_or_else(|| "python3".into()));
+                let mut command = python_command(PYTHON_RUNNER, path);
                 // With a fixed seed, sets have the same order in every run, and so have counterexamples.
-                command.args(["-B", "-c", PYTHON_LOADER, PYTHON_RUNNER]).arg(path).env("PYTHONHASHSEED", "0");
+                command.env("PYTHONHASHSEED", "0");
                 Some(command)
             }
             ProgramSource::Shell { command, folder } => {

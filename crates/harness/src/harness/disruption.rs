@@ -92,7 +92,8 @@ impl Disruption {
     }
 
     /// An error if a cluster of this size is too small for it.
-    pub(super) fn fits(self, nodes: usize) -> Result<(), String> {
+    #[doc(hidden)]
+    pub fn fits(self, nodes: usize) -> Result<(), String> {
         match self {
             Self::Bridge if nodes < 3 => Err("the fault bridge needs at least three nodes".to_owned()),
             _ if self.is_of_network() && nodes < 2 => Err(format!("the fault {} needs at least two nodes", self.id())),

@@ -71,6 +71,7 @@ fn has_usual_name(path: &str, nodes: &[String]) -> bool {
         number.is_some_and(|number| number.parse::<u32>().is_ok())
     };
     let mut rests = nodes.iter().filter_map(|node| path.strip_prefix(node.as_str()));
-    path.strip_prefix("fault-command").is_some_and(is_log)
+    ["fault-command", "clients", "commands"].iter().any(|name| path.strip_prefix(name).is_some_and(is_log))
+        || path.split('/').next() == Some(".causet")
         || rests.any(|rest| rest.is_empty() || rest.starts_with('/') || is_log(rest) || is_spans(rest))
 }

@@ -71,11 +71,7 @@ impl ProbedDatabase {
             return Err("all URLs must be servers of one database".to_owned());
         }
         servers.iter().flat_map(|server| &server.tls).try_for_each(|files| tls::configuration(files).map(drop))?;
-        let levels = promises::levels(product);
-        if let Some(level) = level.filter(|level| !levels.contains(level)) {
-            let ids: Vec<&str> = levels.iter().map(|level| level.id()).collect();
-            return Err(format!("{} has no level {}, only {}", product.id(), level.id(), ids.join(", ")));
-        }
+        let (levels, level) = (promises::levels(product), promises::checked_level(product, level)?);
         let settings = SessionSettings { namespace: random_namespace(), level: levels[0], is_replica: false };
         let (connect_timeout, written_keys) = (timeout.max(MIN_CONNECT_TIMEOUT), Mutex::default());
         let mut database = Self {
@@ -115,10 +111,7 @@ impl ProbedDatabase {
     /// # Errors
     /// The workloads that databases have.
     pub fn workload(&self, id: Option<&str>) -> Result<&'static StandardWorkload, String> {
-        match id.unwrap_or(if self.product.is_sql() { "txn-list-append" } else { "lin-kv" }) {
-            id if WORKLOADS.contains(&id) => workloads::by_id(id),
-            id => Err(no_such("workload for databases", id, WORKLOADS)),
-        }
+        workload(self.product, id)
     }
 
     /// The isolation level of the clients.
@@ -188,13 +181,7 @@ impl ProbedDatabase {
     }
 
     fn session(&self, url: &DatabaseUrl, is_replica: bool, deadline: Deadline) -> Result<Box<dyn Session>, String> {
-        let settings = SessionSettings { is_replica, ..self.settings.clone() };
-        Ok(match self.product {
-            Product::Postgres => Box::new(postgres::connect(url, settings, deadline)?),
-            Product::Mysql => Box::new(mysql::connect(url, settings, deadline)?),
-            Product::Redis => Box::new(redis::connect(url, settings, deadline)?),
-            Product::Etcd => Box::new(etcd::connect(url, settings, deadline)?),
-        })
+        session(url, SessionSettings { is_replica, ..self.settings.clone() }, deadline)
     }
 
     fn writers(&self) -> usize {
@@ -227,20 +214,8 @@ impl ProbedDatabase {
         self.servers.iter().position(|server| (&server.host, server.port) == (&url.host, url.port))
     }
 
-    /// Connects to a server, or to the one to which it refers its clients.
     fn follow(&self, node: usize, deadline: Deadline) -> Result<(DatabaseUrl, Box<dyn Session>), String> {
-        let mut url = self.servers[node].clone();
-        for referrals in 0..=MAX_REFERRALS {
-            let there =
-                |error: &str| if referrals == 0 { error.to_owned() } else { format!("it refers to {url}: {error}") };
-            let mut session = self.session(&url, false, deadline).map_err(|error| there(&error))?;
-            match session.referral(deadline).map_err(|error| there(message(&error)))? {
-                None => return Ok((url, session)),
-                Some(Referral::Shard(other) | Referral::Primary(other)) => url = other,
-            }
-            self.note(node, Contact::Standby);
-        }
-        Err(format!("the servers refer to each other more than {MAX_REFERRALS} times"))
+        follow(&self.servers[node], &self.settings, deadline, &|| self.note(node, Contact::Standby))
     }
 
     /// A server that has answered once was reached, and one that has been a standby may well have no operations.
@@ -317,13 +292,54 @@ impl ProbedDatabase {
     }
 }
 
+pub(super) fn workload(product: Product, id: Option<&str>) -> Result<&'static StandardWorkload, String> {
+    match id.unwrap_or(if product.is_sql() { "txn-list-append" } else { "lin-kv" }) {
+        id if WORKLOADS.contains(&id) => workloads::by_id(id),
+        id => Err(no_such("workload for databases", id, WORKLOADS)),
+    }
+}
+
+pub(super) fn session(
+    url: &DatabaseUrl,
+    settings: SessionSettings,
+    deadline: Deadline,
+) -> Result<Box<dyn Session>, String> {
+    Ok(match url.product {
+        Product::Postgres => Box::new(postgres::connect(url, settings, deadline)?),
+        Product::Mysql => Box::new(mysql::connect(url, settings, deadline)?),
+        Product::Redis => Box::new(redis::connect(url, settings, deadline)?),
+        Product::Etcd => Box::new(etcd::connect(url, settings, deadline)?),
+    })
+}
+
+/// Connects to a server, or to the one to which it refers its clients. `refers` is called if it does.
+pub(super) fn follow(
+    first: &DatabaseUrl,
+    settings: &SessionSettings,
+    deadline: Deadline,
+    refers: &dyn Fn(),
+) -> Result<(DatabaseUrl, Box<dyn Session>), String> {
+    let mut url = first.clone();
+    for referrals in 0..=MAX_REFERRALS {
+        let there =
+            |error: &str| if referrals == 0 { error.to_owned() } else { format!("it refers to {url}: {error}") };
+        let mut session = session(&url, settings.clone(), deadline).map_err(|error| there(&error))?;
+        match session.referral(deadline).map_err(|error| there(message(&error)))? {
+            None => return Ok((url, session)),
+            Some(Referral::Shard(other) | Referral::Primary(other)) => url = other,
+        }
+        refers();
+    }
+    Err(format!("the servers refer to each other more than {MAX_REFERRALS} times"))
+}
+
 /// The standard library seeds this from the operating system.
 fn random_namespace() -> String {
     format!("causet_{:016x}", RandomState::new().hash_one(std::process::id()))
 }
 
 /// Whether a server refuses a write because that is for another server.
-fn is_of_standby(error: &str) -> bool {
+pub(super) fn is_of_standby(error: &str) -> bool {
     [READ_ONLY, "READONLY", "MOVED"].iter().any(|text| error.starts_with(text))
 }
 
@@ -396,19 +412,13 @@ struct Client<'a> {
 
 impl ClientConnection for Client<'_> {
     fn call(&mut self, call: &mut OperationCall<'_>) -> Result<Value, CallError> {
-        let unsupported = || CallError::Fatal(format!("databases have no operation `{}`", call.operation.function));
-        let request = Request::of(call.operation).ok_or_else(unsupported)?;
+        let request = Request::required(call.operation)?;
         let keys = request.written_keys();
         let (node, session) = self.reader.as_mut().filter(|_| keys.is_empty()).unwrap_or(&mut self.writer);
         lock(&self.database.written_keys).extend(keys);
         call.attempt(*node);
-        let scrubbed = |text: String| self.database.servers[*node].scrubbed(&text);
-        let output = session.perform(&request, Deadline::after(call.timeout)).map_err(|error| match error {
-            CallError::Failed(text) => CallError::Failed(scrubbed(text)),
-            CallError::Disconnected(text) => CallError::Disconnected(scrubbed(text)),
-            CallError::Unknown(text) => CallError::Unknown(scrubbed(text)),
-            CallError::Fatal(text) => CallError::Fatal(scrubbed(text)),
-        })?;
+        let output = session.perform(&request, Deadline::after(call.timeout));
+        let output = output.map_err(|error| self.database.servers[*node].scrubbed_error(&error))?;
         if *node == self.database.writers() {
             let mut reads = lock(&self.database.empty_replica_reads);
             *reads = reads.filter(|_| is_empty(&output)).map(|reads| reads + 1);

@@ -14,6 +14,8 @@ mod etcd;
 mod identity;
 mod libpq;
 mod mysql;
+#[cfg(target_os = "linux")]
+pub(crate) mod nodes;
 mod postgres;
 mod promises;
 mod redis;

@@ -48,6 +48,15 @@ pub(super) fn levels(product: Product) -> &'static [IsolationSetting] {
     }
 }
 
+pub(super) fn checked_level(
+    product: Product,
+    level: Option<IsolationSetting>,
+) -> Result<Option<IsolationSetting>, String> {
+    let Some(missing) = level.filter(|level| !levels(product).contains(level)) else { return Ok(level) };
+    let ids: Vec<&str> = levels(product).iter().map(|level| level.id()).collect();
+    Err(format!("{} has no level {}, only {}", product.id(), missing.id(), ids.join(", ")))
+}
+
 /// Whether a read may miss a write that was acknowledged before it.
 pub(super) fn reads_lag(product: Product, level: IsolationSetting, has_replica: bool) -> bool {
     if product == Product::Etcd { level == IsolationSetting::Serializable } else { has_replica }

@@ -83,6 +83,15 @@ impl DatabaseUrl {
     pub(super) fn deadline(&self, usual: Duration) -> Deadline {
         Deadline::after(self.connect_timeout.unwrap_or(usual))
     }
+
+    pub(super) fn scrubbed_error(&self, error: &CallError) -> CallError {
+        match error {
+            CallError::Failed(text) => CallError::Failed(self.scrubbed(text)),
+            CallError::Disconnected(text) => CallError::Disconnected(self.scrubbed(text)),
+            CallError::Unknown(text) => CallError::Unknown(self.scrubbed(text)),
+            CallError::Fatal(text) => CallError::Fatal(self.scrubbed(text)),
+        }
+    }
 }
 
 pub(super) fn timed_out() -> CallError {
@@ -118,6 +127,11 @@ impl ListStep {
 }
 
 impl Request {
+    pub(super) fn required(operation: &ClientOperation) -> Result<Self, CallError> {
+        let unsupported = || CallError::Fatal(format!("databases have no operation `{}`", operation.function));
+        Self::of(operation).ok_or_else(unsupported)
+    }
+
     pub(super) fn of(operation: &ClientOperation) -> Option<Self> {
         let (key, input) = (operation.key.as_ref().and_then(Value::as_int), &operation.input);
         let step = |step: &Value| match step.as_list()? {

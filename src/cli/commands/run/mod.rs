@@ -1,7 +1,14 @@
 //! `causet run`: starts a cluster of real processes, tests it under faults, and checks its history.
 
+#[cfg(target_os = "linux")]
+mod cluster_file;
+#[cfg(all(target_os = "linux", feature = "collect"))]
+mod receiver;
 mod replay;
 mod schedule;
+
+#[cfg(target_os = "linux")]
+pub(in crate::cli) use cluster_file::before_threads;
 
 use super::trial::{self, TrialArguments};
 use crate::cli::args::Global;
@@ -25,13 +32,14 @@ const SYSTEM_RATE: u32 = 200;
 #[command(after_help = "Examples:
   causet run raft --faults crash,pause,partition
   causet run raft --mutant ack-before-commit --faults partition
+  causet run etcd.toml --workload lin-kv --faults partition,crash,pause
   causet run --bin ./node --workload lin-kv --faults partition,pause
   causet run --bin python3 --workload broadcast --nodes 5 -- broadcast.py
   causet run --bin ./node --workload lin-kv --faults crash --shrink
   causet run --replay causet-run/node/schedule.toml")]
 #[command(group = clap::ArgGroup::new("operations").args(["workload", "replay"]))]
 pub(in crate::cli) struct Arguments {
-    /// An included system (see `causet list systems`)
+    /// An included system (see `causet list systems`), or a cluster file NAME.toml that starts your own servers
     #[arg(value_name = "SYSTEM", required_unless_present_any = ["bin", "replay"], conflicts_with = "bin", value_parser = Ids::Of(&["systems"]), hide_possible_values = true)]
     system: Option<String>,
     /// A node that speaks Maelstrom's JSON protocol on standard input and output
@@ -107,9 +115,21 @@ fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<FullRepo
     Ok(report)
 }
 
+fn is_cluster_file(system: &str) -> bool {
+    Path::new(system).extension().is_some_and(|extension| extension == "toml")
+}
+
 fn setup(args: &Arguments) -> Result<Setup, String> {
     match &args.system {
         Some(id) if id.contains("://") => Err("SYSTEM is a URL; `causet probe` tests a running database".to_owned()),
+        #[cfg(target_os = "linux")]
+        Some(path) if is_cluster_file(path) => cluster_file::setup(Path::new(path), args),
+        #[cfg(not(target_os = "linux"))]
+        Some(path) if is_cluster_file(path) => {
+            Err("a cluster file needs the namespaces of Linux, such as in a virtual \
+            machine. `causet probe` with --fault-command, `causet run --bin` and `causet run SYSTEM` need none"
+                .to_owned())
+        }
         #[cfg(feature = "serve")]
         Some(id) => system(id, args),
         #[cfg(not(feature = "serve"))]

@@ -72,6 +72,13 @@ pub(super) fn replay(path: &Path, given: &Arguments, context: &Context) -> Resul
     }
 }
 
+/// What a schedule tests, if that can be seen without using up a pipe.
+#[cfg(target_os = "linux")]
+pub(super) fn system_of(path: &Path) -> Option<String> {
+    let file = path.is_file().then(|| ScheduleFile::read(path))?.ok()?;
+    parse(file.options.iter().chain(&file.system)).ok()?.system
+}
+
 fn parse<'a>(words: impl Iterator<Item = &'a String>) -> Result<Arguments, String> {
     let command = Arguments::augment_args(clap::Command::new("run").no_binary_name(true).disable_help_flag(true));
     let problem = |error: clap::Error| {

@@ -1,0 +1,103 @@
+"""Speaks Causet's client protocol (docs/clusters.md) for the Python file that is its argument.
+
+It needs only the standard library, of Python 3.8 or later.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import sys
+import traceback
+import types
+from typing import Any, NoReturn
+
+Json = Any
+
+
+class Failed(BaseException):
+    """The operation certainly did not happen. An `except Exception` of the client lets it pass."""
+
+
+class Operation:
+    def __init__(self, request: dict[str, Json]) -> None:
+        self.function = request["f"]
+        self.key = request["key"]
+        self.input = request["input"]
+        self.traceparent = request["traceparent"]
+
+    def fail(self, reason: object = "failed") -> NoReturn:
+        raise Failed(str(reason))
+
+
+class Client:
+    def __init__(self, path: str) -> None:
+        self.path = os.path.abspath(path)
+        self.module = types.ModuleType("causet_client")
+        self.connections: list[object] = []
+        self.logged: set[str] = set()
+
+    def hello(self, _request: dict[str, Json]) -> Json:
+        sys.path.insert(0, os.path.dirname(self.path))
+        sys.modules[self.module.__name__] = self.module
+        self.module.__file__ = self.path
+        with open(self.path, "rb") as file:
+            exec(compile(file.read(), self.path, "exec"), self.module.__dict__)
+        for name in ("connect", "apply"):
+            if not callable(getattr(self.module, name, None)):
+                raise TypeError(f"{self.path} has no function `{name}`")
+        return {"functions": getattr(self.module, "functions", None)}
+
+    def connect(self, request: dict[str, Json]) -> None:
+        self.close()
+        nodes = [types.SimpleNamespace(**node) for node in request["nodes"]]
+        self.connections.append(self.module.connect(types.SimpleNamespace(**request["node"], nodes=nodes)))
+
+    def invoke(self, request: dict[str, Json]) -> Json:
+        return self.module.apply(self.connections[0], Operation(request))
+
+    def close(self) -> None:
+        for connection in self.connections:
+            with contextlib.suppress(Exception):
+                getattr(self.module, "close", lambda connection: connection.close())(connection)
+        self.connections.clear()
+
+    def reply(self, request: dict[str, Json]) -> str:
+        try:
+            output = getattr(self, request["type"])(request)
+            return json.dumps({"type": "ok", "output": output}, allow_nan=False, default=as_list)
+        except Failed as failure:
+            return json.dumps({"type": "fail", "error": str(failure)})
+        except Exception as error:
+            return json.dumps({"type": "info", "error": self.describe(error)})
+
+    def describe(self, error: Exception) -> str:
+        """One line, with the place in the client's file. Each different one is logged once with its traceback."""
+        lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == self.path]
+        place = f" ({os.path.basename(self.path)}:{lines[-1]})" if lines else ""
+        text = f"{type(error).__name__}: {error}".rstrip(": ") + place
+        if self.connections and text not in self.logged:
+            self.logged.add(text)
+            traceback.print_exc()
+        return text
+
+
+def as_list(value: object) -> Json:
+    if isinstance(value, (set, frozenset)):
+        return list(value)
+    raise TypeError(f"an output must be JSON, and {type(value).__name__} is not")
+
+
+def main() -> None:
+    # What the client prints or reads must not get into the protocol.
+    requests, replies = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "w")
+    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    os.dup2(2, 1)
+    sys.stdout = sys.stderr
+    client = Client(sys.argv[1])
+    for line in requests:
+        print(client.reply(json.loads(line)), file=replies, flush=True)
+
+
+main()

@@ -1,0 +1,278 @@
+//! A cluster file: its keys, and the placeholders in their values.
+
+use super::network;
+use crate::registry::no_such;
+use crate::units::duration;
+use serde::Deserialize;
+use std::collections::BTreeMap;
+use std::num::NonZeroU16;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+const DEFAULT_NODES: usize = 3;
+const MAX_NODES: usize = 64;
+const DEFAULT_START_TIMEOUT: Duration = Duration::from_secs(30);
+const MAX_START_TIMEOUT: Duration = Duration::from_secs(24 * 60 * 60);
+const PLACEHOLDERS: [&str; 5] = ["name", "number", "ip", "data", "peers"];
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Tables {
+    cluster: ClusterTable,
+    #[serde(default)]
+    node: BTreeMap<String, NodeTable>,
+    client: ClientTable,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
+pub(super) struct ClusterTable {
+    nodes: Option<usize>,
+    setup: Option<String>,
+    start: Option<Commands>,
+    peer: Option<String>,
+    peer_separator: Option<String>,
+    pub port: Option<NonZeroU16>,
+    pub init: Option<String>,
+    pub ready: Option<String>,
+    pub leader: Option<String>,
+    start_timeout: Option<String>,
+    pub total_crash: Option<bool>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct NodeTable {
+    setup: Option<String>,
+    start: Option<Commands>,
+}
+
+#[derive(Deserialize)]
+#[serde(untagged, expecting = "expected a command, or a list of commands")]
+enum Commands {
+    One(String),
+    Several(Vec<String>),
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
+pub(super) struct ClientTable {
+    pub url: Option<String>,
+    pub isolation: Option<String>,
+    pub replica_reads: Option<bool>,
+    pub file: Option<PathBuf>,
+    pub command: Option<String>,
+}
+
+/// A file that is valid for a number of nodes.
+pub(super) struct ClusterFile {
+    pub name: String,
+    /// Absolute. Paths count from it, and all commands start in it.
+    pub folder: PathBuf,
+    pub nodes: usize,
+    pub start_timeout: Duration,
+    pub cluster: ClusterTable,
+    pub client: ClientTable,
+    /// The absolute folder of the run's nodes, once it has begun.
+    pub nodes_folder: PathBuf,
+    overrides: BTreeMap<String, NodeTable>,
+}
+
+pub(super) fn node_name(node: usize) -> String {
+    format!("n{}", node + 1)
+}
+
+impl ClusterFile {
+    /// `nodes` replaces the number in the file.
+    pub(super) fn read(path: &Path, nodes: Option<usize>) -> Result<Self, String> {
+        let text = std::fs::read_to_string(path).map_err(|error| error.to_string())?;
+        Self::parse(&text, &std::path::absolute(path).map_err(|error| error.to_string())?, nodes)
+    }
+
+    fn parse(text: &str, path: &Path, nodes: Option<usize>) -> Result<Self, String> {
+        // The parser's own message quotes the line, which may have a password.
+        let located = |error: toml::de::Error| {
+            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+            format!("line {}: {}", before.matches('\n').count() + 1, error.message())
+        };
+        let Tables { cluster, node: overrides, client } = toml::from_str(text).map_err(located)?;
+        let start_timeout = cluster.start_timeout.as_deref().map_or(Ok(DEFAULT_START_TIMEOUT), duration);
+        let file = Self {
+            name: path.file_stem().unwrap_or_default().to_string_lossy().into_owned(),
+            folder: path.parent().unwrap_or(path).to_owned(),
+            nodes: nodes.or(cluster.nodes).unwrap_or(DEFAULT_NODES),
+            start_timeout: start_timeout.map_err(|error| format!("start-timeout: {error}"))?.min(MAX_START_TIMEOUT),
+            cluster,
+            client,
+            nodes_folder: PathBuf::new(),
+            overrides,
+        };
+        file.check_nodes()?;
+        file.check_client()?;
+        Ok(file)
+    }
+
+    fn check_nodes(&self) -> Result<(), String> {
+        if !(1..=MAX_NODES).contains(&self.nodes) {
+            return Err(format!("nodes = {}: expected 1 to {MAX_NODES}", self.nodes));
+        }
+        if let Some(name) = self.overrides.keys().find(|name| self.node_named(name).is_none()) {
+            return Err(format!("[node.{name}]: the nodes are n1 to n{}", self.nodes));
+        }
+        let ClusterTable { port, init, ready, leader, .. } = &self.cluster;
+        if port.is_none() && ready.is_none() {
+            return Err("[cluster] needs `port` or `ready`, which tell when a node has started".to_owned());
+        }
+        for node in 0..self.nodes {
+            let start = self.start(node)?;
+            if start.is_empty() || start.iter().any(|command| command.trim().is_empty()) {
+                return Err(format!("{} has no command in `start`", node_name(node)));
+            }
+            self.setup(node)?;
+        }
+        let commands = [("init", init), ("ready", ready), ("leader", leader), ("url", &self.client.url)];
+        commands.iter().try_for_each(|(key, text)| self.filled(key, text.as_deref().unwrap_or_default(), 0).map(drop))
+    }
+
+    fn check_client(&self) -> Result<(), String> {
+        let ClientTable { url, isolation, replica_reads, file, command } = &self.client;
+        if [url.is_some(), file.is_some(), command.is_some()].into_iter().filter(|is_given| *is_given).count() != 1 {
+            return Err("[client] needs exactly one of `url`, `file` and `command`".to_owned());
+        }
+        match url.is_none() && (isolation.is_some() || replica_reads.is_some()) {
+            true => Err("`isolation` and `replica-reads` are for a client with a `url`".to_owned()),
+            false => Ok(()),
+        }
+    }
+
+    fn node_named(&self, name: &str) -> Option<usize> {
+        (0..self.nodes).find(|node| node_name(*node) == name)
+    }
+
+    pub(super) fn data(&self, node: usize) -> PathBuf {
+        self.nodes_folder.join(node_name(node))
+    }
+
+    pub(super) fn setup(&self, node: usize) -> Result<Option<String>, String> {
+        let own = self.overrides.get(&node_name(node)).and_then(|table| table.setup.as_ref());
+        own.or(self.cluster.setup.as_ref()).map(|text| self.filled("setup", text, node)).transpose()
+    }
+
+    pub(super) fn start(&self, node: usize) -> Result<Vec<String>, String> {
+        let own = self.overrides.get(&node_name(node)).and_then(|table| table.start.as_ref());
+        let commands = match own.or(self.cluster.start.as_ref()) {
+            Some(Commands::One(command)) => std::slice::from_ref(command),
+            Some(Commands::Several(commands)) => commands,
+            None => &[],
+        };
+        commands.iter().map(|text| self.filled("start", text, node)).collect()
+    }
+
+    /// The value of a key for a node. Braces around anything but a lower-case word are left to the shell, as is `${word}`.
+    pub(super) fn filled(&self, key: &str, text: &str, node: usize) -> Result<String, String> {
+        let is_word = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '.' | '-' | '_');
+        let (mut filled, mut rest) = (String::new(), text);
+        while let Some((before, inside)) = rest.split_once('{') {
+            filled += before;
+            let (word, after) = inside.split_at(inside.find(|c| !is_word(c)).unwrap_or(inside.len()));
+            let is_placeholder = word.starts_with(|c: char| c.is_ascii_lowercase()) && !filled.ends_with('$');
+            rest = match after.strip_prefix('}').filter(|_| is_placeholder) {
+                Some(after) if filled.ends_with('{') && after.starts_with('}') => {
+                    filled += word;
+                    after
+                }
+                Some(after) => {
+                    filled += &self.value(key, word, node).map_err(|error| format!("{key}: {error}"))?;
+                    after
+                }
+                None => {
+                    filled.push('{');
+                    inside
+                }
+            };
+        }
+        Ok(filled + rest)
+    }
+
+    fn value(&self, key: &str, placeholder: &str, node: usize) -> Result<String, String> {
+        if let Some((name, placeholder)) = placeholder.split_once('.')
+            && let Some(other) = self.node_named(name)
+        {
+            return self.value(key, placeholder, other);
+        }
+        Ok(match placeholder {
+            "name" => node_name(node),
+            "number" => (node + 1).to_string(),
+            "ip" => network::address(node).to_string(),
+            "data" => shell_word(&self.data(node).to_string_lossy()),
+            "peers" if key == "peer" => return Err("{peers} is made of `peer`, and can't be in it".to_owned()),
+            "peers" => {
+                let peer = |other| self.filled("peer", self.cluster.peer.as_deref().unwrap_or("{ip}"), other);
+                let peers: Vec<String> = (0..self.nodes).map(peer).collect::<Result<_, _>>()?;
+                peers.join(self.cluster.peer_separator.as_deref().unwrap_or(","))
+            }
+            _ => {
+                let unknown = no_such("placeholder", placeholder, PLACEHOLDERS);
+                return Err(format!("{unknown}; for the text itself, write {{{{{placeholder}}}}}"));
+            }
+        })
+    }
+}
+
+/// Quoted only if it must be, so that an ordinary path also works inside quotes and in a here-document.
+fn shell_word(text: &str) -> String {
+    match text.chars().all(|c| c.is_alphanumeric() || "/._-+@:,=".contains(c)) {
+        true => text.to_owned(),
+        false => format!("'{}'", text.replace('\'', r"'\''")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parsed(cluster: &str, rest: &str) -> Result<ClusterFile, String> {
+        let text = format!("[cluster]\n{cluster}\n[client]\ncommand = 'client'\n{rest}");
+        ClusterFile::parse(&text, Path::new("/tests/store.toml"), None)
+    }
+
+    #[test]
+    fn placeholders_are_filled_and_the_braces_of_the_shell_stay() {
+        let mut file =
+            parsed("port = 1\nstart = 'a'\npeer = '{name}={ip}'", "[node.n2]\nstart = ['b', '{name}']").unwrap();
+        file.nodes_folder = "/it's here".into();
+        for (text, expected) in [
+            ("{name} {number} {ip} {n1.ip}", "n2 2 10.77.0.2 10.77.0.1"),
+            ("{peers}", "n1=10.77.0.1,n2=10.77.0.2,n3=10.77.0.3"),
+            ("{data}/log", r"'/it'\''s here/n2'/log"),
+            ("${home} {a,b} { x; } {} {1..3} {é", "${home} {a,b} { x; } {} {1..3} {é"),
+            (r#"{"a":{"id":{number}}} awk {{print}}"#, r#"{"a":{"id":2}} awk {print}"#),
+        ] {
+            assert_eq!(file.filled("start", text, 1).as_deref(), Ok(expected));
+        }
+        assert_eq!([file.start(0).unwrap(), file.start(1).unwrap()], [vec!["a"], vec!["b", "n2"]]);
+    }
+
+    #[test]
+    fn each_mistake_is_named() {
+        for (cluster, rest, expected) in [
+            ("port = 1\nstrat = 'a'", "", "line 3: unknown field `strat`"),
+            ("port = 0\nstart = 'a'", "", "line 2: "),
+            ("port = 1\nstart = 5", "", "line 3: expected a command, or a list"),
+            ("port = 1\nstart = []", "", "n1 has no command"),
+            ("port = 1", "[node.n1]\nstart = 'a'", "n2 has no command"),
+            ("start = 'a'", "", "needs `port` or `ready`"),
+            ("port = 1\nstart = 'a {adress}'", "", "write {{adress}}"),
+            ("port = 1\nstart = 'a'\nleader = '{n4.ip}'", "", "leader: "),
+            ("port = 1\nstart = '{peers}'\npeer = '{n1.peers}'", "", "can't be in it"),
+            ("port = 1\nstart = 'a'\nnodes = 65", "", "expected 1 to 64"),
+            ("port = 1\nstart = 'a'\nstart-timeout = 'soon'", "", "start-timeout: "),
+            ("port = 1\nstart = 'a'", "[node.n4]", "the nodes are n1 to n3"),
+            ("port = 1\nstart = 'a'", "file = 'client.py'", "exactly one of"),
+            ("port = 1\nstart = 'a'", "replica-reads = true", "with a `url`"),
+        ] {
+            let error = parsed(cluster, rest).err().unwrap_or_default();
+            assert!(error.contains(expected), "{cluster} {rest}: {error}");
+        }
+    }
+}

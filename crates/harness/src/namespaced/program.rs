@@ -1,0 +1,231 @@
+//! Clients that are programs of the user's: a Python file, or a command that speaks the protocol in `docs/clusters.md`.
+//!
+//! A process has one connection at a time. It is used again for the next one, unless it has missed a deadline.
+
+use super::commands::{environment, last_words, shell};
+use super::file::{ClusterFile, node_name};
+use super::network::address;
+use crate::external::python_command;
+use crate::formats::{json_text, json_value};
+use crate::harness::{CallError, ChildProcess, ClientConnection, OperationCall, OperationSource, lock};
+use crate::node::{ClientOperation, Random};
+use causet_checkers::history::Value;
+use serde::Deserialize;
+use serde_json::{Value as Json, json};
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::path::PathBuf;
+use std::process::{ChildStdin, Command, Stdio};
+use std::sync::Mutex;
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
+use std::time::Duration;
+
+const PYTHON_RUNNER: &str = include_str!("client.py");
+const VERSION: u32 = 1;
+const MAX_REPLY_BYTES: u64 = 64 << 20;
+const MAX_QUOTED_CHARACTERS: usize = 100;
+
+#[derive(Deserialize)]
+#[serde(tag = "type", rename_all = "lowercase", deny_unknown_fields)]
+enum Reply {
+    Ok {
+        #[serde(default)]
+        output: Json,
+    },
+    Fail {
+        error: Option<String>,
+    },
+    Info {
+        error: Option<String>,
+    },
+}
+
+pub(super) struct ClientProgram {
+    source: ClientSource,
+    folder: PathBuf,
+    nodes: usize,
+    start_timeout: Duration,
+    /// For standard error. Without it, that is the one of this process.
+    pub log: Option<PathBuf>,
+    idle: Mutex<Vec<ClientProcess>>,
+}
+
+enum ClientSource {
+    Python(PathBuf),
+    Shell(String),
+}
+
+struct ClientProcess {
+    input: ChildStdin,
+    lines: Receiver<Vec<u8>>,
+    /// Whether each request has had its reply.
+    is_in_step: bool,
+    _process: ChildProcess,
+}
+
+impl ClientProgram {
+    pub(super) fn of(file: &ClusterFile) -> Self {
+        let source = match &file.client.file {
+            Some(path) => ClientSource::Python(path.clone()),
+            None => ClientSource::Shell(file.client.command.clone().unwrap_or_default()),
+        };
+        let (folder, nodes, start_timeout) = (file.folder.clone(), file.nodes, file.start_timeout);
+        Self { source, folder, nodes, start_timeout, log: None, idle: Mutex::default() }
+    }
+
+    /// Starts it once. Returns the operations that it has, unless it has all.
+    pub(super) fn functions(&self) -> Result<Option<Vec<String>>, String> {
+        let (_, greeting) = self.spawn()?;
+        let unexpected = |error| format!("the client's `functions`: {error}");
+        serde_json::from_value(greeting["functions"].clone()).map_err(unexpected)
+    }
+
+    fn command(&self) -> io::Result<Command> {
+        let mut command = match &self.source {
+            ClientSource::Python(path) => python_command(PYTHON_RUNNER, path),
+            ClientSource::Shell(script) => shell(script),
+        };
+        environment(&mut command, &self.folder).stdin(Stdio::piped()).stdout(Stdio::piped());
+        if let Some(log) = &self.log {
+            command.stderr(File::options().create(true).append(true).open(log)?);
+        }
+        Ok(command)
+    }
+
+    /// Also returns the output of `hello`.
+    fn spawn(&self) -> Result<(ClientProcess, Json), String> {
+        let process = self.command().and_then(|mut command| {
+            let name = command.get_program().display().to_string();
+            ChildProcess::spawn(&mut command).map_err(|error| io::Error::other(format!("{name}: {error}")))
+        });
+        let mut process = process.map_err(|error| format!("the client can't be started: {error}"))?;
+        let (Some(input), Some(output)) = process.take_pipes() else { unreachable!("both are pipes") };
+        let (tell, lines) = mpsc::sync_channel(1);
+        std::thread::spawn(move || {
+            let (mut output, mut line) = (BufReader::new(output), Vec::new());
+            while output.by_ref().take(MAX_REPLY_BYTES).read_until(b'\n', &mut line).is_ok_and(|length| length > 0)
+                && tell.send(std::mem::take(&mut line)).is_ok()
+            {}
+        });
+        let mut process = ClientProcess { input, lines, is_in_step: true, _process: process };
+        let greeting =
+            process.ask(&json!({"type": "hello", "version": VERSION}), self.start_timeout).map_err(|error| {
+                let words = self.log.as_deref().map(|log| format!(": {}", last_words(log))).unwrap_or_default();
+                format!("the client did not start: {}{words}", message(error))
+            })?;
+        Ok((process, greeting))
+    }
+
+    pub(super) fn connect(&self, node: usize, timeout: Duration) -> Result<ProgramConnection<'_>, String> {
+        let idle = lock(&self.idle).pop();
+        let mut process = idle.map_or_else(|| self.spawn().map(|(process, _)| process), Ok)?;
+        let about = |node: usize| json!({"name": node_name(node), "ip": address(node).to_string()});
+        let nodes: Vec<Json> = (0..self.nodes).map(about).collect();
+        let connected = process.ask(&json!({"type": "connect", "node": about(node), "nodes": nodes}), timeout);
+        let connection = ProgramConnection { program: self, process: Some(process), node };
+        connected.map(|_| connection).map_err(|error| format!("{}: {}", node_name(node), message(error)))
+    }
+
+    pub(super) fn end_processes(&self) {
+        lock(&self.idle).clear();
+    }
+}
+
+impl ClientProcess {
+    fn ask(&mut self, request: &Json, timeout: Duration) -> Result<Json, CallError> {
+        self.is_in_step = false;
+        // A process that has ended may have said why.
+        let _ = self.input.write_all(format!("{request}\n").as_bytes());
+        let line = self.lines.recv_timeout(timeout).map_err(|error| match error {
+            RecvTimeoutError::Timeout => CallError::Unknown(format!("no response within {timeout:?}")),
+            RecvTimeoutError::Disconnected => CallError::Unknown("its process has ended".to_owned()),
+        })?;
+        let reply = serde_json::from_slice(&line).map_err(|error| {
+            let line: String = String::from_utf8_lossy(&line).trim_end().chars().take(MAX_QUOTED_CHARACTERS).collect();
+            CallError::Fatal(format!(
+                "the client printed {line:?}, which is not a reply ({error}); log to standard error"
+            ))
+        })?;
+        self.is_in_step = true;
+        let reason = |error: Option<String>| error.unwrap_or_else(|| "the client gave no reason".to_owned());
+        match reply {
+            Reply::Ok { output } => Ok(output),
+            Reply::Fail { error } => Err(CallError::Failed(reason(error))),
+            Reply::Info { error } => Err(CallError::Unknown(reason(error))),
+        }
+    }
+}
+
+fn message(error: CallError) -> String {
+    let (CallError::Failed(text) | CallError::Disconnected(text) | CallError::Unknown(text) | CallError::Fatal(text)) =
+        error;
+    text
+}
+
+pub(super) struct ProgramConnection<'a> {
+    program: &'a ClientProgram,
+    process: Option<ClientProcess>,
+    node: usize,
+}
+
+impl ClientConnection for ProgramConnection<'_> {
+    fn call(&mut self, call: &mut OperationCall<'_>) -> Result<Value, CallError> {
+        let process = self.process.as_mut().expect("it is taken only in the end");
+        let (operation, parent) = (call.operation, call.attempt(self.node).format());
+        let json = |value: &Value| serde_json::from_str::<Json>(&json_text(value)).unwrap_or_default();
+        let request = json!({
+            "type": "invoke",
+            "f": operation.function,
+            "key": operation.key.as_ref().map(json),
+            "input": json(&operation.input),
+            "traceparent": String::from_utf8_lossy(&parent),
+        });
+        let output = process.ask(&request, call.timeout)?;
+        json_value(&output.to_string())
+            .ok_or_else(|| CallError::Fatal("the client's output is nested too deeply".into()))
+    }
+}
+
+impl Drop for ProgramConnection<'_> {
+    fn drop(&mut self) {
+        if let Some(process) = self.process.take().filter(|process| process.is_in_step) {
+            lock(&self.program.idle).push(process);
+        }
+    }
+}
+
+/// The part of a workload that a client has.
+pub(super) struct PartialWorkload {
+    pub whole: Box<dyn OperationSource>,
+    /// The workload must draw at least one of them.
+    pub functions: Vec<String>,
+}
+
+impl PartialWorkload {
+    fn has(&self, operation: &ClientOperation) -> bool {
+        self.functions.iter().any(|function| *function == operation.function)
+    }
+}
+
+impl OperationSource for PartialWorkload {
+    fn next(&mut self, client: usize, random: &mut Random) -> ClientOperation {
+        loop {
+            let operation = self.whole.next(client, random);
+            if self.has(&operation) {
+                return operation;
+            }
+        }
+    }
+
+    fn read_after(&self, write: &ClientOperation) -> Option<ClientOperation> {
+        self.whole.read_after(write).filter(|read| self.has(read))
+    }
+
+    fn final_reads(&self) -> Vec<ClientOperation> {
+        self.whole.final_reads()
+    }
+
+    fn converges(&self) -> bool {
+        self.whole.converges()
+    }
+}
