@@ -69,6 +69,25 @@ BUGS = {
     "mapreduce/counts-pairs": "--faults none",
 }
 
+# All known bugs that answer before a sync.
+UNSYNCED = {
+    "raft/ack-before-fsync": "",
+    "raft/vote-before-fsync": "",
+    "paxos/accept-before-fsync": "",
+    "paxos/promise-before-fsync": "",
+    "multi-paxos/accept-before-fsync": "",
+    "multi-paxos/promise-before-fsync": "",
+    "zab/ack-before-fsync": "",
+    "zab/newleader-ack-before-fsync": "",
+    "zab/diff-logged-late": "",
+    "two-phase/commit-before-fsync": "",
+    "two-phase/vote-before-fsync": "",
+    "three-phase/vote-before-fsync": "",
+    "kv/ack-before-fsync": "--workload strict",
+    "chain/forward-before-fsync": "",
+    "filestore/ack-before-fsync": "",
+}
+
 # A known bug counts as caught if a run that shows it has ended within this many seconds.
 LIMIT = 60
 VERDICTS = {0: "holds", 1: "violated", 3: "inconclusive"}
@@ -88,6 +107,9 @@ class Runner:
     # The options of all runs.
     common: list[str]
     out: Path
+    # The faults of correct systems, and the options of each known bug.
+    faults: str
+    bugs: dict[str, str]
 
     def run(self, name: str, arguments: str, seed: int, expected: tuple[str, ...]) -> Outcome:
         """Keeps the files of a run only if its verdict is not expected."""
@@ -104,14 +126,15 @@ class Runner:
 
     def correct(self, system: str, seed: int) -> Outcome:
         workload = WORKLOADS[system][seed % len(WORKLOADS[system])]
-        return self.run(system, f"{system} --workload {workload} --faults all", seed, ("holds",))
+        return self.run(system, f"{system} --workload {workload} --faults {self.faults}", seed, ("holds",))
 
     def hunt(self, bug: str, seed: int) -> tuple[Outcome, int, float]:
         """The last run, the number of runs, and the time of all."""
         system, mutant = bug.split("/")
         start, runs = time.monotonic(), 0
         while True:
-            outcome = self.run(bug, f"{system} --mutant {mutant} {BUGS[bug]}", seed + runs, tuple(VERDICTS.values()))
+            arguments = f"{system} --mutant {mutant} {self.bugs[bug]}"
+            outcome = self.run(bug, arguments, seed + runs, tuple(VERDICTS.values()))
             runs, elapsed = runs + 1, time.monotonic() - start
             if outcome.verdict in ("violated", "error") or elapsed + elapsed / runs > LIMIT:
                 return outcome, runs, elapsed
@@ -157,11 +180,14 @@ def main() -> int:
     parser.add_argument("--rate", default="100", help="operations per second")
     parser.add_argument("--seed", type=int, default=1, help="of the first run")
     parser.add_argument("--only", metavar="WORD", default="", help="`systems`, `bugs`, or a part of a name")
+    parser.add_argument("--power-loss", action="store_true", help="this fault, and the bugs that answer before a sync")
     options = parser.parse_args()
     common = ["--duration", options.duration, "--rate", options.rate, "--settle", "5s"]
-    runner = Runner(options.causet, common, Path(tempfile.mkdtemp(prefix="causet-faults-")))
+    unsynced = {bug: f"--faults power-loss {words}" for bug, words in UNSYNCED.items()}
+    faults, known = ("power-loss", unsynced) if options.power_loss else ("all", BUGS)
+    runner = Runner(options.causet, common, Path(tempfile.mkdtemp(prefix="causet-faults-")), faults, known)
     systems = [system for system in WORKLOADS if options.only == "systems" or options.only in system]
-    bugs = [bug for bug in BUGS if options.only == "bugs" or options.only in bug]
+    bugs = [bug for bug in known if options.only == "bugs" or options.only in bug]
     if not systems and not bugs:
         parser.error(f"--only: no name contains {options.only}")
     pool = ThreadPoolExecutor(options.jobs)

@@ -7,6 +7,8 @@
 #[macro_use]
 extern crate causet_report;
 
+#[doc(hidden)]
+pub mod disk;
 pub mod external;
 pub mod harness;
 pub mod maelstrom;

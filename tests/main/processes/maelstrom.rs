@@ -27,6 +27,25 @@ fn constant(fields: &str) -> String {
 }
 
 #[test]
+fn the_nemesis_kills_and_pauses_and_warns_of_a_partition_that_cut_nothing() {
+    let home = folder("maelstrom-nemesis");
+    let options = "-w unique-ids --node-count 2 --time-limit 3 --rate 100 --nemesis-interval 0.2 --nemesis";
+    let run = |faults: &str, store: &str, code: i32| {
+        finish(
+            &mut test(&home, &format!("{options} {faults}"), &format!(r#"exec python3 "$0" unique-ids {store}"#)),
+            code,
+        )
+    };
+    let report = run("kill,pause,partition", "lin-tso", 0);
+    let faults = report["run"]["coverage"]["faults"].as_array().unwrap();
+    let kinds: Vec<_> = faults.iter().map(|fault| fault["kind"].as_str().unwrap()).collect();
+    assert_eq!(kinds, ["crash", "pause", "partition"]);
+    assert!(faults[0]["effects"].as_u64() > Some(0) && faults[2]["effects"] == 0, "{report}");
+    assert!(report["remarks"].to_string().contains("the fault partition cut no message"), "{report}");
+    assert!(run("pause", "lin-tso", 0)["run"]["coverage"]["faults"][0]["effects"].as_u64() > Some(0));
+}
+
+#[test]
 fn a_link_named_maelstrom_has_its_names_values_and_figures() {
     let home = folder("maelstrom-link");
     std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_causet"), home.join("maelstrom")).unwrap();

@@ -9,6 +9,7 @@ mod libpq;
 #[cfg(unix)]
 mod maelstrom;
 mod nodes;
+mod power;
 #[cfg(feature = "probe")]
 mod reach;
 #[cfg(feature = "probe")]

@@ -7,6 +7,7 @@ use super::pipes::{Network, write_input};
 use super::requests::{self, RawResponse};
 use super::tracing::Sent;
 use super::{LatencyDistribution, NodeWatch, Topology, services};
+use crate::disk::Disk;
 use crate::harness::workloads::StandardWorkload;
 use crate::harness::{
     CallError, ChildProcess, ClientConnection, ClusterUnderTest, Disruption, OperationCall, Surroundings, links_across,
@@ -121,6 +122,8 @@ pub struct MaelstromCluster {
     names: Vec<String>,
     processes: Vec<Mutex<NodeProcess>>,
     network: Option<Arc<Network>>,
+    /// By node; `None` in a run without power losses.
+    disks: Option<Vec<Disk>>,
     /// By client of `kafka`. They outlast a timeout, so that a final poll can be repeated.
     consumers: Mutex<BTreeMap<usize, Arc<Mutex<Consumer>>>>,
     #[doc(hidden)]
@@ -145,6 +148,7 @@ impl MaelstromCluster {
             names,
             processes,
             network: None,
+            disks: None,
             consumers: Mutex::default(),
             watch: NodeWatch::default(),
         }
@@ -166,6 +170,10 @@ impl MaelstromCluster {
         Ok(())
     }
 
+    fn disk(&self, node: usize) -> Option<&Disk> {
+        self.disks.as_ref()?.get(node)
+    }
+
     fn log(&self, node: usize) -> PathBuf {
         self.network().surroundings.folder.join(format!("{}.log", self.names[node]))
     }
@@ -185,7 +193,20 @@ impl MaelstromCluster {
         } else {
             command.stderr(log);
         }
+        self.disk(node).map_or(Ok(()), |disk| disk.attach(&mut command))?;
         ChildProcess::spawn(command.stdin(Stdio::piped()).stdout(Stdio::piped()))
+    }
+
+    /// Kills a node, and cuts the power of this disk.
+    fn kill(&self, node: usize, disk: Option<&Disk>) {
+        let mut router = self.router();
+        // Killed first, so that the node never sees the end of its input.
+        let mut process = lock(&self.processes[node]).running.take();
+        process.iter_mut().for_each(ChildProcess::kill);
+        disk.into_iter().for_each(Disk::cut_power);
+        drop(process);
+        router.inboxes[node] = None;
+        router.tracer.end(&self.names[node]);
     }
 
     /// Starts nodes, and returns when they have answered `init` and `topology`.
@@ -279,13 +300,12 @@ impl ClusterUnderTest for MaelstromCluster {
     }
 
     fn prepare(&mut self, faults: &[Disruption]) -> Result<(), String> {
-        match faults
-            .iter()
-            .find(|fault| matches!(fault, Disruption::ClockJump | Disruption::Membership | Disruption::PowerLoss))
+        if let Some(fault) = faults.iter().find(|fault| matches!(fault, Disruption::ClockJump | Disruption::Membership))
         {
-            Some(fault) => Err(format!("the nodes of --bin can't be given the fault {}", fault.id())),
-            None => Ok(()),
+            return Err(format!("the nodes of --bin can't be given the fault {}", fault.id()));
         }
+        self.disks = faults.contains(&Disruption::PowerLoss).then(Disk::check).transpose()?.map(|()| Vec::new());
+        Ok(())
     }
 
     fn start(&mut self, surroundings: &Surroundings) -> Result<(), String> {
@@ -293,6 +313,10 @@ impl ClusterUnderTest for MaelstromCluster {
         let network = Arc::new(Network { router, has_delayed: Condvar::new(), surroundings: surroundings.clone() });
         self.network = Some(network.clone());
         std::thread::spawn(move || network.deliver_delayed());
+        if let Some(disks) = &mut self.disks {
+            *disks =
+                self.names.iter().map(|name| Disk::load(&surroundings.folder.join(name))).collect::<Result<_, _>>()?;
+        }
         self.launch(&(0..self.names.len()).collect::<Vec<_>>())
     }
 
@@ -309,11 +333,17 @@ impl ClusterUnderTest for MaelstromCluster {
         router.is_stopped = true;
         router.tracer.end_all();
         self.network().has_delayed.notify_one();
+        self.disks.iter().flatten().try_for_each(Disk::save)?;
         Ok(Vec::new())
     }
 
     fn health(&self) -> Result<(), String> {
         self.router().health()
+    }
+
+    /// Who asks for power losses expects the data to be on the disks.
+    fn survives_total_crash(&self) -> bool {
+        self.disks.is_some()
     }
 
     fn reads_lag(&self) -> bool {
@@ -326,22 +356,30 @@ impl ClusterUnderTest for MaelstromCluster {
     }
 
     fn effects(&self, fault: Disruption) -> Option<u64> {
-        let count = |is_hit: fn(&mut Option<ChildProcess>) -> bool| {
-            self.processes.iter().filter(|process| is_hit(&mut lock(process).running)).count() as u64
+        let count = |is_hit: &dyn Fn(usize, &mut Option<ChildProcess>) -> bool| {
+            (0..self.names.len()).filter(|&node| is_hit(node, &mut lock(&self.processes[node]).running)).count() as u64
         };
         Some(match fault {
-            Disruption::Crash => count(|process| process.is_none()),
-            Disruption::Pause => count(|process| process.as_mut().is_some_and(ChildProcess::is_stopped)),
+            Disruption::Crash => count(&|_, process| process.is_none()),
+            Disruption::PowerLoss => {
+                count(&|node, process| process.is_none() && self.disk(node).is_some_and(Disk::was_written))
+            }
+            Disruption::Pause => count(&|_, process| process.as_mut().is_some_and(ChildProcess::is_stopped)),
             _ => self.router().disturbed,
         })
     }
 
     fn crash(&self, node: usize) -> Result<(), String> {
-        let mut router = self.router();
-        // Killed first, so that the node never sees the end of its input.
-        lock(&self.processes[node]).running = None;
-        router.inboxes[node] = None;
-        router.tracer.end(&self.names[node]);
+        self.kill(node, None);
+        Ok(())
+    }
+
+    fn stall_syncs(&self, node: usize) -> Result<(), String> {
+        self.disk(node).map(Disk::stall_syncs).ok_or_else(|| "the disks were not prepared".to_owned())
+    }
+
+    fn cut_power(&self, node: usize) -> Result<(), String> {
+        self.kill(node, self.disk(node));
         Ok(())
     }
 

@@ -8,6 +8,7 @@
 mod connection;
 mod proxy;
 
+use crate::disk::Disk;
 use crate::harness::{ChildProcess, ClientConnection, ClusterUnderTest, Disruption, Surroundings, links_across, lock};
 use crate::node::{Mutant, SystemInfo};
 use causet_checkers::budget::Stop;
@@ -50,6 +51,8 @@ pub struct ServedCluster {
     about: &'static SystemInfo,
     folder: PathBuf,
     network: Option<Network>,
+    /// By server; `None` in a run without power losses.
+    disks: Option<Vec<Disk>>,
     servers: Vec<Mutex<Option<Running>>>,
     /// A file for each start of a server.
     span_files: Mutex<Vec<PathBuf>>,
@@ -67,6 +70,7 @@ impl ServedCluster {
             about,
             folder: PathBuf::new(),
             network: None,
+            disks: None,
             servers: (0..servers).map(|_| Mutex::default()).collect(),
             span_files: Mutex::default(),
         }
@@ -83,6 +87,10 @@ impl ServedCluster {
             change(now);
         });
         Ok(())
+    }
+
+    fn disk(&self, node: usize) -> Option<&Disk> {
+        self.disks.as_ref()?.get(node)
     }
 
     fn log(&self, node: usize) -> PathBuf {
@@ -127,6 +135,7 @@ impl ServedCluster {
         command.args(self.initial_members.map(|members| format!("--initial-members={members}")));
         let log = OpenOptions::new().create(true).append(true).open(self.log(node))?;
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log);
+        self.disk(node).map_or(Ok(()), |disk| disk.attach(&mut command))?;
         files.push(spans);
         Ok(command)
     }
@@ -148,17 +157,20 @@ impl ClusterUnderTest for ServedCluster {
     }
 
     fn prepare(&mut self, faults: &[Disruption]) -> Result<(), String> {
-        match faults.iter().find(|fault| matches!(fault, Disruption::ClockJump | Disruption::PowerLoss)) {
-            Some(fault) => {
-                Err(format!("real servers can't be given the fault {}; `causet simulate` has it", fault.id()))
-            }
-            None => Ok(()),
+        if faults.contains(&Disruption::ClockJump) {
+            return Err("these servers can't be given the fault clock-jump; `causet simulate` has it".to_owned());
         }
+        self.disks = faults.contains(&Disruption::PowerLoss).then(Disk::check).transpose()?.map(|()| Vec::new());
+        Ok(())
     }
 
     fn start(&mut self, surroundings: &Surroundings) -> Result<(), String> {
         self.folder.clone_from(&surroundings.folder);
         self.stop = surroundings.stop.clone();
+        let folders = self.nodes().into_iter().map(|name| surroundings.folder.join(name));
+        if let Some(disks) = &mut self.disks {
+            *disks = folders.map(|folder| Disk::load(&folder)).collect::<Result<_, _>>()?;
+        }
         let network = Network::start(self.servers.len(), surroundings.seed);
         self.network = Some(network.map_err(|error| format!("can't start the proxies: {error}"))?);
         (0..self.servers.len()).try_for_each(|node| self.restart(node))?;
@@ -182,6 +194,7 @@ impl ClusterUnderTest for ServedCluster {
         self.network = None;
         std::thread::sleep(COOLING);
         self.servers.iter().for_each(|server| *lock(server) = None);
+        self.disks.iter().flatten().try_for_each(Disk::save)?;
         Ok(lock(&self.span_files).iter().filter(|file| file.exists()).cloned().collect())
     }
 
@@ -212,12 +225,15 @@ impl ClusterUnderTest for ServedCluster {
     }
 
     fn effects(&self, fault: Disruption) -> Option<u64> {
-        let count = |is_hit: fn(&mut Option<Running>) -> bool| {
-            Some(self.servers.iter().filter(|server| is_hit(&mut lock(server))).count() as u64)
+        let count = |is_hit: &dyn Fn(usize, &mut Option<Running>) -> bool| {
+            Some((0..self.servers.len()).filter(|&node| is_hit(node, &mut lock(&self.servers[node]))).count() as u64)
         };
         match fault {
-            Disruption::Crash => count(|server| server.is_none()),
-            Disruption::Pause => count(|server| server.as_mut().is_some_and(|server| server.process.is_stopped())),
+            Disruption::Crash => count(&|_, server| server.is_none()),
+            Disruption::PowerLoss => {
+                count(&|node, server| server.is_none() && self.disk(node).is_some_and(Disk::was_written))
+            }
+            Disruption::Pause => count(&|_, server| server.as_mut().is_some_and(|server| server.process.is_stopped())),
             // `exclude` waits until the servers confirm the change.
             Disruption::Membership => None,
             _ => Some(self.network.as_ref()?.conditions.borrow().disturbed.load(Ordering::Relaxed)),
@@ -229,6 +245,18 @@ impl ClusterUnderTest for ServedCluster {
         // Another process may get its port.
         self.network()?.conditions.send_modify(|now| now.targets[node] = None);
         Ok(())
+    }
+
+    fn stall_syncs(&self, node: usize) -> Result<(), String> {
+        self.disk(node).map(Disk::stall_syncs).ok_or_else(|| "the disks were not prepared".to_owned())
+    }
+
+    fn cut_power(&self, node: usize) -> Result<(), String> {
+        let mut server = lock(&self.servers[node]).take();
+        server.iter_mut().for_each(|server| server.process.kill());
+        self.disk(node).into_iter().for_each(Disk::cut_power);
+        drop(server);
+        self.crash(node)
     }
 
     fn restart(&self, node: usize) -> Result<(), String> {

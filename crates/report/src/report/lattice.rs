@@ -22,6 +22,11 @@ pub(super) fn is_only_partial(report: &Report) -> bool {
         && !report.results.iter().any(is_required)
 }
 
+/// What a verdict calls a property. `bounded-staleness` measures how old reads were, and holds however old that is.
+pub(super) fn name(property: &str) -> &str {
+    if property == "bounded-staleness" { "staleness without a bound" } else { property }
+}
+
 /// How many levels are above each one, on the longest way.
 fn ranks(levels: &[LevelAnswer]) -> Vec<usize> {
     let mut ranks = vec![0; levels.len()];
@@ -45,20 +50,21 @@ pub(super) fn text(out: &mut String, levels: &[LevelAnswer]) {
     }
     for (level, rank) in levels.iter().zip(ranks(levels)) {
         let (style, sign) = mark(level.answer);
-        let weaker = if level.weaker.is_empty() { String::new() } else { format!(" → {}", level.weaker.join(", ")) };
+        let weaker: Vec<&str> = level.weaker.iter().map(|weaker| name(weaker)).collect();
+        let weaker = if weaker.is_empty() { String::new() } else { format!(" → {}", weaker.join(", ")) };
         let indent = 2 * rank;
-        put!(out, "    {:indent$}{style}{sign}{style:#} {}{DIM}{weaker}{DIM:#}", "", level.level);
+        put!(out, "    {:indent$}{style}{sign}{style:#} {}{DIM}{weaker}{DIM:#}", "", name(&level.level));
     }
 }
 
 /// The strongest levels that hold, or the weakest that are violated.
 pub(super) fn limits(levels: &[LevelAnswer], answer: Answer) -> String {
-    let name = |level: &LevelAnswer| match level.measures.is_empty() {
-        true => level.level.clone(),
-        false => format!("{} ({})", level.level, measures(&level.measures)),
+    let describe = |level: &LevelAnswer| match level.measures.is_empty() {
+        true => name(&level.level).to_owned(),
+        false => format!("{} ({})", name(&level.level), measures(&level.measures)),
     };
     let limits = levels.iter().filter(|level| level.is_limit && level.answer == answer);
-    limits.map(name).collect::<Vec<_>>().join(", ")
+    limits.map(describe).collect::<Vec<_>>().join(", ")
 }
 
 /// `k = 3 versions, delta = 1.2 ms`.
@@ -135,7 +141,7 @@ fn draw(out: &mut String, levels: &[LevelAnswer]) {
             x - WIDTH / 2 + 4,
             WIDTH - 8,
             y + 18,
-            escape(&level.level)
+            escape(name(&level.level))
         );
     }
     out.push_str("</svg>\n");

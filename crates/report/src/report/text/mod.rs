@@ -228,7 +228,7 @@ fn results(out: &mut String, report: &FullReport, look: &Look) {
         let partitions =
             if result.partitions > 1 { format!(", {}", counted(result.partitions, "key")) } else { String::new() };
         let took = if look.verbosity > 0 { format!(", {:.1} ms", result.elapsed_ms) } else { String::new() };
-        let question = format!("{} {}", result.property, result.model);
+        let question = format!("{} {}", super::lattice::name(&result.property), result.model);
         let about = match result.operations {
             0 if result.model.is_empty() && result.answer != Answer::Empty => result.property.clone(),
             number => format!("{}, {}", question.trim_end(), counted(number, "operation")),

@@ -1,0 +1,124 @@
+//! `power-loss`, the other shapes of network faults, and the evidence that a fault took effect.
+
+use super::{causet, finish, folder, signal, until, verdicts};
+use serde_json::Value;
+use std::fs::{self, File};
+use std::path::Path;
+use std::process::Command;
+
+const POWER_LOSS: &str = "--nodes 1 --faults power-loss --duration 2s --op-timeout 1s --settle 30s";
+
+fn durable(out: &Path, way: &str, options: &str) -> Command {
+    let mut command = causet("run", out, &format!("--bin python3 --workload lin-kv --seed 1 {options}"));
+    command.args(["--", "testdata/nodes/durable.py", way]);
+    command
+}
+
+/// Whether this machine can mount FUSE. If not, the run must be refused for the right reason.
+fn has_fuse(name: &str) -> bool {
+    let can_mount = || {
+        let mounts = |flags| Command::new("unshare").args([flags, "mount", "-t", "tmpfs", "none", "/dev"]).output();
+        ["-m", "-Urm"].into_iter().any(|flags| mounts(flags).is_ok_and(|output| output.status.success()))
+    };
+    let missing = match () {
+        () if !cfg!(target_os = "linux") => "needs Linux",
+        () if !cfg!(feature = "power-loss") => "needs a build with the feature",
+        () if File::options().read(true).write(true).open("/dev/fuse").is_err() => "/dev/fuse can't be opened",
+        () if !can_mount() => "needs a mount in a user namespace",
+        () => return true,
+    };
+    let refused = finish(&mut durable(&folder(name), "fsync", POWER_LOSS), 2);
+    assert!(refused["errors"].to_string().contains(missing), "{refused}");
+    false
+}
+
+fn effects(report: &Value) -> Vec<(&str, bool)> {
+    let faults = report["run"]["coverage"]["faults"].as_array().unwrap().iter();
+    faults.map(|of| (of["kind"].as_str().unwrap(), of["effects"].as_u64() > Some(0))).collect()
+}
+
+#[test]
+fn a_power_loss_keeps_what_was_synced_in_any_way_and_nothing_else() {
+    if !has_fuse("power-ways") {
+        return;
+    }
+    std::thread::scope(|scope| {
+        for way in ["fsync", "dsync", "msync", "rename"] {
+            scope.spawn(move || {
+                let out = folder(&format!("power-{way}"));
+                assert_eq!(effects(&finish(&mut durable(&out, way, POWER_LOSS), 0)), [("power-loss", true)]);
+                assert!(fs::read(out.join("nodes/n1/wal/log")).unwrap().starts_with(b"["));
+                let lost = finish(&mut durable(&out, &format!("forgetful-{way}"), POWER_LOSS), 1);
+                assert_eq!(verdicts(&lost), ["linearizable violated"]);
+            });
+        }
+    });
+}
+
+#[test]
+fn a_crash_keeps_what_was_not_synced_and_a_disk_that_nobody_wrote_tests_nothing() {
+    let out = folder("power-crash");
+    let crashed = finish(&mut durable(&out, "forgetful-msync", &POWER_LOSS.replace("power-loss", "crash")), 0);
+    assert_eq!(effects(&crashed), [("crash", true)]);
+    if has_fuse("power-unwritten") {
+        let options = "--bin python3 --workload lin-kv --nodes 1 --faults power-loss --duration 2s --settle 2s";
+        let run = finish(causet("run", &out, options).args(["--", "testdata/nodes/node.py", "lin-kv", "lin-kv"]), 3);
+        assert_eq!(effects(&run), [("power-loss", false)]);
+    }
+}
+
+#[test]
+fn only_the_node_sees_its_mount_and_it_ends_with_a_killed_run() {
+    if !has_fuse("power-killed") {
+        return;
+    }
+    let out = folder("power-killed");
+    let script = r#"grep -c ' - fuse causet ' /proc/self/mountinfo >&2; echo $$ >&2; exec python3 "$0" fsync"#;
+    let mut command = causet("run", &out, "--bin sh --workload lin-kv --nodes 1 --faults power-loss --duration 10m");
+    let mut run = command.args(["--", "-c", script, "testdata/nodes/durable.py"]).spawn().unwrap();
+    let log = || fs::read_to_string(out.join("nodes/n1.log")).unwrap_or_default();
+    until("the node has restarted", || log().lines().count() >= 4);
+    let has_mount = |process: &str| {
+        fs::read_to_string(format!("/proc/{process}/mountinfo")).is_ok_and(|mounts| mounts.contains(" - fuse causet "))
+    };
+    assert!(log().starts_with("1\n") && !has_mount("self") && !has_mount(&run.id().to_string()));
+    signal("KILL", run.id());
+    run.wait().unwrap();
+    until("no node has a mount", || !log().lines().skip(1).step_by(2).any(has_mount));
+    assert_eq!(fs::read_dir(out.join("nodes/n1")).unwrap().count(), 0);
+}
+
+#[test]
+#[cfg(feature = "serve")]
+fn a_server_that_acknowledges_before_its_sync_loses_a_write() {
+    if has_fuse("power-served") {
+        let options = "kv --workload strict --faults power-loss --duration 3s --rate 100 --settle 30s --seed 1";
+        let out = folder("power-served");
+        assert_eq!(effects(&finish(&mut causet("run", &out, options), 0)), [("power-loss", true)]);
+        let is_caught = |_| {
+            let output = causet("run", &out, options).args(["--mutant", "ack-before-fsync"]).output().unwrap();
+            output.status.code() == Some(1)
+        };
+        assert!((0..10).any(is_caught));
+    }
+}
+
+#[test]
+fn each_fault_of_the_network_is_seen_to_hit_messages() {
+    let options = "--bin python3 --workload broadcast --topology total --faults one-way,bridge,drop,delay,pause \
+                   --duration 2s --settle 2s --rate 50 --op-timeout 20s";
+    let mut command = causet("run", &folder("shapes"), options);
+    let report = finish(command.args(["--", "testdata/nodes/node.py", "broadcast", "gossip"]), 0);
+    assert_eq!(effects(&report), ["pause", "delay", "one-way", "bridge", "drop"].map(|kind| (kind, true)));
+}
+
+#[test]
+fn a_fault_that_a_cluster_can_not_have_is_refused() {
+    for (options, expected) in [
+        ("--faults clock-jump", "can't be given the fault clock-jump"),
+        ("--faults bridge --nodes 2", "needs at least three nodes"),
+    ] {
+        let refused = finish(&mut durable(&folder("refused-fault"), "fsync", options), 2);
+        assert!(refused["errors"].to_string().contains(expected), "{refused}");
+    }
+}
