@@ -1,4 +1,4 @@
-"""Registers as znodes. A server answers reads from its own state, so each one first asks it to catch up with the leader."""
+"""Registers as znodes. A server answers reads from its own state, so each first asks it to catch up."""
 
 from typing import Any
 

@@ -1,8 +1,8 @@
 """A register store for the tests of cluster files: python3 server.py MODE PEERS
 
-n1 has the data, and writes it to its folder. Clients send a line of JSON over TCP to any node, which passes it on to n1.
+n1 has the data in its folder. Clients send a line of JSON over TCP to any node, which passes it on to n1.
 
-    proxy    passes on everything: linearizable
+    proxy    passes on everything: linearizable. All nodes send each other heartbeats
     cache    answers reads with what n1 has sent it over UDP: stale when it is cut off
     alone    passes on nothing
     unsynced as proxy, but n1 does not sync its file
@@ -89,13 +89,21 @@ def replicate() -> None:
             registers.update(json.loads(udp.recv(65536)))
 
 
+def send_heartbeats() -> None:
+    udp = socket.socket(type=socket.SOCK_DGRAM)
+    while True:
+        for peer in PEERS:
+            udp.sendto(b"", (peer, PORT))
+        time.sleep(0.02)
+
+
 log = os.open(LOG, os.O_WRONLY | os.O_APPEND | os.O_CREAT)
 os.fsync(os.open(os.path.dirname(LOG), os.O_RDONLY))
 with open(LOG) as entries:
     for entry in entries:
         registers.update(json.loads(entry))
-if MODE == "cache":
-    threading.Thread(target=replicate).start()
+if MODE in ("cache", "proxy"):
+    threading.Thread(target=replicate if MODE == "cache" else send_heartbeats).start()
 socketserver.ThreadingTCPServer.allow_reuse_address = True
 socketserver.ThreadingTCPServer.request_queue_size = 64
 socketserver.ThreadingTCPServer(("0.0.0.0", PORT), Handler).serve_forever()

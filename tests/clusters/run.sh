@@ -9,11 +9,11 @@ examples=$(dirname "$0")/../../examples/clusters
 # By name: the exit code, and what the report must say.
 declare -A expected=(
     [etcd]='0 holds'
-    [etcd-serializable]='1 partition'
-    [redis-sentinel]='1 lost'
-    [redis-everysec]='1 lost'
+    [etcd-serializable]='1 (meanwhile|fault): partition of n'
+    [redis-sentinel]='1 violated .* durable'
+    [redis-everysec]='1 violated .* durable'
     [redis-always]='0 holds'
-    [postgres]='1 stale'
+    [postgres]='1 read. returned .*, but the value was'
     [zookeeper]='0 holds'
 )
 [ ${#names[@]} -gt 0 ] || mapfile -t names < <(basename --suffix .toml "$examples"/*.toml)
