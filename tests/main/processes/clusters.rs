@@ -73,9 +73,10 @@ fn assert_says(report: &Value, text: &str) {
 
 #[test]
 fn a_correct_store_holds_under_each_fault_and_each_is_seen_to_bite() {
-    let Some(project) = Project::of_server("holds", "proxy {peers}", "leader = '[ {name} = n1 ]'") else { return };
-    // Every fault needs successes while it is active, and a client of n2 waits for as long as n1 is out of reach.
-    let report = finish(&mut project.run("--faults all --duration 6s --seed 1 --clients 6"), 0);
+    let Some(project) = Project::of_server("holds", "proxy {peers}", "leader = '[ {name} = n3 ]'") else { return };
+    // A client of n2 waits for as long as n1 is out of reach, so it needs the usual timeout.
+    let mut command = causet("run", &project.0.join("out"), "--faults all --duration 6s --seed 1 --settle 60s");
+    let report = finish(command.arg(project.0.join("store.toml")), 0);
     assert_eq!(verdicts(&report), ["linearizable holds"]);
     let faults = report["run"]["coverage"]["faults"].as_array().unwrap();
     let bitten: Vec<&Value> =
@@ -238,7 +239,7 @@ fn no_other_verb_runs_a_cluster_file() {
 fn a_clock_jumps_or_the_run_is_refused() {
     let start = "nodes = 1\nready = 'test -s times'\nstart = 'while :; do date +%s >>times; sleep 0.05; done'";
     let Some(project) = Project::new("clock", start, PYTHON_CLIENT) else { return };
-    let jump = "fault = [{ kind = 'clock-jump', nodes = ['n1'], offset-ms = 100_000_000, start-ns = 0, duration-ns = 2_000_000_000 }]";
+    let jump = "fault = [{ kind = 'clock-jump', nodes = ['n1'], offset-ms = 10_000_000, start-ns = 0, duration-ns = 2_000_000_000 }]";
     let refused = finish(project.replay(jump).env("CAUSET_LIBFAKETIME", "missing.so"), 2);
     assert_says(&refused, "install libfaketime");
     project.write("client.py", "connect = apply = lambda *_: None");
@@ -248,6 +249,21 @@ fn a_clock_jumps_or_the_run_is_refused() {
     if std::env::var("CAUSET_SERVERS").is_ok_and(|names| names.contains("libfaketime")) {
         project.replay(jump).output().unwrap();
         let times: Vec<u64> = project.read("times").lines().map(|line| line.parse().unwrap()).collect();
-        assert!(times.iter().any(|time| *time >= times[0] + 100_000), "{times:?}");
+        assert!(times.iter().any(|time| *time >= times[0] + 10_000), "{times:?}");
+    }
+}
+
+#[test]
+fn a_power_loss_takes_what_was_not_synced() {
+    let steps = "fault = [{ kind = 'power-loss', nodes = ['n1'], start-ns = 3, duration-ns = 1 }]
+        operation = [
+            { client = 'c1', at-ns = 1, return-ns = 2, f = 'write', key = '0', input = '7' },
+            { client = 'c2', at-ns = 5, return-ns = 6, f = 'read', key = '0' },
+        ]";
+    let has_fuse = cfg!(feature = "power-loss") && fs::File::options().write(true).open("/dev/fuse").is_ok();
+    for (mode, code) in [("unsynced", 1), ("proxy", 0)] {
+        let Some(project) = Project::of_server("power", &format!("{mode} {{peers}}"), "nodes = 1") else { return };
+        let report = finish(&mut project.replay(steps), if has_fuse { code } else { 2 });
+        assert_says(&report, if has_fuse { r#""kind":"power-loss""# } else { "the fault power-loss needs" });
     }
 }

@@ -7,6 +7,7 @@ use super::file::{ClusterFile, node_name};
 use super::network::{self, HARNESS_ADDRESS, Network, address};
 use super::node::{NodePlan, NodeProcesses, SHARED_MEMORY};
 use super::switch::Switch;
+use crate::disk::Disk;
 use crate::harness::{ChildProcess, Surroundings, lock};
 use causet_checkers::budget::Stop;
 use nix::mount::{MntFlags, MsFlags, mount, umount2};
@@ -30,6 +31,7 @@ const HOSTS: &str = "/etc/hosts";
 #[derive(Default)]
 pub(super) struct Equipment {
     pub has_receiver: bool,
+    pub has_disks: bool,
     pub faketime: Option<PathBuf>,
 }
 
@@ -45,6 +47,8 @@ struct Machine {
 /// The fields are dropped in this order: processes first.
 pub(super) struct Machines {
     machines: Vec<Mutex<Machine>>,
+    /// Empty unless the power may fail.
+    pub disks: Vec<Disk>,
     pub switch: Switch,
     pub clocks: Option<NodeClocks>,
     /// A folder for the files of the harness.
@@ -82,7 +86,9 @@ impl Machines {
         let mut folders = (0..nodes).map(|node| file.data(node)).chain([scratch.clone()]);
         folders.try_for_each(fs::create_dir).map_err(failed("the folders of the nodes"))?;
         let clocks = equipment.faketime.clone().map(|library| NodeClocks::new(library, scratch.clone(), nodes));
+        let disks = (0..nodes).filter(|_| equipment.has_disks).map(|node| Disk::load(&file.data(node)));
         Ok(Self {
+            disks: disks.collect::<Result<_, _>>()?,
             machines: (0..nodes).map(|_| Mutex::default()).collect(),
             switch: Switch::start(nodes, around.seed).map_err(failed("the packet sockets between the nodes"))?,
             clocks: clocks.transpose().map_err(failed("the clocks of the nodes"))?,
@@ -199,7 +205,8 @@ impl Machines {
             has_own_shared_memory: !is_needed && Path::new(SHARED_MEMORY).is_dir(),
         };
         let processes = NodeProcesses::spawn((&self.network, node), &plan, |command| {
-            log_to(environment(command, folder), &self.log(&plan.host_name)).map(drop)
+            log_to(environment(command, folder), &self.log(&plan.host_name))?;
+            self.disks.get(node).map_or(Ok(()), |disk| disk.attach(command))
         });
         processes.map_err(|error| format!("can't start {}: {error}", plan.host_name))
     }
@@ -207,7 +214,9 @@ impl Machines {
     fn set_up(&self, node: usize) -> Result<(), String> {
         let Some(script) = self.file.setup(node)? else { return Ok(()) };
         let (mut processes, name) = (self.spawn(node, vec![script], 0)?, node_name(node));
-        self.await_success(&format!("`setup` of {name}"), &self.log(&name), || processes.exit_status())
+        self.await_success(&format!("`setup` of {name}"), &self.log(&name), || processes.exit_status())?;
+        self.disks.get(node).into_iter().for_each(Disk::sync_all);
+        Ok(())
     }
 
     /// Returns when the node accepts connections; without a port, at once.
@@ -268,14 +277,24 @@ impl Machines {
         None
     }
 
-    pub(super) fn kill(&self, node: usize) {
+    pub(super) fn kill(&self, node: usize, cuts_power: bool) {
         let mut machine = lock(&self.machines[node]);
         // A node that has just ended by itself stays, so that `health` reports it.
-        machine.is_killed = machine.processes.take_if(|processes| processes.exit_status().is_none()).is_some();
+        let running = machine.processes.take_if(|processes| processes.exit_status().is_none());
+        machine.is_killed = running.is_some();
+        if let Some(disk) = self.disks.get(node).filter(|_| cuts_power) {
+            // No process may see another one end, or its disk fail. One that waits for a sync ends only after the cut.
+            for signal in [Signal::SIGSTOP, Signal::SIGKILL] {
+                running.iter().for_each(|processes| processes.signal(signal));
+            }
+            disk.cut_power();
+        }
     }
 
-    pub(super) fn killed(&self) -> u64 {
-        self.machines.iter().filter(|machine| lock(machine).is_killed).count() as u64
+    /// The number of nodes that are gone; for a loss of power, only those that have used their disks.
+    pub(super) fn killed(&self, cuts_power: bool) -> u64 {
+        let counts = |node: &usize| !cuts_power || self.disks.get(*node).is_some_and(Disk::was_written);
+        (0..self.file.nodes).filter(|node| lock(&self.machines[*node]).is_killed).filter(counts).count() as u64
     }
 
     pub(super) fn signal(&self, node: usize, signal: Signal) {
@@ -292,10 +311,11 @@ impl Machines {
     }
 
     /// Kills all nodes, after the time that they need to export their last spans.
-    pub(super) fn shut_down(&self) {
+    pub(super) fn shut_down(&self) -> Result<(), String> {
         if self.has_receiver {
             std::thread::sleep(2 * EXPORT_DELAY);
         }
-        (0..self.file.nodes).for_each(|node| self.kill(node));
+        (0..self.file.nodes).for_each(|node| self.kill(node, false));
+        self.disks.iter().try_for_each(Disk::save)
     }
 }

@@ -27,6 +27,7 @@ pub use namespaces::enter_namespaces;
 pub(crate) use network::address as node_address;
 pub use node::act_as_init;
 
+use crate::disk::Disk;
 use crate::harness::workloads::StandardWorkload;
 use crate::harness::{ClientConnection, ClusterUnderTest, Disruption, OperationSource, Surroundings, lock};
 use clients::Clients;
@@ -125,6 +126,12 @@ impl NamespacedCluster {
         self.machines.as_ref().ok_or_else(|| "the cluster is not running".to_owned())
     }
 
+    fn kill(&self, node: usize, cuts_power: bool) -> Result<(), String> {
+        self.machines()?.kill(node, cuts_power);
+        lock(&self.standbys).entry(node).and_modify(|has_answered| *has_answered = false);
+        Ok(())
+    }
+
     /// Begins or ends a fault of the network; only one is active at a time.
     fn set_network(&self, conditions: Conditions) -> Result<(), String> {
         self.machines().map(|machines| machines.switch.with_conditions(|now| *now = conditions))
@@ -141,10 +148,11 @@ impl ClusterUnderTest for NamespacedCluster {
     }
 
     fn prepare(&mut self, faults: &[Disruption]) -> Result<(), String> {
-        if let Some(fault) = faults.iter().find(|fault| matches!(fault, Disruption::Membership | Disruption::PowerLoss))
-        {
-            return Err(format!("a cluster file can't be given the fault {}", fault.id()));
+        if faults.contains(&Disruption::Membership) {
+            return Err("a cluster file can't be given the fault membership".to_owned());
         }
+        self.equipment.has_disks = faults.contains(&Disruption::PowerLoss);
+        self.equipment.has_disks.then(Disk::check).transpose()?;
         self.equipment.faketime = faults.contains(&Disruption::ClockJump).then(clocks::find_library).transpose()?;
         Ok(())
     }
@@ -174,9 +182,9 @@ impl ClusterUnderTest for NamespacedCluster {
     fn stop(&mut self) -> Result<Vec<PathBuf>, String> {
         self.clients.end();
         let Some(machines) = self.machines.take() else { return Ok(Vec::new()) };
-        machines.shut_down();
+        let saved = machines.shut_down();
         let spans = self.receiver.as_mut().map_or(Ok(None), |receiver| receiver.finish());
-        Ok(Vec::from_iter(spans.map_err(|error| format!("can't receive spans: {error}"))?))
+        saved.and(spans.map(Vec::from_iter).map_err(|error| format!("can't receive spans: {error}")))
     }
 
     fn health(&self) -> Result<(), String> {
@@ -207,7 +215,7 @@ impl ClusterUnderTest for NamespacedCluster {
     fn effects(&self, fault: Disruption) -> Option<u64> {
         let machines = self.machines.as_ref()?;
         Some(match fault {
-            Disruption::Crash => machines.killed(),
+            Disruption::Crash | Disruption::PowerLoss => machines.killed(fault == Disruption::PowerLoss),
             Disruption::Pause => machines.stopped(),
             Disruption::ClockJump => machines.clocks.as_ref()?.take_noticed_jumps(),
             _ => machines.switch.with_conditions(|now| now.disturbed),
@@ -215,9 +223,15 @@ impl ClusterUnderTest for NamespacedCluster {
     }
 
     fn crash(&self, node: usize) -> Result<(), String> {
-        self.machines()?.kill(node);
-        lock(&self.standbys).entry(node).and_modify(|has_answered| *has_answered = false);
-        Ok(())
+        self.kill(node, false)
+    }
+
+    fn stall_syncs(&self, node: usize) -> Result<(), String> {
+        self.machines().map(|machines| machines.disks.get(node).into_iter().for_each(Disk::stall_syncs))
+    }
+
+    fn cut_power(&self, node: usize) -> Result<(), String> {
+        self.kill(node, true)
     }
 
     fn restart(&self, node: usize) -> Result<(), String> {
