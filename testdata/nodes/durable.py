@@ -15,7 +15,7 @@ from typing import Any
 Body = dict[str, Any]
 
 WAY = sys.argv[1].removeprefix("forgetful-")
-SYNCS = WAY == sys.argv[1]
+SYNCS = sys.argv[1] == WAY
 FOLDER = Path(os.environ["CAUSET_DATA"])
 LOG_BYTES = 1 << 20
 

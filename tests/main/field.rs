@@ -130,3 +130,9 @@ fn fields_that_change_the_meaning() {
 fn explanations_of_wrong_nodes() {
     run("why");
 }
+
+#[test]
+#[cfg(unix)]
+fn runs_of_wrong_nodes() {
+    run("trial");
+}

@@ -92,7 +92,7 @@ fn only_the_node_sees_its_mount_and_it_ends_with_a_killed_run() {
 #[cfg(feature = "serve")]
 fn a_server_that_acknowledges_before_its_sync_loses_a_write() {
     if has_fuse("power-served") {
-        let options = "kv --workload strict --faults power-loss --duration 3s --rate 100 --settle 30s --seed 1";
+        let options = "kv --workload strict --faults power-loss --duration 3s --rate 100 --settle 5s --op-timeout 2s";
         let out = folder("power-served");
         assert_eq!(effects(&finish(&mut causet("run", &out, options), 0)), [("power-loss", true)]);
         let is_caught = |_| {

@@ -30,6 +30,7 @@ use std::sync::{Arc, Mutex};
 const DEVICE: &str = "/dev/fuse";
 
 /// The data folder of a node, which can lose power. One command at a time may use it, with all its descendants.
+#[doc(hidden)]
 pub struct Disk {
     folder: PathBuf,
     device: Arc<Mutex<Device>>,

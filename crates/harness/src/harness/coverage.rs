@@ -295,11 +295,12 @@ impl<'a> Evidence<'a> {
 
     /// Bugs of a failover show only if the old leader is still away when the new one works.
     fn too_short(&self, fault: Disruption) -> Option<String> {
+        let is_failure = !matches!(fault, Disruption::Delay | Disruption::Drop | Disruption::ClockJump);
         let (mut longest_ns, mut since_ns) = (None, 0);
         let ended = self.windows_of(fault.id()).filter(|(window, ..)| window.end_ns.is_some());
         for window @ (FaultWindow { nodes, .. }, start_ns, end_ns) in ended {
             let leaves_majority = 2 * nodes.len() < self.nodes.len();
-            match self.has_recovered(window, since_ns).filter(|_| leaves_majority && fault != Disruption::Delay) {
+            match self.has_recovered(window, since_ns).filter(|_| leaves_majority && is_failure) {
                 Some(true) => return None,
                 Some(false) => longest_ns = longest_ns.max(Some(end_ns - start_ns)),
                 None => {}
