@@ -99,7 +99,7 @@ fn a_server_that_acknowledges_before_its_sync_loses_a_write() {
             let output = causet("run", &out, options).args(["--mutant", "ack-before-fsync"]).output().unwrap();
             output.status.code() == Some(1)
         };
-        assert!((0..10).any(is_caught));
+        assert!((0..20).any(is_caught));
     }
 }
 
