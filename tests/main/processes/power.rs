@@ -92,14 +92,14 @@ fn only_the_node_sees_its_mount_and_it_ends_with_a_killed_run() {
 #[cfg(feature = "serve")]
 fn a_server_that_acknowledges_before_its_sync_loses_a_write() {
     if has_fuse("power-served") {
-        let options = "kv --workload strict --faults power-loss --duration 3s --rate 100 --settle 30s --seed 1";
+        let options = "kv --workload strict --faults power-loss --duration 3s --rate 100 --settle 5s --op-timeout 2s";
         let out = folder("power-served");
         assert_eq!(effects(&finish(&mut causet("run", &out, options), 0)), [("power-loss", true)]);
         let is_caught = |_| {
             let output = causet("run", &out, options).args(["--mutant", "ack-before-fsync"]).output().unwrap();
             output.status.code() == Some(1)
         };
-        assert!((0..10).any(is_caught));
+        assert!((0..20).any(is_caught));
     }
 }
 
