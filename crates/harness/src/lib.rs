@@ -7,9 +7,14 @@
 #[macro_use]
 extern crate causet_report;
 
+#[doc(hidden)]
+pub mod disk;
 pub mod external;
 pub mod harness;
 pub mod maelstrom;
+#[cfg(target_os = "linux")]
+#[doc(hidden)]
+pub mod namespaced;
 #[cfg(feature = "probe")]
 pub mod probe;
 #[cfg(feature = "serve")]

@@ -2,6 +2,8 @@
 
 #![expect(clippy::disallowed_methods, reason = "waiting for a process needs a clock")]
 
+#[cfg(target_os = "linux")]
+mod clusters;
 #[cfg(feature = "probe")]
 mod databases;
 #[cfg(feature = "probe")]
@@ -9,6 +11,7 @@ mod libpq;
 #[cfg(unix)]
 mod maelstrom;
 mod nodes;
+mod power;
 #[cfg(feature = "probe")]
 mod reach;
 #[cfg(feature = "probe")]

@@ -7,8 +7,12 @@ use super::pipes::{Network, write_input};
 use super::requests::{self, RawResponse};
 use super::tracing::Sent;
 use super::{LatencyDistribution, NodeWatch, Topology, services};
+use crate::disk::Disk;
 use crate::harness::workloads::StandardWorkload;
-use crate::harness::{CallError, ChildProcess, ClientConnection, ClusterUnderTest, OperationCall, Surroundings, lock};
+use crate::harness::{
+    CallError, ChildProcess, ClientConnection, ClusterUnderTest, Disruption, OperationCall, Surroundings, links_across,
+    lock,
+};
 use causet_checkers::history::Value;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -118,6 +122,8 @@ pub struct MaelstromCluster {
     names: Vec<String>,
     processes: Vec<Mutex<NodeProcess>>,
     network: Option<Arc<Network>>,
+    /// By node; `None` in a run without power losses.
+    disks: Option<Vec<Disk>>,
     /// By client of `kafka`. They outlast a timeout, so that a final poll can be repeated.
     consumers: Mutex<BTreeMap<usize, Arc<Mutex<Consumer>>>>,
     #[doc(hidden)]
@@ -142,6 +148,7 @@ impl MaelstromCluster {
             names,
             processes,
             network: None,
+            disks: None,
             consumers: Mutex::default(),
             watch: NodeWatch::default(),
         }
@@ -153,6 +160,18 @@ impl MaelstromCluster {
 
     fn router(&self) -> MutexGuard<'_, MessageRouter> {
         lock(&self.network().router)
+    }
+
+    /// Begins or ends a fault of the network.
+    fn disturb(&self, change: impl FnOnce(&mut MessageRouter)) -> Result<(), String> {
+        let mut router = self.router();
+        router.disturbed = 0;
+        change(&mut router);
+        Ok(())
+    }
+
+    fn disk(&self, node: usize) -> Option<&Disk> {
+        self.disks.as_ref()?.get(node)
     }
 
     fn log(&self, node: usize) -> PathBuf {
@@ -174,7 +193,20 @@ impl MaelstromCluster {
         } else {
             command.stderr(log);
         }
+        self.disk(node).map_or(Ok(()), |disk| disk.attach(&mut command))?;
         ChildProcess::spawn(command.stdin(Stdio::piped()).stdout(Stdio::piped()))
+    }
+
+    /// Kills a node, and cuts the power of this disk.
+    fn kill(&self, node: usize, disk: Option<&Disk>) {
+        let mut router = self.router();
+        // Killed first, so that the node never sees the end of its input.
+        let mut process = lock(&self.processes[node]).running.take();
+        process.iter_mut().for_each(ChildProcess::kill);
+        disk.into_iter().for_each(Disk::cut_power);
+        drop(process);
+        router.inboxes[node] = None;
+        router.tracer.end(&self.names[node]);
     }
 
     /// Starts nodes, and returns when they have answered `init` and `topology`.
@@ -267,11 +299,24 @@ impl ClusterUnderTest for MaelstromCluster {
         self.names.clone()
     }
 
+    fn prepare(&mut self, faults: &[Disruption]) -> Result<(), String> {
+        if let Some(fault) = faults.iter().find(|fault| matches!(fault, Disruption::ClockJump | Disruption::Membership))
+        {
+            return Err(format!("the nodes of --bin can't be given the fault {}", fault.id()));
+        }
+        self.disks = faults.contains(&Disruption::PowerLoss).then(Disk::check).transpose()?.map(|()| Vec::new());
+        Ok(())
+    }
+
     fn start(&mut self, surroundings: &Surroundings) -> Result<(), String> {
         let router = Mutex::new(MessageRouter::new(self.nodes(), &self.program, self.watch.clone(), surroundings));
         let network = Arc::new(Network { router, has_delayed: Condvar::new(), surroundings: surroundings.clone() });
         self.network = Some(network.clone());
         std::thread::spawn(move || network.deliver_delayed());
+        if let Some(disks) = &mut self.disks {
+            *disks =
+                self.names.iter().map(|name| Disk::load(&surroundings.folder.join(name))).collect::<Result<_, _>>()?;
+        }
         self.launch(&(0..self.names.len()).collect::<Vec<_>>())
     }
 
@@ -288,11 +333,17 @@ impl ClusterUnderTest for MaelstromCluster {
         router.is_stopped = true;
         router.tracer.end_all();
         self.network().has_delayed.notify_one();
+        self.disks.iter().flatten().try_for_each(Disk::save)?;
         Ok(Vec::new())
     }
 
     fn health(&self) -> Result<(), String> {
         self.router().health()
+    }
+
+    /// Who asks for power losses expects the data to be on the disks.
+    fn survives_total_crash(&self) -> bool {
+        self.disks.is_some()
     }
 
     fn reads_lag(&self) -> bool {
@@ -304,12 +355,31 @@ impl ClusterUnderTest for MaelstromCluster {
         Some((router.client_messages, router.server_messages))
     }
 
+    fn effects(&self, fault: Disruption) -> Option<u64> {
+        let count = |is_hit: &dyn Fn(usize, &mut Option<ChildProcess>) -> bool| {
+            (0..self.names.len()).filter(|&node| is_hit(node, &mut lock(&self.processes[node]).running)).count() as u64
+        };
+        Some(match fault {
+            Disruption::Crash => count(&|_, process| process.is_none()),
+            Disruption::PowerLoss => {
+                count(&|node, process| process.is_none() && self.disk(node).is_some_and(Disk::was_written))
+            }
+            Disruption::Pause => count(&|_, process| process.as_mut().is_some_and(ChildProcess::is_stopped)),
+            _ => self.router().disturbed,
+        })
+    }
+
     fn crash(&self, node: usize) -> Result<(), String> {
-        let mut router = self.router();
-        // Killed first, so that the node never sees the end of its input.
-        lock(&self.processes[node]).running = None;
-        router.inboxes[node] = None;
-        router.tracer.end(&self.names[node]);
+        self.kill(node, None);
+        Ok(())
+    }
+
+    fn stall_syncs(&self, node: usize) -> Result<(), String> {
+        self.disk(node).map(Disk::stall_syncs).ok_or_else(|| "the disks were not prepared".to_owned())
+    }
+
+    fn cut_power(&self, node: usize) -> Result<(), String> {
+        self.kill(node, self.disk(node));
         Ok(())
     }
 
@@ -327,19 +397,19 @@ impl ClusterUnderTest for MaelstromCluster {
     }
 
     fn partition(&self, side: &[usize]) -> Result<(), String> {
-        let nodes = 0..self.names.len();
-        let across = |node| nodes.clone().filter(|other| side.contains(other) != side.contains(&node)).collect();
-        self.cut_links(&nodes.clone().map(across).collect::<Vec<_>>())
+        self.cut_links(&links_across(side, self.names.len()))
     }
 
     fn cut_links(&self, unheard: &[Vec<usize>]) -> Result<(), String> {
-        self.router().unheard = unheard.to_vec();
-        Ok(())
+        self.disturb(|router| router.unheard = unheard.to_vec())
     }
 
     fn delay(&self, nodes: &[usize], longest: Duration) -> Result<(), String> {
-        self.router().delayed = (nodes.to_vec(), longest);
-        Ok(())
+        self.disturb(|router| router.delayed = (nodes.to_vec(), longest))
+    }
+
+    fn drop_messages(&self, nodes: &[usize], probability: f64) -> Result<(), String> {
+        self.disturb(|router| router.lossy = (nodes.to_vec(), probability))
     }
 }
 

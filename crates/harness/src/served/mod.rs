@@ -8,17 +8,19 @@
 mod connection;
 mod proxy;
 
-use crate::harness::{ChildProcess, ClientConnection, ClusterUnderTest, Surroundings, lock};
+use crate::disk::Disk;
+use crate::harness::{ChildProcess, ClientConnection, ClusterUnderTest, Disruption, Surroundings, links_across, lock};
 use crate::node::{Mutant, SystemInfo};
 use causet_checkers::budget::Stop;
 use connection::Connection;
-use proxy::Network;
+use proxy::{Conditions, Network};
 use std::fs::{self, OpenOptions};
 use std::io::{self, BufRead, BufReader};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
-use std::sync::{Mutex, mpsc};
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex, mpsc};
 use std::time::{Duration, Instant};
 
 /// How long a server may take to start.
@@ -49,6 +51,8 @@ pub struct ServedCluster {
     about: &'static SystemInfo,
     folder: PathBuf,
     network: Option<Network>,
+    /// By server; `None` in a run without power losses.
+    disks: Option<Vec<Disk>>,
     servers: Vec<Mutex<Option<Running>>>,
     /// A file for each start of a server.
     span_files: Mutex<Vec<PathBuf>>,
@@ -66,6 +70,7 @@ impl ServedCluster {
             about,
             folder: PathBuf::new(),
             network: None,
+            disks: None,
             servers: (0..servers).map(|_| Mutex::default()).collect(),
             span_files: Mutex::default(),
         }
@@ -73,6 +78,19 @@ impl ServedCluster {
 
     fn network(&self) -> Result<&Network, String> {
         self.network.as_ref().ok_or_else(|| "the cluster is not running".to_owned())
+    }
+
+    /// Begins or ends a fault of the network.
+    fn disturb(&self, change: impl FnOnce(&mut Conditions)) -> Result<(), String> {
+        self.network()?.conditions.send_modify(|now| {
+            now.disturbed = Arc::default();
+            change(now);
+        });
+        Ok(())
+    }
+
+    fn disk(&self, node: usize) -> Option<&Disk> {
+        self.disks.as_ref()?.get(node)
     }
 
     fn log(&self, node: usize) -> PathBuf {
@@ -117,6 +135,7 @@ impl ServedCluster {
         command.args(self.initial_members.map(|members| format!("--initial-members={members}")));
         let log = OpenOptions::new().create(true).append(true).open(self.log(node))?;
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log);
+        self.disk(node).map_or(Ok(()), |disk| disk.attach(&mut command))?;
         files.push(spans);
         Ok(command)
     }
@@ -137,9 +156,21 @@ impl ClusterUnderTest for ServedCluster {
         (1..=self.servers.len()).map(|number| format!("n{number}")).collect()
     }
 
+    fn prepare(&mut self, faults: &[Disruption]) -> Result<(), String> {
+        if faults.contains(&Disruption::ClockJump) {
+            return Err("these servers can't be given the fault clock-jump; `causet simulate` has it".to_owned());
+        }
+        self.disks = faults.contains(&Disruption::PowerLoss).then(Disk::check).transpose()?.map(|()| Vec::new());
+        Ok(())
+    }
+
     fn start(&mut self, surroundings: &Surroundings) -> Result<(), String> {
         self.folder.clone_from(&surroundings.folder);
         self.stop = surroundings.stop.clone();
+        let folders = self.nodes().into_iter().map(|name| surroundings.folder.join(name));
+        if let Some(disks) = &mut self.disks {
+            *disks = folders.map(|folder| Disk::load(&folder)).collect::<Result<_, _>>()?;
+        }
         let network = Network::start(self.servers.len(), surroundings.seed);
         self.network = Some(network.map_err(|error| format!("can't start the proxies: {error}"))?);
         (0..self.servers.len()).try_for_each(|node| self.restart(node))?;
@@ -163,6 +194,7 @@ impl ClusterUnderTest for ServedCluster {
         self.network = None;
         std::thread::sleep(COOLING);
         self.servers.iter().for_each(|server| *lock(server) = None);
+        self.disks.iter().flatten().try_for_each(Disk::save)?;
         Ok(lock(&self.span_files).iter().filter(|file| file.exists()).cloned().collect())
     }
 
@@ -192,11 +224,39 @@ impl ClusterUnderTest for ServedCluster {
         true
     }
 
+    fn effects(&self, fault: Disruption) -> Option<u64> {
+        let count = |is_hit: &dyn Fn(usize, &mut Option<Running>) -> bool| {
+            Some((0..self.servers.len()).filter(|&node| is_hit(node, &mut lock(&self.servers[node]))).count() as u64)
+        };
+        match fault {
+            Disruption::Crash => count(&|_, server| server.is_none()),
+            Disruption::PowerLoss => {
+                count(&|node, server| server.is_none() && self.disk(node).is_some_and(Disk::was_written))
+            }
+            Disruption::Pause => count(&|_, server| server.as_mut().is_some_and(|server| server.process.is_stopped())),
+            // `exclude` waits until the servers confirm the change.
+            Disruption::Membership => None,
+            _ => Some(self.network.as_ref()?.conditions.borrow().disturbed.load(Ordering::Relaxed)),
+        }
+    }
+
     fn crash(&self, node: usize) -> Result<(), String> {
         *lock(&self.servers[node]) = None;
         // Another process may get its port.
         self.network()?.conditions.send_modify(|now| now.targets[node] = None);
         Ok(())
+    }
+
+    fn stall_syncs(&self, node: usize) -> Result<(), String> {
+        self.disk(node).map(Disk::stall_syncs).ok_or_else(|| "the disks were not prepared".to_owned())
+    }
+
+    fn cut_power(&self, node: usize) -> Result<(), String> {
+        let mut server = lock(&self.servers[node]).take();
+        server.iter_mut().for_each(|server| server.process.kill());
+        self.disk(node).into_iter().for_each(Disk::cut_power);
+        drop(server);
+        self.crash(node)
     }
 
     fn restart(&self, node: usize) -> Result<(), String> {
@@ -218,7 +278,15 @@ impl ClusterUnderTest for ServedCluster {
     }
 
     fn partition(&self, side: &[usize]) -> Result<(), String> {
-        self.network().map(|network| network.conditions.send_modify(|now| now.side = side.to_vec()))
+        self.cut_links(&links_across(side, self.servers.len()))
+    }
+
+    fn cut_links(&self, unheard: &[Vec<usize>]) -> Result<(), String> {
+        self.disturb(|now| now.unheard = unheard.to_vec())
+    }
+
+    fn drop_messages(&self, nodes: &[usize], probability: f64) -> Result<(), String> {
+        self.disturb(|now| now.lossy = (nodes.to_vec(), probability))
     }
 
     fn exclude(&self, nodes: &[usize]) -> Result<(), String> {
@@ -242,6 +310,6 @@ impl ClusterUnderTest for ServedCluster {
     }
 
     fn delay(&self, nodes: &[usize], longest: Duration) -> Result<(), String> {
-        self.network().map(|network| network.conditions.send_modify(|now| now.slow = (nodes.to_vec(), longest)))
+        self.disturb(|now| now.slow = (nodes.to_vec(), longest))
     }
 }
