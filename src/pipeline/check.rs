@@ -6,13 +6,14 @@ use super::merge::{SingleClients, runs_backwards};
 use super::read::read_streams;
 use super::suggest::renamed;
 use super::unread::obstacle;
-use super::why::{Checked, Explained, Surroundings};
+use super::why::{Checked, Surroundings};
 use super::workload::Workload;
 use super::{Context, Data, Done, Inputs, Limits, OperationOrder, faults};
 use crate::config::FailOn;
 use crate::external::{ModelProgram, ModelSession};
 use crate::extract::Rule;
 use crate::formats::input;
+use crate::harness::HISTORY_FILE;
 use crate::outcome::{
     Answer, CheckResult, Circumstances, FullReport, InputAccount, InputError, RemarkKind, Report, Unknown, UnreadField,
     path_from,
@@ -23,6 +24,7 @@ use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
 use causet_checkers::properties;
 use causet_checkers::{Clocks, Prepared, Query, Shrink, prepare};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -100,8 +102,6 @@ pub struct CheckRequest {
     pub traces: Vec<String>,
     /// See [`CheckRequest::with_program`].
     pub(crate) program: Option<ModelProgram>,
-    /// The earlier inputs, whose operations may come again in traces.
-    pub(crate) explained: Vec<Explained>,
 }
 
 impl From<CheckOptions> for CheckRequest {
@@ -121,14 +121,17 @@ impl CheckRequest {
             let named = |name: &dyn Fn(&str) -> String| {
                 data.traces.iter().map(|traces| name(&traces.path)).collect::<Vec<_>>().join(", ")
             };
-            let explained: Vec<Explained> = self.explained.iter().cloned().chain(Explained::all_in(&report)).collect();
             let traces = Source {
                 input: &named(&str::to_owned),
                 known_as: &named(&|path| known_as(&self.options.folder, path)),
                 lost: data.traces.iter().find_map(InputAccount::lost),
                 surroundings: Surroundings {
                     is_always: self.always_explains,
-                    explained: &explained,
+                    only_traces: data
+                        .traces
+                        .first()
+                        .filter(|_| data.traces.len() == 1)
+                        .map(|only| Path::new(&only.path)),
                     ..Surroundings::default()
                 },
                 program: self.program.as_ref(),
@@ -188,16 +191,34 @@ impl CheckRequest {
         let mut clients = SingleClients::default();
         let mut request = self.clone();
         request.traces.extend(super::why::files_with_traces(places));
+        let places = &self.once_for_each_run(places);
         for (at, data) in read_streams(places, how, context).enumerate() {
             let progress = if places.len() > 1 { Done::Items(at as u64, places.len() as u64) } else { Done::Begun };
             context.at("checking", progress);
             let mut report = request.check(&data, context);
-            request.explained.extend(Explained::all_in(&report));
             for (input, history) in data.histories.iter().filter(|_| data.merged.is_none()) {
                 report.remark(&data.inputs[*input].path, RemarkKind::Warning, clients.warning(history));
             }
             done(report);
         }
+    }
+
+    /// The traces of a run have the operations of its history again, so they only explain it. Rules and an order from spans
+    /// are about the traces, though.
+    fn once_for_each_run(&self, places: &[input::InputPlace]) -> Vec<input::InputPlace> {
+        let needs_spans = !self.options.rules.is_empty() || !matches!(self.options.order, OperationOrder::Times(_));
+        let folder_of = |place: &input::InputPlace, name: &str| match place {
+            input::InputPlace::File { path, .. } if faults::is_of_run(path, name) => path.parent().map(absolute),
+            _ => None,
+        };
+        let runs: BTreeSet<PathBuf> = places.iter().filter_map(|place| folder_of(place, HISTORY_FILE)).collect();
+        let once = |place: &input::InputPlace| match (place, folder_of(place, faults::TRACES_FILE)) {
+            (input::InputPlace::File { path, .. }, Some(run)) if runs.contains(&run) && !needs_spans => {
+                input::InputPlace::Ignored { path: path.clone(), rule: "the run is checked in its history".to_owned() }
+            }
+            _ => place.clone(),
+        };
+        places.iter().map(once).collect()
     }
 
     /// Checks the history of one input of the data.
@@ -254,7 +275,7 @@ impl CheckRequest {
                 spans: Some(&data.spans),
                 paths: &self.traces,
                 is_always: self.always_explains,
-                explained: &[],
+                only_traces: None,
             },
             program: self.program.as_ref(),
             model_options: &workload.options,

@@ -1,15 +1,48 @@
-//! Adds to each counterexample the faults that were active, as recorded in the `truth.json` of a simulated run or the
-//! `faults.json` of a real one.
+//! The faults of a run, as recorded in the `truth.json` of a simulated one or the `faults.json` of a real one.
 
 use super::Context;
-use crate::harness::RunManifest;
+use crate::harness::{HISTORY_FILE, MANIFEST_FILE, RunManifest};
 use crate::lab::truth::{self, Truth};
-use crate::outcome::{CheckResult, Report};
+use crate::outcome::{CheckResult, FaultWindow, Report};
+use crate::store::SpanStore;
+use causet_checkers::history::History;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-/// The files of a run that contain its operations; they may be compressed.
-const OPERATIONS: [&str; 2] = ["history.jsonl", "traces.otlp.jsonl"];
+pub(super) const TRACES_FILE: &str = "traces.otlp.jsonl";
+const TRUTH_FILE: &str = "truth.json";
+
+/// Whether a file has this name, compressed or not, and is beside the faults of a run.
+pub(super) fn is_of_run(file: &Path, name: &str) -> bool {
+    let ending = file.file_name().and_then(|own| own.to_str()?.strip_prefix(name));
+    matches!(ending, Some("" | ".gz" | ".zst"))
+        && [MANIFEST_FILE, TRUTH_FILE].iter().any(|faults| file.with_file_name(faults).is_file())
+}
+
+/// All faults of the run that has written a file, by the clock of the file's operations. `carrier` has their spans if the file
+/// is the traces.
+pub(super) fn injected(file: &Path, history: &History, carrier: Option<&SpanStore>) -> Option<Vec<FaultWindow>> {
+    let (windows, shift) = match RunManifest::beside(file) {
+        Some(Ok(run)) => (run.faults, carrier.map_or(0, |_| run.epoch_ns)),
+        _ => {
+            let truth = truth::read(&truth_beside(file)?).ok()?;
+            // The `truth.json` of another run has other clients.
+            truth.nodes.iter().find(|node| !history.is_empty() && *node == history.process(0))?;
+            let shift = |spans: &SpanStore| {
+                let span = spans.span(history.position(0)? as usize).id();
+                history.time_ns(0)?.0.checked_sub(truth.operations.get(&format!("{span:016x}"))?.0)
+            };
+            let shift = carrier.map_or(Some(0), shift)?;
+            (truth.windows, shift)
+        }
+    };
+    let shifted = |window: FaultWindow| FaultWindow {
+        start_ns: window.start_ns.saturating_add(shift),
+        end_ns: window.end_ns.map(|end| end.saturating_add(shift)),
+        ..window
+    };
+    Some(windows.into_iter().map(shifted).collect())
+}
 
 /// Adds the active faults to the counterexamples of runs.
 pub(super) fn note(report: &mut Report, context: &Context) {
@@ -54,10 +87,8 @@ pub(super) fn note(report: &mut Report, context: &Context) {
 
 /// The `truth.json` beside a file of a simulated run.
 fn truth_beside(file: &Path) -> Option<PathBuf> {
-    let name = file.file_name()?.to_str()?;
-    let is_of_a_run = |known| name.strip_prefix(known).is_some_and(|rest| matches!(rest, "" | ".gz" | ".zst"));
-    let path = file.with_file_name("truth.json");
-    (OPERATIONS.into_iter().any(is_of_a_run) && path.is_file()).then_some(path)
+    let path = file.with_file_name(TRUTH_FILE);
+    ([HISTORY_FILE, TRACES_FILE].iter().any(|name| is_of_run(file, name)) && path.is_file()).then_some(path)
 }
 
 fn apply(truth: &Truth, result: &mut CheckResult) {

@@ -2,7 +2,7 @@
 
 use super::Context;
 use crate::algorithms;
-use crate::lab::diagnosis::{DiagnosedRun, marks};
+use crate::lab::diagnosis::DiagnosedRun;
 use crate::lab::files;
 use crate::outcome::{FaultWindow, RunExcerpt, Why};
 use causet_checkers::history::History;
@@ -10,7 +10,7 @@ use std::path::Path;
 
 /// The maximum number of events of a run times its faults. Each fault takes a few replays.
 const MAX_WORK: u64 = 5_000_000;
-/// How far the conclusion of an explanation may be from the wrong result that the replays keep.
+/// How far a time in an explanation may be from that in the replays.
 const TOLERANCE: u64 = 3_000_000;
 
 /// If `run.toml` is beside a history, gives the explanation of its first violation the needed faults. They correct the fault
@@ -47,7 +47,11 @@ pub(super) fn add_needed_faults(
     let truth = run.true_faults(context.stop()).ok_or_else(|| located("its replays were stopped"))?;
     let needed = truth.windows.iter().filter(|window| window.is_needed).map(|needed| needed.window.clone());
     let needed: Vec<FaultWindow> = needed.collect();
-    if !marks(why, why.mechanism, &truth).fault {
+    let is_needed = |fault: &FaultWindow| {
+        let is_alike = |other: &&FaultWindow| (&other.kind, &other.nodes) == (&fault.kind, &fault.nodes);
+        needed.iter().filter(is_alike).any(|other| other.start_ns.abs_diff(fault.start_ns) <= TOLERANCE)
+    };
+    if !why.fault.as_ref().is_some_and(is_needed) {
         why.fault = needed.last().cloned();
         why.excerpt.faults.splice(..0, why.fault.clone());
         why.excerpt.faults.truncate(RunExcerpt::MAX_FAULTS);

@@ -39,7 +39,7 @@ pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Co
     simulate_and_explain(experiment, options, context).report
 }
 
-/// The same, with the explanations of the violations. They come from the history and the traces, not from the truth.
+/// The same, with the explanations of the violations. They come from the history, the traces and the list of faults.
 pub fn simulate_and_explain(experiment: &Experiment, options: &SimulateOptions, context: &Context) -> FullReport {
     let mut report = FullReport::from(Report::new("simulate"));
     let (smaller, run, judgement) = perform(experiment, options.shrink, context);
@@ -65,7 +65,9 @@ pub fn simulate_and_explain(experiment: &Experiment, options: &SimulateOptions, 
 /// Explains the counterexamples of a run.
 pub(super) fn explain(experiment: &Experiment, run: &Run, context: &Context, report: &mut FullReport) {
     if report.results.iter().any(|result| !result.counterexamples.is_empty()) {
-        let records = (&traces(experiment, run), &Sidenotes::default());
+        let mut notes = Sidenotes::default();
+        (notes.faults, notes.has_all_faults) = (files::windows(experiment.cluster(), run), true);
+        let records = (&traces(experiment, run), &notes);
         explain_promises(experiment.system, &run.observed, records, context.stop(), report);
     }
 }

@@ -13,7 +13,7 @@ use crate::harness::{HISTORY_FILE, MANIFEST_FILE, RunManifest};
 use crate::lab;
 use crate::node::System;
 use crate::node::host::Observed;
-use crate::outcome::{CheckResult, FullReport, RemarkKind, Violation, Why};
+use crate::outcome::{CheckResult, FullReport, Mechanism, RemarkKind, Violation, Why, WhyBasis};
 use crate::store::SpanStore;
 use crate::why::{CheckedAs, Inquiry, RunRecords, unreadable_values};
 use causet_checkers::budget::Stop;
@@ -39,8 +39,8 @@ pub(super) struct Surroundings<'a> {
     pub paths: &'a [String],
     /// Whether to explain also if there is nothing but the history.
     pub is_always: bool,
-    /// The histories that came before it.
-    pub explained: &'a [Explained],
+    /// The file whose spans carry the operations, if there is only one.
+    pub only_traces: Option<&'a Path>,
 }
 
 /// A history and the results of its checks.
@@ -65,13 +65,7 @@ impl Surroundings<'_> {
     }
 
     pub(super) fn explain(&self, checked: &Checked<'_>, rules: &[Rule], context: &Context, report: &mut FullReport) {
-        let mut examples = examples_of(&report.results[checked.first_result..]);
-        if let Some(spans) = checked.carrier.filter(|_| !examples.is_empty()) {
-            // The history of a run knows its clock and its faults, so the copy in its traces can only say less.
-            for known in self.explained.iter().filter(|known| known.is_in(spans)) {
-                examples.retain(|(_, example)| !known.keys.contains(&key_of(example)));
-            }
-        }
+        let examples = examples_of(&report.results[checked.first_result..]);
         let Some(input) = examples.first().map(|(result, _)| result.input.clone()) else { return };
         if context.stopped().is_some() {
             return warn(&input, Vec::new(), self.is_always, context, report);
@@ -88,17 +82,22 @@ impl Surroundings<'_> {
             (None, Some(events)) => RunRecords::Journal(events),
             (None, None) => RunRecords::Nothing,
         };
-        let is_wanted = self.is_always || !matches!(records, RunRecords::Nothing);
+        let file = self.file.map(|(path, _)| path).or(self.only_traces);
+        let injected = file.and_then(|file| super::faults::injected(file, checked.history, checked.carrier));
+        let is_of_run = injected.is_some();
+        let is_wanted = self.is_always || is_of_run || !matches!(records, RunRecords::Nothing);
         if is_wanted {
             context.begin("explaining");
-            let notes = self.sidenotes(context, &mut problems);
+            let mut notes = self.sidenotes(context, &mut problems);
+            if let Some(faults) = injected {
+                (notes.faults, notes.has_all_faults) = (faults, true);
+            }
             let inquiry = Inquiry::new(checked.history, &notes, records, context.stop());
             let mut found = explanations(&inquiry, examples, &checked.how);
             problems.extend(spans.and_then(|spans| unreadable_values(spans, context.stop())));
             if !self.is_always {
-                found.retain(|why| why.basis > crate::outcome::WhyBasis::History && !is_about_clients_only(why));
-            } else if !matches!(records, RunRecords::Nothing)
-                && found.iter().any(|why| why.basis == crate::outcome::WhyBasis::History)
+                found.retain(|why| is_of_run && why.answered_by.is_some() || !is_about_clients_only(why));
+            } else if !matches!(records, RunRecords::Nothing) && found.iter().any(|why| why.basis == WhyBasis::History)
             {
                 problems.push("the traces or the journal do not have the operation with the wrong result".to_owned());
             }
@@ -176,11 +175,15 @@ impl Surroundings<'_> {
     }
 }
 
-/// Whether the spans add nothing to the counterexample: no server is in them.
+/// Whether the records add nothing to the counterexample: no server is in them.
 fn is_about_clients_only(why: &Why) -> bool {
-    why.mechanism == crate::outcome::Mechanism::Unknown
-        && why.fault.is_none()
-        && why.basis == crate::outcome::WhyBasis::Spans
+    let has_no_server = why
+        .excerpt
+        .events
+        .iter()
+        .all(|event| why.excerpt.nodes[event.node as usize].is_client || event.span_id.is_none());
+    why.basis == WhyBasis::History
+        || why.basis == WhyBasis::Spans && why.mechanism == Mechanism::Unknown && why.fault.is_none() && has_no_server
 }
 
 /// The files with traces among several inputs.
@@ -210,34 +213,9 @@ fn examples_of(results: &[CheckResult]) -> Vec<Example<'_>> {
     results.iter().flat_map(|result| result.counterexamples.iter().map(move |example| (result, example))).collect()
 }
 
-fn key_of(example: &Violation) -> Option<String> {
-    example.partition.as_ref().map(ToString::to_string)
-}
-
-/// A history whose violations were explained by traces.
-#[derive(Clone, Debug)]
-pub(crate) struct Explained {
-    /// The ids of a trace and a span of its run.
-    span: (u128, u64),
-    /// The keys of its counterexamples.
-    keys: BTreeSet<Option<String>>,
-}
-
-impl Explained {
-    pub(super) fn all_in(report: &FullReport) -> impl Iterator<Item = Self> {
-        report.why.chunk_by(|one, next| one.input == next.input).filter_map(|whys| {
-            let span = whys.iter().flat_map(|why| &why.steps).find_map(|step| {
-                let trace = u128::from_str_radix(step.trace_id.as_ref()?, 16).ok()?;
-                Some((trace, u64::from_str_radix(step.span_id.as_ref()?, 16).ok()?))
-            })?;
-            let results = report.results.iter().filter(|result| result.input == whys[0].input);
-            Some(Self { span, keys: results.flat_map(|result| &result.counterexamples).map(key_of).collect() })
-        })
-    }
-
-    fn is_in(&self, spans: &SpanStore) -> bool {
-        spans.iter().any(|span| (span.trace_id(), span.id()) == self.span)
-    }
+/// What counterexamples with one explanation have in common. Without a culprit, the server that answered tells them apart.
+fn parties(why: &Why) -> impl PartialEq + use<'_> {
+    (why.mechanism, &why.node, why.node.as_ref().or(why.answered_by.as_ref()), &why.fault)
 }
 
 /// Explains the earliest of some counterexamples.
@@ -252,8 +230,7 @@ fn explanations(inquiry: &Inquiry<'_>, mut examples: Vec<Example<'_>>, how: &Che
     };
     let mut found: Vec<Why> = Vec::new();
     for why in examples.into_iter().take(MAX_EXAMINED).filter_map(explain) {
-        let is_same =
-            |known: &&mut Why| (known.mechanism, &known.node, &known.fault) == (why.mechanism, &why.node, &why.fault);
+        let is_same = |known: &&mut Why| parties(known) == parties(&why);
         match found.iter_mut().find(is_same) {
             Some(known) => known.keys.extend(why.keys.iter().find(|key| !known.keys.contains(key)).cloned()),
             None => found.push(why),

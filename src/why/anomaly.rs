@@ -69,6 +69,8 @@ pub(super) struct Anomaly {
     pub is_wrong_alone: bool,
     /// Whether the property lets replicas lag.
     pub is_convergent: bool,
+    /// Those of the operations that it names which may have changed something.
+    pub writes: BTreeSet<OperationId>,
     /// Whether writes add up.
     pub is_sum: bool,
 }
@@ -113,6 +115,7 @@ impl Anomaly {
         }
         probe.unmute_after(probe.operation(anomaly.wrong).ret);
         anomaly.find_fate(&probe);
+        anomaly.writes = anomaly.operations().into_iter().filter(|id| !probe.only_reads(*id)).collect();
         Some(anomaly)
     }
 

@@ -1,5 +1,5 @@
 //! Chooses the fault that brought a mistake out: the disturbance that is closest to the data, and the recorded fault
-//! behind it.
+//! behind it. Where a test has recorded all its faults, no other one is named.
 
 use super::clues::Clues;
 use super::disturbances::{Disturbance, Trouble};
@@ -20,6 +20,10 @@ const JITTER: i32 = 3;
 pub(super) struct Blame<'c> {
     pub disturbance: Option<&'c Disturbance>,
     pub recorded: Option<&'c FaultWindow>,
+    /// The fault that the disturbance suggests, if the records may lack one.
+    pub inferred: Option<FaultWindow>,
+    /// The recorded fault on the servers of the operations, between the first call and the wrong result.
+    pub between: Option<&'c FaultWindow>,
     /// A message of the write that the disturbance affected.
     pub message: Option<EventId>,
     /// Whether nothing but jitter disturbed the nodes of the operations from the first call to the wrong result.
@@ -41,7 +45,7 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
         let is_involved = nodes.iter().any(|node| disturbance.involves(execution, *node));
         let is_grave = matches!(disturbance.trouble, Trouble::Crash | Trouble::Loss | Trouble::Pause);
         disturbance.overlaps(since, until)
-            && may_be_injected(disturbance, clues, notes)
+            && (may_be_injected(disturbance, clues, notes) || is_lost_among_servers(disturbance, execution))
             && (hit(disturbance, write).is_some()
                 || is_involved && (is_grave || weight(disturbance, clues, ending) > JITTER))
     };
@@ -51,37 +55,45 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
     let is_of_shared_state =
         matches!(ending.place, Place::Overwritten(_) | Place::Refused(_) | Place::ReadTooEarly(..));
     let disturbance = match ending.place {
-        Place::Crash(crash, _) | Place::Unsynced(crash, _) => Some(crash),
+        Place::Crash(crash, _) => Some(crash),
         Place::Undelivered(Some(send)) | Place::Shortfall([_, send], _) => {
             clues.disturbances.iter().find(|found| found.messages.contains(&send))
         }
         _ if is_of_shared_state => None,
         Place::HandedOutTwice if clues.are_servers_apart() => None,
-        _ => near.max_by_key(|found| (weight(found, clues, ending), found.messages.len())),
+        _ => near.max_by_key(|found| {
+            (may_be_injected(found, clues, notes), weight(found, clues, ending), found.messages.len())
+        }),
     };
     let is_blind =
         clues.wrong.witnesses.is_empty() && (execution.basis == WhyBasis::History || clues.wrong.end.is_some());
     let has_gap = has_gap(execution, &nodes, (since, until));
-    let (nodes, from, to) = match disturbance {
-        Some(found) => (&found.nodes, found.start, found.end.unwrap_or(until).min(until).max(found.start)),
-        None => (&nodes, since, until),
+    let servers: Vec<Party> = routes().filter_map(|route| route.server).collect();
+    let between = between(recorded, execution, &servers, (since, until));
+    let behind = |found: &Disturbance| {
+        let overlap =
+            |window: &FaultWindow| overlap(window, found.start, found.end.unwrap_or(until).min(until).max(found.start));
+        let kind = found.window(execution).kind;
+        let fits = |window: &&FaultWindow| {
+            window.start_ns <= until && overlap(window) >= 0 && can_cause(&window.kind, found.trouble)
+        };
+        let rank =
+            |window: &&FaultWindow| (named(window, execution, &found.nodes) > 0, window.kind == kind, overlap(window));
+        recorded.iter().filter(fits).max_by_key(rank)
     };
-    let overlap = |window: &FaultWindow| overlap(window, from, to);
-    let is_named =
-        |window: &FaultWindow| nodes.iter().any(|node| window.nodes.iter().any(|name| name == execution.name(*node)));
-    // Where the records prove that nothing was disturbed, a fault at that time is a coincidence.
-    let fits = |window: &FaultWindow| {
-        disturbance.map_or(is_blind || has_gap || execution.basis == WhyBasis::Spans, |found| {
-            can_cause(&window.kind, found.trouble)
-        })
-    };
-    let candidates = recorded.iter().filter(|window| window.start_ns <= until && overlap(window) >= 0 && fits(window));
     // A paused process may take its messages all the same, so that none seems late.
-    let was_paused = recorded.iter().any(|window| window.kind == "pause" && is_named(window) && overlap(window) >= 0);
-    let recorded = candidates.max_by_key(|window| (is_named(window), overlap(window)));
+    let was_paused = recorded.iter().any(|window| {
+        window.kind == "pause" && named(window, execution, &nodes) > 0 && overlap(window, since, until) >= 0
+    });
+    // Where the records prove that nothing was disturbed, a fault at that time is a coincidence.
+    let may_be_unseen = is_blind || has_gap || execution.basis == WhyBasis::Spans;
+    let recorded = disturbance.and_then(behind).or(between.filter(|_| may_be_unseen));
+    let inferred = disturbance.filter(|_| recorded.is_none() && !notes.has_all_faults);
     Blame {
         disturbance,
         recorded,
+        inferred: inferred.map(|found| found.window(execution)),
+        between,
         message: disturbance.and_then(|found| hit(found, write)),
         is_undisturbed: disturbance.is_none()
             && is_quiet
@@ -93,6 +105,40 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
             && !matches!(ending.place, Place::Unseen),
         period: (first_loss(clues, ending).map_or(since, |first| first.min(since)), until),
     }
+}
+
+/// How many of some nodes a recorded fault was on.
+fn named(window: &FaultWindow, execution: &Execution<'_>, nodes: &[Party]) -> usize {
+    nodes.iter().filter(|node| window.nodes.iter().any(|name| name == execution.name(**node))).count()
+}
+
+/// The fault in a period that can have kept a value from some servers. One that tells them apart comes first, and one that
+/// names no node last.
+fn between<'f>(
+    recorded: &'f [FaultWindow],
+    execution: &Execution<'_>,
+    servers: &[Party],
+    (since, until): (i64, i64),
+) -> Option<&'f FaultWindow> {
+    let named = |window: &FaultWindow| named(window, execution, servers);
+    let fits = |window: &&FaultWindow| {
+        window.start_ns <= until
+            && window.end_ns.is_none_or(|end| end >= since)
+            && (named(window) > 0 || window.nodes.is_empty())
+            && [Trouble::Loss, Trouble::Delay].into_iter().any(|trouble| can_cause(&window.kind, trouble))
+    };
+    recorded.iter().filter(fits).max_by_key(|window| {
+        let (is_apart, is_grave) =
+            ((1..servers.len()).contains(&named(window)), can_cause(&window.kind, Trouble::Loss));
+        (named(window) > 0, is_grave, is_apart, overlap(window, since, until))
+    })
+}
+
+/// Whether it is more than a reply that its client no longer waited for, or a message that a busy machine held up.
+fn is_lost_among_servers(disturbance: &Disturbance, execution: &Execution<'_>) -> bool {
+    disturbance.trouble == Trouble::Crash
+        || disturbance.trouble == Trouble::Loss
+            && disturbance.messages.iter().any(|send| execution.is_between_servers(*send))
 }
 
 /// Whether the records of some nodes may be incomplete in a period. A presumed message that never arrived is too little for a fault,
@@ -117,7 +163,7 @@ fn first_loss(clues: &Clues<'_>, ending: &Ending<'_>) -> Option<i64> {
     Some(clues.execution.time(first))
 }
 
-/// Where a test has recorded all its faults, a message that is late without one is late because the machine is busy.
+/// Whether a fault can be behind a disturbance: a recorded one, or any if the records may lack some.
 fn may_be_injected(disturbance: &Disturbance, clues: &Clues<'_>, notes: &Sidenotes) -> bool {
     let is_behind = |window: &FaultWindow| {
         let (from, until) =
@@ -126,17 +172,21 @@ fn may_be_injected(disturbance: &Disturbance, clues: &Clues<'_>, notes: &Sidenot
             && disturbance.overlaps(from, until)
             && can_cause(&window.kind, disturbance.trouble)
     };
-    !notes.has_all_faults
-        || matches!(disturbance.trouble, Trouble::Crash | Trouble::Loss)
-        || notes.faults.iter().any(is_behind)
+    !notes.has_all_faults || notes.faults.iter().any(is_behind)
 }
 
 /// Whether a recorded fault can be behind a trouble. One of an unknown kind can be behind any.
 fn can_cause(kind: &str, trouble: Trouble) -> bool {
     match kind {
-        "crash" => matches!(trouble, Trouble::Crash | Trouble::Loss),
+        "crash" | "wipe" | "crash-sending" | "power-failure" | "power-loss" => {
+            matches!(trouble, Trouble::Crash | Trouble::Loss)
+        }
         "partition" | "pause" => !matches!(trouble, Trouble::Duplicate | Trouble::Clock),
-        "clock" => trouble == Trouble::Clock,
+        "drop" | "drop-large" | "one-way" | "ring" => trouble == Trouble::Loss,
+        "delay" | "reorder" | "slow" => matches!(trouble, Trouble::Delay | Trouble::Pause),
+        "duplicate" => trouble == Trouble::Duplicate,
+        "slow-disk" => matches!(trouble, Trouble::SlowDisk | Trouble::Delay),
+        _ if kind.starts_with("clock") => trouble == Trouble::Clock,
         _ => true,
     }
 }

@@ -20,8 +20,8 @@ const MAX_SAMPLE: usize = 6;
 const AFTERMATH: i64 = 1000 * MILLISECOND;
 /// News take at most so many times the latency of a message.
 const FRESH: i64 = 40;
-/// The maximum number of later reads that are searched for one at the same server.
-const MAX_QUESTIONS: usize = 40;
+/// The maximum number of other writes that are searched for such a sample.
+const MAX_SEARCHED: usize = 40;
 /// How far back the events of a node are searched.
 const MAX_EVENTS: usize = 2000;
 
@@ -97,7 +97,7 @@ impl<'c> Clues<'c> {
             is_json(request)
                 .then(|| tracker.follow(&value, &route, until).is_some_and(|of| of.at(answering, until).is_some()))
         };
-        let writes = self.writes_like(trail).into_iter().take(MAX_QUESTIONS);
+        let writes = self.writes_like(trail).into_iter().take(MAX_SEARCHED);
         let seen: Vec<bool> = writes.filter_map(is_seen).take(MAX_SAMPLE).collect();
         seen.len() >= 2 && !seen.contains(&true)
     }
@@ -181,6 +181,12 @@ impl<'c> Clues<'c> {
         }
     }
 
+    /// The server that answered, if the records have its own steps, and no other server or service.
+    pub(super) fn only_server(&self) -> Option<Party> {
+        let servers = (0..self.execution.nodes.len()).filter(|node| self.execution.is_server(*node));
+        self.wrong.server.filter(|_| servers.count() == 1 && self.wrong.is_local() && self.tracker.is_some())
+    }
+
     /// Whether the records prove that no server ever sent a message to another one.
     pub(super) fn are_servers_apart(&self) -> bool {
         let execution = self.execution;
@@ -226,25 +232,6 @@ impl<'c> Clues<'c> {
     /// Whether a time is so soon after an operation that news of it may still have been on their way.
     pub(super) fn is_fresh(&self, route: &Route, time: i64) -> bool {
         time - self.execution.time(route.decision()) < FRESH * self.execution.latency
-    }
-
-    /// Whether the server gave the wrong result again when it was asked the same a little later; `None` if it was not.
-    pub(super) fn is_wrong_again(&self) -> Option<bool> {
-        let (history, wrong) = (self.history, self.history.operation(self.wrong.operation as u32));
-        let is_same_question = |id: &OperationId| {
-            let later = history.operation(*id as u32);
-            (later.status, later.function, &later.key, &later.input)
-                == (Status::Ok, wrong.function, &wrong.key, &wrong.input)
-                && later.call > wrong.ret
-        };
-        let mut questions: Vec<OperationId> = (0..history.len()).filter(is_same_question).collect();
-        questions.order_by_number(|id| history.operation(*id as u32).call);
-        let is_there = |later: &Route| {
-            later.server == self.wrong.server && !self.is_fresh(&self.wrong, self.execution.time(later.begin))
-        };
-        let routes = questions.into_iter().take(MAX_QUESTIONS);
-        let later = routes.filter_map(|id| Route::of(history, self.execution, id, true)).find(is_there)?;
-        Some(history.operation(later.operation as u32).output == wrong.output)
     }
 
     /// The first time that each server had the value of a trail, before the wrong result.

@@ -34,8 +34,6 @@ pub(super) enum Place<'c> {
     ReadTooEarly(&'c Access, &'c Access),
     /// A node restarted. Before that, it had sent this message without waiting for its disk.
     Crash(&'c Disturbance, Option<EventId>),
-    /// The same with a message that was not about the value.
-    Unsynced(&'c Disturbance, EventId),
     /// The server adds up messages of which so many were lost, from the first of these to the second.
     Shortfall([EventId; 2], usize),
     /// The server adds up messages like this received one, and got so many for so many additions at other servers.
@@ -44,14 +42,10 @@ pub(super) enum Place<'c> {
     Undelivered(Option<EventId>),
     /// It was acknowledged when at most so many of so many servers had it.
     TooFew(usize, usize),
-    /// It was acknowledged, and a later transaction still read from a state before it.
-    NotYetVisible,
     /// A result showed it before the write had returned.
     ShownEarly,
     /// The node that answered was behind, and others had it.
     Behind,
-    /// Another server went on without it.
-    Superseded,
     /// The node that answered had it.
     Held,
     /// Another node had it, did not pass it on, and itself answered this read without it.
@@ -70,11 +64,10 @@ impl Place<'_> {
             Self::Invented | Self::ShownEarly => Mechanism::UncommittedRead,
             Self::HandedOutTwice | Self::OrderedApart => Mechanism::Uncoordinated,
             Self::Overwritten(_) => Mechanism::LostUpdate,
-            Self::Refused(_) | Self::TooFew(..) | Self::NotYetVisible => Mechanism::EarlyAck,
+            Self::Refused(_) | Self::TooFew(..) => Mechanism::EarlyAck,
             Self::ReadTooEarly(..) | Self::Behind => Mechanism::UnconfirmedRead,
-            Self::Crash(..) | Self::Unsynced(..) => Mechanism::LostInRestart,
+            Self::Crash(..) => Mechanism::LostInRestart,
             Self::Undelivered(_) | Self::Shortfall(..) => Mechanism::NeverDelivered,
-            Self::Superseded => Mechanism::LostInHandover,
             Self::Held | Self::Dropped(_) => Mechanism::WrongLocalState,
             Self::Torn => Mechanism::BrokenTransaction,
             Self::Unseen => Mechanism::Unknown,
@@ -98,7 +91,8 @@ impl<'c> Ending<'c> {
             Some(_) => handed_out_twice(clues),
             None => in_shared_state(clues).or_else(|| in_excess(clues)).or_else(|| missing(clues)),
         };
-        let ending = ending.unwrap_or_else(|| at(clues, Place::Unseen, None, Low));
+        let only = clues.only_server();
+        let ending = ending.unwrap_or_else(|| at(clues, only.map_or(Place::Unseen, |_| Place::Held), None, Low));
         // Ordinary spans may be sampled, and a value that is written twice may be that of the other write.
         let is_doubtful = execution.basis == WhyBasis::Spans && !matches!(ending.place, Place::Repeated)
             || clues.trail.as_ref().is_some_and(|trail| !trail.written.is_unique);
@@ -107,7 +101,7 @@ impl<'c> Ending<'c> {
             && ending.place.mechanism() != Mechanism::LostInRestart
             && ending.routes(clues).any(|route| route.is_led_by_client(execution));
         let node = ending.node.filter(|node| !is_service(execution, *node) && !clues.wrong.witnesses.is_empty());
-        let node = node.filter(|_| !is_shared);
+        let node = node.filter(|_| !is_shared).or(only);
         let confidence = if is_doubtful || is_shared { ending.confidence.min(Medium) } else { ending.confidence };
         Self { node, confidence, ..ending }
     }
@@ -155,9 +149,8 @@ fn handed_out_twice<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
     }
     let node = second.server.filter(|_| !second.witnesses.is_empty())?;
     if first.server != Some(node) {
-        let later = if first.decision() > second.decision() { first } else { second };
         let confidence = if first.is_local() && second.is_local() { High } else { Medium };
-        return Some(at(clues, Place::HandedOutTwice, later.server, confidence));
+        return Some(at(clues, Place::HandedOutTwice, None, confidence));
     }
     let crash = clues.restarts(clues.execution.time(first.decision())).find(|crash| crash.nodes[0] == node);
     Some(at(clues, crash.map_or(Place::Held, |crash| Place::Crash(crash, None)), Some(node), Medium))
@@ -194,16 +187,10 @@ fn in_shared_state<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
             if anomaly.is_read { High } else { Medium },
         ))
     };
-    // Two writes interleaved at the time, but the value was not seen in them.
-    let suspected = || {
-        let since = clues.write.as_ref().map_or(clues.wrong.begin, |write| write.begin.min(clues.wrong.begin));
-        let found = shared.interleaved(clues, since, clues.wrong.decision()).next()?;
-        Some(Ending { write: None, ..overwritten(found, Low) })
-    };
     let replaced = || Some(overwritten(shared.replaced(clues, clues.missed()?)?, Medium));
     let written_back = || Some(overwritten(shared.behind_result(clues).filter(|_| !anomaly.is_sum)?, Medium));
     let ending = shown.map(|found| overwritten(found, High)).or_else(stale).or_else(written_back);
-    let ending = ending.or_else(replaced).or_else(suspected)?;
+    let ending = ending.or_else(replaced)?;
     Some(Ending { write: ending.write.filter(|_| !anomaly.is_sum), ..ending })
 }
 
@@ -227,7 +214,14 @@ fn in_excess<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
         let write =
             clues.repeatable.iter().find(|write| clues.has_failed(write)).filter(|_| anomaly.missed.is_none())?;
         let place = if anomaly.is_transactional { Place::Torn } else { Place::Invented };
-        return Some(Ending { place, node: clues.wrong.server, confidence: Medium, write: Some(write.clone()) });
+        // A server that reports a certain failure must not let the write take effect afterwards.
+        let is_denied = !anomaly.is_transactional && write.reply.is_some_and(|reply| reply < clues.wrong.decision());
+        return Some(Ending {
+            place,
+            node: write.server.filter(|_| is_denied),
+            confidence: Medium,
+            write: Some(write.clone()),
+        });
     };
     // The repetition is right if the node has lost its record of the first time.
     let lost = |crash: &'c Disturbance| {
@@ -238,9 +232,10 @@ fn in_excess<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
             (Place::Crash(crash, Some(send)), Some(crash.nodes[0]), Medium)
         }
         _ => {
-            let node = if anomaly.is_transactional { write.server } else { clues.wrong.server };
-            // If another server took the write, either one may have had to drop the repetition.
-            let is_sure = certain.is_some() && is_repeated(&write) && write.server == clues.wrong.server;
+            let is_own = certain.is_some() && write.server == clues.wrong.server;
+            // If the write came once and another server shows it twice, either one may have had to drop the repetition.
+            let node = write.server.filter(|_| is_own || is_repeated(&write));
+            let is_sure = is_own && is_repeated(&write);
             (Place::Repeated, node, if is_sure { High } else { Medium })
         }
     };
@@ -260,5 +255,5 @@ fn ordered_apart<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
     let (other, _) = clues.anomaly.clash.as_ref().filter(|_| clues.wrong.is_local())?;
     let other = Route::of(clues.history, clues.execution, *other, false)?;
     let is_apart = other.is_local() && other.server != clues.wrong.server;
-    is_apart.then(|| Ending { write: Some(other), ..at(clues, Place::OrderedApart, clues.wrong.server, Medium) })
+    is_apart.then(|| Ending { write: Some(other), ..at(clues, Place::OrderedApart, None, Medium) })
 }

@@ -59,10 +59,15 @@ pub(super) fn cut(
     excerpt.omitted_events = ((last + 1 - first).saturating_sub(chosen.len())) as u64;
     let (from, until) = (execution.time(first), execution.time(last));
     let is_active = |window: &FaultWindow| window.start_ns <= until && window.end_ns.is_none_or(|end| end >= from);
-    let inferred = blame.disturbance.filter(|_| blame.recorded.is_none()).map(|found| found.window(execution));
     let others = recorded.iter().filter(|window| is_active(window) && Some(*window) != blame.recorded).cloned();
-    excerpt.faults =
-        blame.recorded.cloned().into_iter().chain(inferred).chain(others).take(RunExcerpt::MAX_FAULTS).collect();
+    excerpt.faults = blame
+        .recorded
+        .cloned()
+        .into_iter()
+        .chain(blame.inferred.clone())
+        .chain(others)
+        .take(RunExcerpt::MAX_FAULTS)
+        .collect();
     (excerpt, places)
 }
 

@@ -1,9 +1,12 @@
 //! Where the way of a value ended among servers that each keep a copy.
+//!
+//! A server is named only for something that it is seen to do: it answered or acknowledged alone, or spoke before its disk had
+//! the value. That a server lacked a value, or restarted nearby, is as often the consequence of another one's mistake.
 
 use super::clues::Clues;
 use super::disturbances::Disturbance;
 use super::ending::{Ending, Place, at};
-use super::execution::{EventId, MILLISECOND, Party};
+use super::execution::{EventId, Party};
 use super::route::Route;
 use super::trail::{Holding, Trail};
 use super::values::shows;
@@ -12,8 +15,6 @@ use causet_checkers::history::Status;
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-/// How long before a write something that a server forgets can still decide its fate.
-const LEAD_TIME: i64 = 1000 * MILLISECOND;
 /// The maximum number of reads without a value that are searched for one at a server that had it.
 const MAX_READS: usize = 200;
 
@@ -43,13 +44,9 @@ pub(super) fn ending<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
         return way.on_the_network();
     }
     if anomaly.is_transactional {
-        return Some(way.in_transaction());
+        return way.in_transaction();
     }
-    way.at_acknowledgment().or_else(|| {
-        let ending = way.at_forgetful_witness().or_else(|| way.at_answer());
-        let is_open = ending.as_ref().is_none_or(|ending| !matches!(ending.place, Place::Behind));
-        way.after_unsynced_word().filter(|_| is_open).or(ending)
-    })
+    way.at_acknowledgment().or_else(|| way.at_answer())
 }
 
 /// No single write is missing.
@@ -60,9 +57,7 @@ fn without_value<'c>(clues: &'c Clues<'c>, answering: Party) -> Option<Ending<'c
         return alone(Place::Held, Some(answering).filter(|_| clues.wrong.is_local()), Medium);
     }
     if anomaly.is_transactional {
-        // If it asked others for their parts, one of them may have left its own out.
-        let torn =
-            at(clues, Place::Torn, Some(answering).filter(|_| anomaly.is_incomplete && clues.wrong.is_local()), Low);
+        let torn = at(clues, Place::Torn, None, Low);
         return Some(Ending { write: torn.write.filter(|_| anomaly.has_steps), ..torn });
     }
     let is_alone = !execution.lanes[answering].iter().any(|event| execution.is_between_servers(*event));
@@ -86,12 +81,6 @@ fn without_value<'c>(clues: &'c Clues<'c>, answering: Party) -> Option<Ending<'c
     // The result is one that no write and no order of writes explains, so some server made it up.
     let is_made_up = anomaly.is_examined && !anomaly.is_sum && clues.tracker.is_some();
     alone(Place::Held, Some(answering).filter(|_| clues.wrong.is_local()), Low).filter(|_| is_made_up)
-}
-
-/// The suspect, unless there is a choice.
-fn the_only(suspects: impl IntoIterator<Item = Party>) -> Option<Party> {
-    let mut suspects = suspects.into_iter();
-    suspects.next().filter(|first| suspects.all(|other| other == *first))
 }
 
 impl<'c> Way<'c> {
@@ -148,57 +137,19 @@ impl<'c> Way<'c> {
         // Another server that had the value and restarted may have lost it as well.
         let is_clear = |of: &Holding| of.node == crash.nodes[0] || self.restarts(of.node).next().is_none();
         let holdings = clues.trail.as_ref().map_or(&[][..], |trail| &trail.holdings[..]);
-        let is_sure = is_gone && holdings.iter().any(is_of_value) && holdings.iter().all(is_clear);
-        Some(self.at(Place::Crash(crash, Some(send)), crash.nodes[0], if is_sure { High } else { Medium }))
+        let node = holdings.iter().all(is_clear).then_some(crash.nodes[0]);
+        let is_sure = is_gone && holdings.iter().any(is_of_value) && node.is_some();
+        Some(self.at(Place::Crash(crash, Some(send)), node, if is_sure { High } else { Medium }))
     }
 
-    /// The value is gone although enough servers had it, and a server has forgotten something that it had told another one.
-    fn after_unsynced_word(&self) -> Option<Ending<'c>> {
-        let clues = self.clues;
-        let since = clues.execution.time(self.write.begin.min(clues.wrong.begin)) - LEAD_TIME;
-        // Values of clients may be passed on while they are written.
-        let is_value = |word: &str| word.starts_with(|letter: char| letter.is_ascii_digit());
-        let is_bare = |send: &EventId| !clues.execution.content(*send).split_whitespace().any(is_value);
-        let with_word = |crash: &'c Disturbance| Some((crash, clues.sent_before_durable(crash).filter(is_bare)?));
-        let (crash, send) = clues.restarts(since).rev().find_map(with_word)?;
-        let is_gone = clues.anomaly.is_lasting != Some(false) || clues.is_rival();
-        is_gone.then(|| self.at(Place::Unsynced(crash, send), crash.nodes[0], Medium))
-    }
-
-    /// The server that answered alone, or the only one that had the value, has restarted since.
+    /// The server that answered alone had the value, and has restarted since.
     fn in_restart(&self) -> Option<Ending<'c>> {
         let (clues, anomaly) = (self.clues, &self.clues.anomaly);
         let has_disks = clues.trail.as_ref().is_none_or(|trail| trail.has_disks());
         // A value on its disk is not forgotten if the server only has to catch up.
         let is_lost = anomaly.is_lasting == Some(true) || !has_disks || anomaly.is_convergent || clues.servers() <= 1;
-        let own = self.forgetting(self.answering).filter(|_| is_lost && clues.wrong.is_local());
-        // If servers keep values only in memory, one that was still to be passed on is gone too.
-        let is_unsent = !has_disks && self.had(self.answering) == Some(false) && clues.shared.is_empty();
-        let sender = self.write.server.filter(|_| is_unsent).and_then(|node| self.forgetting(node));
-        // The server that answered may only be a proxy for the one that keeps the value.
-        let is_proxy = !has_disks && clues.wrong.witnesses.len() == 2 && anomaly.is_lasting != Some(false);
-        let keeper = self.keepers_asked().pop().filter(|_| is_proxy).and_then(|node| self.forgetting(node));
-        let crash = own.or(sender).or(keeper)?;
-        Some(self.at(Place::Crash(crash, None), crash.nodes[0], Medium))
-    }
-
-    /// The server that answered never got the value, and those that should have told it had restarted. For two results that
-    /// contradict each other, one server that took part in both is enough.
-    fn at_forgetful_witness(&self) -> Option<Ending<'c>> {
-        let clues = self.clues;
-        let trail = clues.trail.as_ref().filter(|trail| trail.at(self.answering, clues.wrong.decision()).is_none())?;
-        let asked = self.keepers_asked();
-        let crashes: Vec<&'c Disturbance> = asked.iter().filter_map(|node| self.forgetting(*node)).collect();
-        // A restart does not explain the loss of what was on a disk.
-        let is_stored = |of: &Holding| of.durable.is_some() && asked.contains(&of.node);
-        let is_all = crashes.len() == asked.len()
-            && clues.anomaly.is_lasting != Some(false)
-            && !trail.holdings.iter().any(is_stored);
-        let mut common = clues.wrong.witnesses.iter().filter(|node| trail.at(**node, EventId::MAX).is_some());
-        let since = clues.execution.time(self.write.begin.min(clues.wrong.begin));
-        let of_both = common.find_map(|node| clues.restarts(since).find(|crash| crash.nodes[0] == *node));
-        let crash = crashes.first().copied().filter(|_| is_all).or(of_both.filter(|_| clues.is_rival()))?;
-        Some(self.at(Place::Crash(crash, None), Some(crash.nodes[0]).filter(|_| crashes.len() <= 1), Low))
+        let crash = self.forgetting(self.answering).filter(|_| is_lost && clues.wrong.is_local())?;
+        Some(self.at(Place::Crash(crash, None), self.answering, Medium))
     }
 
     /// The servers may acknowledge at once, and must pass the value on.
@@ -230,7 +181,7 @@ impl<'c> Way<'c> {
         let has_sent = sequel.any(|id| *id > self.write.begin && execution.events[*id].to == Some(self.answering));
         Some(match last {
             // It was still being repeated.
-            Some(send) if *send > clues.wrong.decision() => self.at(Place::Behind, self.answering, Low),
+            Some(send) if *send > clues.wrong.decision() => return None,
             Some(send) => self.at(Place::Undelivered(Some(*send)), execution.events[*send].node, confidence),
             None if trail.holdings.len() == 1 => {
                 self.at(Place::Undelivered(None), self.write.server, if has_sent { Medium } else { confidence })
@@ -278,31 +229,12 @@ impl<'c> Way<'c> {
         reads.filter_map(|id| Route::of(history, execution, id, true)).find(is_of_holder)
     }
 
-    fn in_transaction(&self) -> Ending<'c> {
-        let (clues, write) = (self.clues, self.write);
-        // The coordinator, or a participant that had stored its part, crashed while the outcome was on its way.
-        let holdings = clues.trail.iter().flat_map(|trail| &trail.holdings);
-        let involved = holdings.filter(|of| of.persist.is_some() || Some(of.node) == write.server);
-        let is_undecided =
-            |of: &Holding, crash: &Disturbance| of.got < crash.event && clues.is_fresh(write, crash.start);
-        let crashes: Vec<&'c Disturbance> =
-            involved.filter_map(|of| self.restarts(of.node).rfind(|crash| is_undecided(of, crash))).collect();
-        // A cycle of transactions is no loss, whoever crashed meanwhile.
-        if let Some(crash) = crashes.first().filter(|_| !clues.anomaly.has_steps) {
-            return self.at(Place::Crash(crash, None), the_only(crashes.iter().map(|crash| crash.nodes[0])), Low);
-        }
-        if clues.anomaly.halved.is_some() {
-            return self.at(Place::Torn, write.server, Low);
-        }
+    /// A result that is only old may come from an early acknowledgment as well as from an old snapshot.
+    fn in_transaction(&self) -> Option<Ending<'c>> {
+        let anomaly = &self.clues.anomaly;
         let is_only_old =
-            clues.anomaly.obstacle.is_some() && clues.is_earlier(write) && clues.anomaly.shown_again.is_some();
-        match is_only_old {
-            // The client may have chosen the state that it read.
-            true if clues.wrong.is_local() => self.at(Place::Behind, None, Low),
-            // The write was acknowledged too early, or the read took a state that was too old.
-            true => self.at(Place::NotYetVisible, None, Low),
-            false => self.at(Place::Torn, write.server, Low),
-        }
+            anomaly.obstacle.is_some() && self.clues.is_earlier(self.write) && anomaly.shown_again.is_some();
+        (anomaly.halved.is_some() || !is_only_old).then(|| self.at(Place::Torn, None, Low))
     }
 
     /// The value became due before enough servers had it. That is no mistake if only the order of a session is promised.
@@ -325,8 +257,8 @@ impl<'c> Way<'c> {
         }
         let (confirmed, replicas) = (clues.confirmers(due).len(), clues.replicas());
         if shown.is_some() {
-            let is_early = 2 * confirmed <= replicas || clues.trail.is_none() && clues.anomaly.is_lasting != Some(true);
-            return is_early.then(|| self.at(Place::ShownEarly, due.server, Medium));
+            return (2 * confirmed <= replicas && clues.trail.is_some())
+                .then(|| self.at(Place::ShownEarly, None, Medium));
         }
         // An early acknowledgment did no harm if most replicas, and the one that answered, have long stored the value. One
         // that only received it may have rejected it.
@@ -346,56 +278,22 @@ impl<'c> Way<'c> {
         let is_sure = is_certain && !has_arrived && confirmed == 1 && write.is_fully_recorded(clues.execution);
         let confidence = if is_sure { High } else { Medium };
         // Two servers that each act alone make the same mistake.
-        let node = write.server.filter(|_| is_certain || !clues.wrong.is_local() || clues.trail.is_none());
+        let node = write.server.filter(|_| is_certain || !clues.wrong.is_local());
         Some(self.at(Place::TooFew(confirmed, replicas), node, confidence))
     }
 
-    /// Enough servers had the value, and the result lacks it.
+    /// Enough servers had the value, and one answered alone with an older result. The order of a session is also kept by its
+    /// client, and by the server that it came from.
     fn at_answer(&self) -> Option<Ending<'c>> {
         let (clues, anomaly, answering) = (self.clues, &self.clues.anomaly, self.answering);
-        let is_elsewhere = Some(answering) != self.write.server;
-        let is_fresh = clues.is_fresh(self.write, clues.execution.time(clues.wrong.decision()));
-        let is_old =
-            anomaly.is_read && anomaly.obstacle.is_some() && anomaly.is_lasting != Some(true) && clues.servers() > 1;
-        if is_old && anomaly.is_of_own_order && (clues.wrong.is_local() || self.had(answering) != Some(true)) {
-            // The order of a session is also kept by its client, and by the server that it came from.
-            return Some(self.at(Place::Behind, Some(answering).filter(|_| !is_elsewhere), Medium));
+        let is_old = anomaly.is_read && anomaly.obstacle.is_some() && anomaly.is_lasting != Some(true);
+        if !is_old || anomaly.is_of_own_order || !clues.wrong.is_local() || clues.servers() <= 1 {
+            return None;
         }
-        if is_old && clues.wrong.is_local() {
-            let is_sure = is_elsewhere && clues.trail.is_some() && anomaly.shown_again.is_some();
-            // After a restart, it may as well have lost the value.
-            let is_sure = is_sure && self.restarts(answering).next().is_none();
-            let is_sure = is_sure && clues.wrong.is_fully_recorded(clues.execution);
-            return Some(self.at(Place::Behind, answering, if is_sure { High } else { Medium }));
-        }
-        let Some(trail) = &clues.trail else { return self.at_own_word() };
-        let (had, is_kept) = (self.had(answering)?, anomaly.is_lasting == Some(false));
-        let has_caught_up = is_old && (is_kept || is_fresh) && clues.is_wrong_again() == Some(false);
-        if has_caught_up || !had && (is_old && is_kept || !clues.shared.is_empty()) {
-            // If it asked others and still did not get the value, one of them may have kept it back.
-            return Some(self.at(
-                Place::Behind,
-                Some(answering).filter(|_| had || self.keepers_asked().is_empty()),
-                Low,
-            ));
-        }
-        // Where clients take their values to the servers themselves, nobody leads, and a client may be at fault.
-        let is_led = trail.source.is_some();
-        let has_moved = is_elsewhere && is_led && trail.source != Some(answering) && !is_fresh && !is_kept;
-        if had && !has_moved && !clues.is_rival() {
-            return Some(self.at(Place::Held, Some(answering).filter(|_| is_led || clues.wrong.is_local()), Low));
-        }
-        // If it never took the value, those that let it go on are as suspect, and their votes carry no value.
-        Some(self.at(Place::Superseded, Some(answering).filter(|_| had), Medium))
-    }
-
-    /// Without a trail, only its own reply proves that a server had the value.
-    fn at_own_word(&self) -> Option<Ending<'c>> {
-        let clues = self.clues;
-        let is_own = |route: &&Route| route.server == Some(self.answering) && route.reply.is_some();
-        let own = clues.shown.iter().chain([self.write]).filter(is_own).find(|route| clues.is_earlier(route))?;
-        let crash = self.restarts(self.answering).rfind(|crash| own.decision() < crash.event);
-        let place = crash.map_or(Place::Held, |crash| Place::Crash(crash, None));
-        clues.shared.is_empty().then(|| self.at(place, self.answering, Low))
+        let is_sure = Some(answering) != self.write.server && clues.trail.is_some() && anomaly.shown_again.is_some();
+        // After a restart, it may as well have lost the value.
+        let is_sure = is_sure && self.restarts(answering).next().is_none();
+        let is_sure = is_sure && clues.wrong.is_fully_recorded(clues.execution);
+        Some(self.at(Place::Behind, answering, if is_sure { High } else { Medium }))
     }
 }

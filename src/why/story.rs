@@ -72,12 +72,20 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, blame: &Blame<
             durable_ns: lives.filter_map(|of| of.durable).next().map(|event| execution.time(event)),
         })
     };
+    let server = |route: &Route| Some(execution.name(route.server.filter(|_| !teller.presumes_servers())?).to_owned());
     filled!(Why {
         value: trail.map(|trail| trail.written.value.to_string()),
         holders: trail.into_iter().flat_map(|trail| clues.holders(trail)).map(holder).collect(),
         mechanism: ending.place.mechanism(),
         node: ending.node.map(|node| execution.name(node).to_owned()),
-        fault: blame.recorded.cloned().or(blame.disturbance.map(|disturbance| disturbance.window(execution))),
+        fault: blame.recorded.cloned().or(blame.inferred.clone()),
+        answered_by: server(&clues.wrong).filter(|_| clues.wrong.end.is_some()),
+        written_at: ending
+            .write
+            .as_ref()
+            .filter(|write| clues.anomaly.writes.contains(&write.operation))
+            .and_then(server),
+        fault_between: blame.between.filter(|_| server(&clues.wrong).is_some()).cloned(),
         undisturbed: blame.is_undisturbed,
         confidence: ending.confidence,
         basis: execution.basis,
@@ -140,13 +148,20 @@ impl Teller<'_> {
         lines.extend(restart.map(|crash| self.disturbance(crash, &Blame::default())));
         let is_active =
             |window: &&FaultWindow| window.start_ns <= until && window.end_ns.is_none_or(|end| end >= since);
-        let others = self.notes.faults.iter().filter(is_active).filter(|window| Some(*window) != blame.recorded);
-        lines.extend(blame.recorded.into_iter().chain(others).map(Self::recorded));
+        let others = self.notes.faults.iter().filter(is_active).filter(|_| blame.recorded.is_none());
+        let between = blame.between.filter(|_| blame.between != blame.recorded);
+        let others = others.filter(|window| Some(*window) != between);
+        lines.extend(blame.recorded.into_iter().chain(between).chain(others).map(Self::recorded));
         lines
     }
 
     pub(super) fn at(&self, event: EventId, text: String) -> Line {
         Line { text, event: Some(event), time: self.execution.time(event) }
+    }
+
+    /// Whether the servers of the operations follow from Jepsen's rule, and are not recorded.
+    pub(super) fn presumes_servers(&self) -> bool {
+        self.notes.servers_are_presumed && self.execution.basis == WhyBasis::History
     }
 
     /// Whether an event is not after the wrong result.
@@ -233,11 +248,7 @@ impl Teller<'_> {
     fn outcome(&self, route: &Route, ending: &Ending<'_>) -> Line {
         let (history, execution, id) = (self.clues.history, self.execution, route.operation);
         let operation = format!("`{}` of process {}", self.label(id), history.process(id));
-        let guess = if self.notes.servers_are_presumed && execution.basis == WhyBasis::History {
-            ", by Jepsen's rule for assigning clients,"
-        } else {
-            ""
-        };
+        let guess = if self.presumes_servers() { ", by Jepsen's rule for assigning clients," } else { "" };
         let status = history.operation(id as u32).status;
         // Of a write that was still under way at the wrong result, the arrival counts and not the reply.
         let is_pending = self.clues.missed().is_some_and(|missed| missed.operation == id)
@@ -395,7 +406,7 @@ impl Teller<'_> {
         };
         let hedge = self.as_recorded();
         // Faults that overlap or follow each other leave one series of losses.
-        let is_inferred = blame.recorded.is_none() && messages.len() > 1;
+        let is_inferred = blame.inferred.is_some() && messages.len() > 1;
         let caveat = if is_inferred { "; a fault with these times is inferred, and may be several" } else { "" };
         let text = match (trouble, end) {
             (Trouble::Crash, None) => format!("this is the last that the traces have of {nodes}"),

@@ -24,6 +24,17 @@ fn parts<'h>(operation: &'h Operation, value: &'h Value) -> Vec<Shown<'h>> {
     steps.unwrap_or_else(|| vec![Shown { object: &operation.key, values: items(value) }])
 }
 
+/// The messages of each key in the result of a poll, which has them as pairs of an offset and a message.
+fn polled(output: &Value) -> Vec<Shown<'_>> {
+    let logs = output.as_list().unwrap_or_default().iter().filter_map(|step| match step.as_list()? {
+        [_, Value::Map(logs)] => Some(logs.iter()),
+        _ => None,
+    });
+    let message = |entry: &Value| entry.as_list().filter(|pair| pair.len() == 2).map(|pair| pair[1].clone());
+    let messages = |log: &Value| log.as_list().unwrap_or_default().iter().filter_map(message).collect();
+    logs.flatten().map(|(object, log)| Shown { object, values: messages(log) }).collect()
+}
+
 fn items(value: &Value) -> Vec<Value> {
     match value {
         Value::List(items) => items.to_vec(),
@@ -220,7 +231,8 @@ impl<'h> Writers<'h> {
     /// A write whose value is in one part of a result twice, and more often than it wrote it.
     pub(super) fn doubled(&self, result: OperationId) -> Option<OperationId> {
         let operation = self.operation(result);
-        parts(operation, &operation.output).into_iter().find_map(|Shown { object, mut values }| {
+        let mut shown = parts(operation, &operation.output).into_iter().chain(polled(&operation.output));
+        shown.find_map(|Shown { object, mut values }| {
             values.sort_unstable();
             let mut twice = values.windows(2).filter(|pair| pair[0] == pair[1]);
             let count = |values: &[Value], value: &Value| values.iter().filter(|other| *other == value).count();

@@ -9,7 +9,7 @@ use super::route::Route;
 use super::shared_state::{Access, Kind, Overwrite};
 use super::story::{Line, Teller, listed, short, short_around, time_span};
 use super::trail::{Holding, Trail};
-use super::values::Written;
+use super::values::{Written, shows};
 use crate::outcome::WhyBasis;
 use crate::units::counted;
 use causet_checkers::history::Value;
@@ -67,9 +67,7 @@ impl Teller<'_> {
                 let (node, label) = (self.node_of(receive), short(&self.execution.events[receive].label));
                 lines.push(self.at(receive, format!("{node} received the last of {count} messages `{label}`")));
             }
-            Place::Crash(_, Some(event)) | Place::Unsynced(_, event)
-                if self.execution.events[event].act == Act::Send =>
-            {
+            Place::Crash(_, Some(event)) if self.execution.events[event].act == Act::Send => {
                 let message = self.message(event);
                 lines.push(
                     self.at(event, format!("{message} left during a write to disk that, {hedge}, never finished")),
@@ -186,7 +184,22 @@ impl Teller<'_> {
             .or_else(|| self.on_the_network(ending, &value))
             .or_else(|| self.in_restart(ending, &value).map(with_fate))
             .or_else(|| self.at_server(ending, &write, &value).map(with_fate))
-            .unwrap_or_else(|| self.advice())
+            .unwrap_or_else(|| {
+                match clues.wrong.server.filter(|_| clues.wrong.end.is_some() && !self.presumes_servers()) {
+                    Some(node) if self.lacks_the_write(ending) => {
+                        format!("{} answered without {value}{fate}; {}", self.execution.name(node), self.advice())
+                    }
+                    Some(node) => format!("{} gave the wrong result; {}", self.execution.name(node), self.advice()),
+                    None => self.advice(),
+                }
+            })
+    }
+
+    /// Whether the wrong result has missed the write that the steps are about.
+    fn lacks_the_write(&self, ending: &Ending<'_>) -> bool {
+        let (history, anomaly) = (self.clues.history, &self.clues.anomaly);
+        self.clues.missed().is_some_and(|missed| ending.is_about(missed))
+            && !anomaly.value.as_ref().is_some_and(|value| shows(history, anomaly.wrong, value))
     }
 
     fn server(&self, node: Option<Party>) -> &str {
@@ -201,17 +214,16 @@ impl Teller<'_> {
         Some(match ending.place {
             Place::Repeated if operation == anomaly.doubled => format!("{write} took effect twice"),
             Place::Repeated => format!("the result is as if {write} had taken effect twice"),
-            Place::Invented => format!("{answering} showed {write}, which failed"),
+            Place::Invented => {
+                let denying = ending.write.as_ref()?.server.map(|node| format!(" at {}", self.execution.name(node)));
+                format!("{answering} showed {write}, which failed{}", denying.unwrap_or_default())
+            }
             Place::OrderedApart => {
                 let other = self.server(ending.write.as_ref()?.server);
                 let key = short(&anomaly.clash.as_ref()?.1[0].object);
                 format!(
                     "{other} and {answering} each answered from its own copy of key {key}, and these differ in order"
                 )
-            }
-            Place::Crash(crash, None) if is_half => {
-                let node = self.names(&crash.nodes);
-                format!("{node} restarted while {write} was under way, and the result is as if it had happened in part")
             }
             Place::ShownEarly => {
                 let showing =
@@ -220,7 +232,9 @@ impl Teller<'_> {
                     "{showing} showed {value} before its write had returned, and {answering} then answered without it"
                 )
             }
-            Place::Held if operation.is_none() => format!("no order of the writes explains the result of {answering}"),
+            Place::Held if operation.is_none() && anomaly.is_examined => {
+                format!("no order of the writes explains the result of {answering}")
+            }
             Place::Torn if is_half => format!("the result is as if {write} had happened in part"),
             Place::Torn if anomaly.is_incomplete => format!("{answering} answered with only a part of the result"),
             Place::Torn => "no valid order of whole transactions explains the result".to_owned(),
@@ -259,7 +273,7 @@ impl Teller<'_> {
 
     /// The summary if the way ended in a crash.
     fn in_restart(&self, ending: &Ending<'_>, value: &str) -> Option<String> {
-        let (Place::Crash(crash, _) | Place::Unsynced(crash, _)) = ending.place else { return None };
+        let Place::Crash(crash, _) = ending.place else { return None };
         let (node, answering) = (self.names(&crash.nodes), self.server(self.clues.wrong.server));
         let is_missed = self.clues.missed().is_some_and(|missed| ending.is_about(missed));
         let sequel = match is_missed {
@@ -272,10 +286,6 @@ impl Teller<'_> {
             }
             Place::Crash(_, Some(_)) => {
                 format!("{node} was sent {value}, answered, and restarted before any record of a write to its disk")
-            }
-            Place::Unsynced(_, send) => {
-                let label = short(&self.execution.events[send].label);
-                format!("{node} sent `{label}` before its write to disk had finished, and restarted; {sequel}")
             }
             _ if ending.write.is_none() => format!("{node} gave the wrong result after a restart"),
             _ if is_missed && node == answering => format!("{node} had {value}, restarted, and answered without it"),
@@ -295,23 +305,11 @@ impl Teller<'_> {
                     "{writing} acknowledged {write} when it can have known of only {confirmed} of {replicas} copies"
                 )
             }
-            Place::NotYetVisible => {
-                format!("{writing} acknowledged {write}, and a later transaction read from a state before it")
-            }
             Place::Behind if clues.wrong.is_local() => {
                 format!("{answering} answered from its own copy, without {value}")
             }
             Place::Behind => format!("{answering} answered from a state before {value}"),
-            Place::Superseded => {
-                let keepers = trail.into_iter().flat_map(|trail| trail.keepers(until));
-                let others: Vec<Party> = keepers.filter(|node| Some(*node) != clues.wrong.server).collect();
-                let whose = if others.is_empty() {
-                    String::new()
-                } else {
-                    format!(", which {} had taken", self.names(&others))
-                };
-                format!("{answering} went on without {value}{whose}")
-            }
+            Place::Held if !self.lacks_the_write(ending) => format!("{answering} gave the wrong result by itself"),
             Place::Held if !was_told => {
                 format!("{answering} answered without {value}, although it may have asked a server that had got it")
             }
@@ -378,9 +376,10 @@ impl Teller<'_> {
     fn advice(&self) -> String {
         let text = match self.execution.basis {
             WhyBasis::History => "a history alone does not show what the servers did; record their traces",
-            _ if self.clues.wrong.witnesses.is_empty() => {
+            _ if self.clues.wrong.server.is_none() => {
                 "the records do not show which server answered; trace the servers too"
             }
+            _ if self.clues.wrong.witnesses.is_empty() => "only traces of the servers can show the cause",
             _ if self.clues.tracker.is_none() => {
                 "the traces do not say which values the messages carry; record `causet.values`"
             }
@@ -390,7 +389,7 @@ impl Teller<'_> {
             _ if self.clues.anomaly.value.is_some() && self.clues.trail.is_none() => {
                 "the value is in no message; record it in `causet.values` as the client wrote it"
             }
-            _ => "the records do not show where a value went astray",
+            _ => "the records do not show the cause",
         };
         text.to_owned()
     }

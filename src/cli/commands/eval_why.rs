@@ -50,6 +50,9 @@ pub(in crate::cli) struct Arguments {
     /// How many seeds of `simulate --hard` are tried for each bug
     #[arg(long, value_name = "N", default_value_t = 200, value_parser = clap::value_parser!(u64).range(1..))]
     seeds: u64,
+    /// The first of these seeds
+    #[arg(long, value_name = "N", default_value_t = 1)]
+    first_seed: u64,
     /// How many violated runs of each bug are explained, at most
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..))]
     runs: u16,
@@ -89,7 +92,8 @@ pub(super) fn run(args: &Arguments, context: &Context) -> Result<u8, String> {
     let done = AtomicU64::new(0);
     let of_case = |&(system, bug, seed): &Case| {
         let experiment = |seed: u64| Experiment::hard(system, seed, Some(bug));
-        let seeds = seed.map_or(1..=args.seeds, |seed| seed..=seed).take_while(|_| context.stopped().is_none());
+        let range = args.first_seed..=args.first_seed.saturating_add(args.seeds - 1);
+        let seeds = seed.map_or(range, |seed| seed..=seed).take_while(|_| context.stopped().is_none());
         let violated =
             seeds.map(experiment).filter(|experiment| seed.is_some() || diagnosis::violates_history(experiment));
         let scored: Result<Vec<Scored>, String> = violated
@@ -203,9 +207,13 @@ fn table(text: &mut String, title: &str, runs: &[&Scored]) {
     let any_node: Guess<'_> = ("random", &|run| 1.0 / run.truth.servers.max(1) as f64);
     let answering: Guess<'_> = ("the node that answered", &|run| f64::from(run.truth.answered_by == run.truth.node));
     row("mechanism", &|_, _| true, mechanism, &[by_frequency]);
+    let is_known: Test<'_> = &|run, at| run.whys[at].mechanism != Mechanism::Unknown;
+    row("mechanism, where one is named", is_known, mechanism, &[by_frequency]);
     row("node", &|run, _| has_node(run), node, &[answering, any_node]);
     row("node, where one is named", &|run, at| has_node(run) && is_named(run, at), node, &[answering, any_node]);
     row("a node is named", &|_, _| true, is_named, &[]);
+    let is_answering: Test<'_> = &|run, at| run.whys[at].answered_by == run.truth.answered_by;
+    row("the node that answered, where one is given", &|run, at| run.whys[at].answered_by.is_some(), is_answering, &[]);
     let is_elsewhere: Test<'_> = &|run, _| has_node(run) && run.truth.node != run.truth.answered_by;
     row("node, where another one answered", is_elsewhere, node, &[any_node]);
     row("mechanism, at high confidence", is_sure, mechanism, &[by_frequency]);

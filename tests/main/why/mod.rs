@@ -1,6 +1,7 @@
 //! `causet why`: explanations from traces, journals and histories, and the truth that they are measured against.
 
 mod claims;
+mod injected;
 mod innocents;
 mod journals;
 mod scripted;
@@ -96,7 +97,7 @@ fn a_jepsen_history_shows_its_nemesis_and_its_nodes() {
     let nodes: Vec<_> = why.steps.iter().map(|step| step.node.as_deref()).collect();
     assert_eq!(nodes, [None, Some("n1"), Some("n2"), Some("4")], "{}", texts(why));
     assert!(texts(why).contains("`read → 1` is out of date: `write 2` had returned 900 ms before"), "{}", texts(why));
-    assert!(texts(why).contains("by Jepsen's rule"));
+    assert!(texts(why).contains("by Jepsen's rule") && why.answered_by.is_none());
     fs::write(folder.join("run.zip"), zip(&[("1/history.edn", JEPSEN.as_bytes()), ("1/results.edn", b"{}")])).unwrap();
     assert_eq!(violated(&folder, "why run.zip").why[0].steps, why.steps);
 
@@ -174,7 +175,7 @@ fn a_run_of_real_processes_is_explained() {
     assert_eq!(why.fault, None);
     let again = violated(&folder, "why run");
     assert_eq!(again.why[0].steps, why.steps);
-    // The operations in the traces are violated too, and not explained a second time.
-    assert!(again.results.iter().any(|result| result.input.contains("traces") && !result.counterexamples.is_empty()));
-    assert!(again.why.iter().all(|why| why.input.ends_with("history.jsonl")), "{:?}", again.why);
+    // The traces have the same operations, which are checked only once.
+    assert!(again.results.iter().all(|result| result.input.ends_with("history.jsonl")), "{:?}", again.results);
+    assert!(violated(&folder, "why run/traces.otlp.jsonl").why.iter().all(|why| why.fault.is_none()));
 }

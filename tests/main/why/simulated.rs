@@ -3,7 +3,7 @@
 use super::{assert_well_formed, folder, output, texts, violated};
 use causet::lab::diagnosis::DiagnosedRun;
 use causet::lab::{Experiment, files};
-use causet::outcome::{Confidence, Mechanism, WhyBasis};
+use causet::outcome::{Confidence, Mechanism, Why, WhyBasis};
 use causet::pipeline::explain_sealed;
 use std::fs;
 
@@ -11,17 +11,28 @@ const STALE_READ: &str =
     "simulate raft --mutant local-read --faults partition --nodes 3 --clients 3 --ops 40 --keys 1 --duration 2s";
 
 #[test]
-fn all_verbs_give_the_same_explanation_without_the_truth() {
+fn all_verbs_give_the_same_explanation() {
     let folder = folder("verbs");
     let simulated = violated(&folder, &format!("{STALE_READ} --seed 13 --out run")).why.remove(0);
     assert_eq!((simulated.mechanism, simulated.node.as_deref()), (Mechanism::UnconfirmedRead, Some("n3")));
     // The partition of n3 begins at 0.596 s.
-    let fault = simulated.fault.as_ref().unwrap();
-    assert!(fault.kind == "partition" && fault.nodes.contains(&"n3".to_owned()), "{fault:?}");
-    assert!((596_000_000..660_000_000).contains(&fault.start_ns), "{fault:?}");
+    let is_the_partition = |why: &Why| {
+        let fault = why.fault.as_ref().unwrap();
+        assert!(fault.kind == "partition" && fault.nodes.contains(&"n3".to_owned()), "{fault:?}");
+        assert!((595_000_000..660_000_000).contains(&fault.start_ns), "{fault:?}");
+    };
+    is_the_partition(&simulated);
+    assert_eq!((simulated.answered_by.as_deref(), simulated.written_at.as_deref()), (Some("n3"), Some("n1")));
+    assert_eq!(simulated.fault_between, simulated.fault);
+    assert_eq!(violated(&folder, "why run").why[0].steps, simulated.steps);
+    assert_eq!(texts(&violated(&folder, "why run/traces.otlp.jsonl").why[0]), texts(&simulated));
 
+    // Without the list of faults, the partition is inferred.
     fs::remove_file(folder.join("run/truth.json")).unwrap();
     fs::remove_file(folder.join("run/run.toml")).unwrap();
+    let simulated = violated(&folder, "why run").why.remove(0);
+    is_the_partition(&simulated);
+    assert!(texts(&simulated).contains("is inferred, and may be several"), "{}", texts(&simulated));
     fs::copy(folder.join("run/history.jsonl"), folder.join("operations.jsonl")).unwrap();
     let config = "[traces]\ninputs = [\"run/traces.otlp.jsonl\"]\n[[check]]\nname = \"kv\"\ninputs = [\"operations.jsonl\"]\nmodel = \"kv\"\n";
     fs::write(folder.join("causet.toml"), config).unwrap();
@@ -65,17 +76,17 @@ pub(super) fn diagnosed(system: &str, bug: &str, seed: u64) -> DiagnosedRun {
 fn no_more_is_claimed_than_the_records_show() {
     for (system, bug, seed, mechanism, node) in [
         // Servers that store the value only later have not confirmed it.
-        ("paxos", "read-not-completed", 133, Mechanism::UncommittedRead, Some("n4")),
+        ("paxos", "read-not-completed", 133, Mechanism::UncommittedRead, None),
         // A read acknowledges nothing.
-        ("paxos", "read-not-completed", 69, Mechanism::UncommittedRead, Some("n3")),
+        ("paxos", "read-not-completed", 69, Mechanism::UncommittedRead, None),
         // A voter restarted with the value on its disk.
-        ("zab", "no-history-check", 79, Mechanism::LostInHandover, None),
+        ("zab", "no-history-check", 79, Mechanism::Unknown, None),
         // An earlier read needs two writes, of which the wrong one has the first.
-        ("raft", "no-up-to-date-check", 40, Mechanism::LostInHandover, None),
+        ("raft", "no-up-to-date-check", 40, Mechanism::Unknown, None),
         // All servers restarted right after the acknowledgment.
-        ("two-phase", "decision-not-logged", 17, Mechanism::LostInRestart, None),
+        ("two-phase", "decision-not-logged", 17, Mechanism::BrokenTransaction, None),
         // Two servers that had the value restarted.
-        ("two-phase", "vote-before-fsync", 85, Mechanism::LostInRestart, Some("n2")),
+        ("two-phase", "vote-before-fsync", 85, Mechanism::LostInRestart, None),
     ] {
         let [why, _] = explain_sealed(&diagnosed(system, bug, seed), None).unwrap();
         assert_eq!((why.mechanism, why.node.as_deref()), (mechanism, node), "{bug}: {}", texts(&why));
@@ -91,14 +102,14 @@ fn steps_are_where_and_when_they_say() {
         ("multi-paxos", "ack-before-chosen", 1, Mechanism::EarlyAck),
         ("zab", "no-dedup", 3, Mechanism::AppliedTwice),
         ("chain", "dirty-read", 11, Mechanism::UncommittedRead),
-        ("chain", "no-sequence-check", 20, Mechanism::WrongLocalState),
+        ("chain", "no-sequence-check", 20, Mechanism::Unknown),
     ] {
         let run = diagnosed(system, bug, seed);
         let record = run.run.observed.record.as_ref().unwrap();
         let whys = explain_sealed(&run, None).unwrap();
         assert_eq!(whys.each_ref().map(|why| why.basis), [WhyBasis::ExactEvents, WhyBasis::Spans]);
-        // Only values show that the server which answered had the write.
-        let without_values = if mechanism == Mechanism::WrongLocalState { Mechanism::Unknown } else { mechanism };
+        // Only values show that the write had too few copies when it was shown.
+        let without_values = if mechanism == Mechanism::UncommittedRead { Mechanism::Unknown } else { mechanism };
         for (why, mechanism) in whys.iter().zip([mechanism, without_values]) {
             assert_well_formed(why);
             assert_eq!(why.mechanism, mechanism, "{bug}: {}", texts(why));

@@ -190,7 +190,7 @@ fn appended(name: &str, lists: [&str; 2]) -> Why {
 #[test]
 fn lists_that_differ_are_explained_by_their_values() {
     let why = appended("orders", ["[6 7]", "[7 6]"]);
-    assert_eq!(verdict(&why), (Mechanism::Uncoordinated, Some("n1")), "{}", texts(&why));
+    assert_eq!(verdict(&why), (Mechanism::Uncoordinated, None), "{}", texts(&why));
     assert!(texts(&why).contains("has 7 where"), "{}", texts(&why));
     assert_eq!(appended("apart", ["[6]", "[7]"]).mechanism, Mechanism::NeverDelivered);
     assert_eq!(verdict(&appended("made-up", ["[6 7]", "[6 7 8]"])), (Mechanism::WrongLocalState, Some("n1")));
@@ -339,7 +339,7 @@ fn an_explanation_is_about_its_counterexample_and_agrees_with_the_history() {
 }
 
 #[test]
-fn a_restart_is_told_in_its_place_and_an_inferred_fault_as_such() {
+fn a_restart_is_told_in_its_place() {
     let options = "--faults partition,crash,drop --nodes 3 --clients 4 --ops 80 --keys 2 --duration 3s";
     let told = |bug: &str| {
         simulated("told", &format!("raft --mutant {bug} {options}")).1.why.iter().map(texts).collect::<String>()
@@ -347,10 +347,7 @@ fn a_restart_is_told_in_its_place_and_an_inferred_fault_as_such() {
     let steps = told("half-majority --seed 5");
     assert!(steps.contains("this is the last record of n1 before its restart"), "{steps}");
     let steps = told("follower-read --seed 3");
-    assert!(
-        steps.contains("n1 went on as a new process") && steps.contains("is inferred, and may be several"),
-        "{steps}"
-    );
+    assert!(steps.contains("n1 went on as a new process") && !steps.contains("is inferred"), "{steps}");
 }
 
 #[test]

@@ -16,9 +16,10 @@ pub struct Why {
     pub fingerprint: String,
     /// What kind of mistake the system made.
     pub mechanism: Mechanism,
-    /// The node that made it; null if it is unknown.
+    /// The node that made it; null unless the steps show it.
     pub node: Option<String>,
-    /// The fault that brought it out; null if it is unknown, or if none was needed.
+    /// The fault that brought it out; null if it is unknown, or if none was needed. Where a test has recorded all its
+    /// faults, it is one of these.
     pub fault: Option<FaultWindow>,
     /// Whether the records show that nothing disturbed the operations, so that no fault was needed.
     pub undisturbed: bool,
@@ -44,6 +45,16 @@ pub struct Why {
     /// The faults without which the violation disappears in a replay; null if the run was not replayed.
     #[serde(default)]
     pub needed_faults: Option<Vec<FaultWindow>>,
+    /// The server that gave the wrong result, whether it is at fault or not; null if that is not recorded.
+    #[serde(default)]
+    pub answered_by: Option<String>,
+    /// The server that the write in the steps went to; null if there is no such write, or that is not recorded.
+    #[serde(default)]
+    pub written_at: Option<String>,
+    /// The injected fault that was active on these servers between the call of that write and the wrong result; null if none
+    /// is recorded.
+    #[serde(default)]
+    pub fault_between: Option<FaultWindow>,
 }
 
 /// A node that had the value which an explanation follows.

@@ -57,7 +57,7 @@ class Diagram {
     this.items.forEach((item, step) => item.classList.toggle("lit", steps[step] === at));
     fill(this.status, !event ? [html("span", { class: "dim" }, "Select a step or an event to see which of these events led to it.")] : [
       html("b", {}, nodes[event.node].name), ` ${event.label} `, timed && html("span", { class: "dim" }, `${moment(origin + event.time)} `),
-      event.span && html("a", { "data-trace": event.trace ?? "", "data-span": event.span, title: `of trace ${event.trace}` }, `span ${event.span}`),
+      event.span && html("a", { "data-trace": event.trace ?? "", "data-span": event.span, title: `span ${event.span} of trace ${event.trace}` }, `span ${event.span.replace(/^0+/, "").slice(0, 6)}`),
     ]);
     this.link(this.status);
     this.draw();

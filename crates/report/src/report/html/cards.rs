@@ -2,7 +2,7 @@
 
 use super::parts::{Links, NAME, name, omitted, prose};
 use super::{Most, argument, svg};
-use crate::outcome::{CheckResult, Confidence, Evidence, Report, Violation};
+use crate::outcome::{CheckResult, Confidence, Evidence, FullReport, Report, Violation, Why};
 use crate::report::cases::{Case, meanwhile, measured, title_of};
 use crate::report::grouping::groups;
 use crate::report::lattice;
@@ -27,8 +27,14 @@ pub(super) struct Card<'a> {
     explains_level: bool,
 }
 
-/// The cases that are open or have a counterexample, the worst first.
-pub(super) fn of<'a>(report: &'a Report, all: &'a [Case<'a>]) -> Vec<Card<'a>> {
+impl Card<'_> {
+    pub(super) fn is_explained_by(&self, why: &Why) -> bool {
+        self.case.fingerprint == why.fingerprint && self.result.is_some_and(|result| result.input == why.input)
+    }
+}
+
+/// The cases that are open or have a counterexample, the worst first; among equals, those with an explanation.
+pub(super) fn of<'a>(report: &'a FullReport, all: &'a [Case<'a>]) -> Vec<Card<'a>> {
     let mut results: BTreeMap<*const Violation, (&CheckResult, bool)> = BTreeMap::new();
     for result in report.results.iter().filter(|result| !result.counterexamples.is_empty()) {
         let explains = lattice::is_explanation(report, result);
@@ -45,7 +51,13 @@ pub(super) fn of<'a>(report: &'a Report, all: &'a [Case<'a>]) -> Vec<Card<'a>> {
         let of = case.counterexample.and_then(|example| results.get(&std::ptr::from_ref(example)));
         Card { id, case, result: of.map(|of| of.0), explains_level: of.is_some_and(|of| of.1) }
     };
-    cases.into_iter().map(card).collect()
+    let mut cards: Vec<Card<'a>> = cases.into_iter().map(card).collect();
+    let rank = |card: &Card<'_>| (card.case.level(), card.case.answer, card.case.severity);
+    for equals in cards.chunk_by_mut(|one, next| rank(one) == rank(next)).filter(|_| !report.why.is_empty()) {
+        equals
+            .order_by_number(|card| report.why.iter().position(|why| card.is_explained_by(why)).unwrap_or(usize::MAX));
+    }
+    cards
 }
 
 /// Failures, and findings in a report without a severity threshold. The symptoms of a cause, and findings that equal an earlier

@@ -3,7 +3,7 @@
 //! `assets/data.js` describes the same structure.
 
 use super::cards::Card;
-use super::why::EXPLANATIONS;
+use super::why::{EXPLANATIONS, in_order};
 use crate::outcome::{
     Aspect, CallChange, Dependency, FaultWindow, FullReport, OperationStatus, Report, ShownHistory, ShownMoment,
     ShownOperation, ViolatingOperation, Why, nearest_to_marks,
@@ -64,7 +64,7 @@ fn pack(report: &FullReport, cards: &[Card<'_>], share: f64) -> std::io::Result<
     // Small histories stay whole.
     let most = part(histories.iter().map(|history| history.operations.len()).max().unwrap_or(0)).max(1);
     let data = Data {
-        overview: overview(report),
+        overview: overview(report, cards),
         histories: histories.into_iter().map(|history| columns(history, cards, most)).collect(),
         traces,
         resources: &exhibits.resources[..resources],
@@ -99,7 +99,7 @@ pub(super) fn calls(report: &Report) -> Vec<Dependency> {
 }
 
 /// Everything but histories and traces.
-fn overview(report: &FullReport) -> Value {
+fn overview(report: &FullReport, cards: &[Card<'_>]) -> Value {
     let call = |call: &Dependency| {
         let is_it =
             |change: &&CallChange| change.caller.as_ref() == Some(&call.caller) && change.service == call.callee;
@@ -125,7 +125,7 @@ fn overview(report: &FullReport) -> Value {
         "normal": changed(report).filter_map(normal).take(ITEMS).collect::<Vec<_>>(),
         "suspect": report.analysis.root_causes.first().map(|cause| shorten(&cause.service, TEXT)),
         "suspectSeenBy": report.analysis.root_causes.first().and_then(|cause| Some(shorten(&cause.exemplars.first()?.service, TEXT))),
-        "why": report.why.iter().take(EXPLANATIONS).map(diagram).collect::<Vec<_>>(),
+        "why": in_order(report, cards).into_iter().take(EXPLANATIONS).map(diagram).collect::<Vec<_>>(),
         "allTraces": report.exhibits.stores.iter().map(|(_, traces)| traces).sum::<usize>(),
         "allHistories": histories.filter(|results| results[0].operations > 0).count(),
     })

@@ -6,13 +6,23 @@ use super::parts::{Links, name, omitted, prose};
 use crate::outcome::{FaultWindow, FullReport, Why, WhyStep};
 use crate::report::markup::escape;
 use crate::report::numbers::clock;
+use causet_checkers::order::Sort;
 
 /// Maximum number of explanations.
 pub(super) const EXPLANATIONS: usize = 20;
+/// Number of digits of a span's id in a link.
+const SHORT_ID: usize = 6;
+
+/// The explanations in the order of their cards, so that both lists begin with the same violation.
+pub(super) fn in_order<'r>(report: &'r FullReport, cards: &[Card<'_>]) -> Vec<&'r Why> {
+    let mut whys: Vec<&Why> = report.why.iter().collect();
+    whys.order_by_number(|why| cards.iter().position(|card| card.is_explained_by(why)).unwrap_or(usize::MAX));
+    whys
+}
 
 pub(super) fn explanations(out: &mut String, report: &FullReport, cards: &[Card<'_>], links: Links<'_>, most: Most) {
     let shown = EXPLANATIONS.min(most.cases).min(report.why.len());
-    for (why, number) in report.why[..shown].iter().zip(1..) {
+    for (why, number) in in_order(report, cards)[..shown].iter().zip(1..) {
         let open = if number == 1 { " open" } else { "" };
         put!(
             out,
@@ -29,9 +39,7 @@ pub(super) fn explanations(out: &mut String, report: &FullReport, cards: &[Card<
             );
         }
         out.push_str("</ol>\n</div>\n<p class=\"actions\">");
-        let is_about = |card: &&Card<'_>| {
-            card.case.fingerprint == why.fingerprint && card.result.is_some_and(|result| result.input == why.input)
-        };
+        let is_about = |card: &&Card<'_>| card.is_explained_by(why);
         if let Some(card) = cards.iter().filter(|card| card.case.is_open()).take(most.cases).find(is_about) {
             put!(out, "<a href=\"#{}\">The violation: {}</a>", card.id, name(&card.case.name));
         }
@@ -48,7 +56,7 @@ fn tags(why: &Why) -> String {
     };
     let tags = [
         ("mechanism", why.mechanism.id()),
-        ("node", why.node.as_deref().unwrap_or("unknown")),
+        ("node at fault", why.node.as_deref().unwrap_or("unknown")),
         ("fault", &*fault),
         ("confidence", why.confidence.id()),
         ("from", &*why.basis.id().replace('-', " ")),
@@ -58,7 +66,15 @@ fn tags(why: &Why) -> String {
         false => needed.iter().map(fault_in_words).collect::<Vec<_>>().join("; "),
     });
     let keys = (why.keys.len() > 1).then(|| why.keys.join(", "));
-    let more = [needed.as_deref().map(|needed| ("replays need", needed)), keys.as_deref().map(|keys| ("keys", keys))];
+    let between = why.fault_between.as_ref().map(fault_in_words);
+    let more = [
+        ("write went to", &why.written_at),
+        ("answered by", &why.answered_by),
+        ("injected in between", &between),
+        ("replays need", &needed),
+        ("keys", &keys),
+    ];
+    let more = more.map(|(title, value)| Some((title, value.as_deref()?)));
     let tag = |(title, value): (&str, &str)| format!("<span>{title} <b>{}</b></span>", name(value));
     tags.map(tag).into_iter().chain(more.into_iter().flatten().map(tag)).collect::<Vec<_>>().join(" ")
 }
@@ -71,8 +87,11 @@ fn fault_in_words(FaultWindow { kind, nodes, start_ns, end_ns }: &FaultWindow) -
 
 /// The node, the time and the span of a step.
 fn source(step: &WhyStep, links: Links<'_>) -> String {
-    let link =
-        |(trace, span): (&String, &String)| links.to(trace, span, &escape(&format!("span {span} of trace {trace}")));
+    let link = |(trace, span): (&String, &String)| {
+        let short: String = span.trim_start_matches('0').chars().take(SHORT_ID).collect();
+        let title = escape(&format!("span {span} of trace {trace}"));
+        links.to(trace, span, &format!("<span title=\"{title}\">span {}</span>", escape(&short)))
+    };
     let span = step.trace_id.as_ref().zip(step.span_id.as_ref()).map(link);
     let parts = [step.node.as_deref().map(name), step.time_ns.map(time), span];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")

@@ -23,8 +23,20 @@ pub(in crate::report) fn text(out: &mut String, why: &Why, look: &Look) {
         WhyBasis::Messages => "the journal of messages",
         WhyBasis::ExactEvents => "exact events",
     };
-    let (node, confidence) = (why.node.as_deref().unwrap_or("unknown"), why.confidence.id());
-    put!(out, "    node: {node}; fault: {fault} {DIM}(confidence {confidence}, from {basis}){DIM:#}");
+    let node = match (&why.node, &why.answered_by) {
+        (Some(culprit), _) => culprit.clone(),
+        (None, Some(server)) => format!("{server} answered, and may not be at fault"),
+        (None, None) => "unknown".to_owned(),
+    };
+    put!(out, "    node: {node}; fault: {fault} {DIM}(confidence {}, from {basis}){DIM:#}", why.confidence.id());
+    let recorded = [
+        why.written_at.as_ref().map(|server| format!("the write went to {server}")),
+        why.answered_by.as_ref().map(|server| format!("{server} answered")),
+        why.fault_between.as_ref().map(|fault| format!("injected in between: {}", window(fault))),
+    ];
+    if recorded.iter().any(Option::is_some) {
+        put!(out, "    recorded: {}", recorded.into_iter().flatten().collect::<Vec<_>>().join("; "));
+    }
     if let Some(needed) = &why.needed_faults {
         let needed = needed.iter().map(window).collect::<Vec<_>>().join("; ");
         put!(out, "    in replays, the violation needs {}", if needed.is_empty() { "no fault" } else { &needed });
