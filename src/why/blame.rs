@@ -70,24 +70,13 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
     let has_gap = has_gap(execution, &nodes, (since, until));
     let servers: Vec<Party> = routes().filter_map(|route| route.server).collect();
     let between = between(recorded, execution, &servers, (since, until));
-    let behind = |found: &Disturbance| {
-        let overlap =
-            |window: &FaultWindow| overlap(window, found.start, found.end.unwrap_or(until).min(until).max(found.start));
-        let kind = found.window(execution).kind;
-        let fits = |window: &&FaultWindow| {
-            window.start_ns <= until && overlap(window) >= 0 && can_cause(&window.kind, found.trouble)
-        };
-        let rank =
-            |window: &&FaultWindow| (named(window, execution, &found.nodes) > 0, window.kind == kind, overlap(window));
-        recorded.iter().filter(fits).max_by_key(rank)
-    };
     // A paused process may take its messages all the same, so that none seems late.
     let was_paused = recorded.iter().any(|window| {
         window.kind == "pause" && named(window, execution, &nodes) > 0 && overlap(window, since, until) >= 0
     });
     // Where the records prove that nothing was disturbed, a fault at that time is a coincidence.
     let may_be_unseen = is_blind || has_gap || execution.basis == WhyBasis::Spans;
-    let recorded = disturbance.and_then(behind).or(between.filter(|_| may_be_unseen));
+    let recorded = disturbance.and_then(|found| behind(recorded, clues, found)).or(between.filter(|_| may_be_unseen));
     let inferred = disturbance.filter(|_| recorded.is_none() && !notes.has_all_faults);
     Blame {
         disturbance,
@@ -105,6 +94,20 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
             && !matches!(ending.place, Place::Unseen),
         period: (first_loss(clues, ending).map_or(since, |first| first.min(since)), until),
     }
+}
+
+/// The recorded fault that can have caused a disturbance; if possible, one on its nodes and of its kind.
+fn behind<'f>(recorded: &'f [FaultWindow], clues: &Clues<'_>, found: &Disturbance) -> Option<&'f FaultWindow> {
+    let (execution, until) = (clues.execution, clues.until());
+    let overlap =
+        |window: &FaultWindow| overlap(window, found.start, found.end.unwrap_or(until).min(until).max(found.start));
+    let kind = found.window(execution).kind;
+    let fits = |window: &&FaultWindow| {
+        window.start_ns <= until && overlap(window) >= 0 && can_cause(&window.kind, found.trouble)
+    };
+    let rank =
+        |window: &&FaultWindow| (named(window, execution, &found.nodes) > 0, window.kind == kind, overlap(window));
+    recorded.iter().filter(fits).max_by_key(rank)
 }
 
 /// How many of some nodes a recorded fault was on.

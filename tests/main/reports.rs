@@ -393,9 +393,9 @@ fn faults_of_a_run_are_bands_behind_its_counterexample() {
     assert_eq!(console(&gated, "bands").unwrap_or_default(), Vec::<String>::new());
     let json: Value = serde_json::from_str(&checked("history.jsonl", "json")).unwrap();
     assert_eq!(json["results"][0]["counterexamples"][0]["faults"][0]["start_ns"], 596_005_382);
-    // All files of the run are passed; there are no messages about those that are not inputs.
+    // The run is checked once; there are no messages about those that are not inputs.
     let (text, notes) = causet(&["check", folder.to_str().unwrap()]);
-    assert_eq!((text.matches("⚡ meanwhile: partition of n3, c2, c3 from").count(), &*notes), (2, ""));
+    assert_eq!((text.matches("⚡ meanwhile: partition of n3, c2, c3 from").count(), &*notes), (1, ""));
     // Other files in the folder are not part of the run, nor is a history of other processes.
     std::fs::copy(path("history.jsonl"), path("other.jsonl")).unwrap();
     assert!(!checked("other.jsonl", "html").contains("class=\"f\""));

@@ -186,7 +186,8 @@ fn a_maelstrom_run_is_explained_by_its_journal() {
         (why.mechanism, why.node.as_deref(), why.basis),
         (Mechanism::UnconfirmedRead, Some("n2"), WhyBasis::Messages)
     );
-    assert_eq!(why.fault.as_ref().map(|fault| (&*fault.kind, fault.start_ns / 1_000_000)), Some(("drop", 201)));
+    // The nemesis did nothing, so the loss is a step and no fault.
+    assert_eq!((&why.fault, why.undisturbed), (&None, false));
     assert!(
         texts(why).contains("`copy` from n0 to n2 carried 2 and, as far as the journal shows, was not received"),
         "{}",
