@@ -78,7 +78,7 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
         context.begin("filtering");
         let Selection { keep, reference: window, trace, account } = options.filter.select(&store)?;
         if options.filter.reference.is_some() {
-            if account.reference.spans == 0 && !store.is_empty() {
+            if account.reference.spans == 0 && !store.has_empty_inputs() {
                 return Err(format!("none of {} traces starts in the reference window", account.read.traces));
             }
             let mut traces = vec![false; store.traces().len()];

@@ -39,7 +39,7 @@ pub(crate) fn full_diff(inputs: &[&Data], options: &DiffOptions, context: &Conte
     }
     let after = |cause: Unknown| Unknown::new(cause.kind, format!("{} before the traces were compared", cause.detail));
     report.cause = context.stopped().map(after).or(report.cause.take());
-    if context.stopped().is_some() || inputs.iter().any(|data| data.spans.is_empty()) {
+    if context.stopped().is_some() || inputs.iter().any(|data| data.spans.has_empty_inputs()) {
         return Ok(report);
     }
     context.begin("comparing calls");

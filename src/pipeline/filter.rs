@@ -46,7 +46,6 @@ impl FromStr for TracePrefix {
     }
 }
 
-#[cfg(feature = "backends")]
 impl TracePrefix {
     pub(super) fn digits(&self) -> &str {
         &self.0
@@ -115,6 +114,31 @@ impl Filter {
         self.trace.is_some() || !self.services.is_empty() || !self.operations.is_empty()
     }
 
+    /// Whether it says which traces need not be read. The name of an operation does not: it may be that of a template.
+    pub(super) fn narrows(&self) -> bool {
+        self.trace.is_some() || self.has_period() || !self.services.is_empty()
+    }
+
+    pub(super) fn has_period(&self) -> bool {
+        self.since.is_some() || self.until.is_some()
+    }
+
+    /// The times at which selected traces start.
+    pub(super) fn period(&self, latest: u64) -> std::ops::Range<u64> {
+        let [since, until] = [self.since, self.until].map(|moment| moment.map(|moment| moment.counted_from(latest)));
+        since.unwrap_or(0)..until.unwrap_or(u64::MAX)
+    }
+
+    pub(super) fn has_relative_times(&self) -> bool {
+        let reference = self.reference.into_iter().flat_map(<[Moment; 2]>::from);
+        self.since.into_iter().chain(self.until).chain(reference).any(|moment| matches!(moment, Moment::Before(_)))
+    }
+
+    /// Whether the spans with this recorded service may be shown, with or without its namespace before it.
+    pub(super) fn may_mean_service(&self, recorded: &str) -> bool {
+        self.services.iter().any(|asked| means_service(asked, recorded) || means_service(recorded, asked))
+    }
+
     /// Makes the relative times absolute.
     pub(super) fn count_from(&mut self, now: u64) {
         let reference = self.reference.iter_mut().flat_map(|(from, to)| [from, to]);
@@ -146,7 +170,7 @@ impl Filter {
     /// # Errors
     /// If a time range is empty, several traces match the id, or no span has the given service or name.
     pub(super) fn select(&self, store: &SpanStore) -> Result<Selection, String> {
-        let latest = store.iter().map(StoredSpan::start).max().unwrap_or_default();
+        let latest = store.latest_start();
         let resolve = |moment: Moment| moment.counted_from(latest);
         let (since, until) = (self.since.map(resolve), self.until.map(resolve));
         let window = self.reference.map(|(from, to)| (resolve(from), resolve(to)));
@@ -154,8 +178,10 @@ impl Filter {
         if is_empty(since, until) || is_empty(window.map(|of| of.0), window.map(|of| of.1)) {
             return Err("a range of times ends before it starts".to_owned());
         }
-        known("service", (&self.services, means_service), store, StoredSpan::service_text)?;
-        known("name", (&self.operations, means_operation), store, StoredSpan::name_text)?;
+        let unread = || store.synopsis().into_iter().flat_map(|all| &all.names);
+        let (services, names) = (unread().map(|[service, ..]| &**service), unread().map(|[_, _, name, _]| &**name));
+        known("service", (&self.services, means_service), store, StoredSpan::service_text, services)?;
+        known("name", (&self.operations, means_operation), store, StoredSpan::name_text, names)?;
         let trace = self.trace(store)?;
         let starts = store.trace_starts();
         let within = |at: Option<u64>, (from, to): (u64, u64)| at.is_some_and(|at| (from..to).contains(&at));
@@ -255,17 +281,18 @@ fn means_operation(asked: &str, name: &str) -> bool {
     asked == name || name.contains(ID_PLACEHOLDER) && without_ids(asked).is_some_and(|(template, _)| template == name)
 }
 
-/// Checks that each name occurs in some span.
+/// Checks that each name occurs in some span. `unread` are the names of the spans outside of an excerpt.
 fn known<'a>(
     what: &str,
     (asked, means): (&[String], Means),
     store: &'a SpanStore,
     name: impl Fn(StoredSpan<'a>) -> &'a str,
+    unread: impl Iterator<Item = &'a str>,
 ) -> Result<(), String> {
-    if asked.is_empty() || store.is_empty() {
+    if asked.is_empty() || store.has_empty_inputs() {
         return Ok(());
     }
-    let known: BTreeSet<&str> = store.iter().map(name).collect();
+    let known: BTreeSet<&str> = store.iter().map(name).chain(unread).collect();
     let Some(unknown) = asked.iter().find(|asked| !known.iter().any(|name| means(asked, name))) else { return Ok(()) };
     let likeness = |name: &str| strsim::jaro_winkler(&name.to_lowercase(), &unknown.to_lowercase());
     // A name that contains the word counts as similar, regardless of its length.
@@ -273,5 +300,6 @@ fn known<'a>(
     let mut near: Vec<(bool, f64, &str)> = known.iter().map(|name| (contains(name), likeness(name), *name)).collect();
     near.order_by(|a, b| (b.0, b.1).partial_cmp(&(a.0, a.1)).unwrap_or(std::cmp::Ordering::Equal));
     let near: Vec<String> = near.iter().take(3).map(|(_, _, name)| format!("`{}`", name.escape_debug())).collect();
-    Err(format!("none of {} spans has the {what} `{unknown}`; similar: {}", store.len(), near.join(", ")))
+    let none = if store.synopsis().is_some() { "no span".to_owned() } else { format!("none of {} spans", store.len()) };
+    Err(format!("{none} has the {what} `{unknown}`; similar: {}", near.join(", ")))
 }

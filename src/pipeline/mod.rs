@@ -35,7 +35,9 @@ mod output_file;
 mod own_model;
 mod plan;
 mod promises;
+mod pushdown;
 mod query;
+mod query_inputs;
 mod read;
 mod released;
 mod repair;
@@ -65,8 +67,11 @@ pub use memory::available_memory;
 pub use order::{OrderQuestion, SpanName, order};
 pub use output_file::{OutputFile, discard_unfinished};
 pub use plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode, with_defaults};
-pub(crate) use query::read_for_query;
+#[doc(hidden)]
+pub use pushdown::{Scale, read_selected};
 pub use query::{QueryOptions, query};
+#[doc(hidden)]
+pub use query_inputs::query_inputs;
 pub use read::{Data, Inputs, read, read_bytes, readable_format};
 pub use released::{check, check_each, gate};
 pub use sealed::explain_sealed;

@@ -1,17 +1,17 @@
 //! Selects spans by conditions, groups them, and measures each group.
 
-use super::{Context, Data, Filter, Inputs};
+use super::{Context, Data, Filter};
 use crate::conditions::syntax::{self, Node, NodeKind, SyntaxError};
 use crate::conditions::{
     attribute, attribute_keys, concerns_outcome, concerns_relatives, is_similar, number_in, predicate,
 };
-use crate::formats::input::{self, InputPlace};
-use crate::formats::traces::parquet;
-use crate::outcome::{Extent, FilterFlag, Filtered, FullReport, InputAccount, QueryRow, RemarkKind, Unknown};
-use crate::query::{AttributeMeasure, SpanField, grouped_rows};
+use crate::formats::traces::parquet::OutlineNeeds;
+use crate::outcome::{Extent, FilterFlag, Filtered, FullReport, QueryRow, RemarkKind, Repair, Unknown};
+use crate::query::{AttributeMeasure, Groups, SpanField};
 use crate::registry::suggest;
 use crate::store::{Any, SpanStore};
 use rayon::prelude::*;
+use std::collections::BTreeSet;
 
 /// Options of a query. The default measures all spans as one group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -62,35 +62,6 @@ impl QueryOptions {
     }
 }
 
-/// Reads the inputs of a query. If it needs no attribute and no parent, a single Parquet file may be read in outline; the data
-/// then serves only this query. Several files are read whole, because one may repeat the spans of another.
-pub(crate) fn read_for_query(inputs: &Inputs, options: &QueryOptions, context: &Context) -> Result<Data, String> {
-    let (conditions, by, measures) = options.parse()?;
-    let needs_more = !measures.is_empty()
-        || by.iter().any(|field| matches!(field, SpanField::Attribute(_)))
-        || conditions.iter().any(|node| concerns_relatives(node) || !keys_in(node).is_empty());
-    let needs_outcomes =
-        conditions.iter().any(concerns_outcome) || context.reading().spans.contradiction_fails().is_some();
-    let outlines = if needs_more { None } else { read_outlines(inputs, needs_outcomes, context) };
-    Ok(outlines.unwrap_or_else(|| super::read(inputs, context)))
-}
-
-fn read_outlines(inputs: &Inputs, needs_outcomes: bool, context: &Context) -> Option<Data> {
-    const FORMAT: &str = "parquet";
-    let [only] = &inputs.paths[..] else { return None };
-    // What is read from a pipe can't be read again.
-    (std::path::Path::new(only).is_file() && inputs.format.is_none_or(|format| format.entry.id == FORMAT))
-        .then_some(())?;
-    let go_on = || context.stopped().is_none();
-    let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &go_on);
-    let ([place @ InputPlace::File { path, .. }], []) = (&places[..], &errors[..]) else { return None };
-    context.begin(&format!("reading {}", place.name()));
-    let (spans, bytes) = parquet::read_outlines(std::fs::File::open(path).ok()?, needs_outcomes, &go_on)?;
-    let (path, format) = (place.name(), FORMAT.to_owned());
-    let account = InputAccount { path, format, bytes, spans: spans.len() as u64, ..InputAccount::default() };
-    (!spans.is_empty()).then(|| Data { spans, inputs: vec![account], ..Data::default() })
-}
-
 fn measured_key(flag: &str, text: &str) -> Result<String, String> {
     match SpanField::parse(text) {
         Ok(SpanField::Attribute(key)) => Ok(key),
@@ -122,52 +93,130 @@ fn located(condition: &str, (at, message): SyntaxError) -> String {
 /// # Errors
 /// If a condition, a field or the filter is invalid, or names a service or an operation that no span has.
 pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<FullReport, String> {
-    let (conditions, by, measures) = options.parse()?;
-    let repaired = data.spans.repaired();
-    let (store, mut report) = (&*repaired.store, FullReport::from(data.report("query")));
-    report.repairs = super::repair::repairs_of(&repaired);
-    (report.by, report.rows) = (by.iter().map(SpanField::name).collect(), Some(Vec::new()));
-    report.measures = measures.iter().flat_map(AttributeMeasure::columns).collect();
-    data.note_histories(context);
-    // The counts of a part of the input would look like those of the whole.
-    if let Some(cause) = context.stopped() {
-        report.cause =
-            Some(Unknown { detail: format!("{} after reading {} spans", cause.detail, store.len()), ..cause });
-        return Ok(report);
-    }
-    context.begin("filtering");
-    let (selected, mut filtered) = selected(store, &options.filter)?;
-    if store.is_empty() {
-        return Ok(report);
-    }
-    let (spans, undecided) = meeting(store, selected, options, &conditions)?;
-    context.begin("grouping");
-    let (rows, omitted) = grouped_rows(store, &spans, &by, &measures, options.limit.unwrap_or(usize::MAX));
-    report.rows = Some(rows);
+    QueryTally::new(options)?.finish(data, usize::MAX, context)
+}
 
-    let flag = |condition: &String| FilterFlag { flag: "where".to_owned(), value: condition.clone() };
-    filtered.asked.extend(options.conditions.iter().map(flag));
-    (filtered.matching, filtered.context_spans) = (extent(store, &spans), 0);
-    filtered.rows.extend((omitted > 0).then(|| (QueryRow::TABLE.to_owned(), omitted as u64)));
-    report.filtered = Some(filtered);
+/// What a query has found in some batches of whole traces.
+pub(super) struct QueryTally<'a> {
+    options: &'a QueryOptions,
+    parsed: ParsedQuery,
+    groups: Groups,
+    repairs: Vec<Repair>,
+    filtered: Filtered,
+    undecided: Undecided,
+    /// For each measure: the spans with a value that is not a number.
+    not_numbers: Vec<usize>,
+    latest_end: u64,
+}
 
-    let grouped_by = by.iter().filter_map(|field| match field {
-        SpanField::Attribute(key) => Some(&**key),
-        _ => None,
-    });
-    report.remark("--by", RemarkKind::Warning, absent(store, grouped_by.collect()));
-    report.remark("--where", RemarkKind::Warning, absent(store, conditions.iter().flat_map(keys_in).collect()));
-    note_undecided(store, &undecided, conditions.iter().any(concerns_relatives), &mut report);
-    for measure in &measures {
-        let flag = if matches!(measure, AttributeMeasure::Sum(_)) { "--sum" } else { "--percentiles" };
-        report.remark(flag, RemarkKind::Warning, absent(store, vec![measure.key()]));
-        report.remark(flag, RemarkKind::Warning, not_numbers(store, &spans, measure.key()));
+/// The spans that lack the data to tell whether they match.
+#[derive(Default)]
+struct Undecided {
+    count: usize,
+    /// The ids of the first.
+    first: Option<(u128, u64)>,
+    /// Those whose outcome is undecided: their number, and a store with the first.
+    outcomes: Option<(usize, SpanStore)>,
+}
+
+impl<'a> QueryTally<'a> {
+    pub(super) fn new(options: &'a QueryOptions) -> Result<Self, String> {
+        let parsed = options.parse()?;
+        let (groups, not_numbers) = (Groups::new(&parsed.1, &parsed.2), vec![0; parsed.2.len()]);
+        let (repairs, filtered, undecided) = Default::default();
+        Ok(Self { options, parsed, groups, repairs, filtered, undecided, not_numbers, latest_end: 0 })
     }
-    // Logs with vector clocks have positions instead of times, which all lie in the first second of 1970.
-    let is_logical = store.iter().all(|span| span.end() < 1_000_000_000) && store.iter().any(|span| span.end() > 0);
-    let logical = is_logical.then(|| "the traces have no wall-clock times, so these are not latencies".to_owned());
-    report.remark("percentiles", RemarkKind::Warning, logical);
-    Ok(report)
+
+    fn grouped_keys(&self) -> impl Iterator<Item = &str> {
+        self.parsed.1.iter().filter_map(|field| if let SpanField::Attribute(key) = field { Some(&**key) } else { None })
+    }
+
+    /// `None` if the query needs whole spans.
+    pub(super) fn outline_needs(&self, context: &Context) -> Option<OutlineNeeds> {
+        let (conditions, _, measures) = &self.parsed;
+        let keys = self.grouped_keys().chain(conditions.iter().flat_map(keys_in));
+        let keys: BTreeSet<&str> = keys.chain(measures.iter().map(AttributeMeasure::key)).collect();
+        let needs_outcomes =
+            conditions.iter().any(concerns_outcome) || context.reading().spans.contradiction_fails().is_some();
+        let keys = keys.into_iter().map(str::to_owned).collect();
+        (!conditions.iter().any(concerns_relatives)).then_some(OutlineNeeds { keys, needs_outcomes })
+    }
+
+    /// Adds whole traces without duplicates.
+    pub(super) fn add(&mut self, traces: &SpanStore, exact_durations: usize) -> Result<(), String> {
+        let repaired = traces.repaired();
+        let store = &*repaired.store;
+        self.repairs.extend(super::repair::repairs_of(&repaired));
+        let (selected, filtered) = selected(store, &self.options.filter)?;
+        if store.has_empty_inputs() {
+            return Ok(());
+        }
+        let (spans, undecided) = meeting(store, selected, self.options, &self.parsed.0)?;
+        self.groups.add(store, &spans, exact_durations);
+        let sum = |a: Extent, b: Extent| Extent { traces: a.traces + b.traces, spans: a.spans + b.spans };
+        self.filtered = Filtered {
+            read: sum(self.filtered.read, filtered.read),
+            matching: sum(self.filtered.matching, extent(store, &spans)),
+            reference: sum(self.filtered.reference, filtered.reference),
+            context_spans: 0,
+            ..filtered
+        };
+        self.undecided.add(store, &undecided);
+        for (count, measure) in self.not_numbers.iter_mut().zip(&self.parsed.2) {
+            *count += not_numbers(store, &spans, measure.key());
+        }
+        self.latest_end = store.iter().map(|span| span.end()).fold(self.latest_end, u64::max);
+        Ok(())
+    }
+
+    /// Adds the last traces, which come with the account of all inputs.
+    pub(super) fn finish(
+        mut self,
+        data: &Data,
+        exact_durations: usize,
+        context: &Context,
+    ) -> Result<FullReport, String> {
+        let (store, mut report) = (&data.spans, FullReport::from(data.report("query")));
+        (report.by, report.rows) = (self.parsed.1.iter().map(SpanField::name).collect(), Some(Vec::new()));
+        report.measures = self.parsed.2.iter().flat_map(AttributeMeasure::columns).collect();
+        data.note_histories(context);
+        // The counts of a part of the input would look like those of the whole.
+        if let Some(cause) = context.stopped() {
+            let spans = self.filtered.read.spans + store.len() as u64;
+            report.cause = Some(Unknown { detail: format!("{} after reading {spans} spans", cause.detail), ..cause });
+            return Ok(report);
+        }
+        context.begin("grouping");
+        self.add(store, exact_durations)?;
+        if store.has_empty_inputs() {
+            return Ok(report);
+        }
+        report.remark("--by", RemarkKind::Warning, absent(store, self.grouped_keys().collect()));
+        let Self { options, parsed: (conditions, _, measures), groups, mut filtered, .. } = self;
+        report.add_repairs(self.repairs);
+        let rounded = groups.has_rounded().then(|| "those of large groups are rounded by less than 1 %".to_owned());
+        let (rows, omitted) = groups.rows(options.limit.unwrap_or(usize::MAX));
+        report.rows = Some(rows);
+        let flag = |condition: &String| FilterFlag { flag: "where".to_owned(), value: condition.clone() };
+        filtered.asked.extend(options.conditions.iter().map(flag));
+        filtered.rows.extend((omitted > 0).then(|| (QueryRow::TABLE.to_owned(), omitted as u64)));
+        report.filtered = Some(filtered);
+
+        report.remark("--where", RemarkKind::Warning, absent(store, conditions.iter().flat_map(keys_in).collect()));
+        self.undecided.note(conditions.iter().any(concerns_relatives), &mut report);
+        for (measure, others) in measures.iter().zip(self.not_numbers) {
+            let flag = if matches!(measure, AttributeMeasure::Sum(_)) { "--sum" } else { "--percentiles" };
+            report.remark(flag, RemarkKind::Warning, absent(store, vec![measure.key()]));
+            let text = || format!("not measured: in {others} of the spans, `{}` is not a number", measure.key());
+            report.remark(flag, RemarkKind::Warning, (others > 0).then(text));
+        }
+        // Logs with vector clocks have positions instead of times, which all lie in the first second of 1970.
+        let is_logical = (1..1_000_000_000).contains(&self.latest_end);
+        let logical = is_logical.then(|| "the traces have no wall-clock times, so these are not latencies".to_owned());
+        report.remark("percentiles", RemarkKind::Warning, logical);
+        report.remark("percentiles", RemarkKind::Assumption, rounded);
+        Ok(report)
+    }
 }
 
 /// The spans that the filter shows, and its account.
@@ -181,31 +230,43 @@ fn selected(store: &SpanStore, filter: &Filter) -> Result<(Vec<u32>, Filtered), 
     Ok((shown.map(|span| span.index() as u32).collect(), selection.account))
 }
 
-/// Warns of the spans that may match. If a question about relatives finds only such spans, "none" would be a wrong answer.
-fn note_undecided(store: &SpanStore, undecided: &[u32], is_about_relatives: bool, report: &mut FullReport) {
-    let Some(first) = undecided.first().map(|span| store.span(*span as usize)) else { return };
-    let reason = match is_about_relatives {
-        true => {
-            let (trace, span) = (first.trace_id(), first.id());
-            format!("their traces have missing or incomplete spans (first: span {span:016x} of trace {trace:032x})")
+impl Undecided {
+    fn add(&mut self, store: &SpanStore, spans: &[u32]) {
+        let each = || spans.iter().map(|span| store.span(*span as usize));
+        self.count += spans.len();
+        self.first = self.first.or(each().next().map(|span| (span.trace_id(), span.id())));
+        if let Some(first) = each().find(|span| span.is_undecided()) {
+            let alone = || store.compact(&(0..store.len()).map(|span| span == first.index()).collect::<Vec<_>>());
+            self.outcomes.get_or_insert_with(|| (0, alone())).0 += each().filter(|span| span.is_undecided()).count();
         }
-        false if let Some(reason) = store.describe_undecided(undecided.iter().map(|span| *span as usize)) => reason,
-        false => "have no end, no duration or dropped attributes".to_owned(),
-    };
-    let text = format!("{} of the spans may match, but {reason}", undecided.len());
-    if is_about_relatives && report.rows.as_ref().is_some_and(Vec::is_empty) {
-        report.cause = Some(Unknown::new("missing-data", format!("can't tell whether any span matches: {text}")));
-    } else {
-        report.remark("--where", RemarkKind::Warning, [format!("not counted: {text}")]);
+    }
+
+    /// Warns of them. If a question about relatives finds only such spans, "none" would be a wrong answer.
+    fn note(&self, is_about_relatives: bool, report: &mut FullReport) {
+        let Some((trace, span)) = self.first else { return };
+        let outcomes = self.outcomes.as_ref();
+        let reason = match outcomes.and_then(|(count, first)| first.describe_undecided(std::iter::repeat_n(0, *count)))
+        {
+            _ if is_about_relatives => {
+                format!("their traces have missing or incomplete spans (first: span {span:016x} of trace {trace:032x})")
+            }
+            Some(reason) => reason,
+            None => "have no end, no duration or dropped attributes".to_owned(),
+        };
+        let text = format!("{} of the spans may match, but {reason}", self.count);
+        if is_about_relatives && report.rows.as_ref().is_some_and(Vec::is_empty) {
+            report.cause = Some(Unknown::new("missing-data", format!("can't tell whether any span matches: {text}")));
+        } else {
+            report.remark("--where", RemarkKind::Warning, [format!("not counted: {text}")]);
+        }
     }
 }
 
-/// A warning if some of the spans have a value in this attribute that is not a number.
-fn not_numbers(store: &SpanStore, spans: &[u32], key: &str) -> Option<String> {
-    let sym = store.key(key)?;
-    let values = spans.iter().filter_map(|span| attribute(store, store.span(*span as usize), sym));
-    let others = values.filter(|value| !matches!(value, Any::Empty) && number_in(store, *value).is_none()).count();
-    (others > 0).then(|| format!("not measured: in {others} of the spans, `{key}` is not a number"))
+/// How many of the spans have a value in this attribute that is not a number.
+fn not_numbers(store: &SpanStore, spans: &[u32], key: &str) -> usize {
+    let Some(key) = store.key(key) else { return 0 };
+    let values = spans.iter().filter_map(|span| attribute(store, store.span(*span as usize), key));
+    values.filter(|value| !matches!(value, Any::Empty) && number_in(store, *value).is_none()).count()
 }
 
 /// The spans that meet all conditions, and those that lack the data to tell.

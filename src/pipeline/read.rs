@@ -11,7 +11,7 @@ use crate::outcome::{
     InputAccount, InputError, InputState, RemarkKind, Report, Skip, Skipped, UnreadField, UnreadKind,
 };
 use crate::registry::no_such;
-use crate::store::SpanStore;
+use crate::store::{Outlet, SpanStore, StoreBuilder};
 use causet_checkers::history::History;
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
@@ -156,8 +156,35 @@ pub(super) fn read_streams<'a>(
 
 /// Reads several files together.
 pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context) -> Data {
+    let (mut data, spans) = load_places(places, how, context, None);
+    data.join(spans, context);
+    data
+}
+
+/// Reads several files, and passes their spans to `take` in pieces instead of keeping them. OTLP and Parquet give pieces of about
+/// so many `spans`, other formats at least a file. The builder has the names of the inputs and the log records.
+pub(super) fn scan_places(
+    places: &[InputPlace],
+    how: &Inputs,
+    context: &Context,
+    spans: usize,
+    take: impl FnMut(SpanStore) + Send,
+) -> (Data, StoreBuilder) {
+    let (pieces, received) = std::sync::mpsc::sync_channel(0);
+    std::thread::scope(|scope| {
+        scope.spawn(move || received.into_iter().for_each(take));
+        let (data, mut rest) = load_places(places, how, context, Some(Outlet { pieces, spans }));
+        rest.drain();
+        rest.outlet = None;
+        (data, rest)
+    })
+}
+
+/// The accounts and histories of several files, and their spans as they were read.
+fn load_places(places: &[InputPlace], how: &Inputs, context: &Context, outlet: Option<Outlet>) -> (Data, StoreBuilder) {
     let mut data = Data::default();
     let mut reading = Reading { key_mode: how.keys, log_regex: how.log_regex.clone(), ..Reading::default() };
+    reading.spans.outlet = outlet;
     let (mut stream, mut pages) = (RotatedStream::default(), Vec::new());
     let files = places.iter().filter(|place| !matches!(place, InputPlace::Ignored { .. })).count();
     let loading = Loading { format: how.format, ignore: &how.ignore, options: context.reading() };
@@ -192,28 +219,34 @@ pub(super) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context
         }
     }
     data.note_missing_page(&pages);
-    if !reading.spans.is_empty() {
-        context.begin("joining");
-    }
-    let logs = std::mem::take(&mut reading.spans.logs);
-    let (spans, duplicates) = reading.spans.finish().distinct();
-    for (name, count) in spans.inputs().iter().zip(duplicates).filter(|(_, count)| *count > 0) {
-        if let Some(account) = data.inputs.iter_mut().find(|account| account.path == *name) {
-            account.ignored.duplicates += count;
+    (data, reading.spans)
+}
+
+impl Data {
+    /// Takes the spans of the inputs, without duplicates and with their logs, and puts the histories in order.
+    pub(super) fn join(&mut self, mut spans: StoreBuilder, context: &Context) {
+        if !spans.is_empty() {
+            context.begin("joining");
+        }
+        let logs = std::mem::take(&mut spans.logs);
+        let (spans, duplicates) = spans.finish().distinct();
+        for (name, count) in spans.inputs().iter().zip(duplicates).filter(|(_, count)| *count > 0) {
+            if let Some(account) = self.inputs.iter_mut().find(|account| account.path == *name) {
+                account.ignored.duplicates += count;
+            }
+        }
+        note_duplicates(&self.inputs, context);
+        self.spans = spans;
+        self.spans.settle_contradictions(context.reading().spans.contradiction_fails());
+        if !context.reading().omits_logs {
+            self.join_logs(logs, context);
+        }
+        if context.reading().merges && self.histories.len() > 1 {
+            self.merge_histories();
+        } else if context.reading().mapping.orders_by_time() {
+            self.order_by_time();
         }
     }
-    note_duplicates(&data.inputs, context);
-    data.spans = spans;
-    data.spans.settle_contradictions(context.reading().spans.contradiction_fails());
-    if !context.reading().omits_logs {
-        data.join_logs(logs, context);
-    }
-    if context.reading().merges && data.histories.len() > 1 {
-        data.merge_histories();
-    } else if context.reading().mapping.orders_by_time() {
-        data.order_by_time();
-    }
-    data
 }
 
 #[cfg(not(feature = "backends"))]

@@ -39,6 +39,7 @@ mod pipeline;
 #[cfg(unix)]
 mod processes;
 mod public_data;
+mod pushdown;
 mod query;
 mod questions;
 mod recordings;

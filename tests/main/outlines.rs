@@ -1,6 +1,6 @@
 //! A query that reads only some columns of a Parquet file answers like one that reads all, and trusts no file wrongly.
 
-use causet::formats::traces::parquet::{encode, read_outlines};
+use causet::formats::traces::parquet::{IndexedFile, OutlineNeeds, Sweep, TraceBatch, WantedTraces, encode};
 use causet::pipeline::{self, Context, Inputs, QueryOptions};
 use causet::store::{Any, NewSpan, OUTLINE_RULES, SpanStore, StoreBuilder};
 use serde_json::{Value, json};
@@ -25,8 +25,16 @@ fn spans(count: u64, change: impl Fn(NewSpan) -> NewSpan) -> SpanStore {
     builder.finish()
 }
 
-fn has_outlines(file: &[u8]) -> bool {
-    read_outlines(file, false, &|| true).is_some()
+fn has_outlines(name: &str, file: &[u8], needs_outcomes: bool) -> bool {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("has-outlines-{name}.parquet"));
+    std::fs::write(&path, file).unwrap();
+    let (Some(file), none) =
+        (IndexedFile::open(&path), WantedTraces::new(Default::default(), false, Default::default()))
+    else {
+        return false;
+    };
+    let needs = OutlineNeeds { keys: Vec::new(), needs_outcomes };
+    matches!(Sweep::new(&[file], &none).unwrap().read(0, Some(&needs)), Ok(TraceBatch::Outlines(_)))
 }
 
 /// Asserts that the command line, which may read outlines, reports what the library does for the whole spans.
@@ -55,12 +63,12 @@ fn assert_same_answers(name: &str, file: &[u8], conditions: &[&str]) {
 #[test]
 fn outlines_give_the_answers_of_whole_spans() {
     let file = encode(&spans(2100, |span| span), 0).unwrap();
-    assert!(has_outlines(&file) && read_outlines(&file[..], false, &|| false).is_none());
+    assert!(has_outlines("sound", &file, false));
     let conditions = ["not 'scan'", "failed or duration > 500us", "attribute('http.response.status_code') > 500"];
     assert_same_answers("sound", &file, &conditions);
     // Without the status `ok`, no code contradicts it.
     let decided = encode(&spans(300, |span| NewSpan { status_code: span.status_code & 2, ..span }), 0).unwrap();
-    assert_eq!([&file, &decided].map(|file| read_outlines(&file[..], true, &|| true).is_some()), [false, true]);
+    assert_eq!([&file, &decided].map(|file| has_outlines("outcomes", file, true)), [false, true]);
     assert_same_answers("decided", &decided, &conditions[1..2]);
 }
 
@@ -81,7 +89,7 @@ fn a_file_is_read_whole_unless_its_notes_are_about_exactly_its_spans() {
         ("released", stored("testdata/released/94338fa/stored/traces.parquet")),
         ("rewritten", stored("testdata/field/input/pandas2.parquet")),
     ] {
-        assert!(!has_outlines(&file), "{name}");
+        assert!(!has_outlines(name, &file, false), "{name}");
         assert_same_answers(name, &file, &["failed or not failed"]);
     }
     // Other programs copy the keys of the footer.

@@ -5,7 +5,7 @@ use crate::cli::ids::Ids;
 use crate::cli::{limits, rows};
 use crate::formats::KeyMode;
 use crate::outcome::{Report, Severity};
-use crate::pipeline::{self, AnalyzeOptions, Context, Inputs, Moment};
+use crate::pipeline::{self, AnalyzeOptions, Context, Inputs, Moment, Scale};
 use crate::store::SpanStore;
 
 #[derive(Clone, Debug, clap::Args)]
@@ -61,7 +61,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
         let mut of_reference = options.filter.clone();
         let context = &args.configuration.reading(context)?.searching(&mut options.filter, &inputs.paths);
-        let mut data = pipeline::read(&inputs, context);
+        let mut data = pipeline::read_selected(&inputs, &options.filter, true, Scale::of(context), context);
         if !args.reference.is_empty() {
             let paths = args.reference.clone();
             of_reference.trace = None;

@@ -91,13 +91,13 @@ fn convert(
     if let Some(path) = overwritten(inputs, targets, context) {
         return Err(format!("{} is an input; write to another file", path.display()));
     }
-    let mut data = pipeline::read(inputs, context);
+    let mut data = pipeline::read_selected(inputs, filter, false, pipeline::Scale::of(context), context);
     tell(&data);
     if let Some(cause) = context.stopped() {
         complain(&format!("{}: {}; nothing was written", cause.kind, cause.detail));
         return Ok(3);
     }
-    let read = data.spans.traces().len();
+    let (read, has_spans) = (data.spans.traces().len(), !data.spans.has_empty_inputs());
     if !filter.is_empty() {
         if let Some((input, _)) = data.histories.first() {
             return Err(format!("{} is a history, but filters select traces", data.inputs[*input].path));
@@ -108,7 +108,7 @@ fn convert(
     let mut code = if data.errors.is_empty() { 0 } else { exit::USAGE };
     if data.spans.is_empty() && data.histories.is_empty() {
         if code == 0 {
-            let reason = if read > 0 { "no trace matches the filters" } else { "no span and no operation" };
+            let reason = if has_spans { "no trace matches the filters" } else { "no span and no operation" };
             complain(&format!("nothing to convert: {reason}"));
             code = if args.allow_empty { 0 } else { 4 };
         }

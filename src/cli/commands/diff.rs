@@ -89,7 +89,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
         let context = &args.configuration.reading(context)?.searching(&mut options.filter, &inputs.paths);
         let read = |paths: &&[String]| {
-            let data = pipeline::read(&Inputs { paths: paths.to_vec(), ..inputs.clone() }, context);
+            let inputs = Inputs { paths: paths.to_vec(), ..inputs.clone() };
+            let data = pipeline::read_selected(&inputs, &options.filter, false, pipeline::Scale::of(context), context);
             known.keep(data.report("diff"));
             data
         };

@@ -3,7 +3,7 @@
 use crate::cli::args::{self, Global};
 use crate::cli::limits;
 use crate::formats::KeyMode;
-use crate::pipeline::{self, Filter, QueryOptions, TracePrefix};
+use crate::pipeline::{self, Filter, QueryOptions, Scale, TracePrefix};
 use crate::query::split_fields;
 
 #[derive(Clone, Debug, clap::Args)]
@@ -73,8 +73,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     };
     limits::report("query", &args.reporting, global, |context, known| {
         let context = &args.configuration.reading(context)?.searching(&mut options.filter, &args.inputs.inputs);
-        let data = pipeline::read_for_query(&args.inputs.inputs(KeyMode::Auto)?, &options, context)?;
-        known.keep(data.report("query"));
-        pipeline::query(&data, &options, context)
+        let inputs = args.inputs.inputs(KeyMode::Auto)?;
+        pipeline::query_inputs(&inputs, &options, Scale::of(context), &|report| known.keep(report), context)
     })
 }

@@ -24,6 +24,9 @@ pub struct ReadOptions {
     /// Whether spans stay as they were sent, without the log records that name them.
     #[doc(hidden)]
     pub omits_logs: bool,
+    /// Of Parquet files with an index, only these traces are read.
+    #[doc(hidden)]
+    pub traces: Option<std::sync::Arc<super::traces::parquet::WantedTraces>>,
     /// What a field that nothing reads does to a verdict: `unknown-fields` in causet.toml.
     pub unknown_fields: UnknownFields,
     /// Fields that do not matter in any input, beside those in `ignore` of the mappings: `--ignore-field`.

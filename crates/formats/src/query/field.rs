@@ -72,13 +72,7 @@ impl SpanField {
     #[doc(hidden)]
     pub fn texts(&self, store: &SpanStore, spans: &[u32]) -> (Vec<Option<String>>, Vec<u32>) {
         let FieldValues { codes, distinct } = self.values(store, spans);
-        let text = |value: Value| match value {
-            Value::Null => None,
-            Value::String(text) => Some(text),
-            Value::Number(number) if number.is_f64() => number.as_f64().map(|number| number.to_string()),
-            other => Some(other.to_string()),
-        };
-        (distinct.into_iter().map(text).collect(), codes)
+        (distinct.into_iter().map(text_of).collect(), codes)
     }
 
     /// Its values in these spans.
@@ -153,6 +147,16 @@ impl SpanField {
             Any::Bool(_) | Any::Bytes(_) | Any::List(_) | Any::Map(_) => plain_json(store, value).to_string(),
         };
         Some((shown.into(), Some(value)))
+    }
+}
+
+/// The text that a condition compares.
+pub(super) fn text_of(value: Value) -> Option<String> {
+    match value {
+        Value::Null => None,
+        Value::String(text) => Some(text),
+        Value::Number(number) if number.is_f64() => number.as_f64().map(|number| number.to_string()),
+        other => Some(other.to_string()),
     }
 }
 

@@ -12,4 +12,4 @@ pub use crate::conditions::attribute_keys;
 pub use field::{SpanField, split_fields};
 pub use frame::{polars, span_frame};
 #[doc(hidden)]
-pub use group::{AttributeMeasure, grouped_rows};
+pub use group::{AttributeMeasure, Groups};

@@ -11,7 +11,7 @@ mod relatives;
 pub mod syntax;
 
 #[doc(hidden)]
-pub use numbers::{AttributeNumbers, number_in};
+pub use numbers::{AttributeNumbers, number_in, sum_of_numbers};
 
 use self::relatives::{Forest, Relation};
 use self::syntax::{Node, NodeKind as Syntax, Operator, SyntaxError};
@@ -85,11 +85,13 @@ pub struct Names<'a> {
 impl<'a> Names<'a> {
     #[doc(hidden)]
     pub fn new(store: &'a SpanStore) -> Self {
-        let distinct = |of: fn(StoredSpan<'a>) -> Sym| {
+        let distinct = |of: fn(StoredSpan<'a>) -> Sym, unread: Option<&Vec<Sym>>| {
             let mut seen = vec![false; store.strings().len()];
-            sorted(store.iter().map(of).filter(|sym| !std::mem::replace(&mut seen[sym.index()], true)))
+            let all = store.iter().map(of).chain(unread.into_iter().flatten().copied());
+            sorted(all.filter(|sym| !std::mem::replace(&mut seen[sym.index()], true)))
         };
-        let (services, operations) = (distinct(StoredSpan::service), distinct(StoredSpan::name));
+        let services = distinct(StoredSpan::service, store.whole.as_ref().map(|whole| &whole.services));
+        let operations = distinct(StoredSpan::name, store.whole.as_ref().map(|whole| &whole.operations));
         Self { store, services, operations, forest: OnceLock::new() }
     }
 
@@ -122,6 +124,9 @@ impl<'a> Names<'a> {
             }
             return Ok(Some(sym));
         }
+        if self.store.synopsis().is_some_and(|synopsis| synopsis.keys.contains(key)) {
+            return Ok(None);
+        }
         match attribute_keys(self.store).into_iter().find(|known| is_similar(known, key)) {
             Some(similar) => Err((at, format!("no span has the attribute `{key}`; did you mean `{similar}`?"))),
             None => Ok(None),
@@ -153,7 +158,13 @@ pub fn attribute_keys(store: &SpanStore) -> Vec<&str> {
     let mut seen = vec![false; store.strings().len()];
     let rows = store.iter().flat_map(|span| [span.attributes(), span.resource().attributes]);
     let keys = rows.flat_map(|rows| store.attributes().pairs(rows)).map(|(key, _)| key);
-    keys.filter(|key| !std::mem::replace(&mut seen[key.index()], true)).map(|key| store.text(key)).collect()
+    let mut keys: Vec<&str> =
+        keys.filter(|key| !std::mem::replace(&mut seen[key.index()], true)).map(|key| store.text(key)).collect();
+    if let Some(synopsis) = store.synopsis() {
+        let own: foldhash::HashSet<&str> = keys.iter().copied().collect();
+        keys.extend(synopsis.keys.iter().map(String::as_str).filter(|key| !own.contains(key)));
+    }
+    keys
 }
 
 /// Attributes that OpenTelemetry's semantic conventions renamed.

@@ -47,13 +47,7 @@ impl AttributeNumbers {
     /// depend on the order of the spans.
     #[doc(hidden)]
     pub fn sum(&self) -> Option<Number> {
-        self.ascending.first()?;
-        let numbers = || self.ascending.iter().map(|(number, _)| number);
-        let exact: Option<i128> = numbers().map(|number| number.as_i64().map(i128::from)).sum();
-        match exact {
-            Some(sum) => Number::from_i128(sum).or_else(|| Number::from_f64(sum as f64)),
-            None => Number::from_f64(compensated_sum(numbers().map(real))),
-        }
+        sum_of_numbers(self.ascending.iter().map(|(number, _)| number))
     }
 
     /// The nearest rank, with sampled spans weighted as in the percentiles of durations.
@@ -66,6 +60,17 @@ impl AttributeNumbers {
     #[doc(hidden)]
     pub fn weighted(&self) -> impl Iterator<Item = (f64, f64)> {
         self.ascending.iter().zip(&self.ranks).map(|((number, _), (_, weight))| (real(number), *weight))
+    }
+}
+
+/// `None` if there are none, or if no float holds their sum. It is exact for integers.
+#[doc(hidden)]
+pub fn sum_of_numbers<'a>(numbers: impl Iterator<Item = &'a Number> + Clone) -> Option<Number> {
+    numbers.clone().next()?;
+    let exact: Option<i128> = numbers.clone().map(Number::as_i128).sum();
+    match exact {
+        Some(sum) => Number::from_i128(sum).or_else(|| Number::from_f64(sum as f64)),
+        None => Number::from_f64(compensated_sum(numbers.map(real))),
     }
 }
 

@@ -25,7 +25,7 @@ pub(crate) fn bottlenecks(store: &SpanStore, family: &Family, paths: &CriticalPa
     let operations = family.operations(store);
     let operation = |span: u32| operations.of(span as usize);
     let samples = samples(store, family);
-    let slacks = samples.values().flatten().flat_map(Schedule::slacks);
+    let slacks = samples.iter().flat_map(|(_, sample)| sample).flat_map(Schedule::slacks);
     // Operations that are never on a critical path have a slack too.
     let mut waited_for = Vec::new();
     let mut slack_of: HashMap<Operation, u64> = HashMap::new();
@@ -47,7 +47,8 @@ pub(crate) fn bottlenecks(store: &SpanStore, family: &Family, paths: &CriticalPa
     rows.order_by_number(|(_, _, ns)| Reverse(*ns));
     let total = total(rows.iter().map(|(_, _, ns)| *ns)).max(1) as f64;
     let row = |(at, (of, root, critical_ns)): (usize, (Operation, Operation, u64))| {
-        let sample = samples.get(&root).filter(|sample| at < SPEEDUPS && critical_ns > 0 && !sample.is_empty());
+        let sample = (at < SPEEDUPS && critical_ns > 0).then(|| samples.iter().find(|(known, _)| *known == root));
+        let sample = sample.flatten().map(|(_, sample)| sample).filter(|sample| !sample.is_empty());
         let p95 = |sample: &Sample, duration: &dyn Fn(&Schedule) -> u64| {
             let durations = sorted(sample.iter().map(duration));
             quantile(&durations, 0.95).unwrap_or(0)
@@ -75,8 +76,8 @@ fn total(times: impl IntoIterator<Item = u64>) -> u64 {
     times.into_iter().fold(0, u64::saturating_add)
 }
 
-/// By root operation, evenly spaced traces.
-fn samples(store: &SpanStore, family: &Family) -> HashMap<Operation, Sample> {
+/// By root operation, evenly spaced traces. Their order decides that of equal rows.
+fn samples(store: &SpanStore, family: &Family) -> Vec<(Operation, Sample)> {
     let operations = family.operations(store);
     let mut by_root = grouped(family.requests(store).map(|root| (operations.of(root.index()), root.index() as u32)));
     by_root.order_by_number(|(_, roots)| Reverse(roots.len()));

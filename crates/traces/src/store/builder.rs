@@ -82,6 +82,11 @@ pub struct StoreBuilder {
     /// Log records, for [`SpanStore::join_logs`]. They are not part of the finished store.
     #[doc(hidden)]
     pub logs: SpanLogs,
+    /// Takes the spans in pieces, for inputs that are not to be in memory at once.
+    #[doc(hidden)]
+    pub outlet: Option<super::Outlet>,
+    /// Spans that went to the outlet, or were passed over.
+    pub(super) gone: usize,
 }
 
 /// The sizes of a builder's columns, to remove what was added since ([`StoreBuilder::reset`]).
@@ -119,6 +124,8 @@ impl StoreBuilder {
             hasher: RandomState::default(),
             repeated: Repeated::default(),
             logs: SpanLogs::default(),
+            outlet: None,
+            gone: 0,
         };
         builder.resource(NewResource::default());
         builder.scope(NewScope::default());

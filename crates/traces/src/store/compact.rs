@@ -9,20 +9,27 @@ impl SpanStore {
     /// Like [`SpanStore::select`], but the copy has only what the selected spans need, and no positions. O(selected spans);
     /// for a few spans of a large store that are kept for long.
     pub fn compact(&self, keep: &[bool]) -> Self {
-        let mut copy = Copy {
-            from: self,
-            to: StoreBuilder::new(),
-            resources: vec![None; self.resources.len()],
-            scopes: vec![None; self.scopes.len()],
-        };
-        self.iter().filter(|span| keep[span.index()]).for_each(|span| copy.span(span));
-        Self { contradiction_fails: self.contradiction_fails, ..copy.to.finish() }
+        let mut to = StoreBuilder::new();
+        to.copy(self, |span| keep[span.index()]);
+        let mut store = to.finish();
+        store.spans.position.fill(Default::default());
+        Self { contradiction_fails: self.contradiction_fails, ..store }
+    }
+}
+
+impl StoreBuilder {
+    /// Adds some spans of a store. Their positions keep the numbers of their inputs.
+    #[doc(hidden)]
+    pub fn copy(&mut self, from: &SpanStore, is_wanted: impl Fn(StoredSpan<'_>) -> bool) {
+        let (resources, scopes) = (vec![None; from.resources.len()], vec![None; from.scopes.len()]);
+        let mut copy = Copy { from, to: self, resources, scopes };
+        from.iter().filter(|span| is_wanted(*span)).for_each(|span| copy.span(span));
     }
 }
 
 struct Copy<'a> {
     from: &'a SpanStore,
-    to: StoreBuilder,
+    to: &'a mut StoreBuilder,
     /// The new ids of resources and scopes that were copied.
     resources: Vec<Option<ResourceId>>,
     scopes: Vec<Option<ScopeId>>,
@@ -54,7 +61,7 @@ impl Copy<'_> {
             dropped: span.dropped(),
             resource: self.resource(span.resource_id()),
             scope: self.scope(span.scope_id()),
-            ..NewSpan::default()
+            position: span.position(),
         };
         self.to.span(new);
     }

@@ -12,6 +12,7 @@ mod bloom;
 mod builder;
 mod compact;
 mod duplicates;
+mod excerpt;
 pub mod frames;
 mod lists;
 mod logs;
@@ -30,6 +31,8 @@ mod urls;
 pub use attributes::Packed;
 pub use attributes::{Any, Attribute, Attributes, BytesId, Rows};
 pub use builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilder, StoreMark};
+#[doc(hidden)]
+pub use excerpt::{Outlet, Synopsis, trace_key};
 pub use lists::Lists;
 pub(crate) use logs::LogKeys;
 #[doc(hidden)]

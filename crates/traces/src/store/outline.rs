@@ -1,4 +1,5 @@
-//! Spans in outline: a store with only traces, services, names, kinds, statuses, trace states, times and failures.
+//! Spans in outline: a store with only traces, services, names, kinds, statuses, trace states, times, failures, and the
+//! attributes that a query names.
 //!
 //! Such a store answers a query on these fields exactly as the whole spans do, provided that those have no duplicates and need
 //! no repairs. A writer that has the whole spans can record this, and which of them failed.
@@ -51,8 +52,6 @@ impl SpanStore {
 #[derive(Default)]
 #[doc(hidden)]
 pub struct OutlineBuilder {
-    /// Takes the strings and the resources, but no spans.
-    pub shared: StoreBuilder,
     traces: Numbered<u128>,
     traits: Numbered<SpanTraits>,
     spans: SpanColumns,
@@ -94,7 +93,11 @@ impl OutlineBuilder {
         if has_failed {
             self.failed.push(spans.trace.len());
         }
+        if span.dropped != [0; 3] {
+            spans.dropped.push((spans.trace.len() as u32, span.dropped));
+        }
         spans.trace.push(trace);
+        spans.attributes.push(span.attributes);
         spans.traits.push(self.traits.number(SpanTraits {
             name,
             kind,
@@ -107,14 +110,14 @@ impl OutlineBuilder {
         spans.end.push(span.end);
     }
 
-    /// The other columns are zeros, which take no memory until they are read.
+    /// `shared` has the strings, attributes and resources, but no spans. The other columns are zeros, which take no memory
+    /// until they are read. No span is undecided.
     #[doc(hidden)]
-    pub fn finish(self) -> SpanStore {
+    pub fn finish(self, shared: StoreBuilder) -> SpanStore {
         let count = self.spans.trace.len();
         let spans = SpanColumns {
             id: vec![0; count],
             parent: vec![0; count],
-            attributes: vec![Default::default(); count],
             scope: vec![0; count],
             events_end: vec![0; count],
             links_end: vec![0; count],
@@ -123,6 +126,7 @@ impl OutlineBuilder {
         };
         let failed: fixedbitset::FixedBitSet = self.failed.into_iter().collect();
         let (traces, traits) = (self.traces.items, self.traits.items);
-        SpanStore { spans, traces, traits, failed: failed.into(), has_distinct_ids: true, ..self.shared.finish() }
+        let (failed, undecided) = (failed.into(), fixedbitset::FixedBitSet::new().into());
+        SpanStore { spans, traces, traits, failed, undecided, has_distinct_ids: true, ..shared.finish() }
     }
 }

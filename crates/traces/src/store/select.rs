@@ -56,6 +56,7 @@ impl SpanStore {
             inputs: self.inputs.clone(),
             traits: self.traits.clone(),
             urls: self.urls.clone(),
+            whole: self.whole.clone(),
             has_distinct_ids: self.has_distinct_ids,
             failed: std::sync::OnceLock::new(),
             undecided: std::sync::OnceLock::new(),

@@ -125,6 +125,8 @@ pub struct SpanStore {
     pub(super) links: Vec<SpanLink>,
     pub(super) inputs: Vec<String>,
     pub(super) urls: Urls,
+    /// About all spans of the inputs, if these are only some of them.
+    pub(crate) whole: Option<super::excerpt::Whole>,
     /// Whether it is known that no two spans of a trace have the same id.
     pub(super) has_distinct_ids: bool,
     /// Filled by `calls`, which defines what a failure is.

@@ -56,6 +56,7 @@ pub(crate) fn decode<T: Send>(
         let mut tasks: VecDeque<(Arc<Task<T>>, Receiver<Reading>, usize)> = VecDeque::new();
         let mut end = None;
         loop {
+            into.spans.drain_if_full();
             while end.is_none() && tasks.len() < ahead && tasks.iter().map(|task| task.2).sum::<usize>() < WAITING {
                 let (mut parts, mut bytes) = (Vec::new(), 0);
                 while end.is_none() && bytes < TASK {

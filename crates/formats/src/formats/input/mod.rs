@@ -25,6 +25,7 @@ pub(super) mod window;
 use super::histories::{cobra, etcd};
 use super::traces::otlp::segment;
 use super::traces::otlp::segment::{FileKind, StoreName};
+use super::traces::parquet;
 use super::{Format, HEAD, Layout, ReadOptions, Reading, Source};
 use crate::outcome::{InputAccount, InputError, InputState, RemarkKind};
 use crate::store::ReadPosition;
@@ -246,7 +247,7 @@ fn open_place(
     stream: &mut RotatedStream,
     how: &Loading<'_>,
     reading: &mut Reading,
-    watch: Watch,
+    mut watch: Watch,
 ) -> Result<Opened, InputError> {
     let name = place.name();
     let ignored = |rule: &str| Ok(Opened::File(Box::new(InputAccount::ignored(place.name(), rule).into())));
@@ -271,6 +272,13 @@ fn open_place(
     }
     if let Some(missing) = path.and_then(|path| rotation::missing(&stream.before.replace(path.clone())?, path)) {
         lose(&missing, reading);
+    }
+    let wanted = how.options.traces.as_ref().filter(|_| how.may_be(&parquet::FORMAT));
+    if let Some((path, wanted)) = path.zip(wanted)
+        && let Some(account) = wanted.read(path, &name, &mut watch, reading)
+    {
+        stream.format = Some(&parquet::FORMAT);
+        return Ok(Opened::File(Box::new(account.into())));
     }
     let Some(source) = open(place, stream).map_err(io)? else {
         return ignored("deleted after the folder was searched");
@@ -347,7 +355,8 @@ fn load_source(
         input.skipped.push("byte 0", message);
         return Ok(InputAccount { bytes: head.len() as u64, state: InputState::Unreadable, ..input }.into());
     };
-    let spans = reading.spans.len();
+    reading.spans.drain_if_full();
+    let spans = reading.spans.seen();
     // Histories of different inputs are never merged.
     (reading.history, reading.sessions) = Default::default();
     reading.spans.begin_input(&input.path);
@@ -405,7 +414,7 @@ fn account(input: &mut InputAccount, format: &Format, source: &Source, spans: us
     }
     input.format = format.entry.id.to_owned();
     input.bytes = source.offset();
-    input.spans = (reading.spans.len() - spans) as u64;
+    input.spans = (reading.spans.seen() - spans) as u64;
     input.operations = reading.history.len() as u64;
     input.skipped = std::mem::take(&mut reading.skipped);
     input.ignored = std::mem::take(&mut reading.ignored);
@@ -442,6 +451,15 @@ pub fn recorded(path: &Path) -> Option<&'static str> {
     let mut source = path.is_file().then(|| Source::open(path).ok()).flatten()?;
     let head = source.peek(HEAD).ok()?;
     super::recognise(&head).map(|format| format.entry.id)
+}
+
+/// Whether a regular file is compressed, as a whole or by its format.
+#[doc(hidden)]
+pub fn is_compressed(path: &Path) -> bool {
+    let mut head = Vec::new();
+    let read =
+        std::fs::File::open(path).and_then(|file| io::Read::read_to_end(&mut io::Read::take(file, 64), &mut head));
+    read.is_ok() && (compression::is_packed(&head) || head.starts_with(b"PAR1"))
 }
 
 /// Opens an input; `None` if the collector has deleted it.

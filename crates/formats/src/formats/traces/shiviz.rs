@@ -280,7 +280,7 @@ fn store(events: &[Event<'_>], execution: &str, into: &mut Reading) {
     }
     let log = Log { events, hosts, execution };
     // Each log and each execution is a separate trace.
-    let trace_id = (0x5_u128 << 124) + into.spans.len() as u128 + 1;
+    let trace_id = (0x5_u128 << 124) + into.spans.seen() as u128 + 1;
     for (number, (host, members)) in log.hosts.iter().enumerate() {
         let store = &mut into.spans;
         let resource = store.resource_of(&[("service.name", host), ("service.instance.id", &log.name(host))]);

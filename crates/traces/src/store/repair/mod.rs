@@ -11,8 +11,9 @@ pub use ids::shared_ids;
 #[doc(hidden)]
 pub use names::{ID_PLACEHOLDER, Name, Renaming, store_of_names, telling_names, without_ids};
 
-use super::SpanStore;
+use super::{SpanStore, Synopsis};
 use std::borrow::Cow;
+use std::sync::Arc;
 
 /// What can be wrong with spans.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,6 +72,16 @@ impl Repaired<'_> {
         if !renaming.scattered.is_empty() {
             self.store.to_mut().scatter(&renaming.scattered);
         }
+        if let Some(synopsis) = self.store.synopsis() {
+            let recorded = store_of_names(synopsis.names.iter());
+            let all = recorded.repaired().with_names(renaming).store;
+            let (names, scattered) = (telling_names(&all), all.scattered());
+            if names != synopsis.names || !scattered.is_empty() {
+                let renamed = Arc::new(Synopsis { names, ..synopsis.clone() });
+                self.store.to_mut().set_synopsis(&renamed);
+                self.store.to_mut().scatter(&scattered);
+            }
+        }
         self
     }
 }
@@ -79,7 +90,7 @@ impl Repaired<'_> {
 fn forget_lone_durations(store: &mut Cow<'_, SpanStore>) -> usize {
     let lone = store.iter().filter(|span| span.start() == 0 && (1..EPOCH_NS).contains(&span.end()));
     let lone: Vec<usize> = lone.map(|span| span.index()).collect();
-    if lone.is_empty() || store.iter().all(|span| span.start() < EPOCH_NS) {
+    if lone.is_empty() || store.latest_start() < EPOCH_NS {
         return 0;
     }
     lone.iter().for_each(|span| store.to_mut().spans.end[*span] = 0);

@@ -51,6 +51,8 @@ pub struct Renaming {
 impl Renaming {
     #[doc(hidden)]
     pub fn of(stores: &[&SpanStore]) -> Self {
+        let unread = store_of_names(stores.iter().filter_map(|store| store.synopsis()).flat_map(|all| &all.names));
+        let stores = &[stores, &[&unread]].concat();
         let mut namespaces: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
         for (store, of) in stores.iter().flat_map(|store| store.resources.iter().map(move |of| (store, of))) {
             namespaces.entry(store.text(of.service)).or_default().extend(namespace(store, of));
@@ -99,7 +101,8 @@ pub type Name = [String; 4];
 #[doc(hidden)]
 pub fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
     let server = |span| store.url_server_text(span).unwrap_or_default();
-    let used: BTreeSet<_> = store.iter().map(|span| (span.resource_id(), span.name(), server(span))).collect();
+    let mut seen = foldhash::HashSet::default();
+    let used = store.iter().map(|span| (span.resource_id(), span.name(), server(span))).filter(|it| seen.insert(*it));
     let mut by_template: BTreeMap<_, BTreeMap<(usize, &str), BTreeSet<&str>>> = BTreeMap::new();
     for (resource, name, server) in used {
         let (of, name) = (&store.resources[resource.index()], store.text(name));

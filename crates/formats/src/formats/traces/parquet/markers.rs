@@ -1,7 +1,7 @@
 //! A marker before each row group, with which it can be verified and read without the footer.
 //!
 //! ```text
-//! file      = "PAR1", row groups, footer
+//! file      = "PAR1", row groups, index, parity, footer
 //! row group = marker, its own metadata, column chunks
 //! marker    = magic (8), version (4), segment time (8), first row (8), rows (8), rows of the file (8), length of the metadata (8)
 //!             and of the chunks (8), CRC-32C of metadata and chunks (4), CRC-32C of these 64 bytes (4)
@@ -11,7 +11,7 @@
 //! have the note of `outline.rs`. Other programs follow the offsets in the real footer, which lead past it. Later versions keep the marker.
 
 use super::MAGIC as FILE_MAGIC;
-use super::parity::footer_length;
+use super::parity::{BLOCK, footer_length};
 use crate::formats::traces::otlp::segment::Stamp;
 use crc32c::crc32c;
 use memchr::memmem;
@@ -27,7 +27,6 @@ const MARKER: usize = 68;
 pub(super) const HEAD: usize = FILE_MAGIC.len() + MARKER;
 /// The metadata of one row group has no statistics, so its size depends only on the number of columns, and on its note.
 const MAX_METADATA_BYTES: usize = 64 << 10;
-pub(super) const HEAD_WITH_METADATA: usize = HEAD + MAX_METADATA_BYTES;
 const NOTE_KEY: &str = "causet.outline";
 
 struct Marker {
@@ -77,18 +76,43 @@ pub(super) fn first_stamp(head: &[u8]) -> Option<Stamp> {
     Marker::parse(head.get(FILE_MAGIC.len()..)?).map(|marker| marker.stamp)
 }
 
-/// The note of the first row group. It is not verified.
-pub(super) fn first_note(head: &[u8]) -> Option<String> {
-    let marker = Marker::parse(head.strip_prefix(FILE_MAGIC)?)?;
-    note(head[HEAD..].get(..marker.metadata_length)?)
-}
-
-fn note(metadata: &[u8]) -> Option<String> {
-    let metadata = zstd::bulk::decompress(metadata, MAX_METADATA_BYTES).ok()?;
+/// The row group in these bytes as a Parquet file, and its note. Only the chunks of some columns are fetched with `read`, which
+/// verifies them; the others are zeros.
+pub(super) fn with_columns(
+    bytes: Range<usize>,
+    is_wanted: impl Fn(&str) -> bool,
+    read: impl Fn(Range<usize>) -> Option<Vec<u8>>,
+) -> Option<(Vec<u8>, Option<String>)> {
+    // The metadata is usually in the same block as the marker.
+    let mut head = read(bytes.start..bytes.end.min((bytes.start + MARKER).next_multiple_of(BLOCK)))?;
+    let marker = Marker::parse(&head)?;
+    let length = MARKER.checked_add(marker.metadata_length)?;
+    (length.checked_add(marker.chunks_length)? == bytes.len()).then_some(())?;
+    head.extend(read(bytes.start + head.len()..bytes.start + length.max(head.len()))?);
+    let footer = zstd::bulk::decompress(&head[MARKER..length], MAX_METADATA_BYTES).ok()?;
     // The limit is on what the decoder allocates.
-    let mut protocol = TCompactInputProtocol::new(&metadata[..], 16 * MAX_METADATA_BYTES);
-    let pairs = FileMetaData::read_from_in_protocol(&mut protocol).ok()?.key_value_metadata?;
-    pairs.into_iter().find(|pair| pair.key == NOTE_KEY)?.value
+    let mut protocol = TCompactInputProtocol::new(&footer[..], 16 * MAX_METADATA_BYTES);
+    let metadata = FileMetaData::read_from_in_protocol(&mut protocol).ok()?;
+    let columns = metadata.row_groups.first()?.columns.iter().flat_map(|chunk| &chunk.meta_data);
+    let mut ranges: Vec<Range<usize>> = Vec::new();
+    for column in columns.filter(|column| column.path_in_schema.first().is_some_and(|name| is_wanted(name))) {
+        let start = usize::try_from(first_page(column)).ok()?.checked_sub(FILE_MAGIC.len())?;
+        let end = start.checked_add(usize::try_from(column.total_compressed_size).ok()?)?;
+        (end <= marker.chunks_length).then_some(())?;
+        match ranges.last_mut().filter(|last| (last.end..last.end + BLOCK).contains(&start)) {
+            Some(last) => last.end = end,
+            None => ranges.push(start..end),
+        }
+    }
+    let mut file = Vec::with_capacity(marker.chunks_length + footer.len() + 12);
+    file.extend(FILE_MAGIC);
+    for Range { start, end } in ranges {
+        file.resize(FILE_MAGIC.len() + start, 0);
+        file.extend(read(bytes.start + length + start..bytes.start + length + end)?);
+    }
+    append_footer(&mut file, &footer);
+    let note = metadata.key_value_metadata.into_iter().flatten().find(|pair| pair.key == NOTE_KEY);
+    Some((file, note.and_then(|pair| pair.value)))
 }
 
 /// The stamp of any intact marker.
@@ -183,10 +207,6 @@ pub(super) struct Stretch<'a> {
 }
 
 impl Stretch<'_> {
-    pub(super) fn note(&self) -> Option<String> {
-        note(self.content?.0)
-    }
-
     /// A Parquet file with only these rows.
     pub(super) fn to_file(&self) -> Result<Vec<u8>, String> {
         let (metadata, chunks) = self.content.ok_or("their row group is damaged or missing")?;

@@ -6,19 +6,30 @@
 //! OTLP's list of `{"key", "value"}`, so that the format is lossless.
 //!
 //! The footer has the format version. `markers.rs` makes each row group readable by itself, and `parity.rs` restores damaged
-//! blocks. `outline.rs` lets a query skip most columns. Files without them, from version 0 or rewritten by another program, are read by their footer.
+//! blocks. `index.rs` says which row groups have a trace or a time; `selective.rs` reads only those, `sweep.rs` reads files in batches
+//! of whole traces, and `outline.rs` lets a query skip most columns. Files without markers, from version 0 or rewritten by another
+//! program, are read by their footer.
 
 mod foreign;
+mod index;
 mod markers;
 mod outline;
 mod parity;
 mod piece;
 mod rows;
+mod selective;
+mod sweep;
 #[cfg(test)]
 mod tests;
 
 #[doc(hidden)]
-pub use outline::read_outlines;
+pub use index::IndexedFile;
+#[doc(hidden)]
+pub use outline::OutlineNeeds;
+#[doc(hidden)]
+pub use selective::{TraceSearch, WantedTraces};
+#[doc(hidden)]
+pub use sweep::{Sweep, TraceBatch};
 
 use super::otlp::json_write::{Events, KeyValues, Links, Plain, span_hex, trace_hex};
 use super::otlp::segment::{Stamp, too_new};
@@ -108,7 +119,8 @@ fn read_groups(bytes: &[u8], length: usize, into: &mut Reading) {
         for (stretch, pages) in stretches.iter().zip(groups) {
             let Range { start, end } = stretch.rows;
             if let Some(piece) = unless_damaged(|| Piece::of_pages(&empty_table(), pages.as_ref()?)) {
-                rows::add(start as u64, &piece, into);
+                rows::add(start as u64, &piece, |_| true, into);
+                into.spans.drain_if_full();
             } else if let Err(reason) = stretch.to_file().and_then(|file| rows::file(&file, start, into)) {
                 let position = format!("byte {}", stretch.bytes.start.min(length));
                 into.skipped.push(position, format!("rows {start} to {end} skipped: {reason}"));
@@ -170,11 +182,19 @@ fn write_spans(spans: &SpanStore, to: &mut (dyn Write + Send)) -> io::Result<()>
 /// A whole file. `time` is that of the collector's segment that it replaces, or 0.
 #[doc(hidden)]
 pub fn encode(spans: &SpanStore, time: i64) -> io::Result<Vec<u8>> {
+    encode_in_groups(spans, time, spans.len().div_ceil(MIN_GROUPS).clamp(MIN_GROUP_ROWS, MAX_GROUP_ROWS))
+}
+
+/// The same with at most so many rows in a row group.
+#[doc(hidden)]
+pub fn encode_in_groups(spans: &SpanStore, time: i64, rows: usize) -> io::Result<Vec<u8>> {
     let (mut plain, owners, stamp) = (Vec::new(), OwnerTexts::of(spans), Stamp { version: VERSION, time });
-    let pieces = groups(spans, &owners).into_iter().map(|rows| piece(spans, &owners, rows));
+    let pieces = groups(spans, &owners, rows).into_iter().map(|rows| piece(spans, &owners, rows));
     write_parquet_with(pieces, &[(VERSION_KEY.to_owned(), VERSION.to_string())], &mut plain)?;
     let is_sound = spans.is_sound();
     let mut file = markers::mark(&plain, stamp, &|rows| is_sound.then(|| outline::note(spans, rows)))?;
+    drop(plain);
+    index::add(&mut file, spans, is_sound)?;
     parity::protect(&mut file, stamp);
     Ok(file)
 }
@@ -206,14 +226,13 @@ impl OwnerTexts {
 }
 
 /// The spans of each row group. Without spans, there is an empty one, so that the file still has all columns.
-fn groups(store: &SpanStore, owners: &OwnerTexts) -> Vec<Range<usize>> {
+fn groups(store: &SpanStore, owners: &OwnerTexts, rows: usize) -> Vec<Range<usize>> {
     let weigh = |span: StoredSpan<'_>| {
         let (resource, scope) = (&owners.resources[&span.resource_id()], span.scope());
         let lists = [&resource.attributes, &resource.entities, &owners.scope_attributes[&span.scope_id()]];
         let texts = [span.resource().schema_url, scope.name, scope.version, scope.schema_url];
         lists.into_iter().flatten().map(String::len).chain(texts.map(|sym| store.text(sym).len())).sum::<usize>()
     };
-    let rows = store.len().div_ceil(MIN_GROUPS).clamp(MIN_GROUP_ROWS, MAX_GROUP_ROWS);
     let (mut groups, mut start, mut bytes) = (Vec::new(), 0, 0);
     for span in store.iter() {
         if span.index() - start == rows || bytes > MAX_REPEATED_BYTES {

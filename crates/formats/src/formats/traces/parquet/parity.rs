@@ -13,15 +13,18 @@
 use crate::formats::traces::otlp::segment::Stamp;
 use crc32c::crc32c;
 use memchr::memmem;
+use std::fs::File;
+use std::io::{Read, Seek, SeekFrom};
 use std::ops::Range;
 
 const MAGIC: &[u8; 8] = b"\x89parity\n";
 pub(super) const TRAILER: usize = 44;
 /// The size of a disk sector.
-const BLOCK: usize = 4096;
+pub(super) const BLOCK: usize = 4096;
 const BLOCKS_PER_STRIPE: usize = 32;
 
-struct Trailer {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Trailer {
     data_length: usize,
     footer_length: usize,
     stamp: Stamp,
@@ -75,6 +78,62 @@ pub(super) fn protect(file: &mut Vec<u8>, stamp: Stamp) {
     section.extend(crc32c(&section[trailer..]).to_be_bytes());
     section.extend(MAGIC);
     file.splice(data_length..data_length, section);
+}
+
+/// Reads parts of a file, and verifies the blocks that they are in. Any fault gives `None`: [`verify`] reports and repairs it.
+pub(super) struct VerifiedFile {
+    file: File,
+    pub trailer: Trailer,
+    pub length: usize,
+    /// The position of the checksums.
+    checksums: usize,
+}
+
+impl VerifiedFile {
+    pub(super) fn new(file: File, version: u32) -> Option<Self> {
+        let length = usize::try_from(file.metadata().ok()?.len()).ok()?;
+        let footer = footer_length(&read_at(&file, length.checked_sub(8)?..length)?)?;
+        let at = length.checked_sub(footer + TRAILER)?;
+        let trailer = Trailer::parse(&read_at(&file, at..at + TRAILER)?)?;
+        (trailer.stamp.version == version && trailer.footer_length == footer && trailer.data_length <= at)
+            .then_some(())?;
+        let blocks = (trailer.data_length + footer).div_ceil(BLOCK);
+        let checksums = trailer.data_length + blocks.div_ceil(BLOCKS_PER_STRIPE) * BLOCK;
+        (checksums + 4 * blocks == at).then_some(Self { file, trailer, length, checksums })
+    }
+
+    /// The length of everything before the parity.
+    pub(super) fn data_length(&self) -> usize {
+        self.trailer.data_length
+    }
+
+    /// Bytes before the parity.
+    pub(super) fn read(&self, range: Range<usize>) -> Option<Vec<u8>> {
+        let Trailer { data_length, footer_length, .. } = self.trailer;
+        (range.start <= range.end && range.end <= data_length).then_some(())?;
+        if range.is_empty() {
+            return Some(Vec::new());
+        }
+        let (first, after) = (range.start / BLOCK, range.end.div_ceil(BLOCK));
+        let mut bytes = read_at(&self.file, first * BLOCK..data_length.min(after * BLOCK))?;
+        // The last block goes on in the footer.
+        let (footer, rest) = (self.length - footer_length, (after * BLOCK).saturating_sub(data_length));
+        bytes.extend(read_at(&self.file, footer..footer + rest.min(footer_length))?);
+        let checksums = read_at(&self.file, self.checksums + 4 * first..self.checksums + 4 * after)?;
+        let mut blocks = bytes.chunks(BLOCK).zip(checksums.chunks(4));
+        blocks.all(|(block, checksum)| crc32c(block).to_be_bytes() == checksum).then_some(())?;
+        bytes.truncate(range.end - first * BLOCK);
+        bytes.drain(..range.start - first * BLOCK);
+        Some(bytes)
+    }
+}
+
+fn read_at(mut file: &File, range: Range<usize>) -> Option<Vec<u8>> {
+    let mut bytes = vec![0; range.len()];
+    if !bytes.is_empty() {
+        file.seek(SeekFrom::Start(range.start as u64)).and_then(|_| file.read_exact(&mut bytes)).ok()?;
+    }
+    Some(bytes)
 }
 
 /// What the section of a file showed.

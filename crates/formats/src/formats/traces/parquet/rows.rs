@@ -21,7 +21,7 @@ const PIECE: usize = 50_000;
 type Owner<'a, const N: usize> = ([&'a [u8]; N], u64);
 
 /// The resources or scopes of a table. They repeat, most often in the next row.
-struct Owners<'a, const N: usize, Id> {
+pub(super) struct Owners<'a, const N: usize, Id> {
     texts: [&'a Texts<'a>; N],
     dropped: &'a [u64],
     known: HashMap<Owner<'a, N>, Id>,
@@ -30,13 +30,13 @@ struct Owners<'a, const N: usize, Id> {
 }
 
 impl<'a, const N: usize, Id: Copy> Owners<'a, N, Id> {
-    fn new(piece: &'a Piece<'a>, texts: [&str; N], dropped: &str) -> Self {
+    pub(super) fn new(piece: &'a Piece<'a>, texts: [&str; N], dropped: &str) -> Self {
         let (texts, dropped) = (texts.map(|name| piece.texts(name)), piece.numbers(dropped));
         Self { texts, dropped, known: HashMap::new(), last: None }
     }
 
     #[inline]
-    fn of(&mut self, at: usize, add: impl FnOnce(Owner<'a, N>) -> Result<Id, String>) -> Result<Id, String> {
+    pub(super) fn of(&mut self, at: usize, add: impl FnOnce(Owner<'a, N>) -> Result<Id, String>) -> Result<Id, String> {
         let codes = (self.texts.map(|texts| texts.codes[at]), self.dropped[at]);
         if let Some((_, id)) = self.last.filter(|(last, _)| *last == codes) {
             return Ok(id);
@@ -81,19 +81,22 @@ pub(super) fn file(bytes: &[u8], first_row: usize, into: &mut Reading) -> Result
 /// Adds the spans of a table that begins at this row, or says why it could not be read.
 pub(super) fn take(first: u64, table: Result<ColumnTable<'_>, String>, into: &mut Reading) {
     match table {
-        Ok(table) => add(first, &Piece::of_table(&table), into),
+        Ok(table) => add(first, &Piece::of_table(&table), |_| true, into),
         Err(error) => into.skipped.push(format!("row {first}"), error),
     }
+    into.spans.drain_if_full();
 }
 
-/// Adds the spans of a piece that begins at this row.
-pub(super) fn add(first: u64, piece: &Piece<'_>, into: &mut Reading) {
-    let texts = ["resource_attributes", "resource_entities", "resource_schema_url"];
-    let mut resources = Owners::new(piece, texts, "resource_dropped_attributes_count");
+pub(super) const RESOURCE_TEXTS: [&str; 3] = ["resource_attributes", "resource_entities", "resource_schema_url"];
+pub(super) const RESOURCE_DROPPED: &str = "resource_dropped_attributes_count";
+
+/// Adds some spans of a piece that begins at this row.
+pub(super) fn add(first: u64, piece: &Piece<'_>, mut is_wanted: impl FnMut(usize) -> bool, into: &mut Reading) {
+    let mut resources = Owners::new(piece, RESOURCE_TEXTS, RESOURCE_DROPPED);
     let texts = ["scope_name", "scope_version", "scope_attributes", "scope_schema_url"];
     let mut scopes = Owners::new(piece, texts, "scope_dropped_attributes_count");
     let (fields, mut plain) = (span_fields(piece), plain_spans(piece));
-    for at in 0..piece.numbers("flags").len() {
+    for at in (0..piece.numbers("flags").len()).filter(|at| is_wanted(*at)) {
         let row = first.wrapping_add(at as u64);
         let mut sink = Sink::of_row(into, row);
         if let Ok(resource) = resources.of(at, |cells| resource(&mut sink, cells))
@@ -119,7 +122,10 @@ pub(super) fn add(first: u64, piece: &Piece<'_>, into: &mut Reading) {
     }
 }
 
-fn resource(sink: &mut Sink<'_>, ([attributes, entities, url], dropped): Owner<'_, 3>) -> Result<ResourceId, String> {
+pub(super) fn resource(
+    sink: &mut Sink<'_>,
+    ([attributes, entities, url], dropped): Owner<'_, 3>,
+) -> Result<ResourceId, String> {
     let fields = ResourceFields {
         attributes: parse_attributes(attributes)?,
         dropped_attributes: Scalar::Unsigned(dropped),
@@ -228,7 +234,7 @@ fn parse<'a, T: Decode<'a>>(text: &'a [u8]) -> Result<List<T>, String> {
 }
 
 /// Attributes from either of their two forms.
-fn parse_attributes(text: &[u8]) -> Result<List<KeyValue<'_>>, String> {
+pub(super) fn parse_attributes(text: &[u8]) -> Result<List<KeyValue<'_>>, String> {
     if !text.starts_with(b"{") {
         return parse(text);
     }

@@ -33,7 +33,7 @@ fn a_large_resource_ends_a_row_group_early() {
     (1..=200).for_each(|id| builder.span(crate::store::NewSpan { trace_id: 1, id, ..Default::default() }));
     builder.set_resource(0..200, resource);
     let store = builder.finish();
-    assert_eq!(groups(&store, &OwnerTexts::of(&store)), [0..129, 129..200]);
+    assert_eq!(groups(&store, &OwnerTexts::of(&store), MIN_GROUP_ROWS), [0..129, 129..200]);
 }
 
 #[test]
@@ -75,9 +75,9 @@ fn three_groups() -> (Vec<u8>, [Range<usize>; 3]) {
 #[test]
 fn row_groups_grow_with_the_file() {
     for (spans, expected) in [(0, [1, 0]), (1001, [2, 1000]), (10_000, [4, 2500]), (50_000, [7, 8192])] {
-        let store = numbered(spans);
-        let groups = groups(&store, &OwnerTexts::of(&store));
-        assert_eq!([groups.len(), groups[0].len()], expected, "{spans}");
+        let file = encode(&numbered(spans), 0).unwrap();
+        let groups = markers::stretches(&file);
+        assert_eq!([groups.len().max(1), groups.first().map_or(0, |first| first.rows.len())], expected, "{spans}");
     }
 }
 
@@ -89,7 +89,8 @@ fn own_row_groups_are_decoded_by_their_pages_as_by_the_general_decoder() {
         let (mut paged, mut general) = (Reading::default(), Reading::default());
         for stretch in markers::stretches(&file) {
             let pages = pages(&stretch).unwrap();
-            rows::add(stretch.rows.start as u64, &Piece::of_pages(&empty_table(), &pages).unwrap(), &mut paged);
+            let piece = Piece::of_pages(&empty_table(), &pages).unwrap();
+            rows::add(stretch.rows.start as u64, &piece, |_| true, &mut paged);
         }
         rows::file(&file, 0, &mut general).unwrap();
         assert!(paged.skipped.is_empty() && paged.spans.len() == store.len());

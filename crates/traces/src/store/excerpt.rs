@@ -1,0 +1,126 @@
+//! Excerpts: stores with only some traces of their inputs, and builders that hand their spans on instead of growing.
+//!
+//! A few things about a trace depend on all others: which names are rewritten, which names a filter or a condition may use, and
+//! what a relative time counts from. A [`Synopsis`] has them, so that an excerpt is analyzed as it would be among all traces.
+
+use super::repair::{Name, telling_names};
+use super::{SpanStore, StoreBuilder, Sym};
+use crate::conditions::attribute_keys;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::mpsc::SyncSender;
+
+/// The lower half of a trace id, which is all that some libraries keep of it. Spans with the same key are never separated.
+#[inline]
+#[doc(hidden)]
+pub fn trace_key(trace_id: u128) -> u64 {
+    trace_id as u64
+}
+
+/// What an analysis of some traces needs to know about all.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct Synopsis {
+    /// The start of the latest span.
+    pub latest: u64,
+    pub names: BTreeSet<Name>,
+    /// Of the attributes of spans and resources.
+    pub keys: BTreeSet<String>,
+}
+
+impl Synopsis {
+    /// O(spans + attributes).
+    #[doc(hidden)]
+    pub fn of(store: &SpanStore) -> Self {
+        let keys = attribute_keys(store).into_iter().map(str::to_owned).collect();
+        Self { latest: store.latest_start(), names: telling_names(store), keys }
+    }
+
+    #[doc(hidden)]
+    pub fn merge(&mut self, other: Self) {
+        self.latest = self.latest.max(other.latest);
+        self.names.extend(other.names);
+        self.keys.extend(other.keys);
+    }
+}
+
+/// The synopsis of an excerpt, with its names as symbols of the store.
+#[derive(Clone, Debug)]
+pub(crate) struct Whole {
+    pub synopsis: Arc<Synopsis>,
+    pub services: Vec<Sym>,
+    pub operations: Vec<Sym>,
+}
+
+impl SpanStore {
+    /// Marks the store as an excerpt of the spans that have this synopsis.
+    #[doc(hidden)]
+    pub fn set_synopsis(&mut self, synopsis: &Arc<Synopsis>) {
+        let names: Vec<&str> = synopsis.names.iter().flat_map(|[service, _, name, _]| [&**service, name]).collect();
+        let (services, operations) = self.strings.intern_all(&names).chunks(2).map(|pair| (pair[0], pair[1])).unzip();
+        self.whole = Some(Whole { synopsis: Arc::clone(synopsis), services, operations });
+    }
+
+    /// Of all spans of the inputs, if the store is an excerpt.
+    #[doc(hidden)]
+    pub fn synopsis(&self) -> Option<&Synopsis> {
+        self.whole.as_ref().map(|whole| &*whole.synopsis)
+    }
+
+    /// Whether the inputs have no span. An excerpt may be empty although they do.
+    #[doc(hidden)]
+    pub fn has_empty_inputs(&self) -> bool {
+        self.is_empty() && self.synopsis().is_none_or(|synopsis| synopsis.names.is_empty())
+    }
+
+    /// The start of the latest span of the inputs; 0 if there is none. O(spans).
+    #[doc(hidden)]
+    pub fn latest_start(&self) -> u64 {
+        let own = || self.spans.start.iter().copied().max().unwrap_or(0);
+        self.synopsis().map_or_else(own, |synopsis| synopsis.latest)
+    }
+}
+
+/// Where a builder sends its spans, and how many it has gathered by then.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Outlet {
+    pub pieces: SyncSender<SpanStore>,
+    pub spans: usize,
+}
+
+impl StoreBuilder {
+    /// The number of spans of the inputs so far, with those that were handed on or passed over.
+    #[doc(hidden)]
+    pub fn seen(&self) -> usize {
+        self.gone + self.len()
+    }
+
+    /// Counts spans of an input that are not read.
+    #[doc(hidden)]
+    pub fn pass_over(&mut self, spans: usize) {
+        self.gone = self.gone.saturating_add(spans);
+    }
+
+    /// Hands the spans to the outlet, if there is one and they are enough. All symbols, rows and marks become invalid.
+    #[doc(hidden)]
+    pub fn drain_if_full(&mut self) {
+        if self.outlet.as_ref().is_some_and(|outlet| self.len() >= outlet.spans) {
+            self.drain();
+        }
+    }
+
+    /// The same for any number of spans. The names of the inputs and the log records stay.
+    #[doc(hidden)]
+    pub fn drain(&mut self) {
+        let Some(outlet) = self.outlet.clone().filter(|_| !self.is_empty()) else { return };
+        let mut full = std::mem::take(self);
+        full.store().inputs().iter().for_each(|name| self.begin_input(name));
+        self.logs = std::mem::take(&mut full.logs);
+        self.gone = full.seen();
+        // A receiver that has failed says so itself.
+        let _ = outlet.pieces.send(full.finish());
+        self.outlet = Some(outlet);
+    }
+}
