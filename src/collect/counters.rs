@@ -24,7 +24,11 @@ pub(super) struct Counters {
     /// Acknowledged with `--durability memory`, and then not written.
     pub lost_requests: AtomicU64,
     pub archived_segments: AtomicU64,
+    pub merged_files: AtomicU64,
     pub deleted_files: AtomicU64,
+    pub delayed_requests: AtomicU64,
+    /// The closed segments that wait for their conversion; no counter, because it also falls.
+    pub backlog_bytes: AtomicU64,
     pub operations: AtomicU64,
     pub malformed_operations: AtomicU64,
     pub unchecked_operations: AtomicU64,
@@ -74,6 +78,8 @@ impl Counters {
             ("stored_bytes_total", "Bytes written to the store", &self.stored_bytes),
             ("lost_requests_total", "Requests acknowledged from memory that could not be stored", &self.lost_requests),
             ("archived_segments_total", "Segments converted to Parquet", &self.archived_segments),
+            ("merged_files_total", "Small Parquet files that were merged", &self.merged_files),
+            ("delayed_requests_total", "Requests that waited for the conversion to Parquet", &self.delayed_requests),
             ("deleted_files_total", "Files deleted by the limits of the store", &self.deleted_files),
             ("operations_total", "Operations in spans, for consistency checks", &self.operations),
             ("malformed_operations_total", "Operations that could not be read", &self.malformed_operations),
@@ -96,8 +102,12 @@ impl Counters {
         for (refusal, counter) in Refusal::ALL.iter().zip(&self.refused) {
             let _ = writeln!(text, "{name}{{reason=\"{}\"}} {}", refusal.codes().2, get(counter));
         }
-        let name = "causet_held_bytes";
-        let _ = writeln!(text, "# HELP {name} Memory of requests in progress\n# TYPE {name} gauge\n{name} {held}");
+        for (name, help, bytes) in [
+            ("causet_backlog_bytes", "Closed segments that wait for their conversion", get(&self.backlog_bytes)),
+            ("causet_held_bytes", "Memory of requests in progress", held),
+        ] {
+            let _ = writeln!(text, "# HELP {name} {help}\n# TYPE {name} gauge\n{name} {bytes}");
+        }
         text
     }
 }

@@ -13,7 +13,7 @@ use super::receive::receiver::{Receiver, has_token};
 use super::receive::refusals::Refusals;
 use super::storage::segments::{Readiness, Segments};
 use crate::outcome::{CheckResult, Report};
-use crate::pipeline::{AnalyzeOptions, Context, Filter, full_analysis};
+use crate::pipeline::{AnalyzeOptions, Context, Data, Filter, Inputs, Scale, full_analysis, read_selected};
 use crate::report::live::{self, SECONDS};
 use content::Drawn;
 use http_body_util::channel::Channel;
@@ -26,6 +26,7 @@ use hyper::{Method, Request, Response, StatusCode};
 use jiff::Timestamp;
 use std::collections::VecDeque;
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -37,6 +38,9 @@ const VIOLATIONS: usize = 20;
 const VIEWERS: usize = 32;
 /// A browser that takes nothing for this long is disconnected. It connects again when it is back.
 const PATIENCE: Duration = Duration::from_secs(30);
+
+/// With fewer digits of an id, a search of the store might load a good part of it.
+const MIN_SEARCHED_DIGITS: usize = 16;
 
 /// What the page shows.
 pub(super) struct Page {
@@ -53,6 +57,8 @@ pub(super) struct Page {
     pub refusals: Arc<Refusals>,
     /// Of the store, if there is one.
     pub readiness: Option<Readiness>,
+    /// Its folder, locked during a search.
+    store: Option<Mutex<PathBuf>>,
     pub context: Context,
 }
 
@@ -91,6 +97,7 @@ impl Page {
             hosts: Arc::clone(&receiver.hosts),
             refusals: Arc::clone(&receiver.refusals),
             readiness: receiver.segments.as_ref().map(Segments::readiness),
+            store: receiver.segments.as_ref().map(|segments| Mutex::new(segments.folder.clone())),
             context: receiver.context.clone(),
         }
     }
@@ -169,10 +176,12 @@ impl Page {
                 let metrics = self.counters.prometheus(self.allowance.used());
                 text(StatusCode::OK, "text/plain; version=0.0.4", metrics)
             }
-            _ => match path.strip_prefix("/trace/").and_then(|id| self.trace(id)) {
-                Some(page) => html(&page),
-                None => text(StatusCode::NOT_FOUND, "text/plain", "not found, or no longer in memory\n".to_owned()),
-            },
+            "/trace" => {
+                let typed = request.uri().query().and_then(|query| query.strip_prefix("id="));
+                self.trace(typed.unwrap_or_default().trim_matches('+'))
+            }
+            _ if let Some(id) = path.strip_prefix("/trace/") => self.trace(id),
+            _ => text(StatusCode::NOT_FOUND, "text/plain", "not found\n".to_owned()),
         }
     }
 
@@ -190,16 +199,30 @@ impl Page {
         lock(&self.drawn).content(snapshot, results)
     }
 
-    /// One trace, span by span.
-    fn trace(&self, id: &str) -> Option<String> {
-        let data = Arc::clone(&lock(&self.latest).data);
-        let filter = Filter { trace: Some(id.parse().ok()?), ..Filter::default() };
-        let options = AnalyzeOptions { filter, ..AnalyzeOptions::default() };
-        let context = Context::default().with_exhibits();
-        let mut report = full_analysis(&data, &options, &context).ok()?;
-        report.analysis.trace.as_ref()?;
-        report.exhibits = context.take_exhibits();
-        Some(live::trace(&report))
+    /// One trace, span by span: from memory, or else from the store.
+    fn trace(&self, id: &str) -> Response<Body> {
+        let missing = |reason: &str| text(StatusCode::NOT_FOUND, "text/plain", format!("{reason}\n"));
+        let Ok(trace) = id.parse() else { return missing("expected a trace id in hexadecimal, or a traceparent") };
+        let filter = Filter { trace: Some(trace), ..Filter::default() };
+        let recent = Arc::clone(&lock(&self.latest).data);
+        if let Some(page) = trace_page(&recent, &filter) {
+            return html(&page);
+        }
+        let Some(folder) = &self.store else { return missing("not found, or no longer in memory") };
+        if id.len() < MIN_SEARCHED_DIGITS {
+            return missing(&format!(
+                "not in memory; a search of the store needs {MIN_SEARCHED_DIGITS} digits of the id"
+            ));
+        }
+        // Those who wait would take the threads that decode requests.
+        let Ok(folder) = folder.try_lock() else {
+            return text(StatusCode::SERVICE_UNAVAILABLE, "text/plain", "another search is running\n".to_owned());
+        };
+        let (inputs, context) = (Inputs::new([folder.display().to_string()]), Context::default());
+        let scale = Scale { small_spans: 0, fitting_spans: 0, ..Scale::of(&context) };
+        let mut stored = read_selected(&inputs, &filter, true, scale, &context);
+        stored.inputs.retain(|input| !input.skipped.is_empty());
+        trace_page(&stored, &filter).map_or_else(|| missing("no such trace in the store"), |page| html(&page))
     }
 
     /// Pushes the content of the page whenever it changes.
@@ -236,6 +259,15 @@ impl Page {
         response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
         response
     }
+}
+
+fn trace_page(data: &Data, filter: &Filter) -> Option<String> {
+    let options = AnalyzeOptions { filter: filter.clone(), ..AnalyzeOptions::default() };
+    let context = Context::default().with_exhibits();
+    let mut report = full_analysis(data, &options, &context).ok()?;
+    report.analysis.trace.as_ref()?;
+    report.exhibits = context.take_exhibits();
+    Some(live::trace(&report))
 }
 
 fn html(page: &str) -> Response<Body> {

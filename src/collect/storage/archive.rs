@@ -1,4 +1,4 @@
-//! Turns closed segments into Parquet, and deletes the oldest files when the store exceeds its limits.
+//! Turns closed segments into Parquet, and merges small files while none waits.
 //!
 //! The Parquet file appears under its name when it is complete, and the segment is deleted afterwards. A crash between the
 //! two leaves both; readers count duplicate spans once, and the next start deletes the segment. A segment that can't be
@@ -8,8 +8,9 @@
 //! Log records may belong to spans in other files, so they are not joined here. They move to a segment of their own, before
 //! the Parquet file appears.
 
-use super::inventory::{self, ARCHIVING, Inventory, Temporary};
-use super::segments::StoreOptions;
+use super::compaction::Compaction;
+use super::inventory::{self, ARCHIVING, Temporary};
+use super::retention::Retention;
 use crate::collect::counters::Counters;
 use crate::formats::traces::otlp::logs;
 use crate::formats::traces::otlp::segment::{FileKind, Records, StoreName, append_record};
@@ -20,10 +21,11 @@ use std::collections::{BTreeSet, VecDeque};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 /// How often the limits of the store are applied.
 const PERIOD: Duration = Duration::from_secs(10);
@@ -32,45 +34,37 @@ const CLOSING: Duration = Duration::from_secs(10);
 
 /// The thread that archives segments.
 pub(super) struct Archive {
-    sender: Option<Sender<StoreName>>,
+    /// For segments, with their sizes.
+    sender: Option<Sender<(StoreName, u64)>>,
     thread: Option<JoinHandle<()>>,
     end: Arc<OnceLock<Instant>>,
+    pub store: Arc<Retention>,
 }
 
 impl Archive {
-    /// Starts with the segments that are already in the folder.
-    pub(super) fn start(
-        options: &StoreOptions,
-        Inventory { own, others }: Inventory,
-        counters: &Arc<Counters>,
-        context: &Context,
-    ) -> Self {
-        let (sender, closed) = channel();
-        let (segments, files): (BTreeSet<_>, _) = own.into_iter().partition(|name| name.kind == FileKind::Segment);
-        segments.into_iter().for_each(|name| _ = sender.send(name));
-        let end = Arc::new(OnceLock::new());
-        let mut worker = Worker {
-            end: Arc::clone(&end),
-            options: options.clone(),
-            counters: Arc::clone(counters),
-            context: context.clone(),
-            files,
-            foreign: others.iter().filter_map(|path| StoreName::of(path)).collect(),
-            waiting: VecDeque::new(),
-        };
-        worker.warn_about_limits();
-        let thread = std::thread::spawn(move || {
-            worker.retain();
+    /// Starts with the segments that are already in the folder. `others` are the files in it that are not the collector's.
+    pub(super) fn start(store: Retention, others: Vec<PathBuf>) -> Self {
+        let ((sender, closed), store, end) = (channel(), Arc::new(store), Arc::new(OnceLock::new()));
+        let mut archive = Self { sender: Some(sender), thread: None, end: Arc::clone(&end), store: Arc::clone(&store) };
+        store.apply();
+        let files = store.files().closed.clone();
+        files.into_iter().filter(|name| name.kind == FileKind::Segment).for_each(|name| archive.add(name));
+        let (waiting, unconverted, compaction) = Default::default();
+        let mut worker = Worker { end, store, waiting, unconverted, compaction };
+        archive.thread = Some(std::thread::spawn(move || {
             others.iter().take_while(|_| !worker.is_over()).for_each(|path| worker.report_damage(path));
             worker.run(&closed);
-        });
-        Self { sender: Some(sender), thread: Some(thread), end }
+        }));
+        archive
     }
 
     /// Archives a segment to which nothing will be added.
     pub(super) fn add(&self, segment: StoreName) {
+        let bytes = fs::metadata(self.store.path(segment)).map_or(0, |about| about.len());
+        self.store.files().closed.insert(segment);
+        Counters::add(&self.store.counters.backlog_bytes, bytes);
         if let Some(sender) = &self.sender {
-            let _ = sender.send(segment);
+            let _ = sender.send((segment, bytes));
         }
     }
 
@@ -95,7 +89,7 @@ fn read_intact(path: &Path) -> (SpanStore, Option<String>) {
 }
 
 /// The spans of a file, if all of it is readable.
-fn read_whole(path: &Path) -> Result<SpanStore, String> {
+pub(super) fn read_whole(path: &Path) -> Result<SpanStore, String> {
     let (spans, damage) = read_intact(path);
     damage.map_or(Ok(spans), Err)
 }
@@ -103,13 +97,10 @@ fn read_whole(path: &Path) -> Result<SpanStore, String> {
 struct Worker {
     /// When to stop, if the collector ends.
     end: Arc<OnceLock<Instant>>,
-    options: StoreOptions,
-    counters: Arc<Counters>,
-    context: Context,
-    /// The own files that the limits may delete: Parquet files, their logs, and segments that are damaged or could not be converted.
-    files: BTreeSet<StoreName>,
-    /// Files with the names of a store that are not the collector's. Finding that out may take reading all of one.
-    foreign: BTreeSet<StoreName>,
+    store: Arc<Retention>,
+    compaction: Compaction,
+    /// The segments whose conversion has failed.
+    unconverted: BTreeSet<StoreName>,
     /// The segments that are tried again, because only the disk was at fault.
     waiting: VecDeque<StoreName>,
 }
@@ -128,21 +119,24 @@ impl From<io::Error> for Trouble {
 }
 
 impl Worker {
-    fn run(&mut self, closed: &Receiver<StoreName>) {
+    fn run(&mut self, closed: &Receiver<(StoreName, u64)>) {
         loop {
-            self.retain();
-            let segment = match closed.recv_timeout(PERIOD) {
-                Ok(segment) => Some(segment),
-                Err(RecvTimeoutError::Timeout) => self.waiting.pop_front(),
+            self.store.apply();
+            let is_idle = || self.store.counters.backlog_bytes.load(Ordering::Relaxed) == 0 && self.end.get().is_none();
+            while is_idle() && self.compaction.step(&self.store) {}
+            let (mut next, mut bytes) = match closed.recv_timeout(PERIOD) {
+                Ok((segment, bytes)) => (Some(segment), bytes),
+                Err(RecvTimeoutError::Timeout) => (self.waiting.pop_front(), 0),
                 Err(RecvTimeoutError::Disconnected) => return,
             };
             if self.is_over() {
                 return;
             }
             // When one conversion succeeds, there is space for those that failed.
-            let mut next = segment;
-            while next.is_some_and(|segment| self.convert(segment)) && self.end.get().is_none() {
-                next = self.waiting.pop_front();
+            while let Some(segment) = next {
+                let is_gone = self.convert(segment);
+                self.store.counters.backlog_bytes.fetch_sub(std::mem::take(&mut bytes), Ordering::Relaxed);
+                next = (is_gone && self.end.get().is_none()).then(|| self.waiting.pop_front()).flatten();
             }
         }
     }
@@ -151,24 +145,8 @@ impl Worker {
         self.end.get().is_some_and(|end| Instant::now() >= *end)
     }
 
-    fn has_limits(&self) -> bool {
-        self.options.keep_age.is_some() || self.options.keep_bytes.is_some()
-    }
-
-    fn warn_about_limits(&self) {
-        let sizes = self.foreign.iter().filter_map(|name| Some(fs::metadata(self.path(*name)).ok()?.len()));
-        if self.has_limits() && !self.foreign.is_empty() {
-            self.context.warn(&format!(
-                "--keep and --keep-size do not apply to files without a stamp, such as those of format version 0 ({}, {} \
-                 bytes); delete them yourself when they are old enough",
-                self.foreign.len(),
-                sizes.sum::<u64>()
-            ));
-        }
-    }
-
     fn path(&self, name: StoreName) -> PathBuf {
-        self.options.folder.join(name.file_name())
+        self.store.path(name)
     }
 
     /// Segments of version 0 are never changed, but the operator should know if they are damaged.
@@ -177,15 +155,19 @@ impl Worker {
         let is_segment = StoreName::of(path).is_some_and(|name| name.kind == FileKind::Segment);
         let is_small = fs::metadata(path).is_ok_and(|about| about.is_file() && about.len() <= MAX_BYTES);
         if let Some(Err(reason)) = (is_segment && is_small).then(|| read_whole(path)) {
-            self.context.warn(&format!("{} is damaged, and is kept as it is: {reason}", path.display()));
+            self.store.context.warn(&format!("{} is damaged, and is kept as it is: {reason}", path.display()));
         }
     }
 
     /// Returns whether the segment is gone.
     fn convert(&mut self, segment: StoreName) -> bool {
-        let reason = match self.archive(segment) {
+        self.store.files().converting = Some(segment);
+        let result = self.archive(segment);
+        self.store.files().converting = None;
+        let reason = match result {
             Ok(()) => {
-                self.files.remove(&segment);
+                self.store.files().closed.remove(&segment);
+                self.unconverted.remove(&segment);
                 return true;
             }
             Err(Trouble::Disk(error)) => {
@@ -194,14 +176,16 @@ impl Worker {
             }
             Err(Trouble::Damage(reason)) => reason,
         };
-        if self.files.insert(segment) {
-            self.context.warn(&format!("{} was not converted to Parquet: {reason}", self.path(segment).display()));
+        if self.unconverted.insert(segment) {
+            self.store
+                .context
+                .warn(&format!("{} was not converted to Parquet: {reason}", self.path(segment).display()));
         }
         false
     }
 
-    fn archive(&mut self, segment: StoreName) -> Result<(), Trouble> {
-        let (folder, target) = (&self.options.folder, segment.with(FileKind::Parquet));
+    fn archive(&self, segment: StoreName) -> Result<(), Trouble> {
+        let (folder, target) = (&self.store.options.folder, segment.with(FileKind::Parquet));
         // It was deleted, because the store exceeded its limits.
         if !inventory::is_taken(folder, segment) {
             return Ok(());
@@ -212,10 +196,10 @@ impl Worker {
         }
         let spans = match read_whole(&self.path(segment)) {
             Ok(spans) => spans,
-            Err(_) => match inventory::repair(folder, segment, &self.context)? {
+            Err(_) => match inventory::repair(folder, segment, &self.store.context)? {
                 repaired if repaired == segment => read_whole(&self.path(segment)).map_err(Trouble::Damage)?,
                 aside => {
-                    self.files.insert(aside);
+                    self.store.files().closed.insert(aside);
                     return Ok(());
                 }
             },
@@ -227,19 +211,18 @@ impl Worker {
         }
         let is_converted = found.is_some_and(|(found, damage)| damage.is_none() && found.len() >= spans.len());
         self.keep_logs(segment)?;
-        let folder = &self.options.folder;
         if !is_converted && !spans.is_empty() {
             let content = parquet::encode(&spans, segment.time)?;
             Temporary::create(folder, ARCHIVING)?.publish(&content, &self.path(target))?;
-            self.files.insert(target);
-            Counters::add(&self.counters.archived_segments, 1);
+            self.store.files().closed.insert(target);
+            Counters::add(&self.store.counters.archived_segments, 1);
         }
         Ok(fs::remove_file(self.path(segment))?)
     }
 
     /// Copies the records with logs from an intact segment to a file of their own.
-    fn keep_logs(&mut self, segment: StoreName) -> Result<(), Trouble> {
-        let (folder, target) = (&self.options.folder, segment.with(FileKind::Logs));
+    fn keep_logs(&self, segment: StoreName) -> Result<(), Trouble> {
+        let (folder, target) = (&self.store.options.folder, segment.with(FileKind::Logs));
         let (mut records, mut content) = (Records::new(fs::File::open(self.path(segment))?, 0), Vec::new());
         append_record(&mut content, segment.time, &[]);
         let empty = content.len();
@@ -258,41 +241,7 @@ impl Worker {
         if !fs::metadata(self.path(target)).is_ok_and(|about| about.len() > content.len() as u64) {
             Temporary::create(folder, ARCHIVING)?.publish(&content, &self.path(target))?;
         }
-        self.files.insert(target);
+        self.store.files().closed.insert(target);
         Ok(())
-    }
-
-    /// Deletes the oldest closed files beyond the limits. Segments that wait for their first conversion count, but stay.
-    fn retain(&mut self) {
-        if !self.has_limits() {
-            return;
-        }
-        let StoreOptions { keep_age, keep_bytes, folder, .. } = &self.options;
-        let names = fs::read_dir(folder).into_iter().flatten().filter_map(|entry| StoreName::of(&entry.ok()?.path()));
-        let mut newer = 0;
-        for name in names.collect::<BTreeSet<_>>().into_iter().rev() {
-            let (path, is_closed) = (self.path(name), self.files.contains(&name));
-            let may_be_open = name.kind == FileKind::Segment && !self.foreign.contains(&name);
-            let counts = is_closed || may_be_open && inventory::is_own(folder, name);
-            self.foreign.extend((may_be_open && !counts).then_some(name));
-            let Some(about) = fs::metadata(&path).ok().filter(|_| counts) else { continue };
-            newer += about.len();
-            let age = about.modified().ok().and_then(|time| SystemTime::now().duration_since(time).ok());
-            let reason = match (keep_age, keep_bytes) {
-                _ if !is_closed => continue,
-                (Some(most), _) if age > Some(*most) => "it is older than --keep",
-                (_, Some(most)) if newer > *most => "the store is larger than --keep-size",
-                _ => continue,
-            };
-            if inventory::is_own(folder, name) {
-                if let Err(error) = fs::remove_file(&path) {
-                    self.context.warn(&format!("{}: {error}", path.display()));
-                    continue;
-                }
-                self.context.note(&format!("deleted {}: {reason}", path.display()));
-                Counters::add(&self.counters.deleted_files, 1);
-            }
-            self.files.remove(&name);
-        }
     }
 }

@@ -1,5 +1,7 @@
-//! The store: segments as a write-ahead log, and their conversion to Parquet.
+//! The store: segments as a write-ahead log, their conversion to Parquet, and the limits of its size and age.
 
 mod archive;
+mod compaction;
 mod inventory;
+mod retention;
 pub(super) mod segments;

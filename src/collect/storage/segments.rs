@@ -5,6 +5,7 @@
 
 use super::archive::Archive;
 use super::inventory::{self, CREATING, Inventory, Temporary};
+use super::retention::Retention;
 use crate::collect::counters::Counters;
 use crate::collect::receive::protocol::{Failure, Refusal};
 use crate::durable::{EndMark, LogPosition, lock_folder};
@@ -47,7 +48,7 @@ pub struct StoreOptions {
     pub segment_age: Duration,
     /// Closed segments older than this are deleted.
     pub keep_age: Option<Duration>,
-    /// The oldest closed segments are deleted above this total size, in bytes.
+    /// The oldest closed files are deleted above this size of all files, in bytes.
     pub keep_bytes: Option<u64>,
 }
 
@@ -90,6 +91,10 @@ pub(crate) struct Segments {
     durability: Durability,
     /// Whether the last write failed.
     is_failing: Arc<AtomicBool>,
+    counters: Arc<Counters>,
+    /// Senders wait while closed segments of this size wait for their conversion.
+    max_backlog_bytes: u64,
+    pub folder: PathBuf,
 }
 
 /// Finds out whether spans can be stored.
@@ -99,6 +104,12 @@ pub(crate) struct Readiness(Sender<Task>);
 const BATCH: usize = 8 << 20;
 /// How often the age of a segment is looked at, and how long the result of a probe holds.
 const PERIOD: Duration = Duration::from_millis(250);
+/// A request waits this long for the conversion to catch up, and is then refused. Exporters give up after 10 s.
+const MAX_BACKLOG_WAIT: Duration = Duration::from_secs(5);
+const BACKLOG_POLL: Duration = Duration::from_millis(10);
+const MAX_BACKLOG_SEGMENTS: u64 = 4;
+/// The limits are applied whenever this part of `keep_bytes` was written.
+const RETENTION_STEPS: u64 = 32;
 /// A probe writes at least one block.
 const MIN_PROBE_BYTES: usize = 4096;
 /// A disk that takes longer for a probe is not ready.
@@ -123,7 +134,8 @@ impl Segments {
             options: options.clone(),
             counters: Arc::clone(counters),
             context: context.clone(),
-            archive: Archive::start(options, inventory, counters, context),
+            archive: Archive::start(Retention::new(options, &inventory, counters, context), inventory.others),
+            unretained_bytes: 0,
             current: None,
             mark,
             is_failing: Arc::clone(&is_failing),
@@ -133,11 +145,30 @@ impl Segments {
             _lock: lock,
         };
         let thread = std::thread::spawn(move || writer.run(&tasks));
-        Ok(Self { sender, thread, durability: options.durability, is_failing })
+        let half = options.keep_bytes.map_or(u64::MAX, |most| most / 2);
+        let max_backlog_bytes = segment_bytes.saturating_mul(MAX_BACKLOG_SEGMENTS).min(half).max(1);
+        let (durability, counters, folder) = (options.durability, Arc::clone(counters), folder.clone());
+        Ok(Self { sender, thread, durability, is_failing, counters, max_backlog_bytes, folder })
+    }
+
+    /// Slows senders down to the speed of the conversion. Otherwise segments, which are seven times as large as their Parquet
+    /// files, would fill the disk or push out all else.
+    async fn wait_for_conversion(&self) -> Result<(), Failure> {
+        let is_behind = || self.counters.backlog_bytes.load(Ordering::Relaxed) >= self.max_backlog_bytes;
+        let begin = Instant::now();
+        Counters::add(&self.counters.delayed_requests, u64::from(is_behind()));
+        while is_behind() {
+            if begin.elapsed() >= MAX_BACKLOG_WAIT {
+                return Err(Refusal::Busy.because("spans arrive faster than they are converted to Parquet"));
+            }
+            tokio::time::sleep(BACKLOG_POLL).await;
+        }
+        Ok(())
     }
 
     /// Stores a message; returns when it is as durable as asked for.
     pub(crate) async fn store(&self, message: Bytes) -> Result<(), Failure> {
+        self.wait_for_conversion().await?;
         let (stored, done) = oneshot::channel();
         // Memory is no promise while nothing leaves it.
         let waits = self.durability != Durability::Memory || self.is_failing.load(Ordering::Relaxed);
@@ -188,6 +219,8 @@ struct Writer {
     counters: Arc<Counters>,
     context: Context,
     archive: Archive,
+    /// Written since the limits of the store were applied.
+    unretained_bytes: u64,
     current: Option<Segment>,
     mark: Option<EndMark>,
     is_failing: Arc<AtomicBool>,
@@ -261,15 +294,20 @@ impl Writer {
     fn commit(&mut self, mut batch: Vec<Entry>) {
         while !batch.is_empty() {
             let mut length = self.current.as_ref().map_or(HEADER as u64, |segment| segment.length);
+            let (before, step) = (length, self.options.keep_bytes.map_or(u64::MAX, |most| most / RETENTION_STEPS));
             let last = batch.iter().position(|entry| {
                 length += (HEADER + entry.message.len()) as u64;
-                length >= self.options.segment_bytes
+                length >= self.options.segment_bytes.min(before.saturating_add(step))
             });
             let count = last.map_or(batch.len(), |last| last + 1);
             let result = self.append(&batch[..count]);
             let answered = if result.is_ok() { count } else { batch.len() };
             batch.drain(..answered).for_each(|entry| self.answer(entry, &result));
             self.finish_segment_if_due();
+            if self.unretained_bytes >= step {
+                self.unretained_bytes = 0;
+                self.archive.store.apply();
+            }
         }
     }
 
@@ -321,6 +359,7 @@ impl Writer {
         }
         if written.is_ok() {
             segment.length += bytes.len() as u64;
+            self.unretained_bytes += bytes.len() as u64;
             Counters::add(&self.counters.stored_bytes, bytes.len() as u64);
             self.current = Some(segment);
             self.set_mark();

@@ -266,3 +266,67 @@ fn the_oldest_traces_are_deleted_above_a_size_and_an_age() {
     collect_with(limits, 0, || !oldest.exists());
     assert_eq!(files("parquet").len(), before - 1);
 }
+
+fn size(store: &Path) -> u64 {
+    fs::read_dir(store).unwrap().filter_map(|file| Some(file.ok()?.metadata().ok()?.len())).sum()
+}
+
+/// Leaves a segment for each of these requests, as a collector does that never gets to convert one.
+fn unconverted(store: &Path, requests: impl Iterator<Item = Vec<u8>>) {
+    use causet::formats::traces::otlp::segment::{FileKind, StoreName, append_record};
+    fs::create_dir_all(store).unwrap();
+    for (time, request) in (1_700_000_000_000..).zip(requests) {
+        let mut bytes = Vec::new();
+        [&[][..], &request].into_iter().for_each(|message| append_record(&mut bytes, time, message));
+        fs::write(store.join(StoreName { time, kind: FileKind::Segment }.file_name()), bytes).unwrap();
+    }
+}
+
+#[test]
+fn segments_that_wait_for_their_conversion_count_and_the_oldest_go() {
+    let store = folder("backlog");
+    unconverted(&store, (0..40).map(|batch| request(batch * 1000 + 1..=batch * 1000 + 1000)));
+    assert!(size(&store) > 2_000_000);
+    let collector = Collector::start(&store, &["--keep-size", "400KB"]);
+    assert!(size(&store) <= 500_000, "{}", size(&store));
+    collector.stop();
+    let kept = stored(&store);
+    assert!(kept.len() >= 3000 && kept.iter().copied().eq(40_001 - kept.len() as u64..=40_000), "{}", kept.len());
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn senders_are_refused_while_the_conversion_is_stuck() {
+    let store = folder("stuck");
+    unconverted(&store, (0..2).map(|batch| request(batch * 1000 + 1..=batch * 1000 + 1000)));
+    let (gate, keep) = (store.with_extension("gate"), (size(&store) * 3 / 2).to_string());
+    fs::write(&gate, "").unwrap();
+    let mut command = super::recorded(&store, "memory");
+    command.args(["--keep-size", &keep]).env("CAUSET_GATE", &gate);
+    let collector = Collector::run(command);
+    let (status, head, _) = collector.post("/v1/traces", PROTOBUF, &request([2001])).unwrap();
+    assert_eq!((status, head.contains("retry-after")), (429, true), "{head}");
+    assert!(collector.metric("causet_backlog_bytes") > 0 && collector.metric("causet_delayed_requests_total") == 1);
+    fs::remove_file(&gate).unwrap();
+    until("spans are taken again", || collector.send(&request([2001])));
+    collector.stop();
+    assert_eq!(stored(&store).last(), Some(&2001));
+}
+
+#[test]
+fn small_files_are_merged_while_they_are_read_and_the_page_finds_their_traces() {
+    let store = folder("merged");
+    unconverted(&store, (0..17).map(|batch| request(batch * 10 + 1..=batch * 10 + 10)));
+    let collector = Collector::start(&store, &[]);
+    until("the files are merged", || {
+        assert_eq!(stored(&store), (1..=170).collect::<Vec<_>>());
+        collector.metric("causet_merged_files_total") == 16
+    });
+    assert_eq!(files(&store, "parquet").len(), 3);
+    assert!(collector.get("/", "").1.contains("<form id=\"find\" action=\"/trace\""));
+    for path in [format!("/trace/{:032x}", 25), format!("/trace?id={:016x}+", 170)] {
+        let (status, page) = collector.get(&path, "");
+        assert!(status == 200 && page.contains("GET /cart"), "{path}: {status}");
+    }
+    assert_eq!(collector.get(&format!("/trace/{:032x}", 171), ""), (404, "no such trace in the store\n".to_owned()));
+}

@@ -18,7 +18,7 @@ const TRACES: usize = 20;
 /// The policy for the header of a response.
 #[doc(hidden)]
 pub fn policy() -> String {
-    frame::policy() + "; connect-src 'self'; frame-ancestors 'none'"
+    frame::policy().replace("form-action 'none'", "form-action 'self'") + "; connect-src 'self'; frame-ancestors 'none'"
 }
 
 /// The content of the live page without its rates. One in `one_in` traces was analyzed, and `served`
@@ -83,7 +83,9 @@ fn waiting() -> String {
 /// The whole live page.
 #[doc(hidden)]
 pub fn page(rates: &str, content: &str) -> String {
-    frame::document("causet collect", &[rates, content].concat(), Home::Server { follows: true })
+    const FIND: &str = "<form id=\"find\" action=\"/trace\" role=\"search\"><input name=\"id\" size=\"34\" required \
+                        placeholder=\"trace id\" aria-label=\"trace id\"> <button>Find</button></form>\n";
+    frame::document("causet collect", &[FIND, rates, content].concat(), Home::Server { follows: true })
 }
 
 /// The page of one trace.

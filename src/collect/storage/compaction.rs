@@ -1,0 +1,93 @@
+//! Merges small Parquet files, of which a quiet service leaves one every 15 minutes.
+//!
+//! The merged file replaces the *last* of its sources, and the others are deleted afterwards. Readers go from the oldest file to
+//! the newest, so one that misses a deleted file finds its spans later. A crash in between leaves duplicates, which count once.
+
+use super::archive::read_whole;
+use super::inventory::{self, ARCHIVING, Temporary};
+use super::retention::Retention;
+use crate::collect::counters::Counters;
+use crate::formats::traces::otlp::segment::{FileKind, StoreName};
+use crate::formats::traces::parquet;
+use crate::store::StoreBuilder;
+use std::collections::BTreeSet;
+use std::time::Duration;
+use std::{fs, io};
+
+/// As many neighbors are merged at once. The result is about as large as the file of a full segment, at most.
+const FILES: usize = 8;
+const SMALL_BYTES: u64 = 1 << 20;
+/// The limits delete whole files, so a merged one has at most this part of `--keep-size` and of `--keep`.
+const PARTS_OF_A_LIMIT: u32 = 16;
+const DAY: Duration = Duration::from_secs(24 * 3600);
+
+#[derive(Default)]
+pub(super) struct Compaction {
+    /// Files that are large or damaged.
+    unsuitable: BTreeSet<StoreName>,
+}
+
+impl Compaction {
+    /// Merges the oldest files that can be. Returns whether it should be called again.
+    pub(super) fn step(&mut self, store: &Retention) -> bool {
+        let Some(names) = self.candidates(store) else { return false };
+        self.merge(&names, store).unwrap_or_else(|error| {
+            store.context.warn(&format!("{}: small files were not merged: {error}", store.options.folder.display()));
+            self.unsuitable.extend(names);
+            false
+        })
+    }
+
+    fn candidates(&mut self, store: &Retention) -> Option<Vec<StoreName>> {
+        let part = |most: u64| most / u64::from(PARTS_OF_A_LIMIT) / FILES as u64;
+        let small = store.options.keep_bytes.map_or(SMALL_BYTES, part).min(SMALL_BYTES);
+        let period =
+            store.options.keep_age.map_or(DAY, |age| age / PARTS_OF_A_LIMIT).min(DAY).as_millis().max(1) as i64;
+        let closed = store.files().closed.clone();
+        self.unsuitable.retain(|name| closed.contains(name));
+        let mut run: Vec<StoreName> = Vec::new();
+        for &name in closed.iter().filter(|name| name.kind != FileKind::Logs) {
+            // The segment of a file is deleted only if that file has its spans.
+            let is_settled = name.kind == FileKind::Parquet && !closed.contains(&name.with(FileKind::Segment));
+            let is_small = || fs::metadata(store.path(name)).is_ok_and(|about| about.len() <= small);
+            if !is_settled || self.unsuitable.contains(&name) || !is_small() {
+                self.unsuitable.extend(is_settled.then_some(name));
+                run.clear();
+                continue;
+            }
+            run.retain(|earlier| earlier.time / period == name.time / period);
+            run.push(name);
+            if run.len() == FILES {
+                return Some(run);
+            }
+        }
+        None
+    }
+
+    fn merge(&mut self, names: &[StoreName], store: &Retention) -> io::Result<bool> {
+        let (folder, mut all) = (&store.options.folder, StoreBuilder::new());
+        for name in names {
+            let Ok(spans) = read_whole(&store.path(*name)) else {
+                self.unsuitable.insert(*name);
+                return Ok(true);
+            };
+            all.append_store(&spans);
+        }
+        let Some((last, earlier)) = names.split_last() else { return Ok(false) };
+        let content = parquet::encode(&all.finish().distinct().0, last.time)?;
+        let mut files = store.files();
+        if let Some(gone) = names.iter().find(|name| !inventory::is_own(folder, **name)) {
+            self.unsuitable.insert(*gone);
+            return Ok(true);
+        }
+        // `--keep` goes by this time.
+        let modified = fs::metadata(store.path(*last))?.modified()?;
+        Temporary::create(folder, ARCHIVING)?.publish(&content, &store.path(*last))?.set_modified(modified)?;
+        for name in earlier {
+            fs::remove_file(store.path(*name))?;
+            files.closed.remove(name);
+        }
+        Counters::add(&store.counters.merged_files, names.len() as u64);
+        Ok(true)
+    }
+}
