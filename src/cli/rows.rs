@@ -36,3 +36,12 @@ pub(super) fn limit(report: &mut Report, limit: Option<usize>, read: &SpanStore)
         report.filtered.get_or_insert_with(unfiltered).rows = omitted;
     }
 }
+
+/// The same for an analysis that was merged from partitions, and has no store.
+pub(super) fn limit_merged(report: &mut Report, most: Option<usize>) {
+    limit(report, most, &SpanStore::default());
+    let all = report.analysis.summary.map(|summary| Extent { traces: summary.traces, spans: summary.spans });
+    if let Some((filtered, all)) = report.filtered.as_mut().zip(all) {
+        (filtered.read, filtered.matching) = (all, all);
+    }
+}

@@ -87,8 +87,8 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
         }
         report.filtered = Some(account);
         part.links = trace.map(|trace| links_of_trace(&store, trace));
+        part.missing_links = Some(missing_links(&store, |span| keep[span.index()]));
         if keep.contains(&false) {
-            part.missing_links = Some(missing_links(&store, |span| keep[span.index()]));
             store = Cow::Owned(store.select(&keep));
         }
     }

@@ -57,6 +57,8 @@ pub use analyze::{AnalyzeOptions, analyze};
 pub use baseline::{BaselineUpdate, is_conclusive, update_baseline};
 pub use check::{CheckOptions, CheckRequest};
 pub use clocks::{OperationOrder, clocks_within};
+#[doc(hidden)]
+pub use cluster::analyze_in_partitions;
 pub use context::{Context, Done, Limits, Progress};
 pub use convert::convert;
 pub(crate) use demo::demonstrate_in_full;

@@ -13,8 +13,10 @@ use crate::store::{SpanStore, StoreBuilder, Synopsis, trace_key};
 use crate::units::show_count;
 use foldhash::HashSet;
 use std::collections::BTreeSet;
+use std::fs::File;
+use std::io::Read;
 use std::ops::Range;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// The sizes at which reading changes its method.
@@ -29,6 +31,10 @@ pub struct Scale {
     pub fitting_spans: u64,
     /// A query that is answered in batches keeps this many durations; with more, percentiles come from histograms.
     pub exact_durations: usize,
+    /// An analysis of more than fit has partitions of this size.
+    pub partition_spans: u64,
+    /// It computes what can't be merged from a sample of this size.
+    pub sample_spans: u64,
 }
 
 impl Scale {
@@ -37,11 +43,16 @@ impl Scale {
         /// In an analysis, with all that is derived from it.
         const BYTES_PER_SPAN: u64 = 300;
         let memory = context.limits().memory.or(context.limits().machine).unwrap_or(u64::MAX);
+        let fitting_spans = memory / BYTES_PER_SPAN;
+        // A task has its spans as blocks, as a store, and as a repaired copy.
+        let in_a_task = (fitting_spans / 6).clamp(10_000, 1_000_000);
         Self {
             small_spans: 100_000,
             piece_spans: 1 << 16,
-            fitting_spans: memory / BYTES_PER_SPAN,
+            fitting_spans,
             exact_durations: 1 << 24,
+            partition_spans: in_a_task,
+            sample_spans: in_a_task,
         }
     }
 }
@@ -53,7 +64,7 @@ pub(super) struct Catalog {
     pub others: Vec<InputPlace>,
     /// Of the files with an index.
     pub synopsis: Synopsis,
-    errors: Vec<crate::outcome::InputError>,
+    pub errors: Vec<crate::outcome::InputError>,
     /// The paths of the others.
     unindexed: BTreeSet<PathBuf>,
 }
@@ -94,6 +105,21 @@ impl Catalog {
     /// An estimate of the spans in the files without an index.
     pub(super) fn other_spans(&self) -> u64 {
         self.others.iter().map(estimated_spans).sum()
+    }
+
+    /// The number of partitions if the spans do not fit into memory, with a note that they go to this folder.
+    pub(super) fn partitions(&self, how: (&Inputs, Scale, &Context), folder: &Path) -> Option<usize> {
+        let (inputs, scale, context) = how;
+        let fits = |spans: u64| spans <= scale.fitting_spans.max(scale.small_spans);
+        (!fits(self.indexed_spans() + self.other_spans())).then_some(())?;
+        let spans = self.indexed_spans().saturating_add(sampled_spans(&self.others, inputs, context));
+        (!fits(spans)).then_some(())?;
+        let partitions = spans.div_ceil(scale.partition_spans.max(1));
+        let (spans, folder) = (show_count(spans), folder.display());
+        context.note(&format!(
+            "about {spans} spans do not fit into memory; they go to {partitions} partitions in {folder}"
+        ));
+        Some(partitions as usize)
     }
 
     /// Passes the spans of the files without an index to `take`. What is wrong with them is reported by [`Self::read`].
@@ -216,8 +242,28 @@ impl Catalog {
 
 const ID_DIGITS: usize = 32;
 
+/// The spans in some files, estimated from the beginning of the largest. Sizes alone may be wrong by a factor of ten.
+fn sampled_spans(places: &[InputPlace], inputs: &Inputs, context: &Context) -> u64 {
+    const SAMPLE_BYTES: u64 = 4 << 20;
+    let estimate: u64 = places.iter().map(estimated_spans).sum();
+    let corrected = || {
+        let largest @ InputPlace::File { path, .. } = places.iter().max_by_key(|place| estimated_spans(place))? else {
+            return None;
+        };
+        let (file, mut bytes) = (File::open(path).ok()?, Vec::new());
+        let size = file.metadata().ok()?.len();
+        let share = file.take(SAMPLE_BYTES).read_to_end(&mut bytes).ok()? as f64 / size as f64;
+        let sample = [InputPlace::Memory { name: String::new(), bytes: bytes.into() }];
+        let data = read_places(&sample, inputs, &context.silent());
+        // Some formats can't be read in part.
+        (!data.spans.is_empty() || !data.histories.is_empty()).then_some(())?;
+        Some(data.spans.len() as f64 / share / estimated_spans(largest).max(1) as f64 * estimate as f64)
+    };
+    corrected().map_or(estimate, |spans| spans as u64)
+}
+
 /// By the size of a file, and on the high side.
-pub(super) fn estimated_spans(place: &InputPlace) -> u64 {
+fn estimated_spans(place: &InputPlace) -> u64 {
     const PLAIN_BYTES_PER_SPAN: u64 = 250;
     const COMPRESSED_BYTES_PER_SPAN: u64 = 40;
     let InputPlace::File { path, .. } = place else { return 0 };

@@ -1,11 +1,12 @@
 //! Answers a query while its inputs are read: files with an index are aggregated batch by batch, and only in the needed columns.
+//! Other inputs that do not fit into memory are aggregated partition by partition.
 
 use super::pushdown::{Catalog, Scale};
 use super::query::{QueryOptions, QueryTally, query};
 use super::{Context, Data, Done, Inputs};
 use crate::formats::traces::parquet::{Sweep, TraceBatch, WantedTraces};
 use crate::outcome::{FullReport, Report};
-use crate::store::trace_key;
+use crate::store::{SpanStore, Synopsis, trace_key};
 use foldhash::HashSet;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -48,6 +49,13 @@ pub fn query_inputs(
                 }
             }
         }
+        let folder = std::env::temp_dir();
+        if let Some(partitions) = (!may_select).then(|| catalog.partitions(how, &folder)).flatten() {
+            let mut tally = QueryTally::new(options)?;
+            let add = |spans: &SpanStore| tally.add(spans, scale.exact_durations);
+            let data = super::cluster::each_partition((&catalog, partitions), how, &folder, add)?;
+            return tally.finish(&data, scale.exact_durations, context);
+        }
         break if may_select { catalog.read_selected(filter, false, how) } else { catalog.read_whole(inputs, context) };
     };
     known(data.report("query"));
@@ -65,7 +73,7 @@ fn in_batches(
     let (mut keys, mut synopsis) = (HashSet::default(), catalog.synopsis.clone());
     catalog.scan_others(how, |piece| {
         keys.extend(piece.traces().iter().map(|id| trace_key(*id)));
-        synopsis.merge(crate::store::Synopsis::of(&piece));
+        synopsis.merge(Synopsis::of(&piece));
     });
     let (excluded, synopsis) = (WantedTraces::new(keys.clone(), false, Default::default()), Arc::new(synopsis));
     let sweep = Sweep::new(&catalog.indexed, &excluded)?;

@@ -35,6 +35,7 @@ mod outlines;
 #[cfg(unix)]
 mod own_models;
 mod page;
+mod partitions;
 mod pipeline;
 #[cfg(unix)]
 mod processes;

@@ -11,7 +11,14 @@ const START_NS: u64 = 1_700_000_000_000_000_000;
 const SECOND: u64 = 1_000_000_000;
 const TRACES: u64 = 60;
 /// Nothing is small, and nothing fits.
-const TINY: Scale = Scale { small_spans: 0, piece_spans: 10, fitting_spans: 0, exact_durations: usize::MAX };
+const TINY: Scale = Scale {
+    small_spans: 0,
+    piece_spans: 10,
+    fitting_spans: 0,
+    exact_durations: usize::MAX,
+    partition_spans: 50,
+    sample_spans: 1,
+};
 
 struct Dice(u64);
 
@@ -77,10 +84,11 @@ fn traces(dice: &mut Dice, is_faulty: bool) -> SpanStore {
     to.finish()
 }
 
-/// Some files with an index and perhaps one without. They follow each other in time, but some spans are elsewhere, or in two.
+/// Some files, most of them with an index. They follow each other in time, but some spans are elsewhere, or in two.
 fn write_files(name: &str, dice: &mut Dice, is_faulty: bool) -> Inputs {
     let folder = folder(name);
     let (all, files) = (traces(dice, is_faulty), 1 + dice.below(4));
+    let has_no_index = dice.below(4) == 0;
     let places = |at: usize| {
         let own = if dice.below(10) == 0 { dice.below(files) } else { at as u64 * files / all.len() as u64 };
         [own, if is_faulty && dice.below(30) == 0 { dice.below(files) } else { own }]
@@ -89,7 +97,7 @@ fn write_files(name: &str, dice: &mut Dice, is_faulty: bool) -> Inputs {
     for file in 0..files {
         let spans = all.compact(&places.iter().map(|places| places.contains(&file)).collect::<Vec<_>>());
         let mut bytes = Vec::new();
-        match file == 2 && dice.below(2) == 0 {
+        match has_no_index || file == 2 && dice.below(2) == 0 {
             true => causet::formats::by_id("otlp-proto").unwrap().write_spans(&spans, &mut bytes).unwrap(),
             false => bytes = encode_in_groups(&spans, 0, if files == 1 { 5 } else { 20 }).unwrap(),
         }

@@ -61,7 +61,16 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
         let mut of_reference = options.filter.clone();
         let context = &args.configuration.reading(context)?.searching(&mut options.filter, &inputs.paths);
-        let mut data = pipeline::read_selected(&inputs, &options.filter, true, Scale::of(context), context);
+        let (scale, folder) = (Scale::of(context), std::env::temp_dir());
+        if let Some(report) =
+            pipeline::analyze_in_partitions(&options, (&inputs, &args.reference), (scale, &folder), context)
+        {
+            let mut report = report?;
+            report.next = next(args, &report);
+            rows::limit_merged(&mut report, args.reporting.limit);
+            return Ok(report);
+        }
+        let mut data = pipeline::read_selected(&inputs, &options.filter, true, scale, context);
         if !args.reference.is_empty() {
             let paths = args.reference.clone();
             of_reference.trace = None;

@@ -8,10 +8,9 @@ use crate::cli::engine::{DRIVER, EngineProcess, read_message, write_message};
 use crate::cli::{exit, limits, rows};
 use crate::external::ModelProgram;
 use crate::formats::KeyMode;
-use crate::outcome::{Extent, Report};
+use crate::outcome::Report;
 use crate::pipeline::Inputs;
 use crate::pipeline::cluster::{self, Division, Output, Task, Worker};
-use crate::store::SpanStore;
 use clap::Parser;
 use serde::{Deserialize, Serialize};
 use std::io::{self, Read};
@@ -75,7 +74,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         Ok::<_, String>(EngineProcess::new(args.engine.clone(), header))
     };
     let partitions = args.partitions.map(|number| number as usize);
-    let division = Division { partitions, split_bytes: args.split_size, sample_spans: 0 };
+    let division = Division { partitions, split_bytes: args.split_size, sample_spans: 0, is_local: false };
     match &args.verb {
         Verb::Check(args) => limits::report("check", &args.reporting, global, |context, _| {
             let (inputs, request, context) = match args.request(context)? {
@@ -91,12 +90,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
                     (args.inputs.inputs(KeyMode::Auto)?, Division { sample_spans: *sample, ..division });
                 let (engine, context) = (&mut engine(&args.configuration)?, &args.configuration.reading(context)?);
                 let mut report = cluster::analyze(&options, (&inputs, &args.reference), (engine, division), context)?;
-                rows::limit(&mut report, args.reporting.limit, &SpanStore::default());
-                let all =
-                    report.analysis.summary.map(|summary| Extent { traces: summary.traces, spans: summary.spans });
-                if let Some((filtered, all)) = report.filtered.as_mut().zip(all) {
-                    (filtered.read, filtered.matching) = (all, all);
-                }
+                rows::limit_merged(&mut report, args.reporting.limit);
                 Ok(report)
             })
         }
@@ -125,7 +119,7 @@ pub(in crate::cli) fn work() -> Result<u8, String> {
     };
     let Output { blocks, reply } = limits::within(&cli.global, limits::stopped, |context| {
         let inputs = &Inputs::default();
-        run_task(verb, &header, &Task { number: number as usize, order, blocks: &blocks, inputs, context })
+        run_task(verb, &header, &Task { number: number as usize, order, blocks: &blocks, inputs, context, spill: None })
     })?;
     let frames = blocks.iter().map(|(partition, block)| (*partition as i64, &block[..])).chain([(DRIVER, &reply[..])]);
     write_message(io::stdout().lock(), frames).map_err(|error| format!("the result can't be delivered: {error}"))?;

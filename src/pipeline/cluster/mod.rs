@@ -1,4 +1,5 @@
-//! Checks and analyses on several machines. An [`Engine`], such as Apache Spark, runs the tasks and moves their bytes.
+//! Checks and analyses on several machines. An [`Engine`], such as Apache Spark, runs the tasks and moves their bytes. `local.rs`
+//! is the engine for inputs that exceed the memory of one machine.
 //!
 //! The *driver* ([`check`], [`analyze`]) asks for rounds of tasks and merges their replies; each task is a call of [`Worker`]
 //! on some machine. In the first round, tasks read the inputs and address *blocks* of operations or spans to partitions, by key
@@ -8,10 +9,13 @@
 //! once, and each partition must have received what was sent to it.
 
 mod histories;
+mod local;
 mod splits;
 mod traces;
 
 pub(crate) use histories::check;
+pub use local::analyze_in_partitions;
+pub(super) use local::each_partition;
 pub(crate) use traces::analyze;
 
 use super::{AnalyzeOptions, CheckRequest, Context, Inputs};
@@ -53,6 +57,8 @@ pub(crate) struct Division {
     pub(crate) split_bytes: u64,
     /// What can't be merged is computed from whole traces with about this many spans.
     pub(crate) sample_spans: u64,
+    /// Whether it follows from the memory of this machine, and not from options.
+    pub(crate) is_local: bool,
 }
 
 /// What a task produces.
@@ -88,6 +94,8 @@ pub(crate) struct Task<'a> {
     pub(crate) blocks: &'a [Vec<u8>],
     pub(crate) inputs: &'a Inputs,
     pub(crate) context: &'a Context,
+    /// Takes blocks before the task has ended, if the engine is local.
+    pub(crate) spill: Option<local::Spill<'a>>,
 }
 
 impl Task<'_> {

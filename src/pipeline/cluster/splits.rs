@@ -10,7 +10,7 @@ use crate::formats::{self, HEAD, HistoryMapping};
 use crate::outcome::{InputAccount, InputError, InputState, RemarkKind, Skip};
 use crate::pipeline::read::{read_places, unreadable};
 use crate::pipeline::{Context, Data, Done, Inputs, Progress};
-use crate::store::{PositionUnit, ReadPosition};
+use crate::store::{PositionUnit, ReadPosition, SpanStore};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -183,7 +183,7 @@ impl Splits {
         });
         let blocks: Vec<Vec<u8>> = tasks.map(|splits| to_json(&splits)).collect::<Result<_, _>>()?;
         let (tasks, partitions) = (blocks.len(), self.partitions(division));
-        context.begin("reading on the cluster");
+        context.begin("reading");
         let read: Vec<Vec<SplitReply<T>>> = match tasks {
             0 => Vec::new(),
             _ => replies(engine, &Round { order, source: Source::Blocks(blocks), partitions }, tasks)?,
@@ -289,6 +289,36 @@ pub(super) fn read<T: Serialize>(
     task.reply(blocks, &replies)
 }
 
+/// Like [`read`] for traces, with splits that are whole files of any size. `scatter` gets their spans in pieces, without their log
+/// records, and adds to what the driver needs to know.
+pub(super) fn read_in_pieces<T: Serialize + Default + Send>(
+    task: &Task<'_>,
+    piece_spans: usize,
+    scatter: impl Fn(&Split, SpanStore, &mut T) -> Result<(), String> + Sync,
+) -> Result<Output, String> {
+    let [splits] = task.blocks else { return Err("a task that reads needs one list of files".to_owned()) };
+    let mut replies = Vec::new();
+    for split in from_json::<Vec<Split>>(splits)? {
+        let (places, mut content) = (split.places(), T::default());
+        let take = |piece| scatter(&split, piece, &mut content);
+        let mut data = super::local::scan_until_failure(&places, task.inputs, task.context, piece_spans, take)?;
+        task.unless_stopped()?;
+        data.note_histories(task.context);
+        tolerate_damage(&places, task.inputs, &mut data);
+        let Data { inputs, errors, notes: remarks, unread, unread_fields, .. } = data;
+        let (notes, lines, shift) = Default::default();
+        replies.push(SplitReply { inputs, errors, remarks, unread, unread_fields, notes, lines, shift, content });
+    }
+    task.reply(Vec::new(), &replies)
+}
+
+/// A damaged file of a store is no reason to refuse the others.
+fn tolerate_damage(places: &[InputPlace], inputs: &Inputs, data: &mut Data) {
+    if !inputs.strict && data.inputs.iter().any(|account| input::is_damaged_part_of_store(&places[0], account)) {
+        data.errors.clear();
+    }
+}
+
 impl Split {
     pub(super) fn is_range(&self) -> bool {
         self.range.is_some()
@@ -299,14 +329,18 @@ impl Split {
         self.range.as_ref().map_or(0, |range| range.header.lines().count() as u64)
     }
 
-    /// The data, and for a range its number of lines and its shift.
-    fn read(&self, inputs: &Inputs, context: &Context) -> io::Result<(Data, u64, Shift)> {
+    fn places(&self) -> Vec<InputPlace> {
         let place = |(at, (path, named)): (usize, &(PathBuf, bool))| InputPlace::File {
             path: path.clone(),
             named: *named,
             goes_on: at > 0,
         };
-        let places: Vec<InputPlace> = self.files.iter().enumerate().map(place).collect();
+        self.files.iter().enumerate().map(place).collect()
+    }
+
+    /// The data, and for a range its number of lines and its shift.
+    fn read(&self, inputs: &Inputs, context: &Context) -> io::Result<(Data, u64, Shift)> {
+        let places = self.places();
         let (path, named) = &self.files[0];
         if let Some(range) = &self.range {
             let (bytes, first_byte) = range.lines(path)?;
@@ -335,9 +369,7 @@ impl Split {
             drop(data);
             data = read_places(&places, inputs, &context.clone().with_reading(|reading| reading.merges = false));
         }
-        if !inputs.strict && data.inputs.iter().any(|account| input::is_damaged_part_of_store(&places[0], account)) {
-            data.errors.clear();
-        }
+        tolerate_damage(&places, inputs, &mut data);
         Ok((data, 0, Shift::default()))
     }
 }

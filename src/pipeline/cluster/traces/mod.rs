@@ -13,6 +13,9 @@ mod spans;
 mod tasks;
 mod totals;
 
+pub(super) use spans::decode;
+pub(super) use tasks::by_trace;
+
 use super::splits::{self, Splits, Survey};
 use super::{Division, Engine, Output, Packed, Round, Source, Task, from_json, replies, to_json, verify};
 use crate::detect::Tallies;
@@ -39,9 +42,18 @@ enum Order {
 
 pub(super) fn work(options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
     match from_json(task.order)? {
-        Order::Scatter { partitions } => {
-            splits::read(task, |split, data, blocks| tasks::scatter((split, data), options, partitions, blocks))
+        Order::Scatter { partitions } if let Some(spill) = task.spill => {
+            let contradiction_fails = task.context.reading().spans.contradiction_fails();
+            splits::read_in_pieces(task, spill.piece_spans, |split, mut piece, all| {
+                piece.settle_contradictions(contradiction_fails);
+                spill.send(tasks::scatter((split, &piece), options, partitions, all))
+            })
         }
+        Order::Scatter { partitions } => splits::read(task, |split, data, blocks| {
+            let mut all = Scattered::default();
+            blocks.extend(tasks::scatter((split, &data.spans), options, partitions, &mut all));
+            all
+        }),
         Order::Count(agreed) => tasks::count(&agreed, options, task),
         Order::Answer(agreed, question) => questions::answer(&agreed, &question.open()?, task),
         Order::Merge(agreed, question) => questions::merge(&agreed, &question.open()?, task),
@@ -81,7 +93,7 @@ pub(crate) fn analyze(
         for split in &survey.contents {
             split.sent.iter().for_each(|(partition, count)| sent[usize::from(split.is_reference)][*partition] += count);
         }
-        context.begin("counting on the cluster");
+        context.begin("counting");
         let mut sent_on = [0; 2];
         let round =
             Round { order: to_json(&Order::Count(agreed.clone()))?, source: BY_TRACE, partitions: sent_on.len() };
@@ -92,7 +104,7 @@ pub(crate) fn analyze(
             normal.merge(counted.reference);
         }
         remark(&mut report, (&agreed, sent_on), division, context);
-        context.begin("root causes on the cluster");
+        context.begin("root causes");
         let counts = agreed.is_sampled().then(|| questions::count(engine, &agreed, &sent)).transpose()?;
         let round = Round { order: to_json(&Order::Conclude(agreed.clone(), counts))?, source: BY_KIND, partitions: 0 };
         for (partition, concluded) in replies::<Concluded>(engine, &round, sent_on.len())?.into_iter().enumerate() {
@@ -141,11 +153,12 @@ fn agree(survey: &Survey<Scattered>, division: Division, partitions: usize) -> A
 
 /// Says what the last round will not do as the others do.
 fn remark(report: &mut FullReport, (agreed, sent): (&Agreed, [u64; 2]), division: Division, context: &Context) {
+    let [sample, partitions] = if division.is_local { ["--max-memory"; 2] } else { ["--sample", "--partitions"] };
     let sampled = agreed.is_sampled().then(|| {
         let share = agreed.sample_hash as f64 / u64::MAX as f64 * 100.0;
         format!(
             "the onset and impact of root causes, changes, critical paths, distinctions and the timeline are those of \
-             {share:.2} % of the traces; --sample takes more"
+             {share:.2} % of the traces; {sample} takes more"
         )
     });
     let related = (sent[RELATED] > division.sample_spans).then(|| {
@@ -155,6 +168,6 @@ fn remark(report: &mut FullReport, (agreed, sent): (&Agreed, [u64; 2]), division
         )
     });
     sampled.iter().chain(&related).for_each(|text| context.warn(text));
-    report.remark("--sample", RemarkKind::Assumption, sampled);
-    report.remark("--partitions", RemarkKind::Warning, related);
+    report.remark(sample, RemarkKind::Assumption, sampled);
+    report.remark(partitions, RemarkKind::Warning, related);
 }

@@ -4,7 +4,7 @@ use crate::pipeline::cluster::splits::Shift;
 use crate::pipeline::cluster::{Task, from_block, to_block};
 use crate::store::{
     Any, NewEvent, NewLink, NewResource, NewScope, NewSpan, ReadPosition, ResourceId, Rows, ScopeId, SpanStore,
-    StoreBuilder, StoredSpan, Sym,
+    StoreBuilder, StoredSpan, Sym, trace_key,
 };
 use causet_checkers::order::Sort;
 use foldhash::HashMap;
@@ -88,11 +88,6 @@ impl Serialize for Encoded<'_> {
     fn serialize<S: serde::Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         to.serialize_bytes(self.0)
     }
-}
-
-/// The lower half of a trace id, which is all that some libraries keep of it.
-pub(super) fn trace_key(trace_id: u128) -> u64 {
-    trace_id as u64
 }
 
 /// Adds spans to a block, and encodes it.
@@ -182,7 +177,7 @@ impl Encoder<'_> {
 }
 
 /// The spans of some blocks, in the order of the inputs.
-pub(super) struct Received {
+pub(in crate::pipeline::cluster) struct Received {
     pub store: SpanStore,
     /// By span.
     pub ordinals: Vec<Ordinal>,
@@ -213,7 +208,11 @@ pub(super) fn answers(encoded: &[Vec<u8>]) -> Result<Vec<(usize, &[u8])>, String
 }
 
 /// Decodes the blocks of the reference, or the others. `shifts` are by split.
-pub(super) fn decode(task: &Task<'_>, is_reference: bool, shifts: &[Shift]) -> Result<Received, String> {
+pub(in crate::pipeline::cluster) fn decode(
+    task: &Task<'_>,
+    is_reference: bool,
+    shifts: &[Shift],
+) -> Result<Received, String> {
     let mut blocks: Vec<Block<'_>> = Vec::new();
     for bytes in task.blocks {
         // A block begins with that field.

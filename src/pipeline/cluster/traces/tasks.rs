@@ -1,6 +1,6 @@
 //! The tasks that scatter, count and conclude an analysis.
 
-use super::spans::{Block, Received, decode, encode, trace_key};
+use super::spans::{Block, Received, decode, encode};
 use super::totals::Totals;
 use crate::calls::Family;
 use crate::causal::has_recorded_clocks;
@@ -12,7 +12,7 @@ use crate::pipeline::{AnalyzeOptions, Data, full_analysis};
 use crate::root_cause::Counts;
 use crate::statistics::mixed;
 use crate::store::repair::{Name, Renaming, telling_names};
-use crate::store::{SpanStore, StoredSpan};
+use crate::store::{SpanStore, StoredSpan, trace_key};
 use foldhash::HashSet;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -22,7 +22,7 @@ pub(super) const RELATED: usize = 0;
 pub(super) const SAMPLE: usize = 1;
 
 /// What the driver knows of a split.
-#[derive(Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 pub(super) struct Scattered {
     /// Describes the spans whose outcome is undecided, if findings can fail the run.
     pub undecided: Option<String>,
@@ -33,7 +33,7 @@ pub(super) struct Scattered {
     pub names: BTreeSet<Name>,
     /// Whether events or clocks are recorded that order spans of different traces.
     pub has_exact_order: bool,
-    pub consensus_services: Vec<String>,
+    pub consensus_services: BTreeSet<String>,
 }
 
 /// What all partitions must agree on.
@@ -88,40 +88,48 @@ fn linked_traces(span: StoredSpan<'_>) -> impl Iterator<Item = u128> {
     span.links().map(|link| link.trace_id).filter(move |trace| trace_key(*trace) != trace_key(span.trace_id()))
 }
 
-/// Sends each span to the partition of its trace.
-pub(super) fn scatter(
-    (split, data): (&Split, &Data),
-    options: &AnalyzeOptions,
+/// A block for each partition with the spans of its traces. They are those of a split from the number `first` on. Adds to `sent`
+/// the number of spans and links of each.
+pub(in crate::pipeline::cluster) fn by_trace(
+    store: &SpanStore,
+    (is_reference, split, first): (bool, usize, usize),
     partitions: usize,
-    blocks: &mut Vec<(usize, Vec<u8>)>,
-) -> Scattered {
-    let store = &data.spans;
+    sent: &mut Vec<(usize, u64)>,
+) -> Vec<(usize, Vec<u8>)> {
     let mut parts: Vec<(Vec<StoredSpan<'_>>, Vec<u64>)> = vec![Default::default(); partitions];
     for span in store.iter() {
         parts[partition(span.trace_id(), partitions)].0.push(span);
         linked_traces(span).for_each(|trace| parts[partition(trace, partitions)].1.push(trace_key(trace)));
     }
-    let mut sent = Vec::new();
+    let mut blocks = Vec::new();
     for (to, (spans, linked)) in
         parts.into_iter().enumerate().filter(|(_, (spans, linked))| spans.len() + linked.len() > 0)
     {
         sent.push((to, (spans.len() + linked.len()) as u64));
-        let block = Block::new(split.is_reference, Some(split.number), linked);
-        let spans = spans.into_iter().map(|span| ((split.number as u32, span.index() as u32), span));
-        blocks.push((to, encode(block, store, spans)));
+        let spans = spans.into_iter().map(|span| ((split as u32, (first + span.index()) as u32), span));
+        blocks.push((to, encode(Block::new(is_reference, Some(split), linked), store, spans)));
     }
-    Scattered {
-        is_reference: split.is_reference,
-        sent,
-        spans: store.len() as u64,
-        undecided: store
-            .describe_undecided(0..store.len())
-            .filter(|_| !split.is_reference && options.fail_on.is_some()),
-        names: telling_names(store),
-        has_exact_order: store.key("causet.seq").or(store.key("causet.event.id")).is_some()
-            || has_recorded_clocks(store),
-        consensus_services: consensus_services(store, &options.thresholds),
+    blocks
+}
+
+/// Sends each span to the partition of its trace. `all` describes the earlier spans of the split, and afterwards these too.
+pub(super) fn scatter(
+    (split, store): (&Split, &SpanStore),
+    options: &AnalyzeOptions,
+    partitions: usize,
+    all: &mut Scattered,
+) -> Vec<(usize, Vec<u8>)> {
+    let blocks = by_trace(store, (split.is_reference, split.number, all.spans as usize), partitions, &mut all.sent);
+    all.is_reference = split.is_reference;
+    all.spans += store.len() as u64;
+    if all.undecided.is_none() && !split.is_reference && options.fail_on.is_some() {
+        all.undecided = store.describe_undecided(0..store.len());
     }
+    all.names.extend(telling_names(store));
+    all.has_exact_order |=
+        store.key("causet.seq").or(store.key("causet.event.id")).is_some() || has_recorded_clocks(store);
+    all.consensus_services.extend(consensus_services(store, &options.thresholds));
+    blocks
 }
 
 /// The blocks of the second shuffle.

@@ -5,7 +5,9 @@ use crate::calls::{Family, Sampling, ServiceGraph};
 use crate::causal::CausalOutline;
 use crate::detect::{Settings, Tallies, View};
 use crate::extract;
-use crate::outcome::{CausalSummary, Dependency, FullReport, OperationStats, Repair, SlowTrace, Summary, Tables};
+use crate::outcome::{
+    CausalSummary, Dependency, FullReport, OperationStats, ProblemCount, Repair, SlowTrace, Summary, Tables,
+};
 use crate::overview::{SECOND, SLOWEST, overview};
 use crate::pipeline::repair::leaked_contexts;
 use crate::statistics::{Histogram, weighted_quantile};
@@ -150,6 +152,9 @@ impl Totals {
         ours.exact = ours.exact.or(theirs.exact);
         for problem in theirs.problems {
             match ours.problems.iter_mut().find(|known| known.id == problem.id) {
+                Some(known) if problem.span.place < known.span.place => {
+                    *known = ProblemCount { count: known.count + problem.count, ..problem };
+                }
                 Some(known) => known.count += problem.count,
                 None => ours.problems.push(problem),
             }

@@ -1,0 +1,210 @@
+//! The engine for one machine: runs the tasks one after the other, and keeps their blocks in temporary files.
+//!
+//! A file loses its name as soon as it is created, so the system removes it however the process ends.
+
+use super::traces::{by_trace, decode};
+use super::{Division, Engine, Round, Source, Task, Worker};
+use crate::formats::input::InputPlace;
+use crate::outcome::{FullReport, Report, Unknown};
+use crate::pipeline::pushdown::{Catalog, Scale};
+use crate::pipeline::read::scan_places;
+use crate::pipeline::{AnalyzeOptions, Context, Data, Done, Inputs, Limits};
+use crate::store::{SpanStore, Synopsis};
+use causet_checkers::verdict::CauseKind;
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::path::Path;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+/// Analyzes traces in partitions if they do not fit into memory; `None` if they do, or if it can't. The temporary files are in `folder`.
+#[doc(hidden)]
+pub fn analyze_in_partitions(
+    options: &AnalyzeOptions,
+    (inputs, reference): (&Inputs, &[String]),
+    (scale, folder): (Scale, &Path),
+    context: &Context,
+) -> Option<Result<FullReport, String>> {
+    options.filter.is_empty().then_some(())?;
+    let all = Inputs { paths: [&inputs.paths[..], reference].concat(), ..inputs.clone() };
+    let partitions = Catalog::of(&all, &[], context)?.partitions((inputs, scale, context), folder)?;
+    let division = Division {
+        partitions: Some(partitions),
+        split_bytes: u64::MAX,
+        sample_spans: scale.sample_spans,
+        is_local: true,
+    };
+    let worker = Worker::Analyze(options);
+    let mut engine =
+        LocalEngine { worker, inputs, context, folder, piece_spans: scale.piece_spans, shuffles: Vec::new() };
+    let report = super::analyze(options, (inputs, reference), (&mut engine, division), context);
+    Some(report.or_else(|message| {
+        let cause = context.stopped().ok_or(message)?;
+        let cause = Some(Unknown { detail: format!("{} before all partitions were analyzed", cause.detail), ..cause });
+        Ok(Report { cause, fail_on: options.fail_on, ..Report::new("analyze") }.into())
+    }))
+}
+
+/// Passes the spans of some inputs to `take` in partitions by trace, each with the synopsis of all. Returns the account of the inputs,
+/// with a store that has only that synopsis.
+pub(in crate::pipeline) fn each_partition(
+    (catalog, partitions): (&Catalog, usize),
+    (inputs, scale, context): (&Inputs, Scale, &Context),
+    folder: &Path,
+    mut take: impl FnMut(&SpanStore) -> Result<(), String>,
+) -> Result<Data, String> {
+    let shuffle = Mutex::new(Shuffle::create(folder, partitions)?);
+    let (spill, mut synopsis, mut pieces) =
+        (Spill { shuffle: &shuffle, piece_spans: scale.piece_spans }, Synopsis::default(), 0);
+    let mut data = scan_until_failure(&catalog.places, inputs, context, scale.piece_spans, |piece| {
+        synopsis.merge(Synopsis::of(&piece));
+        pieces += 1;
+        spill.send(by_trace(&piece, (false, pieces, 0), partitions, &mut Vec::new()))
+    })?;
+    data.errors.splice(0..0, catalog.errors.iter().cloned());
+    let (shuffle, synopsis) = (shuffle.into_inner().unwrap_or_else(PoisonError::into_inner), Arc::new(synopsis));
+    for number in (0..partitions).take_while(|_| context.stopped().is_none()) {
+        context.at("partitions", Done::Items(number as u64, partitions as u64));
+        let task = Task { number, order: &[], blocks: &shuffle.read(number)?, inputs, context, spill: None };
+        let (mut spans, duplicates) = decode(&task, false, &[])?.store.distinct();
+        for (name, count) in spans.inputs().iter().zip(duplicates).filter(|(_, count)| *count > 0) {
+            data.inputs
+                .iter_mut()
+                .filter(|input| input.path == *name)
+                .for_each(|input| input.ignored.duplicates += count);
+        }
+        spans.set_synopsis(&synopsis);
+        take(&spans)?;
+    }
+    data.spans.set_synopsis(&synopsis);
+    Ok(data)
+}
+
+/// Like [`scan_places`], but a failure of `take`, such as a full disk, ends the reading.
+pub(super) fn scan_until_failure(
+    places: &[InputPlace],
+    inputs: &Inputs,
+    context: &Context,
+    piece_spans: usize,
+    mut take: impl FnMut(SpanStore) -> Result<(), String> + Send,
+) -> Result<Data, String> {
+    // With any limit, a part can be stopped alone.
+    let (part, mut failure) = (context.within(Limits { timeout: Some(Duration::MAX), ..Limits::default() }), None);
+    let (data, _) = scan_places(places, inputs, &part, piece_spans, |piece| {
+        if let Some(Err(message)) = failure.is_none().then(|| take(piece)) {
+            failure = Some(message);
+            part.stop().raise(CauseKind::Cancelled);
+        }
+    });
+    // The part may have noticed the limit of memory first.
+    part.stop().raised().filter(|_| failure.is_none()).into_iter().for_each(|kind| context.stop().raise(kind));
+    failure.map_or(Ok(data), Err)
+}
+
+/// What a task needs to read inputs of any size.
+#[derive(Clone, Copy)]
+pub(crate) struct Spill<'a> {
+    pub(super) shuffle: &'a Mutex<Shuffle>,
+    pub(super) piece_spans: usize,
+}
+
+impl Spill<'_> {
+    pub(super) fn send(&self, blocks: impl IntoIterator<Item = (usize, Vec<u8>)>) -> Result<(), String> {
+        let mut shuffle = self.shuffle.lock().unwrap_or_else(PoisonError::into_inner);
+        blocks
+            .into_iter()
+            .try_for_each(|(to, block)| shuffle.write(to, &block))
+            .map_err(|error| shuffle.failure(&error))
+    }
+}
+
+/// The compressed blocks that the tasks of a round have sent.
+pub(super) struct Shuffle {
+    file: File,
+    /// For messages.
+    folder: String,
+    /// By partition: the position and the length of each block.
+    blocks: Vec<Vec<(u64, usize)>>,
+}
+
+impl Shuffle {
+    fn create(folder: &Path, partitions: usize) -> Result<Self, String> {
+        static NUMBER: AtomicU64 = AtomicU64::new(0);
+        let mut options = OpenOptions::new();
+        options.read(true).write(true).create_new(true);
+        #[cfg(unix)]
+        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+        let file = loop {
+            let path =
+                folder.join(format!(".causet-{}-{}", std::process::id(), NUMBER.fetch_add(1, Ordering::Relaxed)));
+            match options.open(&path) {
+                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+                opened => break opened.and_then(|file| fs::remove_file(&path).map(|()| file)),
+            }
+        };
+        let folder = folder.display().to_string();
+        Ok(Self { file: file.map_err(|error| failure(&folder, &error))?, folder, blocks: vec![Vec::new(); partitions] })
+    }
+
+    fn write(&mut self, partition: usize, block: &[u8]) -> io::Result<()> {
+        let compressed = lz4::block::compress(block, None, true)?;
+        self.blocks[partition].push((self.file.seek(SeekFrom::End(0))?, compressed.len()));
+        self.file.write_all(&compressed)
+    }
+
+    fn read(&self, partition: usize) -> Result<Vec<Vec<u8>>, String> {
+        let read = |&(position, length): &(u64, usize)| {
+            let (mut file, mut compressed) = (&self.file, vec![0; length]);
+            file.seek(SeekFrom::Start(position))?;
+            file.read_exact(&mut compressed)?;
+            lz4::block::decompress(&compressed, None)
+        };
+        self.blocks[partition].iter().map(read).collect::<io::Result<_>>().map_err(|error| self.failure(&error))
+    }
+
+    fn failure(&self, error: &io::Error) -> String {
+        failure(&self.folder, error)
+    }
+}
+
+fn failure(folder: &str, error: &io::Error) -> String {
+    format!("temporary files in {folder}: {error}; set TMPDIR to a folder with more space, or raise --max-memory")
+}
+
+struct LocalEngine<'a> {
+    worker: Worker<'a>,
+    inputs: &'a Inputs,
+    context: &'a Context,
+    folder: &'a Path,
+    piece_spans: usize,
+    shuffles: Vec<Shuffle>,
+}
+
+impl Engine for LocalEngine<'_> {
+    fn run(&mut self, round: &Round) -> Result<Vec<Vec<u8>>, String> {
+        let shuffle = Mutex::new(Shuffle::create(self.folder, round.partitions)?);
+        let spill = Spill { shuffle: &shuffle, piece_spans: self.piece_spans };
+        let tasks = match &round.source {
+            Source::Blocks(blocks) => blocks.len(),
+            Source::Shuffle(number) => self.shuffles[*number].blocks.len(),
+        };
+        let (stage, mut replies) = (format!("partitions, round {}", self.shuffles.len()), Vec::new());
+        for number in 0..tasks {
+            self.context.at(&stage, Done::Items(number as u64, tasks as u64));
+            let blocks = match &round.source {
+                Source::Blocks(blocks) => vec![blocks[number].clone()],
+                Source::Shuffle(shuffle) => self.shuffles[*shuffle].read(number)?,
+            };
+            let (inputs, context) = (self.inputs, self.context);
+            let task = Task { number, order: &round.order, blocks: &blocks, inputs, context, spill: Some(spill) };
+            let output = self.worker.run(&task)?;
+            spill.send(output.blocks)?;
+            replies.push(output.reply);
+        }
+        if round.partitions > 0 {
+            self.shuffles.push(shuffle.into_inner().unwrap_or_else(PoisonError::into_inner));
+        }
+        Ok(replies)
+    }
+}
