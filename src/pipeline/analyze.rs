@@ -78,7 +78,7 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
         context.begin("filtering");
         let Selection { keep, reference: window, trace, account } = options.filter.select(&store)?;
         if options.filter.reference.is_some() {
-            if account.reference.spans == 0 && !store.is_empty() {
+            if account.reference.spans == 0 && !store.has_empty_inputs() {
                 return Err(format!("none of {} traces starts in the reference window", account.read.traces));
             }
             let mut traces = vec![false; store.traces().len()];
@@ -87,8 +87,8 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
         }
         report.filtered = Some(account);
         part.links = trace.map(|trace| links_of_trace(&store, trace));
+        part.missing_links = Some(missing_links(&store, |span| keep[span.index()]));
         if keep.contains(&false) {
-            part.missing_links = Some(missing_links(&store, |span| keep[span.index()]));
             store = Cow::Owned(store.select(&keep));
         }
     }

@@ -35,7 +35,9 @@ mod output_file;
 mod own_model;
 mod plan;
 mod promises;
+mod pushdown;
 mod query;
+mod query_inputs;
 mod read;
 mod released;
 mod repair;
@@ -55,6 +57,8 @@ pub use analyze::{AnalyzeOptions, analyze};
 pub use baseline::{BaselineUpdate, is_conclusive, update_baseline};
 pub use check::{CheckOptions, CheckRequest};
 pub use clocks::{OperationOrder, clocks_within};
+#[doc(hidden)]
+pub use cluster::analyze_in_partitions;
 pub use context::{Context, Done, Limits, Progress};
 pub use convert::convert;
 pub(crate) use demo::demonstrate_in_full;
@@ -65,8 +69,11 @@ pub use memory::available_memory;
 pub use order::{OrderQuestion, SpanName, order};
 pub use output_file::{OutputFile, discard_unfinished};
 pub use plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode, with_defaults};
-pub(crate) use query::read_for_query;
+#[doc(hidden)]
+pub use pushdown::{Scale, read_selected};
 pub use query::{QueryOptions, query};
+#[doc(hidden)]
+pub use query_inputs::query_inputs;
 pub use read::{Data, Inputs, read, read_bytes, readable_format};
 pub use released::{check, check_each, gate};
 pub use sealed::explain_sealed;

@@ -35,10 +35,12 @@ mod outlines;
 #[cfg(unix)]
 mod own_models;
 mod page;
+mod partitions;
 mod pipeline;
 #[cfg(unix)]
 mod processes;
 mod public_data;
+mod pushdown;
 mod query;
 mod questions;
 mod recordings;
