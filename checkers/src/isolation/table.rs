@@ -72,13 +72,11 @@ impl<'h> Table<'h> {
         let [mut key_ids, mut value_ids, mut predicate_ids]: [Ids; 3] = Default::default();
         let mut value = |value: &Value| intern(&mut values, &mut value_ids, value.clone());
         let (_, start_number) = (value(&Value::Nil), value(start.unwrap_or(&Value::Nil)));
-        let items = all().flat_map(|(_, op)| steps(op).into_iter().flatten().filter_map(parts));
-        let mut names: BTreeSet<&Value> = BTreeSet::new();
-        for (_, key, result) in items {
-            // A name in a map may stand for a number that only the rows of a result have.
-            let rows = entries(result, |_| false).into_iter().flatten().filter(|(_, value, _)| value.is_some());
-            names.extend(rows.map(|(key, ..)| key).filter(|key| key.as_int().is_some()).chain([key]));
-        }
+        let items = || all().flat_map(|(_, op)| steps(op).into_iter().flatten());
+        // A name in a map may stand for a number that only the rows of a result have.
+        let found = items().filter_map(|step| entries(predicate_read(step)?.1, |_| false)).flatten();
+        let numbers = found.map(|(key, ..)| key).filter(|key| key.as_int().is_some());
+        let names: BTreeSet<&Value> = items().filter_map(parts).map(|(_, key, _)| key).chain(numbers).collect();
         let mut key = |name: &Value| intern(&mut keys, &mut key_ids, key_of_name(name, |key| names.contains(key)));
         let (mut rows, mut stated) = (Vec::new(), None);
         for (index, op) in all() {

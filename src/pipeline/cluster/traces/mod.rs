@@ -46,12 +46,12 @@ pub(super) fn work(options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, 
             let contradiction_fails = task.context.reading().spans.contradiction_fails();
             splits::read_in_pieces(task, spill.piece_spans, |split, mut piece, all| {
                 piece.settle_contradictions(contradiction_fails);
-                spill.send(tasks::scatter((split, &piece), options, partitions, all))
+                spill.send(tasks::scatter((split, &piece), (options, task), partitions, all))
             })
         }
         Order::Scatter { partitions } => splits::read(task, |split, data, blocks| {
             let mut all = Scattered::default();
-            blocks.extend(tasks::scatter((split, &data.spans), options, partitions, &mut all));
+            blocks.extend(tasks::scatter((split, &data.spans), (options, task), partitions, &mut all));
             all
         }),
         Order::Count(agreed) => tasks::count(&agreed, options, task),

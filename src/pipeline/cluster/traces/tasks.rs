@@ -115,7 +115,7 @@ pub(in crate::pipeline::cluster) fn by_trace(
 /// Sends each span to the partition of its trace. `all` describes the earlier spans of the split, and afterwards these too.
 pub(super) fn scatter(
     (split, store): (&Split, &SpanStore),
-    options: &AnalyzeOptions,
+    (options, task): (&AnalyzeOptions, &Task<'_>),
     partitions: usize,
     all: &mut Scattered,
 ) -> Vec<(usize, Vec<u8>)> {
@@ -123,7 +123,8 @@ pub(super) fn scatter(
     all.is_reference = split.is_reference;
     all.spans += store.len() as u64;
     if all.undecided.is_none() && !split.is_reference && options.fail_on.is_some() {
-        all.undecided = store.describe_undecided(0..store.len());
+        let denial = || crate::pipeline::undecided::Proviso::denial(store, task.context.reading());
+        all.undecided = store.describe_undecided(0..store.len()).or_else(denial);
     }
     all.names.extend(telling_names(store));
     all.has_exact_order |=
