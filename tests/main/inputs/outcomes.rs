@@ -358,6 +358,7 @@ fn an_export_is_complete_only_with_its_last_page() {
 }
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "a server needs a thread")]
 fn notes_have_no_control_characters_and_settings_no_passwords() {
     let table =
         "trace_id,span_id,name,start,duration_ms,status,\"a\u{1b}[2J\u{202e}\"\nb1,a1,GET,1790000000000,5,ok,1\n";
