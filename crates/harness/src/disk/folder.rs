@@ -30,6 +30,9 @@ pub(super) fn load(path: &Path, (tree, folder): (&mut Tree, u64), owner: Owner) 
 
 /// Replaces what is in a real folder. Sockets and pipes are omitted, and hard links become copies.
 pub(super) fn save(path: &Path, (tree, folder): (&Tree, u64)) -> io::Result<()> {
+    if !fs::symlink_metadata(path)?.is_dir() {
+        return Err(io::ErrorKind::NotADirectory.into());
+    }
     for entry in fs::read_dir(path)? {
         let entry = entry?;
         if entry.file_type()?.is_dir() { fs::remove_dir_all(entry.path()) } else { fs::remove_file(entry.path()) }?;

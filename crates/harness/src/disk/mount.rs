@@ -112,9 +112,11 @@ impl Disk {
         Ok(())
     }
 
-    /// Makes everything durable, as after the setup of a node.
+    /// Makes everything durable, as after the setup of a node. What was written so far no longer counts as written.
     pub fn sync_all(&self) {
-        lock(&self.device).tree.sync_all();
+        let mut device = lock(&self.device);
+        device.tree.sync_all();
+        device.was_written = false;
     }
 
     /// No sync completes from now on. A process that waits for one can't end before [`Self::cut_power`].

@@ -60,7 +60,7 @@ pub(super) fn silent_since_restart(
     let succeeded = |of: &Performed| matches!(of.outcome, Response::Ok(_));
     let has_followers = || {
         let early = |node| at(node).filter(|of| of.return_ns.is_some_and(|return_ns| return_ns < first_fault_ns));
-        nodes.len() > 1 && (0..nodes.len()).any(|node| !early(node).any(succeeded))
+        nodes.len() > 1 && (0..nodes.len()).any(|node| early(node).next().is_some() && !early(node).any(succeeded))
     };
     let is_silent = |&node: &usize| {
         let kills = |window: &&FaultWindow| Disruption::by_id(&window.kind).is_ok_and(Disruption::kills);

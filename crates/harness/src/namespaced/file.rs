@@ -153,6 +153,14 @@ impl ClusterFile {
         self.nodes_folder.join(node_name(node))
     }
 
+    /// The first key whose command runs beside the nodes, and uses the folder of one.
+    pub(super) fn data_outside_nodes(&self) -> Option<&'static str> {
+        let ClusterTable { init, ready, leader, .. } = &self.cluster;
+        let uses_data = |text: &String| text.contains("{data}") || text.contains(".data}");
+        let commands = [("init", init), ("ready", ready), ("leader", leader)];
+        commands.into_iter().find(|(_, text)| text.as_ref().is_some_and(uses_data)).map(|(key, _)| key)
+    }
+
     pub(super) fn setup(&self, node: usize) -> Result<Option<String>, String> {
         let own = self.overrides.get(&node_name(node)).and_then(|table| table.setup.as_ref());
         own.or(self.cluster.setup.as_ref()).map(|text| self.filled("setup", text, node)).transpose()
@@ -171,6 +179,11 @@ impl ClusterFile {
     /// The value of a key for a node. Braces around anything but a lower-case word are left to the shell, as is `${word}`.
     pub(super) fn filled(&self, key: &str, text: &str, node: usize) -> Result<String, String> {
         let is_word = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '.' | '-' | '_');
+        // A variable that is not set makes `$VARIABLE/*` the root of the file system.
+        let has_variables = matches!(key, "setup" | "start");
+        if text.contains("${data}") && !text.contains("data=") || text.contains("CAUSET_DATA") && !has_variables {
+            return Err(format!("{key}: the variable for the folder is not set there; write {{data}}"));
+        }
         let (mut filled, mut rest) = (String::new(), text);
         while let Some((before, inside)) = rest.split_once('{') {
             filled += before;
@@ -204,7 +217,7 @@ impl ClusterFile {
             "name" => node_name(node),
             "number" => (node + 1).to_string(),
             "ip" => network::address(node).to_string(),
-            "data" => shell_word(&self.data(node).to_string_lossy()),
+            "data" => shell_word(&self.data(node).to_string_lossy())?,
             "peers" if key == "peer" => return Err("{peers} is made of `peer`, and can't be in it".to_owned()),
             "peers" => {
                 let peer = |other| self.filled("peer", self.cluster.peer.as_deref().unwrap_or("{ip}"), other);
@@ -219,11 +232,11 @@ impl ClusterFile {
     }
 }
 
-/// Quoted only if it must be, so that an ordinary path also works inside quotes and in a here-document.
-fn shell_word(text: &str) -> String {
-    match text.chars().all(|c| c.is_alphanumeric() || "/._-+@:,=".contains(c)) {
-        true => text.to_owned(),
-        false => format!("'{}'", text.replace('\'', r"'\''")),
+/// A placeholder may stand inside any quotes, so no way of quoting it is safe: `rm -r '{data}'` would delete another folder.
+fn shell_word(path: &str) -> Result<String, String> {
+    match path.chars().all(|c| c.is_alphanumeric() || "/._-+@:,=".contains(c)) {
+        true => Ok(path.to_owned()),
+        false => Err(format!("the shell would take {path:?} apart; write \"$CAUSET_DATA\", or choose another --out")),
     }
 }
 
@@ -241,10 +254,12 @@ mod tests {
         let mut file =
             parsed("port = 1\nstart = 'a'\npeer = '{name}={ip}'", "[node.n2]\nstart = ['b', '{name}']").unwrap();
         file.nodes_folder = "/it's here".into();
+        assert!(file.filled("start", "rm -r '{data}'", 1).is_err_and(|error| error.contains("another --out")));
+        file.nodes_folder = "/here".into();
         for (text, expected) in [
             ("{name} {number} {ip} {n1.ip}", "n2 2 10.77.0.2 10.77.0.1"),
             ("{peers}", "n1=10.77.0.1,n2=10.77.0.2,n3=10.77.0.3"),
-            ("{data}/log", r"'/it'\''s here/n2'/log"),
+            ("{data}/log", "/here/n2/log"),
             ("${home} {a,b} { x; } {} {1..3} {é", "${home} {a,b} { x; } {} {1..3} {é"),
             (r#"{"a":{"id":{number}}} awk {{print}}"#, r#"{"a":{"id":2}} awk {print}"#),
         ] {
@@ -265,6 +280,8 @@ mod tests {
             ("port = 1\nstart = 'a {adress}'", "", "write {{adress}}"),
             ("port = 1\nstart = 'a'\nleader = '{n4.ip}'", "", "leader: "),
             ("port = 1\nstart = '{peers}'\npeer = '{n1.peers}'", "", "can't be in it"),
+            ("port = 1\nstart = 'ls ${data}/*'", "", "start: the variable"),
+            ("port = 1\nstart = 'a'\ninit = 'ls $CAUSET_DATA/*'", "", "init: the variable"),
             ("port = 1\nstart = 'a'\nnodes = 65", "", "expected 1 to 64"),
             ("port = 1\nstart = 'a'\nstart-timeout = 'soon'", "", "start-timeout: "),
             ("port = 1\nstart = 'a'", "[node.n4]", "the nodes are n1 to n3"),

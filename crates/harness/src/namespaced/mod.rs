@@ -152,6 +152,9 @@ impl ClusterUnderTest for NamespacedCluster {
             return Err("a cluster file can't be given the fault membership".to_owned());
         }
         self.equipment.has_disks = faults.contains(&Disruption::PowerLoss);
+        if let Some(key) = self.file.data_outside_nodes().filter(|_| self.equipment.has_disks) {
+            return Err(format!("with power-loss, only a node sees its disk, so `{key}` can't use {{data}}"));
+        }
         self.equipment.has_disks.then(Disk::check).transpose()?;
         self.equipment.faketime = faults.contains(&Disruption::ClockJump).then(clocks::find_library).transpose()?;
         Ok(())
