@@ -83,6 +83,15 @@ impl Anomaly {
             .filter(|other| *other != wrong)
             .partition(|other| probe.operation(*other).call <= probe.operation(wrong).ret);
         others.order_by_number(|other| std::cmp::Reverse(probe.operation(*other).call));
+        // A refusal does not show which value it met. That may be the one of a write that took effect although it failed.
+        let (refusal, since) = (probe.operation(wrong), others.last().map(|first| probe.operation(*first).call));
+        let may_be_met = |failed: &Operation| {
+            let is_between = failed.call <= refusal.ret && since.is_some_and(|since| failed.ret >= since);
+            failed.key == refusal.key && !failed.input.is_nil() && is_between
+        };
+        if refusal.output == Value::Bool(false) && history.failures().iter().any(may_be_met) {
+            return None;
+        }
         let is_read = probe.only_reads(wrong);
         let is_transactional = probe.scope.iter().any(|id| touches_several(probe.operation(*id)));
         let is_convergent = CONVERGENT.contains(&how.query.property);
