@@ -76,7 +76,7 @@ def main() -> int:
     with ThreadPoolExecutor(AT_ONCE) as pool:
         results = list(zip(cases, pool.map(lambda case: announced(causet, folder / case["file"]), cases), strict=True))
     for case, named in results:
-        if set(named) - set(case["services"]) or case["services"] and not named:
+        if set(named) - set(case["services"]) or (case["services"] and not named):
             print(f"  {case['file']}: {', '.join(named) or 'no cause'}, expected {case['services'] or 'no cause'}")
     faults = [(case["services"], named) for case, named in results if case["services"]]
     healthy = [named for case, named in results if not case["services"]]

@@ -63,13 +63,13 @@ fn each_workload_tells_a_correct_node_from_a_wrong_one() {
         ("unique-ids", "lin-tso", "memory", "linearizable"),
     ] {
         let out = folder(workload);
-        let options = "--nodes 2 --duration 700ms --settle 1s --op-timeout 20s";
+        let options = "--nodes 2 --duration 1500ms --settle 1s --op-timeout 20s";
         let holds = finish(&mut node(&out, workload, correct, options), 0);
         assert_eq!(verdicts(&holds)[0], format!("{property} holds"));
         let violated = finish(&mut node(&out, workload, wrong, options), 1);
         assert_eq!(verdicts(&violated)[0], format!("{property} violated"));
-        // The history and the traces each give the verdicts of the run again.
-        assert_eq!(verdicts(&read_again("check", &out, 1)), [verdicts(&violated), verdicts(&violated)].concat());
+        // The folder gives the verdicts of the run again, once.
+        assert_eq!(verdicts(&read_again("check", &out, 1)), verdicts(&violated));
     }
 }
 

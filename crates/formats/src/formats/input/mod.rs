@@ -298,12 +298,8 @@ fn open_place(
     if store_name(place).is_some_and(|name| name.kind == FileKind::Parquet) && source.peek(1).map_err(io)?.is_empty() {
         reading.skipped.push("byte 0", "the file is cut: it is empty");
     }
-    // An empty page has nothing by which its format could be recognized.
-    let head = if stream.pages.is_some() { source.peek(HEAD).map_err(io)? } else { Vec::new() };
-    if let Some(has_next) = stream.pages.as_ref().filter(|_| head.len() < HEAD).and_then(|it| it.empty_page(&head)) {
-        let (format, bytes) = (records::JSON.entry.id.to_owned(), head.len() as u64);
-        let account = InputAccount { path: name, format, bytes, ..InputAccount::default() };
-        return Ok(Opened::File(Box::new(Loaded { has_next_page: Some(has_next), ..account.into() })));
+    if let Some(empty) = empty_page(&name, &mut source, stream).map_err(io)? {
+        return Ok(Opened::File(Box::new(empty)));
     }
     let naming =
         Naming { name: &name, path: path.map(|path| &**path), is_named, presumed: presumed(place, stream.format) };
@@ -315,6 +311,19 @@ fn open_place(
         stream.format = Some(format);
     }
     Ok(Opened::File(Box::new(loaded)))
+}
+
+/// An empty page of an export has nothing by which its format could be recognized, except the shape of the pages before it.
+fn empty_page(name: &str, source: &mut Source, stream: &RotatedStream) -> io::Result<Option<Loaded>> {
+    let Some(pages) = &stream.pages else { return Ok(None) };
+    let head = source.peek(HEAD)?;
+    Ok(pages.empty_page(&head).filter(|_| head.len() < HEAD).map(|has_next| {
+        let (path, format, bytes) = (name.to_owned(), records::JSON.entry.id.to_owned(), head.len() as u64);
+        Loaded {
+            has_next_page: Some(has_next),
+            ..InputAccount { path, format, bytes, ..InputAccount::default() }.into()
+        }
+    }))
 }
 
 /// What is known about a source before it is read.
