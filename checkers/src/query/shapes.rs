@@ -1,11 +1,12 @@
 //! Reads that never have the shape of a write. A store that returns only values of another type has hardly lost every write:
-//! the recorder has wrapped or converted them.
+//! the recorder has wrapped or converted them. And a word that nobody wrote may be the recorder's own, such as "timeout".
 
 use super::results::Doubt;
 use crate::history::{History, Operation, Status, Value, is_joint};
 use crate::models::flagged;
 use crate::models::store::entries;
 use crate::vocabulary::operations::is_observation;
+use crate::vocabulary::outcomes::looks_like_error;
 use std::collections::BTreeSet;
 
 /// The models whose reads return what changes were called with.
@@ -60,7 +61,14 @@ pub(super) fn mismatch(history: &History, model: &str, initial: &Value, checks_r
         (0..).zip(history.operations()).filter(|(_, op)| is_read(op) && !op.output.is_nil() && op.output != *initial)
     };
     if reads().any(|(_, op)| shapes.contains(&shape(&op.output)) || model == "map" && flagged(&op.output).is_some()) {
-        return None;
+        // Appended texts are read in one piece.
+        let (has_texts, has_appends) =
+            (shapes.contains(&shape(&"".into())), history.functions().find("append").is_some());
+        let is_marker = |output: &Value| {
+            let is_word = output.as_str().is_some_and(|text| text.contains(char::is_alphabetic));
+            is_word && !written.contains(output) && (!has_texts || !has_appends && looks_like_error(output))
+        };
+        return reads().find(|(_, op)| is_marker(&op.output)).map(|(index, _)| marker(history, index));
     }
     let part = reads().find_map(|(index, op)| Some((index, path_to_written(&op.output, &written)?)));
     let (example, write) = (part.as_ref().map(|part| part.0).or(reads().next().map(|read| read.0))?, written.first()?);
@@ -78,4 +86,14 @@ pub(super) fn mismatch(history: &History, model: &str, initial: &Value, checks_r
         crate::explain::brief(write)
     );
     Some(Doubt::new(history, example, &text))
+}
+
+fn marker(history: &History, read: u32) -> Doubt {
+    let word = &history.operation(read).output;
+    let text = format!(
+        "nobody wrote that. If it says that the read gave up, set `status = \"output\"`, `output = \"output\"` and \
+         `words = {{ info = {word}, ok = \"*\" }}` in [history]; if it stands for no value, record null; if the store did \
+         return it, set the model option `results=unchecked`"
+    );
+    Doubt::new(history, read, &text)
 }

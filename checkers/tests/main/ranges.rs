@@ -227,6 +227,7 @@ fn a_missed_key_is_named_and_other_keys_are_checked_apart() {
 fn a_form_that_stores_understand_differently_has_no_verdict() {
     let [a, ab, b] = [r#""a""#, r#""ab""#, r#""b""#].map(|key| ["put", key, "1", "null"]);
     let gone = ["get", r#""ab""#, "null", "null"];
+    let unlimited = |output| ["list", "null", r#"{"max_keys":0}"#, output];
     for (last, expected) in [
         (vec![["delete-range", r#""a""#, "null", "null"], gone], "unknown"),
         (vec![["delete-range", "null", r#""a""#, "null"], gone], "unknown"),
@@ -239,6 +240,10 @@ fn a_form_that_stores_understand_differently_has_no_verdict() {
         (vec![["multi-get", "null", r#"["a","b"]"#, r#"[["a",1],["b",1]]"#]], "unknown"),
         (vec![["multi-get", "null", r#"["a"]"#, r#"[{"key":"a","value":1}]"#]], "unknown"),
         (vec![["multi-get", "null", r#"["a","b"]"#, "[1,2]"]], "violated"),
+        (vec![unlimited("[]")], "unknown"),
+        (vec![["list", "null", r#"["a","b",0]"#, "[]"]], "unknown"),
+        (vec![unlimited(r#"["a","ab","b"]"#)], "holds"),
+        (vec![unlimited(r#"["a","ab","b"]"#), unlimited("[]")], "violated"),
     ] {
         let history = in_sequence(&[&[a, ab, b][..], &last].concat());
         assert_eq!(check(&history, &Query::default()).unwrap().verdict.id(), expected, "{last:?}");

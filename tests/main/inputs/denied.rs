@@ -287,3 +287,55 @@ fn init_shows_each_field_and_sets_no_guess() {
     std::fs::write(folder.join("causet.toml"), config).unwrap();
     expect(&folder, "gate", 1, &[]);
 }
+
+#[test]
+fn a_word_that_nobody_wrote_may_be_the_recorders() {
+    for [element, marker] in [["1", "'timeout'"], ["1", "'drained'"], ["'a'", "'ErrClosed'"]] {
+        let (put, take) = (format!("enqueue 'input':{element}"), |output: &str| format!("dequeue 'output':{output}"));
+        let operations = [put, take(element), take(marker)];
+        let operations = operations.each_ref().map(String::as_str);
+        let said = check("marker", &operations, ("", DENY), 3, &["line 3", "nobody wrote that"]);
+        check("marker", &operations, (&proposed(&said, &["status", "output", "words"]), DENY), 0, &[]);
+        check("marker", &operations, ("", "--model-option results=unchecked"), 1, &[]);
+    }
+}
+
+#[test]
+fn any_field_can_select_the_keys_of_a_listing() {
+    let line = |(at, mut record): (usize, Value)| {
+        (record["process"], record["call"], record["return"]) = (json!(0), json!(2 * at), json!(2 * at + 1));
+        format!("{record}\n")
+    };
+    for (role, value, listed) in [
+        ("after", json!("a"), json!(["b", "c"])),
+        ("from", json!("c"), json!(["c"])),
+        ("to", json!("b"), json!(["a"])),
+        ("prefix", json!("b"), json!(["b"])),
+        ("limit", json!(2), json!(["a", "b"])),
+    ] {
+        for (output, answer) in [(listed, Answer::Holds), (json!(["a", "c"]), Answer::Violated)] {
+            let puts = ["a", "b", "c"].map(|key| json!({"f": "put", "key": key, "input": 1}));
+            let records = puts.into_iter().chain([json!({"f": "list", "cursor": value, "output": output})]);
+            let history: String = records.enumerate().map(line).collect();
+            let denied = report(&history, "", UnknownFields::Deny);
+            let setting =
+                proposed(&denied.unread_fields[0].settings.join("\n"), &[&format!("roles.\"cursor\" = \"{role}\"")]);
+            assert_eq!(report(&history, &setting, UnknownFields::Deny).answer(), Some(answer), "{setting}\n{history}");
+        }
+    }
+    let of_get = ["put 'input':1", "get 'output':1,'cursor':'a'"];
+    check("cursor", &of_get, ("roles.cursor = 'after'", DENY), 3, &["field `cursor`"]);
+}
+
+#[test]
+fn the_entries_of_a_listing_can_be_taken_out_of_its_reply() {
+    let history = r#"{"process":0,"f":"put","key":"p/1","input":1,"call":0,"return":1}
+        {"process":0,"f":"list","prefix":"p/","output":{"Contents":[]},"call":2,"return":3}"#;
+    let setting = r#"{ f = "list", output = "output.Contents" }"#;
+    let folder = folder("wrapped", &[("h", history.as_bytes())]);
+    expect(&folder, "check h", 3, &[setting]);
+    assert_eq!(
+        report(history, &format!("operations.list = {setting}"), UnknownFields::Deny).answer(),
+        Some(Answer::Violated)
+    );
+}

@@ -10,7 +10,7 @@ use crate::order::Sort;
 use crate::vocabulary::fields::{CONTENT, REMOVED, VERSION};
 use crate::vocabulary::outcomes::is_acknowledgment;
 use crate::vocabulary::ranges::{LISTED_KEY, SELECTORS};
-use crate::vocabulary::{is_unset, parts};
+use crate::vocabulary::{is_unset, named, parts};
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
@@ -60,6 +60,12 @@ struct Selection {
     is_reverse: bool,
     /// Whether a bound has no name, so that it may mean something else: the first key, an end that is included, or a count.
     is_presumed: bool,
+}
+
+/// Whether a selection has the limit 0, which is no limit in etcd and no key in S3.
+pub(super) fn has_limit_zero(input: &Value) -> bool {
+    let placed = input.as_list().and_then(|parts| parts.get(2));
+    placed.or_else(|| named(input, SELECTORS[4])) == Some(&Value::Int(0))
 }
 
 /// The key right after a key.
@@ -147,6 +153,8 @@ pub(super) struct Parser<'s> {
     pub(super) rule: &'s Rule,
     /// The keys that may be present, in ascending order.
     pub(super) keys: &'s [Value],
+    /// Whether a listing with the limit 0 has returned a key.
+    pub(super) zero_is_no_limit: bool,
 }
 
 impl Parser<'_> {
@@ -194,6 +202,11 @@ impl Parser<'_> {
         call: &Call<'_>,
     ) -> Result<Joint, Unsupported> {
         let Some(output) = call.output else { return Ok(Joint::default()) };
+        if has_limit_zero(call.input) && !self.zero_is_no_limit {
+            let meanings =
+                "that is no limit in etcd, and no key in S3. For no limit, record null; otherwise omit the listing";
+            return Err(Unsupported(format!("no listing with the limit 0 has a key; {meanings}")));
+        }
         let shapes = || bad_output(call, "a list of keys, of [key, value] or of {key, value, version}, or a map");
         let mut named = Vec::new();
         for (key, value, version) in entries(output, |key| self.is_key(key)).ok_or_else(shapes)? {
@@ -208,6 +221,15 @@ impl Parser<'_> {
                     )));
                 }
                 false if self.is_key(&key) => KeyOp::Impossible,
+                false
+                    if let (Value::Map(_), Some(name)) = (output, key.as_str())
+                        && value.is_some_and(|value| value.as_list().is_some()) =>
+                {
+                    let setting = format!("{{ f = \"list\", output = \"output.{name}\" }}");
+                    return Err(Unsupported(format!(
+                        "`{name}` is no key; if it has the entries, give this operation `{setting}` in [history.operations]"
+                    )));
+                }
                 false => {
                     let key = brief(&key);
                     return Err(Unsupported(format!("{key} is not in the range of the listing; record whole keys")));

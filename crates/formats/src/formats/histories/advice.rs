@@ -7,6 +7,7 @@ use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::{INPUT, OUTPUT, VALUE};
 use causet_checkers::vocabulary::is_among;
 use causet_checkers::vocabulary::operations::DELETES;
+use causet_checkers::vocabulary::ranges::SELECTORS;
 use causet_checkers::vocabulary::resemblance::{
     Class, class, is_error_text, is_http_error, is_mode, is_permission, is_success_text, is_vague, tells_presence,
 };
@@ -61,6 +62,7 @@ pub(super) fn settings(path: &str, sighting: &Sighting, key: &[String]) -> Vec<S
             lines.push("# keep each word in one list; `*` stands for any text".to_owned());
             return lines;
         }
+        None if sighting.is_of_ranges => return selectors(path, sighting),
         None => {}
     }
     let class = class(path, values().next().unwrap_or(&Value::Nil));
@@ -79,6 +81,20 @@ pub(super) fn settings(path: &str, sighting: &Sighting, key: &[String]) -> Vec<S
         lines.insert(0, format!("{slot} = {}  # if it is the {slot} of the operations", quoted(path)));
     }
     lines
+}
+
+/// For a field of listings or of deletions of ranges.
+fn selectors(path: &str, sighting: &Sighting) -> Vec<String> {
+    if SELECTORS.iter().any(|names| is_among(path, names)) {
+        return vec!["# the input selects the keys already; record all of the selection in one object".to_owned()];
+    }
+    let fitting: &[Role] = match sighting.values.first() {
+        Some(Value::Bool(_)) => &[Role::Reverse],
+        Some(Value::Int(_)) => &[Role::Limit, Role::After, Role::From, Role::To],
+        _ => &[Role::After, Role::From, Role::To, Role::Prefix],
+    };
+    let otherwise = "# if it changes the result in another way, only a model of your own can check it".to_owned();
+    fitting.iter().map(|fitting| role(path, *fitting, "")).chain([otherwise]).collect()
 }
 
 fn roles(path: &str, class: Class, sighting: &Sighting, are_flags: bool) -> Vec<String> {

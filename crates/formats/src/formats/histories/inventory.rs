@@ -4,6 +4,7 @@
 
 use super::advice::{self, Guess};
 use super::events::Kind;
+use super::selectors::has_range;
 use super::suspects::Suspects;
 use crate::formats::input::lines::At;
 use crate::formats::syntax::names::{field, same_name, word};
@@ -24,6 +25,8 @@ pub(super) struct Sighting {
     pub(super) values: BTreeSet<Value>,
     /// The operations in which it was 0 or false, in lower case.
     pub(super) unset_in: BTreeSet<String>,
+    /// Whether only operations on ranges had it.
+    pub(super) is_of_ranges: bool,
     pub(super) guess: Option<Guess>,
 }
 
@@ -77,7 +80,13 @@ impl Inventory {
             }
             path = if self.fields.len() < MAX_FIELDS { path } else { OTHERS };
             let (values, unset_in, guess) = Default::default();
-            self.fields.entry(path.to_owned()).or_insert(Sighting { first: at, values, unset_in, guess });
+            self.fields.entry(path.to_owned()).or_insert(Sighting {
+                first: at,
+                values,
+                unset_in,
+                is_of_ranges: true,
+                guess,
+            });
         }
         self.fields.get_mut(path)
     }
@@ -85,6 +94,7 @@ impl Inventory {
     /// Notes a field of an operation that nothing has read.
     pub(super) fn note(&mut self, at: At, function: &str, (path, value): (&str, &Value)) {
         let Some(sighting) = self.sighting(at, path) else { return };
+        sighting.is_of_ranges = sighting.is_of_ranges && has_range(function);
         if sighting.values.len() < MAX_VALUES && !value.is_nil() {
             sighting.values.insert(value.clone());
         }

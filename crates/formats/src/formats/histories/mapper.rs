@@ -187,7 +187,7 @@ impl Mapper {
         let (mapping, Further { mut leftovers, mut others, .. }) =
             (&self.inferred.mapping, self.unused.further(record, &name));
         if !self.is_literal {
-            self.selectors.apply([&mut leftovers, &mut others], &mut fields)?;
+            self.selectors.apply(mapping, [&mut leftovers, &mut others], &mut fields)?;
         }
         // An error beside a status that says `ok`.
         let error = mapping.error.as_ref().and_then(|path| Some((path.clone(), field(record, path)?)));

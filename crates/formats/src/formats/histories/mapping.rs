@@ -85,6 +85,12 @@ pub(super) enum Role {
     Refused,
     Found,
     Version,
+    Prefix,
+    From,
+    After,
+    To,
+    Limit,
+    Reverse,
 }
 
 impl Role {
@@ -102,8 +108,18 @@ impl Role {
         Self::Version,
     ];
 
+    /// Those that select the keys of a range, in the order of the vocabulary's `SELECTORS`.
+    pub(super) const SELECTORS: [Self; 6] =
+        [Self::Prefix, Self::From, Self::After, Self::To, Self::Limit, Self::Reverse];
+
     pub(super) fn meaning(self) -> &'static str {
         match self {
+            Self::Prefix => "the prefix of the keys",
+            Self::From => "the first key",
+            Self::After => "the key before the first",
+            Self::To => "the key after the last",
+            Self::Limit => "the most keys to list",
+            Self::Reverse => "whether the last keys are listed",
             Self::IfVersion => "the version that a change expects",
             Self::IfValue => "the value that a change expects",
             Self::IfAbsent => "whether a change expects the key to be absent",

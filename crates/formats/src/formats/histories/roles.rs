@@ -114,7 +114,8 @@ fn stated_fields<'r>(
 ) -> impl Iterator<Item = (Role, (&'r str, &'r Value))> {
     let has_twin = |path: &str| mapping.roles.keys().any(|other| other != path && same_name(other, path));
     let is_exact = |path: &str| leaves(fields(record)).iter().any(|(own, _)| own == path);
-    let found = mapping.roles.iter().filter_map(|(path, role)| Some((*role, (&**path, field(record, path)?))));
+    let roles = mapping.roles.iter().filter(|(_, role)| !Role::SELECTORS.contains(role));
+    let found = roles.filter_map(|(path, role)| Some((*role, (&**path, field(record, path)?))));
     found.filter(move |(_, (path, _))| !has_twin(path) || is_exact(path))
 }
 
@@ -440,8 +441,7 @@ impl Operation {
         (path, value): (&str, &Value),
         (mapping, is_stated): (&HistoryMapping, bool),
     ) -> bool {
-        let name = version_name(path, role);
-        let is_read = is_observation(&self.function);
+        let (name, is_read) = (version_name(path, role), is_observation(&self.function));
         let flag = truth(value).or((role == Role::Found && says_deleted(value)).then_some(true));
         // The field may be the output or a part of it, which says only how a change ended.
         let is_output = |output: &Value| output == value || fields(output).any(|(_, part)| std::ptr::eq(part, value));
@@ -453,6 +453,7 @@ impl Operation {
             self.output = self.output.take().filter(|_| is_read);
         }
         match role {
+            Role::Prefix | Role::From | Role::After | Role::To | Role::Limit | Role::Reverse => return false,
             Role::IfVersion | Role::IfValue | Role::IfAbsent if is_read => return is_stated || is_unset(value),
             // A return may repeat the condition of its call.
             Role::IfVersion | Role::IfValue | Role::IfAbsent if !self.has_call => {

@@ -3,7 +3,9 @@
 
 use super::events::Kind;
 use super::jsonl_line::Fields;
+use super::mapping::{HistoryMapping, Role};
 use super::roles::Leftovers;
+use crate::formats::syntax::names::same_name;
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::is_among;
 use causet_checkers::vocabulary::ranges::{
@@ -17,11 +19,21 @@ pub(super) struct Selectors {
     called: HashMap<String, Vec<(String, Value)>>,
 }
 
-/// Removes the fields for which `take` has a use.
-fn remove(unread: [&mut Leftovers<'_>; 2], mut take: impl FnMut(&str, &Value) -> bool) {
+/// Removes the fields for which `take` has a use. It gets the name of their role, or else their own last name.
+fn remove(mapping: &HistoryMapping, unread: [&mut Leftovers<'_>; 2], mut take: impl FnMut(&str, &Value) -> bool) {
     for fields in unread {
-        fields.retain(|(path, value)| !take(path.rsplit('.').next().unwrap_or(path), value));
+        fields.retain(|(path, value)| match mapping.roles.iter().find(|(named, _)| same_name(named, path)) {
+            Some((_, role)) => {
+                !Role::SELECTORS.iter().zip(SELECTORS).any(|(own, names)| own == role && take(names[0], value))
+            }
+            None => !take(path.rsplit('.').next().unwrap_or(path), value),
+        });
     }
+}
+
+/// Whether an operation selects a range of keys.
+pub(super) fn has_range(function: &str) -> bool {
+    is_among(function, LISTS) || is_among(function, RANGE_DELETES)
 }
 
 /// The steps of a transaction, followed by its commit version. Null if it has only writes, which need no result.
@@ -51,6 +63,7 @@ impl Selectors {
     /// Moves such fields of a record from `unread` into its operation.
     pub(super) fn apply(
         &mut self,
+        mapping: &HistoryMapping,
         unread: [&mut Leftovers<'_>; 2],
         fields: &mut Fields<'static>,
     ) -> Result<(), String> {
@@ -61,11 +74,11 @@ impl Selectors {
         let has_call = matches!(fields.kind, None | Some(Kind::Invoke));
         let has_result = fields.kind.or(fields.status).is_none_or(|kind| kind == Kind::Ok);
         let is_list = is_among(function, LISTS);
-        let is_range = is_list || is_among(function, RANGE_DELETES);
+        let is_range = has_range(function);
         let is_multi = is_among(function, MULTI_GETS) || is_among(function, MULTI_DELETES);
         if function == "txn" {
             let result = if fields.value.is_some() { &mut fields.value } else { &mut fields.output };
-            remove(unread, |name, version| {
+            remove(mapping, unread, |name, version| {
                 let steps = || with_commit_version(result.as_ref().unwrap_or(&Value::Nil), version);
                 let is_version = is_among(name, COMMIT_VERSION);
                 let steps = (is_version && has_result).then(steps).flatten();
@@ -82,7 +95,7 @@ impl Selectors {
         let input = if fields.kind.is_some() && fields.value.is_some() { &mut fields.value } else { &mut fields.input };
         let is_free = input.as_ref().is_none_or(|input| input.is_nil() || is_range && input.as_str().is_some());
         let (mut taken, mut other_list) = (Vec::<(String, Value)>::new(), None);
-        remove(unread, |name, value| {
+        remove(mapping, unread, |name, value| {
             if lacks_result && value.as_list().is_some() {
                 lacks_result = !is_among(name, KEYS);
                 fields.output = (!lacks_result).then(|| value.clone());
