@@ -82,21 +82,45 @@ fn a_column_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
 }
 
 #[test]
-fn an_attribute_that_may_mark_failures_needs_a_declared_outcome() {
+fn an_attribute_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
+    for seed in 0..60 {
+        let mut random = random(seed);
+        let mut word = || (0..4 + random(6)).map(|_| char::from(b'a' + random(26) as u8)).collect::<String>();
+        let (key, good, bad, is_healthy) = (format!("{}.{}", word(), word()), word(), word(), seed % 2 == 0);
+        let marked = |at: u64| {
+            let (mut row, mark) = (row(1, at), if !is_healthy && at % 3 == 1 { &bad } else { &good });
+            match seed % 3 {
+                0 => row["attributes"] = json!({&key: mark}),
+                1 => row[format!("attributes.{key}")] = json!(mark),
+                _ => row["attributes"] = json!([{"key": key, "value": mark}]),
+            }
+            format!("{row}\n")
+        };
+        let data: String = (0..9).map(marked).collect();
+        let gate = |top: &str, spans: &str| verdict("attribute", &data, top, &format!("{RATE}[spans]\n{spans}"));
+        assert_eq!(gate("", ""), Answer::Unknown, "{data}");
+        assert_eq!(gate("unknown-fields = 'deny'", "status = 'status'"), Answer::Unknown, "{data}");
+        assert_eq!(gate("unknown-fields = 'deny'", "ignore = 'attributes'"), Answer::Holds, "{data}");
+        if seed % 3 < 2 {
+            let declared = format!("status = 'attributes.{key}'\nok = '{good}'\nignore = 'status'");
+            let right = if is_healthy { Answer::Holds } else { Answer::Violated };
+            assert_eq!(gate("unknown-fields = 'deny'", &declared), right, "{data}");
+        }
+    }
+}
+
+#[test]
+fn an_attribute_that_counts_errors_can_be_declared() {
     for (errors, spans, answer) in [
-        (0, "", Answer::Holds),
-        (2, "", Answer::Unknown),
+        (0, "", Answer::Unknown),
         (2, "ignore = 'graphql.errors.count'", Answer::Holds),
+        (0, "error = 'attributes.graphql.errors.count'", Answer::Holds),
         (2, "error = 'attributes.graphql.errors.count'", Answer::Violated),
     ] {
         let mut row = row(0, 1);
         (row["http_status"], row["attributes"]) = (json!(200), json!({"graphql.errors.count": errors}));
         let rest = format!("{RATE}[spans]\n{spans}");
-        assert_eq!(
-            verdict("attribute", &row.to_string(), "unknown-fields = 'deny'", &rest),
-            answer,
-            "{errors} {spans}"
-        );
+        assert_eq!(verdict("counted", &row.to_string(), "unknown-fields = 'deny'", &rest), answer, "{errors} {spans}");
     }
 }
 

@@ -46,6 +46,11 @@ pub(super) fn is_error_like(name: &str) -> bool {
     words_of(name).iter().any(|word| FAILURE_WORDS.iter().any(|known| word.starts_with(known)))
 }
 
+/// Whether a key is one of the outcome by the conventions, or Causet's own.
+pub(super) fn is_defined(key: &str) -> bool {
+    is_outcome_key(key) || key.starts_with("causet.")
+}
+
 fn may_be_failure(name: &str, value: &Value) -> bool {
     value.as_str().is_some_and(|text| FAILURE_WORDS.iter().any(|word| word.eq_ignore_ascii_case(text)))
         || is_raised(value) && is_error_like(name)
@@ -172,7 +177,7 @@ impl OutcomeFields {
                 }
                 None => self.status(name, value),
             },
-            None if is_outcome_key(name) || name.starts_with("causet.") => {}
+            None if is_defined(name) => {}
             None => self.unread(name, value),
         }
     }
@@ -180,14 +185,6 @@ impl OutcomeFields {
     pub(super) fn unread(&mut self, name: &str, value: &Value) {
         self.unread.push(name.to_owned());
         if may_be_failure(name, value) {
-            self.doubt.get_or_insert_with(|| suspicion(name, value));
-        }
-    }
-
-    /// Reads an attribute of a table in which neither a schema nor `[spans]` says where failures are.
-    pub(super) fn attribute(&mut self, name: &str, value: &Value, is_settled: impl Fn(&str) -> bool) {
-        let is_read = || is_outcome_key(name) || name.starts_with("causet.") || is_settled(name);
-        if may_be_failure(name, value) && !is_read() {
             self.doubt.get_or_insert_with(|| suspicion(name, value));
         }
     }

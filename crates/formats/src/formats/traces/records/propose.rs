@@ -1,11 +1,11 @@
 //! Proposes `[spans]` for a table, for `causet init --from`. It guesses from names and values, because a person reviews the result.
 
 use super::mapping::{SpanMapping, stated_unit};
-use super::outcome::{Indicator, is_clear, is_error_like};
+use super::outcome::{Indicator, is_clear, is_defined, is_error_like};
 use super::parents::is_parent_like;
 use super::roles::{Role, role_of};
+use super::span::flattened;
 use super::vendors;
-use crate::calls::undecided::is_outcome_key;
 use crate::formats::histories::mapping::OneOrMore;
 use crate::formats::syntax::names::{field, fields, leaves, words_of};
 use crate::formats::syntax::times::magnitude;
@@ -103,9 +103,12 @@ pub(crate) fn proposed(records: &[Value]) -> Option<String> {
 /// The fields that remain, with sample values. Only a person can say that they do not matter.
 fn unread(columns: &Columns<'_>) -> String {
     let has_role = |path: &str| {
-        role_of(path).or_else(|| role_of(path.split('.').next()?)).is_some_and(|role| role != Role::Status)
+        let role = role_of(path).or_else(|| role_of(path.split('.').next()?));
+        role.is_some_and(|role| role != Role::Status && role != Role::Attributes)
     };
-    let is_unread = |path: &&String| !has_role(path) && Indicator::of(path).is_none() && !is_outcome_key(path);
+    let is_read =
+        |path: &str| has_role(path) || Indicator::of(path).is_some() || is_defined(flattened(path).unwrap_or(path));
+    let is_unread = |path: &&String| !is_read(path);
     let fields: Vec<&str> = columns.free.iter().filter(is_unread).map(String::as_str).collect();
     if fields.is_empty() {
         return String::new();

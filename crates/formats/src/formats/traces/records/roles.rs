@@ -225,9 +225,17 @@ impl<'r> Found<'r> {
         has_status && self.has(Role::Kind) && (self.has(Role::Attributes) || self.has(Role::Resource))
     }
 
+    /// Whether the record has the attributes of a span of OpenTelemetry: it is an SDK's, or a row of the Collector's table in ClickHouse.
+    pub(super) fn has_own_attributes(&self) -> bool {
+        self.is_of_sdk() || self.has_all(&["SpanName", "SpanKind", "SpanAttributes", "StatusCode"])
+    }
+
+    fn has_all(&self, names: &[&str]) -> bool {
+        names.iter().all(|name| fields(self.record).any(|(own, _)| own == *name))
+    }
+
     /// Whether the schema of the record defines its outcome: a vendor's, SigNoz's, or Jaeger's, where only a failure has a tag.
     pub(super) fn has_schema(&self, has_process: bool) -> bool {
-        let has_all = |names: &[&str]| names.iter().all(|name| fields(self.record).any(|(own, _)| own == *name));
         let is_jaeger = || {
             let has_process = has_process || field(self.record, "process.serviceName").is_some();
             has_process
@@ -235,7 +243,7 @@ impl<'r> Found<'r> {
                 && self.others.is_empty()
                 && self.statuses.is_empty()
         };
-        self.has(Role::Schema) || has_all(&["has_error", "duration_nano", "kind_string"]) || is_jaeger()
+        self.has(Role::Schema) || self.has_all(&["has_error", "duration_nano", "kind_string"]) || is_jaeger()
     }
 
     fn has_ids(&self) -> bool {

@@ -1,7 +1,7 @@
 //! Stores a record whose fields have [known roles](super::roles) like a span of OTLP.
 
 use super::mapping::{Declared, SpanMapping};
-use super::outcome::{Indicator, OutcomeFields};
+use super::outcome::{Indicator, OutcomeFields, is_defined};
 use super::parents::ParentCandidates;
 use super::roles::{Found, REPLACED, Role, has_usual_fields, is_text, is_time, role_of};
 use super::values::{attribute_pairs, attributes, id, is_raised, items, parsed, text_of, trace_id};
@@ -239,10 +239,8 @@ impl SpanRecords {
                 None => said.other(&name, value),
             }
         }
-        if !said.has_schema && !declared.has_outcome {
-            let is_settled =
-                |name: &str| self.mapping.settles(name) || self.mapping.settles(&format!("attributes.{name}"));
-            pairs.iter().for_each(|(name, value)| said.attribute(name, value, is_settled));
+        if !said.has_schema && !found.has_own_attributes() {
+            unsettled_attributes(found, &self.mapping).iter().for_each(|(path, value)| said.unread(path, value));
         }
         let code = said.finish(declared, &mut pairs);
         let is_contradictory = pairs.iter().any(|(key, _)| key == CONTRADICTION_KEY);
@@ -321,7 +319,7 @@ fn typed(row: &Value, header: &Header) -> Result<Value, String> {
 }
 
 /// The key of the attribute that a field is, if a table that was flattened has a column for each.
-fn flattened(name: &str) -> Option<&str> {
+pub(super) fn flattened(name: &str) -> Option<&str> {
     name.split_once('.').filter(|(list, _)| role_of(list) == Some(Role::Attributes)).map(|(_, key)| key)
 }
 
@@ -340,6 +338,18 @@ fn unsettled<'r>(found: &Found<'r>, mapping: &SpanMapping) -> Vec<(String, &'r V
     let mut others = other_fields(found);
     others.retain(|(name, _)| flattened(name).is_none() && !mapping.settles(name));
     others
+}
+
+/// The attributes that no convention and no setting gives a meaning, by their paths. Without a schema, any may have the outcome.
+fn unsettled_attributes(found: &Found<'_>, mapping: &SpanMapping) -> Vec<(String, Value)> {
+    let of_list = |(name, list): &(&str, &Value)| match parsed(list) {
+        Value::Str(text) if !text.is_empty() => vec![((*name).to_owned(), Value::Str(text))],
+        list => attribute_pairs(&list).into_iter().map(|(key, value)| (format!("{name}.{key}"), value)).collect(),
+    };
+    let columns = other_fields(found).into_iter().filter(|(name, _)| flattened(name).is_some());
+    let all = found.attributes.iter().flat_map(of_list).chain(columns.map(|(name, value)| (name, value.clone())));
+    let is_settled = |path: &str, key: &str| is_defined(key) || mapping.settles(path) || mapping.settles(key);
+    all.filter(|(path, _)| !is_settled(path, path.split_once('.').map_or(path, |(_, key)| key))).collect()
 }
 
 /// The attributes of a record, and its other fields.
