@@ -11,7 +11,7 @@
 //! | executor, worker | the order, addressed to the task's number; its blocks |
 //! | worker, executor | blocks, each addressed to a partition; the reply, addressed to [`DRIVER`] |
 
-use crate::pipeline::cluster::{Engine, Round, Source};
+use crate::pipeline::cluster::{Engine, Reply, Round, Source};
 use serde::Serialize;
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::process::{Child, Command, Stdio};
@@ -90,18 +90,17 @@ impl EngineProcess {
 }
 
 impl Engine for EngineProcess {
-    fn run(&mut self, round: &Round) -> Result<Vec<Vec<u8>>, String> {
+    fn run(&mut self, round: &Round, reply: Reply<'_>) -> Result<(), String> {
         let frames = self.exchange(round).map_err(|error| match error.kind() {
             io::ErrorKind::UnexpectedEof | io::ErrorKind::BrokenPipe => {
                 "the connection to the cluster ended".to_owned()
             }
             _ => format!("{}: {error}", self.command[0]),
         })?;
-        let reply = |(address, content): (i64, Vec<u8>)| match address {
-            FAILED => Err(String::from_utf8_lossy(&content).into_owned()),
-            _ => Ok(content),
-        };
-        frames.into_iter().map(reply).collect()
+        match frames.iter().find(|(address, _)| *address == FAILED) {
+            Some((_, message)) => Err(String::from_utf8_lossy(message).into_owned()),
+            None => frames.into_iter().try_for_each(|(_, content)| reply(&content)),
+        }
     }
 }
 

@@ -6,24 +6,48 @@ use crate::store::SpanStore;
 
 /// Describes which traces are incomplete; `None` if all are complete.
 pub fn missing(store: &SpanStore) -> Option<String> {
-    let (mut rootless, mut open) = (Vec::new(), Vec::new());
-    for (trace, spans) in store.spans_by_trace().iter().enumerate() {
-        let mut roots = spans.iter().map(|&span| store.span(span as usize)).filter(|span| span.parent() == 0);
-        match roots.next() {
-            None => rootless.push(trace),
-            Some(first) if first.end() == 0 || roots.any(|root| root.end() == 0) => open.push(trace),
-            Some(_) => {}
+    IncompleteTraces::of(store).describe()
+}
+
+#[derive(Default)]
+pub(crate) struct IncompleteTraces {
+    all: usize,
+    /// Those without a root, and those whose root has not ended: their number, and the first.
+    lacking: [(usize, Option<u128>); 2],
+}
+
+impl IncompleteTraces {
+    pub(crate) fn of(store: &SpanStore) -> Self {
+        let mut found = Self { all: store.traces().len(), ..Self::default() };
+        for (trace, spans) in store.traces().iter().zip(store.spans_by_trace().iter()) {
+            let mut roots = spans.iter().map(|&span| store.span(span as usize)).filter(|span| span.parent() == 0);
+            let (count, first) = match roots.next() {
+                None => &mut found.lacking[0],
+                Some(first) if first.end() == 0 || roots.any(|root| root.end() == 0) => &mut found.lacking[1],
+                Some(_) => continue,
+            };
+            *count += 1;
+            first.get_or_insert(*trace);
+        }
+        found
+    }
+
+    pub(crate) fn merge(&mut self, other: &Self) {
+        self.all += other.all;
+        for (ours, theirs) in self.lacking.iter_mut().zip(other.lacking) {
+            *ours = (ours.0 + theirs.0, ours.1.or(theirs.1));
         }
     }
-    let all = store.traces().len();
-    let tell = |traces: &[usize], what: &str| {
-        let first = traces.first().map(|&trace| store.traces()[trace])?;
-        let have = if traces.len() == 1 { "has" } else { "have" };
-        Some(format!("{} of {all} traces {have} {what} (first: {first:032x})", traces.len()))
-    };
-    let parts = [tell(&rootless, "no root"), tell(&open, "a root that has not ended")];
-    let parts: Vec<String> = parts.into_iter().flatten().collect();
-    (!parts.is_empty()).then(|| parts.join(", and "))
+
+    pub(crate) fn describe(&self) -> Option<String> {
+        let tell = |(&(count, first), what): (&(usize, Option<u128>), &str)| {
+            let have = if count == 1 { "has" } else { "have" };
+            Some(format!("{count} of {} traces {have} {what} (first: {:032x})", self.all, first?))
+        };
+        let parts: Vec<String> =
+            self.lacking.iter().zip(["no root", "a root that has not ended"]).filter_map(tell).collect();
+        (!parts.is_empty()).then(|| parts.join(", and "))
+    }
 }
 
 /// The trace of each span that is missing although a child of it is there.

@@ -1,16 +1,15 @@
-//! The metrics in expectations: how each is computed, from which spans, and its example spans.
-//!
-//! Spans that are missing or have not ended could change a metric: its range has every value that it could then have.
+//! The metrics in expectations, and which spans each is about.
 
-use super::judge::{Judge, Subject};
+use super::evidence::arguments;
+use super::judge::{Limit, Subject};
+use super::tally::{Count, Examples, Numbers, Rate};
+use super::{attributes, requests};
 use crate::calls::{Family, Sampling};
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Condition, Name, Names, condition};
-use crate::outcome::Severity;
-use crate::registry::suggest;
 use crate::statistics::weighted_quantile;
 use crate::store::{SpanStore, StoredSpan};
-use crate::units::{counted, show_limit};
+use crate::units::show_limit;
 use causet_checkers::order::Sort;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,85 +62,61 @@ pub(super) fn unit(name: &str) -> Option<Unit> {
     METRICS.iter().find(|(known, _)| *known == name).map(|(_, unit)| *unit)
 }
 
-#[derive(Default)]
-pub(super) struct Measured {
-    /// `None` if there was no data.
-    pub value: Option<f64>,
-    /// The lowest and the highest value with missing spans present and open spans ended.
-    pub range: (f64, f64),
-    /// Example spans, the worst first.
-    pub exemplars: Vec<usize>,
-    /// The number of measured calls or traces, such as `3 calls`.
-    pub of: String,
-    /// The spans that widen the range because their outcome is undecided.
-    pub undecided: Vec<usize>,
-    /// The highest value if polls were taken for requests, or requests for polls.
-    pub if_mistaken: Option<f64>,
+/// What some traces show about a metric.
+pub(super) enum Seen {
+    /// It is about findings or results.
+    Nothing,
+    Count(Count),
+    /// For `requests.error_rate`, the second one is that of polls.
+    Rate(Box<[Rate; 2]>),
+    Numbers(Numbers),
 }
 
-impl Measured {
-    fn exact(value: f64, exemplars: Vec<usize>, of: String) -> Self {
-        Self { value: Some(value), range: (value, value), exemplars, of, ..Self::default() }
+impl Seen {
+    pub(super) fn merge(&mut self, other: Self) {
+        match (self, other) {
+            (Self::Nothing, Self::Nothing) => {}
+            (Self::Count(ours), Self::Count(theirs)) => ours.merge(theirs),
+            (Self::Rate(ours), Self::Rate(theirs)) => {
+                ours.iter_mut().zip(*theirs).for_each(|(ours, theirs)| ours.merge(theirs));
+            }
+            (Self::Numbers(ours), Self::Numbers(theirs)) => ours.merge(theirs),
+            _ => unreachable!("the name of a metric decides what is gathered"),
+        }
     }
 }
 
-/// Computes a metric.
-pub(super) fn measure(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Result<Measured, SyntaxError> {
-    let Judge { subject, names } = judge;
-    let store = subject.store;
-    let none = |arguments: &[Node]| match arguments.first() {
-        None => Ok(()),
-        Some(first) => Err((first.at, format!("`{name}` takes no arguments"))),
-    };
-    match name {
-        "findings" => findings(arguments, subject),
-        "violations" => {
-            none(arguments)?;
-            let Some(violations) = subject.violations else {
-                return Err((node.at, "`violations` counts the results of [[check]], and there is none".to_owned()));
-            };
-            Ok(Measured::exact(violations as f64, Vec::new(), String::new()))
+/// Looks at the spans that a metric is about. `undecided` gets those that widen its range because their outcome is undecided.
+pub(super) fn gather(
+    call: &Node,
+    limit: &Limit,
+    (subject, names): (&Subject<'_>, &Names<'_>),
+    undecided: &mut Vec<usize>,
+) -> Result<Seen, SyntaxError> {
+    let (store, name, arguments) = (subject.store, &*limit.metric, arguments(call));
+    let count = |found: Vec<usize>, unseen: usize| Seen::Count(Count::of(store, &found, store.len(), unseen));
+    Ok(match (name, arguments) {
+        ("violations" | "traces.count" | "orphans.rate" | "orphans.count", [first, ..]) => {
+            return Err((first.at, format!("`{name}` takes no arguments")));
         }
-        "requests.error_rate" => {
-            let selection = selection(node, arguments, names)?;
-            Ok(super::requests::error_rate((!arguments.is_empty()).then_some(&selection), subject))
+        ("findings" | "violations", _) => Seen::Nothing,
+        ("requests.error_rate", _) => {
+            let selection = selection(call, arguments, names)?;
+            Seen::Rate(Box::new(requests::gather((!arguments.is_empty()).then_some(&selection), subject, undecided)))
         }
-        "traces.count" => {
-            none(arguments)?;
-            let of = counted(store.len() as u64, "span");
-            Ok(Measured::exact(store.traces().len() as f64, Vec::new(), of))
+        ("traces.count", _) => Seen::Count(Count { all: store.len(), found: store.traces().len(), ..Count::default() }),
+        ("orphans.rate" | "orphans.count", _) => {
+            count(subject.graph.family().orphans(store).map(StoredSpan::index).collect(), 0)
         }
-        "orphans.rate" | "orphans.count" => {
-            none(arguments)?;
-            let found = subject.graph.family().orphans(store).map(StoredSpan::index).collect();
-            Ok(share_or_count(name, found, store.len(), 0, "span"))
-        }
-        "spans.count" => {
-            let condition = match arguments {
-                [] => Condition::All(Vec::new()),
-                [one] => condition(one, names)?,
-                [_, second, ..] => return Err((second.at, "expected one condition".to_owned())),
-            };
+        ("spans.count", [_, second, ..]) => return Err((second.at, "expected one condition".to_owned())),
+        ("spans.count", _) => {
+            let condition = arguments.first().map_or(Ok(Condition::All(Vec::new())), |one| condition(one, names))?;
             let met = store.iter().filter(|span| condition.meets(store, *span)).map(StoredSpan::index);
-            Ok(share_or_count(name, met.collect(), store.len(), subject.unseen(&condition), "span"))
+            count(met.collect(), subject.unseen(&condition))
         }
-        _ if name.starts_with("attribute.") => super::attributes::measure(name, node, arguments, judge),
-        _ => calls(name, node, arguments, judge),
-    }
-}
-
-/// Counts the spans that were found, as a share of `all` if the metric is a rate. `unseen` others may belong to both.
-fn share_or_count(name: &str, found: Vec<usize>, all: usize, unseen: usize, what: &str) -> Measured {
-    let number = found.len() as f64;
-    let (value, range) = match (name.ends_with(".rate"), all) {
-        (true, 0) => (None, (0.0, 1.0)),
-        (true, _) => {
-            let most = (all + unseen) as f64;
-            (Some(number / all as f64), (number / most, (number + unseen as f64) / most))
-        }
-        (false, _) => (Some(number), (number, number + unseen as f64)),
-    };
-    Measured { value, range, exemplars: found, of: counted(all as u64, what), ..Measured::default() }
+        _ if name.starts_with("attribute.") => Seen::Numbers(attributes::gather(call, limit, subject, names)?),
+        _ => calls(limit, (&selection(call, arguments, names)?, arguments.is_empty()), subject, undecided),
+    })
 }
 
 /// The spans that the arguments of a metric select.
@@ -161,100 +136,94 @@ pub(super) fn selection(node: &Node, arguments: &[Node], names: &Names<'_>) -> R
     })
 }
 
-/// Computes `latency.…`, `errors.…` and `calls.count` of the spans that match the arguments.
-fn calls(name: &str, node: &Node, arguments: &[Node], judge: &Judge<'_>) -> Result<Measured, SyntaxError> {
-    let Judge { subject, names } = judge;
-    let store = subject.store;
-    let condition = selection(node, arguments, names)?;
+/// For `latency.…`, `errors.…` and `calls.count` of the spans that meet a condition, or without one.
+fn calls(
+    limit: &Limit,
+    (condition, is_of_all): (&Condition, bool),
+    subject: &Subject<'_>,
+    undecided: &mut Vec<usize>,
+) -> Seen {
+    let (store, family, name) = (subject.store, subject.graph.family(), &*limit.metric);
     // The calls of a service are its spans whose parent belongs to another service. Whole traces are measured at their
     // roots.
-    let family = subject.graph.family();
-    let whole = arguments.is_empty() && name.starts_with("latency");
-    let is_of_services = arguments.is_empty() && name == "errors.rate";
+    let whole = is_of_all && name.starts_with("latency");
+    let is_of_services = is_of_all && name == "errors.rate";
     let polls = if whole || is_of_services { family.idle_polls(store) } else { Vec::new() };
-    let chosen = |span: &StoredSpan<'_>| match &condition {
+    let chosen = |span: &StoredSpan<'_>| match condition {
         _ if polls.get(span.trace()) == Some(&true) => false,
         _ if is_of_services => family.is_entry(*span),
         _ if whole => family.roots()[span.trace()] == Some(span.index() as u32),
         Condition::Named(Name::Service(_)) => condition.meets(store, *span) && family.is_entry(*span),
         _ => condition.meets(store, *span),
     };
-    let spans: Vec<usize> = store.iter().filter(chosen).map(StoredSpan::index).collect();
-    let what = if whole { "trace" } else { "call" };
-    let (all, mut unseen) = (spans.len(), subject.unseen(&condition));
+    let mut spans: Vec<usize> = store.iter().filter(chosen).map(StoredSpan::index).collect();
+    let mut unseen = subject.unseen(condition);
     if name == "calls.count" {
-        return Ok(share_or_count(name, spans, all, unseen, what));
+        return Seen::Count(Count::of(store, &spans, spans.len(), unseen));
     }
     if !name.starts_with("latency") {
-        return Ok(errors(name, &spans, (is_of_services, unseen), subject));
+        return errors(name, &spans, (is_of_services, unseen), subject, undecided);
     }
-    let each = || spans.iter().map(|&span| store.span(span));
-    let sampling = Sampling::new(store);
-    unseen += subject.count_open(each().filter(|span| !span.is_timed()));
-    let mut spans: Vec<usize> = spans.into_iter().filter(|&span| store.span(span).is_timed()).collect();
+    unseen += subject.count_open(spans.iter().map(|&span| store.span(span)).filter(|span| !span.is_timed()));
+    spans.retain(|&span| store.span(span).is_timed());
     spans.order_by_number(|&span| (std::cmp::Reverse(store.span(span).duration()), span));
-    let weighted = |&span: &usize| (store.span(span).duration() as f64, sampling.weight(store.span(span)));
-    let durations: Vec<(f64, f64)> = spans.iter().rev().map(weighted).collect();
-    if durations.is_empty() {
-        let of = format!("no {what} has a known duration");
-        return Ok(Measured { value: None, range: (0.0, f64::MAX), of, ..Measured::default() });
-    }
-    let of = counted(durations.len() as u64, what);
-    let [fastest, slowest] = [0.0, u64::MAX as f64].map(|ns| vec![(ns, sampling.max_weight()); unseen]);
-    let range =
-        (statistic(name, &[&fastest[..], &durations].concat()), statistic(name, &[&durations[..], &slowest].concat()));
-    let busy = |(root, ns): (StoredSpan<'_>, u64)| (ns as f64, sampling.weight(root));
-    let if_mistaken =
-        whole.then(|| highest_with(name, &durations, family.busy_polls(store).into_iter().map(busy).collect()));
-    let value = Some(statistic(name, &durations));
-    Ok(Measured { value, range, exemplars: spans, of, if_mistaken, ..Measured::default() })
+    let sampling = Sampling::new(store);
+    let slowest = || spans.iter().map(|&span| (store.span(span).duration() as f64, span));
+    // Only spans beyond the limit are examples.
+    let examples = Examples::worst(store, slowest().filter(|(ns, _)| !limit.operator.holds(*ns, limit.number)));
+    let mut polls = if whole { family.busy_polls(store) } else { Vec::new() };
+    polls.order_by_number(|(_, ns)| *ns);
+    Seen::Numbers(Numbers {
+        count: Count { all: spans.len(), found: 0, unseen, examples },
+        ascending: slowest().rev().map(|(ns, span)| (ns, sampling.weight(store.span(span)))).collect(),
+        sum: 0.0,
+        slowest: Examples::worst(store, slowest().take(1)),
+        polls: polls.into_iter().map(|(root, ns)| (ns as f64, sampling.weight(root))).collect(),
+        limit: limit.number,
+    })
 }
 
-/// The highest statistic of sorted numbers together with any of some others. Only those above it can raise it.
-fn highest_with(name: &str, ascending: &[(f64, f64)], mut others: Vec<(f64, f64)>) -> f64 {
-    let mut highest = statistic(name, ascending);
-    loop {
-        others.retain(|(number, _)| *number > highest);
-        let mut all = [ascending, &others].concat();
-        all.order_by_number(|(number, _)| *number as u64);
-        match statistic(name, &all) {
-            raised if raised > highest => highest = raised,
-            _ => return highest,
-        }
-    }
-}
-
-/// Computes `errors.…` of some calls, beside which there may be `unseen` ones.
-fn errors(name: &str, calls: &[usize], (is_of_services, unseen): (bool, usize), subject: &Subject<'_>) -> Measured {
+/// For `errors.…` of some calls, beside which there may be `unseen` ones.
+fn errors(
+    name: &str,
+    calls: &[usize],
+    (is_of_services, unseen): (bool, usize),
+    subject: &Subject<'_>,
+    undecided: &mut Vec<usize>,
+) -> Seen {
     let (store, family) = (subject.store, subject.graph.family());
-    let each = || calls.iter().map(|&span| store.span(span));
     let those = |test: &dyn Fn(StoredSpan<'_>) -> bool| -> Vec<usize> {
         match is_of_services {
             true => store.iter().filter(|span| test(*span)).map(StoredSpan::index).collect(),
-            false => each().filter(|span| test(*span)).map(StoredSpan::index).collect(),
+            false => calls.iter().copied().filter(|span| test(store.span(*span))).collect(),
         }
     };
     let calls_of = |spans: Vec<usize>| if is_of_services { entries(store, family, spans) } else { spans };
     // A span without an end may still fail.
     let open = those(&|span| Condition::Failed.answer(store, span).is_none() && !span.is_undecided());
     let unseen = unseen + subject.count_open(open.into_iter().map(|span| store.span(span)));
-    let (failed, undecided) = (calls_of(those(&|span| span.has_failed())), those(&|span| span.is_undecided()));
-    if name != "errors.rate" || calls.is_empty() {
-        let counted = share_or_count(name, failed, calls.len(), unseen + undecided.len(), "call");
-        return Measured { undecided, ..counted };
+    let failed = calls_of(those(&|span| span.has_failed()));
+    *undecided = those(&|span| span.is_undecided());
+    if name != "errors.rate" {
+        return Seen::Count(Count::of(store, &failed, calls.len(), unseen + undecided.len()));
     }
-    let sampling = Sampling::new(store);
-    let weight = |spans: &[usize]| spans.iter().fold(0.0, |sum, span| sum + sampling.weight(store.span(*span)));
-    let (errors, all, unseen) = (weight(&failed), weight(calls), unseen as f64 * sampling.max_weight());
+    let (sampling, serving) = (Sampling::new(store), family.serving_traces(store));
     let worst = calls_of(those(&|span| span.has_failed() || span.is_undecided()));
-    let highest = |worst: f64, all: f64| ((worst + unseen) / (all + unseen)).min(1.0);
-    let if_mistaken = is_of_services.then(|| {
-        let background = family.may_be_background(store);
-        let is_request = |span: &usize| !background[store.span(*span).trace()] || worst.binary_search(span).is_ok();
-        highest(weight(&worst), weight(&calls.iter().copied().filter(is_request).collect::<Vec<_>>()))
-    });
-    let (range, of) = ((errors / (all + unseen), highest(weight(&worst), all)), counted(calls.len() as u64, "call"));
-    Measured { value: Some(errors / all), range, exemplars: failed, of, undecided, if_mistaken }
+    let mut rate = Rate { count: Count::of(store, &failed, calls.len(), unseen), ..Rate::default() };
+    for span in calls.iter().map(|span| store.span(*span)) {
+        let weight = sampling.weight(span);
+        rate.all += weight;
+        if failed.binary_search(&span.index()).is_ok() {
+            rate.failed += weight;
+        } else if worst.binary_search(&span.index()).is_ok() {
+            rate.may_fail += weight;
+            rate.may_succeed += weight;
+        } else {
+            rate.succeeded += weight;
+            rate.unserved += if serving[span.trace()] { 0.0 } else { weight };
+        }
+    }
+    Seen::Rate(Box::new([rate, Rate::default()]))
 }
 
 /// The calls of services that have any of these spans, ascending. So the error rate is only 0 if nothing failed. O(spans).
@@ -285,36 +254,4 @@ pub(super) fn statistic(name: &str, ascending: &[(f64, f64)]) -> f64 {
         "p99" => rank(0.99),
         _ => ascending.last().map_or(0.0, |(number, _)| *number),
     }
-}
-
-fn findings(arguments: &[Node], subject: &Subject<'_>) -> Result<Measured, SyntaxError> {
-    let rules: Vec<&str> = crate::detect::ALL.iter().map(|detector| detector.entry.id).collect();
-    let counts: Box<dyn Fn(&crate::outcome::Finding) -> bool> = match arguments {
-        [] => Box::new(|_| true),
-        [Node { kind: NodeKind::Text(text), at }] => {
-            let severity = Severity::ALL.into_iter().find(|severity| severity.id() == text);
-            match severity {
-                Some(severity) => Box::new(move |finding| finding.severity >= severity),
-                None if rules.contains(&&**text) => Box::new(move |finding| finding.rule == **text),
-                None => {
-                    let known = Severity::ALL.iter().map(|severity| severity.id()).chain(rules.iter().copied());
-                    return Err((*at, format!("no severity or detector `{text}`{}", suggest(text, known))));
-                }
-            }
-        }
-        [other, ..] => return Err((other.at, "expected a severity or a detector, in quotes".to_owned())),
-    };
-    let found: Vec<_> = subject.findings.iter().filter(|finding| counts(finding)).collect();
-    let place = |finding: &&crate::outcome::Finding| {
-        let id = u64::from_str_radix(&finding.span.span_id, 16).ok()?;
-        subject
-            .store
-            .iter()
-            .position(|span| span.id() == id && format!("{:032x}", span.trace_id()) == finding.span.trace_id)
-    };
-    let exemplars = found.iter().take(3).filter_map(place).collect();
-    let number = found.len() as f64;
-    // With more spans, there may be further findings, and others may concern too small a share of the calls.
-    let range = if subject.lacks_spans() { (0.0, f64::MAX) } else { (number, number) };
-    Ok(Measured { value: Some(number), range, exemplars, ..Measured::default() })
 }

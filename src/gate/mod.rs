@@ -1,17 +1,21 @@
 //! The gate: judges traces and histories by the checks and expectations of `causet.toml`.
 //!
-//! An expectation is parsed ([`syntax`]), its names are resolved in the data (`conditions`), and it is evaluated
-//! ([`judge()`], `measure.rs`). [`baseline`] and [`suppress`] excuse known and accepted problems; [`rules`] converts
+//! An expectation is parsed ([`syntax`]), the traces give evidence for it (`evidence.rs`), which merges across
+//! partitions, and it is evaluated ([`judge()`]). [`baseline`] and [`suppress`] excuse known and accepted problems; [`rules`] converts
 //! configured extraction rules into those of [`crate::extract`]. Nothing here reads a file or a clock.
 
 mod attributes;
 pub mod baseline;
+mod claims;
 pub mod complete;
+mod evidence;
 pub mod judge;
 mod measure;
+mod metrics;
 mod requests;
 pub mod rules;
 pub mod suppress;
+mod tally;
 
 /// The grammar of expectations.
 pub mod syntax {
@@ -23,7 +27,9 @@ pub mod syntax {
     }
 }
 
+pub(crate) use evidence::Evidence;
 pub use judge::{Expression, contradictions, judge, parse};
+pub(crate) use metrics::Results;
 
 /// The documentation of the expression language and the file, for `causet explain gate`.
 pub const DOCUMENTATION: &str = include_str!("documentation.md");

@@ -1,11 +1,10 @@
 //! `requests.error_rate`: the share of the requests that failed. A request is one trace, and has the outcome of its root span.
 
 use super::judge::Subject;
-use super::measure::Measured;
+use super::tally::{Examples, Rate};
 use crate::calls::Sampling;
 use crate::conditions::Condition;
 use crate::store::StoredSpan;
-use crate::units::counted;
 
 /// What a trace shows of its request. `None`: it depends on a span that is missing, has not ended, lacks attributes or
 /// is undecided.
@@ -41,57 +40,41 @@ fn request<'a>(spans: &[u32], selection: Option<&Condition>, subject: &Subject<'
     candidates.max_by_key(|request| (rank(request.has_failed), rank(request.is_selected)))
 }
 
-/// Requests of unknown outcome count as successes in the value, and as either in the range. O(spans).
-pub(super) fn error_rate(selection: Option<&Condition>, subject: &Subject<'_>) -> Measured {
-    let sampling = Sampling::new(subject.store);
-    let max_weight = sampling.max_weight();
+/// The requests, and the polls of idle workers. Those of unknown outcome count as successes in the value, and as either in the
+/// range. O(spans).
+pub(super) fn gather(selection: Option<&Condition>, subject: &Subject<'_>, undecided: &mut Vec<usize>) -> [Rate; 2] {
     let (store, family) = (subject.store, subject.graph.family());
-    let found = family.by_trace().iter().filter_map(|spans| request(spans, selection, subject));
-    let (polls, background) = (family.idle_polls(store), family.may_be_background(store));
-    let (mut found, polls): (Vec<_>, Vec<_>) = found.partition(|request| !polls[request.root.trace()]);
-    // A selection of nothing else is meant for them.
-    if found.is_empty() && selection.is_some() {
-        found = polls;
-    }
-    let (mut exemplars, mut undecided, mut requests, mut in_background) = (Vec::new(), Vec::new(), 0, 0.0);
-    // Weights of the requests that are certainly selected, and of those that may be further failures or successes.
-    let (mut all, mut failed, mut succeeded, mut may_fail, mut may_succeed) = (0.0, 0.0, 0.0, 0.0, 0.0);
-    for Request { root, is_selected, has_failed } in found {
-        let weight = sampling.weight(root);
+    let (sampling, polls, serving) = (Sampling::new(store), family.idle_polls(store), family.serving_traces(store));
+    let (mut rates, mut failures) = (<[Rate; 2]>::default(), Vec::new());
+    for Request { root, is_selected, has_failed } in
+        family.by_trace().iter().filter_map(|spans| request(spans, selection, subject))
+    {
+        let (rate, weight) = (&mut rates[usize::from(polls[root.trace()])], sampling.weight(root));
+        rate.has_any = true;
         if is_selected.is_some() {
-            requests += 1;
-            all += weight;
+            rate.count.all += 1;
+            rate.all += weight;
         }
+        undecided.extend(root.is_undecided().then_some(root.index()).filter(|_| has_failed.is_none()));
         match (is_selected, has_failed) {
             (Some(_), Some(true)) => {
-                failed += weight;
-                exemplars.push(root.index());
+                rate.failed += weight;
+                failures.push(root.index());
             }
             (Some(_), Some(false)) => {
-                succeeded += weight;
-                in_background += if background[root.trace()] { weight } else { 0.0 };
+                rate.succeeded += weight;
+                rate.unserved += if serving[root.trace()] { 0.0 } else { weight };
             }
-            (None, Some(true)) => may_fail += weight,
-            (None, Some(false)) => may_succeed += weight,
+            (None, Some(true)) => rate.may_fail += weight,
+            (None, Some(false)) => rate.may_succeed += weight,
             (_, None) if root.is_undecided() && root.parent() == 0 => {
-                may_fail += weight;
-                may_succeed += weight;
-                undecided.push(root.index());
+                rate.may_fail += weight;
+                rate.may_succeed += weight;
             }
             // A missing root may have had any weight.
-            (_, None) => {
-                may_fail += max_weight;
-                may_succeed += max_weight;
-                undecided.extend(root.is_undecided().then_some(root.index()));
-            }
+            (_, None) => rate.count.unseen += 1,
         }
     }
-    if requests == 0 {
-        let of = "no root span matches".to_owned();
-        return Measured { value: None, range: (0.0, 1.0), of, ..Measured::default() };
-    }
-    let known = failed + succeeded;
-    let range = (failed / (known + may_succeed), (failed + may_fail) / (known + may_fail));
-    let if_mistaken = selection.is_none().then(|| (failed + may_fail) / (known - in_background + may_fail));
-    Measured { value: Some(failed / all), range, exemplars, of: counted(requests, "request"), undecided, if_mistaken }
+    rates[0].count.examples = Examples::first(store, &failures);
+    rates
 }

@@ -1,7 +1,7 @@
 //! Analyzes traces: overview, causal order, critical paths, findings and root causes.
 
 use super::repair::leaked_contexts;
-use super::undecided::{Proviso, hidden_finding, worst_findings};
+use super::undecided::{Proviso, hidden_finding};
 use super::{Context, Data, Filter, filter::Selection};
 use crate::calls::Family;
 use crate::causal::CausalOutline;
@@ -116,15 +116,12 @@ fn note_undecided(store: &SpanStore, options: &AnalyzeOptions, context: &Context
         return;
     };
     let hidden = options.fail_on.and_then(|limit| {
-        let mut worst = worst_findings(store, |store, graph| {
-            detect::detect(
-                &View::new(store, graph, &options.thresholds),
-                options.reference.as_ref(),
-                &options.thresholds,
-            )
-        })?;
+        let store = store.with_undecided_failed()?;
+        let graph = CausalOutline::new(&store);
+        let view = View::new(&store, &graph, &options.thresholds);
+        let mut worst = detect::detect(&view, options.reference.as_ref(), &options.thresholds);
         worst.retain(|finding| options.filter.shows(finding));
-        hidden_finding(store, &report.analysis.findings, &worst, limit)
+        hidden_finding(&undecided, &report.analysis.findings, &worst, limit)
     });
     match hidden {
         Some(detail) => report.cause = Some(Unknown::new("missing-data", &detail)),

@@ -56,10 +56,17 @@ pub fn convert<W: Write + Send>(
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => return Err(error.to_string()),
         _ => {}
     }
+    note_losses(data, format, context);
+    Ok(refused)
+}
+
+/// Says what of the data a format can't hold.
+pub(super) fn note_losses(data: &Data, format: &Format, context: &Context) {
+    let (id, spans) = (format.entry.id, &data.spans);
     if !format.loses.is_empty() {
         context.note(&format!("{id} can't hold {}", format.loses.join("; ")));
     }
-    let (what, omitted) = match is_history {
+    let (what, omitted) = match matches!(format.writes, Writes::History(_)) {
         true => ("span", if data.histories.is_empty() { 0 } else { spans.len() }),
         false => ("operation", data.histories.iter().map(|(_, history)| history.len()).sum()),
     };
@@ -67,7 +74,6 @@ pub fn convert<W: Write + Send>(
         let s = if omitted == 1 { "" } else { "s" };
         context.note(&format!("{id} can't hold {what}s: {omitted} {what}{s} omitted"));
     }
-    Ok(refused)
 }
 
 /// Writes the spans or the history, whichever the format holds.

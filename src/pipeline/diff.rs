@@ -2,16 +2,17 @@
 
 use super::division::Division;
 use super::filter::Selection;
-use super::{Context, Data, Filter};
+use super::{AnalyzeOptions, Context, Data, Filter, Inputs, Scale};
 use crate::calls::Family;
 use crate::compare::{Calls, changes, distinctions};
-use crate::outcome::{Changes, Extent, FilterFlag, FullReport, RemarkKind, Report, Severity, Unknown};
+use crate::outcome::{Analysis, Changes, Extent, FilterFlag, FullReport, RemarkKind, Report, Severity, Unknown};
 use crate::overview::timeline;
 use crate::root_cause::{self, Traffic};
 use crate::store::SpanStore;
 use crate::store::repair::Renaming;
 use crate::units::counted;
 use std::borrow::Cow;
+use std::path::Path;
 
 /// Which traces are compared, and what fails.
 #[derive(Clone, Debug, Default)]
@@ -55,6 +56,39 @@ pub(crate) fn full_diff(inputs: &[&Data], options: &DiffOptions, context: &Conte
         compare(&base, &head, &options.filter, context, &mut report);
     }
     Ok(report)
+}
+
+/// The same for all traces of two inputs, if they do not fit into memory together. The temporary files are in the folder of `spill`.
+#[doc(hidden)]
+pub fn diff_in_partitions(
+    (head, base): (&Inputs, &[String]),
+    fail_on: Option<Severity>,
+    spill: (Scale, &Path),
+    context: &Context,
+) -> Option<Result<FullReport, String>> {
+    let options = AnalyzeOptions { fail_on, ..AnalyzeOptions::default() };
+    Some(super::cluster::with_reference(&options, (head, base), spill, context)?.map(|(mut report, base)| {
+        "diff".clone_into(&mut report.command);
+        report.inputs.splice(..0, base);
+        let Analysis { mut findings, root_causes, compared, changes, tables, .. } =
+            std::mem::take(&mut report.analysis);
+        findings.retain(|finding| finding.rule == root_cause::PASSING.id);
+        report.analysis = Analysis { findings, root_causes, compared, ..Analysis::default() };
+        if let Some((changes, tables)) = changes.zip(tables) {
+            report.diff = Some(Changes { distinctions: tables.distinctions, timeline: tables.timeline, ..changes });
+            add_causes(&mut report);
+        }
+        report.note_losses();
+        report
+    }))
+}
+
+/// A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
+fn add_causes(report: &mut FullReport) {
+    let is_shown = report.diff.iter().flat_map(|changes| &changes.calls).any(|call| call.severity.is_some());
+    let causes = report.analysis.root_causes.iter().filter(|_| !is_shown);
+    let causes: Vec<_> = causes.filter_map(root_cause::finding).collect();
+    report.analysis.findings.splice(..0, causes);
 }
 
 /// The selected traces of the base and of the head, which may be the same store. Adds the account of the selection.
@@ -107,15 +141,11 @@ fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Contex
     let mut changes = Changes { distinctions, timeline, ..changes(&old, &new) };
     changes.calls.retain(|call| filter.has(&call.service, &call.operation));
     changes.significant = changes.calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
-    // A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
-    let is_shown = changes.calls.iter().any(|call| call.severity.is_some());
     report.diff = Some(changes);
     context.begin("root causes");
     let normal = Traffic::new(base, &families[0]);
     root_cause::compare(head, &families[1], Some(&normal), &mut report.analysis);
-    let causes = report.analysis.root_causes.iter().filter(|_| !is_shown);
-    let causes: Vec<_> = causes.filter_map(root_cause::finding).collect();
-    report.analysis.findings.splice(..0, causes);
+    add_causes(report);
     report.analysis.findings.retain(|finding| filter.shows(finding));
     report.note_losses();
     let denial = || super::undecided::Proviso::denial(head, context.reading()).filter(|_| report.fail_on.is_some());

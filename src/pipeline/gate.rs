@@ -1,23 +1,25 @@
 //! Runs everything in a configuration: checks, detectors and expectations; then applies suppressions and the baseline.
 
 use super::check::{Source, absolute, known_as};
+use super::cluster::{Partitions, Totals};
 use super::plan::{Plan, beside, key_mode};
+use super::pushdown::{Catalog, Scale};
 use super::read::read_places;
-use super::undecided::{Proviso, hidden_finding, worst_findings};
+use super::survey::Survey;
+use super::undecided::{Proviso, hidden_finding};
 use super::{CheckRequest, Context, Data, Inputs, faults};
 use crate::calls::undecided::is_outcome_key;
 use crate::causal::CausalGraph;
 use crate::config::Incomplete;
-use crate::detect::{self, View};
+use crate::detect::{self, Tallies};
 use crate::extract;
 use crate::formats::input::{self, InputPlace};
 use crate::formats::json_value;
-use crate::gate::{self, baseline, complete, judge::Judged, judge::Subject, rules, suppress};
+use crate::gate::{self, Results, baseline, judge::Judged, rules, suppress};
 use crate::outcome::{
-    Answer, Expectation, Finding, FullReport, Gap, Gate, InputAccount, InputState, Report, Skip, Warning, fingerprint,
-    path_from,
+    Answer, Expectation, Finding, FullReport, Gap, Gate, InputAccount, InputError, InputState, Report, Skip, Warning,
+    fingerprint, path_from,
 };
-use crate::overview::overview;
 use crate::store::SpanStore;
 use causet_checkers::history::History;
 use std::collections::BTreeSet;
@@ -38,17 +40,23 @@ impl Plan {
     /// Runs the plan. If `inputs` has paths, they replace the inputs of the configuration; of its other fields, only
     /// `strict` and `ignore` are used.
     pub fn run(&self, inputs: &Inputs, context: &Context) -> FullReport {
-        gate(self, inputs, context)
+        self.run_at(inputs, (Scale::of(context), &std::env::temp_dir()), context)
+    }
+
+    /// The same with the sizes at which traces go to partitions, and the folder for these.
+    #[doc(hidden)]
+    pub fn run_at(&self, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> FullReport {
+        gate(self, inputs, spill, context)
     }
 }
 
-fn gate(plan: &Plan, inputs: &Inputs, context: &Context) -> FullReport {
+fn gate(plan: &Plan, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> FullReport {
     let config = plan.loaded.path.display().to_string();
     let mut report = FullReport::from(Report { fail_on: plan.fail_on, ..Report::new("gate") });
     report.gate = Some(Gate { config, ..Gate::default() });
     let inputs = &Inputs { ignore: plan.ignore.and(&inputs.ignore), ..inputs.clone() };
     let context = &context.clone().with_reading(|reading| plan.loaded.set_mappings(reading));
-    let mut run = Run { plan, inputs, context, report, checked: BTreeSet::new() };
+    let mut run = Run { plan, inputs, context, report, checked: BTreeSet::new(), spill, partitions: None };
     run.warn_of_weak_checks();
     let data = if inputs.paths.is_empty() { run.configured() } else { run.given() };
     if context.stopped().is_none() {
@@ -67,6 +75,10 @@ fn gate(plan: &Plan, inputs: &Inputs, context: &Context) -> FullReport {
     report
 }
 
+fn spill_error(message: String) -> InputError {
+    InputError { path: "traces".to_owned(), position: None, message }
+}
+
 struct Run<'a> {
     plan: &'a Plan,
     inputs: &'a Inputs,
@@ -74,6 +86,9 @@ struct Run<'a> {
     report: FullReport,
     /// The files that a check has read.
     checked: BTreeSet<PathBuf>,
+    spill: (Scale, &'a Path),
+    /// The spans of the data that was last read, if they do not fit into memory.
+    partitions: Option<Partitions>,
 }
 
 impl Run<'_> {
@@ -149,6 +164,43 @@ impl Run<'_> {
         }
     }
 
+    /// Spans that do not fit into memory go to partitions, unless a check needs all their operations.
+    fn read_traces(&mut self, places: &[InputPlace], context: &Context) -> Data {
+        let (how, folder) = ((self.inputs, self.spill.0, context), self.spill.1);
+        let catalog = (!self.checks_spans()).then(|| Catalog::of_places(places.to_vec(), self.inputs, &[])).flatten();
+        let Some((catalog, count)) = catalog.as_ref().and_then(|all| Some((all, all.partitions(how, folder)?))) else {
+            return read_places(places, self.inputs, context);
+        };
+        match Partitions::new((catalog, count), how, folder, Some(&self.plan.thresholds)) {
+            Ok((partitions, mut data)) => {
+                self.partitions = Some(partitions);
+                data.order_histories(context);
+                data
+            }
+            Err(message) => Data { errors: vec![spill_error(message)], ..Data::default() },
+        }
+    }
+
+    fn checks_spans(&self) -> bool {
+        self.plan.loaded.config.checks.iter().any(|check| check.inputs.is_empty())
+    }
+
+    /// Passes on the spans of the data, or each of their partitions. Returns whether that were all.
+    fn each_group(&mut self, data: &Data, mut take: impl FnMut(&Self, &SpanStore)) -> bool {
+        let Some(partitions) = self.partitions.take() else {
+            take(self, &data.spans);
+            return true;
+        };
+        let mut accounts = std::mem::take(&mut self.report.inputs);
+        let ended = partitions.each((self.inputs, self.context), &mut accounts, |spans| {
+            take(self, spans);
+            Ok(())
+        });
+        self.report.inputs = accounts;
+        ended.map_err(|message| self.report.errors.push(spill_error(message))).is_ok()
+            && self.context.stopped().is_none()
+    }
+
     /// Reads the configured inputs, checks the histories and returns the traces.
     fn configured(&mut self) -> Data {
         let (plan, context) = (self.plan, self.context);
@@ -182,7 +234,7 @@ impl Run<'_> {
             self.gap(Answer::Empty, self.config(), message);
         }
         let places = self.places(&config.traces.inputs);
-        let data = read_places(&places, self.inputs, context);
+        let data = self.read_traces(&places, context);
         for input in &config.traces.inputs {
             let path = beside(plan.loaded.folder(), input.as_ref());
             if data.inputs.iter().any(|input| input.path == path && input.state == InputState::Read && input.bytes == 0)
@@ -202,9 +254,10 @@ impl Run<'_> {
         let inputs = loaded.config.traces.inputs.iter();
         let paths: Vec<String> = inputs.map(|input| beside(loaded.folder(), input.as_ref())).collect();
         let (places, _) = input::expand(&paths, &self.inputs.ignore, &|| self.context.stopped().is_none());
-        let data = read_places(&places, self.inputs, self.context);
+        let (data, mut carriers) = (self.read_traces(&places, self.context), 0);
         self.unchecked_histories(&data, AMONG_TRACES);
-        self.unchecked_operations(&data.spans);
+        self.each_group(&data, |run, spans| carriers += run.unchecked_carriers(spans));
+        self.unchecked_operations(carriers);
     }
 
     fn is_checked(&self, path: &str) -> bool {
@@ -240,15 +293,14 @@ impl Run<'_> {
         let mut groups = [built_in, own].into_iter().filter(|requests| !requests.is_empty());
         let first = groups.next().unwrap_or_default();
         let inputs = self.inputs;
-        let read = |requests: &[CheckRequest]| {
-            let context = requests.first().map_or_else(|| context.clone(), |request| request.reading(&context));
-            read_places(&places, inputs, &context)
+        let reading = |requests: &[CheckRequest]| {
+            requests.first().map_or_else(|| context.clone(), |request| request.reading(&context))
         };
-        let data = read(&first);
+        let data = self.read_traces(&places, &reading(&first));
         self.read(&data);
         let found = self.histories(&data, &first);
         for requests in groups {
-            self.histories(&read(&requests), &requests);
+            self.histories(&read_places(&places, inputs, &reading(&requests)), &requests);
         }
         if checks.is_empty() {
             self.unchecked_histories(&data, "this history is not checked; add a [[check]] to the configuration");
@@ -278,33 +330,51 @@ impl Run<'_> {
 
     /// Judges the traces: operations, findings and expectations, without known and suppressed problems.
     fn traces(&mut self, data: &Data) {
-        // Names stay as recorded, because expectations and baselines refer to them.
-        let repaired = data.spans.repaired();
-        let (context, store) = (self.context, &*repaired.store);
-        context.begin("causal order");
-        let graph = CausalGraph::new(store);
+        self.context.begin("detectors and expectations");
+        let (context, mut carriers) = (self.context, 0);
+        let (mut survey, mut overview, mut repairs, mut shown) = (None::<Survey>, None, Vec::new(), None);
+        let mut totals = self.partitions.is_some().then(Totals::default);
+        let is_whole = self.each_group(data, |run, read| {
+            // Names stay as recorded, because expectations and baselines refer to them.
+            let repaired = read.repaired();
+            let (store, graph) = (&*repaired.store, &CausalGraph::new(&repaired.store));
+            if run.plan.wants_traces() {
+                repairs.extend(super::repair::repairs_of(&repaired));
+                match &mut totals {
+                    Some(totals) => totals.merge(Totals::tables(store, graph)),
+                    None => overview = Some(crate::overview::overview(store, graph)),
+                }
+            }
+            carriers += run.unchecked_carriers(read);
+            let seen = Survey::of(run.plan, store, graph);
+            match &mut survey {
+                Some(survey) => survey.merge(seen),
+                None => (survey, shown) = (Some(seen), (totals.is_some() && context.has_page()).then(|| store.clone())),
+            }
+        });
+        let Some(survey) = survey.filter(|_| is_whole) else { return };
         if self.plan.wants_traces() {
-            self.report.repairs = super::repair::repairs_of(&repaired);
-            context.begin("overview");
-            self.report.analysis = overview(store, &graph);
-            self.missing(store);
+            self.report.analysis = overview.unwrap_or_default();
+            totals.into_iter().for_each(|totals| totals.replace_in(&mut self.report));
+            self.report.add_repairs(repairs);
+            self.missing(&survey);
         }
-        self.unchecked_operations(&data.spans);
+        self.unchecked_operations(carriers);
         self.operations(data);
         if context.stopped().is_some() {
             return;
         }
-        context.begin("detectors");
-        self.report.analysis.findings = self.findings(store, &graph);
-        self.unseen_findings(store, &graph);
+        self.report.analysis.findings = self.findings(&survey.tallies);
+        self.unseen_findings(&survey);
         // Expectations only count findings that are neither known nor suppressed; they can be known or suppressed
         // themselves.
         self.excuse(false);
-        let worst = self.worst_findings(store);
-        context.begin("expectations");
-        self.expectations(store, &graph, worst.as_deref());
+        let worst = self.worst_findings(&survey);
+        self.expectations(&survey, &data.spans, worst.as_deref());
         self.excuse(true);
-        context.exhibit_traces(store, &self.report);
+        if context.has_page() {
+            context.exhibit_traces(&shown.as_ref().unwrap_or(&data.spans).repaired().store, &self.report);
+        }
     }
 
     /// Checks the operations in the traces. `incomplete` does not apply to them: a lost operation changes a verdict.
@@ -338,8 +408,8 @@ impl Run<'_> {
         named.join(", ")
     }
 
-    fn missing(&mut self, store: &SpanStore) {
-        if let Some(message) = complete::missing(store) {
+    fn missing(&mut self, survey: &Survey) {
+        if let Some(message) = survey.incomplete.describe() {
             let place = "traces".to_owned();
             match self.plan.loaded.config.traces.incomplete {
                 Incomplete::Fail => self.gap(Answer::Unknown, place, message),
@@ -348,10 +418,10 @@ impl Run<'_> {
         }
     }
 
-    /// Operations in the traces that no check covers make the gate inconclusive.
-    fn unchecked_operations(&mut self, store: &SpanStore) {
-        if self.plan.loaded.config.checks.iter().any(|check| check.inputs.is_empty()) {
-            return;
+    /// The number of spans with operations that no check covers.
+    fn unchecked_carriers(&self, store: &SpanStore) -> usize {
+        if self.checks_spans() {
+            return 0;
         }
         let rules = rules::rules(&self.plan.loaded).unwrap_or_default();
         let extracted = extract::extract(store, &rules, json_value);
@@ -359,7 +429,12 @@ impl Run<'_> {
         let is_unchecked = |span: &usize| store.span(*span).position().input().is_none_or(|input| !is_checked[input]);
         let carriers = extracted.spans.iter().map(|&span| span as usize);
         let carriers = carriers.chain(extracted.refused.iter().map(|(span, _)| *span));
-        let carry = match carriers.filter(is_unchecked).collect::<BTreeSet<usize>>().len() {
+        carriers.filter(is_unchecked).collect::<BTreeSet<usize>>().len()
+    }
+
+    /// Such spans make the gate inconclusive.
+    fn unchecked_operations(&mut self, carriers: usize) {
+        let carry = match carriers {
             0 => return,
             1 => "1 span carries an operation".to_owned(),
             spans => format!("{spans} spans carry operations"),
@@ -368,10 +443,10 @@ impl Run<'_> {
         self.gap(Answer::Unknown, self.config(), format!("{carry} that no check uses; {advice}"));
     }
 
-    fn findings(&self, store: &SpanStore, graph: &CausalGraph) -> Vec<Finding> {
+    fn findings(&self, tallies: &Tallies) -> Vec<Finding> {
         let settings = self.plan.loaded.config.analyze.clone().unwrap_or_default().detectors;
         let setting = |rule: &str| settings.iter().find(|(id, _)| id.as_ref() == rule).map(|(_, setting)| setting);
-        let mut findings = detect::detect(&View::new(store, graph, &self.plan.thresholds), None, &self.plan.thresholds);
+        let mut findings = tallies.judge(None, &self.plan.thresholds);
         findings.retain(|finding| setting(&finding.rule).is_none_or(|setting| setting.enabled));
         for finding in &mut findings {
             if let Some(severity) = setting(&finding.rule).and_then(|setting| setting.severity) {
@@ -384,19 +459,17 @@ impl Run<'_> {
 
     /// If findings fail the gate, spans that are missing or have not ended make it inconclusive: there may be findings about
     /// them.
-    fn unseen_findings(&mut self, store: &SpanStore, graph: &CausalGraph) {
+    fn unseen_findings(&mut self, survey: &Survey) {
         let accepts = self.plan.loaded.config.traces.incomplete == Incomplete::Warn;
         let Some(severity) = self.plan.fail_on.filter(|_| !accepts) else { return };
-        let missing = complete::missing_parents(store, graph.family()).len();
-        let open = store.iter().filter(|span| !span.is_timed()).count();
         let tell = |number: usize, [one, many]: [&str; 2]| match number {
             0 => None,
             1 => Some(format!("1 span {one}")),
             _ => Some(format!("{number} spans {many}")),
         };
         let parts = [
-            tell(missing, ["is missing", "are missing"]),
-            tell(open, ["has no known duration", "have no known duration"]),
+            tell(survey.missing, ["is missing", "are missing"]),
+            tell(survey.open, ["has no known duration", "have no known duration"]),
         ];
         let parts: Vec<String> = parts.into_iter().flatten().collect();
         if !parts.is_empty() {
@@ -409,8 +482,8 @@ impl Run<'_> {
     }
 
     /// The findings that would count if the undecided spans have failed. One that would fail the gate makes it inconclusive.
-    fn worst_findings(&mut self, store: &SpanStore) -> Option<Vec<Finding>> {
-        let worst = worst_findings(store, |store, graph| self.findings(store, graph))?;
+    fn worst_findings(&mut self, survey: &Survey) -> Option<Vec<Finding>> {
+        let (worst, undecided) = (self.findings(survey.worst.as_ref()?), survey.undecided.describe()?);
         // Suppressions and the baseline apply to them too.
         let (found, gate) = (std::mem::replace(&mut self.report.analysis.findings, worst), self.report.gate.clone());
         self.excuse(false);
@@ -418,7 +491,7 @@ impl Run<'_> {
         worst.retain(|finding| self.report.excuse(&finding.fingerprint).is_none());
         self.report.gate = gate;
         let found = &self.report.analysis.findings;
-        if let Some(message) = self.plan.fail_on.and_then(|limit| hidden_finding(store, found, &worst, limit)) {
+        if let Some(message) = self.plan.fail_on.and_then(|limit| hidden_finding(&undecided, found, &worst, limit)) {
             self.gap(Answer::Unknown, "traces".to_owned(), message);
         }
         Some(worst)
@@ -466,8 +539,9 @@ impl Run<'_> {
         }
     }
 
-    fn expectations(&mut self, store: &SpanStore, graph: &CausalGraph, worst: Option<&[Finding]>) {
-        let unread = Proviso::of_unread(store, self.context.reading());
+    /// Of the store, only the keys of the attributes are used.
+    fn expectations(&mut self, survey: &Survey, store: &SpanStore, worst: Option<&[Finding]>) {
+        let unread = Proviso::of_unread(survey.unread.iter().map(String::as_str), self.context.reading());
         match &unread {
             Some(unread) if unread.is_denied => self.gap(Answer::Unknown, "traces".to_owned(), unread.message()),
             Some(unread) => self.warn("traces".to_owned(), unread.message()),
@@ -478,21 +552,21 @@ impl Run<'_> {
         let violated = self.report.results.iter().filter(|result| result.answer == Answer::Violated);
         let violations = violated.filter(|result| self.report.excuse_of(result).is_none()).count() as u64;
         let violations = (!self.plan.checks.is_empty()).then_some(violations);
-        let missing = complete::missing_parents(store, graph.family());
-        if self.plan.loaded.config.traces.incomplete == Incomplete::Warn && !missing.is_empty() {
-            let message = format!("the parents of some spans are missing: {} in all", missing.len());
+        if self.plan.loaded.config.traces.incomplete == Incomplete::Warn && survey.missing > 0 {
+            let message = format!("the parents of some spans are missing: {} in all", survey.missing);
             self.warn("traces".to_owned(), message);
         }
-        let missing = (self.plan.loaded.config.traces.incomplete == Incomplete::Fail).then_some(&missing[..]);
-        let subject = Subject { store, graph, findings: &findings, violations, missing };
-        for (planned, expect) in self.plan.expectations.iter().zip(&self.plan.loaded.config.expectations) {
-            match gate::judge(&planned.that, &subject) {
+        let all = self.plan.expectations.iter().zip(&self.plan.loaded.config.expectations).zip(&survey.evidence);
+        for ((planned, expect), evidence) in all {
+            let with = |findings: &[Finding]| {
+                planned.that.judged(evidence.as_ref().map_err(Clone::clone)?, Results { findings, violations })
+            };
+            match with(&findings) {
                 Ok(mut judged) => {
-                    let worst =
-                        worst.and_then(|findings| gate::judge(&planned.that, &Subject { findings, ..subject }).ok());
+                    let worst = worst.and_then(|findings| with(findings).ok());
                     if worst.is_some_and(|worst| worst.answer != judged.answer) {
                         judged.answer = Answer::Unknown;
-                        judged.detail += &format!("; {}", store.describe_undecided(0..store.len()).unwrap_or_default());
+                        judged.detail += &format!("; {}", survey.undecided.describe().unwrap_or_default());
                     }
                     let judged = self.qualified(judged, &planned.that, store, unread.as_ref());
                     let expectation = Expectation {

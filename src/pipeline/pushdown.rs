@@ -73,7 +73,12 @@ impl Catalog {
     /// `None` if an input can be read only once. The index of a `damaged` file is not used.
     pub(super) fn of(inputs: &Inputs, damaged: &[PathBuf], context: &Context) -> Option<Self> {
         let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
-        let (indexed, others, synopsis) = Default::default();
+        Some(Self { errors, ..Self::of_places(places, inputs, damaged)? })
+    }
+
+    /// The same for inputs that are resolved already.
+    pub(super) fn of_places(places: Vec<InputPlace>, inputs: &Inputs, damaged: &[PathBuf]) -> Option<Self> {
+        let (indexed, others, synopsis, errors) = Default::default();
         let mut catalog = Self { places, indexed, others, synopsis, errors, unindexed: BTreeSet::new() };
         let may_be_parquet = inputs.format.is_none_or(|format| format.entry.id == "parquet");
         for place in &catalog.places {
@@ -107,13 +112,17 @@ impl Catalog {
         self.others.iter().map(estimated_spans).sum()
     }
 
-    /// The number of partitions if the spans do not fit into memory, with a note that they go to this folder.
-    pub(super) fn partitions(&self, how: (&Inputs, Scale, &Context), folder: &Path) -> Option<usize> {
-        let (inputs, scale, context) = how;
+    /// About how many spans there are, if they do not fit into memory.
+    pub(super) fn excess(&self, (inputs, scale, context): (&Inputs, Scale, &Context)) -> Option<u64> {
         let fits = |spans: u64| spans <= scale.fitting_spans.max(scale.small_spans);
         (!fits(self.indexed_spans() + self.other_spans())).then_some(())?;
-        let spans = self.indexed_spans().saturating_add(sampled_spans(&self.others, inputs, context));
-        (!fits(spans)).then_some(())?;
+        Some(self.indexed_spans().saturating_add(sampled_spans(&self.others, inputs, context)))
+            .filter(|spans| !fits(*spans))
+    }
+
+    /// The number of partitions if the spans do not fit into memory, with a note that they go to this folder.
+    pub(super) fn partitions(&self, how: (&Inputs, Scale, &Context), folder: &Path) -> Option<usize> {
+        let ((_, scale, context), spans) = (how, self.excess(how)?);
         let partitions = spans.div_ceil(scale.partition_spans.max(1));
         let (spans, folder) = (show_count(spans), folder.display());
         context.note(&format!(

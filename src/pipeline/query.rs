@@ -116,7 +116,7 @@ struct Undecided {
     /// The ids of the first.
     first: Option<(u128, u64)>,
     /// Those whose outcome is undecided: their number, and a store with the first.
-    outcomes: Option<(usize, SpanStore)>,
+    outcomes: crate::calls::undecided::Undecided,
 }
 
 impl<'a> QueryTally<'a> {
@@ -235,18 +235,13 @@ impl Undecided {
         let each = || spans.iter().map(|span| store.span(*span as usize));
         self.count += spans.len();
         self.first = self.first.or(each().next().map(|span| (span.trace_id(), span.id())));
-        if let Some(first) = each().find(|span| span.is_undecided()) {
-            let alone = || store.compact(&(0..store.len()).map(|span| span == first.index()).collect::<Vec<_>>());
-            self.outcomes.get_or_insert_with(|| (0, alone())).0 += each().filter(|span| span.is_undecided()).count();
-        }
+        self.outcomes.merge(crate::calls::undecided::Undecided::among(store, each().map(|span| span.index())));
     }
 
     /// Warns of them. If a question about relatives finds only such spans, "none" would be a wrong answer.
     fn note(&self, is_about_relatives: bool, report: &mut FullReport) {
         let Some((trace, span)) = self.first else { return };
-        let outcomes = self.outcomes.as_ref();
-        let reason = match outcomes.and_then(|(count, first)| first.describe_undecided(std::iter::repeat_n(0, *count)))
-        {
+        let reason = match self.outcomes.describe() {
             _ if is_about_relatives => {
                 format!("their traces have missing or incomplete spans (first: span {span:016x} of trace {trace:032x})")
             }

@@ -53,7 +53,8 @@ pub fn query_inputs(
         if let Some(partitions) = (!may_select).then(|| catalog.partitions(how, &folder)).flatten() {
             let mut tally = QueryTally::new(options)?;
             let add = |spans: &SpanStore| tally.add(spans, scale.exact_durations);
-            let data = super::cluster::each_partition((&catalog, partitions), how, &folder, add)?;
+            let (partitions, mut data) = super::cluster::Partitions::new((&catalog, partitions), how, &folder, None)?;
+            partitions.each((inputs, context), &mut data.inputs, add)?;
             return tally.finish(&data, scale.exact_durations, context);
         }
         break if may_select { catalog.read_selected(filter, false, how) } else { catalog.read_whole(inputs, context) };

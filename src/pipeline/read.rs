@@ -241,6 +241,10 @@ impl Data {
         if !context.reading().omits_logs {
             self.join_logs(logs, context);
         }
+        self.order_histories(context);
+    }
+
+    pub(super) fn order_histories(&mut self, context: &Context) {
         if context.reading().merges && self.histories.len() > 1 {
             self.merge_histories();
         } else if context.reading().mapping.orders_by_time() {

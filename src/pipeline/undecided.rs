@@ -1,32 +1,15 @@
 //! What a verdict on traces may not rest on: spans whose outcome is undecided, and fields of tables that nothing has read.
 
-use crate::causal::CausalGraph;
 use crate::formats::{ReadOptions, UnknownFields};
 use crate::outcome::{Finding, Severity};
 use crate::store::SpanStore;
 
-/// The findings if all undecided spans have failed; `None` if there are none.
-pub(super) fn worst_findings(
-    store: &SpanStore,
-    detect: impl FnOnce(&SpanStore, &CausalGraph) -> Vec<Finding>,
-) -> Option<Vec<Finding>> {
-    store.with_undecided_failed().map(|store| detect(&store, &CausalGraph::new(&store)))
-}
-
-/// Says which of those findings would reach a severity that it has not reached so far.
-pub(super) fn hidden_finding(
-    store: &SpanStore,
-    found: &[Finding],
-    worst: &[Finding],
-    limit: Severity,
-) -> Option<String> {
+/// Says which of the findings that there are if all undecided spans have failed would reach a severity that it has not reached so far.
+pub(super) fn hidden_finding(undecided: &str, found: &[Finding], worst: &[Finding], limit: Severity) -> Option<String> {
     let is_found = |of: &Finding| found.iter().any(|own| own.fingerprint == of.fingerprint && own.severity >= limit);
     let Finding { severity, rule, .. } =
         worst.iter().find(|finding| finding.severity >= limit && !is_found(finding))?;
-    Some(format!(
-        "there may be a finding `{rule}` of severity {severity}; {}",
-        store.describe_undecided(0..store.len())?
-    ))
+    Some(format!("there may be a finding `{rule}` of severity {severity}; {undecided}"))
 }
 
 /// Fields that a verdict depends on, although nothing says what they mean.
@@ -56,14 +39,14 @@ impl Proviso {
     }
 
     /// For the fields of tables.
-    pub(super) fn of_unread(store: &SpanStore, options: &ReadOptions) -> Option<Self> {
-        Self::new(store.unread_fields(), ["does not matter", "do not matter"], options)
+    pub(super) fn of_unread<'f>(fields: impl IntoIterator<Item = &'f str>, options: &ReadOptions) -> Option<Self> {
+        Self::new(fields, ["does not matter", "do not matter"], options)
     }
 
     /// Why the fields of tables leave a verdict unknown, if they do.
     pub(super) fn denial(store: &SpanStore, options: &ReadOptions) -> Option<String> {
         let is_denied = options.unknown_fields == UnknownFields::Deny;
-        is_denied.then(|| Self::of_unread(store, options)).flatten().map(|unread| unread.message())
+        is_denied.then(|| Self::of_unread(store.unread_fields(), options)).flatten().map(|unread| unread.message())
     }
 
     pub(super) fn message(&self) -> String {

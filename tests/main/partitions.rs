@@ -1,6 +1,8 @@
-//! An analysis in partitions on one machine, against the same in memory.
+//! Work in partitions on one machine, against the same in memory.
 
-use causet::pipeline::{self, AnalyzeOptions, Context, Inputs, Scale, analyze_in_partitions};
+use causet::formats::{UnknownFields, by_id};
+use causet::outcome::{Answer, CallChange, CallStats, Severity};
+use causet::pipeline::{self, AnalyzeOptions, Context, Inputs, Plan, Scale, analyze_in_partitions};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
@@ -84,4 +86,167 @@ fn only_what_does_not_fit_needs_a_folder() {
     assert!(with(spans + 1).is_none());
     let message = with(spans / 2).unwrap().err().unwrap();
     assert!(message.contains("partitions-missing") && message.contains("set TMPDIR"), "{message}");
+}
+
+#[test]
+fn an_unread_column_is_denied_in_partitions_too() {
+    let folder = folder("denied");
+    let rows = (1..=9).map(|at| format!("b{at},a{at},GET,179000000000{at},5,ok,eu\n")).collect::<String>();
+    let file = folder.join("table.csv");
+    std::fs::write(&file, format!("trace_id,span_id,name,start,duration_ms,status,region\n{rows}")).unwrap();
+    let options = AnalyzeOptions { fail_on: Some(Severity::High), ..AnalyzeOptions::default() };
+    for (ignored, answer) in [(vec![], Answer::Unknown), (vec!["region".to_owned()], Answer::Holds)] {
+        let context = Context::default().with_reading(|reading| {
+            (reading.unknown_fields, reading.ignored_fields) = (UnknownFields::Deny, ignored);
+        });
+        let inputs = Inputs::new([file.to_str().unwrap()]);
+        let found = analyze_in_partitions(&options, (&inputs, &[]), (TINY, &folder), &context).unwrap().unwrap();
+        assert_eq!(found.answer(), Some(answer), "{:?}", found.cause);
+    }
+}
+
+/// Traces of a front end and a database, of which some fail, lack a span, are open, undecided, sampled, linked or repeated.
+fn damaged_traces(seed: u64) -> String {
+    let (mut random, mut lines) = (crate::inputs::random(seed), Vec::new());
+    let [fails, lacks, is_open, is_disputed] = [(); 4].map(|()| [0, 1, 10][random(3) as usize]);
+    for trace in 1..=120_u64 {
+        let (is_sampled, is_job) = (seed % 4 == 0 && random(2) == 0, random(10) == 0);
+        for id in 1..=3_u64 {
+            let start = 1_790_000_000_000_000_000 + trace * 1_000_000_000 + id * 10_000_000;
+            let end = start + if id == 1 { 100_000_000 } else { 0 } + 1000 * random(20_000);
+            let mut span = json!({"traceId": format!("{trace:032x}"), "spanId": format!("{:016x}", 10 * trace + id),
+                "parentSpanId": if id == 1 { String::new() } else { format!("{:016x}", 10 * trace + 1) },
+                "name": (["GET", "auth", "query"][id as usize - 1]), "kind": if id > 1 { 3 } else if is_job { 1 } else { 2 },
+                "startTimeUnixNano": start, "endTimeUnixNano": if random(100) < is_open { 0 } else { end },
+                "traceState": if is_sampled { "ot=th:c" } else { "" }, "status": {"code": 2 * u64::from(random(100) < fails)},
+                "droppedAttributesCount": u64::from(random(100) < is_open)});
+            if random(100) < is_disputed {
+                span["status"]["code"] = json!(1);
+                span["attributes"] = json!([{"key": "http.status_code", "value": {"intValue": 500}}]);
+            } else if random(40) == 0 {
+                span["attributes"] = json!([{"key": "rows", "value": {"intValue": random(50)}}]);
+            } else if trace > 1 && random(40) == 0 {
+                span["links"] =
+                    json!([{"traceId": format!("{:032x}", trace - 1), "spanId": format!("{:016x}", 10 * trace - 9)}]);
+            }
+            let service = json!({"attributes": [{"key": "service.name", "value": {"stringValue": if id == 3 { "db" } else { "web" }}}]});
+            let line = json!({"resourceSpans": [{"resource": service, "scopeSpans": [{"spans": [span]}]}]}).to_string();
+            lines.extend(vec![line; if random(100) < lacks { 0 } else { 1 + usize::from(random(50) == 0) }]);
+        }
+    }
+    lines.join("\n")
+}
+
+const EXPECTATIONS: [&str; 24] = [
+    "requests.error_rate < 5%",
+    "requests.error_rate(kind == \"server\") < 12%",
+    "errors.rate < 8%",
+    "errors.rate(\"db\") < 3%",
+    "errors.count < 5",
+    "calls.count(\"query\") >= 119",
+    "spans.count(failed) == 0",
+    "traces.count == 120",
+    "orphans.rate < 1%",
+    "latency.p90 < 118ms",
+    "latency.mean(\"auth\") < 10ms",
+    "latency.min(\"db\") > 100us",
+    "not latency.max > 1s",
+    "attribute.sum(\"rows\") < 200",
+    "attribute.p50(\"rows\", \"web\") > 20 or attribute.min(\"rows\") > 3",
+    "findings(\"error-status\") == 0",
+    "unbroken(\"db\")",
+    "service(\"db\") and not operation(\"drop\")",
+    "before(\"auth\", \"query\")",
+    "requires(\"query\", \"auth\")",
+    "requires(failed, kind == \"server\")",
+    "none(attribute(\"rows\") > 48)",
+    "none(\"query\" and not parent(\"GET\"))",
+    "none(\"auth\" and parent(failed))",
+];
+
+#[test]
+fn a_gate_has_the_answers_from_memory() {
+    let (folder, context) = (folder("gate"), Context::default());
+    let expectations: String = EXPECTATIONS.iter().map(|that| format!("[[expect]]\nthat = '{that}'\n")).collect();
+    let mut answers = std::collections::BTreeSet::new();
+    for seed in 0..24 {
+        std::fs::write(folder.join("data"), damaged_traces(seed)).unwrap();
+        let incomplete = ["fail", "warn"][seed as usize % 3 / 2];
+        let text = format!(
+            "[traces]\ninputs = 'data'\nincomplete = '{incomplete}'\n[analyze]\nfail-on = 'high'\n{expectations}"
+        );
+        let plan = Plan::new(causet::config::parse(&folder.join("causet.toml"), text).unwrap()).unwrap();
+        let divided = plan.run_at(&Inputs::default(), (Scale { partition_spans: 40, ..TINY }, &folder), &context);
+        let [found, expected] = [divided, plan.run(&Inputs::default(), &context)].map(|full| {
+            let (gate, report) = (full.gate.as_ref().unwrap(), &full.report);
+            assert_eq!((gate.expectations.len(), &report.errors[..]), (EXPECTATIONS.len(), &[][..]), "seed {seed}");
+            answers.extend(gate.expectations.iter().map(|each| format!("{:?}", each.answer)));
+            // Which trace is the first one depends on the order in which they are seen.
+            let general = |text: &str| text.split("first").next().unwrap().to_owned();
+            let expectations = gate.expectations.iter().map(|each| json!([each.answer, general(&each.detail), each.exemplars.len()]));
+            let gaps: Vec<String> = gate.gaps.iter().map(|gap| general(&gap.message)).collect();
+            json!({"answer": full.answer(), "expectations": Vec::from_iter(expectations), "gaps": gaps, "inputs": report.inputs,
+                "findings": report.analysis.findings, "spans": report.analysis.spans(), "repairs": full.repairs})
+        });
+        let mut all = Vec::new();
+        differences(&found, &expected, "", &mut all);
+        assert!(all.is_empty(), "seed {seed}: {all:#?}");
+    }
+    assert!(answers.len() >= 3, "{answers:?}");
+    let plan = format!("[traces]\ninputs = 'data'\n{expectations}");
+    let plan = Plan::new(causet::config::parse(&folder.join("causet.toml"), plan).unwrap()).unwrap();
+    let without_space = plan.run_at(&Inputs::default(), (TINY, &folder.join("missing")), &context);
+    assert!(without_space.errors[0].message.contains("set TMPDIR"));
+    assert_ne!(without_space.answer(), Some(Answer::Holds));
+}
+
+#[test]
+fn a_diff_has_the_changes_from_memory_however_small_its_sample() {
+    let (folder, context) = (folder("diff"), Context::default());
+    let base = ["testdata/bookshop/reference.otlp.zst".to_owned()];
+    let head = Inputs::new(["testdata/bookshop/bad-sql.otlp.zst"]);
+    let [old, new] = [&Inputs::new(&base), &head].map(|inputs| pipeline::read(inputs, &context));
+    let expected = pipeline::diff(&old, &new, Some(Severity::Medium), &context);
+    let with = |sample_spans| {
+        let spill = (Scale { sample_spans, partition_spans: 2000, ..TINY }, &*folder);
+        pipeline::diff_in_partitions((&head, &base), Some(Severity::Medium), spill, &context).unwrap().unwrap().report
+    };
+    let mut all = Vec::new();
+    differences(&json!(with(TINY.sample_spans)), &json!(expected), "", &mut all);
+    assert!(all.is_empty(), "{all:#?}");
+    let [found, expected] = [with(50), expected].map(|report| {
+        assert_eq!(report.answer(), Some(Answer::Violated));
+        let counts = |stats: Option<CallStats>| stats.map(|stats| (stats.calls, stats.traces, stats.errors));
+        let row = |call: CallChange| {
+            (call.caller, call.service, call.operation, counts(call.base), counts(call.head), call.severity)
+        };
+        let mut rows: Vec<_> = report.diff.unwrap().calls.into_iter().map(row).collect();
+        rows.sort();
+        rows
+    });
+    assert_eq!(found, expected);
+}
+
+#[test]
+fn pieces_are_converted_to_the_same_spans() {
+    let (folder, context) = (folder("convert"), Context::default());
+    let inputs = Inputs::new(["testdata/bookshop/reference.otlp.zst", "testdata/otlp/sample.jsonl"]);
+    let text = |data: &pipeline::Data, format: &str| {
+        let mut bytes = Vec::new();
+        by_id(format).unwrap().write_spans(&data.spans, &mut bytes).unwrap();
+        bytes
+    };
+    let whole = pipeline::read(&inputs, &context);
+    let targets =
+        ["otlp-json", "otlp-proto", "parquet", "zipkin-json"].map(|id| (by_id(id).unwrap(), Some(folder.join(id))));
+    pipeline::convert_in_pieces(&inputs, &targets, TINY, &context).unwrap().unwrap();
+    for (format, path) in &targets {
+        let (id, path) = (format.entry.id, path.as_ref().unwrap());
+        let found = pipeline::read(&Inputs::new([path.to_str().unwrap()]), &context);
+        let expected = pipeline::read_bytes(id, &text(&whole, id), &context);
+        assert!(text(&found, "otlp-proto") == text(&expected, "otlp-proto"), "{id}");
+        assert_eq!(found.inputs.len() > 1, !id.starts_with("otlp"), "{id}");
+    }
+    let message = pipeline::convert_in_pieces(&inputs, &targets[2..3], TINY, &context).unwrap().err().unwrap();
+    assert!(message.contains("give a new path") && folder.join("parquet/part-00000.parquet").exists(), "{message}");
 }

@@ -91,11 +91,24 @@ fn convert(
     if let Some(path) = overwritten(inputs, targets, context) {
         return Err(format!("{} is an input; write to another file", path.display()));
     }
-    let mut data = pipeline::read_selected(inputs, filter, false, pipeline::Scale::of(context), context);
+    let scale = pipeline::Scale::of(context);
+    let written = filter.is_empty().then(|| pipeline::convert_in_pieces(inputs, targets, scale, context)).flatten();
+    let (mut data, lost_logs) = match written.transpose()? {
+        Some((data, logs)) => (data, Some(logs)),
+        None => (pipeline::read_selected(inputs, filter, false, scale, context), None),
+    };
     tell(&data);
     if let Some(cause) = context.stopped() {
-        complain(&format!("{}: {}; nothing was written", cause.kind, cause.detail));
+        let what = if lost_logs.is_some() { "no file" } else { "nothing" };
+        complain(&format!("{}: {}; {what} was written", cause.kind, cause.detail));
         return Ok(3);
+    }
+    let mut code = if data.errors.is_empty() { 0 } else { exit::USAGE };
+    if let Some(logs) = lost_logs {
+        if logs > 0 {
+            note(&format!("warning: {logs} log records are not converted, because the spans do not fit into memory"));
+        }
+        return Ok(with_losses(code, "the output", logs > 0, (args, &data)));
     }
     let (read, has_spans) = (data.spans.traces().len(), !data.spans.has_empty_inputs());
     if !filter.is_empty() {
@@ -105,7 +118,6 @@ fn convert(
         data.spans = filter.whole_traces(&data.spans)?;
         context.note(&format!("the filters select {} of {read} traces", data.spans.traces().len()));
     }
-    let mut code = if data.errors.is_empty() { 0 } else { exit::USAGE };
     if data.spans.is_empty() && data.histories.is_empty() {
         if code == 0 {
             let reason = if has_spans { "no trace matches the filters" } else { "no span and no operation" };
@@ -131,16 +143,23 @@ fn convert(
         let refused =
             pipeline::convert(&data, format, open, context).map_err(|message| format!("{name}: {message}"))?;
         file.map_or(Ok(()), OutputFile::finish).map_err(|error| format!("{name}: {error}"))?;
-        let is_incomplete = refused > 0 || data.inputs.iter().any(|input| !input.skipped.is_empty());
-        if is_incomplete && args.inputs.strict {
-            code = exit::USAGE;
-        } else if is_incomplete && !args.lenient && code == 0 {
-            // Whoever reads the result can't see what is missing, and a lost operation or failure changes a verdict.
-            complain(&format!("{name}: what could not be read is missing; --lenient accepts that"));
-            code = 3;
-        }
+        code = with_losses(code, &name, refused > 0, (args, &data));
     }
     Ok(code)
+}
+
+/// The exit code after an output was written that lacks what was skipped in the inputs, and perhaps more.
+fn with_losses(code: u8, name: &str, lacks_more: bool, (args, data): (&Arguments, &Data)) -> u8 {
+    let is_incomplete = lacks_more || data.inputs.iter().any(|input| !input.skipped.is_empty());
+    if is_incomplete && args.inputs.strict {
+        return exit::USAGE;
+    }
+    if is_incomplete && !args.lenient && code == 0 {
+        // Whoever reads the result can't see what is missing, and a lost operation or failure changes a verdict.
+        complain(&format!("{name}: what could not be read is missing; --lenient accepts that"));
+        return 3;
+    }
+    code
 }
 
 fn tell(data: &Data) {

@@ -88,6 +88,13 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     limits::report("diff", &args.reporting, global, |context, known| {
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
         let context = &args.configuration.reading(context)?.searching(&mut options.filter, &inputs.paths);
+        if let ([base, head], true) = (&groups[..], options.filter.is_empty()) {
+            let (head, folder) = (Inputs { paths: head.to_vec(), ..inputs.clone() }, std::env::temp_dir());
+            let spill = (pipeline::Scale::of(context), &*folder);
+            if let Some(report) = pipeline::diff_in_partitions((&head, base), options.fail_on, spill, context) {
+                return report;
+            }
+        }
         let read = |paths: &&[String]| {
             let inputs = Inputs { paths: paths.to_vec(), ..inputs.clone() };
             let data = pipeline::read_selected(&inputs, &options.filter, false, pipeline::Scale::of(context), context);

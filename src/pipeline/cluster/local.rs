@@ -2,20 +2,19 @@
 //!
 //! A file loses its name as soon as it is created, so the system removes it however the process ends.
 
-use super::traces::{by_trace, decode};
-use super::{Division, Engine, Round, Source, Task, Worker};
+use super::{Division, Engine, Reply, Round, Source, Task, Worker};
 use crate::formats::input::InputPlace;
-use crate::outcome::{FullReport, Report, Unknown};
+use crate::outcome::{FullReport, InputAccount, Report, Unknown};
 use crate::pipeline::pushdown::{Catalog, Scale};
 use crate::pipeline::read::scan_places;
 use crate::pipeline::{AnalyzeOptions, Context, Data, Done, Inputs, Limits};
-use crate::store::{SpanStore, Synopsis};
+use crate::store::{SpanStore, StoreBuilder};
 use causet_checkers::verdict::CauseKind;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 /// Analyzes traces in partitions if they do not fit into memory; `None` if they do, or if it can't. The temporary files are in `folder`.
@@ -26,6 +25,16 @@ pub fn analyze_in_partitions(
     (scale, folder): (Scale, &Path),
     context: &Context,
 ) -> Option<Result<FullReport, String>> {
+    Some(with_reference(options, (inputs, reference), (scale, folder), context)?.map(|(report, _)| report))
+}
+
+/// The same, and the accounts of the reference.
+pub(in crate::pipeline) fn with_reference(
+    options: &AnalyzeOptions,
+    (inputs, reference): (&Inputs, &[String]),
+    (scale, folder): (Scale, &Path),
+    context: &Context,
+) -> Option<Result<(FullReport, Vec<InputAccount>), String>> {
     options.filter.is_empty().then_some(())?;
     let all = Inputs { paths: [&inputs.paths[..], reference].concat(), ..inputs.clone() };
     let partitions = Catalog::of(&all, &[], context)?.partitions((inputs, scale, context), folder)?;
@@ -38,60 +47,25 @@ pub fn analyze_in_partitions(
     let worker = Worker::Analyze(options);
     let mut engine =
         LocalEngine { worker, inputs, context, folder, piece_spans: scale.piece_spans, shuffles: Vec::new() };
-    let report = super::analyze(options, (inputs, reference), (&mut engine, division), context);
+    let report = super::traces::analysis(options, (inputs, reference), (&mut engine, division), context);
     Some(report.or_else(|message| {
         let cause = context.stopped().ok_or(message)?;
         let cause = Some(Unknown { detail: format!("{} before all partitions were analyzed", cause.detail), ..cause });
-        Ok(Report { cause, fail_on: options.fail_on, ..Report::new("analyze") }.into())
+        Ok((Report { cause, fail_on: options.fail_on, ..Report::new("analyze") }.into(), Vec::new()))
     }))
 }
 
-/// Passes the spans of some inputs to `take` in partitions by trace, each with the synopsis of all. Returns the account of the inputs,
-/// with a store that has only that synopsis.
-pub(in crate::pipeline) fn each_partition(
-    (catalog, partitions): (&Catalog, usize),
-    (inputs, scale, context): (&Inputs, Scale, &Context),
-    folder: &Path,
-    mut take: impl FnMut(&SpanStore) -> Result<(), String>,
-) -> Result<Data, String> {
-    let shuffle = Mutex::new(Shuffle::create(folder, partitions)?);
-    let (spill, mut synopsis, mut pieces) =
-        (Spill { shuffle: &shuffle, piece_spans: scale.piece_spans }, Synopsis::default(), 0);
-    let mut data = scan_until_failure(&catalog.places, inputs, context, scale.piece_spans, |piece| {
-        synopsis.merge(Synopsis::of(&piece));
-        pieces += 1;
-        spill.send(by_trace(&piece, (false, pieces, 0), partitions, &mut Vec::new()))
-    })?;
-    data.errors.splice(0..0, catalog.errors.iter().cloned());
-    let (shuffle, synopsis) = (shuffle.into_inner().unwrap_or_else(PoisonError::into_inner), Arc::new(synopsis));
-    for number in (0..partitions).take_while(|_| context.stopped().is_none()) {
-        context.at("partitions", Done::Items(number as u64, partitions as u64));
-        let task = Task { number, order: &[], blocks: &shuffle.read(number)?, inputs, context, spill: None };
-        let (mut spans, duplicates) = decode(&task, false, &[])?.store.distinct();
-        for (name, count) in spans.inputs().iter().zip(duplicates).filter(|(_, count)| *count > 0) {
-            data.inputs
-                .iter_mut()
-                .filter(|input| input.path == *name)
-                .for_each(|input| input.ignored.duplicates += count);
-        }
-        spans.set_synopsis(&synopsis);
-        take(&spans)?;
-    }
-    data.spans.set_synopsis(&synopsis);
-    Ok(data)
-}
-
 /// Like [`scan_places`], but a failure of `take`, such as a full disk, ends the reading.
-pub(super) fn scan_until_failure(
+pub(in crate::pipeline) fn scan_until_failure(
     places: &[InputPlace],
     inputs: &Inputs,
     context: &Context,
     piece_spans: usize,
     mut take: impl FnMut(SpanStore) -> Result<(), String> + Send,
-) -> Result<Data, String> {
+) -> Result<(Data, StoreBuilder), String> {
     // With any limit, a part can be stopped alone.
     let (part, mut failure) = (context.within(Limits { timeout: Some(Duration::MAX), ..Limits::default() }), None);
-    let (data, _) = scan_places(places, inputs, &part, piece_spans, |piece| {
+    let scanned = scan_places(places, inputs, &part, piece_spans, |piece| {
         if let Some(Err(message)) = failure.is_none().then(|| take(piece)) {
             failure = Some(message);
             part.stop().raise(CauseKind::Cancelled);
@@ -99,7 +73,7 @@ pub(super) fn scan_until_failure(
     });
     // The part may have noticed the limit of memory first.
     part.stop().raised().filter(|_| failure.is_none()).into_iter().for_each(|kind| context.stop().raise(kind));
-    failure.map_or(Ok(data), Err)
+    failure.map_or(Ok(scanned), Err)
 }
 
 /// What a task needs to read inputs of any size.
@@ -129,7 +103,7 @@ pub(super) struct Shuffle {
 }
 
 impl Shuffle {
-    fn create(folder: &Path, partitions: usize) -> Result<Self, String> {
+    pub(super) fn create(folder: &Path, partitions: usize) -> Result<Self, String> {
         static NUMBER: AtomicU64 = AtomicU64::new(0);
         let mut options = OpenOptions::new();
         options.read(true).write(true).create_new(true);
@@ -153,7 +127,7 @@ impl Shuffle {
         self.file.write_all(&compressed)
     }
 
-    fn read(&self, partition: usize) -> Result<Vec<Vec<u8>>, String> {
+    pub(super) fn read(&self, partition: usize) -> Result<Vec<Vec<u8>>, String> {
         let read = |&(position, length): &(u64, usize)| {
             let (mut file, mut compressed) = (&self.file, vec![0; length]);
             file.seek(SeekFrom::Start(position))?;
@@ -182,14 +156,14 @@ struct LocalEngine<'a> {
 }
 
 impl Engine for LocalEngine<'_> {
-    fn run(&mut self, round: &Round) -> Result<Vec<Vec<u8>>, String> {
+    fn run(&mut self, round: &Round, reply: Reply<'_>) -> Result<(), String> {
         let shuffle = Mutex::new(Shuffle::create(self.folder, round.partitions)?);
         let spill = Spill { shuffle: &shuffle, piece_spans: self.piece_spans };
         let tasks = match &round.source {
             Source::Blocks(blocks) => blocks.len(),
             Source::Shuffle(number) => self.shuffles[*number].blocks.len(),
         };
-        let (stage, mut replies) = (format!("partitions, round {}", self.shuffles.len()), Vec::new());
+        let stage = format!("partitions, round {}", self.shuffles.len());
         for number in 0..tasks {
             self.context.at(&stage, Done::Items(number as u64, tasks as u64));
             let blocks = match &round.source {
@@ -200,11 +174,11 @@ impl Engine for LocalEngine<'_> {
             let task = Task { number, order: &round.order, blocks: &blocks, inputs, context, spill: Some(spill) };
             let output = self.worker.run(&task)?;
             spill.send(output.blocks)?;
-            replies.push(output.reply);
+            reply(&output.reply)?;
         }
         if round.partitions > 0 {
             self.shuffles.push(shuffle.into_inner().unwrap_or_else(PoisonError::into_inner));
         }
-        Ok(replies)
+        Ok(())
     }
 }

@@ -10,26 +10,31 @@
 
 mod histories;
 mod local;
+mod partitions;
 mod splits;
 mod traces;
 
 pub(crate) use histories::check;
 pub use local::analyze_in_partitions;
-pub(super) use local::each_partition;
+pub(super) use local::{scan_until_failure, with_reference};
+pub(super) use partitions::Partitions;
+pub(super) use traces::Totals;
 pub(crate) use traces::analyze;
 
 use super::{AnalyzeOptions, CheckRequest, Context, Inputs};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use causet_checkers::order::Sort;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Runs tasks, and repeats those of a machine that is lost.
 pub(crate) trait Engine {
-    /// Runs the tasks of a round, and returns their replies in any order.
-    fn run(&mut self, round: &Round) -> Result<Vec<Vec<u8>>, String>;
+    /// Runs the tasks of a round, and passes on their replies in any order.
+    fn run(&mut self, round: &Round, reply: Reply<'_>) -> Result<(), String>;
 }
+
+pub(crate) type Reply<'a> = &'a mut dyn FnMut(&[u8]) -> Result<(), String>;
 
 /// Tasks that run side by side.
 pub(crate) struct Round {
@@ -109,15 +114,37 @@ impl Task<'_> {
     }
 }
 
-/// Runs a round of so many tasks, and returns their replies in order.
-fn replies<T: DeserializeOwned>(engine: &mut dyn Engine, round: &Round, tasks: usize) -> Result<Vec<T>, String> {
-    let replies = engine.run(round)?.into_iter().map(|reply| from_json(&reply));
-    let mut replies: Vec<(usize, T)> = replies.collect::<Result<_, String>>()?;
-    replies.order_by_number(|(task, _)| *task);
-    if !replies.iter().map(|(task, _)| *task).eq(0..tasks) {
-        return Err(format!("the cluster lost or repeated tasks: {} replies of {tasks} tasks", replies.len()));
+/// Runs a round of so many tasks, and passes each reply to `take` with the number of its task, as soon as all earlier ones are there.
+fn each_reply<T: DeserializeOwned>(
+    engine: &mut dyn Engine,
+    (round, tasks): (&Round, usize),
+    mut take: impl FnMut(usize, T) -> Result<(), String>,
+) -> Result<(), String> {
+    let (mut early, mut next, mut count) = (BTreeMap::new(), 0, 0);
+    engine.run(round, &mut |bytes| {
+        let (task, reply): (usize, T) = from_json(bytes)?;
+        early.insert(task, reply);
+        count += 1;
+        while let Some(reply) = early.remove(&next).filter(|_| next < tasks) {
+            take(next, reply)?;
+            next += 1;
+        }
+        Ok(())
+    })?;
+    match next == tasks && count == tasks {
+        true => Ok(()),
+        false => Err(format!("the cluster lost or repeated tasks: {count} replies of {tasks} tasks")),
     }
-    Ok(replies.into_iter().map(|(_, reply)| reply).collect())
+}
+
+/// The same for replies that are small.
+fn replies<T: DeserializeOwned>(engine: &mut dyn Engine, round: &Round, tasks: usize) -> Result<Vec<T>, String> {
+    let mut replies = Vec::new();
+    each_reply(engine, (round, tasks), |_, reply| {
+        replies.push(reply);
+        Ok(())
+    })?;
+    Ok(replies)
 }
 
 /// Fails unless a partition received what was sent to it.

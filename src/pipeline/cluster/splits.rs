@@ -104,6 +104,8 @@ pub(super) struct Splits {
 pub(super) struct Survey<T> {
     /// The accounts, errors and remarks of the inputs, without their content.
     pub data: Data,
+    /// The accounts of the reference, which `data` lacks.
+    pub reference: Vec<InputAccount>,
     /// By the number of the split.
     pub contents: Vec<T>,
     pub shifts: Vec<Shift>,
@@ -189,7 +191,7 @@ impl Splits {
             _ => replies(engine, &Round { order, source: Source::Blocks(blocks), partitions }, tasks)?,
         };
         let data = Data { errors: self.errors, ..Data::default() };
-        let mut survey = Survey { data, contents: Vec::new(), shifts: Vec::new() };
+        let mut survey = Survey { data, reference: Vec::new(), contents: Vec::new(), shifts: Vec::new() };
         let (mut lines, mut notes) = (0, BTreeSet::new());
         let mut accounts: Vec<(&Split, InputAccount)> = Vec::new();
         for (split, reply) in self.all.iter().zip(read.into_iter().flatten()) {
@@ -219,7 +221,7 @@ impl Splits {
         }
         for (split, account) in accounts {
             survey.data.errors.extend(split.range.as_ref().and_then(|_| unreadable(&account, strict)));
-            survey.data.inputs.extend((!split.is_reference).then_some(account));
+            if split.is_reference { &mut survey.reference } else { &mut survey.data.inputs }.push(account);
         }
         survey.data.inputs.extend(self.ignored);
         Ok(survey)
@@ -301,7 +303,7 @@ pub(super) fn read_in_pieces<T: Serialize + Default + Send>(
     for split in from_json::<Vec<Split>>(splits)? {
         let (places, mut content) = (split.places(), T::default());
         let take = |piece| scatter(&split, piece, &mut content);
-        let mut data = super::local::scan_until_failure(&places, task.inputs, task.context, piece_spans, take)?;
+        let (mut data, _) = super::local::scan_until_failure(&places, task.inputs, task.context, piece_spans, take)?;
         task.unless_stopped()?;
         data.note_histories(task.context);
         tolerate_damage(&places, task.inputs, &mut data);

@@ -28,7 +28,7 @@ const STALE: &str = r#"{"process":"ann","f":"write","key":"x","input":1,"call":1
 {"process":"bob","f":"read","key":"x","output":1,"call":300,"return":350}
 "#;
 
-fn random(seed: u64) -> impl FnMut(u64) -> u64 {
+pub(crate) fn random(seed: u64) -> impl FnMut(u64) -> u64 {
     let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1;
     move |bound| {
         state ^= state << 13;

@@ -57,13 +57,11 @@ impl Family {
         roots.map(|root| (root, self.account(store).busy(root))).collect()
     }
 
-    /// By trace: whether it may be a poll or other background work. It serves no call and no message, although other traces do.
+    /// By trace: whether it serves a call or a message. If some do, the others may be polls or other background work.
     #[doc(hidden)]
-    pub fn may_be_background(&self, store: &SpanStore) -> Vec<bool> {
+    pub fn serving_traces(&self, store: &SpanStore) -> Vec<bool> {
         let serves = |&span: &u32| matches!(store.span(span as usize).kind(), SpanKind::Server | SpanKind::Consumer);
-        let serving: Vec<bool> = self.by_trace().iter().map(|spans| spans.iter().any(serves)).collect();
-        let has_requests = serving.contains(&true);
-        serving.into_iter().map(|serves| has_requests && !serves).collect()
+        self.by_trace().iter().map(|spans| spans.iter().any(serves)).collect()
     }
 
     /// Whether a request enters a service with this span.

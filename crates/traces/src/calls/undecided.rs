@@ -22,6 +22,34 @@ pub fn is_outcome_key(key: &str) -> bool {
     key == "error" || key == "error.type" || CODE_KEYS.iter().any(|(known, _)| *known == key)
 }
 
+/// How many of some spans are undecided, and why the first one is.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct Undecided {
+    count: u64,
+    reason: Option<String>,
+}
+
+impl Undecided {
+    #[doc(hidden)]
+    pub fn among(store: &SpanStore, spans: impl Iterator<Item = usize>) -> Self {
+        let mut spans = spans.map(|span| store.span(span)).filter(|span| span.is_undecided()).peekable();
+        Self { reason: spans.peek().and_then(|first| store.why_undecided(*first)), count: spans.count() as u64 }
+    }
+
+    #[doc(hidden)]
+    pub fn merge(&mut self, other: Self) {
+        self.count += other.count;
+        self.reason = self.reason.take().or(other.reason);
+    }
+
+    /// With what settles it; `None` if no span is undecided.
+    #[doc(hidden)]
+    pub fn describe(&self) -> Option<String> {
+        Some(format!("the outcome of {} is undecided: {}", counted(self.count, "span"), self.reason.as_ref()?))
+    }
+}
+
 impl StoredSpan<'_> {
     /// Whether the span is neither known to have failed nor to have succeeded.
     #[inline]
@@ -68,8 +96,10 @@ impl SpanStore {
     /// How many of these spans are undecided, why the first one is, and what settles it; `None` if none is.
     #[doc(hidden)]
     pub fn describe_undecided(&self, spans: impl Iterator<Item = usize>) -> Option<String> {
-        let mut spans = spans.map(|span| self.span(span)).filter(|span| span.is_undecided());
-        let first = spans.next()?;
+        Undecided::among(self, spans).describe()
+    }
+
+    fn why_undecided(&self, first: StoredSpan<'_>) -> Option<String> {
         let value = |key: Sym| match first.attribute(key) {
             Some(Any::Str(text)) => self.text(text).to_owned(),
             Some(Any::Int(number)) => number.to_string(),
@@ -78,7 +108,7 @@ impl SpanStore {
             _ => "set".to_owned(),
         };
         let trust = "in [spans] of causet.toml, set `trust` to \"failure\" or \"success\"";
-        let reason = match Failures::new(self).outcome(first) {
+        Some(match Failures::new(self).outcome(first) {
             SpanOutcome::Undecided(key) if self.text(key) == UNDECIDED_KEY => value(key),
             SpanOutcome::Contradictory(key) if self.text(key) == CONTRADICTION_KEY => {
                 format!("{}; {trust}", value(key))
@@ -88,8 +118,7 @@ impl SpanStore {
                 format!("the status is {}, but `{}` is {}; {trust}", first.status().id(), self.text(key), value(key))
             }
             SpanOutcome::Succeeded | SpanOutcome::Failed => return None,
-        };
-        Some(format!("the outcome of {} is undecided: {reason}", counted(1 + spans.count() as u64, "span")))
+        })
     }
 
     /// The fields that the readers of tables have not read.

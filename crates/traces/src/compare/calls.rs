@@ -6,10 +6,11 @@ use crate::outcome::{CallStats, SpanRef, TimeWindow};
 use crate::statistics::{grouped, hashed, nearest_rank, quantile, sorted};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// A kind of call.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) struct CallKind<T = String, Work = String> {
     /// The calling service; nothing for all calls of the operation.
     pub caller: Option<T>,
@@ -37,7 +38,7 @@ pub(super) struct Group {
     /// By the operation with which their traces begin.
     pub by_root: BTreeMap<Operation<String>, PerTrace>,
     /// By a hash of the kind of request.
-    parts: BTreeMap<u64, Part>,
+    pub parts: BTreeMap<u64, Part>,
     /// A slow one, and one that failed.
     pub slow: SpanRef,
     pub failed: Option<SpanRef>,
@@ -48,11 +49,11 @@ const MIN_CALLS_OF_PART: u64 = 5;
 
 /// The calls of a group that do the same work.
 #[derive(Clone, Debug, Default, PartialEq)]
-struct Part {
-    calls: u64,
-    errors: u64,
+pub(super) struct Part {
+    pub calls: u64,
+    pub errors: u64,
     /// Ascending.
-    durations: Vec<u64>,
+    pub durations: Vec<u64>,
 }
 
 impl Group {
@@ -81,7 +82,7 @@ impl Group {
         self.parts.len() > 1
     }
 
-    fn with_durations(mut self, ascending: Vec<u64>) -> Self {
+    pub(super) fn with_durations(mut self, ascending: Vec<u64>) -> Self {
         let rank = |q| quantile(&ascending, q).unwrap_or(0);
         (self.stats.p50_ns, self.stats.p95_ns, self.stats.p99_ns) = (rank(0.5), rank(0.95), rank(0.99));
         Self { durations: ascending, ..self }
@@ -89,7 +90,7 @@ impl Group {
 }
 
 /// The numbers of calls in traces, summed.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct PerTrace {
     pub sum: f64,
     pub squares: f64,

@@ -7,10 +7,13 @@
 mod attributes;
 mod calls;
 mod changes;
+mod totals;
 
 pub use attributes::distinctions;
 pub use calls::Calls;
 pub use changes::changes;
+#[doc(hidden)]
+pub use totals::CallTotals;
 
 #[cfg(test)]
 mod tests;

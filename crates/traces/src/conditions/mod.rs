@@ -124,8 +124,10 @@ impl<'a> Names<'a> {
             }
             return Ok(Some(sym));
         }
-        if self.store.synopsis().is_some_and(|synopsis| synopsis.keys.contains(key)) {
-            return Ok(None);
+        // A span of an excerpt may have dropped an attribute that only other spans have.
+        let mut of_others = self.store.whole.iter().flat_map(|whole| &whole.keys);
+        if let Some(sym) = of_others.find(|sym| self.store.text(**sym) == key) {
+            return Ok(Some(*sym));
         }
         match attribute_keys(self.store).into_iter().find(|known| is_similar(known, key)) {
             Some(similar) => Err((at, format!("no span has the attribute `{key}`; did you mean `{similar}`?"))),

@@ -64,13 +64,6 @@ impl Counts {
         Ok(Self { basis: Basis::Reference(Box::new([normal, now]), incidents), setting })
     }
 
-    /// The number of traces on the smaller side, if there is a reference.
-    #[doc(hidden)]
-    pub fn fewest_traces(&self) -> Option<u64> {
-        let Basis::Reference(sides, _) = &self.basis else { return None };
-        sides.iter().map(|side| side.traces.traces).min()
-    }
-
     /// Like [`compare`](super::compare). What spans add to the counts is taken from a sample of the traces to explain.
     #[doc(hidden)]
     pub fn compare(&self, mut sample: SpanStore, analysis: &mut Analysis) {

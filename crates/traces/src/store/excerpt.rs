@@ -51,6 +51,7 @@ pub(crate) struct Whole {
     pub synopsis: Arc<Synopsis>,
     pub services: Vec<Sym>,
     pub operations: Vec<Sym>,
+    pub keys: Vec<Sym>,
 }
 
 impl SpanStore {
@@ -59,7 +60,8 @@ impl SpanStore {
     pub fn set_synopsis(&mut self, synopsis: &Arc<Synopsis>) {
         let names: Vec<&str> = synopsis.names.iter().flat_map(|[service, _, name, _]| [&**service, name]).collect();
         let (services, operations) = self.strings.intern_all(&names).chunks(2).map(|pair| (pair[0], pair[1])).unzip();
-        self.whole = Some(Whole { synopsis: Arc::clone(synopsis), services, operations });
+        let keys = self.strings.intern_all(&Vec::from_iter(synopsis.keys.iter().map(String::as_str)));
+        self.whole = Some(Whole { synopsis: Arc::clone(synopsis), services, operations, keys });
     }
 
     /// Of all spans of the inputs, if the store is an excerpt.

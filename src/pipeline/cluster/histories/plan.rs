@@ -89,7 +89,7 @@ pub(super) fn plan(
     partitions: usize,
     context: &Context,
 ) -> Result<(FullReport, Vec<Planned>), String> {
-    let Survey { mut data, contents, shifts } = survey;
+    let Survey { mut data, contents, shifts, .. } = survey;
     if contents.iter().any(|split| split.has_spans) {
         let path = data.inputs.iter().find(|input| input.spans > 0).map_or("an input", |input| input.path.as_str());
         let why = refusal("operations are extracted from all traces together");

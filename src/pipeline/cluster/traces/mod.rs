@@ -4,7 +4,7 @@
 //! of traces on to a second shuffle, which has one partition for each kind:
 //!
 //! - *Related* traces must be counted together: they link to each other, or belong to a consensus system or an exact order.
-//! - A uniform *sample* of whole traces gets what can't be merged: changes, critical paths, the timeline, the details of causes.
+//! - A uniform *sample* of whole traces gets what can't be merged: critical paths, the timeline, the details of causes.
 //!
 //! Unless the sample is everything, the `questions` for root causes follow. The last round reads the second shuffle.
 
@@ -14,19 +14,20 @@ mod tasks;
 mod totals;
 
 pub(super) use spans::decode;
-pub(super) use tasks::by_trace;
+pub(super) use tasks::{Ties, by_trace};
+pub(in crate::pipeline) use totals::Totals;
 
 use super::splits::{self, Splits, Survey};
-use super::{Division, Engine, Output, Packed, Round, Source, Task, from_json, replies, to_json, verify};
+use super::{Division, Engine, Output, Packed, Round, Source, Task, each_reply, from_json, replies, to_json, verify};
+use crate::compare::{CallTotals, changes};
 use crate::detect::Tallies;
-use crate::outcome::{FullReport, RemarkKind, Report};
+use crate::outcome::{FullReport, InputAccount, RemarkKind, Report};
 use crate::pipeline::analyze::insert_causes;
 use crate::pipeline::{AnalyzeOptions, Context, Inputs};
 use crate::store::repair::{Renaming, store_of_names};
 use crate::units::show_count;
 use serde::{Deserialize, Serialize};
 use tasks::{Agreed, Concluded, Counted, RELATED, SAMPLE, Scattered};
-use totals::Totals;
 
 const BY_TRACE: Source = Source::Shuffle(0);
 const BY_KIND: Source = Source::Shuffle(1);
@@ -71,6 +72,16 @@ pub(crate) fn analyze(
     (engine, division): (&mut dyn Engine, Division),
     context: &Context,
 ) -> Result<FullReport, String> {
+    analysis(options, (inputs, reference), (engine, division), context).map(|(report, _)| report)
+}
+
+/// The same, and the accounts of the reference.
+pub(super) fn analysis(
+    options: &AnalyzeOptions,
+    (inputs, reference): (&Inputs, &[String]),
+    (engine, division): (&mut dyn Engine, Division),
+    context: &Context,
+) -> Result<(FullReport, Vec<InputAccount>), String> {
     if !options.filter.is_empty() {
         return Err("filters are not applied on a cluster; name fewer files, or use `causet analyze`".to_owned());
     }
@@ -87,7 +98,7 @@ pub(crate) fn analyze(
         return Err(format!("--reference: no span in {}", reference.join(", ")));
     }
     let mut report = FullReport::from(Report { fail_on: options.fail_on, ..survey.data.report("analyze") });
-    let (mut totals, mut normal) = (Totals::default(), Tallies::default());
+    let (mut totals, mut normal, mut normal_calls) = (Totals::default(), Tallies::default(), CallTotals::default());
     if survey.contents.iter().any(|split| split.spans > 0) {
         let mut sent = [vec![0; partitions], vec![0; partitions]];
         for split in &survey.contents {
@@ -97,12 +108,14 @@ pub(crate) fn analyze(
         let mut sent_on = [0; 2];
         let round =
             Round { order: to_json(&Order::Count(agreed.clone()))?, source: BY_TRACE, partitions: sent_on.len() };
-        for (partition, counted) in replies::<Counted>(engine, &round, partitions)?.into_iter().enumerate() {
+        each_reply(engine, (&round, partitions), |partition, counted: Counted| {
             verify(partition, sent[0][partition] + sent[1][partition], counted.received, "spans and links")?;
             sent_on = std::array::from_fn(|to| sent_on[to] + counted.sent[to]);
             totals.merge(counted.totals);
             normal.merge(counted.reference);
-        }
+            normal_calls.merge(counted.reference_calls);
+            Ok(())
+        })?;
         remark(&mut report, (&agreed, sent_on), division, context);
         context.begin("root causes");
         let counts = agreed.is_sampled().then(|| questions::count(engine, &agreed, &sent)).transpose()?;
@@ -123,11 +136,14 @@ pub(crate) fn analyze(
     findings.extend(report.analysis.findings.drain(..).filter(|finding| finding.rule == crate::root_cause::PASSING.id));
     insert_causes(&mut findings, &report.analysis.root_causes);
     report.analysis.findings = findings;
+    if agreed.merges_calls() {
+        report.analysis.changes = Some(changes(&normal_calls.calls(), &std::mem::take(&mut totals.calls).calls()));
+    }
     totals.replace_in(&mut report);
     report.note_losses();
     let undecided = survey.contents.iter().find_map(|split| split.undecided.as_ref());
     report.cause = report.cause.take().or(undecided.map(|detail| crate::outcome::Unknown::new("missing-data", detail)));
-    Ok(report)
+    Ok((report, survey.reference))
 }
 
 fn agree(survey: &Survey<Scattered>, division: Division, partitions: usize) -> Agreed {
@@ -139,13 +155,14 @@ fn agree(survey: &Survey<Scattered>, division: Division, partitions: usize) -> A
     let operations: Vec<[&str; 2]> = normal.iter().map(|span| [span.service_text(), span.name_text()]).collect();
     // Both sides have the same share, so that their rates can be compared.
     let spans = survey.contents.iter().map(|split| u128::from(split.spans)).sum::<u128>().max(1);
+    let mut ties = Ties::default();
+    side(false).for_each(|split| ties.merge(&split.ties));
     Agreed {
         shifts: survey.shifts.clone(),
         renaming: Renaming::of(&[&names]).like(operations.iter().copied()).for_parts(&names),
         reference_renaming,
         has_reference: side(true).any(|split| split.spans > 0),
-        has_exact_order: side(false).any(|split| split.has_exact_order),
-        consensus_services: side(false).flat_map(|split| split.consensus_services.clone()).collect(),
+        ties,
         sample_hash: u64::try_from((u128::from(division.sample_spans) << 64) / spans).unwrap_or(u64::MAX),
         partitions,
     }
@@ -157,7 +174,7 @@ fn remark(report: &mut FullReport, (agreed, sent): (&Agreed, [u64; 2]), division
     let sampled = agreed.is_sampled().then(|| {
         let share = agreed.sample_hash as f64 / u64::MAX as f64 * 100.0;
         format!(
-            "the onset and impact of root causes, changes, critical paths, distinctions and the timeline are those of \
+            "the onset and impact of root causes, critical paths, distinctions and the timeline are those of \
              {share:.2} % of the traces; {sample} takes more"
         )
     });

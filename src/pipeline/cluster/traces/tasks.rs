@@ -4,8 +4,9 @@ use super::spans::{Block, Received, decode, encode};
 use super::totals::Totals;
 use crate::calls::Family;
 use crate::causal::has_recorded_clocks;
-use crate::detect::{Tallies, consensus_services};
-use crate::outcome::{Analysis, Changes};
+use crate::compare::{CallTotals, Calls};
+use crate::detect::{Settings, Tallies, consensus_services};
+use crate::outcome::Analysis;
 use crate::pipeline::cluster::splits::{Shift, Split};
 use crate::pipeline::cluster::{Output, Packed, Task};
 use crate::pipeline::{AnalyzeOptions, Data, full_analysis};
@@ -31,9 +32,43 @@ pub(super) struct Scattered {
     pub sent: Vec<(usize, u64)>,
     pub spans: u64,
     pub names: BTreeSet<Name>,
+    pub ties: Ties,
+}
+
+/// What relates traces to each other, beside links.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(in crate::pipeline::cluster) struct Ties {
     /// Whether events or clocks are recorded that order spans of different traces.
-    pub has_exact_order: bool,
-    pub consensus_services: BTreeSet<String>,
+    has_exact_order: bool,
+    consensus_services: BTreeSet<String>,
+}
+
+impl Ties {
+    pub(in crate::pipeline::cluster) fn of(store: &SpanStore, settings: &Settings) -> Self {
+        let has_exact_order =
+            store.key("causet.seq").or(store.key("causet.event.id")).is_some() || has_recorded_clocks(store);
+        Self { has_exact_order, consensus_services: consensus_services(store, settings).into_iter().collect() }
+    }
+
+    pub(in crate::pipeline::cluster) fn merge(&mut self, other: &Self) {
+        self.has_exact_order |= other.has_exact_order;
+        self.consensus_services.extend(other.consensus_services.iter().cloned());
+    }
+
+    fn related_traces(&self, read: &Received) -> HashSet<u64> {
+        related_traces(read, |span| self.has_exact_order || self.consensus_services.contains(span.service_text()))
+    }
+
+    /// The traces that stand alone. The others are added to `blocks`.
+    pub(in crate::pipeline::cluster) fn set_apart(&self, read: Received, blocks: &mut Vec<Vec<u8>>) -> SpanStore {
+        let related = self.related_traces(&read);
+        blocks.push(encode(
+            Block::new(false, None, Vec::new()),
+            &read.store,
+            read.spans(|trace| related.contains(&trace)),
+        ));
+        without(&related, read.store)
+    }
 }
 
 /// What all partitions must agree on.
@@ -43,8 +78,7 @@ pub(super) struct Agreed {
     pub renaming: Renaming,
     pub reference_renaming: Renaming,
     pub has_reference: bool,
-    pub has_exact_order: bool,
-    pub consensus_services: BTreeSet<String>,
+    pub ties: Ties,
     /// The traces whose hash is at most this are the sample.
     pub sample_hash: u64,
     pub partitions: usize,
@@ -53,6 +87,15 @@ pub(super) struct Agreed {
 impl Agreed {
     pub(super) fn is_sampled(&self) -> bool {
         self.sample_hash < u64::MAX
+    }
+
+    /// Whether changes come from the calls of all partitions. Otherwise the sample has them all.
+    pub(super) fn merges_calls(&self) -> bool {
+        self.has_reference && self.is_sampled()
+    }
+
+    pub(super) fn calls(&self, store: &SpanStore, family: &Family) -> CallTotals {
+        if self.merges_calls() { CallTotals::of(Calls::new(store, family, |_| true)) } else { CallTotals::default() }
     }
 
     pub(super) fn renaming(&self, is_reference: bool) -> &Renaming {
@@ -69,6 +112,7 @@ pub(super) struct Counted {
     pub sent: [u64; 2],
     pub totals: Totals,
     pub reference: Tallies,
+    pub reference_calls: CallTotals,
 }
 
 /// What a task of the last round says.
@@ -127,9 +171,7 @@ pub(super) fn scatter(
         all.undecided = store.describe_undecided(0..store.len()).or_else(denial);
     }
     all.names.extend(telling_names(store));
-    all.has_exact_order |=
-        store.key("causet.seq").or(store.key("causet.event.id")).is_some() || has_recorded_clocks(store);
-    all.consensus_services.extend(consensus_services(store, &options.thresholds));
+    all.ties.merge(&Ties::of(store, &options.thresholds));
     blocks
 }
 
@@ -172,18 +214,18 @@ pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) 
     sent.sample(&normal, true, agreed);
     let mut received = normal.count();
     let normal = repaired(normal.store, &agreed.reference_renaming);
-    let reference = Tallies::reference(&normal, &Family::new(&normal), |_| true);
-    drop(normal);
+    let family = Family::new(&normal);
+    let (reference, reference_calls) = (Tallies::reference(&normal, &family, |_| true), agreed.calls(&normal, &family));
+    drop((normal, family));
 
     let read = decode(task, false, &agreed.shifts)?;
     received += read.count();
-    let related =
-        related_traces(&read, |span| agreed.has_exact_order || agreed.consensus_services.contains(span.service_text()));
+    let related = agreed.ties.related_traces(&read);
     sent.sample(&read, false, agreed);
     sent.send(RELATED, false, &read, |trace| related.contains(&trace));
-    let totals = Totals::new(without(&related, read.store), &agreed.renaming, &options.thresholds);
+    let totals = Totals::new(without(&related, read.store), agreed, &options.thresholds);
     task.unless_stopped()?;
-    task.reply(sent.blocks, &Counted { received, sent: sent.spans, totals, reference })
+    task.reply(sent.blocks, &Counted { received, sent: sent.spans, totals, reference, reference_calls })
 }
 
 pub(super) fn repaired(read: SpanStore, renaming: &Renaming) -> SpanStore {
@@ -201,7 +243,7 @@ pub(super) fn conclude(
     let (read, normal) = (read?.store, normal?.store);
     let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
     if task.number == RELATED {
-        concluded.totals = Totals::new(read, &agreed.renaming, &options.thresholds);
+        concluded.totals = Totals::new(read, agreed, &options.thresholds);
     } else {
         let mut options = AnalyzeOptions { search: options.search && counts.is_none(), ..options.clone() };
         if agreed.has_reference {
@@ -211,9 +253,6 @@ pub(super) fn conclude(
         concluded.analysis = full_analysis(&data, &options, task.context)?.report.analysis;
         if let Some(counts) = counts.map(Packed::open::<Counts>).transpose()? {
             counts.compare(data.spans, &mut concluded.analysis);
-            // Too few traces leave a verdict unknown, but here it is only the sample that has too few.
-            let has_enough = counts.fewest_traces() >= Some(Changes::MIN_TRACES);
-            concluded.analysis.changes.take_if(|changes| has_enough && changes.has_too_few_traces());
         }
     }
     task.unless_stopped()?;

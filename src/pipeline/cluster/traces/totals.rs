@@ -1,8 +1,10 @@
 //! What a group of whole traces adds to an analysis, in a form that can be merged: the detectors' tallies, and the tables of the
 //! overview with histograms in the place of percentiles.
 
+use super::tasks::Agreed;
 use crate::calls::{Family, Sampling, ServiceGraph};
 use crate::causal::CausalOutline;
+use crate::compare::CallTotals;
 use crate::detect::{Settings, Tallies, View};
 use crate::extract;
 use crate::outcome::{
@@ -12,7 +14,6 @@ use crate::overview::{SECOND, SLOWEST, overview};
 use crate::pipeline::repair::leaked_contexts;
 use crate::statistics::{Histogram, weighted_quantile};
 use crate::store::SpanStore;
-use crate::store::repair::Renaming;
 use causet_checkers::order::Sort;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -22,13 +23,14 @@ use std::collections::BTreeMap;
 type Table = BTreeMap<String, BTreeMap<String, Calls>>;
 
 #[derive(Default, Serialize, Deserialize)]
-pub(super) struct Totals {
+pub(in crate::pipeline) struct Totals {
     /// Before duplicates are removed.
     pub spans: u64,
     /// By input.
     pub duplicates: Vec<(String, u64)>,
     pub repairs: Vec<Repair>,
     pub tallies: Tallies,
+    pub calls: CallTotals,
     pub summary: Summary,
     operations: Table,
     dependencies: Table,
@@ -85,19 +87,27 @@ fn rows(table: &Table) -> impl Iterator<Item = (String, String, &Calls)> {
 
 impl Totals {
     /// Counts whole traces, as they were read.
-    pub(super) fn new(read: SpanStore, renaming: &Renaming, settings: &Settings) -> Self {
+    pub(super) fn new(read: SpanStore, agreed: &Agreed, settings: &Settings) -> Self {
         let spans = read.len() as u64;
         let (store, duplicates) = read.distinct();
         let duplicates = store.inputs().iter().cloned().zip(duplicates).filter(|(_, count)| *count > 0).collect();
-        let repaired = store.repaired().with_names(renaming);
+        let repaired = store.repaired().with_names(&agreed.renaming);
         let (store, mut repairs) = (&*repaired.store, crate::pipeline::repair::repairs_of(&repaired));
         let graph = CausalOutline::new(store);
         repairs.extend(leaked_contexts(store, graph.family()));
-        let (seen, tallies) =
-            rayon::join(|| overview(store, &graph), || Tallies::new(&View::new(store, &graph, settings), settings));
+        let (tables, (tallies, calls)) = rayon::join(
+            || Self::tables(store, &graph),
+            || (Tallies::new(&View::new(store, &graph, settings), settings), agreed.calls(store, graph.family())),
+        );
+        Self { spans, duplicates, repairs, tallies, calls, ..tables }
+    }
+
+    /// Only the overview of a store that is repaired.
+    pub(in crate::pipeline) fn tables(store: &SpanStore, graph: &CausalOutline) -> Self {
+        let seen = overview(store, graph);
         let summary = Summary { operations: extract::count(store, |_| true), ..seen.summary.unwrap_or_default() };
         let Tables { operations, slowest, causal, .. } = seen.tables.unwrap_or_default();
-        let mut totals = Self { spans, duplicates, repairs, tallies, summary, slowest, causal, ..Self::default() };
+        let mut totals = Self { summary, slowest, causal, ..Self::default() };
         totals.add_durations(store, graph.family());
         for stats in operations {
             let calls = row(&mut totals.operations, &stats.service, &stats.operation);
@@ -130,7 +140,8 @@ impl Totals {
         }
     }
 
-    pub(super) fn merge(&mut self, other: Self) {
+    pub(in crate::pipeline) fn merge(&mut self, other: Self) {
+        self.calls.merge(other.calls);
         self.spans += other.spans;
         self.duplicates.extend(other.duplicates);
         self.repairs.extend(other.repairs);
@@ -162,7 +173,7 @@ impl Totals {
     }
 
     /// Puts the totals into the report about a sample, whose other tables stay.
-    pub(super) fn replace_in(self, report: &mut FullReport) {
+    pub(in crate::pipeline) fn replace_in(self, report: &mut FullReport) {
         let timed = self.summary.timed || self.summary.spans == 0;
         let summary = Summary { services: self.operations.len() as u64, timed, ..self.summary };
         let span_ns = summary.end_ns.saturating_sub(summary.start_ns);

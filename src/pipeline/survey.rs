@@ -1,0 +1,73 @@
+//! What the gate needs to know of traces. It is gathered from groups of whole traces: all at once, or partition by partition.
+
+use super::Plan;
+use crate::calls::undecided::Undecided;
+use crate::causal::CausalGraph;
+use crate::config::Incomplete;
+use crate::detect::{Tallies, View};
+use crate::gate::Evidence;
+use crate::gate::complete::{self, IncompleteTraces};
+use crate::gate::judge::{Subject, SyntaxError};
+use crate::store::SpanStore;
+use std::collections::BTreeSet;
+
+#[derive(Default)]
+pub(super) struct Survey {
+    pub incomplete: IncompleteTraces,
+    /// The numbers of spans that are missing although a child is there, and that have no known duration.
+    pub missing: usize,
+    pub open: usize,
+    pub undecided: Undecided,
+    /// The fields of tables that nothing has read.
+    pub unread: BTreeSet<String>,
+    pub tallies: Tallies,
+    /// The same if all undecided spans have failed; `None` if there are none.
+    pub worst: Option<Tallies>,
+    /// By expectation.
+    pub evidence: Vec<Result<Evidence, SyntaxError>>,
+}
+
+impl Survey {
+    /// Of a store that is repaired.
+    pub(super) fn of(plan: &Plan, store: &SpanStore, graph: &CausalGraph) -> Self {
+        let tallies = |store: &SpanStore, graph: &CausalGraph| {
+            Tallies::new(&View::new(store, graph, &plan.thresholds), &plan.thresholds)
+        };
+        let missing = complete::missing_parents(store, graph.family());
+        let counts_missing = plan.loaded.config.traces.incomplete == Incomplete::Fail;
+        let subject =
+            Subject { store, graph, findings: &[], violations: None, missing: counts_missing.then_some(&missing) };
+        Self {
+            incomplete: IncompleteTraces::of(store),
+            missing: missing.len(),
+            open: store.iter().filter(|span| !span.is_timed()).count(),
+            undecided: Undecided::among(store, 0..store.len()),
+            unread: store.unread_fields().into_iter().map(str::to_owned).collect(),
+            tallies: tallies(store, graph),
+            worst: store.with_undecided_failed().map(|store| tallies(&store, &CausalGraph::new(&store))),
+            evidence: plan.expectations.iter().map(|planned| planned.that.evidence(&subject)).collect(),
+        }
+    }
+
+    /// Adds what other traces have shown.
+    pub(super) fn merge(&mut self, other: Self) {
+        self.incomplete.merge(&other.incomplete);
+        self.missing += other.missing;
+        self.open += other.open;
+        self.undecided.merge(other.undecided);
+        self.unread.extend(other.unread);
+        if self.worst.is_some() || other.worst.is_some() {
+            let worst = self.worst.get_or_insert_with(|| self.tallies.clone());
+            worst.merge(other.worst.unwrap_or_else(|| other.tallies.clone()));
+        }
+        self.tallies.merge(other.tallies);
+        self.evidence.resize_with(other.evidence.len(), || Ok(Evidence::default()));
+        for (ours, theirs) in self.evidence.iter_mut().zip(other.evidence) {
+            match (&mut *ours, theirs) {
+                (Ok(ours), Ok(theirs)) => ours.merge(theirs),
+                (Ok(_), error) => *ours = error,
+                (Err(_), _) => {}
+            }
+        }
+    }
+}
