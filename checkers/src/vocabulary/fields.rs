@@ -57,6 +57,8 @@ pub const RECORDING: Words = &["", "index", "unnamed0", "indexlevel0", "id", "op
 /// The value in a structured input or result.
 pub const CONTENT: Words = &["value", "val", "data", "body", "content", "actual", "previous", "prev", "old", "previousvalue",
     "oldvalue"];
+/// Those of them that do not stand for an earlier value.
+pub const STORED: Words = CONTENT.split_at(5).0;
 /// Whether the key was there.
 pub const FOUND: Words = &["found", "loaded", "exists", "existed", "present"];
 /// Those of them that are also understood beside a result.

@@ -330,12 +330,37 @@ fn any_field_can_select_the_keys_of_a_listing() {
 #[test]
 fn the_entries_of_a_listing_can_be_taken_out_of_its_reply() {
     let history = r#"{"process":0,"f":"put","key":"p/1","input":1,"call":0,"return":1}
-        {"process":0,"f":"list","prefix":"p/","output":{"Contents":[]},"call":2,"return":3}"#;
+        {"process":0,"f":"list","prefix":"p/","output":{"Contents":[],"Count":7},"call":2,"return":3}"#;
     let setting = r#"{ f = "list", output = "output.Contents" }"#;
     let folder = folder("wrapped", &[("h", history.as_bytes())]);
     expect(&folder, "check h", 3, &[setting]);
-    assert_eq!(
-        report(history, &format!("operations.list = {setting}"), UnknownFields::Deny).answer(),
-        Some(Answer::Violated)
-    );
+    let with = |more: &str| report(history, &format!("operations.list = {setting}\n{more}"), UnknownFields::Deny);
+    assert_eq!(with("").unread_fields[0].field, "output.Count");
+    assert_eq!(with("ignore = ['output.Count']").answer(), Some(Answer::Violated));
+}
+
+#[test]
+fn any_word_can_say_why_a_change_was_refused() {
+    for (field, setting) in [("status", ""), ("error", ""), ("rc", "roles.rc = 'outcome'")] {
+        let section = format!("roles.nx = 'if-absent'\nwords = {{ mismatch = 'Nope', no-key = 'Gone' }}\n{setting}");
+        let (refused, missed) = (format!("put 'input':2,'nx':true,'{field}':'Nope'"), format!("get '{field}':'Gone'"));
+        for (operations, code) in [
+            (["get 'output':null", "put 'input':1", &refused], 0),
+            ([&refused, "put 'input':1", "get 'output':1"], 1),
+            ([&missed, "put 'input':1,'nx':true", "get 'output':1"], 0),
+            (["put 'input':1,'nx':true", "get 'output':1", &missed], 1),
+        ] {
+            check("refusals", &operations, (&section, DENY), code, &[]);
+        }
+    }
+}
+
+#[test]
+fn versions_that_begin_at_zero_give_no_verdict() {
+    let roles = ("roles.new = 'version'\nroles.old = 'if-version'", DENY);
+    for (first, code, said) in [(0, 3, "record versions that begin at 1"), (1, 0, "holds")] {
+        let (create, change) =
+            (format!("put 'input':1,'new':{first}"), format!("put 'input':2,'old':{first},'new':{}", first + 1));
+        check("zero", &[&create, &change, "get 'output':2"], roles, code, &[said]);
+    }
 }

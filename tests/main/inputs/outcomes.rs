@@ -89,7 +89,8 @@ fn an_attribute_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
         let (key, good, bad, is_healthy) = (format!("{}.{}", word(), word()), word(), word(), seed % 2 == 0);
         let marked = |at: u64| {
             let (mut row, mark) = (row(1, at), if !is_healthy && at % 3 == 1 { &bad } else { &good });
-            match seed % 3 {
+            match seed / 2 % 4 {
+                3 => row["attributes"] = json!(json!({&key: mark}).to_string()),
                 0 => row["attributes"] = json!({&key: mark}),
                 1 => row[format!("attributes.{key}")] = json!(mark),
                 _ => row["attributes"] = json!([{"key": key, "value": mark}]),
@@ -101,11 +102,9 @@ fn an_attribute_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
         assert_eq!(gate("", ""), Answer::Unknown, "{data}");
         assert_eq!(gate("unknown-fields = 'deny'", "status = 'status'"), Answer::Unknown, "{data}");
         assert_eq!(gate("unknown-fields = 'deny'", "ignore = 'attributes'"), Answer::Holds, "{data}");
-        if seed % 3 < 2 {
-            let declared = format!("status = 'attributes.{key}'\nok = '{good}'\nignore = 'status'");
-            let right = if is_healthy { Answer::Holds } else { Answer::Violated };
-            assert_eq!(gate("unknown-fields = 'deny'", &declared), right, "{data}");
-        }
+        let declared = format!("status = 'attributes.{key}'\nok = '{good}'\nignore = 'status'");
+        let right = if is_healthy { Answer::Holds } else { Answer::Violated };
+        assert_eq!(gate("unknown-fields = 'deny'", &declared), right, "{data}");
     }
 }
 
@@ -121,6 +120,17 @@ fn an_attribute_that_counts_errors_can_be_declared() {
         (row["http_status"], row["attributes"]) = (json!(200), json!({"graphql.errors.count": errors}));
         let rest = format!("{RATE}[spans]\n{spans}");
         assert_eq!(verdict("counted", &row.to_string(), "unknown-fields = 'deny'", &rest), answer, "{errors} {spans}");
+    }
+}
+
+#[test]
+fn a_path_leads_into_a_cell_with_json() {
+    for (errors, answer) in [(0, Answer::Holds), (2, Answer::Violated)] {
+        let data = format!(
+            "trace_id,span_id,name,start,duration_ms,tags\nb1,a1,GET,1790000000000,5,\"{{\"\"db.errors\"\": {errors}}}\"\n"
+        );
+        let rest = format!("{RATE}[spans]\nerror = 'tags.db.errors'");
+        assert_eq!(verdict("cell", &data, "unknown-fields = 'deny'", &rest), answer);
     }
 }
 

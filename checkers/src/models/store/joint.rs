@@ -221,10 +221,7 @@ impl Parser<'_> {
                     )));
                 }
                 false if self.is_key(&key) => KeyOp::Impossible,
-                false
-                    if let (Value::Map(_), Some(name)) = (output, key.as_str())
-                        && value.is_some_and(|value| value.as_list().is_some()) =>
-                {
+                false if let Some(name) = list_in(output) => {
                     let setting = format!("{{ f = \"list\", output = \"output.{name}\" }}");
                     return Err(Unsupported(format!(
                         "`{name}` is no key; if it has the entries, give this operation `{setting}` in [history.operations]"
@@ -298,6 +295,12 @@ impl Parser<'_> {
         let named = named.ok_or_else(|| bad_input(call, "a map, or a list of [key, value]"))?;
         Ok(Joint { named: each_once(named, |first, again| first.clone_from(again)), ..Joint::default() })
     }
+}
+
+/// The name of the first list in a reply that is a map.
+fn list_in(reply: &Value) -> Option<&str> {
+    let Value::Map(pairs) = reply else { return None };
+    pairs.iter().find(|(_, part)| part.as_list().is_some())?.0.as_str()
 }
 
 /// The keys of a `multi-get` or a `multi-delete`: its input, or else its key.

@@ -4,7 +4,7 @@ use super::inventory::Sighting;
 use super::mapping::Role;
 use crate::formats::syntax::names::word;
 use causet_checkers::history::Value;
-use causet_checkers::vocabulary::fields::{INPUT, OUTPUT, VALUE};
+use causet_checkers::vocabulary::fields::{INPUT, OUTPUT, STORED, VALUE};
 use causet_checkers::vocabulary::is_among;
 use causet_checkers::vocabulary::operations::DELETES;
 use causet_checkers::vocabulary::ranges::SELECTORS;
@@ -59,7 +59,10 @@ pub(super) fn settings(path: &str, sighting: &Sighting, key: &[String]) -> Vec<S
         Some(Guess::Outcome) => {
             let mut lines = Vec::from_iter(are_flags.then(|| role(path, Role::Applied, "")));
             lines.extend(["fail", "info", "ok"].into_iter().filter_map(|meaning| words(meaning, sighting, |_| true)));
-            lines.push("# keep each word in one list; `*` stands for any text".to_owned());
+            lines.push(
+                "# keep each word in one list, or in `words.mismatch` if it says that a condition did not hold"
+                    .to_owned(),
+            );
             return lines;
         }
         None if sighting.is_of_ranges => return selectors(path, sighting),
@@ -67,6 +70,9 @@ pub(super) fn settings(path: &str, sighting: &Sighting, key: &[String]) -> Vec<S
     }
     let class = class(path, values().next().unwrap_or(&Value::Nil));
     let mut lines = roles(path, class, sighting, are_flags);
+    // Small numbers only look like flags.
+    lines
+        .extend((are_flags && values().any(|value| value.as_int().is_some())).then(|| role(path, Role::IfVersion, "")));
     let parts = [path.to_owned()].into_iter().chain(key.iter().cloned());
     let what = if key.is_empty() { "names the object" } else { "is a part of the key" };
     let is_name =
@@ -76,8 +82,9 @@ pub(super) fn settings(path: &str, sighting: &Sighting, key: &[String]) -> Vec<S
     lines.insert(if is_likely { 0 } else { lines.len() }, format!("key = {}  # if it {what}", list(parts)));
     // The outermost name tells the request from the response.
     let is_named = |names| path.split('.').any(|name| is_among(name, names));
-    let slot = [("input", INPUT), ("output", OUTPUT), ("value", VALUE)].into_iter().find(|(_, names)| is_named(names));
-    if let Some((slot, _)) = slot.filter(|_| path.rsplit('.').next().is_some_and(|name| is_among(name, VALUE))) {
+    let slots = [("input", INPUT), ("output", OUTPUT), ("value", VALUE), ("value", STORED)];
+    let is_value = path.rsplit('.').next().is_some_and(|name| is_among(name, VALUE) || is_among(name, STORED));
+    if let Some((slot, _)) = slots.into_iter().find(|(_, names)| is_value && is_named(names)) {
         lines.insert(0, format!("{slot} = {}  # if it is the {slot} of the operations", quoted(path)));
     }
     lines
@@ -145,6 +152,10 @@ fn roles(path: &str, class: Class, sighting: &Sighting, are_flags: bool) -> Vec<
         words("ok", sighting, is_good),
         words("fail", sighting, |value| !is_good(value) && !is_open(value) && !matches!(value, Value::Int(404 | 412))),
         words("info", sighting, |value| !is_good(value) && is_open(value)),
+        Some(
+            "# move each word to the list that is true of it; `words.mismatch` says that a condition did not hold"
+                .to_owned(),
+        ),
     ];
     lines.into_iter().flatten().collect()
 }

@@ -36,6 +36,8 @@ pub(super) struct Inventory {
     excused: Vec<String>,
     /// Whether Jepsen wrote the history, so that an error only describes a `fail` or an `info`.
     pub(super) is_jepsen: bool,
+    /// Whether a put has returned the version 0, and whether one has returned another number.
+    versions: [bool; 2],
     fields: BTreeMap<String, Sighting>,
 }
 
@@ -108,6 +110,18 @@ impl Inventory {
         self.note(at, "", (path, value));
         if let Some(sighting) = self.sighting(at, path) {
             sighting.guess.get_or_insert(guess);
+        }
+    }
+
+    /// Notes the version that a put returned. The model takes 0 for none, which is a guess if other puts have one.
+    pub(super) fn note_version(&mut self, at: At, (path, version): (&str, &Value)) {
+        let Some(number) = version.as_int() else { return };
+        if !std::mem::replace(&mut self.versions[usize::from(number != 0)], true) && self.versions == [true; 2] {
+            let advice =
+                "# a put returned the version 0, but that stands for an absent key; record versions that begin at 1";
+            if let Some(sighting) = self.sighting(at, path) {
+                sighting.guess = Some(Guess::Setting(advice.to_owned()));
+            }
         }
     }
 

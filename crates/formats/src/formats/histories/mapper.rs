@@ -16,7 +16,7 @@ use crate::outcome::Skip;
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::ERROR;
 use causet_checkers::vocabulary::is_unset;
-use causet_checkers::vocabulary::operations::{DELETES, has_no_result, is_observation, reads_keys};
+use causet_checkers::vocabulary::operations::{DELETES, has_no_result, is_observation, is_put, reads_keys};
 use causet_checkers::vocabulary::outcomes::{FAIL, NO_ERROR, NOT_OK, is_timeout};
 use foldhash::HashMap;
 
@@ -245,6 +245,22 @@ impl Mapper {
                 .filter(|(_, value)| !is_zero(value) && !is_unset(value))
                 .for_each(|it| inventory.note(at, function, it));
         }
+        if !has_failed
+            && found.kind != Some(Kind::Invoke)
+            && is_put(&plain_name(function))
+            && found.result() != Some(&false.into())
+        {
+            let versions = self
+                .inferred
+                .mapping
+                .roles
+                .iter()
+                .chain(&self.roles.inferred)
+                .filter(|(_, role)| **role == Role::Version);
+            versions
+                .filter_map(|(path, _)| Some((&**path, field(record, path)?)))
+                .for_each(|it| inventory.note_version(at, it));
+        }
         for (path, role) in &self.roles.inferred {
             inventory.guess(at, (path, &Value::Nil), Guess::Role(*role));
         }
@@ -287,7 +303,7 @@ impl Mapper {
                 mapping.call.as_deref().unwrap_or("call")
             )),
             (Some(word), false) => {
-                mapping.meaning(&word).filter(|it| *it != Meaning::IfAbsent).map(Some).ok_or_else(|| {
+                mapping.meaning(&word).filter(|it| *it < Meaning::IfAbsent).map(Some).ok_or_else(|| {
                     format!(
                         "expected invoke, ok, fail or info as `type`, found {word}; [history.words] adds other words"
                     )
@@ -299,12 +315,17 @@ impl Mapper {
     /// The refusal that the status or the error names, if the models know what it shows.
     fn refusal(&self, record: &Value, kind: Option<Meaning>) -> Option<Refusal> {
         let mapping = &self.inferred.mapping;
-        let paths = [&mapping.status, &mapping.error].into_iter().flatten();
-        let words =
-            paths.filter_map(|path| field(record, path)?.as_str()).filter(|word| mapping.own_meaning(word).is_none());
+        let mut paths = [&mapping.status, &mapping.error].into_iter().flatten();
+        let of = |path: &String| {
+            let (value, is_status) = (field(record, path)?, Some(path) == mapping.status.as_ref());
+            let word = word(value)?;
+            match mapping.own_meaning(&word) {
+                Some(meaning) => Refusal::stated(meaning),
+                None => value.as_str().and_then(Refusal::of).or(Refusal::of_code(&word).filter(|_| is_status)),
+            }
+        };
         let has_returned = matches!(kind, None | Some(Meaning::Return | Meaning::Ok));
-        let code = || word(field(record, mapping.status.as_ref()?)?).filter(|code| mapping.own_meaning(code).is_none());
-        let refusal = words.filter_map(Refusal::of).chain(code().and_then(|code| Refusal::of_code(&code))).next();
+        let refusal = paths.find_map(of);
         refusal.filter(|_| has_returned)
     }
 

@@ -146,6 +146,9 @@ pub(super) enum Meaning {
     Info,
     /// In a field with the role `if-absent`: the key must be absent.
     IfAbsent,
+    /// A refusal because the condition did not hold, or because the key was absent.
+    Mismatch,
+    NoKey,
 }
 
 /// Several paths make a list, such as `[old, new]` of a `cas`. Several words mean the same.

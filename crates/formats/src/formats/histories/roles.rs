@@ -36,6 +36,15 @@ impl Refusal {
         }
     }
 
+    /// By the words of the mapping.
+    pub(super) fn stated(meaning: Meaning) -> Option<Self> {
+        match meaning {
+            Meaning::Mismatch => Some(Self::Mismatch),
+            Meaning::NoKey => Some(Self::NoKey),
+            _ => None,
+        }
+    }
+
     /// The same for a status of HTTP.
     pub(super) fn of_code(code: &str) -> Option<Self> {
         match code {
@@ -554,6 +563,7 @@ impl Operation {
         let Some(word) = word(value) else { return is_unset(value) };
         let refusal = Refusal::of(&word).or(Refusal::of_code(&word));
         match (mapping.own_meaning(&word), refusal) {
+            (Some(meaning), _) if let Some(refusal) = Refusal::stated(meaning) => self.refuse(refusal),
             (None, Some(refusal)) => self.refuse(refusal),
             (None, None) if is_unset(value) || matches!(value, Value::Int(200..300)) => {}
             (None, None) if !is_stated && *value == Value::Bool(false) => {}

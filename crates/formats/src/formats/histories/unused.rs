@@ -119,6 +119,11 @@ impl Unused {
         further.used.extend(at(&self.words).into_iter().filter(|word| !matches!(word, Value::Map(_))));
         for (path, reader) in &self.of_operations {
             let Some(value) = field(record, path) else { continue };
+            if reader == name {
+                // If the operation takes only a part of the usual field, the other parts are unread.
+                let holds_it = |whole: &mut &Value| !std::ptr::eq(*whole, value) && is_used(whole, &[value], MAX_DEPTH);
+                further.misplaced.extend(further.used.extract_if(.., holds_it));
+            }
             let is_used = reader == name || self.has_structs && (is_unset(value) || *value == Value::Bool(false));
             if is_used { further.used.push(value) } else { further.misplaced.push(value) }
         }

@@ -1,7 +1,7 @@
 //! `[spans]` in causet.toml: the names that a table gives to the fields of a span. It renames them to those that `roles.rs` knows.
 
 use super::roles::{REPLACED, Role, SCHEMA_STATUS, role_of};
-use super::values::{any_id, is_missing, is_raised, truth};
+use super::values::{any_id, attribute_pairs, is_missing, is_raised, parsed, truth};
 use crate::formats::histories::mapping::OneOrMore;
 use crate::formats::syntax::names::{field, fields, same_name, word, words_of};
 use crate::formats::syntax::times::{TimeUnit, magnitude};
@@ -149,6 +149,27 @@ impl SpanMapping {
     /// Whether a field is named here, so that nothing is inferred from it.
     pub(super) fn settles(&self, path: &str) -> bool {
         self.paths().any(|named| same_name(named, path)) || self.ignores(path)
+    }
+
+    /// The record in which each field that a path leads into is a map, even if it was text or a list of keys and values.
+    pub(super) fn opened(&self, record: Value) -> Value {
+        let is_closed = |name: &str, value: &Value| {
+            let mut inner =
+                self.paths().filter_map(|path| path.split_once('.')).filter(|(outer, _)| same_name(outer, name));
+            !matches!(value, Value::Map(_)) && inner.any(|(_, inner)| field(value, inner).is_none())
+        };
+        let open = |(name, value): (&str, &Value)| {
+            let pairs =
+                if is_closed(name, value) { attribute_pairs(value) } else { return (Value::str(name), value.clone()) };
+            let map = (!pairs.is_empty())
+                .then(|| Value::Map(pairs.into_iter().map(|(key, value)| (Value::str(&key), value)).collect()));
+            (Value::str(name), map.unwrap_or_else(|| parsed(value)))
+        };
+        if fields(&record).any(|(name, value)| is_closed(name, value)) {
+            Value::Map(fields(&record).map(open).collect())
+        } else {
+            record
+        }
     }
 
     /// The record with the usual names. It may be the header of a table.

@@ -110,7 +110,7 @@ impl SpanRecords {
         into: &mut Reading,
     ) {
         self.first.get_or_insert(into.spans.len());
-        let record = &self.with_empty_cells(record);
+        let record = &self.mapping.opened(self.with_empty_cells(record));
         self.unseen.retain(|path| field(record, path).is_none());
         for (name, _) in fields(record).filter(|(_, value)| !self.unseen.is_empty() && is_raised(value)) {
             if self.seen.len() < MOST_SEEN && !self.seen.contains(name) {
