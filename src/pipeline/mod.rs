@@ -48,7 +48,6 @@ pub(crate) mod shrink_run;
 mod simulate;
 mod small;
 mod suggest;
-mod survey;
 mod trial;
 mod undecided;
 mod unread;

@@ -110,7 +110,7 @@ fn damaged_traces(seed: u64) -> String {
     let (mut random, mut lines) = (crate::inputs::random(seed), Vec::new());
     let [fails, lacks, is_open, is_disputed] = [(); 4].map(|()| [0, 1, 10][random(3) as usize]);
     for trace in 1..=120_u64 {
-        let (is_sampled, is_job) = (seed % 4 == 0 && random(2) == 0, random(10) == 0);
+        let (is_sampled, is_job) = (seed.is_multiple_of(4) && random(2) == 0, random(10) == 0);
         for id in 1..=3_u64 {
             let start = 1_790_000_000_000_000_000 + trace * 1_000_000_000 + id * 10_000_000;
             let end = start + if id == 1 { 100_000_000 } else { 0 } + 1000 * random(20_000);

@@ -1,6 +1,5 @@
 //! What the gate needs to know of traces. It is gathered from groups of whole traces: all at once, or partition by partition.
 
-use super::Plan;
 use crate::calls::undecided::Undecided;
 use crate::causal::CausalGraph;
 use crate::config::Incomplete;
@@ -8,6 +7,7 @@ use crate::detect::{Tallies, View};
 use crate::gate::Evidence;
 use crate::gate::complete::{self, IncompleteTraces};
 use crate::gate::judge::{Subject, SyntaxError};
+use crate::pipeline::Plan;
 use crate::store::SpanStore;
 use std::collections::BTreeSet;
 

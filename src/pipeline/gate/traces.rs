@@ -1,0 +1,280 @@
+//! Judges the traces of a gate by detectors and expectations, and applies suppressions and the baseline.
+
+use super::Run;
+use super::survey::Survey;
+use crate::calls::undecided::is_outcome_key;
+use crate::causal::CausalGraph;
+use crate::config::Incomplete;
+use crate::detect::{self, Tallies};
+use crate::extract;
+use crate::formats::json_value;
+use crate::gate::{self, Results, baseline, judge::Judged, rules, suppress};
+use crate::outcome::{Answer, Expectation, Finding, InputAccount, fingerprint, path_from};
+use crate::pipeline::Data;
+use crate::pipeline::check::{Source, absolute, known_as};
+use crate::pipeline::cluster::Totals;
+use crate::pipeline::repair::repairs_of;
+use crate::pipeline::undecided::{Proviso, hidden_finding};
+use crate::store::SpanStore;
+use std::collections::BTreeSet;
+
+impl Run<'_> {
+    /// Judges the traces: operations, findings and expectations, without known and suppressed problems.
+    pub(super) fn traces(&mut self, data: &Data) {
+        self.context.begin("detectors and expectations");
+        let (context, mut carriers) = (self.context, 0);
+        let (mut survey, mut overview, mut repairs, mut shown) = (None::<Survey>, None, Vec::new(), None);
+        let mut totals = self.partitions.is_some().then(Totals::default);
+        let is_whole = self.each_group(data, |run, read| {
+            // Names stay as recorded, because expectations and baselines refer to them.
+            let repaired = read.repaired();
+            let (store, graph) = (&*repaired.store, &CausalGraph::new(&repaired.store));
+            if run.plan.wants_traces() {
+                repairs.extend(repairs_of(&repaired));
+                match &mut totals {
+                    Some(totals) => totals.merge(Totals::tables(store, graph)),
+                    None => overview = Some(crate::overview::overview(store, graph)),
+                }
+            }
+            carriers += run.unchecked_carriers(read);
+            let seen = Survey::of(run.plan, store, graph);
+            match &mut survey {
+                Some(survey) => survey.merge(seen),
+                None => (survey, shown) = (Some(seen), (totals.is_some() && context.has_page()).then(|| store.clone())),
+            }
+        });
+        let Some(survey) = survey.filter(|_| is_whole) else { return };
+        if self.plan.wants_traces() {
+            self.report.analysis = overview.unwrap_or_default();
+            totals.into_iter().for_each(|totals| totals.replace_in(&mut self.report));
+            self.report.add_repairs(repairs);
+            self.missing(&survey);
+        }
+        self.unchecked_operations(carriers);
+        self.operations(data);
+        if context.stopped().is_some() {
+            return;
+        }
+        self.report.analysis.findings = self.findings(&survey.tallies);
+        self.unseen_findings(&survey);
+        // Expectations only count findings that are neither known nor suppressed; they can be known or suppressed
+        // themselves.
+        self.excuse(false);
+        let worst = self.worst_findings(&survey);
+        self.expectations(&survey, &data.spans, worst.as_deref());
+        self.excuse(true);
+        if context.has_page() {
+            context.exhibit_traces(&shown.as_ref().unwrap_or(&data.spans).repaired().store, &self.report);
+        }
+    }
+
+    /// Checks the operations in the traces. `incomplete` does not apply to them: a lost operation changes a verdict.
+    fn operations(&mut self, data: &Data) {
+        let config = &self.plan.loaded.config;
+        let sources: Vec<&str> = config.traces.inputs.iter().map(|input| input.as_ref().as_str()).collect();
+        let input = match self.report.inputs.iter().filter(|input| input.spans > 0).collect::<Vec<_>>()[..] {
+            [only] => only.path.clone(),
+            _ => sources.join(", "),
+        };
+        let known_as = self.traces_are_known_as();
+        for (_, request) in self.plan.requests().filter(|(check, _)| check.inputs.is_empty()) {
+            let lost = data.traces.iter().find_map(InputAccount::lost);
+            let source = Source { input: &input, known_as: &known_as, lost, ..Source::default() };
+            let source = Source { program: request.program.as_ref(), ..source };
+            request.options.spans(&data.spans, source, self.context, &mut self.report);
+        }
+    }
+
+    /// The name of the traces in fingerprints: the configured inputs, or else the files. It does not depend on the
+    /// number of files.
+    fn traces_are_known_as(&self) -> String {
+        let folder = absolute(self.plan.loaded.folder());
+        let named: Vec<String> = if self.inputs.paths.is_empty() {
+            let configured = self.plan.loaded.config.traces.inputs.iter();
+            configured.map(|input| path_from(&folder, &folder.join(input.as_ref()))).collect()
+        } else {
+            let files = self.report.inputs.iter().filter(|input| input.spans > 0);
+            files.map(|input| known_as(&folder, &input.path)).collect()
+        };
+        named.join(", ")
+    }
+
+    fn missing(&mut self, survey: &Survey) {
+        if let Some(message) = survey.incomplete.describe() {
+            let place = "traces".to_owned();
+            match self.plan.loaded.config.traces.incomplete {
+                Incomplete::Fail => self.gap(Answer::Unknown, place, message),
+                Incomplete::Warn => self.warn(place, message),
+            }
+        }
+    }
+
+    /// The number of spans with operations that no check covers.
+    pub(super) fn unchecked_carriers(&self, store: &SpanStore) -> usize {
+        if self.checks_spans() {
+            return 0;
+        }
+        let rules = rules::rules(&self.plan.loaded).unwrap_or_default();
+        let extracted = extract::extract(store, &rules, json_value);
+        let is_checked: Vec<bool> = store.inputs().iter().map(|path| self.is_checked(path)).collect();
+        let is_unchecked = |span: &usize| store.span(*span).position().input().is_none_or(|input| !is_checked[input]);
+        let carriers = extracted.spans.iter().map(|&span| span as usize);
+        let carriers = carriers.chain(extracted.refused.iter().map(|(span, _)| *span));
+        carriers.filter(is_unchecked).collect::<BTreeSet<usize>>().len()
+    }
+
+    /// Such spans make the gate inconclusive.
+    pub(super) fn unchecked_operations(&mut self, carriers: usize) {
+        let carry = match carriers {
+            0 => return,
+            1 => "1 span carries an operation".to_owned(),
+            spans => format!("{spans} spans carry operations"),
+        };
+        let advice = "add a [[check]] without inputs (with `fail-on = \"never\"`, it only reports)";
+        self.gap(Answer::Unknown, self.config(), format!("{carry} that no check uses; {advice}"));
+    }
+
+    fn findings(&self, tallies: &Tallies) -> Vec<Finding> {
+        let settings = self.plan.loaded.config.analyze.clone().unwrap_or_default().detectors;
+        let setting = |rule: &str| settings.iter().find(|(id, _)| id.as_ref() == rule).map(|(_, setting)| setting);
+        let mut findings = tallies.judge(None, &self.plan.thresholds);
+        findings.retain(|finding| setting(&finding.rule).is_none_or(|setting| setting.enabled));
+        for finding in &mut findings {
+            if let Some(severity) = setting(&finding.rule).and_then(|setting| setting.severity) {
+                finding.severity = severity;
+            }
+        }
+        detect::rank(&mut findings);
+        findings
+    }
+
+    /// If findings fail the gate, spans that are missing or have not ended make it inconclusive: there may be findings about
+    /// them.
+    fn unseen_findings(&mut self, survey: &Survey) {
+        let accepts = self.plan.loaded.config.traces.incomplete == Incomplete::Warn;
+        let Some(severity) = self.plan.fail_on.filter(|_| !accepts) else { return };
+        let tell = |number: usize, [one, many]: [&str; 2]| match number {
+            0 => None,
+            1 => Some(format!("1 span {one}")),
+            _ => Some(format!("{number} spans {many}")),
+        };
+        let parts = [
+            tell(survey.missing, ["is missing", "are missing"]),
+            tell(survey.open, ["has no known duration", "have no known duration"]),
+        ];
+        let parts: Vec<String> = parts.into_iter().flatten().collect();
+        if !parts.is_empty() {
+            let message = format!(
+                "{}, so that a finding of severity {severity} or above may be missing too",
+                parts.join(" and ")
+            );
+            self.gap(Answer::Unknown, "traces".to_owned(), message);
+        }
+    }
+
+    /// The findings that would count if the undecided spans have failed. One that would fail the gate makes it inconclusive.
+    fn worst_findings(&mut self, survey: &Survey) -> Option<Vec<Finding>> {
+        let (worst, undecided) = (self.findings(survey.worst.as_ref()?), survey.undecided.describe()?);
+        // Suppressions and the baseline apply to them too.
+        let (found, gate) = (std::mem::replace(&mut self.report.analysis.findings, worst), self.report.gate.clone());
+        self.excuse(false);
+        let mut worst = std::mem::replace(&mut self.report.analysis.findings, found);
+        worst.retain(|finding| self.report.excuse(&finding.fingerprint).is_none());
+        self.report.gate = gate;
+        let found = &self.report.analysis.findings;
+        if let Some(message) = self.plan.fail_on.and_then(|limit| hidden_finding(&undecided, found, &worst, limit)) {
+            self.gap(Answer::Unknown, "traces".to_owned(), message);
+        }
+        Some(worst)
+    }
+
+    /// An answer with what it rests on: fields that nothing has read, and attributes that no span has.
+    fn qualified(
+        &self,
+        mut judged: Judged,
+        that: &gate::Expression,
+        store: &SpanStore,
+        unread: Option<&Proviso>,
+    ) -> Judged {
+        let absent = if judged.answer == Answer::Holds { that.absent_attributes(store) } else { Vec::new() };
+        let is_denied = absent.iter().any(|key| !is_outcome_key(key));
+        let supposed = ["is rightly absent from all spans", "are rightly absent from all spans"];
+        let absent = Proviso::new(absent, supposed, self.context.reading());
+        let absent = absent.map(|proviso| Proviso { is_denied: proviso.is_denied && is_denied, ..proviso });
+        let provisos: Vec<&Proviso> = unread.filter(|_| that.concerns_spans()).into_iter().chain(&absent).collect();
+        if !provisos.is_empty() && matches!(judged.answer, Answer::Holds | Answer::Violated) {
+            let condition = provisos.iter().map(|proviso| &*proviso.condition).collect::<Vec<_>>().join(", and ");
+            judged.detail = Expectation::conditional_detail(&judged.detail, judged.answer, &condition);
+            if provisos.iter().any(|proviso| proviso.is_denied) {
+                judged.answer = Answer::Unknown;
+                absent.iter().for_each(|proviso| judged.detail += &format!("; {}", proviso.advice));
+            }
+        }
+        judged
+    }
+
+    /// Applies suppressions and the baseline. With `last`, entries that match nothing cause a warning.
+    fn excuse(&mut self, last: bool) {
+        let path = self.config();
+        let warnings = self.report.gate.as_ref().map_or(0, |gate| gate.warnings.len());
+        let today = jiff::Timestamp::from_second(self.context.now().as_secs() as i64).unwrap_or_default();
+        let today = today.to_zoned(jiff::tz::TimeZone::UTC).date();
+        suppress::apply(&self.plan.suppressions, &path, today, &mut self.report);
+        let stale = self.plan.baseline.as_ref().map(|known| known.excuse(&mut self.report)).unwrap_or_default();
+        let Some(gate) = &mut self.report.gate else { return };
+        if last {
+            let path = self.plan.baseline_path().display().to_string();
+            gate.warnings.extend(baseline::stale_warnings(&path, &stale));
+        } else {
+            gate.warnings.truncate(warnings);
+        }
+    }
+
+    /// Of the store, only the keys of the attributes are used.
+    fn expectations(&mut self, survey: &Survey, store: &SpanStore, worst: Option<&[Finding]>) {
+        let unread = Proviso::of_unread(survey.unread.iter().map(String::as_str), self.context.reading());
+        match &unread {
+            Some(unread) if unread.is_denied => self.gap(Answer::Unknown, "traces".to_owned(), unread.message()),
+            Some(unread) => self.warn("traces".to_owned(), unread.message()),
+            None => {}
+        }
+        let counts = |finding: &&Finding| self.report.excuse(&finding.fingerprint).is_none();
+        let findings: Vec<Finding> = self.report.analysis.findings.iter().filter(counts).cloned().collect();
+        let violated = self.report.results.iter().filter(|result| result.answer == Answer::Violated);
+        let violations = violated.filter(|result| self.report.excuse_of(result).is_none()).count() as u64;
+        let violations = (!self.plan.checks.is_empty()).then_some(violations);
+        if self.plan.loaded.config.traces.incomplete == Incomplete::Warn && survey.missing > 0 {
+            let message = format!("the parents of some spans are missing: {} in all", survey.missing);
+            self.warn("traces".to_owned(), message);
+        }
+        let all = self.plan.expectations.iter().zip(&self.plan.loaded.config.expectations).zip(&survey.evidence);
+        for ((planned, expect), evidence) in all {
+            let with = |findings: &[Finding]| {
+                planned.that.judged(evidence.as_ref().map_err(Clone::clone)?, Results { findings, violations })
+            };
+            match with(&findings) {
+                Ok(mut judged) => {
+                    let worst = worst.and_then(|findings| with(findings).ok());
+                    if worst.is_some_and(|worst| worst.answer != judged.answer) {
+                        judged.answer = Answer::Unknown;
+                        judged.detail += &format!("; {}", survey.undecided.describe().unwrap_or_default());
+                    }
+                    let judged = self.qualified(judged, &planned.that, store, unread.as_ref());
+                    let expectation = Expectation {
+                        name: planned.name.clone(),
+                        expression: expect.that.as_ref().clone(),
+                        line: planned.line,
+                        answer: judged.answer,
+                        detail: judged.detail,
+                        exemplars: judged.exemplars,
+                        fingerprint: fingerprint(&["expect", expect.that.as_ref()]),
+                    };
+                    self.report.gate.get_or_insert_default().expectations.push(expectation);
+                }
+                Err((at, message)) => {
+                    self.report.errors.push(self.plan.loaded.error_within(&expect.that, at, &message));
+                }
+            }
+        }
+    }
+}
