@@ -22,10 +22,12 @@ if command -v sha256sum >/dev/null; then sha256=(sha256sum); fi
 checksum() { "${sha256[@]}" | cut -c 1-64; }
 
 # A version does not identify the source: it stays the same from one release until the next.
+# The licences of the crates are links in a checkout and in a tar archive, but files in a zip archive.
 source_digest() (
     cd "$root"
     find Cargo.toml Cargo.lock build.rs src crates checkers/Cargo.toml checkers/src testdata/rides \
-        -type f ! -name '.*' -print0 | xargs -0 "${sha256[@]}" | sed 's/ [ *]/ /' | LC_ALL=C sort | checksum
+        -type f ! -name '.*' ! -name 'LICENSE-*' -print0 |
+        xargs -0 "${sha256[@]}" | sed 's/ [ *]/ /' | LC_ALL=C sort | checksum
 )
 
 target() {

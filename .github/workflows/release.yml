@@ -55,6 +55,8 @@ jobs:
       - run: .ci/release build dist
         env:
           PYTHON: ${{ matrix.python }}
+          # In a container, git refuses a checkout that belongs to another user.
+          CAUSET_COMMIT: ${{ github.sha }}
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.runner }}

@@ -82,6 +82,14 @@ fn a_release_of_the_same_source_is_downloaded_once() {
 }
 
 #[test]
+fn a_licence_is_the_same_source_as_a_link_and_as_a_file() {
+    let (machine, digest) = (Machine::new("licence", RELEASED), "source/integrations/install.sh source");
+    let linked = machine.stdout(&format!("ln -s ../LICENSE-MIT source/crates/LICENSE-MIT; {digest}"));
+    let unzipped = "rm source/crates/LICENSE-MIT; printf ../LICENSE-MIT >source/crates/LICENSE-MIT";
+    assert_eq!(machine.stdout(&format!("{unzipped}; {digest}")), linked);
+}
+
+#[test]
 fn without_a_release_that_fits_it_is_built_once() {
     let cases = [
         ("none", RELEASED, "rm -r releases"),

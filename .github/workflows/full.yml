@@ -1,0 +1,29 @@
+# Once a week, the parts of .ci/full that need neither namespaces nor a program from outside Debian, PyPI and npm.
+name: full
+
+on:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  part:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [docs, semver, scripts, slow, exhaustive, fuzz, clients, page, databases, application, races, crates, packaged, release, git_cargo, git_pip, spark]
+    runs-on: ubuntu-24.04
+    container: rust:1.95-bookworm
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The part `scripts` reads a release from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: apt-get update -qq && apt-get install --yes -qq --no-install-recommends iproute2 postgresql procps python3-venv redis-server
+      - run: .ci/full ${{ matrix.part }}
