@@ -99,6 +99,8 @@ class Outcome:
     # One of VERDICTS, or `error`.
     verdict: str
     reason: str
+    # The properties that it violates.
+    violated: list[str]
 
 
 @dataclass(frozen=True)
@@ -122,7 +124,8 @@ class Runner:
         verdict = VERDICTS.get(ended.returncode, "error")
         if verdict in expected:
             shutil.rmtree(folder)
-        return Outcome(shlex.join(words), verdict, "; ".join(reasons) or ended.stderr.strip())
+        violated = {result["property"] for result in report.get("results", []) if result["verdict"] == "violated"}
+        return Outcome(shlex.join(words), verdict, "; ".join(reasons) or ended.stderr.strip(), sorted(violated))
 
     def correct(self, system: str, seed: int) -> Outcome:
         workload = WORKLOADS[system][seed % len(WORKLOADS[system])]
@@ -166,7 +169,8 @@ def known_bugs(runner: Runner, pool: ThreadPoolExecutor, bugs: list[str], seed: 
     for bug, (outcome, runs, elapsed) in zip(bugs, pool.map(lambda bug: runner.hunt(bug, seed), bugs), strict=True):
         is_caught = outcome.verdict == "violated" and elapsed <= LIMIT
         caught += is_caught
-        result = "caught" if is_caught else f"error: {outcome.reason}" if outcome.verdict == "error" else "missed"
+        failure = f"error: {outcome.reason}" if outcome.verdict == "error" else "missed"
+        result = f"caught by {', '.join(outcome.violated)}" if is_caught else failure
         print(f"{bug:<32} {runs:>2} runs, {elapsed:>2.0f} s: {result}", flush=True)
     print(f"{caught} of {len(bugs)} known bugs caught within {LIMIT} s each")
 

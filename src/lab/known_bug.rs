@@ -8,6 +8,7 @@ use crate::node::Mutant;
 /// The warning for a run that has not found the bug that it had enabled.
 pub(crate) fn missed_bug_hint(system: &str, mutant: &Mutant) -> String {
     let (mut faults, mut options, mut beyond) = (Vec::new(), Vec::new(), None);
+    let mut holds_writes = false;
     if is_run_file(mutant.witness) {
         options = read_run_file(mutant.witness, algorithms::by_id).map(|run| run.options).unwrap_or_default();
     } else if let Ok(script) = Script::read(mutant.witness, algorithms::by_id) {
@@ -18,7 +19,8 @@ pub(crate) fn missed_bug_hint(system: &str, mutant: &Mutant) -> String {
                 ScriptCommand::Drop { .. } => faults.push("partition"),
                 ScriptCommand::Flush(nodes) if !nodes.is_empty() => faults.extend(["partition", "delay"]),
                 ScriptCommand::Deliver { .. } | ScriptCommand::Again { .. } => faults.push("delay"),
-                ScriptCommand::Hold(_) | ScriptCommand::Wipe(_) | ScriptCommand::Rot(_) => beyond = Some("a disk"),
+                ScriptCommand::Hold(_) => holds_writes = true,
+                ScriptCommand::Wipe(_) | ScriptCommand::Rot(_) => beyond = Some("a disk"),
                 ScriptCommand::Wait { nodes, .. } if !nodes.is_empty() => beyond = Some("a clock"),
                 _ => {}
             }
@@ -27,6 +29,12 @@ pub(crate) fn missed_bug_hint(system: &str, mutant: &Mutant) -> String {
     }
     let tolerated = algorithms::by_id(system).map_or(&[][..], |system| system.about().tolerates);
     faults.retain(|fault| tolerated.contains(fault));
+    // A write that is held back and then lost in a crash is one that was not synced.
+    if holds_writes && faults.contains(&"crash") {
+        faults = vec!["power-loss"];
+    } else if holds_writes {
+        beyond = beyond.or(Some("a disk"));
+    }
     faults.sort_unstable();
     faults.dedup();
     let faults = if faults.is_empty() { "all".to_owned() } else { faults.join(",") };

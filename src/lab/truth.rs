@@ -43,7 +43,7 @@ pub fn read(path: &Path) -> Result<Truth, String> {
     parse(&text)
 }
 
-fn parse(text: &str) -> Result<Truth, String> {
+pub(crate) fn parse(text: &str) -> Result<Truth, String> {
     let file: File<'_> = serde_json::from_str(text).map_err(|error| error.to_string())?;
     let mut truth = Truth { nodes: file.nodes, windows: file.faults, ..Truth::default() };
     for event in file.events {

@@ -13,7 +13,6 @@ use crate::config::FailOn;
 use crate::external::{ModelProgram, ModelSession};
 use crate::extract::Rule;
 use crate::formats::input;
-use crate::harness::HISTORY_FILE;
 use crate::outcome::{
     Answer, CheckResult, Circumstances, FullReport, InputAccount, InputError, RemarkKind, Report, Unknown, UnreadField,
     path_from,
@@ -24,7 +23,6 @@ use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
 use causet_checkers::properties;
 use causet_checkers::{Clocks, Prepared, Query, Shrink, prepare};
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -117,7 +115,10 @@ impl CheckRequest {
         for (input, history) in &data.histories {
             self.history(history, data.merged.as_ref().unwrap_or(&data.inputs[*input]), data, context, &mut report);
         }
-        if !data.traces.is_empty() {
+        let others = self.without_traces_of_runs(data);
+        let unchecked = others.as_ref().unwrap_or(data);
+        if !unchecked.traces.is_empty() {
+            let data = unchecked;
             let named = |name: &dyn Fn(&str) -> String| {
                 data.traces.iter().map(|traces| name(&traces.path)).collect::<Vec<_>>().join(", ")
             };
@@ -203,24 +204,6 @@ impl CheckRequest {
         }
     }
 
-    /// The traces of a run have the operations of its history again, so they only explain it. Rules and an order from spans
-    /// are about the traces, though.
-    fn once_for_each_run(&self, places: &[input::InputPlace]) -> Vec<input::InputPlace> {
-        let needs_spans = !self.options.rules.is_empty() || !matches!(self.options.order, OperationOrder::Times(_));
-        let folder_of = |place: &input::InputPlace, name: &str| match place {
-            input::InputPlace::File { path, .. } if faults::is_of_run(path, name) => path.parent().map(absolute),
-            _ => None,
-        };
-        let runs: BTreeSet<PathBuf> = places.iter().filter_map(|place| folder_of(place, HISTORY_FILE)).collect();
-        let once = |place: &input::InputPlace| match (place, folder_of(place, faults::TRACES_FILE)) {
-            (input::InputPlace::File { path, .. }, Some(run)) if runs.contains(&run) && !needs_spans => {
-                input::InputPlace::Ignored { path: path.clone(), rule: "the run is checked in its history".to_owned() }
-            }
-            _ => place.clone(),
-        };
-        places.iter().map(once).collect()
-    }
-
     /// Checks the history of one input of the data.
     pub(super) fn history(
         &self,
@@ -239,8 +222,8 @@ impl CheckRequest {
             is_built_in.then(|| renamed(history, self.options.model.as_deref())).flatten().unzip();
         let history = renamed.as_ref().unwrap_or(history);
         report.remark(&input.path, RemarkKind::Assumption, assumption);
-        let recorded = self.of_recorded_run(&input.path, report);
-        let run = super::trial::run_of(&input.path);
+        let recorded = data.may_be_of_run(&input.path).then(|| self.of_recorded_run(&input.path, report)).flatten();
+        let run = recorded.as_ref().and_then(|_| super::trial::run_of(&input.path));
         if let Some(run) = self.run_with_levels(run.as_ref()).filter(|_| input.lost().is_none() && !history.is_empty())
         {
             return self.levels(&run, &input.path, context, report);

@@ -1,31 +1,40 @@
 //! The faults of a run, as recorded in the `truth.json` of a simulated one or the `faults.json` of a real one.
 
 use super::Context;
+use crate::formats::input::again;
 use crate::harness::{HISTORY_FILE, MANIFEST_FILE, RunManifest};
 use crate::lab::truth::{self, Truth};
 use crate::outcome::{CheckResult, FaultWindow, Report};
 use crate::store::SpanStore;
 use causet_checkers::history::History;
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 pub(super) const TRACES_FILE: &str = "traces.otlp.jsonl";
 const TRUTH_FILE: &str = "truth.json";
 
+fn is_named(file: &Path, name: &str) -> bool {
+    matches!(file.file_name().and_then(|own| own.to_str()?.strip_prefix(name)), Some("" | ".gz" | ".zst"))
+}
+
 /// Whether a file has this name, compressed or not, and is beside the faults of a run.
-pub(super) fn is_of_run(file: &Path, name: &str) -> bool {
-    let ending = file.file_name().and_then(|own| own.to_str()?.strip_prefix(name));
-    matches!(ending, Some("" | ".gz" | ".zst"))
-        && [MANIFEST_FILE, TRUTH_FILE].iter().any(|faults| file.with_file_name(faults).is_file())
+pub(super) fn is_of_run(file: &Path, name: &str, exists: &dyn Fn(&Path) -> bool) -> bool {
+    is_named(file, name) && [MANIFEST_FILE, TRUTH_FILE].iter().any(|faults| exists(&file.with_file_name(faults)))
 }
 
 /// All faults of the run that has written a file, by the clock of the file's operations. `carrier` has their spans if the file
 /// is the traces.
-pub(super) fn injected(file: &Path, history: &History, carrier: Option<&SpanStore>) -> Option<Vec<FaultWindow>> {
-    let (windows, shift) = match RunManifest::beside(file) {
-        Some(Ok(run)) => (run.faults, carrier.map_or(0, |_| run.epoch_ns)),
-        _ => {
-            let truth = truth::read(&truth_beside(file)?).ok()?;
+///
+/// # Errors
+/// The list of faults beside the file can't be read.
+pub(super) fn injected(
+    file: &Path,
+    history: &History,
+    carrier: Option<&SpanStore>,
+) -> Result<Option<Vec<FaultWindow>>, String> {
+    let found = match RunManifest::beside(file).transpose()? {
+        Some(run) => Some((run.faults, carrier.map_or(0, |_| run.epoch_ns))),
+        None => truth_beside(file).transpose()?.and_then(|truth| {
             // The `truth.json` of another run has other clients.
             truth.nodes.iter().find(|node| !history.is_empty() && *node == history.process(0))?;
             let shift = |spans: &SpanStore| {
@@ -33,20 +42,21 @@ pub(super) fn injected(file: &Path, history: &History, carrier: Option<&SpanStor
                 history.time_ns(0)?.0.checked_sub(truth.operations.get(&format!("{span:016x}"))?.0)
             };
             let shift = carrier.map_or(Some(0), shift)?;
-            (truth.windows, shift)
-        }
+            Some((truth.windows, shift))
+        }),
     };
+    let Some((windows, shift)) = found else { return Ok(None) };
     let shifted = |window: FaultWindow| FaultWindow {
         start_ns: window.start_ns.saturating_add(shift),
         end_ns: window.end_ns.map(|end| end.saturating_add(shift)),
         ..window
     };
-    Some(windows.into_iter().map(shifted).collect())
+    Ok(Some(windows.into_iter().map(shifted).collect()))
 }
 
 /// Adds the active faults to the counterexamples of runs.
 pub(super) fn note(report: &mut Report, context: &Context) {
-    let mut read: BTreeMap<PathBuf, Option<Truth>> = BTreeMap::new();
+    let mut read: BTreeMap<String, Option<Truth>> = BTreeMap::new();
     let traces: Vec<String> =
         report.inputs.iter().filter(|input| input.spans > 0).map(|input| input.path.clone()).collect();
     let has_page = context.has_page();
@@ -66,13 +76,12 @@ pub(super) fn note(report: &mut Report, context: &Context) {
                 operation.times().map(|(call, ret)| (since_start(call), ret.map(since_start)))
             });
         }
-        for path in files.iter().filter_map(|file| truth_beside(Path::new(file))) {
+        for file in &files {
             let load = || {
-                truth::read(&path).inspect_err(|message| {
-                    context.note(&format!("{}: no faults are shown: {message}", path.display()));
-                })
+                let note = |message| context.note(&format!("no faults are shown: {message}"));
+                truth_beside(Path::new(file))?.map_err(note).ok()
             };
-            if let Some(truth) = read.entry(path.clone()).or_insert_with(|| load().ok()) {
+            if let Some(truth) = read.entry(file.clone()).or_insert_with(load) {
                 apply(truth, result);
                 context.exhibit_faults(&result.input, &truth.windows, |history, operation| match operation.span {
                     // The `truth.json` of another run has other clients.
@@ -86,9 +95,12 @@ pub(super) fn note(report: &mut Report, context: &Context) {
 }
 
 /// The `truth.json` beside a file of a simulated run.
-fn truth_beside(file: &Path) -> Option<PathBuf> {
+fn truth_beside(file: &Path) -> Option<Result<Truth, String>> {
     let path = file.with_file_name(TRUTH_FILE);
-    ([HISTORY_FILE, TRACES_FILE].iter().any(|name| is_of_run(file, name)) && path.is_file()).then_some(path)
+    let content =
+        [HISTORY_FILE, TRACES_FILE].iter().any(|name| is_named(file, name)).then(|| again::content(&path))??;
+    let parse = |bytes: Vec<u8>| truth::parse(&String::from_utf8_lossy(&bytes));
+    Some(content.and_then(|bytes| parse(bytes).map_err(|message| format!("{}: {message}", path.display()))))
 }
 
 fn apply(truth: &Truth, result: &mut CheckResult) {

@@ -9,6 +9,7 @@
 //! [`CheckRequest`] and [`Plan::run`] return a [`FullReport`](crate::outcome::FullReport), which also has assumptions and
 //! warnings.
 
+mod acknowledgments;
 mod analyze;
 #[cfg(feature = "backends")]
 mod backend;
@@ -30,6 +31,7 @@ mod gate;
 mod logs;
 mod memory;
 mod merge;
+mod once;
 mod order;
 mod output_file;
 mod own_model;
@@ -53,6 +55,8 @@ mod unread;
 mod why;
 mod workload;
 
+#[doc(hidden)]
+pub use acknowledgments::early_acknowledgment;
 pub use analyze::{AnalyzeOptions, analyze};
 pub use baseline::{BaselineUpdate, is_conclusive, update_baseline};
 pub use check::{CheckOptions, CheckRequest};

@@ -2,7 +2,8 @@
 
 use super::check::CheckRequest;
 use super::trial::without_final_reads;
-use super::{Context, Inputs, OperationOrder};
+use super::{Context, Data, Inputs, OperationOrder};
+use crate::formats::input::again;
 use crate::harness::RunManifest;
 use crate::node::host::Observed;
 use crate::node::{ClientOperation, NodeId, Performed, Response, System};
@@ -27,7 +28,7 @@ impl SystemRun<'_> {
         let (broken, options) = (Vec::new(), self.options.to_vec());
         let observed = Observed { options, performed, broken, liveness: None, record: None };
         let mut results = lab::judge(self.system, &observed, Shrink::Auto).results;
-        // Invariants are about the state inside the servers, which nobody has seen.
+        // These are about the state inside the servers, which nobody has seen.
         results.retain(|result| result.property != "invariants");
         for result in &mut results {
             history.clone_into(&mut result.input);
@@ -42,7 +43,7 @@ impl SystemRun<'_> {
                 example.note_faults(self.faults, |of| Some((of.call_ns?, of.return_ns)));
             }
         }
-        context.exhibit_run(|| super::read(&Inputs::new([history]), context), &results, self.faults);
+        context.exhibit_run(|| read_history(history, context), &results, self.faults);
         let mut report = Report { results, ..Report::new("check") }.into();
         super::why::explain_recorded_run(self.system, &observed, Path::new(history), context, &mut report);
         report
@@ -52,7 +53,7 @@ impl SystemRun<'_> {
     fn check_file(&self, history: &str, context: &Context) -> FullReport {
         // The level of an operation is among its other fields.
         let literal = context.clone().with_reading(|reading| reading.is_literal = true);
-        let data = super::read(&Inputs::new([history]), &literal);
+        let data = read_history(history, &literal);
         let performed = data.histories.iter().flat_map(|(_, history)| performed(history)).collect();
         self.check(performed, history, context)
     }
@@ -80,6 +81,14 @@ impl CheckRequest {
             "the levels of a run are checked as in that run; options of the model and of clocks need --property";
         part.remark(history, RemarkKind::Warning, has_options.then(|| unused.to_owned()));
         report.append(part);
+    }
+}
+
+/// Reads a file that may be a member of an archive.
+fn read_history(path: &str, context: &Context) -> Data {
+    match (!Path::new(path).is_file()).then(|| again::content(Path::new(path))).flatten() {
+        Some(Ok(bytes)) => super::read_bytes(path, &bytes, context),
+        _ => super::read(&Inputs::new([path]), context),
     }
 }
 

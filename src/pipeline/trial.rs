@@ -1,11 +1,15 @@
 //! Tests a cluster of real processes, and checks what was recorded.
 
+use super::check::known_as;
+use super::faults::TRACES_FILE;
 use super::promises::SystemRun;
-use super::{CheckOptions, CheckRequest, Context, Done, Inputs};
+use super::{CheckOptions, CheckRequest, Context, Done, Inputs, acknowledgments};
 use crate::formats::{json_text, json_value};
-use crate::harness::{self, ClusterUnderTest, Conducted, HISTORY_FILE, OperationSource, RunManifest, TrialPlan};
+use crate::harness::{
+    self, ClusterUnderTest, Conducted, Disruption, HISTORY_FILE, OperationSource, RunManifest, TrialPlan,
+};
 use crate::node::System;
-use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report, Unknown};
+use crate::outcome::{Answer, Circumstances, FullReport, InputError, RemarkKind, Report, Unknown};
 use causet_checkers::history::Value;
 use causet_checkers::models;
 use std::path::Path;
@@ -100,7 +104,7 @@ impl ClusterTest {
 
     /// Checks a run against the guarantee.
     pub fn check(&self, run: Conducted, context: &Context) -> FullReport {
-        let Conducted { performed, summary, failures, gap, has_final_reads, caveats, claim: _claim, .. } = run;
+        let Conducted { performed, summary, mut failures, gap, has_final_reads, caveats, claim: _claim, .. } = run;
         let history = self.trial.out.join(HISTORY_FILE).display().to_string();
         let mut report = match &self.guarantee {
             _ if performed.is_empty() || context.stopped().is_some() => Report::new(self.command).into(),
@@ -112,6 +116,7 @@ impl ClusterTest {
                 run.check(performed, &history, context)
             }
         };
+        failures.extend(self.check_acknowledgments(&history, context, &mut report).err());
         self.command.clone_into(&mut report.command);
         // What the check has read from `faults.json` is known here at first hand.
         report.cause = report.cause.take().filter(|_| context.stopped().is_some());
@@ -135,6 +140,27 @@ impl ClusterTest {
         report.run = Some(summary);
         report
     }
+
+    /// Of an included system under `power-loss`. The manifest keeps a violation for later checks, which read only the history.
+    fn check_acknowledgments(&self, history: &str, context: &Context, report: &mut FullReport) -> Result<(), String> {
+        let Guarantee::System(system, _) = self.guarantee else { return Ok(()) };
+        if !self.trial.faults.contains(&Disruption::PowerLoss) || context.stopped().is_some() {
+            return Ok(());
+        }
+        let Some(found) = acknowledgments::in_file(system, &self.trial.out.join(TRACES_FILE), context)? else {
+            return Ok(());
+        };
+        CheckOptions::default().add_early_acknowledgment(history, &found, report);
+        self.trial.amend_manifest(|manifest| manifest.early_acknowledgment = Some(found))
+    }
+}
+
+impl CheckOptions {
+    fn add_early_acknowledgment(&self, input: &str, description: &str, report: &mut FullReport) {
+        let known_as = &known_as(&self.folder, input);
+        let about = Circumstances { check: &self.name, input, known_as, ..Circumstances::default() };
+        self.add(vec![acknowledgments::violated(&about, description)], report);
+    }
 }
 
 impl CheckRequest {
@@ -142,6 +168,9 @@ impl CheckRequest {
     /// If that run was inconclusive, so is the report.
     pub(super) fn of_recorded_run(&self, input: &str, report: &mut FullReport) -> Option<Self> {
         let run = note_recorded_run(input, input, report)?;
+        if let Some(description) = &run.early_acknowledgment {
+            self.options.add_early_acknowledgment(input, description, report);
+        }
         let mut request = self.clone();
         request.options.model = request.options.model.or_else(|| run.model.clone());
         let id = |model: Option<&str>| model.map(|id| models::find(id).map_or(id, |entry| entry.id).to_owned());

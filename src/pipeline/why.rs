@@ -9,7 +9,7 @@ use crate::formats::input::{self, InputPlace};
 use crate::formats::journal::JournalEvent;
 use crate::formats::sidenotes::Sidenotes;
 use crate::formats::{self, Source, journal, json_value};
-use crate::harness::{HISTORY_FILE, MANIFEST_FILE, RunManifest};
+use crate::harness::RunManifest;
 use crate::lab;
 use crate::node::System;
 use crate::node::host::Observed;
@@ -83,7 +83,8 @@ impl Surroundings<'_> {
             (None, None) => RunRecords::Nothing,
         };
         let file = self.file.map(|(path, _)| path).or(self.only_traces);
-        let injected = file.and_then(|file| super::faults::injected(file, checked.history, checked.carrier));
+        let injected = file.map_or(Ok(None), |file| super::faults::injected(file, checked.history, checked.carrier));
+        let injected = injected.map_err(|problem| problems.push(problem)).unwrap_or_default();
         let is_of_run = injected.is_some();
         let is_wanted = self.is_always || is_of_run || !matches!(records, RunRecords::Nothing);
         if is_wanted {
@@ -149,20 +150,13 @@ impl Surroundings<'_> {
     pub(super) fn sidenotes(&self, context: &Context, problems: &mut Vec<String>) -> Sidenotes {
         let has_notes = |(_, format): &(&Path, &str)| matches!(*format, "jepsen-edn" | "jepsen-json" | "jsonl");
         let Some((path, format)) = self.file.filter(has_notes) else { return Sidenotes::default() };
-        let (mut notes, mut manifest) = (Sidenotes::default(), None::<RunManifest>);
-        let mut read = |file: &Path, source: &mut Source| {
-            if file == path {
-                notes = Sidenotes::read(source, format == "jepsen-edn").map_err(|error| error.to_string())?;
-            } else {
-                manifest = serde_json::from_reader(std::io::BufReader::new(source)).ok();
-            }
+        let mut notes = Sidenotes::default();
+        let mut read = |_: &Path, source: &mut Source| {
+            notes = Sidenotes::read(source, format == "jepsen-edn").map_err(|error| error.to_string())?;
             Ok(())
         };
-        let is_of_run = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with(HISTORY_FILE));
-        let files: Vec<_> =
-            [path.to_owned()].into_iter().chain(is_of_run.then(|| path.with_file_name(MANIFEST_FILE))).collect();
-        problems.extend(rereading(context).each(&files, &mut read).err());
-        if let Some(run) = manifest {
+        problems.extend(rereading(context).each(&[path.to_owned()], &mut read).err());
+        if let Some(Ok(run)) = RunManifest::beside(path) {
             (notes.faults, notes.has_all_faults) = (run.faults, true);
         } else if format != "jsonl" {
             notes.has_all_faults = self.run.is_some_and(|run| run.has_maelstrom_files);
@@ -215,7 +209,12 @@ fn examples_of(results: &[CheckResult]) -> Vec<Example<'_>> {
 
 /// What counterexamples with one explanation have in common. Without a culprit, the server that answered tells them apart.
 fn parties(why: &Why) -> impl PartialEq + use<'_> {
-    (why.mechanism, &why.node, why.node.as_ref().or(why.answered_by.as_ref()), &why.fault)
+    (
+        why.mechanism,
+        &why.node,
+        why.node.as_ref().or(why.answered_by.as_ref()),
+        why.fault.as_ref().or(why.fault_between.as_ref()),
+    )
 }
 
 /// Explains the earliest of some counterexamples.

@@ -7,6 +7,7 @@ use super::ending::{Ending, Place};
 use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
 use super::route::Route;
 use crate::formats::sidenotes::Sidenotes;
+use crate::harness::Disruption;
 use crate::outcome::{FaultWindow, WhyBasis};
 
 /// A fault acts some time after the nemesis has asked for it.
@@ -69,14 +70,15 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
         clues.wrong.witnesses.is_empty() && (execution.basis == WhyBasis::History || clues.wrong.end.is_some());
     let has_gap = has_gap(execution, &nodes, (since, until));
     let servers: Vec<Party> = routes().filter_map(|route| route.server).collect();
-    let between = between(recorded, execution, &servers, (since, until));
+    let (between, is_only) = between(recorded, execution, &servers, (since, until)).unzip();
     // A paused process may take its messages all the same, so that none seems late.
     let was_paused = recorded.iter().any(|window| {
         window.kind == "pause" && named(window, execution, &nodes) > 0 && overlap(window, since, until) >= 0
     });
     // Where the records prove that nothing was disturbed, a fault at that time is a coincidence.
     let may_be_unseen = is_blind || has_gap || execution.basis == WhyBasis::Spans;
-    let recorded = disturbance.and_then(|found| behind(recorded, clues, found)).or(between.filter(|_| may_be_unseen));
+    let unseen = between.filter(|_| may_be_unseen && is_only == Some(true));
+    let recorded = disturbance.and_then(|found| behind(recorded, clues, found)).or(unseen);
     let inferred = disturbance.filter(|_| recorded.is_none() && !notes.has_all_faults);
     Blame {
         disturbance,
@@ -87,6 +89,7 @@ pub(super) fn blame<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, notes: &'c Si
         is_undisturbed: disturbance.is_none()
             && is_quiet
             && recorded.is_none()
+            && (between.is_none() || !may_be_unseen)
             && (!was_paused || is_of_shared_state)
             && !is_blind
             && !has_gap
@@ -116,13 +119,13 @@ fn named(window: &FaultWindow, execution: &Execution<'_>, nodes: &[Party]) -> us
 }
 
 /// The fault in a period that can have kept a value from some servers. One that tells them apart comes first, and one that
-/// names no node last.
+/// names no node last. With it, whether no other one is as likely.
 fn between<'f>(
     recorded: &'f [FaultWindow],
     execution: &Execution<'_>,
     servers: &[Party],
     (since, until): (i64, i64),
-) -> Option<&'f FaultWindow> {
+) -> Option<(&'f FaultWindow, bool)> {
     let named = |window: &FaultWindow| named(window, execution, servers);
     let fits = |window: &&FaultWindow| {
         window.start_ns <= until
@@ -130,11 +133,11 @@ fn between<'f>(
             && (named(window) > 0 || window.nodes.is_empty())
             && [Trouble::Loss, Trouble::Delay].into_iter().any(|trouble| can_cause(&window.kind, trouble))
     };
-    recorded.iter().filter(fits).max_by_key(|window| {
-        let (is_apart, is_grave) =
-            ((1..servers.len()).contains(&named(window)), can_cause(&window.kind, Trouble::Loss));
-        (named(window) > 0, is_grave, is_apart, overlap(window, since, until))
-    })
+    let class = |window: &FaultWindow| (named(window) > 0, can_cause(&window.kind, Trouble::Loss));
+    let best = recorded.iter().filter(fits).max_by_key(|window| {
+        (class(window), (1..servers.len()).contains(&named(window)), overlap(window, since, until))
+    })?;
+    Some((best, recorded.iter().filter(fits).filter(|window| class(window) == class(best)).count() == 1))
 }
 
 /// Whether it is more than a reply that its client no longer waited for, or a message that a busy machine held up.
@@ -178,12 +181,11 @@ fn may_be_injected(disturbance: &Disturbance, clues: &Clues<'_>, notes: &Sidenot
     !notes.has_all_faults || notes.faults.iter().any(is_behind)
 }
 
-/// Whether a recorded fault can be behind a trouble. One of an unknown kind can be behind any.
+/// Whether a recorded fault can be behind a trouble. One of real processes counts as its twin in the simulator, and one of an
+/// unknown kind can be behind any.
 fn can_cause(kind: &str, trouble: Trouble) -> bool {
-    match kind {
-        "crash" | "wipe" | "crash-sending" | "power-failure" | "power-loss" => {
-            matches!(trouble, Trouble::Crash | Trouble::Loss)
-        }
+    match Disruption::by_id(kind).map_or(kind, |fault| fault.simulated_id()) {
+        "crash" | "wipe" | "crash-sending" | "power-failure" => matches!(trouble, Trouble::Crash | Trouble::Loss),
         "partition" | "pause" => !matches!(trouble, Trouble::Duplicate | Trouble::Clock),
         "drop" | "drop-large" | "one-way" | "ring" => trouble == Trouble::Loss,
         "delay" | "reorder" | "slow" => matches!(trouble, Trouble::Delay | Trouble::Pause),

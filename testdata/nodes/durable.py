@@ -1,7 +1,7 @@
-"""A register node for the tests of `power-loss`: `durable.py WAY`.
+"""A register node for the tests of `power-loss`: `durable.py WAY [FUNCTION]`.
 
 WAY is how it makes a write durable before it replies: `fsync`, `dsync`, `msync` or `rename`.
-With `forgetful-` before it, it omits the last sync.
+With `forgetful-` before it, it omits the last sync. It omits the `fsync` of FUNCTION.
 """
 
 import fcntl
@@ -40,7 +40,7 @@ class Log:
         self.mapping = mmap.mmap(self.file, LOG_BYTES)
         self.text = self.mapping[: self.mapping.rfind(b"\n") + 1]
 
-    def append(self, entry: object) -> None:
+    def append(self, entry: object, function: str) -> None:
         start, line = len(self.text), json.dumps(entry).encode() + b"\n"
         self.text += line
         if WAY == "msync":
@@ -56,7 +56,7 @@ class Log:
                 sync(self.path.parent)
         else:
             os.pwrite(self.file, line, start)
-            if WAY == "fsync" and SYNCS:
+            if WAY == "fsync" and SYNCS and function not in sys.argv[2:]:
                 os.fdatasync(self.file)
 
 
@@ -68,7 +68,7 @@ def answer(body: Body, log: Log, values: dict[int, int]) -> Body:
         return {"type": "error", "code": 22}
     if kind in ("write", "cas"):
         values[key] = body["value" if kind == "write" else "to"]
-        log.append([key, values[key]])
+        log.append([key, values[key]], kind)
     return {"type": f"{kind}_ok"} | ({"value": values[key]} if kind == "read" else {})
 
 

@@ -40,6 +40,25 @@ fn traces(experiment: &Experiment, run: &Run) -> SpanStore {
     store.finish()
 }
 
+/// `causet run` relies on this invariant for bugs that clients seldom see. A false alarm would fail a correct system.
+#[test]
+fn only_a_server_that_does_not_wait_for_its_disk_is_seen_to_acknowledge_early() {
+    let early = |system: &'static dyn System, seed, bug| {
+        let experiment = Experiment { operations: 60, active_ns: 2 * SECOND, ..Experiment::hard(system, seed, bug) };
+        causet::pipeline::early_acknowledgment(system, &traces(&experiment, &record(&experiment)))
+    };
+    algorithms::ALL.par_iter().for_each(|system| {
+        let about = system.about();
+        for seed in (1..=4).filter(|_| !system.acknowledgments().is_empty()) {
+            assert_eq!(early(*system, seed, None), None, "{} seed {seed}", about.entry.id);
+        }
+        for bug in about.mutants.iter().filter(|bug| bug.id.ends_with("-before-fsync") || bug.id == "diff-logged-late")
+        {
+            assert!((1..=40).any(|seed| early(*system, seed, Some(*bug)).is_some()), "{}/{}", about.entry.id, bug.id);
+        }
+    });
+}
+
 /// All files of a run, concatenated.
 fn bytes(experiment: &Experiment) -> Vec<u8> {
     let (run, judgement) = lab::perform(experiment, Recording::Full, Shrink::Off);

@@ -228,6 +228,12 @@ fn table(text: &mut String, title: &str, runs: &[&Scored]) {
     for kind in Mechanism::ALL.into_iter().filter(|kind| count(kind) > 0) {
         row(&format!("mechanism `{}`", kind.id()), &|run, _| run.mechanism == kind, mechanism, &[]);
     }
+    for kind in Mechanism::ALL {
+        let is_by_it: Test<'_> = &|run, at| has_node(run) && is_named(run, at) && run.whys[at].mechanism == kind;
+        if runs.iter().any(|run| is_by_it(run, 0) || is_by_it(run, 1)) {
+            row(&format!("node, where `{}` names one", kind.id()), is_by_it, node, &[]);
+        }
+    }
     put!(text);
 }
 

@@ -1,6 +1,6 @@
 //! `causet run NAME.toml`, on the small server in `testdata/clusters/`. `tests/clusters/run.sh` has real servers.
 
-use super::{causet, finish, folder, report, signal, until, verdicts};
+use super::{causet, finish, folder, is_required, report, signal, until, verdicts};
 use serde_json::Value;
 use std::fs;
 use std::io::Write;
@@ -13,10 +13,11 @@ const PYTHON_CLIENT: &str = "file = 'client.py'";
 struct Project(PathBuf);
 
 impl Project {
-    /// `None` where namespaces are forbidden.
+    /// `None` where namespaces are forbidden, unless `CAUSET_SERVERS` names them.
     fn new(name: &str, cluster: &str, client: &str) -> Option<Self> {
         let probe = Command::new("unshare").args(["--user", "--map-root-user", "--net", "--mount", "true"]).output();
         if !probe.is_ok_and(|probe| probe.status.success()) {
+            assert!(!is_required("namespaces"), "CAUSET_SERVERS has namespaces, but they are forbidden");
             // Unlike `eprintln!`, this is not captured.
             let _ = writeln!(std::io::stderr(), "skipped a test of a cluster file: user namespaces are forbidden");
             return None;
@@ -160,6 +161,25 @@ fn a_node_is_a_machine_of_its_own_and_its_spans_are_in_the_traces() {
 }
 
 #[test]
+#[cfg(feature = "collect")]
+fn received_spans_that_can_not_be_read_are_an_error_and_stay() {
+    let more = "nodes = 1\ninit = 'echo damaged >out/nodes/.causet/store/part'";
+    let Some(project) = Project::of_server("received", "proxy {peers} --spans", more) else { return };
+    assert_says(&finish(&mut project.run("--duration 1s"), 2), "what was received stays in");
+    assert!(fs::read_dir(project.0.join("out/nodes/.causet/store")).unwrap().count() > 1);
+}
+
+#[test]
+fn a_python_client_may_have_the_name_of_its_library() {
+    let Some(project) = Project::new("shadow", "start = 'sleep 600'\nready = 'true'", "file = 'colorsys.py'") else {
+        return;
+    };
+    project.write("helper.py", "connect = str");
+    project.write("colorsys.py", "from colorsys import ONE_THIRD\nfrom helper import connect\napply = lambda *_: None");
+    finish(&mut project.replay("operation = [{ client = 'c1', at-ns = 1, f = 'write', key = '0', input = '1' }]"), 0);
+}
+
+#[test]
 fn a_command_speaks_the_protocol_and_may_have_a_part_of_the_workload() {
     let Some(project) = Project::new("command", "start = 'sleep 600'\nready = 'true'", "command = 'sh client.sh'")
     else {
@@ -246,7 +266,7 @@ fn a_clock_jumps_or_the_run_is_refused() {
     // A file that is no library is not loaded, as by a static program.
     let ignored = finish(project.replay(jump).env("CAUSET_LIBFAKETIME", project.0.join("client.py")), 2);
     assert_says(&ignored, "has not loaded libfaketime");
-    if std::env::var("CAUSET_SERVERS").is_ok_and(|names| names.contains("libfaketime")) {
+    if is_required("libfaketime") {
         project.replay(jump).output().unwrap();
         let times: Vec<u64> = project.read("times").lines().map(|line| line.parse().unwrap()).collect();
         assert!(times.iter().any(|time| *time >= times[0] + 10_000), "{times:?}");

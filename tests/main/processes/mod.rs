@@ -31,6 +31,11 @@ fn folder(name: &str) -> PathBuf {
     path
 }
 
+/// Whether `CAUSET_SERVERS` names something, so that a test fails without it instead of being skipped.
+fn is_required(what: &str) -> bool {
+    std::env::var("CAUSET_SERVERS").is_ok_and(|names| names.split(',').any(|name| name == what))
+}
+
 /// A verb that writes its files into a folder, and its report as JSON. `options` has spaces between its words.
 fn causet(verb: &str, out: &Path, options: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));

@@ -135,7 +135,7 @@ fn a_program_that_breaks_the_protocol_is_an_error() {
     let respond =
         |body: &str| format!(r#"{INIT}; read -r line; echo '{{"src":"n1","dest":"c1","body":{body}}}'; sleep 60"#);
     for (script, expected) in [
-        ("echo 'no such module' >&2".to_owned(), "n1 has ended after it logged \"no such module\""),
+        ("echo 'no such module' >&2".to_owned(), "n1 has ended: no such module; see "),
         ("echo starting; sleep 60".to_owned(), "line 1 of n1 is no message, it is not JSON: starting"),
         (format!("{INIT}; echo '[1]'; sleep 60"), "line 2 of n1 is no message, `src` is not a string"),
         (format!("{INIT}; read -r line"), "n1 has ended"),

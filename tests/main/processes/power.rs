@@ -90,16 +90,26 @@ fn only_the_node_sees_its_mount_and_it_ends_with_a_killed_run() {
 
 #[test]
 #[cfg(feature = "serve")]
-fn a_server_that_acknowledges_before_its_sync_loses_a_write() {
+fn a_vote_before_its_sync_is_a_violation_although_no_client_sees_it() {
     if has_fuse("power-served") {
-        let options = "kv --workload strict --faults power-loss --duration 3s --rate 100 --settle 5s --op-timeout 2s";
+        let options = "raft --faults power-loss --duration 2s --rate 50 --settle 30s --op-timeout 2s";
         let out = folder("power-served");
         assert_eq!(effects(&finish(&mut causet("run", &out, options), 0)), [("power-loss", true)]);
-        let is_caught = |_| {
-            let output = causet("run", &out, options).args(["--mutant", "ack-before-fsync"]).output().unwrap();
-            output.status.code() == Some(1)
-        };
-        assert!((0..20).any(is_caught));
+        let run = finish(causet("run", &out, options).args(["--mutant", "vote-before-fsync"]), 1);
+        let mut check = Command::new(env!("CARGO_BIN_EXE_causet"));
+        for report in [run, finish(check.args(["check", "--report", "json"]).arg(&out), 1)] {
+            assert_eq!(verdicts(&report).iter().filter(|of| *of == "synced-before-ack violated").count(), 1);
+            assert!(report["results"].to_string().contains(" sent `voted` to n"), "{report}");
+        }
+    }
+}
+
+/// The sync of any other write would save it too.
+#[test]
+fn a_power_loss_takes_the_one_kind_of_write_that_is_not_synced() {
+    for function in ["cas", "write"].into_iter().filter(|_| has_fuse("power-kinds")) {
+        let mut command = durable(&folder("power-kinds"), "fsync", POWER_LOSS);
+        assert_eq!(verdicts(&finish(command.arg(function), 1)), ["linearizable violated"], "{function}");
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::scripted::MILLISECOND;
 use super::{folder, output, texts, violated};
+use crate::inputs::archives::{tarball, zip};
 use causet::node::Random;
 use causet::outcome::{FaultWindow, FullReport, Mechanism, Why};
 use serde_json::{Value, json};
@@ -59,6 +60,62 @@ fn a_history_with_servers_and_faults_shows_who_answered_and_what_separated_them(
 
     let why = violated(&stale_read("elsewhere", &others[..2]), "check history.jsonl").why.remove(0);
     assert_eq!((why.fault, why.fault_between, why.undisturbed), (None, None, false));
+}
+
+#[test]
+fn of_two_faults_that_may_each_have_lost_the_write_none_is_blamed() {
+    let faults = [window("crash", &["n3"], [1520, 1560]), window("power-loss", &["n1", "n2", "n3"], [1600, 1650])];
+    let why = violated(&stale_read("two", &faults), "check history.jsonl").why.remove(0);
+    assert_eq!((&why.fault, why.fault_between.is_some(), why.undisturbed), (&None, true, false));
+    assert!(texts(&why).contains("`crash` on n3") && texts(&why).contains("`power-loss` on"), "{}", texts(&why));
+}
+
+#[test]
+fn a_list_of_faults_that_can_not_be_read_is_named() {
+    for list in ["faults.json", "truth.json"] {
+        let folder = stale_read("unreadable", &[]);
+        fs::rename(folder.join("faults.json"), folder.join(list)).unwrap();
+        fs::write(folder.join(list), "{").unwrap();
+        let report = violated(&folder, "why history.jsonl");
+        let expected = format!("not used to explain: {list}: EOF");
+        assert!(report.remarks.iter().any(|remark| remark.text.starts_with(&expected)), "{:?}", report.remarks);
+    }
+}
+
+#[test]
+fn a_run_in_an_archive_is_checked_once_and_as_in_its_folder() {
+    let folder = folder("archived");
+    let simulate = "simulate raft --mutant local-read --faults partition --clients 3 --ops 40 --keys 1 --duration 2s";
+    let simulated = violated(&folder, &format!("{simulate} --nodes 3 --seed 13 --out run")).why.remove(0);
+    let files = ["truth.json", "traces.otlp.jsonl", "run.toml", "history.jsonl"]
+        .map(|name| (format!("run/{name}"), fs::read(folder.join("run").join(name)).unwrap()));
+    let files: Vec<(&str, &[u8])> = files.iter().map(|(name, bytes)| (&**name, &bytes[..])).collect();
+    let other = [&files[..], &[("other.jsonl", files[1].1)]].concat();
+    for (archive, results) in
+        [(zip(&files), 1), (tarball(&files), 1), (zip(&[other[4], other[0], other[2], other[3], other[1]]), 2)]
+    {
+        fs::write(folder.join("x"), archive).unwrap();
+        let report = violated(&folder, "check x");
+        assert_eq!((report.results.len(), &*report.results[0].input), (results, "x/run/history.jsonl"));
+        assert_eq!((texts(&report.why[0]), &report.why[0].fault), (texts(&simulated), &simulated.fault));
+    }
+
+    // A real run that has tested too little is no pass there either, whatever its nodes have stored.
+    let manifest = json!({
+        "system": "store", "workload": "lin-kv", "model": "register", "properties": ["sequential"], "seed": 1, "epoch_ns": 0,
+        "nodes": ["n1"], "faults": [], "inconclusive": {"kind": "missing-data", "detail": "n1 answered no operation"},
+    })
+    .to_string();
+    let history = br#"{"process":0,"f":"write","value":1,"call":0,"return":1}"#;
+    let files: [(&str, &[u8]); 4] = [
+        ("nodes/n1/log", b"\0\x01"),
+        ("history.jsonl", history),
+        ("traces.otlp.jsonl", files[1].1),
+        ("faults.json", manifest.as_bytes()),
+    ];
+    fs::write(folder.join("x"), tarball(&files)).unwrap();
+    let (code, text) = output(&folder, "check x");
+    assert!(code == Some(3) && text.contains("sequential register") && text.contains("n1 answered no"), "{text}");
 }
 
 #[test]

@@ -65,7 +65,12 @@ impl Stage<'_> {
 
     pub(super) fn shortfall(&self) -> Option<Shortfall> {
         let contacts: Vec<_> = (0..self.nodes.len()).map(|node| self.cluster.contact(node)).collect();
-        self.with_evidence(|evidence| evidence.shortfall(&contacts))
+        self.with_evidence(|evidence| evidence.shortfall(&contacts)).or_else(|| {
+            let function =
+                self.untested_writes().pop().filter(|_| self.trial.faults.contains(&Disruption::PowerLoss))?;
+            let text = format!("no power loss came right after a `{function}` that succeeded; raise --duration");
+            Some(Shortfall { text, is_curable: false })
+        })
     }
 }
 

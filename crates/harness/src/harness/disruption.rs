@@ -76,7 +76,8 @@ impl Disruption {
         Ok(faults)
     }
 
-    pub(super) fn by_id(id: &str) -> Result<Self, String> {
+    #[doc(hidden)]
+    pub fn by_id(id: &str) -> Result<Self, String> {
         let known = [&Self::ALL[..], &Self::OPTIONAL, &[Self::Membership]].concat();
         let found = known.iter().copied().find(|fault| fault.id() == id.trim());
         found.ok_or_else(|| no_such("fault of real processes", id, known.iter().map(|fault| fault.id())))

@@ -2,6 +2,7 @@
 
 use super::clients::Recorded;
 use super::inventory::NodesFolder;
+use crate::formats::input::again;
 use crate::formats::json_text;
 use crate::node::Response;
 use crate::outcome::{FaultWindow, Unknown};
@@ -53,6 +54,9 @@ pub struct RunManifest {
     /// Whether the spans of the operations are from the servers, which may lose them, and not from the clients.
     #[serde(default)]
     pub servers_trace_operations: bool,
+    /// How the traces of an included system violate `synced-before-ack`, if they do.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub early_acknowledgment: Option<String>,
 }
 
 impl RunManifest {
@@ -67,17 +71,18 @@ impl RunManifest {
         !self.has_final_reads.unwrap_or_else(|| !self.inconclusive.as_ref().is_some_and(ended_early))
     }
 
-    /// The manifest of the run whose history or traces this file has; `None` if it belongs to no run.
+    /// The manifest of the run whose history or traces this file has, also in an archive; `None` if it belongs to no run.
     pub fn beside(file: &Path) -> Option<Result<Self, String>> {
         let name = file.file_name()?.to_str()?;
         let is_named = |known| name.strip_prefix(known).is_some_and(|rest| matches!(rest, "" | ".gz" | ".zst"));
         let path = file.with_file_name(MANIFEST_FILE);
-        ([HISTORY_FILE, TRACES_FILE].into_iter().any(is_named) && path.is_file()).then(|| Self::read(&path))
+        [HISTORY_FILE, TRACES_FILE].into_iter().any(is_named).then(|| Self::read(&path))?
     }
 
-    fn read(path: &Path) -> Result<Self, String> {
-        let text = fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;
-        serde_json::from_slice(&text).map_err(|error| format!("{}: {error}", path.display()))
+    fn read(path: &Path) -> Option<Result<Self, String>> {
+        let parse =
+            |text: Vec<u8>| serde_json::from_slice(&text).map_err(|error| format!("{}: {error}", path.display()));
+        Some(again::content(path)?.and_then(parse))
     }
 
     pub(super) fn write(&self, folder: &Path) -> io::Result<()> {
@@ -103,7 +108,7 @@ pub(super) fn claim(folder: &Path) -> io::Result<File> {
 }
 
 fn require_own(folder: &Path) -> io::Result<()> {
-    let is_earlier_run = RunManifest::read(&folder.join(MANIFEST_FILE)).is_ok();
+    let is_earlier_run = RunManifest::read(&folder.join(MANIFEST_FILE)).is_some_and(|read| read.is_ok());
     let names = [NODES_FOLDER, HISTORY_FILE, TRACES_FILE, MANIFEST_FILE];
     if let Some(name) = names.into_iter().find(|name| !is_earlier_run && folder.join(name).exists()) {
         return Err(io::Error::other(format!("`{name}` is not from an earlier run; choose another folder with --out")));
@@ -114,7 +119,7 @@ fn require_own(folder: &Path) -> io::Result<()> {
 /// Empties a claimed folder of the files of an earlier run. Returns the folder for the nodes.
 pub(super) fn prepare(folder: &Path, manifest: &RunManifest) -> io::Result<NodesFolder> {
     require_own(folder)?;
-    let earlier = RunManifest::read(&folder.join(MANIFEST_FILE)).unwrap_or_default();
+    let earlier = RunManifest::read(&folder.join(MANIFEST_FILE)).and_then(Result::ok).unwrap_or_default();
     let nodes = NodesFolder::renew(folder.join(NODES_FOLDER), &earlier.nodes)?;
     manifest.write(folder)?;
     fs::write(folder.join(HISTORY_FILE), "")?;

@@ -17,6 +17,8 @@ mod disruption;
 mod figures;
 mod files;
 mod inventory;
+mod last_words;
+mod lead_in;
 mod logs;
 mod nemesis;
 mod outdated;
@@ -35,6 +37,7 @@ pub use disruption::Disruption;
 #[doc(hidden)]
 pub use files::MANIFEST_FILE;
 pub use files::{HISTORY_FILE, RunManifest};
+pub(crate) use last_words::last_words;
 #[doc(hidden)]
 pub use partitions::links_across;
 #[doc(hidden)]

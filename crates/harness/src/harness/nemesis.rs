@@ -67,7 +67,8 @@ pub(super) fn disrupt(stage: &Stage<'_>, mut faults: Vec<Disruption>, end: Durat
         if !clock.sleep_until(start.min(end), stop) || clock.elapsed() + SHORTEST_FAULT >= end {
             break;
         }
-        let victims = victims(stage, fault, turn < faults.len(), &mut random);
+        let is_untested = fault == Disruption::PowerLoss && stage.begin_lead_in();
+        let victims = victims(stage, fault, is_untested || turn < faults.len(), &mut random);
         let injection = Injection::draw(fault, victims, &mut random);
         let length = mean.mul_f64(0.5 + random.unit());
         inject(stage, &injection, &|| {
@@ -80,18 +81,32 @@ pub(super) fn disrupt(stage: &Stage<'_>, mut faults: Vec<Disruption>, end: Durat
     faults.iter().try_for_each(|&fault| make_up_for(stage, fault, &mut random))
 }
 
+/// How long a step beyond the duration waits for successes.
+pub(super) fn patience(stage: &Stage<'_>) -> Duration {
+    MIN_PATIENCE.max(2 * stage.trial.timeout)
+}
+
 /// Injects a fault until enough operations have succeeded under it, for at most the time to settle.
 fn make_up_for(stage: &Stage<'_>, fault: Disruption, random: &mut Random) -> Result<(), String> {
     let Stage { trial, clock, stop, .. } = stage;
     let _turn = lock(&stage.prolonged_fault);
     let last = clock.elapsed() + trial.settle;
-    let patience = || (clock.elapsed() + MIN_PATIENCE.max(2 * trial.timeout)).min(last);
+    let patience = || (clock.elapsed() + patience(stage)).min(last);
+    let has_untested_write = || {
+        fault == Disruption::PowerLoss
+            && !stage.untested_writes().is_empty()
+            && !stage.with_evidence(|evidence| evidence.is_hopeless())
+    };
     let is_done = || stage.with_evidence(|evidence| evidence.is_hopeless() || !evidence.needs_more_of(fault.id()));
     // A fault that stops the whole system tests only what was written before it.
     let has_worked = |evidence: &Evidence<'_>| evidence.is_hopeless() || evidence.successes() >= MIN_CASES;
     wait(stage, patience(), &|| stage.with_evidence(has_worked));
-    while !is_done() && stop.raised().is_none() {
-        inject(stage, &Injection::draw(fault, new_victims(stage, fault, random), random), &|| {
+    while (!is_done() || has_untested_write()) && stop.raised().is_none() {
+        let victims = match fault == Disruption::PowerLoss && stage.begin_lead_in() {
+            true => victims(stage, fault, true, random),
+            false => new_victims(stage, fault, random),
+        };
+        inject(stage, &Injection::draw(fault, victims, random), &|| {
             let before = attempts(stage);
             wait(stage, patience(), &|| attempts(stage) > before && is_done())
         })?;
@@ -141,7 +156,7 @@ pub(super) fn note_effects(stage: &Stage<'_>, fault: Disruption) {
 }
 
 /// Waits for a condition, but not beyond a time. Returns false if the run was stopped.
-fn wait(stage: &Stage<'_>, until: Duration, is_over: &dyn Fn() -> bool) -> bool {
+pub(super) fn wait(stage: &Stage<'_>, until: Duration, is_over: &dyn Fn() -> bool) -> bool {
     while stage.clock.elapsed() < until && !is_over() && stage.clock.sleep(POLL, &stage.stop) {}
     stage.stop.raised().is_none()
 }
@@ -153,7 +168,7 @@ fn attempts(stage: &Stage<'_>) -> u64 {
 }
 
 /// A minority, which has the leader more often than not; for some crashes and most power losses, all nodes. The first
-/// partition isolates the leader, and the first power loss hits all nodes, so that a short run has these.
+/// partition isolates the leader, and the first power loss after each kind of write hits all nodes, so that a short run has these.
 fn victims(stage: &Stage<'_>, fault: Disruption, is_first: bool, random: &mut Random) -> Vec<usize> {
     let mut nodes: Vec<usize> = (0..stage.nodes.len()).collect();
     if fault == Disruption::Crash && random.chance(0.25) && stage.cluster.survives_total_crash() {
@@ -197,7 +212,10 @@ fn switch(stage: &Stage<'_>, Injection { fault, victims, offset_ms }: &Injection
         Disruption::PowerLoss if is_on => {
             let wait = |()| _ = stage.clock.sleep(STALL / victims.len() as u32, &stage.stop);
             each(&|node| cluster.stall_syncs(node).map(wait))?;
-            each(&|node| cluster.cut_power(node)).map(|()| stage.doubt_all_keys())
+            each(&|node| cluster.cut_power(node))?;
+            stage.doubt_all_keys();
+            stage.end_lead_in();
+            Ok(())
         }
         Disruption::Crash | Disruption::PowerLoss => std::thread::scope(|scope| {
             stage.doubt_all_keys();

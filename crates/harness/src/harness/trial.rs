@@ -4,6 +4,7 @@ use super::clients::{Client, Overtime, Recorded};
 use super::coverage::plans_enough;
 use super::figures;
 use super::files::{self, HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
+use super::lead_in::LeadIns;
 use super::logs::LogRotation;
 use super::nemesis::{self, WindowDetails};
 use super::replay::Replay;
@@ -159,6 +160,7 @@ pub(super) struct Stage<'a> {
     pub effects: Mutex<BTreeMap<&'static str, u64>>,
     /// `None` until the first crash.
     pub reread_keys: Mutex<Option<RereadKeys>>,
+    pub lead_ins: Mutex<LeadIns>,
     pub replay: Option<Replay<'a>>,
     failure: Mutex<Option<String>>,
     unanswered_read: Mutex<Option<String>>,
@@ -262,6 +264,7 @@ impl<'a> Stage<'a> {
             details: Mutex::default(),
             effects: Mutex::default(),
             reread_keys: Mutex::default(),
+            lead_ins: Mutex::default(),
             replay,
             failure: Mutex::default(),
             unanswered_read: Mutex::default(),

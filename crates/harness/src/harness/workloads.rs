@@ -43,6 +43,17 @@ pub trait OperationSource: Send {
     fn converges(&self) -> bool {
         false
     }
+
+    /// The functions that write, if [`Self::write_only_with`] can choose among them.
+    fn write_functions(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
+    /// From now on, writes have this function as far as possible; `None` ends that.
+    fn write_only_with(&mut self, _function: Option<&'static str>) {}
+
+    /// Tells it the output of a read.
+    fn note_read(&mut self, _read: &ClientOperation, _output: &Value) {}
 }
 
 /// A workload that any cluster can be given.
@@ -153,6 +164,8 @@ struct Generator {
     last_unique: i64,
     /// The number of compare-and-sets so far.
     swaps: u64,
+    /// See [`OperationSource::write_only_with`].
+    only_write: Option<&'static str>,
     /// The logs that have messages, and whether a client was assigned to each since its last one.
     sent_keys: BTreeMap<i64, bool>,
     replicas_lag: bool,
@@ -169,6 +182,7 @@ impl Generator {
             next_key: keys,
             last_unique: 0,
             swaps: 0,
+            only_write: None,
             sent_keys: BTreeMap::new(),
             replicas_lag: true,
             follows_maelstrom: false,
@@ -217,7 +231,7 @@ impl Generator {
         if random.chance(0.5) {
             return ClientOperation::new("read", Value::Int(key), Value::Nil);
         }
-        if writes == 0 || random.chance(0.5) {
+        if writes == 0 || self.only_write.map_or_else(|| random.chance(0.5), |function| function == "write") {
             return ClientOperation::new("write", Value::Int(key), self.write(slot, 0, WRITES_PER_REGISTER));
         }
         self.swaps += 1;
@@ -361,6 +375,24 @@ impl OperationSource for Generator {
 
     fn converges(&self) -> bool {
         self.replicas_lag && (self.workload.has_one_readable_object() || self.workload.id == "kafka")
+    }
+
+    fn write_functions(&self) -> Vec<&'static str> {
+        if self.workload.model == "cas-register" { vec!["cas", "write"] } else { Vec::new() }
+    }
+
+    fn write_only_with(&mut self, function: Option<&'static str>) {
+        self.only_write = function;
+    }
+
+    /// Without other writes, one `cas` that did not happen would make the guesses of all later ones wrong.
+    fn note_read(&mut self, read: &ClientOperation, output: &Value) {
+        let is_read = |active: &&mut ActiveKey| read.key == Some(Value::Int(active.key));
+        if let (Some("cas"), Some(value), Some(active)) =
+            (self.only_write, output.as_int(), self.active.iter_mut().find(is_read))
+        {
+            active.last_value = value;
+        }
     }
 }
 

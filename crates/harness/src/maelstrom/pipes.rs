@@ -2,7 +2,7 @@
 
 use super::message::{Message, excerpt};
 use super::network::MessageRouter;
-use crate::harness::{Surroundings, lock};
+use crate::harness::{Surroundings, last_words, lock};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, PipeReader, Read, Write};
 use std::path::Path;
@@ -18,8 +18,6 @@ const BATCH_BYTES: usize = 64 << 10;
 /// Only in these first lines of a node must the newline come soon. Later an overloaded node may stall for seconds before
 /// it, and a newline that is really missing shows when the next message follows.
 const TIMED_LINES: u64 = 4;
-/// How many lines of its log an error quotes when a node has ended.
-const QUOTED_LINES: usize = 4;
 
 type Printer = dyn Fn(&str) + Send;
 
@@ -116,7 +114,7 @@ impl Network {
             });
             let line = String::from_utf8_lossy(&bytes);
             let message = match line.trim() {
-                _ if bytes.is_empty() => Err(format!("{name} has ended{}; see {}", last_words(log), log.display())),
+                _ if bytes.is_empty() => Err(format!("{name} has ended: {}", last_words(log))),
                 _ if bytes.len() >= MAX_LINE_BYTES => Err(format!("line {number} of {name} is longer than 64 MiB")),
                 "" => continue,
                 line => Message::parse(line).map_err(|problem| {
@@ -146,55 +144,6 @@ impl Network {
         while !router.is_stopped {
             let wait = router.deliver_due().unwrap_or(Duration::from_secs(1));
             router = self.has_delayed.wait_timeout(router, wait).unwrap_or_else(PoisonError::into_inner).0;
-        }
-    }
-}
-
-/// The last lines of a log, as a part of a sentence.
-fn last_words(log: &Path) -> String {
-    let mut tail = Vec::new();
-    let _ = File::open(log).and_then(|mut file| {
-        let start = file.metadata()?.len().saturating_sub(BATCH_BYTES as u64);
-        io::Seek::seek(&mut file, io::SeekFrom::Start(start))?;
-        file.take(BATCH_BYTES as u64).read_to_end(&mut tail)
-    });
-    let lines: Vec<String> = last_messages(&String::from_utf8_lossy(&tail)).into_iter().map(excerpt).collect();
-    if lines.is_empty() { String::new() } else { format!(" after it logged \"{}\"", lines.join(" | ")) }
-}
-
-/// The last lines that are no frames of a stack, since most languages print the cause of a crash before these.
-fn last_messages(log: &str) -> Vec<&str> {
-    let lines: Vec<&str> = log.lines().filter(|line| !line.trim().is_empty()).collect();
-    let is_indented = |at: usize| lines[at].starts_with([' ', '\t']);
-    // Go has the function on a line of its own, and below it `file:line +offset`.
-    let has_place_below = |at: usize| {
-        let place = lines.get(at + 1).and_then(|line| line.strip_prefix('\t')?.split(' ').next()?.rsplit_once(':'));
-        place.is_some_and(|(_, line)| line.parse::<u32>().is_ok())
-    };
-    let is_message = |at: &usize| !is_indented(*at) && !has_place_below(*at);
-    let has_messages = (0..lines.len()).any(|at| is_message(&at));
-    let kept: Vec<&str> =
-        (0..lines.len()).filter(|at| !has_messages || is_message(at)).map(|at| lines[at].trim()).collect();
-    kept[kept.len().saturating_sub(QUOTED_LINES)..].to_vec()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_cause_of_a_crash_is_quoted_and_not_its_stack() {
-        let go = "main.replicate(0x1)\n\t/src/raft.go:329 +0x14c\n".repeat(9);
-        for (log, cause) in [
-            (format!("started\npanic: index 0\n\ngoroutine 22 [running]:\n{go}exit status 2\n"), "panic: index 0"),
-            (
-                format!("Exception in thread main\n{}", "\tat Node.run(Node.java:3)\n".repeat(9)),
-                "Exception in thread main",
-            ),
-            (format!("Traceback:\n{}KeyError: 3\n", "  File node.py, line 3\n    run()\n".repeat(9)), "KeyError: 3"),
-            ("  indented\n".to_owned(), "indented"),
-        ] {
-            assert!(last_messages(&log).contains(&cause), "{log}");
         }
     }
 }

@@ -39,7 +39,9 @@ class Client:
         self.logged: set[str] = set()
 
     def hello(self, _request: dict[str, Json]) -> Json:
-        sys.path.insert(0, os.path.dirname(self.path))
+        # The folder comes last, since a client is often named as the library that it imports.
+        folder = os.path.realpath(os.path.dirname(self.path))
+        sys.path[:] = [*(entry for entry in sys.path if os.path.realpath(entry) != folder), folder]
         sys.modules[self.module.__name__] = self.module
         self.module.__file__ = self.path
         with open(self.path, "rb") as file:

@@ -1,14 +1,13 @@
 //! The commands of a cluster file that run beside the nodes (`init`, `ready` and `leader`), and what all commands share.
 
 use crate::harness::ChildProcess;
-use std::fs::{self, File};
+use std::fs::File;
 use std::io;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
 /// No proxy can be reached from the namespaces, and no node through one.
 const PROXY_VARIABLES: [&str; 6] = ["http_proxy", "https_proxy", "all_proxy", "HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY"];
-const MAX_QUOTED_CHARACTERS: usize = 200;
 
 pub(super) fn shell(script: &str) -> Command {
     let mut shell = Command::new("/bin/sh");
@@ -30,12 +29,4 @@ pub(super) fn log_to<'a>(command: &'a mut Command, log: &Path) -> io::Result<&'a
 /// Starts a script in the network of the clients.
 pub(super) fn spawn(script: &str, folder: &Path, log: &Path) -> io::Result<ChildProcess> {
     ChildProcess::spawn(log_to(environment(&mut shell(script), folder), log)?.stdin(Stdio::null()))
-}
-
-/// The last line of a log, and where the others are.
-pub(super) fn last_words(log: &Path) -> String {
-    let text = String::from_utf8_lossy(&fs::read(log).unwrap_or_default()).into_owned();
-    let line = text.lines().rfind(|line| !line.trim().is_empty()).unwrap_or("it said nothing");
-    let shown = std::env::current_dir().ok().and_then(|here| log.strip_prefix(here).ok()).unwrap_or(log);
-    format!("{}; see {}", line.trim().chars().take(MAX_QUOTED_CHARACTERS).collect::<String>(), shown.display())
 }

@@ -2,13 +2,13 @@
 
 use super::OTLP_HTTP_PORT;
 use super::clocks::NodeClocks;
-use super::commands::{self, environment, last_words, log_to};
+use super::commands::{self, environment, log_to};
 use super::file::{ClusterFile, node_name};
 use super::network::{self, HARNESS_ADDRESS, Network, address};
 use super::node::{NodePlan, NodeProcesses, SHARED_MEMORY};
 use super::switch::Switch;
 use crate::disk::Disk;
-use crate::harness::{ChildProcess, Surroundings, lock};
+use crate::harness::{ChildProcess, Surroundings, last_words, lock};
 use causet_checkers::budget::Stop;
 use nix::mount::{MntFlags, MsFlags, mount, umount2};
 use nix::sys::signal::Signal;

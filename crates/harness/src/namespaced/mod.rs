@@ -29,7 +29,9 @@ pub use node::act_as_init;
 
 use crate::disk::Disk;
 use crate::harness::workloads::StandardWorkload;
-use crate::harness::{ClientConnection, ClusterUnderTest, Disruption, OperationSource, Surroundings, lock};
+use crate::harness::{
+    ClientConnection, ClusterUnderTest, Disruption, OperationSource, Surroundings, links_across, lock,
+};
 use clients::Clients;
 use file::{ClusterFile, node_name};
 use machines::{Equipment, Machines};
@@ -246,9 +248,7 @@ impl ClusterUnderTest for NamespacedCluster {
     }
 
     fn partition(&self, side: &[usize]) -> Result<(), String> {
-        let nodes = 0..self.file.nodes;
-        let across = |node| nodes.clone().filter(|other| side.contains(other) != side.contains(&node)).collect();
-        self.cut_links(&nodes.clone().map(across).collect::<Vec<_>>())
+        self.cut_links(&links_across(side, self.file.nodes))
     }
 
     fn cut_links(&self, unheard: &[Vec<usize>]) -> Result<(), String> {

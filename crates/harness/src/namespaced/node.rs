@@ -3,6 +3,7 @@
 //! Its first process is this program again, as init. When that ends, the kernel kills all others, also daemons that have
 //! left their process group. It ends when its standard input is closed, which happens however the harness ends.
 
+use super::commands::shell;
 use super::namespaces::{self, Owner, become_user};
 use super::network::Network;
 use nix::errno::Errno;
@@ -137,9 +138,8 @@ fn furnish(plan: &NodePlan, owner: Owner) -> io::Result<()> {
 
 fn supervise(plan: &NodePlan) -> io::Result<u8> {
     let start = |script: &String| {
-        let mut shell = Command::new("/bin/sh");
-        shell.args(["-c", script]).envs(plan.environment.iter().cloned()).stdin(Stdio::null());
-        Ok(Pid::from_raw(shell.spawn()?.id() as i32))
+        let child = shell(script).envs(plan.environment.iter().cloned()).stdin(Stdio::null()).spawn()?;
+        Ok(Pid::from_raw(child.id() as i32))
     };
     let commands: Vec<Pid> = plan.commands.iter().map(start).collect::<io::Result<_>>()?;
     let (tell, ended) = mpsc::channel();

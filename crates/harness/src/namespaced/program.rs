@@ -2,12 +2,12 @@
 //!
 //! A process has one connection at a time. It is used again for the next one, unless it has missed a deadline.
 
-use super::commands::{environment, last_words, shell};
+use super::commands::{environment, shell};
 use super::file::{ClusterFile, node_name};
 use super::network::address;
 use crate::external::python_command;
 use crate::formats::{json_text, json_value};
-use crate::harness::{CallError, ChildProcess, ClientConnection, OperationCall, OperationSource, lock};
+use crate::harness::{CallError, ChildProcess, ClientConnection, OperationCall, OperationSource, last_words, lock};
 use crate::node::{ClientOperation, Random};
 use causet_checkers::history::Value;
 use serde::Deserialize;
@@ -227,5 +227,19 @@ impl OperationSource for PartialWorkload {
 
     fn converges(&self) -> bool {
         self.whole.converges()
+    }
+
+    fn write_functions(&self) -> Vec<&'static str> {
+        let mut functions = self.whole.write_functions();
+        functions.retain(|function| self.functions.iter().any(|own| own == function));
+        functions
+    }
+
+    fn write_only_with(&mut self, function: Option<&'static str>) {
+        self.whole.write_only_with(function);
+    }
+
+    fn note_read(&mut self, read: &ClientOperation, output: &Value) {
+        self.whole.note_read(read, output);
     }
 }

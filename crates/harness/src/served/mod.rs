@@ -9,7 +9,9 @@ mod connection;
 mod proxy;
 
 use crate::disk::Disk;
-use crate::harness::{ChildProcess, ClientConnection, ClusterUnderTest, Disruption, Surroundings, links_across, lock};
+use crate::harness::{
+    ChildProcess, ClientConnection, ClusterUnderTest, Disruption, Surroundings, last_words, links_across, lock,
+};
 use crate::node::{Mutant, SystemInfo};
 use causet_checkers::budget::Stop;
 use connection::Connection;
@@ -99,13 +101,7 @@ impl ServedCluster {
 
     /// What is wrong with a server, with its last words.
     fn trouble(&self, node: usize, what: &str) -> String {
-        let log = fs::read_to_string(self.log(node)).unwrap_or_default();
-        format!(
-            "n{} {what}: {}; see {}",
-            node + 1,
-            log.lines().last().unwrap_or("it said nothing"),
-            self.log(node).display()
-        )
+        format!("n{} {what}: {}", node + 1, last_words(&self.log(node)))
     }
 
     fn command(&self, node: usize, network: &Network) -> io::Result<Command> {

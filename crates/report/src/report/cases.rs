@@ -219,7 +219,7 @@ fn plain<'a>(group: &str, rule: &'a str, name: String, answer: Answer, why: Stri
 
 /// One case for each key that violates the property, and one for all others.
 fn of_result<'a>(all: &mut Vec<Case<'a>>, report: &'a Report, result: &'a CheckResult) {
-    let what = format!("{} {}", super::lattice::name(&result.property), result.model).trim_end().to_owned();
+    let what = super::lattice::question(result);
     let weight = match report.excuse_of(result) {
         _ if !result.counts && result.answer != Answer::Error => Weight::Tolerated,
         Some(excuse) if result.answer == Answer::Violated => Weight::Excused(excuse),

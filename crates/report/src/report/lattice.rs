@@ -27,6 +27,15 @@ pub(super) fn name(property: &str) -> &str {
     if property == "bounded-staleness" { "staleness without a bound" } else { property }
 }
 
+/// The property and the model of a verdict. A name of several words would run into that of the model.
+pub(super) fn question(result: &CheckResult) -> String {
+    match (name(&result.property), &result.model) {
+        (property, model) if model.is_empty() => property.to_owned(),
+        (property, model) if property.contains(' ') => format!("{model}, {property}"),
+        (property, model) => format!("{property} {model}"),
+    }
+}
+
 /// How many levels are above each one, on the longest way.
 fn ranks(levels: &[LevelAnswer]) -> Vec<usize> {
     let mut ranks = vec![0; levels.len()];

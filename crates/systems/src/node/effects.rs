@@ -13,6 +13,10 @@ pub trait Process: Send + 'static {
     /// The records in a node's log.
     type Record: Serialize + DeserializeOwned + Clone + Debug + Send;
 
+    /// The names of the messages that tell their receiver that what the step has written is durable. With these,
+    /// `causet run --faults power-loss` checks the traces of real servers for `synced-before-ack`.
+    const ACKNOWLEDGMENTS: &'static [&'static str] = &[];
+
     /// Processes one input.
     fn step(
         &mut self,

@@ -64,6 +64,10 @@ pub trait System: Send + Sync {
     fn client(&self, setup: &Setup) -> Box<dyn AnyNode>;
     /// See [`Algorithm::watch`].
     fn watch(&self, setup: &Setup) -> Box<dyn AnyWatch>;
+    /// See [`Process::ACKNOWLEDGMENTS`].
+    fn acknowledgments(&self) -> &'static [&'static str] {
+        &[]
+    }
 }
 
 impl<S: Process, C: Process<Message = S::Message>, W: Watch<S>> System for Algorithm<S, C, W> {
@@ -81,6 +85,10 @@ impl<S: Process, C: Process<Message = S::Message>, W: Watch<S>> System for Algor
 
     fn watch(&self, setup: &Setup) -> Box<dyn AnyWatch> {
         Box::new(Watching { watch: (self.watch)(setup), server: PhantomData::<fn() -> S> })
+    }
+
+    fn acknowledgments(&self) -> &'static [&'static str] {
+        S::ACKNOWLEDGMENTS
     }
 }
 

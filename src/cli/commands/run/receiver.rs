@@ -5,7 +5,7 @@
 use crate::collect::{Addresses, CollectOptions, Publish, StoreOptions, collect};
 use crate::formats;
 use crate::namespaced::{OTLP_GRPC_PORT, OTLP_HTTP_PORT, SpanReceiver};
-use crate::pipeline::{Context, Inputs, read};
+use crate::pipeline::{Context, Data, Inputs, read};
 use causet_checkers::verdict::CauseKind;
 use std::fs::File;
 use std::io::{BufWriter, Write};
@@ -47,7 +47,11 @@ impl SpanReceiver for CollectingThread {
 
     fn finish(&mut self) -> Result<Option<PathBuf>, String> {
         self.join()?;
-        let spans = read(&Inputs::new([self.store.to_string_lossy().into_owned()]), &Context::default()).spans;
+        let inputs = Inputs { strict: true, ..Inputs::new([self.store.to_string_lossy()]) };
+        let Data { spans, errors, .. } = read(&inputs, &Context::default());
+        if let Some(error) = errors.first() {
+            return Err(format!("{error}; what was received stays in {}", self.store.display()));
+        }
         let path = self.store.with_file_name("received.spans");
         let write = || {
             let mut file = BufWriter::new(File::create(&path)?);

@@ -3,7 +3,7 @@
 use super::archive::Members;
 use super::members::MAX_DEPTH;
 use crate::formats::{ReadOptions, Source};
-use std::io;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -86,6 +86,22 @@ impl Rereading<'_> {
         }
         Ok(())
     }
+}
+
+/// The content of a file whose path may lead through archives; `None` if there is no such file.
+#[doc(hidden)]
+pub fn content(path: &Path) -> Option<Result<Vec<u8>, String>> {
+    if path.is_file() {
+        return Some(std::fs::read(path).map_err(|error| format!("{}: {error}", path.display())));
+    }
+    let mut found = None;
+    let rereading = Rereading { options: &Arc::default(), go_on: Arc::new(|| true) };
+    let mut read = |file: &Path, source: &mut Source| match file == path {
+        true => source.read_to_end(found.insert(Vec::new())).map(drop).map_err(|error| error.to_string()),
+        false => Ok(()),
+    };
+    let result = rereading.each(&[path.to_owned()], &mut read);
+    result.map(|()| found).transpose()
 }
 
 /// Whether a file is one of some paths, or directly in one.

@@ -15,11 +15,22 @@ const SIMULATION: &str = "simulated run";
 pub(super) const RECORDED_RUN: &str = "recorded run";
 
 /// Whether a path is the list of faults of such a run, or the folder with the logs and data of its nodes.
-pub(super) fn is_of_recorded_run(path: &Path) -> bool {
-    let beside = |name: &str| path.with_file_name(name).exists();
+pub(super) fn is_of_recorded_run(path: &Path, exists: &dyn Fn(&Path) -> bool) -> bool {
+    let beside = |name: &str| exists(&path.with_file_name(name));
     let has = |name: &str| ["", ".gz", ".zst"].iter().any(|end| beside(&format!("{name}{end}")));
     let is_named = path.file_name().is_some_and(|name| name == "faults.json" || name == "nodes");
     is_named && beside("faults.json") && has("history.jsonl") && has("traces.otlp.jsonl")
+}
+
+fn is_of_simulation(path: &Path, exists: &dyn Fn(&Path) -> bool) -> bool {
+    let files = ["truth.json", "run.toml"].map(|name| path.with_file_name(name));
+    files.iter().any(|file| file == path) && files.iter().all(|file| exists(file))
+}
+
+/// The rule that ignores a member of an archive as a part of a run of Causet.
+pub(super) fn of_archived_run(path: &Path, exists: &dyn Fn(&Path) -> bool) -> Option<&'static str> {
+    let recorded = path.ancestors().any(|above| is_of_recorded_run(above, exists)).then_some(RECORDED_RUN);
+    recorded.or_else(|| is_of_simulation(path, exists).then_some(SIMULATION))
 }
 
 /// The rule for reports in JSON and NDJSON.
@@ -79,8 +90,7 @@ pub(super) fn unless_recognized(path: &Path, head: &[u8]) -> Option<&'static str
         Some((start, end)) => name.starts_with(start) && name.ends_with(end),
         None => name == glob.to_lowercase(),
     };
-    let beside = |name: &str| path.with_file_name(name).is_file();
-    if ["truth.json", "run.toml"].contains(&&*name) && beside("truth.json") && beside("run.toml") {
+    if is_of_simulation(path, &Path::is_file) {
         return Some(SIMULATION);
     }
     let start = &head[..head.len().min(2000)];

@@ -6,7 +6,7 @@
 use super::archive::Members;
 use super::etcd_report::{self, Clients};
 use super::jepsen_run::{self, JepsenRun, RunFiles};
-use super::{HIDDEN, Loaded, Loading, Naming, load_source, rotation};
+use super::{HIDDEN, Loaded, Loading, Naming, ignore, load_source, rotation};
 use crate::formats::histories::etcd;
 use crate::formats::{Reading, Source};
 use crate::outcome::{EMPTY_FOLDER, InputAccount, InputError, InputState};
@@ -55,6 +55,10 @@ pub(super) fn load(
         all.errors.push(InputError { path: name.to_owned(), position: None, message });
     } else if all.loaded.is_empty() && all.errors.is_empty() {
         all.loaded.push(InputAccount::ignored(name.to_owned(), EMPTY_FOLDER).into());
+    }
+    // The faults of a run are read again for its check, which a pipe does not allow.
+    if Path::new(name).is_file() {
+        all.apply_own_runs();
     }
     all.apply_runs();
     all.report_parts();
@@ -126,6 +130,19 @@ impl Unpacking<'_> {
             Ok(loaded) => self.loaded.push(loaded.with_history(reading)),
             Err(error) => self.errors.push(error),
         }
+    }
+
+    /// Of the folder of a run of Causet, only the history and the traces count.
+    fn apply_own_runs(&mut self) {
+        let paths = self.loaded.iter().map(|loaded| &loaded.account.path).chain(self.errors.iter().map(|of| &of.path));
+        let paths: BTreeSet<PathBuf> = paths.map(PathBuf::from).collect();
+        let rule = |path: &str| ignore::of_archived_run(Path::new(path), &|path| paths.contains(path));
+        let ignored = |path: &str| Some(Loaded::from(InputAccount::ignored(path.to_owned(), rule(path)?)));
+        for loaded in self.loaded.iter_mut().filter(|loaded| loaded.account.spans == 0) {
+            *loaded = ignored(&loaded.account.path).unwrap_or_else(|| std::mem::take(loaded));
+        }
+        self.loaded.extend(self.errors.iter().filter_map(|error| ignored(&error.path)));
+        self.errors.retain(|error| rule(&error.path).is_none());
     }
 
     /// Of the folder of a Jepsen run, only the history counts.

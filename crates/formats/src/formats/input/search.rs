@@ -147,7 +147,7 @@ impl Search<'_> {
                     _ if is_hidden => self.ignored.push((path, HIDDEN.to_owned())),
                     _ if is_of_run => self.ignored.push((path, jepsen_run::RULE.to_owned())),
                     _ if is_of_report => self.ignored.push((path, etcd_report::RULE.to_owned())),
-                    _ if is_of_recorded_run(&path) => self.ignored.push((path, RECORDED_RUN.to_owned())),
+                    _ if is_of_recorded_run(&path, &Path::exists) => self.ignored.push((path, RECORDED_RUN.to_owned())),
                     Ok(about) if about.is_dir() => match self.ignore.rule(&path, false) {
                         Some(rule) => self.ignored.push((path, rule.to_owned())),
                         // Last of all, so that a run is known by its own name.

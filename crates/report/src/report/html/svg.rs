@@ -29,7 +29,7 @@ fn render(report: &FullReport, _: &Look) -> String {
     for result in &report.results {
         for example in &result.counterexamples {
             let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
-            parts.push((format!("{} {}: {}{key}", result.property, result.model, result.input), example));
+            parts.push((format!("{}: {}{key}", crate::report::lattice::question(result), result.input), example));
         }
     }
     let all = parts.len();

@@ -228,10 +228,10 @@ fn results(out: &mut String, report: &FullReport, look: &Look) {
         let partitions =
             if result.partitions > 1 { format!(", {}", counted(result.partitions, "key")) } else { String::new() };
         let took = if look.verbosity > 0 { format!(", {:.1} ms", result.elapsed_ms) } else { String::new() };
-        let question = format!("{} {}", super::lattice::name(&result.property), result.model);
+        let question = lattice::question(result);
         let about = match result.operations {
             0 if result.model.is_empty() && result.answer != Answer::Empty => result.property.clone(),
-            number => format!("{}, {}", question.trim_end(), counted(number, "operation")),
+            number => format!("{question}, {}", counted(number, "operation")),
         };
         let undecided =
             if result.undecided > 0 { format!(", {} undecided", count(result.undecided)) } else { String::new() };

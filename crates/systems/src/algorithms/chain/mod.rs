@@ -200,6 +200,8 @@ impl Process for Server {
     type Message = Message;
     type Record = Record;
 
+    const ACKNOWLEDGMENTS: &'static [&'static str] = &["voted", "appended", "update"];
+
     fn step(&mut self, input: NodeInput<Message, Record>, out: &mut Out<'_>) {
         self.committed.clear();
         self.service.begin_step();

@@ -162,6 +162,8 @@ impl Process for Server {
     type Message = Message;
     type Record = Record;
 
+    const ACKNOWLEDGMENTS: &'static [&'static str] = &["voted", "appended", "stored"];
+
     fn step(&mut self, input: NodeInput<Message, Record>, out: &mut Out<'_>) {
         self.step.clear();
         self.names.begin_step();

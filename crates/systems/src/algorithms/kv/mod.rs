@@ -272,6 +272,8 @@ impl Process for Server {
     type Message = Message;
     type Record = Record;
 
+    const ACKNOWLEDGMENTS: &'static [&'static str] = &["promise", "accepted", "stored"];
+
     fn step(&mut self, input: NodeInput<Message, Record>, out: &mut Out<'_>) {
         self.step.clear();
         if let NodeInput::Start(found) = &input {

@@ -295,6 +295,8 @@ impl<S: StateMachine> Process for Server<S> {
     type Message = Message<S>;
     type Record = Record<S>;
 
+    const ACKNOWLEDGMENTS: &'static [&'static str] = &["promise", "accepted"];
+
     fn step(&mut self, input: NodeInput<Message<S>, Record<S>>, out: &mut Out<'_, S>) {
         self.step = Step::default();
         common::rebuild::step(self, input, out);

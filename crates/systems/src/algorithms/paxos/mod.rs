@@ -186,6 +186,8 @@ impl Process for Server {
     type Message = Message;
     type Record = Record;
 
+    const ACKNOWLEDGMENTS: &'static [&'static str] = &["promise", "accepted"];
+
     fn step(&mut self, input: NodeInput<Message, Record>, out: &mut Out<'_>) {
         (self.touched, self.promise) = (None, None);
         common::rebuild::step(self, input, out);

@@ -193,6 +193,8 @@ impl Process for Server {
     type Message = Message;
     type Record = Record;
 
+    const ACKNOWLEDGMENTS: &'static [&'static str] = &["voted", "appended"];
+
     fn step(&mut self, input: NodeInput<Message, Record>, out: &mut Out<'_>) {
         self.read.clear();
         for shard in self.shards() {

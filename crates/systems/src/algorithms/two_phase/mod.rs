@@ -103,6 +103,8 @@ impl Process for Server {
     type Message = Message;
     type Record = BankRecord;
 
+    const ACKNOWLEDGMENTS: &'static [&'static str] = &["vote-yes", "commit"];
+
     fn step(&mut self, input: NodeInput<Message, BankRecord>, out: &mut Out<'_>) {
         self.step = BankStep::default();
         match input {

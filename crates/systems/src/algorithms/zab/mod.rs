@@ -329,6 +329,8 @@ impl<S: StateMachine> Process for Server<S> {
     type Message = Message<S>;
     type Record = Record<S>;
 
+    const ACKNOWLEDGMENTS: &'static [&'static str] = &["ack-epoch", "ack-new-leader", "ack"];
+
     fn step(&mut self, input: NodeInput<Message<S>, Record<S>>, out: &mut Out<'_, S>) {
         self.step = Step::default();
         common::rebuild::step(self, input, out);
