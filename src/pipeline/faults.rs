@@ -32,9 +32,10 @@ pub(super) fn injected(
     history: &History,
     carrier: Option<&SpanStore>,
 ) -> Result<Option<Vec<FaultWindow>>, String> {
+    let in_truth = |message| format!("{}: {message}", file.with_file_name(TRUTH_FILE).display());
     let found = match RunManifest::beside(file).transpose()? {
         Some(run) => Some((run.faults, carrier.map_or(0, |_| run.epoch_ns))),
-        None => truth_beside(file).transpose()?.and_then(|truth| {
+        None => truth_beside(file).transpose().map_err(in_truth)?.and_then(|truth| {
             // The `truth.json` of another run has other clients.
             truth.nodes.iter().find(|node| !history.is_empty() && *node == history.process(0))?;
             let shift = |spans: &SpanStore| {
@@ -78,7 +79,8 @@ pub(super) fn note(report: &mut Report, context: &Context) {
         }
         for file in &files {
             let load = || {
-                let note = |message| context.note(&format!("no faults are shown: {message}"));
+                let path = Path::new(file).with_file_name(TRUTH_FILE);
+                let note = |message| context.note(&format!("{}: no faults are shown: {message}", path.display()));
                 truth_beside(Path::new(file))?.map_err(note).ok()
             };
             if let Some(truth) = read.entry(file.clone()).or_insert_with(load) {
@@ -99,8 +101,7 @@ fn truth_beside(file: &Path) -> Option<Result<Truth, String>> {
     let path = file.with_file_name(TRUTH_FILE);
     let content =
         [HISTORY_FILE, TRACES_FILE].iter().any(|name| is_named(file, name)).then(|| again::content(&path))??;
-    let parse = |bytes: Vec<u8>| truth::parse(&String::from_utf8_lossy(&bytes));
-    Some(content.and_then(|bytes| parse(bytes).map_err(|message| format!("{}: {message}", path.display()))))
+    Some(content.and_then(|bytes| truth::parse(&String::from_utf8_lossy(&bytes))))
 }
 
 fn apply(truth: &Truth, result: &mut CheckResult) {

@@ -49,11 +49,12 @@ impl CheckRequest {
         let members = data.inputs.iter().map(|input| Path::new(&input.path)).filter(|path| !path.is_file());
         let members: Vec<&Path> = members.collect();
         let repetitions = self.repetitions(&members, &|path| members.contains(&path));
-        let is_other = |path: &str| !repetitions.contains(Path::new(path));
+        // The servers of an included system leave the same spans in their folder.
+        let repeats = |path: &Path, traces: &Path| path == traces || path.starts_with(traces.with_file_name("nodes"));
+        let is_other = |path: &str| !repetitions.iter().any(|traces| repeats(Path::new(path), traces));
         (!repetitions.is_empty()).then(|| {
-            let inputs = data.spans.inputs();
-            let is_kept =
-                |input: Option<usize>| input.and_then(|input| inputs.get(input)).is_none_or(|path| is_other(path));
+            let are_kept: Vec<bool> = data.spans.inputs().iter().map(|path| is_other(path)).collect();
+            let is_kept = |input: Option<usize>| input.and_then(|input| are_kept.get(input)) != Some(&false);
             let keep: Vec<bool> = data.spans.iter().map(|span| is_kept(span.position().input())).collect();
             let traces = data.traces.iter().filter(|traces| is_other(&traces.path)).cloned().collect();
             Data { spans: data.spans.select(&keep), traces, ..Data::default() }

@@ -261,6 +261,11 @@ impl Anomaly {
     /// Chooses the value to follow. If the probes named no write of the counterexample, its values do.
     fn choose_value(&mut self, probe: &Probe<'_>, writers: &Writers<'_>) {
         let mut lacked = self.lacked(probe, writers, self.wrong);
+        // If a write that failed explains the result, it need not have the value of a concurrent one.
+        let has_failed = |write: &OperationId| probe.operation(*write).status == Status::Fail;
+        if self.missed.is_none() && !self.is_transactional && self.repeatable.iter().any(has_failed) {
+            lacked.clear();
+        }
         // In a cycle, the result that lacks a value need not be the last one.
         let has_steps = self.is_transactional || steps(probe.operation(self.wrong)) > 0;
         let is_open = lacked.is_empty() && has_steps && self.missed.is_none() && self.doubled.is_none();

@@ -233,8 +233,8 @@ fn in_excess<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
         }
         _ => {
             let is_own = certain.is_some() && write.server == clues.wrong.server;
-            // If the write came once and another server shows it twice, either one may have had to drop the repetition.
-            let node = write.server.filter(|_| is_own || is_repeated(&write));
+            // If another server shows it twice, either one may have had to drop the repetition.
+            let node = write.server.filter(|_| is_own || certain.is_none() && is_repeated(&write));
             let is_sure = is_own && is_repeated(&write);
             (Place::Repeated, node, if is_sure { High } else { Medium })
         }

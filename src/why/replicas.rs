@@ -78,9 +78,10 @@ fn without_value<'c>(clues: &'c Clues<'c>, answering: Party) -> Option<Ending<'c
             write: Some(write),
         });
     }
-    // The result is one that no write and no order of writes explains, so some server made it up.
+    // The result is one that no write and no order of writes explains, so some server made it up, perhaps not the one
+    // that answered.
     let is_made_up = anomaly.is_examined && !anomaly.is_sum && clues.tracker.is_some();
-    alone(Place::Held, Some(answering).filter(|_| clues.wrong.is_local()), Low).filter(|_| is_made_up)
+    alone(Place::Held, None, Low).filter(|_| is_made_up)
 }
 
 impl<'c> Way<'c> {
@@ -163,7 +164,11 @@ impl<'c> Way<'c> {
         // A server that asks others for their copies has the value if one of them does.
         let asked = self.keepers_asked();
         if had || !asked.is_empty() && clues.trail.as_ref().is_some_and(|trail| trail.has_disks()) {
-            return Some(self.at(Place::Held, Some(self.answering).filter(|_| asked.is_empty()), Medium));
+            return Some(self.at(
+                Place::Held,
+                Some(self.answering).filter(|_| asked.is_empty() && clues.trail.is_some()),
+                Medium,
+            ));
         }
         let trail = clues.trail.as_ref()?;
         if trail.at(self.answering, EventId::MAX).is_some() || !clues.shared.is_empty() && trail.source.is_some() {
@@ -277,8 +282,9 @@ impl<'c> Way<'c> {
         // If the value had reached the other server in time all the same, something else went wrong too.
         let is_sure = is_certain && !has_arrived && confirmed == 1 && write.is_fully_recorded(clues.execution);
         let confidence = if is_sure { High } else { Medium };
-        // Two servers that each act alone make the same mistake.
-        let node = write.server.filter(|_| is_certain || !clues.wrong.is_local());
+        // Two servers that each act alone make the same mistake. Where values are recorded, they must leave no doubt.
+        let is_shown = if clues.trail.is_some() { is_sure } else { is_certain || !clues.wrong.is_local() };
+        let node = write.server.filter(|_| is_shown);
         Some(self.at(Place::TooFew(confirmed, replicas), node, confidence))
     }
 

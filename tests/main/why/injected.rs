@@ -73,7 +73,7 @@ fn of_two_faults_that_may_each_have_lost_the_write_none_is_blamed() {
 #[test]
 fn a_list_of_faults_that_can_not_be_read_is_named() {
     for list in ["faults.json", "truth.json"] {
-        let folder = stale_read("unreadable", &[]);
+        let folder = stale_read("unreadable-faults", &[]);
         fs::rename(folder.join("faults.json"), folder.join(list)).unwrap();
         fs::write(folder.join(list), "{").unwrap();
         let report = violated(&folder, "why history.jsonl");
@@ -84,7 +84,7 @@ fn a_list_of_faults_that_can_not_be_read_is_named() {
 
 #[test]
 fn a_run_in_an_archive_is_checked_once_and_as_in_its_folder() {
-    let folder = folder("archived");
+    let folder = folder("archived-run");
     let simulate = "simulate raft --mutant local-read --faults partition --clients 3 --ops 40 --keys 1 --duration 2s";
     let simulated = violated(&folder, &format!("{simulate} --nodes 3 --seed 13 --out run")).why.remove(0);
     let files = ["truth.json", "traces.otlp.jsonl", "run.toml", "history.jsonl"]
@@ -107,7 +107,8 @@ fn a_run_in_an_archive_is_checked_once_and_as_in_its_folder() {
     })
     .to_string();
     let history = br#"{"process":0,"f":"write","value":1,"call":0,"return":1}"#;
-    let files: [(&str, &[u8]); 4] = [
+    let files: [(&str, &[u8]); 5] = [
+        ("nodes/n1-0.spans", files[1].1),
         ("nodes/n1/log", b"\0\x01"),
         ("history.jsonl", history),
         ("traces.otlp.jsonl", files[1].1),
@@ -115,6 +116,7 @@ fn a_run_in_an_archive_is_checked_once_and_as_in_its_folder() {
     ];
     fs::write(folder.join("x"), tarball(&files)).unwrap();
     let (code, text) = output(&folder, "check x");
+    assert!(!text.contains("n1-0.spans"), "{text}");
     assert!(code == Some(3) && text.contains("sequential register") && text.contains("n1 answered no"), "{text}");
 }
 

@@ -63,6 +63,21 @@ fn assert_well_formed(why: &Why) {
     }
 }
 
+#[test]
+fn a_read_of_a_failed_write_has_not_missed_a_concurrent_one() {
+    let folder = folder("failed-and-concurrent");
+    let history = [
+        r#"{"process":0,"f":"read","output":null,"call":0,"return":1}"#,
+        r#"{"process":0,"f":"write","input":4,"call":2,"return":3,"status":"fail"}"#,
+        r#"{"process":1,"f":"read","output":4,"call":10,"return":20}"#,
+        r#"{"process":2,"f":"write","input":5,"call":19,"return":30}"#,
+    ];
+    fs::write(folder.join("h.jsonl"), history.join("\n")).unwrap();
+    let why = violated(&folder, "why h.jsonl").why.remove(0);
+    assert_eq!(why.mechanism, Mechanism::UncommittedRead, "{}", texts(&why));
+    assert!(texts(&why).contains("if `write 4` had taken effect although it failed"), "{}", texts(&why));
+}
+
 /// A stale read during a partition. Process 4 follows process 1, so there are three threads.
 const JEPSEN: &str = r#"{:time 100, :type :invoke, :process 0, :f :write, :value 1}
 {:time 110, :type :invoke, :process 1, :f :read, :value nil}

@@ -263,11 +263,6 @@ impl<'a> Client<'a> {
             let read = lock(&self.stage.source).read_after(&recorded.performed.operation);
             *lock(&self.stage.latest_read) = read;
         }
-        if let Performed { operation, outcome: Response::Ok(output), .. } = &recorded.performed
-            && only_reads(operation)
-        {
-            lock(&self.stage.source).note_read(operation, output);
-        }
         self.stage.note_read(&recorded.performed);
         lock(&self.stage.operations).push(recorded);
         if is_lost {

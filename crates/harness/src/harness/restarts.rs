@@ -23,10 +23,9 @@ impl Stage<'_> {
     }
 
     pub(super) fn note_read(&self, of: &Performed) {
-        let has_read = only_reads(&of.operation) && matches!(of.outcome, Response::Ok(_));
-        if let Some(reread) =
-            lock(&self.reread_keys).as_mut().filter(|reread| has_read && of.call_ns >= reread.since_ns)
-        {
+        let (true, Response::Ok(output)) = (only_reads(&of.operation), &of.outcome) else { return };
+        lock(&self.source).note_read(&of.operation, output);
+        if let Some(reread) = lock(&self.reread_keys).as_mut().filter(|reread| of.call_ns >= reread.since_ns) {
             reread.keys.extend(keys_of(&of.operation).into_iter().cloned());
         }
     }
