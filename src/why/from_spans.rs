@@ -1,15 +1,17 @@
 //! The run from its traces: from exact causal events if the operations have them, else from spans, parents and links.
 //!
 //! Each span is an activity with the span's index. Without events, a span begins with the receipt of a message from its
-//! remote parent or from each span that it is linked to, and a server's span ends with its reply.
+//! remote parent or from each span that it is linked to, and a server's span ends with its reply. The traces are reduced to their
+//! visits and calls first, and `calls` says whom a call was for and whether it failed.
 
 use super::execution::{Act, Activity, Draft, Event, EventId, Execution, MILLISECOND, Party};
+use super::matching::SpansOfOperations;
 use super::places::{Place, places};
 use super::{go_on, matching, silence};
-use crate::calls::{Family, Peers, linked_spans};
+use crate::calls::{Addresses, Family, linked_spans};
 use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::WhyBasis;
-use crate::store::{Any, Rows, SpanKind, SpanStore, StoredSpan};
+use crate::store::{Any, Lists, Rows, SpanKind, SpanStore, StoredSpan};
 use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
 use causet_checkers::order::Sort;
@@ -29,13 +31,17 @@ pub(super) fn execution<'a>(
 ) -> Option<Execution<'a>> {
     let (mut operations, shift) = matching::spans_of(history, notes, spans, carried, stop)?;
     go_on(stop)?;
-    let (family, mut draft) = (Family::new(spans), Draft::new(stop));
+    let (linked, mut draft) = (linked_spans(spans), Draft::new(stop));
+    let family = reduced(spans, &linked, &operations);
     go_on(stop)?;
+    let (addresses, places) = (family.addresses(spans), places(spans, &family, &mut draft));
     let mut reader = Reader {
         spans,
-        family,
-        peers: Peers::new(spans),
-        places: places(spans, &mut draft),
+        family: &family,
+        addresses,
+        peers: addresses.names(std::iter::empty()),
+        answering: BTreeMap::new(),
+        places,
         guests: BTreeMap::new(),
         draft,
     };
@@ -50,12 +56,29 @@ pub(super) fn execution<'a>(
         reader.exact_events()?;
         WhyBasis::ExactEvents
     } else {
-        reader.ordinary_events(&operations.values().copied().collect())?;
+        reader.find_answering()?;
+        reader.ordinary_events(&linked, &operations.values().copied().collect())?;
         silence::presume_losses(&mut reader.draft)?;
         WhyBasis::Spans
     };
     reader.draft.operations = operations;
     reader.draft.finish(basis, shift)
+}
+
+/// The visits and calls, with the inner spans that are steps of the run: operations, the senders of messages, and those with exact events.
+fn reduced(spans: &SpanStore, linked: &Lists<u32>, operations: &SpansOfOperations) -> Family {
+    let (family, sequence) = (Family::new(spans), spans.key("causet.seq"));
+    let has_events = |span: &StoredSpan<'_>| {
+        sequence.is_some_and(|key| span.events().any(|event| spans.attributes().find(event.attributes, key).is_some()))
+    };
+    let caller = |span: StoredSpan<'_>| {
+        family.parent(span.index()).filter(|parent| spans.span(*parent).resource_id() != span.resource_id())
+    };
+    let senders = linked.iter().flatten().map(|span| *span as usize).chain(spans.iter().filter_map(caller));
+    let kept =
+        senders.chain(operations.values().copied()).chain(spans.iter().filter(has_events).map(StoredSpan::index));
+    let kept = kept.collect();
+    family.reduced_keeping(spans, &kept)
 }
 
 /// The name of an exact event.
@@ -65,10 +88,13 @@ enum EventName<'a> {
     Text(&'a str),
 }
 
-struct Reader<'a> {
+struct Reader<'a, 'b> {
     spans: &'a SpanStore,
-    family: Family,
-    peers: Peers,
+    family: &'b Family,
+    addresses: &'b Addresses,
+    /// By address: its name, and the node that answered there if that was only one.
+    peers: Vec<&'b str>,
+    answering: BTreeMap<usize, Option<Party>>,
     /// By resource.
     places: Vec<Place>,
     /// By span: the client that made it, if that is inside the process of a server.
@@ -80,7 +106,7 @@ fn signed(time: u64) -> i64 {
     i64::try_from(time).unwrap_or(i64::MAX).min(i64::MAX / 4)
 }
 
-impl<'a> Reader<'a> {
+impl<'a> Reader<'a, '_> {
     fn find(&self, rows: Rows, name: &str) -> Option<Any> {
         self.spans.attributes().find(rows, self.spans.key(name)?)
     }
@@ -283,8 +309,31 @@ impl<'a> Reader<'a> {
         Some(())
     }
 
-    fn ordinary_events(&mut self, operations: &BTreeSet<usize>) -> Option<()> {
-        let (spans, linked) = (self.spans, linked_spans(self.spans));
+    fn find_answering(&mut self) -> Option<()> {
+        for call in self.spans.iter().filter(|call| self.addresses.number(*call) > 0) {
+            go_on(&self.draft.stop)?;
+            let servers = self.children(call).filter(|child| child.kind() == SpanKind::Server);
+            for node in servers.map(|server| Some(self.place(server).node)).collect::<Vec<_>>() {
+                let only = self.answering.entry(self.addresses.number(call)).or_insert(node);
+                *only = only.filter(|_| *only == node);
+            }
+        }
+        Some(())
+    }
+
+    /// The name of the node that a call was for: the one with the name of its host, or that answered at its address. Otherwise the
+    /// address stands for a server that recorded nothing.
+    fn addressee(&self, call: StoredSpan<'_>) -> Option<String> {
+        let address = Some(self.addresses.number(call)).filter(|address| *address > 0)?;
+        let host = self.spans.text(self.addresses.host(address));
+        // A history knows a server by the port too, if the span names both together.
+        let name = if host.starts_with(self.peers[address]) { host } else { self.peers[address] };
+        let node = self.draft.find(host).or_else(|| *self.answering.get(&address)?);
+        Some(node.map_or(name, |node| &self.draft.nodes[node].name).to_owned())
+    }
+
+    fn ordinary_events(&mut self, linked: &Lists<u32>, operations: &BTreeSet<usize>) -> Option<()> {
+        let (spans, family) = (self.spans, self.family);
         // The node that has all spans of a trace: it sent what a missing span of that trace sent.
         let mut owners: BTreeMap<u128, Option<Party>> = BTreeMap::new();
         for span in spans.iter() {
@@ -292,7 +341,7 @@ impl<'a> Reader<'a> {
             let node = Some(self.place(span).node);
             owners.entry(span.trace_id()).and_modify(|owner| *owner = owner.filter(|_| *owner == node)).or_insert(node);
         }
-        for span in spans.iter() {
+        for span in spans.iter().filter(|span| !family.is_inner(*span)) {
             go_on(&self.draft.stop)?;
             let node = self.place(span).node;
             let caller = self.family.parent(span.index()).filter(|parent| self.place(spans.span(*parent)).node != node);
@@ -374,10 +423,10 @@ impl<'a> Reader<'a> {
         served.dedup_by_key(|child| self.place(*child).node);
         let siblings = self.family.parent(call.index()).map_or(&[][..], |parent| self.family.children(parent));
         let is_retried = siblings.iter().take(256).any(|other| spans.span(*other as usize).start() >= call.end());
-        let has_failed =
-            call.has_failed() || self.family.parent(call.index()).is_some_and(|parent| spans.span(parent).has_failed());
-        if let Some(address) = self.peers.named(spans, call).map(|peer| spans.text(peer)).filter(|_| served.is_empty())
-        {
+        // If its caller failed, the reply may not have arrived either.
+        let caller = self.family.parent(call.index()).map(|parent| spans.span(parent));
+        let has_failed = caller.into_iter().chain([call]).any(|span| self.family.has_failed(span));
+        if let Some(address) = &served.is_empty().then(|| self.addressee(call)).flatten() {
             let is_traced = self.draft.find(address).is_some_and(|node| !self.draft.nodes[node].is_opaque);
             let answered = (!is_traced && !has_failed).then(|| signed(call.end()));
             self.draft.opaque_exchange(&Event { label: "", ..self.event(call, Act::Send) }, address, answered);
@@ -403,8 +452,10 @@ impl<'a> Reader<'a> {
                 ..self.event(server, Act::Send)
             });
             // A refusal arrived before the client turned to another server.
-            let later =
-                self.children(call).map(StoredSpan::start).filter(|start| server.has_failed() && *start > server.end());
+            let later = self
+                .children(call)
+                .map(StoredSpan::start)
+                .filter(|start| self.family.has_failed(server) && *start > server.end());
             let arrival = later.min().map_or(call.end(), |next| next.midpoint(server.end()).min(call.end()));
             if !gave_up || waited <= GIVEN_UP {
                 self.draft.push(Event {

@@ -4,6 +4,7 @@
 //! node. Those that run at the same time are nodes of their own, since each has its own memory and order of events.
 
 use super::execution::{Draft, Party};
+use crate::calls::Family;
 use crate::store::{Resource, SpanKind, SpanStore};
 use causet_checkers::order::Sort;
 use std::cmp::Reverse;
@@ -42,8 +43,8 @@ struct Origin<'a> {
 }
 
 /// By resource: its place. The nodes are added to the draft.
-pub(super) fn places(spans: &SpanStore, draft: &mut Draft<'_>) -> Vec<Place> {
-    let origins = origins(spans);
+pub(super) fn places(spans: &SpanStore, calls: &Family, draft: &mut Draft<'_>) -> Vec<Place> {
+    let origins = origins(spans, calls);
     let mut homes: BTreeMap<(&str, &str), Vec<&Origin<'_>>> = BTreeMap::new();
     origins.iter().for_each(|origin| homes.entry((origin.service, origin.home)).or_default().push(origin));
     let mut instances = vec![(String::new(), 0); spans.resources().len()];
@@ -69,7 +70,7 @@ pub(super) fn places(spans: &SpanStore, draft: &mut Draft<'_>) -> Vec<Place> {
 }
 
 /// In the order of their first spans.
-fn origins(spans: &SpanStore) -> Vec<Origin<'_>> {
+fn origins<'a>(spans: &'a SpanStore, calls: &Family) -> Vec<Origin<'a>> {
     let origin = |(at, resource): (usize, &Resource)| {
         let integer = |name: &str| spans.integer(spans.attributes().find(resource.attributes, spans.key(name)?)?);
         let (host, instance) = (spans.text(resource.host), spans.text(resource.process().1));
@@ -89,7 +90,7 @@ fn origins(spans: &SpanStore) -> Vec<Origin<'_>> {
     for span in spans.iter() {
         let Origin { life, serves, .. } = &mut origins[span.resource_id().index()];
         *life = (life.0.min(span.start()), life.1.max(span.end()).max(span.start()));
-        *serves |= span.kind() != SpanKind::Client;
+        *serves |= span.kind() != SpanKind::Client && !calls.is_inner(span);
     }
     origins.retain(|origin| origin.life.0 <= origin.life.1);
     origins.order_by_number(|origin| origin.life.0);

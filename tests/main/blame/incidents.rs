@@ -57,6 +57,20 @@ fn errors_of_another_operation_do_not_stand_below_a_slowdown() {
 }
 
 #[test]
+fn a_severe_slowdown_that_began_comes_before_errors_that_were_always_there() {
+    let data = record(400, |request| {
+        let ms = (20 + request.noise(7)) * if request.number >= 200 { 12 } else { 1 };
+        if request.number % 2 == 0 {
+            request.span(0, "upload", "PUT", SERVER, [0, 5]).fails("no space");
+        } else {
+            request.root(ms + 5);
+            request.call(1, "stock", [1, ms]);
+        }
+    });
+    assert_eq!(services(&analyzed(&data, None).analysis.root_causes), ["stock", "upload"]);
+}
+
+#[test]
 fn the_wait_for_a_pool_is_not_the_time_of_the_database() {
     let data = record(200, |request| {
         let wait = 2 + request.noise(2) + if request.number >= 100 { 300 } else { 0 };

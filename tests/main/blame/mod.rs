@@ -1,9 +1,11 @@
 //! Who is blamed on everyday patterns of failure, and what the headline says. Each pattern comes in several shapes.
 
 mod bystanders;
+mod calls;
 mod incidents;
 mod properties;
-mod rewrites;
+pub mod rewrites;
+mod shapes;
 
 use causet::outcome::{Confidence, Report, RootCause, Severity};
 use causet::pipeline::{AnalyzeOptions, Context, Data, analyze};

@@ -1,5 +1,6 @@
 //! The recordings of a real application: their first suspect is right, and stays the same however they are rewritten.
 
+use super::calls::differences;
 use super::rewrites::{Rewrite, renamed};
 use causet::calls::Family;
 use causet::outcome::{Analysis, Confidence, RootCause};
@@ -12,18 +13,6 @@ use std::sync::OnceLock;
 
 /// Nothing in its spans says whether the calls wait in the caller's pool or in front of the callee.
 const AMBIGUOUS: &str = "client-pool.otlp.zst";
-
-/// Where a property is known not to hold; docs/performance.md names these.
-fn is_known_miss(rewrite: Rewrite, file: &str) -> bool {
-    let name = file.trim_end_matches(".otlp.zst");
-    match rewrite {
-        // Copies of a few slow cache misses count as independent evidence.
-        Rewrite::Denser(_) => name.starts_with("healthy") || name == "sequential",
-        // A mild change is diluted.
-        Rewrite::Surround(_) => name == "sequential",
-        _ => false,
-    }
-}
 
 #[derive(Deserialize)]
 struct Truth {
@@ -67,15 +56,23 @@ fn the_first_suspect_is_right_and_healthy_traffic_has_none() {
     }
 }
 
-/// Rewrites one in so many recordings, chosen by the seed; all of them if `CAUSET_EXHAUSTIVE` is set.
-fn assert_keeps_the_suspect(rewrite: Rewrite, one_in: u64) {
+/// One in so many recordings, chosen by a hash of the rewrite, each with a seed; all of them if `CAUSET_EXHAUSTIVE` is set.
+fn chosen(rewrite: Rewrite, one_in: u64) -> Vec<(&'static (Truth, SpanStore), u64)> {
     let is_exhaustive = std::env::var_os("CAUSET_EXHAUSTIVE").is_some();
-    let [(_, reference), others @ ..] = recordings() else { panic!("no recordings") };
     let first = format!("{rewrite:?}").bytes().fold(0, |hash, byte| mixed(hash ^ u64::from(byte))) % one_in;
-    let all = others.iter().zip(0..).filter(|((truth, _), _)| !is_known_miss(rewrite, &truth.file));
-    let chosen: Vec<_> = all.zip(0..).filter(|(_, at)| is_exhaustive || at % one_in == first).collect();
+    let chosen: Vec<_> =
+        recordings()[1..].iter().zip(0..).filter(|(_, at)| is_exhaustive || at % one_in == first).collect();
     assert!(!chosen.is_empty());
-    for (((truth, store), seed), _) in chosen {
+    chosen
+}
+
+fn assert_keeps_the_suspect(rewrite: Rewrite, one_in: u64) {
+    assert_keeps_the_suspect_of(rewrite, chosen(rewrite, one_in));
+}
+
+fn assert_keeps_the_suspect_of(rewrite: Rewrite, chosen: Vec<(&(Truth, SpanStore), u64)>) {
+    let reference = &recordings()[0].1;
+    for ((truth, store), seed) in chosen {
         let [rewritten, normal] = rewrite.apply([store, reference], seed);
         for has_reference in [false, true] {
             let name =
@@ -88,6 +85,10 @@ fn assert_keeps_the_suspect(rewrite: Rewrite, one_in: u64) {
                     let mut same =
                         truth.services.iter().filter(|_| truth.file == "two-faults.otlp.zst").chain([before]);
                     same.any(|service| [service.clone(), name(service)].contains(&after.service))
+                }
+                // It slows requests just enough to be noticed, and docs/performance.md says that it may get lost.
+                (Some(_), None) => {
+                    truth.file == AMBIGUOUS && matches!(rewrite, Rewrite::Denser(_) | Rewrite::Surround(_))
                 }
                 (before, after) => before.is_none() && after.is_none(),
             };
@@ -123,6 +124,37 @@ fn ten_times_the_traffic_has_the_same_cause() {
     [Rewrite::Denser(10), Rewrite::Repeat(10), Rewrite::Surround(10)]
         .into_iter()
         .for_each(|rewrite| assert_keeps_the_suspect(rewrite, 15));
+}
+
+/// Copies of a cache miss come together, and a mild change of an operation with many such misses looks like one more of them.
+#[test]
+fn more_traffic_neither_makes_cache_misses_a_cause_nor_hides_a_mild_one() {
+    for (rewrite, name) in [
+        (Rewrite::Denser(10), "healthy-steady"),
+        (Rewrite::Denser(10), "sequential"),
+        (Rewrite::Surround(10), "sequential"),
+        (Rewrite::Surround(10), "redis-stalls"),
+    ] {
+        let named: Vec<_> =
+            recordings()[1..].iter().zip(0..).filter(|((truth, _), _)| truth.file.starts_with(name)).collect();
+        assert_eq!(named.len(), 1);
+        assert_keeps_the_suspect_of(rewrite, named);
+    }
+}
+
+#[test]
+fn diff_and_the_detectors_say_the_same_about_calls() {
+    let pairs = [
+        [Rewrite::Nothing, Rewrite::InsertInnerSpans],
+        [Rewrite::Nothing, Rewrite::RemoveInnerSpans],
+        [Rewrite::OutcomeAtClient, Rewrite::OutcomeAtServer],
+    ];
+    for rewrites in pairs {
+        for ((truth, store), seed) in chosen(rewrites[1], 4) {
+            let found = differences(rewrites, [store, &recordings()[0].1], seed);
+            assert!(found.iter().all(Vec::is_empty), "{}, {rewrites:?}: {found:#?}", truth.file);
+        }
+    }
 }
 
 #[test]

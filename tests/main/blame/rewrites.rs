@@ -1,7 +1,8 @@
 //! Ways in which another instrumentation, or a longer recording, would show the same incident.
 
+use causet::calls::undecided::is_outcome_key;
 use causet::statistics::mixed;
-use causet::store::{Any, Event, NewSpan, Rows, SpanKind, SpanStore, StoreBuilder, StoredSpan};
+use causet::store::{Any, Event, NewSpan, Rows, SpanKind, SpanLink, SpanStore, StoreBuilder, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
 const SECOND: u64 = 1_000_000_000;
@@ -13,6 +14,8 @@ pub struct Span<'a> {
     /// The span whose resource it has, and unless it was inserted, whose attributes and events.
     like: StoredSpan<'a>,
     is_inserted: bool,
+    /// Whether it has lost the attributes and events that tell its outcome.
+    is_silent: bool,
     trace: u128,
     id: u64,
     parent: u64,
@@ -28,6 +31,7 @@ pub fn spans<'a>(store: &'a SpanStore) -> Vec<Span<'a>> {
         store,
         like,
         is_inserted: false,
+        is_silent: false,
         trace: like.trace_id(),
         id: like.id(),
         parent: like.parent(),
@@ -50,13 +54,17 @@ pub fn stored(spans: &[Span<'_>]) -> SpanStore {
                 Any::Int(_) | Any::Bool(_) | Any::Double(_) => Some((to.string(store.text(key)), value)),
                 _ => None,
             };
-            let pairs: Vec<_> = store.attributes().pairs(rows).filter_map(copied).collect();
+            let is_kept = |(key, _): &(Sym, Any)| !(span.is_silent && is_outcome_key(store.text(*key)));
+            let pairs: Vec<_> = store.attributes().pairs(rows).filter(is_kept).filter_map(copied).collect();
             to.rows(&pairs)
         };
         let resource = *resources.entry((std::ptr::from_ref(store), like.resource_id())).or_insert_with(|| {
             to.resource_of(&[("service.name", &span.service), ("service.instance.id", store.text(like.process().1))])
         });
-        for event in like.events().filter(|_| !span.is_inserted) {
+        for link in like.links().filter(|_| !span.is_inserted && span.trace == like.trace_id()) {
+            to.link(SpanLink { trace_id: link.trace_id, span_id: link.span_id, ..SpanLink::default() });
+        }
+        for event in like.events().filter(|_| !span.is_inserted && !span.is_silent) {
             let time = event.time.wrapping_add(span.times[0].wrapping_sub(like.start()));
             let (name, attributes) = (to.string(store.text(event.name)), rows(&mut to, event.attributes));
             to.event(Event { time, name, attributes, ..event });
@@ -73,11 +81,16 @@ pub fn stored(spans: &[Span<'_>]) -> SpanStore {
 /// A change of a recording and of its reference, or of the recording alone.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Rewrite {
+    Nothing,
     InsertInnerSpans,
     RemoveInnerSpans,
     Rename,
+    /// The other end of the call loses all its attributes too.
     StatusAtClient,
     StatusAtServer,
+    /// It keeps those that say what it does.
+    OutcomeAtClient,
+    OutcomeAtServer,
     ShiftClock,
     /// So many times as many requests in the same time.
     Denser(u64),
@@ -97,6 +110,7 @@ impl Rewrite {
     pub fn apply(self, [recording, reference]: [&SpanStore; 2], seed: u64) -> [SpanStore; 2] {
         let [now, normal] = [recording, reference].map(spans);
         let rewritten = match self {
+            Self::Nothing => [now, normal],
             Self::InsertInnerSpans => [now, normal].map(|spans| with_inner_spans(spans, seed)),
             Self::RemoveInnerSpans => [now, normal].map(without_inner_spans),
             Self::Rename => [now, normal].map(|spans| {
@@ -105,7 +119,10 @@ impl Rewrite {
                 spans.into_iter().zip(names).map(|(span, (name, service))| Span { name, service, ..span }).collect()
             }),
             Self::StatusAtClient | Self::StatusAtServer => {
-                [now, normal].map(|spans| with_status_at(spans, self == Self::StatusAtClient))
+                [now, normal].map(|spans| with_status_at(spans, self == Self::StatusAtClient, true))
+            }
+            Self::OutcomeAtClient | Self::OutcomeAtServer => {
+                [now, normal].map(|spans| with_status_at(spans, self == Self::OutcomeAtClient, false))
             }
             Self::ShiftClock => [with_shifted_clock(now, seed), normal],
             Self::Denser(times) => {
@@ -158,7 +175,7 @@ fn without_inner_spans(mut spans: Vec<Span<'_>>) -> Vec<Span<'_>> {
 }
 
 /// Leaves the error of each answered call at one of its ends, and says that the other end is fine.
-fn with_status_at(mut spans: Vec<Span<'_>>, is_client: bool) -> Vec<Span<'_>> {
+fn with_status_at(mut spans: Vec<Span<'_>>, is_client: bool, is_stripped: bool) -> Vec<Span<'_>> {
     let places: BTreeMap<(u128, u64), usize> =
         spans.iter().enumerate().map(|(at, span)| ((span.trace, span.id), at)).collect();
     for server in 0..spans.len() {
@@ -172,7 +189,7 @@ fn with_status_at(mut spans: Vec<Span<'_>>, is_client: bool) -> Vec<Span<'_>> {
             let [failed, other] = if is_client { [client, server] } else { [server, client] };
             spans[failed].status = error;
             // Without its attributes and events, nothing else shows the failure there.
-            spans[other] = Span { status: (0, ""), is_inserted: true, ..spans[other].clone() };
+            spans[other] = Span { status: (0, ""), is_inserted: is_stripped, is_silent: true, ..spans[other].clone() };
         }
     }
     spans

@@ -4,6 +4,7 @@ mod claims;
 mod injected;
 mod innocents;
 mod journals;
+mod rewritten;
 mod scripted;
 mod simulated;
 mod truth;

@@ -34,6 +34,8 @@ pub(crate) struct Account {
     inner_errors: InnerErrors,
     /// The visits and calls that [carry an error](Self::carries_error).
     erring: FixedBitSet,
+    /// The inner spans with a call below them.
+    wrappers: FixedBitSet,
     blame: Blame,
     retries: Retries,
     idle: IdleTimes,
@@ -44,14 +46,15 @@ impl Family {
     pub(crate) fn account(&self, store: &SpanStore) -> &Account {
         self.account.get_or_init(|| {
             let idle = IdleTimes::new(store, self);
-            let reduced = reduce(store, self, &idle).map(Box::new);
+            let reduced = reduce(store, self, &idle, &FixedBitSet::new()).map(Box::new);
             let calls = reduced.as_deref().unwrap_or(self);
             let erring = erring(store, calls);
             let inner_errors = InnerErrors::new(store, [self, calls], &erring);
             let retries = Retries::new(store, calls, &erring);
             let mut blame = Blame::new(store, calls, &erring, &retries, &inner_errors);
             inner_errors.complete(&mut blame, store, calls, &erring);
-            Account { reduced, inner_errors, erring, blame, retries, idle }
+            let wrappers = wrappers(store, self, calls);
+            Account { reduced, inner_errors, erring, wrappers, blame, retries, idle }
         })
     }
 
@@ -76,6 +79,12 @@ impl Account {
     #[inline]
     pub(crate) fn carries_error(&self, span: StoredSpan<'_>) -> bool {
         self.erring.contains(span.index())
+    }
+
+    /// Whether a span inside of a process has a call below it, so that its duration and outcome may only repeat those of that call.
+    #[inline]
+    pub(crate) fn is_wrapper(&self, span: StoredSpan<'_>) -> bool {
+        self.wrappers.contains(span.index())
     }
 
     /// Whether an error begins in a span: it failed and no other span explains that, or a caller timed out because of it.
@@ -136,6 +145,12 @@ impl Account {
         self.inner_error(first).unwrap_or(first)
     }
 
+    /// The same among the visits and calls of the reduced family, at whichever end of a call the error is recorded.
+    pub(crate) fn first_failure<'a>(&self, calls: &Family, origin: StoredSpan<'a>) -> StoredSpan<'a> {
+        let first = self.timed_out(origin).filter(|_| !calls.has_failed(origin)).unwrap_or(origin);
+        calls.answer(first).filter(|visit| calls.has_failed(*visit)).unwrap_or(first)
+    }
+
     /// Whether the request went on after an error: a caller did not fail, or failed later because of another call.
     pub(crate) fn is_survived(&self, family: &Family, origin: StoredSpan<'_>) -> bool {
         let first = self.timed_out(origin).unwrap_or(origin);
@@ -156,6 +171,11 @@ impl Account {
         self.retries.next(span)
     }
 
+    /// The positions of all such attempts, in any order.
+    pub(crate) fn retried(&self) -> impl Iterator<Item = usize> {
+        self.retries.attempts()
+    }
+
     /// The time that an error cost a caller who tried again: the attempt, and the pause after it.
     pub(crate) fn delay(&self, family: &Family, origin: StoredSpan<'_>) -> u64 {
         let delay = |attempt: StoredSpan<'_>| Some(self.retried_at(attempt)?.saturating_sub(attempt.start()));
@@ -173,6 +193,19 @@ impl Account {
     pub(crate) fn busy(&self, span: StoredSpan<'_>) -> u64 {
         span.duration().saturating_sub(self.idle.within(span))
     }
+}
+
+/// O(spans).
+fn wrappers(store: &SpanStore, family: &Family, calls: &Family) -> FixedBitSet {
+    let mut wrappers = FixedBitSet::with_capacity(store.len());
+    for call in store.iter().filter(|span| !calls.is_inside(*span)) {
+        for above in family.upwards(call).skip(1).take_while(|span| calls.is_inside(*span)) {
+            if wrappers.put(above.index()) {
+                break;
+            }
+        }
+    }
+    wrappers
 }
 
 /// The visits and calls that failed, at whichever end of a call the status was set.

@@ -17,7 +17,7 @@ const PEERS: [&str; 7] = [
 /// On one machine, or behind a sidecar, all servers have these addresses.
 const LOOPBACK: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
 
-pub(crate) fn is_loopback(host: &str) -> bool {
+pub(super) fn is_loopback(host: &str) -> bool {
     LOOPBACK.contains(&host.trim_matches(['[', ']']))
 }
 

@@ -132,7 +132,7 @@ impl Failures {
         self.has_code(span, 499, 1)
     }
 
-    pub(super) fn has_http_code(&self, span: StoredSpan<'_>) -> bool {
+    pub(crate) fn has_http_code(&self, span: StoredSpan<'_>) -> bool {
         self.http_codes(span).any(|code| code >= 100)
     }
 

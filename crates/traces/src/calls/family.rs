@@ -1,6 +1,6 @@
 //! The parents and children of spans.
 
-use super::{Account, Devices, Operations, Works};
+use super::{Account, Addresses, Devices, Operations, Works};
 use crate::store::{Lists, SpanId, SpanStore, StoredSpan};
 use fixedbitset::FixedBitSet;
 use foldhash::fast::RandomState;
@@ -23,6 +23,8 @@ pub struct Family {
     pub(crate) circular: Vec<u32>,
     /// In a [reduced](Self::reduced) family: the spans that are no visits or calls. They have a parent, but are nobody's child.
     inner: FixedBitSet,
+    pub(super) failed: OnceLock<FixedBitSet>,
+    pub(super) addresses: OnceLock<Addresses>,
     pub(super) works: OnceLock<Works>,
     pub(super) operations: OnceLock<Operations>,
     pub(super) account: OnceLock<Account>,
@@ -67,7 +69,8 @@ impl Family {
 
     /// Whether a span is omitted from this family, because it is no visit and no call.
     #[inline]
-    pub(crate) fn is_inner(&self, span: StoredSpan<'_>) -> bool {
+    #[doc(hidden)]
+    pub fn is_inner(&self, span: StoredSpan<'_>) -> bool {
         self.inner.contains(span.index())
     }
 

@@ -2,10 +2,10 @@
 //! definitions:
 //!
 //! - A *request* is one trace. It has the duration and the outcome of its root span.
-//! - An *operation* is the spans of one service with one name. Where it matters, spans that call different peers are
-//!   different operations ([`Peers`]). Comparisons also separate statements, routes and tasks (`work.rs`).
+//! - An *operation* is the spans of one service with one name. Comparisons also separate statements, routes and tasks
+//!   (`work.rs`), and peers by their address or service (`identity.rs`).
 //! - A *call* is a span whose parent belongs to another process. It takes as long as its client span, and fails if either
-//!   end fails. [`ServiceGraph`] has the calls between services.
+//!   end fails (`ends.rs`). [`ServiceGraph`] has the calls between services.
 //! - A span *failed* if its status says so, or else its codes or an exception do ([`Failures`]). It is *undecided* if its
 //!   fields contradict each other, or if nothing shows that it succeeded (`undecided.rs`).
 //! - Spans inside a process are transparent (`reduction.rs`). Each failure, and each stretch of a request's time, belongs to
@@ -17,8 +17,10 @@ mod blame;
 mod call;
 mod conventions;
 mod devices;
+mod ends;
 mod failure;
 mod family;
+mod identity;
 mod idle;
 mod inner_errors;
 mod operation;
@@ -41,11 +43,14 @@ pub(crate) use blame::Because;
 #[doc(hidden)]
 pub use call::{Call, got_response};
 pub use conventions::Peers;
-pub(crate) use conventions::{is_loopback, remote_address};
+pub(crate) use conventions::remote_address;
 pub(crate) use devices::Devices;
 pub use failure::Failures;
 pub(crate) use family::SpanIndex;
 pub use family::{Family, linked_spans};
+#[doc(hidden)]
+pub use identity::Addresses;
+pub(crate) use identity::Identity;
 pub(crate) use operation::{Operation, Operations};
 #[doc(hidden)]
 pub use protocols::{grpc_code_named, is_grpc_server_error};
@@ -53,7 +58,7 @@ pub(crate) use request::RequestKinds;
 #[doc(hidden)]
 pub use sampling::Sampling;
 pub use service_graph::{ServiceCalls, ServiceGraph};
-pub(crate) use work::{Databases, Statements, Works};
+pub(crate) use work::{Databases, Works};
 
 #[cfg(test)]
 mod tests;

@@ -14,22 +14,43 @@ use crate::store::{SpanKind, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 use fixedbitset::FixedBitSet;
 
+impl Family {
+    /// In a reduced family: whether a span is inside of a process. That is an inner span, or one that is only kept because it outlasts its
+    /// visit or names the address that failed.
+    pub(crate) fn is_inside(&self, span: StoredSpan<'_>) -> bool {
+        let is_own = |parent: StoredSpan<'_>| parent.resource_id() == span.resource_id() && span.links().len() == 0;
+        self.is_inner(span) || span.kind() == SpanKind::Internal && self.upwards(span).nth(1).is_some_and(is_own)
+    }
+
+    /// The visits and calls, and the inner spans that are `kept` as if they were calls. O(spans).
+    #[doc(hidden)]
+    #[must_use]
+    pub fn reduced_keeping(self, store: &SpanStore, kept: &FixedBitSet) -> Self {
+        reduce(store, &self, &IdleTimes::new(store, &self), kept).unwrap_or(self)
+    }
+}
+
 /// The visits and calls of a family; nothing if it has no other spans. O(spans).
-pub(super) fn reduce(store: &SpanStore, family: &Family, idle: &IdleTimes) -> Option<Family> {
+pub(super) fn reduce(store: &SpanStore, family: &Family, idle: &IdleTimes, kept: &FixedBitSet) -> Option<Family> {
     let mut inner = inner_spans(store, family, idle);
+    inner.difference_with(kept);
     let reduced = (!inner.is_clear()).then(|| family.without(store, inner.clone()));
     let waits = waits_for_pools(store, reduced.as_ref().unwrap_or(family));
     if waits.is_empty() {
         return reduced;
     }
-    inner.extend(waits);
+    inner.extend(waits.into_iter().filter(|wait| !kept.contains(*wait)));
     Some(family.without(store, inner))
 }
 
 fn inner_spans(store: &SpanStore, family: &Family, idle: &IdleTimes) -> FixedBitSet {
-    let failures = Failures::new(store);
+    let (failures, databases) = (Failures::new(store), Databases::new(store));
     let is_call = |span: StoredSpan<'_>| {
         let mut children = family.children_of(span);
+        // Some tracers give a query no kind, and some libraries wrap that of their driver.
+        if databases.is_named_by(span) && children.clone().all(|child| child.kind() != SpanKind::Client) {
+            return true;
+        }
         let has_no_kind = span.kind() == SpanKind::Unspecified;
         match family.children(span.index()).is_empty() {
             true => span.has_failed() && (has_no_kind || remote_address(&failures.reason(span)).is_some()),

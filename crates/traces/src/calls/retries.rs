@@ -40,6 +40,11 @@ impl Retries {
         retries
     }
 
+    /// The positions of the attempts, in any order.
+    pub(super) fn attempts(&self) -> impl Iterator<Item = usize> {
+        self.0.keys().copied()
+    }
+
     /// When the attempt after a failed one began.
     #[inline]
     pub(super) fn next(&self, attempt: StoredSpan<'_>) -> Option<u64> {

@@ -14,20 +14,15 @@ const OPERATIONS: [&str; 5] =
 const KEY_VALUE_STORES: [&str; 3] = ["redis", "valkey", "memcached"];
 
 /// The attributes with statements, as symbols of a store.
-pub(crate) struct Statements(Vec<Sym>);
+struct Statements(Vec<Sym>);
 
 impl Statements {
-    pub(crate) fn new(store: &SpanStore) -> Self {
+    fn new(store: &SpanStore) -> Self {
         Self(["db.query.text", "db.statement", "sql.query"].iter().filter_map(|name| store.key(name)).collect())
     }
 
-    /// The statement of a span on one line, with `?` for numbers and quoted texts.
-    pub(crate) fn of(&self, span: StoredSpan<'_>) -> Option<String> {
-        Some(without_values(span.store().text(self.recorded(span)))).filter(|statement| !statement.is_empty())
-    }
-
     /// The statement as it was recorded; empty if there is none.
-    pub(crate) fn recorded(&self, span: StoredSpan<'_>) -> Sym {
+    fn recorded(&self, span: StoredSpan<'_>) -> Sym {
         match self.0.iter().find_map(|key| span.attribute(*key)) {
             Some(Any::Str(text)) => text,
             _ => Sym::EMPTY,
@@ -59,12 +54,22 @@ impl Databases {
         }
     }
 
-    pub(super) fn has_statements(&self) -> bool {
+    pub(crate) fn has_statements(&self) -> bool {
         !self.statements.0.is_empty()
     }
 
     pub(super) fn system(&self, span: StoredSpan<'_>) -> Option<Sym> {
         text(span, &self.systems).filter(|_| span.kind() == SpanKind::Client)
+    }
+
+    /// Whether a span of any kind names a database or a statement.
+    pub(crate) fn is_named_by(&self, span: StoredSpan<'_>) -> bool {
+        text(span, &self.systems).is_some() || self.runs_statement(span)
+    }
+
+    /// The command with its keys, if a span calls a key-value store.
+    pub(crate) fn command<'a>(&self, span: StoredSpan<'a>) -> Option<&'a str> {
+        self.is_key_value_store(span).then(|| span.store().text(self.statements.recorded(span)))
     }
 
     pub(crate) fn runs_statement(&self, span: StoredSpan<'_>) -> bool {
@@ -77,7 +82,7 @@ impl Databases {
     }
 
     pub(crate) fn is_key_value_store(&self, span: StoredSpan<'_>) -> bool {
-        self.system(span).is_some_and(|system| KEY_VALUE_STORES.contains(&span.store().text(system)))
+        text(span, &self.systems).is_some_and(|system| KEY_VALUE_STORES.contains(&span.store().text(system)))
     }
 }
 
@@ -172,6 +177,7 @@ fn without_lists(statement: &str) -> String {
     LISTS.replace_all(COMMENT.replace_all(statement, "").trim(), "$1 (?)").into_owned()
 }
 
+/// A statement on one line, with `?` for numbers and quoted texts.
 fn without_values(statement: &str) -> String {
     // Elsewhere, double quotes surround a name.
     static COMPARED: LazyLock<Regex> = LazyLock::new(|| Regex::new(r#"([=:] ?)"[^"]*"($|[^.])"#).expect("it is valid"));

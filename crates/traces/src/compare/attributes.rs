@@ -9,6 +9,7 @@
 //! of its own (the test of Mantel and Haenszel, 1959).
 
 use crate::calls::{Failures, Family, Operation};
+use crate::change::{CHANCE, Slowdown};
 use crate::outcome::{Distinction, TraceGroup};
 use crate::statistics::{grouped, quantile, sorted, two_sided};
 use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym};
@@ -22,8 +23,6 @@ const MOST: usize = 4;
 const LEAST: u64 = 5;
 /// The least difference between the share of a value in the group and in the others.
 const DIFFERENCE: f64 = 0.25;
-/// The probability of reporting any value of traces that do not differ.
-const CHANCE: f64 = 0.01;
 /// Traces that are examined; of larger data, evenly spaced ones are.
 const TRACES: usize = 50_000;
 /// Spans below the roots that are examined; of larger data, those of evenly spaced traces are.
@@ -59,13 +58,14 @@ struct Stratum {
 /// The few attribute values that distinguish slow and failed traces best. O(attributes).
 pub fn distinctions(store: &SpanStore, family: &Family) -> Vec<Distinction> {
     let step = family.roots().len().div_ceil(TRACES).max(1);
-    let by_operation =
-        grouped(family.requests(store).step_by(step).map(|root| (Operation::of(root), root.index() as u32)));
+    let polls = family.idle_polls(store);
+    let requests = family.requests(store).step_by(step).filter(|root| !polls[root.trace()]);
+    let by_operation = grouped(requests.map(|root| (Operation::of(root), root.index() as u32)));
     let slow = |traces: &[u32]| {
         let duration = |root: u32| family.account(store).busy(store.span(root as usize));
         let durations = sorted(traces.iter().map(|root| duration(*root)));
-        let limit = quantile(&durations, 0.5).unwrap_or(0).saturating_mul(2);
-        traces.iter().map(|root| (*root, duration(*root) > limit)).collect()
+        let usual = quantile(&durations, 0.5).unwrap_or(0);
+        traces.iter().map(|root| (*root, Slowdown::of_ns([usual, duration(*root)]).reaches(2.0))).collect()
     };
     let failed = |traces: &[u32]| traces.iter().map(|root| (*root, store.span(*root as usize).has_failed())).collect();
     let groups: [(TraceGroup, Mark<'_>); 2] = [(TraceGroup::Slow, &slow), (TraceGroup::Failed, &failed)];

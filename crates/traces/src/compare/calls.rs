@@ -3,7 +3,7 @@
 use crate::calls::{Call, Family, Operation, RequestKinds, Sampling};
 use crate::causal::span_ref;
 use crate::outcome::{CallStats, SpanRef, TimeWindow};
-use crate::statistics::{grouped, hashed, nearest_rank, quantile, sorted};
+use crate::statistics::{grouped, hashed, mixed, nearest_rank, quantile, sorted};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
@@ -16,6 +16,8 @@ pub(super) struct CallKind<T = String, Work = String> {
     pub callee: Operation<T>,
     /// The statement, route or task, if the name does not say it.
     pub work: Work,
+    /// Whether these are spans inside of a process that call nobody.
+    pub is_inner: bool,
 }
 
 /// The calls of a group of traces.
@@ -36,7 +38,7 @@ pub(super) struct Group {
     pub durations: Vec<u64>,
     /// By the operation with which their traces begin.
     pub by_root: BTreeMap<Operation<String>, PerTrace>,
-    /// By a hash of the kind of request.
+    /// By a hash of the kind of request, and of the peer.
     parts: BTreeMap<u64, Part>,
     /// A slow one, and one that failed.
     pub slow: SpanRef,
@@ -117,7 +119,9 @@ impl Calls {
         let kind =
             |root: StoredSpan<'_>| hashed(root.service_text()) ^ u64::from(kinds.of(root)) ^ hashed(works.label(root));
         let kinds: Vec<u64> = roots.iter().map(|root| root.map_or(0, |root| kind(store.span(root as usize)))).collect();
-        let part = |call: &Made| kinds[call.trace as usize];
+        let addresses = family.addresses(store);
+        let peers: Vec<u64> = addresses.texts().iter().map(|address| mixed(hashed(address))).collect();
+        let part = |call: &Made| kinds[call.trace as usize] ^ peers[addresses.number(store.span(call.span as usize))];
         for (trace, start) in store.trace_starts().into_iter().enumerate().filter(|(trace, _)| counts(*trace)) {
             let start = start.unwrap_or(calls.traces.end_ns);
             calls.traces = calls.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
@@ -127,9 +131,9 @@ impl Calls {
         }
         let counted = store.iter().filter(|span| counts(span.trace()));
         let made = counted.flat_map(|span| made(family, span));
-        for (CallKind { caller, callee, work }, made) in grouped(made) {
+        for (CallKind { caller, callee, work, is_inner }, made) in grouped(made) {
             let caller = caller.map(|caller| store.text(caller).to_owned());
-            let kind = CallKind { caller, callee: callee.text(store), work: works.labels()[work].clone() };
+            let kind = CallKind { caller, callee: callee.text(store), work: works.labels()[work].clone(), is_inner };
             calls.groups.insert(kind, group(store, made, root_of, part));
         }
         calls
@@ -138,23 +142,22 @@ impl Calls {
 
 /// A span as a call of its operation, and as a call between services if it is one.
 fn made<'a>(family: &Family, span: StoredSpan<'a>) -> impl Iterator<Item = (CallKind<Sym, usize>, Made)> + use<'a> {
-    let work = family.works(span.store()).number(span);
+    let store = span.store();
+    let (calls, account) = (family.reduced(store), family.account(store));
+    let (work, is_inner) = (family.works(store).number(span), calls.is_inside(span));
     let made = |caller, latency: Option<u64>, failed| {
         let made = Made { trace: span.trace() as u32, span: span.index() as u32, latency, failed };
-        (CallKind { caller, callee: Operation::of(span), work }, made)
+        (CallKind { caller, callee: Operation::of(span), work, is_inner }, made)
     };
-    let between = |span: StoredSpan<'a>| Call::to(span, family).filter(|call| call.is_between_services());
+    let between = |span: StoredSpan<'a>| Call::to(span, calls).filter(|call| call.is_between_services());
     // The name of a client span is often that of the protocol. It counts as a call of what it calls.
-    let mut children = family.children(span.index()).iter().map(|&child| span.store().span(child as usize));
-    let is_caller = span.kind() == SpanKind::Client && children.any(|child| between(child).is_some());
-    let account = family.account(span.store());
-    let own = (!is_caller).then(|| made(None, span.is_timed().then(|| account.busy(span)), span.has_failed()));
+    let is_caller = span.kind() == SpanKind::Client && calls.children_of(span).any(|child| between(child).is_some());
+    let own = (!is_caller && !account.is_wrapper(span))
+        .then(|| made(None, span.is_timed().then(|| account.busy(span)), calls.has_failed(span)));
+    let is_idle = account.is_idle(span);
     own.into_iter()
         .chain(between(span).map(|call| made(Some(call.caller.service()), call.latency(), call.has_failed())))
-        .filter({
-            let is_idle = account.is_idle(span);
-            move |(_, made)| !is_idle || made.failed
-        })
+        .filter(move |(_, made)| !is_idle || made.failed)
 }
 
 fn group(

@@ -1,9 +1,7 @@
 //! Compares the calls of two groups of traces.
 
 use super::calls::{CallKind, Calls, Group};
-use crate::change::{
-    self, CHANCE, Durations, LOW_SLOWDOWN, MAX_WEIGHT, log_factor, severity_of_failures, shares_differ,
-};
+use crate::change::{self, CHANCE, Durations, LOW_SLOWDOWN, MAX_WEIGHT, Slowdown, severity_of_failures, shares_differ};
 use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Severity};
 use crate::statistics::{grouped, two_sided};
 use causet_checkers::order::Sort;
@@ -13,8 +11,20 @@ use std::collections::BTreeSet;
 /// What changed from one group of traces to another.
 pub fn changes(base: &Calls, head: &Calls) -> Changes {
     let kinds: BTreeSet<&CallKind> = base.groups.keys().chain(head.groups.keys()).collect();
-    let chance = CHANCE / (3 * kinds.len().max(1)) as f64;
-    let mut calls = Vec::new();
+    let (inner, kinds): (Vec<&CallKind>, Vec<&CallKind>) = kinds.into_iter().partition(|call| call.is_inner);
+    // Which inner spans there are, and how many, is up to the instrumentation. They do not affect what is said about calls.
+    let inner: Vec<&CallKind> =
+        inner.into_iter().filter(|of| base.groups.contains_key(of) && head.groups.contains_key(of)).collect();
+    let [chance, inner_chance] =
+        [kinds.len(), kinds.len() + inner.len()].map(|kinds| CHANCE / (3 * kinds.max(1)) as f64);
+    let mut calls: Vec<CallChange> = Vec::new();
+    for call in inner {
+        let mut change = change(call, (number(&[call], base, head, inner_chance).0, None), base, head, inner_chance);
+        if !call.work.is_empty() {
+            change.name_work(&call.work);
+        }
+        calls.push(change);
+    }
     for (_, namesakes) in grouped(kinds.into_iter().map(|call| ((&call.caller, &call.callee), call))) {
         let together = number(&namesakes, base, head, chance);
         calls.extend(namesakes.iter().map(|call| {
@@ -171,5 +181,9 @@ fn durations(groups: [&Group; 2]) -> [Durations<'_>; 2] {
 
 fn latency(before: &Group, after: &Group, chance: f64) -> Option<Difference> {
     let change = change::latency(durations([before, after]), chance)?;
-    Some(Difference { aspect: Aspect::Latency, strength: log_factor(change.ms).abs(), severity: change.severity() })
+    Some(Difference {
+        aspect: Aspect::Latency,
+        strength: Slowdown::of_ms(change.ms).ln().abs(),
+        severity: change.severity(),
+    })
 }

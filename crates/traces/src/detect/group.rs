@@ -7,6 +7,7 @@ use crate::outcome::{Evidence, Finding, Severity, SpanRef, fingerprint};
 use crate::statistics::{covered, grouped};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 pub(super) use crate::units::counted;
+use std::hash::Hash;
 
 pub(super) use crate::units::show_duration as duration;
 
@@ -101,25 +102,19 @@ pub(super) fn is_sequential(store: &SpanStore, spans: &[u32]) -> bool {
     is_mostly_apart && intervals.iter().filter(overlaps).count() <= spans.len() / 5
 }
 
-/// The children of each span with the same service and name, if there are at least `least`: the parent, the service and
-/// name, and the calls. Only of spans whose children `may` be interesting. O(spans).
-pub(super) fn repeated_calls(
+/// The calls of each visit that are of one `kind`, if there are at least `least`: the visit, and the calls. O(spans).
+pub(super) fn repeated_calls<K: Copy + Eq + Hash>(
     view: &View<'_>,
     least: usize,
-    may: impl Fn(&[u32]) -> bool,
-) -> Vec<(usize, (Sym, Sym), Vec<u32>)> {
-    let (store, family) = (view.store, view.graph.family());
+    kind: impl Fn(u32) -> Option<K>,
+) -> Vec<(usize, Vec<u32>)> {
+    let (store, family) = (view.store, view.reduced);
     let mut found = Vec::new();
-    let has_enough = |span: &usize| family.children(*span).len() >= least && may(family.children(*span));
-    for parent in (0..store.len()).filter(has_enough) {
-        let named = |&child: &u32| {
-            let span = store.span(child as usize);
-            ((span.service(), span.name()), child)
-        };
-        let is_call = |&&child: &&u32| !is_leaked(store.span(parent), store.span(child as usize));
-        let groups = grouped(family.children(parent).iter().filter(is_call).map(named));
-        let many = groups.into_iter().filter(|(_, calls)| calls.len() >= least);
-        found.extend(many.map(|(called, calls)| (parent, called, calls)));
+    for parent in (0..store.len()).filter(|span| family.children(*span).len() >= least) {
+        let is_call = |call: &&u32| !is_leaked(store.span(parent), store.span(**call as usize));
+        let calls = family.children(parent).iter().filter(is_call);
+        let groups = grouped(calls.filter_map(|call| Some((kind(*call)?, *call))));
+        found.extend(groups.into_iter().filter(|(_, calls)| calls.len() >= least).map(|(_, calls)| (parent, calls)));
     }
     found
 }
@@ -133,9 +128,9 @@ pub(super) fn way(store: &SpanStore, services: &[Sym]) -> String {
     services.iter().map(|service| store.text(*service)).collect::<Vec<_>>().join(" → ")
 }
 
-/// Passes on spans with their calls to other processes and databases, if there are at least `least`. O(spans).
+/// Passes on visits with their calls to other processes and databases, if there are at least `least`. O(spans).
 pub(super) fn outgoing_calls(view: &View<'_>, least: usize, mut found: impl FnMut(u32, &[u32])) {
-    let (store, family) = (view.store, view.graph.family());
+    let (store, family) = (view.store, view.reduced);
     let mut calls: Vec<u32> = Vec::new();
     for parent in (0..store.len()).filter(|&span| family.children(span).len() >= least) {
         let service = store.span(parent).service();

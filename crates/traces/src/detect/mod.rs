@@ -4,6 +4,9 @@
 //! ([`Detector::judge`]). Tallies can be merged, so the findings are the same for one file, for parts of it that were
 //! read separately, and for the windows of a live stream. Traces that link to each other, that record exact events of the
 //! same run, or in which the nodes of one consensus system take part, must be in the same group.
+//!
+//! The detectors of `errors` and `latency` see a trace reduced to its visits and calls, but for `repeated-tool-call`: tools run inside
+//! of a process. Those of `instrumentation` are about the spans themselves, and those of `consensus` about their events.
 
 mod consensus;
 mod errors;
@@ -18,7 +21,7 @@ pub use consensus::{CONSENSUS_TERMS, ConsensusTerm};
 pub use settings::{Settings, Threshold, Thresholds};
 pub use tally::Tally;
 
-use crate::calls::{Call, Family, Operation, ServiceGraph};
+use crate::calls::{Account, Call, Family, Identity, Operation, ServiceGraph};
 use crate::causal::CausalOutline;
 use crate::outcome::{Finding, Severity, SpanRef};
 use crate::registry::Entry;
@@ -73,6 +76,8 @@ pub static ALL: &[Detector] = &[
 pub struct View<'a> {
     store: &'a SpanStore,
     graph: &'a CausalOutline,
+    /// The visits and calls.
+    reduced: &'a Family,
     /// The number of spans of each operation, with all peers together, and when they started.
     operations: Vec<(Operation, (u64, Period))>,
     services: ServiceGraph,
@@ -84,8 +89,8 @@ pub struct View<'a> {
 impl<'a> View<'a> {
     /// Collects what several detectors need. O(spans).
     pub fn new(store: &'a SpanStore, graph: &'a CausalOutline, settings: &Settings) -> Self {
-        let calls =
-            Call::all(store, graph.family()).map(|call| (call.caller.index() as u32, call.callee.index() as u32));
+        let reduced = graph.family().reduced(store);
+        let calls = Call::all(store, reduced).map(|call| (call.caller.index() as u32, call.callee.index() as u32));
         let spans = store.iter().map(|span| (span.index(), span));
         let count = |(calls, period): &mut (u64, Period), span| {
             *calls += 1;
@@ -94,6 +99,7 @@ impl<'a> View<'a> {
         let mut view = Self {
             store,
             graph,
+            reduced,
             operations: graph.family().operations(store).collected_by_name(spans, count).collect(),
             services: ServiceGraph::default(),
             calls: calls.collect(),
@@ -101,6 +107,18 @@ impl<'a> View<'a> {
         };
         view.services = ServiceGraph::of(store, view.calls());
         view
+    }
+
+    fn account(&self) -> &'a Account {
+        self.graph.family().account(self.store)
+    }
+
+    fn identity(&self, span: u32) -> Identity {
+        self.graph.family().identity(self.store.span(span as usize))
+    }
+
+    fn has_failed(&self, span: u32) -> bool {
+        self.reduced.has_failed(self.store.span(span as usize))
     }
 
     fn calls(&self) -> impl Iterator<Item = Call<'a>> + '_ {

@@ -79,7 +79,9 @@ fn total(times: impl IntoIterator<Item = u64>) -> u64 {
 /// By root operation, evenly spaced traces. Their order decides that of equal rows.
 fn samples(store: &SpanStore, family: &Family) -> Vec<(Operation, Sample)> {
     let operations = family.operations(store);
-    let mut by_root = grouped(family.requests(store).map(|root| (operations.of(root.index()), root.index() as u32)));
+    let polls = family.idle_polls(store);
+    let requests = family.requests(store).filter(|root| !polls[root.trace()]);
+    let mut by_root = grouped(requests.map(|root| (operations.of(root.index()), root.index() as u32)));
     by_root.order_by_number(|(_, roots)| Reverse(roots.len()));
     let mut left = SPANS;
     let sample = |(root, spans): (Operation, Vec<u32>)| {

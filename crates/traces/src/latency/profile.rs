@@ -11,7 +11,7 @@ const DEEPEST: u32 = 256;
 const NONE: u32 = u32::MAX;
 
 /// The time that critical paths spend in each operation, as a tree of calls. Each trace contributes the path of its longest
-/// root span.
+/// root span, without the time in which it waits for work to arrive.
 pub struct CriticalPaths {
     /// Parents before their children.
     nodes: Vec<Node>,
@@ -34,8 +34,12 @@ impl CriticalPaths {
         let mut known: HashMap<(u32, Operation), u32> = HashMap::new();
         let mut node_of = vec![NONE; store.len()];
         let (mut way, mut search) = (Vec::new(), PathSearch::default());
-        for root in family.requests(store) {
+        let (account, polls) = (family.account(store), family.idle_polls(store));
+        for root in family.requests(store).filter(|root| !polls[root.trace()]) {
             for segment in search.path(store, family, root.index()) {
+                if account.is_idle(store.span(segment.span)) {
+                    continue;
+                }
                 let mut at = segment.span;
                 while node_of[at] == NONE {
                     way.push(at);

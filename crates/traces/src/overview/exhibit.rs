@@ -97,7 +97,7 @@ fn named(store: &SpanStore, report: &FullReport) -> (Vec<(usize, &'static str)>,
 /// The slowest traces, some that failed, and then the sample.
 fn others(store: &SpanStore, family: &Family, choice: Choice) -> Vec<(usize, &'static str)> {
     let mut roots: Vec<StoredSpan<'_>> = family.requests(store).collect();
-    roots.order_by_number(|root| Reverse(root.duration()));
+    roots.order_by_number(|root| Reverse(family.account(store).busy(*root)));
     let slow = roots.len().div_ceil(10).min(OF_A_KIND);
     let mut chosen: Vec<_> = roots[..slow].iter().map(|root| (root.trace(), "slow")).collect();
     roots.order_by_number(|root| Reverse(root.start()));

@@ -96,12 +96,13 @@ fn operations<'a>(
     spans: impl Iterator<Item = StoredSpan<'a>>,
     seconds: Option<f64>,
 ) -> Vec<OperationStats> {
-    let selves = graph.self_times(store);
+    let (selves, account) = (graph.self_times(store), graph.family().account(store));
     let sampling = Sampling::new(store);
     let add = |(row, weight, timed): &mut (OperationStats, f64, Vec<u32>), span: StoredSpan<'_>| {
         row.count += 1;
         row.errors += u64::from(span.has_failed());
-        row.self_total_ns = row.self_total_ns.saturating_add(selves[span.index()]);
+        let own_ns = if account.is_idle(span) { 0 } else { selves[span.index()] };
+        row.self_total_ns = row.self_total_ns.saturating_add(own_ns);
         *weight += sampling.weight(span);
         timed.extend(span.is_timed().then_some(span.index() as u32));
     };
@@ -146,19 +147,24 @@ pub(super) fn extent<'a>(aligned: impl Iterator<Item = (StoredSpan<'a>, i64)>) -
     intervals.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))).unwrap_or_default()
 }
 
-/// The traces that took longest, asynchronous parts included.
+/// The requests that took longest: with their asynchronous parts, and without the time in which they waited for work.
 fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
     let (by_trace, roots) = (graph.family().by_trace(), graph.family().roots());
-    let duration = |spans: &[u32]| {
+    let (account, polls) = (graph.family().account(store), graph.family().idle_polls(store));
+    let duration = |root: StoredSpan<'_>| {
+        let spans = by_trace.of(root.trace() as u32);
         let (from, to) = extent(aligned(store, graph.family(), spans).into_iter());
-        to - from
+        ((to - from).saturating_sub(root.duration() - account.busy(root)), spans)
     };
-    let mut slow: Vec<(u64, &[u32])> = by_trace.iter().map(|spans| (duration(spans), spans)).collect();
+    let requests = graph.family().requests(store).filter(|root| !polls[root.trace()]);
+    let mut slow: Vec<(u64, &[u32])> = requests.map(duration).collect();
     slow.order_by_number(|(duration, _)| std::cmp::Reverse(*duration));
     let trace = |(duration_ns, members): (u64, &[u32])| {
         // Without parents in a cycle, every trace has a root.
         let root = roots[store.span(*members.first()? as usize).trace()]? as usize;
         let span = store.span(root);
+        let top =
+            last_part(store, graph, members).filter(|part| part.duration() / 2 > account.busy(span)).unwrap_or(span);
         Some(SlowTrace {
             trace_id: format!("{:032x}", span.trace_id()),
             prefix: prefix(store, span.trace_id()),
@@ -167,10 +173,7 @@ fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
             root_ns: span.duration(),
             spans: members.len() as u64,
             errors: members.iter().filter(|&&member| store.span(member as usize).has_failed()).count() as u64,
-            critical_path: match last_part(store, graph, members).filter(|part| part.duration() / 2 > span.duration()) {
-                Some(part) => path_steps(store, graph, part.index()),
-                None => path_steps(store, graph, root),
-            },
+            critical_path: path_steps(store, graph, top.index(), |span| !account.is_idle(span)),
         })
     };
     slow.into_iter().filter_map(trace).take(SLOWEST).collect()
@@ -199,13 +202,18 @@ fn prefix(store: &SpanStore, id: u128) -> String {
     format!("{id:032x}")[..(zeros + PREFIX).max(same + 1).min(32)].to_owned()
 }
 
-/// The time that the critical path spends in each operation, the longest first.
-pub(super) fn path_steps(store: &SpanStore, graph: &CausalOutline, root: usize) -> Vec<PathStep> {
-    let whole = store.span(root).duration().max(1) as f64;
-    let segments = critical_path(store, graph.family(), root).into_iter().map(|segment| {
-        let span = store.span(segment.span);
-        (Operation::of(span), segment)
-    });
+/// The time that the critical path spends in each operation, the longest first. Only the selected spans count.
+pub(super) fn path_steps(
+    store: &SpanStore,
+    graph: &CausalOutline,
+    root: usize,
+    counts: impl Fn(StoredSpan<'_>) -> bool,
+) -> Vec<PathStep> {
+    let (segments, omitted): (Vec<PathSegment>, Vec<PathSegment>) =
+        critical_path(store, graph.family(), root).into_iter().partition(|segment| counts(store.span(segment.span)));
+    let omitted_ns = omitted.iter().map(|segment| segment.to - segment.from).sum();
+    let whole = store.span(root).duration().saturating_sub(omitted_ns).max(1) as f64;
+    let segments = segments.into_iter().map(|segment| (Operation::of(store.span(segment.span)), segment));
     let step = |(_, segments): (_, Vec<PathSegment>)| {
         let self_ns = segments.iter().map(|segment| segment.to - segment.from).sum();
         PathStep { span: span_ref(store, segments[0].span), self_ns, share: self_ns as f64 / whole }

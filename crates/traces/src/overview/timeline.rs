@@ -12,10 +12,11 @@ const LEAST: usize = 20;
 /// Smaller timestamps are not wall-clock times.
 const SECOND: u64 = 1_000_000_000;
 
-/// By the start of traces; nothing for few traces, or without wall-clock times. O(n log n).
+/// By the start of requests; nothing for few traces, or without wall-clock times. O(n log n).
 pub fn timeline(store: &SpanStore, family: &Family) -> Option<Timeline> {
-    let timed = family.requests(store).filter(|root| root.start() >= SECOND);
-    let traces = sorted(timed.map(|root| (root.start(), root.duration(), root.has_failed())));
+    let (account, polls) = (family.account(store), family.idle_polls(store));
+    let timed = family.requests(store).filter(|root| root.start() >= SECOND && !polls[root.trace()]);
+    let traces = sorted(timed.map(|root| (root.start(), account.busy(root), root.has_failed())));
     let (first, last) = (traces.first()?.0, traces.last()?.0);
     if traces.len() < LEAST || last - first < SECOND {
         return None;

@@ -117,7 +117,7 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
         spans_total: rows.len() as u64,
         errors: rows.iter().filter(|row| row.error).count() as u64,
         rows,
-        critical_path: root.map_or_else(Vec::new, |root| path_steps(store, graph, root)),
+        critical_path: root.map_or_else(Vec::new, |root| path_steps(store, graph, root, |_| true)),
     }
 }
 

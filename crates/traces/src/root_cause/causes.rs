@@ -1,10 +1,10 @@
 //! From the suspects of a comparison to the causes that are reported: services, instances, nodes of clusters, and hosts.
 
-use super::clue::{Change, Clue, SYMPTOM, Scope};
+use super::clue::{Change, Clue, Scope};
 use super::contrast::Contrast;
 use super::evidence::timing::End;
 use super::evidence::{host, load, work};
-use super::score::{self, Suspect};
+use super::score::{self, Facts, Suspect};
 use super::{MAX_CAUSES, confidence, explain};
 use crate::change::MAX_WEIGHT;
 use crate::outcome::{Confidence, RootCause};
@@ -17,6 +17,7 @@ const NODE_LEAD: f64 = 1.5;
 /// A cause with the clue that explains it.
 pub(super) struct Cause<'a> {
     pub reported: RootCause,
+    pub facts: Facts,
     pub clue: Clue<'a>,
     /// What else is wrong with it: its errors if the clue is a slowdown, and the other way round.
     pub also: Option<String>,
@@ -27,12 +28,13 @@ pub(super) struct Cause<'a> {
 /// The causes that a comparison proves, the most likely first.
 pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
     let all = score::weigh(contrast);
-    let proven: Vec<Suspect<'_>> = all.iter().filter(|suspect| suspect.proven().next().is_some()).cloned().collect();
+    let proven: Vec<Suspect<'_>> = all.iter().filter(|suspect| suspect.is_proven()).cloned().collect();
     let mut causes = Vec::new();
     for (at, suspect) in proven.iter().enumerate().take(2 * MAX_CAUSES) {
         for (instance, clue, share) in parts(contrast, suspect) {
             let mut reported = explain::root_cause(contrast, suspect, clue);
-            reported.score = explain::rounded(suspect.score * share);
+            let mut facts = suspect.facts;
+            facts.share_of_worst_node = share;
             reported.confidence = confidence::of_suspect(contrast, at, &proven, clue);
             reported.connection = confidence::connection(clue, &all).map(str::to_owned);
             reported.instance = instance;
@@ -47,7 +49,7 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
                     continue;
                 }
                 reported.service.clone_from(place.service(End::Caller));
-                reported.score = explain::rounded(SYMPTOM * reported.score);
+                facts.has_more_work = true;
                 reported.confidence = reported.confidence.min(Confidence::Medium);
                 explain::as_more_work(&mut reported, (place, shift), &work, contrast.baseline);
             } else if contrast.is_over_time()
@@ -59,29 +61,15 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
             let early_ends = suspect.proven().filter(|clue| matches!(clue.change, Change::EarlyEnd(..))).count();
             causes.push(Cause {
                 reported,
+                facts,
                 clue: clue.clone(),
                 also: explain::also(contrast, suspect, clue),
                 early_ends,
             });
         }
     }
-    for host in host::find(contrast, proven.iter().flat_map(Suspect::proven)) {
-        // The host takes the place of its services, unless they have another kind of problem.
-        let is_there = |cause: &Cause<'_>| {
-            host.clues
-                .iter()
-                .any(|clue| clue.service == cause.clue.service && clue.is_timing() == cause.clue.is_timing())
-        };
-        let Some(suspect) = proven.iter().find(|suspect| suspect.service == host.clues[0].service) else { continue };
-        let score = host.clues.iter().map(|clue| clue.weight).sum::<f64>().min(MAX_WEIGHT);
-        let score =
-            causes.iter().filter(|cause| is_there(cause)).map(|cause| cause.reported.score).fold(score, f64::max);
-        causes.retain(|cause| cause.reported.host.is_some() || !is_there(cause));
-        let is_same = |clue: &&Clue<'_>| std::ptr::eq(*clue, host.clues[0]);
-        let Some(clue) = suspect.clues.iter().find(is_same) else { continue };
-        let reported = explain::of_host(contrast, &host, suspect, score);
-        causes.insert(0, Cause { reported, clue: clue.clone(), also: None, early_ends: 0 });
-    }
+    blame_hosts(contrast, &proven, &mut causes);
+    causes.iter_mut().for_each(|cause| cause.reported.score = explain::rounded(cause.facts.score()));
     causes.order_by(|a, b| b.reported.score.total_cmp(&a.reported.score));
     causes.truncate(MAX_CAUSES);
     for (cause, rank) in causes.iter_mut().zip(1..) {
@@ -94,9 +82,31 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
     causes
 }
 
-/// What to report of a suspect: its affected instances if the others are not, the clue that explains it, and the share of its
-/// score. Each node of a cluster is a cause of its own.
-fn parts<'a, 'b>(contrast: Contrast<'a>, suspect: &'b Suspect<'a>) -> Vec<(Option<String>, &'b Clue<'a>, f64)> {
+/// Adds the hosts on which several of the proven suspects are affected.
+fn blame_hosts<'a>(contrast: Contrast<'a>, proven: &[Suspect<'a>], causes: &mut Vec<Cause<'a>>) {
+    for host in host::find(contrast, proven.iter().flat_map(Suspect::proven)) {
+        // The host takes the place of its services, unless they have another kind of problem.
+        let is_there = |cause: &Cause<'_>| {
+            host.clues
+                .iter()
+                .any(|clue| clue.service == cause.clue.service && clue.is_timing() == cause.clue.is_timing())
+        };
+        let Some(suspect) = proven.iter().find(|suspect| suspect.service == host.clues[0].service) else { continue };
+        let (weight, mut facts) = (host.clues.iter().map(|clue| clue.weight).sum::<f64>(), Facts::default());
+        let replaced = causes.iter().filter(|cause| is_there(cause)).map(|cause| cause.facts.score());
+        facts.explains = replaced.fold(weight.min(MAX_WEIGHT), f64::max);
+        causes.retain(|cause| cause.reported.host.is_some() || !is_there(cause));
+        let is_same = |clue: &&Clue<'_>| std::ptr::eq(*clue, host.clues[0]);
+        let Some(clue) = suspect.clues.iter().find(is_same) else { continue };
+        let mut reported = explain::of_host(contrast, &host, suspect);
+        reported.confidence = confidence::of_host(contrast, &host.clues, proven);
+        causes.insert(0, Cause { reported, facts, clue: clue.clone(), also: None, early_ends: 0 });
+    }
+}
+
+/// What to report of a suspect: its affected instances if the others are not, and the clue that explains it. Each node
+/// of a cluster is a cause of its own, and has its share of the worst one's clues.
+fn parts<'a, 'b>(contrast: Contrast<'a>, suspect: &'b Suspect<'a>) -> Vec<(Option<String>, &'b Clue<'a>, Option<f64>)> {
     let Some(telling) = suspect.telling(suspect.proven()) else { return Vec::new() };
     let is_cluster = contrast.is_cluster(suspect.service);
     let mut instances: BTreeMap<&str, Vec<&Clue<'a>>> = BTreeMap::new();
@@ -115,15 +125,15 @@ fn parts<'a, 'b>(contrast: Contrast<'a>, suspect: &'b Suspect<'a>) -> Vec<(Optio
     // A node that is down, or does not respond, makes the others wait.
     let is_broken = |clues: &[&Clue<'_>]| clues.iter().any(|clue| !clue.is_timing());
     weighed.order_by(|a, b| is_broken(&b.2).cmp(&is_broken(&a.2)).then(b.1.total_cmp(&a.1)));
-    let Some((_, most, clues)) = weighed.first() else { return vec![(None, telling, 1.0)] };
+    let Some((_, most, clues)) = weighed.first() else { return vec![(None, telling, None)] };
     // Instances that are a little worse than the others do not explain a larger change of the whole service.
     if clues[0].weight < telling.weight / 2.0 && telling.scope == Scope::All && !is_cluster {
-        return vec![(None, telling, 1.0)];
+        return vec![(None, telling, None)];
     }
     if !is_cluster {
         let mut names: Vec<&str> = weighed.iter().map(|(name, ..)| *name).collect();
         names.sort_unstable();
-        return vec![(Some(names.join(", ")), clues[0], 1.0)];
+        return vec![(Some(names.join(", ")), clues[0], None)];
     }
     let others = weighed[1..].iter().map(|(_, weight, _)| weight).sum::<f64>() / (weighed.len() - 1).max(1) as f64;
     let stands_out = |clues: &[&Clue<'_>]| clues.iter().any(|clue| matches!(clue.scope, Scope::Only(_)));
@@ -132,8 +142,8 @@ fn parts<'a, 'b>(contrast: Contrast<'a>, suspect: &'b Suspect<'a>) -> Vec<(Optio
         .enumerate()
         .filter(|(at, (.., clues))| stands_out(clues) || *at == 0 && *most >= NODE_LEAD * others);
     let node = |(_, (name, weight, clues)): (usize, &(&str, f64, Vec<&'b Clue<'a>>))| {
-        Some((Some((*name).to_owned()), suspect.telling(clues.iter().copied())?, (weight / most).min(1.0)))
+        Some((Some((*name).to_owned()), suspect.telling(clues.iter().copied())?, Some((weight / most).min(1.0))))
     };
     let nodes: Vec<_> = nodes.filter_map(node).take(MAX_CAUSES).collect();
-    if nodes.is_empty() { vec![(None, telling, 1.0)] } else { nodes }
+    if nodes.is_empty() { vec![(None, telling, None)] } else { nodes }
 }

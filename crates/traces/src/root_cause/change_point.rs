@@ -9,9 +9,9 @@ use super::census::{Blocks, Compared, Period, Poll, Sides, Subject, Survey};
 use super::clue::{Change, SYMPTOM, weight_of_rise};
 use super::contrast::{Baseline, Contrast};
 use super::segmentation::{Segmentation, Segmenter, Threshold, is_testable};
-use super::shift::{MIN_EFFECT, harm_of, weight};
+use super::shift::{MIN_EFFECT, weight};
 use super::traffic::Traffic;
-use crate::change::CHANCE;
+use crate::change::{CHANCE, RESOLUTION_MS, Slowdown};
 use crate::outcome::Comparison;
 use causet_checkers::order::Sort;
 
@@ -35,7 +35,9 @@ pub(super) fn find<E>(survey: &Survey, poll: &mut Poll<'_, E>) -> Result<Vec<Com
     let (timeline, traces) = (survey.timeline(), survey.timed());
     let blocks = timeline.cuts.len() + 1;
     let least = MIN_TRACES.max(survey.traces_within(MIN_INCIDENT_NS)).min(traces / 4);
-    let segmenter = Segmenter { blocks, min_length: (least * blocks as u64).div_ceil(traces) as usize };
+    let length = |some: u64| (some * blocks as u64).div_ceil(traces).max(1) as usize;
+    let burst = least.min(survey.traces_within(MIN_INCIDENT_NS));
+    let segmenter = Segmenter { blocks, min_length: length(least), burst_length: length(burst) };
     let candidates = candidates(&poll.blocks(&timeline, survey.thinning())?, &segmenter);
     let period = |is_inside: Vec<bool>| Sides::Period(Period { timeline: timeline.clone(), is_inside });
     let compared = poll.compared(candidates.iter().map(|found| period(found.is_high.clone())).collect())?;
@@ -89,11 +91,12 @@ impl Candidate {
 fn candidates(blocks: &Blocks, segmenter: &Segmenter) -> Vec<Candidate> {
     let testable = || blocks.0.iter().filter(|(_, series)| is_testable(&series.blocks));
     let failing = testable().filter(|(subject, _)| subject.is_of_failures()).count();
+    let all_testable = testable().count();
     let divided = testable().filter_map(|(subject, series)| {
-        // Most operations never fail, so they can raise no false alarm. Durations and early ends come in bursts in any traffic,
-        // so that their requests are not independent, and need more evidence.
+        // A series that never changes can raise no false alarm, and most operations never fail. Durations and early ends drift in any
+        // traffic, so that their requests are not independent, and need more evidence.
         let has_failures = subject.is_of_failures();
-        let hypotheses = if has_failures { failing } else { blocks.0.len() };
+        let hypotheses = if has_failures { failing } else { all_testable };
         let threshold = Threshold { min_evidence: (hypotheses as f64 / CHANCE).ln(), is_independent: has_failures };
         let Segmentation { is_high, log_odds, levels } =
             segmenter.divide(&series.blocks, subject.is_share(), threshold)?;
@@ -101,9 +104,10 @@ fn candidates(blocks: &Blocks, segmenter: &Segmenter) -> Vec<Candidate> {
         let size = match subject {
             Subject::Time(..) | Subject::Duration(_) if high - low < MIN_EFFECT => return None,
             Subject::Time(..) | Subject::Duration(_) => {
-                weight(high - low, harm_of(high.exp() - low.exp(), series.requests.mean().exp()))
+                let request_ms = series.requests.mean().exp() - RESOLUTION_MS;
+                weight(high - low, Slowdown::of_ms([request_ms, request_ms + high.exp() - low.exp()]).ln())
             }
-            Subject::Stops(_) => SYMPTOM * weight_of_rise(high - low),
+            Subject::Stops(_) | Subject::Sequential(_) => SYMPTOM * weight_of_rise(high - low),
             Subject::Failures(_) | Subject::AnyFailure(_) => weight_of_rise(high - low),
         };
         let seed_odds = log_odds.iter().map(|odds| odds.abs()).sum();

@@ -4,12 +4,13 @@
 use super::calls::Calls;
 use super::causes::{self, Cause};
 use super::change_point::MIN_INCIDENT_NS;
-use super::clue::{Change, Clue, SYMPTOM, Scope};
+use super::clue::{Change, Clue, Scope};
 use super::contrast::{Baseline, Contrast};
 use super::evidence::release::Release;
 use super::explain::course::Course;
+use super::score::{Facts, Reach};
 use super::{MAX_CAUSES, explain, finding};
-use crate::change::MEDIUM_SLOWDOWN;
+use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN, Slowdown};
 use crate::outcome::{Analysis, Comparison, Confidence, Evidence, Finding, RootCause};
 use crate::units::show_duration;
 use causet_checkers::order::Sort;
@@ -21,6 +22,7 @@ const BRIEF_NS: u64 = 30_000_000_000;
 /// A cause, with what decides its place among those of other comparisons.
 struct Told {
     cause: RootCause,
+    facts: Facts,
     /// The service whose spans show it.
     seen_in: String,
     comparison: Comparison,
@@ -30,8 +32,21 @@ struct Told {
     has_fallen: bool,
     /// Whether it makes requests clearly slower.
     is_slow: bool,
+    /// Whether that began within the input, and makes them several times slower.
+    is_severe_incident: bool,
+    /// Whether these are errors that requests also have outside of an incident.
+    is_chronic: bool,
     /// The duration that it is about, in milliseconds.
     ms: Option<f64>,
+}
+
+/// What comes before the score in the order of causes; the first is the highest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Standing {
+    Likely,
+    /// It is over while errors last, it may be a warm-up while a slowdown lasts, or it was there before a severe incident began.
+    Superseded,
+    Unlikely,
 }
 
 /// The results of the comparisons so far.
@@ -43,26 +58,25 @@ pub(super) struct Conclusion {
 
 impl Conclusion {
     /// Adds the causes of a comparison that are not known from a more reliable one. `is_now` selects the traces to explain, and
-    /// `weigh` gives the factor for the score of a cause, or nothing to omit it. `release` began with these traces.
+    /// `is_wanted` the causes. `release` began with these traces.
     pub(super) fn add(
         &mut self,
         calls: &Calls<'_>,
-        contrast: Contrast<'_>,
+        (contrast, reach): (Contrast<'_>, Reach),
         mut release: Option<Release<'_>>,
         is_now: impl Fn(usize) -> bool,
-        weigh: impl Fn(&Clue<'_>) -> Option<f64>,
+        is_wanted: impl Fn(&Clue<'_>) -> bool,
     ) {
         let usual = if contrast.baseline == Baseline::Peers { contrast.now } else { contrast.normal };
         let bad = LazyCell::new(|| explain::impact::bad_traces(calls, usual, &is_now));
         let (known, mut harmless) = (self.told.len(), Vec::<String>::new());
-        for Cause { mut reported, clue, also, .. } in causes::find(contrast) {
-            let Some(factor) = weigh(&clue) else { continue };
+        for Cause { mut reported, mut facts, clue, also, .. } in causes::find(contrast) {
             // An instance that only ran during an incident differs from the others in its calls to the cause.
             let is_known = |callee: &str| self.told[..known].iter().any(|told| told.cause.service == callee);
-            if clue.scope != Scope::All && clue.callee(contrast.now).is_some_and(is_known) {
+            if !is_wanted(&clue) || clue.scope != Scope::All && clue.callee(contrast.now).is_some_and(is_known) {
                 continue;
             }
-            reported.score = explain::rounded(reported.score * factor);
+            facts.reach = reach;
             let course = explain::details::complete(&mut reported, &clue, calls, (contrast, &is_now));
             // A sample of the traces may have none of its spans.
             if let Some(name) = reported.operation.as_deref().and_then(|work| contrast.now.span_name(work)) {
@@ -91,51 +105,70 @@ impl Conclusion {
             }
             let new = Told {
                 cause: reported,
+                facts,
                 seen_in,
                 comparison: comparison(contrast),
                 is_error: matches!(clue.change, Change::Failures(..)),
                 is_over: lasted.is_some(),
                 has_fallen,
-                is_slow: clue.change.shift().is_some_and(|shift| shift.harm() >= MEDIUM_SLOWDOWN.ln()),
+                is_slow: clue.change.shift().is_some_and(|shift| shift.harm().reaches(MEDIUM_SLOWDOWN)),
+                is_severe_incident: contrast.baseline == Baseline::Period
+                    && clue.change.shift().is_some_and(|shift| shift.harm().reaches(HIGH_SLOWDOWN)),
+                is_chronic: contrast.baseline == Baseline::Successes,
                 ms: clue.change.shift().map(|shift| shift.calls.telling.1[1]),
             };
-            match self.told[..known].iter_mut().find(|known| known.is_same(&new)) {
-                // A mere symptom in one period says nothing about another one.
-                Some(known) if known.cause.confidence == Confidence::Low && new.cause.confidence > Confidence::Low => {
-                    *known = new;
-                }
-                Some(known) => {
-                    // After a restart, the new instance differs from the old one, and the new period from the old one.
-                    let instance = new.cause.instance.filter(|_| known.cause.service == new.cause.service);
-                    known.cause.instance = known.cause.instance.take().or(instance);
-                    known.cause.score = known.cause.score.max(new.cause.score);
-                }
-                None => self.told.push(new),
-            }
+            self.tell_once(known, new);
         }
     }
 
-    /// Lowers the scores of some causes below those of others that last.
-    fn rank_below(&mut self, is_above: fn(&Told) -> bool, is_below: fn(&Told) -> bool) {
-        let lasting = self.told.iter().filter(|told| is_above(told) && !told.is_over).map(|told| told.cause.score);
-        let Some(least) = lasting.reduce(f64::min) else { return };
-        for told in self.told.iter_mut().filter(|told| is_below(told)) {
-            told.cause.score = told.cause.score.min(explain::rounded(SYMPTOM * least));
+    /// Adds a cause, unless it is among the first `known` ones, which are those of earlier comparisons.
+    fn tell_once(&mut self, known: usize, new: Told) {
+        match self.told[..known].iter_mut().find(|known| known.is_same(&new)) {
+            // A mere symptom in one period says nothing about another one.
+            Some(known) if known.cause.confidence == Confidence::Low && new.cause.confidence > Confidence::Low => {
+                *known = new;
+            }
+            Some(known) => {
+                // After a restart, the new instance differs from the old one, and the new period from the old one.
+                let instance = new.cause.instance.filter(|_| known.cause.service == new.cause.service);
+                known.cause.instance = known.cause.instance.take().or(instance);
+                if new.facts.score() > known.facts.score() {
+                    known.facts = new.facts;
+                }
+            }
+            None => self.told.push(new),
+        }
+    }
+
+    /// Orders the causes by their standing, and then by their scores.
+    fn rank(&mut self) {
+        let lasting = || self.told.iter().filter(|told| !told.is_over);
+        let has_errors = lasting().any(|told| told.is_error);
+        let has_slowdown = lasting().any(|told| told.is_slow && told.cause.confidence > Confidence::Low);
+        let has_incident = lasting().any(|told| told.is_severe_incident && told.cause.confidence > Confidence::Low);
+        let standing = |told: &Told| match told.cause.confidence {
+            Confidence::Low => Standing::Unlikely,
+            _ if told.is_over && has_errors || told.has_fallen && has_slowdown => Standing::Superseded,
+            _ if told.is_chronic && has_incident => Standing::Superseded,
+            _ => Standing::Likely,
+        };
+        let score = |told: &Told| explain::rounded(told.facts.score());
+        self.told.order_by(|a, b| {
+            standing(a).cmp(&standing(b)).then(score(b).total_cmp(&score(a))).then(a.is_over.cmp(&b.is_over))
+        });
+        let mut above = None;
+        for equals in self.told.chunk_by_mut(|a, b| standing(a) == standing(b)) {
+            for told in equals.iter_mut() {
+                told.facts.outranked_by = above;
+                told.cause.score = score(told);
+            }
+            above = equals.last().map(|told| told.facts.score());
         }
     }
 
     /// Ranks the causes. The report describes the comparison of the first one.
     pub(super) fn write(mut self, analysis: &mut Analysis) {
-        self.rank_below(|told| told.is_error, |told| told.is_over);
-        self.rank_below(|told| told.is_slow && told.cause.confidence > Confidence::Low, |told| told.has_fallen);
-        let likely = self.told.iter().filter(|told| told.cause.confidence > Confidence::Low);
-        let least = likely.map(|told| told.cause.score).fold(f64::INFINITY, f64::min);
-        for told in
-            self.told.iter_mut().filter(|told| told.cause.confidence == Confidence::Low && told.cause.score > least)
-        {
-            told.cause.score = explain::rounded(SYMPTOM * least);
-        }
-        self.told.order_by(|a, b| b.cause.score.total_cmp(&a.cause.score).then(a.is_over.cmp(&b.is_over)));
+        self.rank();
         analysis.compared = self.told.first().map(|first| first.comparison.clone());
         analysis.findings.extend(self.passing);
         let mut causes: Vec<RootCause> = Vec::new();
@@ -165,7 +198,8 @@ impl Told {
         if self.seen_in != known.service && self.seen_in == new.seen_in {
             return true;
         }
-        let is_as_slow = self.ms.zip(new.ms).is_none_or(|(a, b)| a.max(b) <= MEDIUM_SLOWDOWN * a.min(b));
+        let is_as_slow =
+            self.ms.zip(new.ms).is_none_or(|(a, b)| !Slowdown::of_ms([a.min(b), a.max(b)]).reaches(MEDIUM_SLOWDOWN));
         let is_one_change = known.instance.is_none() && known.operation == other.operation && is_as_slow;
         known.service == other.service
             && (self.is_error, self.ms.is_some()) == (new.is_error, new.ms.is_some())
@@ -224,7 +258,7 @@ fn passing(cause: &RootCause, clue: &Clue<'_>, course: Course, contrast: Contras
     let (length, since) = (now.end_ns.saturating_sub(now.start_ns), normal.end_ns.saturating_sub(now.end_ns));
     let burst = Some(length).filter(|_| baseline == Baseline::Period && since > length);
     let ns = [course.lasted_ns, burst].into_iter().flatten().find(is_brief)?;
-    let is_mild = shift.harm() < MEDIUM_SLOWDOWN.ln() || ns < MIN_INCIDENT_NS;
+    let is_mild = !shift.harm().reaches(MEDIUM_SLOWDOWN) || ns < MIN_INCIDENT_NS;
     is_mild.then(|| format!("a brief slowdown, over after {}: {}", show_duration(ns), cause.reason))
 }
 

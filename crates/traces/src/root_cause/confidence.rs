@@ -1,15 +1,16 @@
 //! How likely a suspect is the cause.
 //!
 //! High confidence needs a chain of evidence: requests are slower or fail, the suspect accounts for most of that, and nothing that
-//! it calls is slow or fails. A change that requests do not notice has low confidence, however sure it is.
+//! it calls is slow or fails. Where a span is missing from that chain, the confidence is medium. A change that requests do not notice has low confidence, however sure it is.
 
 use super::clue::{Change, Clue, SYMPTOM, Scope};
-use super::contrast::{Contrast, NOTICEABLE_SLOWDOWN, is_fluctuation};
-use super::evidence::timing::Place;
+use super::contrast::{Contrast, is_fluctuation};
+use super::evidence::timing::{End, Place};
 use super::score::Suspect;
 use super::significance::MIN_REQUESTS;
-use crate::change::HIGH_SLOWDOWN;
+use crate::change::{HIGH_SLOWDOWN, NOTICEABLE_SLOWDOWN};
 use crate::outcome::Confidence;
+use std::collections::BTreeSet;
 
 /// The confidence in one of the proven suspects, whose telling clue is given.
 pub(super) fn of_suspect(contrast: Contrast<'_>, at: usize, suspects: &[Suspect<'_>], clue: &Clue<'_>) -> Confidence {
@@ -23,28 +24,46 @@ pub(super) fn of_suspect(contrast: Contrast<'_>, at: usize, suspects: &[Suspect<
     let is_high = at == 0
         && contrast.has_reference()
         && reaches_requests(contrast, suspect, clue)
-        && !has_suspect_below(contrast, suspect, suspects)
-        && rival.is_none_or(|rival| rival.score <= SYMPTOM * suspect.score);
+        && !has_unexplained_call(contrast, &[suspect.service], suspects)
+        && has_sound_witness(contrast, suspect, suspects)
+        && rival.is_none_or(|rival| rival.facts.score() <= SYMPTOM * suspect.facts.score());
+    if is_high { Confidence::High } else { Confidence::Medium }
+}
+
+/// The confidence in a host, with the strongest clue against each of its affected services.
+pub(super) fn of_host(contrast: Contrast<'_>, clues: &[&Clue<'_>], suspects: &[Suspect<'_>]) -> Confidence {
+    let services: Vec<&str> = clues.iter().map(|clue| clue.service).collect();
+    let added_ms = clues.iter().filter_map(|clue| clue.change.shift()).map(|shift| shift.added_ms).sum();
+    let is_high = contrast.has_reference()
+        && clues.iter().any(|clue| is_noticed(clue) && shows_in_requests(contrast, clue, added_ms))
+        && !has_unexplained_call(contrast, &services, suspects);
     if is_high { Confidence::High } else { Confidence::Medium }
 }
 
 /// Whether a change makes requests noticeably slower, if it is one of durations.
 fn is_noticed(clue: &Clue<'_>) -> bool {
-    clue.change.shift().is_none_or(|shift| shift.harm() >= NOTICEABLE_SLOWDOWN.ln())
+    clue.change.shift().is_none_or(|shift| shift.harm().reaches(NOTICEABLE_SLOWDOWN))
 }
 
 /// Whether the spans lead from the requests that are slow or fail to a suspect, without a guess.
 fn reaches_requests(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'_>) -> bool {
+    let added_ms = suspect.proven().filter_map(|clue| clue.change.shift()).map(|shift| shift.added_ms).sum();
+    shows_in_requests(contrast, clue, added_ms) && !is_either_end(contrast, suspect, clue)
+}
+
+/// Whether a clue accounts for most of what is wrong with its requests. `added_ms` is the time that its suspect adds in all.
+fn shows_in_requests(contrast: Contrast<'_>, clue: &Clue<'_>, added_ms: f64) -> bool {
     match &clue.change {
+        _ if clue.symptom_of.is_some() => false,
         // Nobody knows how often new calls usually fail.
-        Change::Failures(of, [normal, _]) => {
-            let failing = contrast.now.failures.get(*of).filter(|_| normal.all > 0 && clue.symptom_of.is_none());
-            failing.is_some_and(|failing| failing.ends_requests())
-        }
-        Change::Timing(_, shift) if is_fluctuation(shift) || is_either_end(contrast, suspect, clue) => false,
+        Change::Failures(of, [normal, _]) => contrast.now.failures.get(*of).is_some_and(|failing| {
+            // An operation that fails only after a long time of its own has waited for something that has no span.
+            let has_waited = of.service == clue.service && contrast.fails_late(of, failing);
+            normal.all > 0 && failing.ends_requests() && !has_waited
+        }),
+        Change::Timing(_, shift) if is_fluctuation(shift) => false,
         Change::Timing(_, shift) | Change::MoreCalls(.., shift) | Change::Sequential(.., shift) => {
-            let here = suspect.proven().filter_map(|clue| clue.change.shift()).map(|shift| shift.added_ms).sum::<f64>();
-            shift.calls.of_requests.is_some() && 2.0 * here >= shift.calls.request_rise_ms && clue.symptom_of.is_none()
+            shift.calls.of_requests.is_some() && 2.0 * added_ms >= shift.calls.request_rise_ms
         }
         // Calls may have been removed on purpose, spans may be lost, and more traces may be due to sampling.
         Change::EarlyEnd(..) | Change::Unanswered(..) | Change::Idle(..) | Change::Vanished(..) | Change::Load(..) => {
@@ -53,19 +72,37 @@ fn reaches_requests(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'
     }
 }
 
-/// Whether a service that a suspect calls, directly or not, has a change of its own that the suspect does not explain.
-fn has_suspect_below(contrast: Contrast<'_>, suspect: &Suspect<'_>, all: &[Suspect<'_>]) -> bool {
-    let below = contrast.downstream(suspect.service);
-    let is_own = |other: &Suspect<'_>, clue: &Clue<'_>| match &clue.change {
-        Change::Timing(Place::Gap { service, .. }, _) => {
-            service == other.service && (!other.is_recorded || !clue.touches(suspect.service))
+/// Whether a call below some services, direct or not, is slow or fails, and they do not explain that.
+fn has_unexplained_call(contrast: Contrast<'_>, services: &[&str], all: &[Suspect<'_>]) -> bool {
+    let is_theirs = |service: &str| services.contains(&service);
+    let theirs = || all.iter().filter(|suspect| is_theirs(suspect.service));
+    let below: BTreeSet<&str> = theirs().flat_map(|suspect| contrast.downstream(suspect.service)).collect();
+    let is_unexplained = |other: &Suspect<'_>, clue: &Clue<'_>| match &clue.change {
+        _ if !is_noticed(clue) || clue.symptom_of.is_some_and(|of| is_theirs(of.service)) => false,
+        // The time of a call counts for the end that is called.
+        Change::Timing(Place::Gap { service, .. }, _) if service != other.service => false,
+        // A process that is slow in other things too is also slow to send and to receive.
+        Change::Timing(Place::Gap { caller, .. }, _) if is_theirs(caller) && other.is_recorded => {
+            !theirs().flat_map(Suspect::proven).any(|own| own.is_timing() && !own.touches(other.service))
         }
         _ => true,
     };
-    all.iter().filter(|other| other.service != suspect.service && below.contains(other.service)).any(|other| {
-        let unexplained = other.proven().filter(|clue| clue.symptom_of.is_none_or(|of| of.service != suspect.service));
-        unexplained.filter(|clue| is_noticed(clue)).any(|clue| is_own(other, clue))
-    })
+    let mut others = all.iter().filter(|other| !is_theirs(other.service) && below.contains(other.service));
+    others.any(|other| other.proven().any(|clue| is_unexplained(other, clue)))
+}
+
+/// Whether the slowness of a suspect is known from a process that is not held up itself. Only its callers time a peer without spans,
+/// and to one that stalls, every call seems slow.
+fn has_sound_witness(contrast: Contrast<'_>, suspect: &Suspect<'_>, all: &[Suspect<'_>]) -> bool {
+    let is_sound = |clue: &Clue<'_>| {
+        let Change::Timing(Place::Gap { caller, .. }, shift) = &clue.change else { return true };
+        let is_worse = |own: &Clue<'_>| {
+            let is_at_caller = matches!(own.change, Change::Timing(place, _) if place.service(End::Worker) == caller);
+            is_at_caller && own.change.shift().is_some_and(|own| own.effect > shift.effect)
+        };
+        !all.iter().filter(|other| other.service == caller).flat_map(Suspect::proven).any(is_worse)
+    };
+    contrast.now.records(suspect.service) || suspect.proven().any(is_sound)
 }
 
 /// Whether a suspect is a cause of its own: it has a clue that the suspects before it have no part in, and that is no mere side
@@ -74,7 +111,7 @@ fn is_independent(suspect: &Suspect<'_>, before: &[Suspect<'_>]) -> bool {
     let strongest = before.iter().flat_map(Suspect::proven).map(|clue| clue.weight).fold(0.0, f64::max);
     let is_large = |clue: &&Clue<'_>| {
         let is_severe =
-            clue.symptom_of.is_none() && clue.change.shift().is_some_and(|of| of.harm() >= HIGH_SLOWDOWN.ln());
+            clue.symptom_of.is_none() && clue.change.shift().is_some_and(|of| of.harm().reaches(HIGH_SLOWDOWN));
         is_severe || clue.weight >= SYMPTOM * strongest
     };
     suspect.proven().filter(is_large).any(|clue| {

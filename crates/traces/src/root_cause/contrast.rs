@@ -1,9 +1,10 @@
 //! Compared with what? Two groups of requests, and what follows from how they were chosen.
 
+use super::evidence::error_origin::Failing;
 use super::shift::Shift;
 use super::traffic::Traffic;
 use crate::calls::Operation;
-use crate::change::{LOW_SLOWDOWN, MEDIUM_SLOWDOWN, MIN_RISE};
+use crate::change::{CRITICAL_SLOWDOWN, LOW_SLOWDOWN, MEDIUM_SLOWDOWN, MIN_RISE, NOTICEABLE_SLOWDOWN, Slowdown};
 use std::collections::BTreeSet;
 
 /// What is taken for normal, from the most reliable to the least.
@@ -31,18 +32,11 @@ pub(super) struct Contrast<'a> {
     pub baseline: Baseline,
 }
 
-/// Requests are slow if they take this many times the median of their kind.
-pub(super) const SLOW_REQUEST_FACTOR: f64 = 10.0;
-
-/// Requests that take this many times as long are noticeably slower.
-pub(super) const NOTICEABLE_SLOWDOWN: f64 = 1.25;
-
 /// Whether the worst period of any recording could look like this: it is only a few times slower, and many calls of the other
 /// periods are as slow; or a few calls stall, and requests hardly notice.
 pub(super) fn is_fluctuation(shift: &Shift) -> bool {
-    let (_, [before, now]) = shift.calls.telling;
-    now < 5.0 * before && shift.calls.usual > 0.2
-        || !shift.is_of_most_calls() && shift.harm() < NOTICEABLE_SLOWDOWN.ln()
+    !Slowdown::of_ms(shift.calls.telling.1).reaches(CRITICAL_SLOWDOWN / 2.0) && shift.calls.usual > 0.2
+        || !shift.is_of_most_calls() && !shift.harm().reaches(NOTICEABLE_SLOWDOWN)
 }
 
 impl<'a> Contrast<'a> {
@@ -74,23 +68,32 @@ impl<'a> Contrast<'a> {
     /// Whether a duration is clearly above the normal median of an operation, or nothing is known of that.
     pub(super) fn is_longer_than_usual(&self, operation: &Operation<String>, ns: u64) -> bool {
         let usual = self.normal.runs.get(operation).map_or(0, |runs| runs.durations.quantile(0.5));
-        ns as f64 > MEDIUM_SLOWDOWN * usual as f64
+        Slowdown::of_ns([usual, ns]).reaches(MEDIUM_SLOWDOWN)
     }
 
-    /// Whether a slowdown is worth a report. The less reliable the baseline is, the larger it must be: traffic changes in the
-    /// course of a day, hardware differs, and slow requests are slower by definition.
+    /// Whether the calls of an operation fail only after a long time, so that they waited for something.
+    pub(super) fn fails_late(&self, operation: &Operation<String>, failing: &Failing<String>) -> bool {
+        failing.times_out() || self.is_longer_than_usual(operation, failing.mean_failure_ns())
+    }
+
+    /// Whether a slowdown is worth a report if only durations show it.
     pub(super) fn matters(&self, shift: &Shift) -> bool {
+        self.is_large(shift) && (self.baseline != Baseline::Period || !is_fluctuation(shift))
+    }
+
+    /// Whether it is large enough for that. The less reliable the baseline is, the larger it must be: traffic changes in the
+    /// course of a day, hardware differs, and slow requests are slower by definition.
+    pub(super) fn is_large(&self, shift: &Shift) -> bool {
         let (factor, request_factor) = match self.baseline {
             Baseline::Reference | Baseline::Incident => (NOTICEABLE_SLOWDOWN, LOW_SLOWDOWN),
             Baseline::Period => (MEDIUM_SLOWDOWN, LOW_SLOWDOWN),
             Baseline::Peers => (2.0, LOW_SLOWDOWN),
             Baseline::Successes => return false,
-            Baseline::FastRequests => (SLOW_REQUEST_FACTOR, SLOW_REQUEST_FACTOR / 2.0),
+            Baseline::FastRequests => (CRITICAL_SLOWDOWN, CRITICAL_SLOWDOWN / 2.0),
         };
         // A place that became e times slower has a fault, even if it adds only a hundredth to requests so far.
-        let is_drastic = self.is_over_time() && shift.effect >= 1.0 && shift.harm() >= MIN_RISE;
-        let is_large = is_drastic || shift.effect >= f64::ln(factor) && shift.harm() >= f64::ln(request_factor);
-        is_large && (self.baseline != Baseline::Period || !is_fluctuation(shift))
+        let is_drastic = self.is_over_time() && shift.effect.ln() >= 1.0 && shift.harm().ln() >= MIN_RISE;
+        is_drastic || shift.effect.reaches(factor) && shift.harm().reaches(request_factor)
     }
 
     /// Service and name of the instances that can't be judged: they have no past, and their peers have another role.

@@ -1,6 +1,6 @@
 //! A cause as a finding, so that headlines and `--fail-on` see it.
 
-use crate::change::{severity_of_failures, severity_of_slowdown};
+use crate::change::{Slowdown, severity_of_failures};
 use crate::outcome::{Confidence, Finding, RootCause, Severity, SpanRef, fingerprint};
 use crate::registry::Entry;
 
@@ -18,7 +18,7 @@ pub fn finding(cause: &RootCause) -> Option<Finding> {
     let number = |name: &str| cause.evidence.iter().find(|number| number.name == name);
     let spans = number("spans").filter(|_| cause.confidence > Confidence::Low)?;
     let severity = match (number("call-time").or(number("request-time")), number("failed")) {
-        (Some(time), _) => severity_of_slowdown([time.baseline?, time.value]),
+        (Some(time), _) => Slowdown::of_ms([time.baseline?, time.value]).severity(),
         (_, Some(failed)) => {
             let usual = failed.baseline.zip(spans.baseline).map_or(0.0, |(failed, spans)| failed / spans);
             severity_of_failures(failed.value / spans.value - usual)

@@ -60,6 +60,7 @@ use calls::Calls;
 use census::{Census, Compared};
 use conclusion::Conclusion;
 use contrast::{Baseline, Contrast};
+use score::Reach;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The kinds of evidence, for `causet list` and `causet explain`.
@@ -111,19 +112,18 @@ fn add_differences(census: &Census<'_>, [normal, now]: [&Traffic; 2], incidents:
     for Compared { sides, counted } in incidents {
         let ([rest, now], is_now) = (&counted.traffic, sides.of_traces(census));
         let changed = causes::find(Contrast { normal: rest, now, baseline: Baseline::Period });
-        let weigh =
-            |clue: &clue::Clue<'_>| changed.iter().any(|cause| cause.clue.service == clue.service).then_some(1.0);
+        let has_changed = |clue: &clue::Clue<'_>| changed.iter().any(|cause| cause.clue.service == clue.service);
         let contrast = Contrast { normal, now, baseline: Baseline::Incident };
         conclusion.add(
             census.calls,
-            contrast,
+            (contrast, Reach::All),
             evidence::release::find(rest, now),
             |trace| is_now[trace] == Some(true),
-            weigh,
+            has_changed,
         );
     }
     let contrast = Contrast { normal, now, baseline: Baseline::Reference };
-    conclusion.add(census.calls, contrast, None, |_| true, |_| Some(1.0));
+    conclusion.add(census.calls, (contrast, Reach::All), None, |_| true, |_| true);
     conclusion.write(analysis);
     analysis.compared = Some(conclusion::comparison(contrast));
 }
@@ -157,8 +157,10 @@ fn name_examples(store: &SpanStore, analysis: &mut Analysis) {
     }
 }
 
-/// All services with their scores, the highest first; used to measure the accuracy of the ranking.
+/// All services in the order of their ranks, with a number that has the same order: from 1 on if a change is proven, and 0 without
+/// any evidence. It is used to measure the accuracy of the ranking.
 pub fn scores(normal: &Traffic, now: &Traffic) -> Vec<(String, f64)> {
     let suspects = score::weigh(Contrast { normal, now, baseline: Baseline::Reference });
-    suspects.into_iter().map(|suspect| (suspect.service.to_owned(), suspect.score)).collect()
+    let number = |score: f64, is_proven: bool| if is_proven { 1.0 + score } else { score / (1.0 + score) };
+    suspects.iter().map(|of| (of.service.to_owned(), number(of.facts.score(), of.is_proven()))).collect()
 }

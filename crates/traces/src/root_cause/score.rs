@@ -9,7 +9,7 @@ use super::symptoms;
 use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
 
-/// What decides the rank of a suspect. Weights are those of [`Clue`].
+/// What decides the score of a suspect. Weights are those of [`Clue`].
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Facts {
     pub slowness: Slowness,
@@ -21,15 +21,45 @@ pub(super) struct Facts {
     minor_breakage: f64,
     /// The same among the clues that another change explains.
     symptom: f64,
-    /// The most that it explains of the evidence against any suspect.
-    explains: f64,
+    /// The most that it explains of the evidence against any suspect; for a host, against its services.
+    pub explains: f64,
+    /// For a node of a cluster: the weight of its clues, as a share of those of the worst node.
+    pub share_of_worst_node: Option<f64>,
+    /// Whether it only has more to do, at its usual speed.
+    pub has_more_work: bool,
+    pub reach: Reach,
+    /// The lowest score among the causes that stand above it whatever their evidence, if there are any.
+    pub outranked_by: Option<f64>,
+}
+
+/// How much of the traffic the comparison is about that found a suspect.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) enum Reach {
+    #[default]
+    All,
+    /// An incident with this share of the traces of the longest unbroken one, up to 1.
+    Incident(f64),
+    /// This share of the requests fails, or is very slow.
+    BadRequests(f64),
+    /// This share of the requests succeeds despite an error.
+    MaskedErrors(f64),
 }
 
 impl Facts {
-    /// A cause scores at least twice as much as its symptoms.
-    fn score(&self) -> f64 {
-        let slowness = self.slowness.strength() * if self.is_slowness_a_symptom { SYMPTOM } else { 1.0 };
-        (slowness + self.own_breakage().max(SYMPTOM * self.symptom)).max(self.explains)
+    /// The only place where a score is made. A cause scores at least twice as much as its symptoms.
+    pub(super) fn score(&self) -> f64 {
+        let halved_if = |is_minor: bool| if is_minor { SYMPTOM } else { 1.0 };
+        let slowness = self.slowness.strength() * halved_if(self.is_slowness_a_symptom);
+        let evidence = (slowness + self.own_breakage().max(SYMPTOM * self.symptom)).max(self.explains);
+        // If half of all requests are bad, that is as important as an incident.
+        let reach = match self.reach {
+            Reach::All => 1.0,
+            Reach::Incident(share) => share,
+            Reach::BadRequests(share) => (2.0 * share).min(1.0),
+            Reach::MaskedErrors(share) => (2.0 * share).min(1.0) * SYMPTOM * SYMPTOM,
+        };
+        let score = evidence * self.share_of_worst_node.unwrap_or(1.0) * halved_if(self.has_more_work) * reach;
+        self.outranked_by.map_or(score, |above| score.min(SYMPTOM * above))
     }
 
     fn own_breakage(&self) -> f64 {
@@ -41,7 +71,6 @@ impl Facts {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Suspect<'a> {
     pub service: &'a str,
-    pub score: f64,
     /// Those that are proven first, then the strongest.
     pub clues: Vec<Clue<'a>>,
     pub facts: Facts,
@@ -53,6 +82,10 @@ impl<'a> Suspect<'a> {
     /// The clues that are worth a report.
     pub(super) fn proven(&self) -> impl Iterator<Item = &Clue<'a>> + Clone {
         self.clues.iter().filter(|clue| clue.is_proven && !clue.symptom_of.is_some_and(|of| of.is_certain))
+    }
+
+    pub(super) fn is_proven(&self) -> bool {
+        self.proven().next().is_some()
     }
 
     /// Of some of its clues, the one that explains best why it is suspect.
@@ -98,7 +131,7 @@ impl<'a> Suspect<'a> {
     }
 }
 
-/// All services with evidence against them, the highest score first.
+/// All services with evidence against them: those with a proven change first, and then by score.
 pub(super) fn weigh(contrast: Contrast<'_>) -> Vec<Suspect<'_>> {
     let repertoires =
         if contrast.is_over_time() { repertoires(contrast.normal, contrast.now) } else { Repertoires::new() };
@@ -139,17 +172,7 @@ fn other_clues<'a>(
     clues
 }
 
-/// Services whose changes may all be chance rank below the best one with a proven change.
 fn ranked<'a>(contrast: Contrast<'a>, mut suspects: Vec<Suspect<'a>>) -> Vec<Suspect<'a>> {
-    let is_proven = |suspect: &Suspect<'_>| suspect.proven().next().is_some();
-    let [doubtful, proven] = [false, true].map(|wanted| {
-        let such = suspects.iter().filter(|suspect| is_proven(suspect) == wanted);
-        such.map(|suspect| suspect.facts.score()).fold(0.0, f64::max)
-    });
-    let doubt = if proven > 0.0 { (SYMPTOM * proven / doubtful).min(1.0) } else { 1.0 };
-    for suspect in &mut suspects {
-        suspect.score = suspect.facts.score() * if is_proven(suspect) { 1.0 } else { doubt };
-    }
     // Scores have an upper limit, so they can be equal. Then the service that made more requests fail, or added more time, leads.
     let extent = |suspect: &Suspect<'_>| {
         let of_clue = |clue: &Clue<'_>| match &clue.change {
@@ -158,6 +181,9 @@ fn ranked<'a>(contrast: Contrast<'a>, mut suspects: Vec<Suspect<'a>>) -> Vec<Sus
         };
         suspect.proven().map(of_clue).max()
     };
-    suspects.order_by(|a, b| b.score.total_cmp(&a.score).then_with(|| extent(b).cmp(&extent(a))));
+    suspects.order_by(|a, b| {
+        let by_score = || b.facts.score().total_cmp(&a.facts.score());
+        b.is_proven().cmp(&a.is_proven()).then_with(by_score).then_with(|| extent(b).cmp(&extent(a)))
+    });
     suspects
 }

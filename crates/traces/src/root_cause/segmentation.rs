@@ -6,6 +6,8 @@
 
 use super::census::Moments;
 use super::significance::MIN_REQUESTS;
+use crate::change::{CRITICAL_SLOWDOWN, severity_of_failures};
+use crate::outcome::Severity;
 
 /// How often levels and stretches are estimated.
 const ROUNDS: usize = 3;
@@ -34,6 +36,8 @@ pub(super) struct Segmenter {
     pub blocks: usize,
     /// The least number of blocks in a stretch.
     pub min_length: usize,
+    /// The number of blocks within which requests may share their fate.
+    pub burst_length: usize,
 }
 
 fn total(series: &[(u32, Moments)]) -> Moments {
@@ -56,15 +60,29 @@ impl Segmenter {
         threshold: Threshold,
     ) -> Option<Segmentation> {
         let min_evidence = threshold.min_evidence;
-        let all = total(series);
         let mut blocks = vec![Moments::default(); self.blocks];
         series.iter().for_each(|(block, sums)| blocks[*block as usize] = blocks[*block as usize].plus(*sums));
+        let weight = 1.0 / self.design_effect(&blocks, total(series));
+        blocks.iter_mut().for_each(|sums| *sums = sums.scaled(weight));
+        let all = total(series).scaled(weight);
         let seeds =
             self.scan(&blocks, all, is_share).filter(|levels| levels.log_likelihood_ratio() >= min_evidence / 2.0);
         let best = seeds
             .filter_map(|levels| self.refine(&blocks, all, levels, threshold))
             .max_by(|(a, _), (b, _)| a.total_cmp(b));
         best.filter(|(evidence, _)| *evidence >= min_evidence).map(|(_, division)| division)
+    }
+
+    /// How many requests say as much as an independent one (Kish, 1965). Those that come together often share their fate, as in a
+    /// pause of the garbage collector or a stampede on a cache. Then neighboring bursts differ by more than single requests suggest
+    /// (the variance of Allan, 1966), while an incident that lasts only adds a difference at each of its ends.
+    fn design_effect(&self, blocks: &[Moments], all: Moments) -> f64 {
+        let sum = |burst: &[Moments]| burst.iter().fold(Moments::default(), |sum, block| sum.plus(*block));
+        let bursts: Vec<Moments> = blocks.chunks(self.burst_length).map(sum).filter(|sums| sums.count > 0.0).collect();
+        let squared =
+            |two: &[Moments]| (two[0].mean() - two[1].mean()).powi(2) / (1.0 / two[0].count + 1.0 / two[1].count);
+        let between = bursts.windows(2).map(squared).sum::<f64>() / (bursts.len() - 1).max(1) as f64;
+        (between / (all.deviations() / all.count)).max(1.0)
     }
 
     /// The division that some levels lead to, and the evidence for it.
@@ -85,7 +103,7 @@ impl Segmenter {
                 Levels::new(high.fold(Moments::default(), |high, (sums, _)| high.plus(*sums)), all, levels.is_share)?;
         }
         let changes = is_high.windows(2).filter(|pair| pair[0] != pair[1]).count();
-        let cost = if threshold.is_independent {
+        let cost = if threshold.is_independent || levels.are_far_apart() {
             let each = (blocks.iter().filter(|sums| sums.count > 0.0).count() as f64).ln().max(1.0);
             each.ln() + changes.saturating_sub(1) as f64 * each
         } else {
@@ -167,6 +185,12 @@ impl Levels {
         (part.count.min(rest.count) >= MIN_REQUESTS as f64).then_some(Self { low, high, is_share })
     }
 
+    /// Whether they differ by more than any traffic drifts. Then the few requests of a rare operation are enough to show it.
+    fn are_far_apart(self) -> bool {
+        let rise = self.high.mean() - self.low.mean();
+        if self.is_share { severity_of_failures(rise) >= Severity::High } else { rise >= CRITICAL_SLOWDOWN.ln() }
+    }
+
     /// The squared deviations that the difference between the levels explains.
     fn explained(self) -> f64 {
         let Self { low, high, .. } = self;
@@ -212,9 +236,21 @@ mod tests {
     fn found(seed: u64, is_slow: impl Fn(u32) -> bool) -> Option<Vec<bool>> {
         let noise = |block: u32| (mixed(seed << 32 | u64::from(block)) % 100) as f64 / 100.0;
         let series = (0..2000).map(|block| (block, Moments::of(noise(block) + if is_slow(block) { 2.0 } else { 0.0 })));
-        Segmenter { blocks: 2000, min_length: 10 }
+        Segmenter { blocks: 2000, min_length: 10, burst_length: 10 }
             .divide(&series.collect::<Vec<_>>(), false, Threshold { min_evidence: 5.0, is_independent: false })
             .map(|found| found.is_high)
+    }
+
+    #[test]
+    fn requests_that_come_together_and_share_their_fate_count_as_one() {
+        let is_found = |seed: u64, copies: u32| {
+            let is_slow = |block: u32| mixed(seed << 32 | u64::from(block / copies)).is_multiple_of(4);
+            let series: Vec<_> =
+                (0..2000).map(|block| (block, Moments::of(f64::from(u8::from(is_slow(block)))))).collect();
+            let segmenter = Segmenter { blocks: 2000, min_length: 100, burst_length: 100 };
+            segmenter.divide(&series, false, Threshold { min_evidence: 5.0, is_independent: false }).is_some()
+        };
+        assert!((0..20).all(|seed| [1, 10, 40].into_iter().all(|copies| !is_found(seed, copies))));
     }
 
     #[test]

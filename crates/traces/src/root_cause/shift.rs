@@ -1,12 +1,12 @@
 //! Does it matter? How much slower a place became, and how much time that adds to requests.
 //!
-//! Each quantile of the present durations is compared with the same quantile of the normal ones (the shift function of
-//! Doksum, 1974). So a change of all calls, a slow tail and a slow instance are measured alike, and a few slow requests in the
+//! Each quantile of the present durations is compared with the same quantile of the normal ones ([`Slowdown::of_quantiles`]).
+//! So a change of all calls, a slow tail and a slow instance are measured alike, and a few slow requests in the
 //! reference only affect its highest quantiles.
 
 use super::samples::Observation;
 use super::significance::{MIN_REQUESTS, Test};
-use crate::change::{self, CHANCE, Durations, LatencyChange, MAX_WEIGHT, RESOLUTION_MS, log_factor};
+use crate::change::{self, CHANCE, Durations, LatencyChange, RESOLUTION_MS, Slowdown};
 use crate::statistics::{grouped, nearest_rank, quantiles, sorted};
 use foldhash::HashMap;
 
@@ -19,9 +19,8 @@ pub(super) struct Shift {
     pub test: Test,
     /// The harm if the slowest requests of both groups were the present ones.
     pub potential: f64,
-    /// The logarithm of the factor by which calls are slower. If only a share of them is, it counts with its cube root: one
-    /// call in twenty that takes 20 times as long counts as much as if all took 3 times as long.
-    pub effect: f64,
+    /// How much slower the calls are.
+    pub effect: Slowdown,
     /// The time that it adds to a request that passes the place, on average.
     pub added_ms: f64,
     /// The normal median duration of these requests.
@@ -58,12 +57,12 @@ impl Shift {
             return Self::default();
         }
         let [before, after] = [normal, now].map(|requests| ascending(requests.iter().map(Observation::ms)));
-        let (mut effect, mut added_ms) = excess(&before, &after);
+        let (mut effect, mut added_ms) = Slowdown::of_quantiles(&before, &after);
         let mut calls = CallDurations::default();
-        if effect > MIN_EFFECT {
+        if effect.ln() > MIN_EFFECT {
             if let Some([before, after]) = standardized(normal, now, median(&before)) {
-                let within_kinds = excess(&before, &after);
-                effect = effect.min(within_kinds.0);
+                let within_kinds = Slowdown::of_quantiles(&before, &after);
+                effect = if within_kinds.0 < effect { within_kinds.0 } else { effect };
                 added_ms *= (within_kinds.1 / added_ms).min(1.0);
             }
             calls = CallDurations::new(normal, now);
@@ -80,9 +79,9 @@ impl Shift {
         }
     }
 
-    /// The logarithm of the factor by which it slows down requests.
-    pub(super) fn harm(&self) -> f64 {
-        harm_of(self.added_ms, self.request_ms + RESOLUTION_MS)
+    /// How much it slows down requests.
+    pub(super) fn harm(&self) -> Slowdown {
+        Slowdown::of_ms([self.request_ms, self.request_ms + self.added_ms])
     }
 
     /// Whether the median shows it, and not only the slow calls.
@@ -91,12 +90,8 @@ impl Shift {
     }
 
     pub(super) fn weight(&self) -> f64 {
-        weight(self.effect, self.harm())
+        weight(self.effect.ln(), self.harm().ln())
     }
-}
-
-pub(super) fn harm_of(added_ms: f64, request_ms: f64) -> f64 {
-    (added_ms / request_ms).ln_1p().min(MAX_WEIGHT)
 }
 
 /// The weight of a slowdown as evidence. It is mostly the harm; but the small change of a place that takes most of the time is
@@ -135,22 +130,6 @@ pub(super) fn median(ascending: &[f64]) -> f64 {
     quantile(ascending, 0.5)
 }
 
-/// The effect, and the milliseconds that are added to a call. Both are lower bounds: each present quantile is lowered by
-/// its standard error, and each normal one raised.
-pub(super) fn excess(before: &[f64], after: &[f64]) -> (f64, f64) {
-    let (mut cubes, mut added_ms) = (0.0, 0.0);
-    for rank in 0..after.len() {
-        let q = (rank as f64 + 0.5) / after.len() as f64;
-        let error = |values: &[f64]| ((q * (1.0 - q) + 0.5 / values.len() as f64) / values.len() as f64).sqrt();
-        let (usual, present) = (quantile(before, q + error(before)), quantile(after, q - error(after)));
-        if present > usual && q > error(after) {
-            cubes += ((present + RESOLUTION_MS) / (usual + RESOLUTION_MS)).ln().min(MAX_WEIGHT).powi(3);
-            added_ms += present - usual;
-        }
-    }
-    ((cubes / after.len() as f64).cbrt(), added_ms / after.len() as f64)
-}
-
 /// The ascending durations, scaled as if all kinds of requests normally had the same median. Then more requests of an
 /// expensive kind are no change. Nothing if there is only one kind.
 fn standardized(normal: &[Observation], now: &[Observation], common_ms: f64) -> Option<[Vec<f64>; 2]> {
@@ -186,7 +165,7 @@ impl CallDurations {
         let ranks = [("median", 0.5), ("75th percentile", 0.75), tail];
         let statistics = ranks.map(|(name, q)| (name, at(q))).into_iter().chain([("mean", means)]);
         // The median, unless it hides most of the change.
-        let change = |(_, ms): &(&str, [f64; 2])| log_factor(*ms);
+        let change = |(_, ms): &(&str, [f64; 2])| Slowdown::of_ms(*ms).ln();
         let most = statistics.clone().map(|statistic| change(&statistic)).fold(0.0, f64::max);
         let telling = statistics.clone().find(|statistic| 2.0 * change(statistic) >= most).unwrap_or(("mean", means));
         let mut calls = Self { medians: at(0.5), p95: at(0.95), means, counts, telling, ..Self::default() };

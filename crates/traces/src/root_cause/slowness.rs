@@ -72,9 +72,9 @@ fn size(slowdown: &Slowdown<'_>, end: Option<End>) -> Size {
     let share = sites().map(|site| site.share).sum::<f64>().cbrt();
     let larger = |size: Size, site: &Site<'_>| Size {
         weight: size.weight.max(share * site.shift.weight()),
-        effect: size.effect.max(site.shift.effect),
+        effect: size.effect.max(site.shift.effect.ln()),
     };
-    sites().fold(Size { weight: slowdown.shift.weight(), effect: slowdown.shift.effect }, larger)
+    sites().fold(Size { weight: slowdown.shift.weight(), effect: slowdown.shift.effect.ln() }, larger)
 }
 
 #[derive(Default)]

@@ -64,10 +64,9 @@ impl<'a> Scene<'a, '_> {
         self.proven.iter().filter(is_callee).filter_map(|clue| Some((*clue, self.failing(clue)?)))
     }
 
-    /// Whether calls fail only after a long time, so that they waited for something.
     fn fails_late(&self, clue: &Clue<'a>) -> bool {
         let (Change::Failures(of, _), Some(failing)) = (&clue.change, self.failing(clue)) else { return false };
-        failing.times_out() || self.contrast.is_longer_than_usual(of, failing.mean_failure_ns())
+        self.contrast.fails_late(of, failing)
     }
 
     /// A caller is slower by the time between its attempts.
@@ -121,7 +120,7 @@ impl<'a> Scene<'a, '_> {
                 change => matches!(change, Change::MoreCalls(..) | Change::Sequential(..)),
             };
             let is_clear =
-                other.change.shift().is_some_and(|of| of.is_of_most_calls() && of.harm() >= MEDIUM_SLOWDOWN.ln());
+                other.change.shift().is_some_and(|of| of.is_of_most_calls() && of.harm().reaches(MEDIUM_SLOWDOWN));
             other.service != caller && other.scope == Scope::All && is_clear && is_own
         };
         let is_called =
@@ -141,7 +140,7 @@ impl<'a> Scene<'a, '_> {
             Change::Timing(Place::Gap { caller, service, is_message: false, .. }, shift) => {
                 let is_callee = caller == worker && service == other.service && !self.stalls(worker, service);
                 let is_its_time = !self.contrast.now.records(service) || !clue.is_timing();
-                is_callee && is_its_time && shift.harm() >= HIGH_SLOWDOWN.ln()
+                is_callee && is_its_time && shift.harm().reaches(HIGH_SLOWDOWN)
             }
             _ => false,
         };

@@ -10,6 +10,7 @@ use super::clue::{Change, Clue};
 use super::conclusion::Conclusion;
 use super::contrast::{Baseline, Contrast};
 use super::evidence::release;
+use super::score::Reach;
 use crate::outcome::Analysis;
 use serde::{Deserialize, Serialize};
 
@@ -18,8 +19,6 @@ const MIN_BAD_SHARE: f64 = 0.02;
 /// Errors that requests survive are a cause if this share of the requests has any, and if so many calls of one operation fail.
 const MIN_MASKED_SHARE: f64 = 0.1;
 const MIN_MASKED_FAILURES: f64 = 0.5;
-/// Their weight beside errors that end requests.
-const MASKED_WEIGHT: f64 = 0.25;
 
 /// The comparisons that the traces offer by themselves, the most reliable first.
 #[derive(Serialize, Deserialize)]
@@ -67,30 +66,27 @@ pub(super) fn search<E>(poll: &mut Poll<'_, E>) -> Result<Search, E> {
 /// Adds the causes that a search shows. The census may have only a sample of the traces that were counted.
 pub(super) fn add_causes(search: &Search, census: &Census<'_>, analysis: &mut Analysis) {
     let mut conclusion = Conclusion::default();
-    let periods = search.comparisons.iter().filter(|of| of.sides.baseline() == Baseline::Period);
-    let longest = periods.map(|of| of.counted.traffic[1].traces.traces).max().unwrap_or(1);
+    let periods =
+        search.comparisons.iter().filter_map(|of| Some((period(Some(of))?, of.counted.traffic[1].traces.traces)));
+    // What recurs adds up in a longer recording, and must not push other incidents down for that.
+    let longest = periods.map(|(period, traces)| traces as f64 * period.share_of_longest_stretch()).fold(1.0, f64::max);
     for Compared { sides, counted } in &search.comparisons {
         let ([normal, now], baseline) = (&counted.traffic, sides.baseline());
-        let is_outcome = matches!(baseline, Baseline::Successes | Baseline::FastRequests);
-        let share = if is_outcome { bad_share(counted.requests) } else { 1.0 };
-        if share < MIN_BAD_SHARE {
-            continue;
-        }
-        let (contrast, is_now) = (Contrast { normal, now, baseline }, sides.of_traces(census));
-        // If half of all requests are bad, that is as important as an incident. Incidents count by their numbers of traces.
-        let factor = if baseline == Baseline::Period {
-            now.traces.traces as f64 / longest as f64
-        } else {
-            (2.0 * share).min(1.0)
+        let share = bad_share(counted.requests);
+        let reach = match sides {
+            Sides::All | Sides::Peers(_) => Reach::All,
+            Sides::Period(_) => Reach::Incident((now.traces.traces as f64 / longest).min(1.0)),
+            _ if share < MIN_BAD_SHARE => continue,
+            Sides::Failed { .. } | Sides::Slow { .. } => Reach::BadRequests(share),
+            Sides::Masked => Reach::MaskedErrors(share),
         };
-        let weigh = |clue: &Clue<'_>| match (sides, &clue.change) {
-            (Sides::Masked, Change::Failures(_, [before, now])) => {
-                (before.plus(*now).value() >= MIN_MASKED_FAILURES).then_some(MASKED_WEIGHT * factor)
-            }
-            _ => Some(factor),
+        let (contrast, is_now) = (Contrast { normal, now, baseline }, sides.of_traces(census));
+        let is_wanted = |clue: &Clue<'_>| match (sides, &clue.change) {
+            (Sides::Masked, Change::Failures(_, [before, now])) => before.plus(*now).value() >= MIN_MASKED_FAILURES,
+            _ => true,
         };
         let release = release::find(normal, now).filter(|_| baseline == Baseline::Period);
-        conclusion.add(census.calls, contrast, release, |trace| is_now[trace] == Some(true), weigh);
+        conclusion.add(census.calls, (contrast, reach), release, |trace| is_now[trace] == Some(true), is_wanted);
     }
     conclusion.write(analysis);
     analysis.steady = analysis.compared.is_none() && search.has_enough_traces;

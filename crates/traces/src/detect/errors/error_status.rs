@@ -1,6 +1,6 @@
 //! `error-status`: operations whose calls fail, and where those errors began.
 
-use crate::calls::{Because, Failures, Sampling};
+use crate::calls::{Failures, Sampling};
 use crate::causal::span_ref;
 use crate::detect::prelude::*;
 use crate::store::StoredSpan;
@@ -28,30 +28,45 @@ const THOUSAND: f64 = 1000.0;
 /// Name of the number of errors that began here in the evidence.
 pub(crate) const ORIGINS_NAME: &str = "errors-that-began-here";
 
-fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
-    let (store, family) = (view.store, view.graph.family());
-    let (failures, account) = (Failures::new(store), family.account(store));
-    let failed_way = |span: usize| account.way(store.span(span)).filter(|span| span.has_failed());
+fn tally<'a>(view: &View<'a>, _: &Thresholds) -> Tally {
+    let (store, family, calls) = (view.store, view.graph.family(), view.reduced);
+    let (failures, account) = (Failures::new(store), view.account());
+    // The failed spans that explain each other, down to the inner span in which the error began.
+    let failed_way = |span: usize| {
+        let mut way: Vec<StoredSpan<'_>> =
+            account.way(store.span(span)).filter(|span| calls.has_failed(*span)).collect();
+        way.extend(way.last().and_then(|last| calls.answer(*last)).filter(|visit| calls.has_failed(*visit)));
+        way
+    };
+    // A server that states no outcome has that of its client.
+    let witness = |span: StoredSpan<'a>| calls.upwards(span).take(2).find(|end| end.has_failed()).unwrap_or(span);
     let note = |span| {
-        let path: Vec<StoredSpan<'_>> = failed_way(span).collect();
+        let way = failed_way(span);
         // Use the message of the error that caused the others, because it is the most specific.
-        let mut messages = path.iter().rev().map(|&span| failures.reason(span));
+        let mut messages = way.iter().rev().map(|&span| failures.reason(witness(span)));
         let text = messages.find(|text| !text.is_empty()).unwrap_or_default().into_owned();
-        Note { text, cause: path[1..].last().map(|origin| span_ref(store, origin.index())) }
+        Note { text, cause: way[1..].last().map(|origin| span_ref(store, origin.index())) }
     };
+    let is_fallout =
+        |span: usize| [store.span(span), witness(store.span(span))].iter().any(|end| account.is_fallout(*end));
     // If the span that a timeout waited for did not fail, the timeout is the first error.
-    let because = |span: usize| match account.because(store.span(span)) {
-        Some(Because::Waited(_)) if failed_way(span).nth(1).is_none() => None,
-        None => account.inner_error(store.span(span)).map(|inner| Because::Call(inner.index())),
-        because => because,
+    let is_caused = |span: usize| {
+        is_fallout(span) || {
+            let span = store.span(span);
+            let mut below = account.way(span).skip(1).chain(calls.answer(span));
+            below.any(|below| calls.has_failed(below) && !calls.is_inner(below))
+        }
     };
-    let errors = store.failed_spans().ones().map(|span| (span as u32, because(span)));
+    // An inner span is only reported for an error of its own.
+    let has_failed =
+        |span: StoredSpan<'_>| calls.has_failed(span) && !(calls.is_inner(span) && account.because(span).is_some());
+    let errors = calls.failed_ends(store).ones().filter(|span| has_failed(store.span(*span)));
+    let errors = errors.map(|span| (span as u32, is_caused(span)));
     let mut tally = Tally::by_operation(view, errors, |errors| {
-        let origins = errors.iter().filter(|(_, because)| because.is_none()).count() as u64;
-        let is_fallout = |(span, _): &(u32, _)| account.is_fallout(store.span(*span as usize));
-        let has_fallout = errors.iter().any(is_fallout).then_some(1);
+        let origins = errors.iter().filter(|(_, is_caused)| !is_caused).count() as u64;
+        let has_fallout = errors.iter().any(|(span, _)| is_fallout(*span as usize)).then_some(1);
         // Prefer an example in which the error began.
-        let ranked = errors.iter().map(|(span, because)| (i64::from(because.is_some()), *span));
+        let ranked = errors.iter().map(|(span, is_caused)| (i64::from(*is_caused), *span));
         let found = Examples::noted(store, ranked, note);
         Counts { found, sums: [origins, 0, 0], peaks: [has_fallout, None, None, None], ..Counts::default() }
     });
@@ -60,7 +75,7 @@ fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
         let add = |sums: &mut [u64; 3], span: StoredSpan<'_>| {
             let unrecorded = ((sampling.weight(span) - 1.0) * THOUSAND) as u64;
             sums[UNRECORDED_CALLS] = sums[UNRECORDED_CALLS].saturating_add(unrecorded);
-            sums[UNRECORDED_ERRORS] = sums[UNRECORDED_ERRORS].saturating_add(unrecorded * u64::from(span.has_failed()));
+            sums[UNRECORDED_ERRORS] = sums[UNRECORDED_ERRORS].saturating_add(unrecorded * u64::from(has_failed(span)));
         };
         for (operation, sums) in
             family.operations(store).collected_by_name(store.iter().map(|span| (span.index(), span)), add)

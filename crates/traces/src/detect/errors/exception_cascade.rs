@@ -1,8 +1,8 @@
 //! `exception-cascade`: errors that make the calls of several other services fail.
 
 use crate::detect::prelude::*;
-use crate::store::Sym;
-use foldhash::HashMap;
+use crate::store::{StoredSpan, Sym};
+use std::collections::BTreeSet;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -27,18 +27,12 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let least = thresholds.get("least-services").max(2.0);
     // By span in which an error began: the services that it reached.
     let mut cascades: Vec<(u32, Vec<Sym>)> = Vec::new();
-    let mut spreads_far: HashMap<Sym, bool> = HashMap::default();
-    let account = view.graph.family().account(store);
-    for origin in account.origins().map(|span| store.span(span)) {
-        let span = account.first_error(origin).index();
-        let service = store.span(span).service();
-        let is_far = || view.services.affected_by(store.text(service)).nth(least as usize - 2).is_some();
-        if !*spreads_far.entry(service).or_insert_with(is_far) {
-            continue;
-        }
-        let callers = view.graph.family().reduced(store).upwards(store.span(span));
+    let (account, calls) = (view.account(), view.reduced);
+    let firsts = account.origins().map(|origin| account.first_failure(calls, store.span(origin)).index());
+    for span in firsts.collect::<BTreeSet<usize>>() {
         let mut services: Vec<Sym> = Vec::new();
-        for caller in callers.take_while(|caller| caller.has_failed() || account.carries_error(*caller)).take(HIGHEST) {
+        let has_error = |caller: &StoredSpan<'_>| calls.has_failed(*caller) || account.carries_error(*caller);
+        for caller in calls.upwards(store.span(span)).take_while(has_error).take(HIGHEST) {
             let service = caller.service();
             if !services.contains(&service) {
                 services.push(service);

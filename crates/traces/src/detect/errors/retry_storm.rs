@@ -1,8 +1,7 @@
 //! `retry-storm`: calls that are retried many times.
 
-use crate::calls::Peers;
+use crate::calls::Operation;
 use crate::detect::prelude::*;
-use crate::statistics::grouped;
 use crate::store::{SpanStore, StoredSpan, Sym};
 use foldhash::{HashSet, HashSetExt};
 
@@ -100,21 +99,23 @@ impl Said {
     }
 }
 
-/// Spans that retry a failed sibling: one span calls the same operation of one peer several times in sequence, and all calls but
-/// the last fail.
+/// Spans that retry a failed sibling: one visit calls the same operation at one address several times in sequence, and all calls but
+/// the last are failed attempts.
 fn repeated_siblings(view: &View<'_>, least: usize) -> HashSet<u32> {
-    let store = view.store;
+    let (store, account, addresses) = (view.store, view.account(), view.graph.family().addresses(view.store));
+    let span = |call: u32| store.span(call as usize);
+    let is_retried = |call: &u32| account.retried_at(span(*call)).is_some();
+    let callers: HashSet<usize> = account.retried().filter_map(|attempt| view.reduced.parent(attempt)).collect();
+    // An attempt that fails may not reach the service, nor get far enough to record its route.
+    let kind = |call: u32| {
+        let may_retry = view.reduced.parent(call as usize).is_some_and(|caller| callers.contains(&caller));
+        may_retry.then(|| (Operation::of(span(call)), addresses.number(span(call))))
+    };
     let mut found = HashSet::new();
-    let failed = |call: &u32| store.span(*call as usize).has_failed();
-    let may_be_retries = |calls: &[u32]| calls.iter().filter(|call| failed(call)).count() + 1 >= least;
-    let peers = Peers::new(store);
-    let to_peer = |call: u32| (peers.named(store, store.span(call as usize)), call);
-    let repeated = repeated_calls(view, least, may_be_retries).into_iter();
-    let by_peer = repeated.flat_map(|(.., calls)| grouped(calls.into_iter().map(to_peer)));
-    for (_, mut calls) in by_peer.filter(|(_, calls)| calls.len() >= least) {
-        calls.sort_by_key(|&call| (store.span(call as usize).start(), call));
+    for (_, mut calls) in repeated_calls(view, least, kind) {
+        calls.sort_by_key(|&call| (span(call).start(), call));
         let (_, all_but_last) = calls.split_last().expect("at least one");
-        if all_but_last.iter().all(failed) && is_sequential(store, &calls) {
+        if all_but_last.iter().all(is_retried) && is_sequential(store, &calls) {
             found.extend(calls[1..].iter().copied());
         }
     }

@@ -23,7 +23,7 @@ pub(crate) const DETECTOR: Detector = Detector {
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let excess = (thresholds.get("least-excess") * 1e6) as u64;
     let found = given_up(view).filter(|(.., over)| *over >= excess).map(|(caller, callee, _)| (caller, callee));
-    let account = view.graph.family().account(view.store);
+    let account = view.account();
     let is_cancelled = |caller| matches!(account.because(caller), Some(Because::Cancelled(_)));
     let found = found.chain(at_deadline(view)).filter(|(caller, _)| !is_cancelled(*caller));
     // Of several callees, the last one is named.
@@ -34,8 +34,7 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
             let (caller, callee) = *known(found, span);
             let origin = account.origin(caller);
             // The time may also have gone before this call began.
-            let is_below =
-                view.graph.family().upwards(origin).take(HIGHEST).any(|above| above.index() == callee.index());
+            let is_below = view.reduced.upwards(origin).take(HIGHEST).any(|above| above.index() == callee.index());
             let doing = match origin.service_text() {
                 holder if !is_below || [caller, callee].iter().any(|end| end.service_text() == holder) => {
                     "working".to_owned()
@@ -81,7 +80,7 @@ pub(crate) fn given_up<'a>(view: &View<'a>) -> impl Iterator<Item = (StoredSpan<
 /// Calls that were cut off at a deadline: the caller, or the span that made the call, has the code for it, and the callee worked
 /// until the end. A callee that notices the cancellation does not work longer than its caller waits.
 fn at_deadline<'a>(view: &View<'a>) -> impl Iterator<Item = (StoredSpan<'a>, StoredSpan<'a>)> {
-    let (store, family, failures) = (view.store, view.graph.family(), Failures::new(view.store));
+    let (store, family, failures) = (view.store, view.reduced, Failures::new(view.store));
     let is_cut_off = move |Call { caller, callee }: &Call<'a>| {
         let parent = family.parent(caller.index()).map(|parent| store.span(parent));
         let own_parent = parent.filter(|parent| parent.resource_id() == caller.resource_id());
@@ -92,9 +91,11 @@ fn at_deadline<'a>(view: &View<'a>) -> impl Iterator<Item = (StoredSpan<'a>, Sto
         let is_nearly =
             |part: StoredSpan<'_>, whole: StoredSpan<'_>| part.duration() > whole.duration() - whole.duration() / 20;
         // A callee with the code had a deadline of its own, and the caller only passes that on.
+        let has_responded =
+            failures.has_http_code(*caller) && family.answer(*caller).is_some_and(|of| family.has_failed(of));
         expired.any(|span| is_nearly(*callee, span))
             && callee.kind() != SpanKind::Consumer
-            && !failures.is_deadline(*callee)
+            && !(failures.is_deadline(*callee) || has_responded && !callee.has_failed())
     };
     view.calls().filter(is_cut_off).map(|call| (call.caller, call.callee))
 }

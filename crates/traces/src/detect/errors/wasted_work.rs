@@ -22,7 +22,7 @@ pub(crate) const DETECTOR: Detector = Detector {
 };
 
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
-    let (store, family) = (view.store, view.graph.family());
+    let (store, family) = (view.store, view.reduced);
     // By callee: the time after its caller had gone, and the calls that it made in that time.
     let mut wasted: Vec<(u32, [u64; 2])> = Vec::new();
     for (caller, callee, over) in given_up(view) {

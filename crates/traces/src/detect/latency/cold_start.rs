@@ -1,5 +1,6 @@
 //! `cold-start`: instances whose first calls are much slower than all others.
 
+use crate::change::Margin;
 use crate::detect::prelude::*;
 use crate::statistics::{Histogram, collected, quantile};
 use crate::store::{SpanKind, StoredSpan, Sym};
@@ -21,34 +22,41 @@ pub(crate) const DETECTOR: Detector = Detector {
     judge,
 };
 
-/// Counts are kept by service, operation and instance.
+/// Counts are kept by service, operation, instance, and route or task.
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
-    let is_entry = |span: &StoredSpan<'_>| matches!(span.kind(), SpanKind::Server | SpanKind::Consumer);
+    let (account, works) = (view.account(), view.graph.family().works(view.store));
+    let is_entry = |span: &StoredSpan<'_>| {
+        matches!(span.kind(), SpanKind::Server | SpanKind::Consumer)
+            && !view.reduced.is_inner(*span)
+            && !account.is_idle(*span)
+    };
     let is_known = |span: &StoredSpan<'_>| span.process().1 != Sym::EMPTY && span.duration() > 0;
     let calls = view.store.iter().filter(|span| is_entry(span) && is_known(span));
-    let calls = calls.map(|span| ((span.process(), span.name()), span));
+    let calls = calls.map(|span| ((span.process(), span.name(), works.number(span)), span));
     let calls = collected(calls, |(times, found): &mut (Vec<(u64, u64)>, Candidates), span| {
-        times.push((span.start(), span.duration()));
+        times.push((span.start(), account.busy(span)));
         found.add(0, span);
     });
     let mut tally = Tally::default();
-    for (((service, instance), name), (times, found)) in calls {
+    for (((service, instance), name, work), (times, found)) in calls {
         let durations = Histogram::of(times.iter().map(|(_, duration)| (*duration, 0)));
         let found = found.examples(view.store, |_| Note::default());
         let first = times.into_iter().min();
         let counts = Counts { calls: found.count, found, durations, first, ..Counts::default() };
-        tally.add(named(view.store, &[service, name, instance]), counts);
+        let mut key = named(view.store, &[service, name, instance]);
+        key[3].clone_from(&works.labels()[work]);
+        tally.add(key, counts);
     }
     tally
 }
 
 fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
-    let mut operations: BTreeMap<[&str; 2], Vec<&Counts>> = BTreeMap::new();
-    for ([service, operation, ..], counts) in &tally.0 {
-        operations.entry([service, operation]).or_default().push(counts);
+    let mut operations: BTreeMap<[&str; 3], Vec<&Counts>> = BTreeMap::new();
+    for ([service, operation, _, work], counts) in &tally.0 {
+        operations.entry([service, operation, work]).or_default().push(counts);
     }
     let mut services: BTreeMap<&str, Starts> = BTreeMap::new();
-    for ([service, _], instances) in operations {
+    for ([service, ..], instances) in operations {
         services.entry(service).or_default().add(&instances, thresholds);
     }
     let finding = |(service, starts): (&str, Starts)| {
@@ -93,12 +101,13 @@ impl Starts {
             return;
         }
         let typical = durations.quantile(0.5).unwrap_or(0);
-        let limit = (typical as f64 * thresholds.get("factor")).max(typical as f64 + thresholds.get("excess") * 1e6);
+        let limit =
+            Margin { factor: thresholds.get("factor"), excess_ms: thresholds.get("excess") }.slow_from_ns(typical);
         // An operation that is slow now and then is not slow because an instance is new.
-        let is_cold = durations.at_least(limit as u64).count() <= 2 * instances.len() as u64;
+        let is_cold = durations.at_least(limit).count() <= 2 * instances.len() as u64;
         for (counts, (_, first)) in instances.iter().filter_map(|counts| Some((counts, counts.first?))) {
             self.firsts += 1;
-            if is_cold && first as f64 >= limit {
+            if is_cold && first >= limit {
                 self.slow.push(first - typical);
                 let mut found = counts.found.clone();
                 (found.count, _) = (1, found.spans.truncate(1));

@@ -64,7 +64,7 @@ struct Cycle {
 }
 
 fn cycle(view: &View<'_>, caller: usize, operation: Operation) -> Option<Cycle> {
-    let (store, family) = (view.store, view.graph.family());
+    let (store, family) = (view.store, view.reduced);
     let callers = || std::iter::successors(Some(caller), |&at| family.parent(at)).take(HIGHEST);
     // Spans within the service that have the same name are not calls of it.
     let returns = |at: &usize| Operation::of(store.span(*at)) == operation && family.is_entry(store.span(*at));

@@ -1,8 +1,9 @@
 //! `high-latency`: operations that take much longer than normal.
 
-use crate::calls::{Family, Operation};
-use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN};
+use crate::calls::{Family, Identity};
+use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN, Margin, Slowdown};
 use crate::detect::prelude::*;
+use crate::latency::self_times;
 use crate::outcome::fingerprint;
 use crate::statistics::{Histogram, collected};
 use crate::store::{SpanStore, StoredSpan};
@@ -40,11 +41,10 @@ pub(crate) const DETECTOR: Detector = Detector {
     judge,
 };
 
-/// Counts are kept by service, operation, callee, and statement or route.
+/// Counts are kept by service, operation, callee, and statement or route with the address.
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
-    let (store, family) = (view.store, view.graph.family());
-    let selves = view.graph.self_times(store);
-    by_callee(store, family, |_| true, |span| selves[span])
+    let selves = self_times(view.store, view.reduced);
+    by_callee(view.store, view.graph.family(), |_| true, |span| selves[span])
 }
 
 fn reference(store: &SpanStore, family: &Family, counts: &dyn Fn(usize) -> bool) -> Tally {
@@ -53,7 +53,7 @@ fn reference(store: &SpanStore, family: &Family, counts: &dyn Fn(usize) -> bool)
 
 fn judge(tally: &Tally, reference: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
     let judged = |(key, counts): (&[String; 4], &Counts)| {
-        // A rewritten statement is compared with the slowest one that is gone.
+        // A rewritten statement, or a peer on a new port, is compared with the slowest one that is gone.
         let namesakes = reference.0.range([&key[0], &key[1], &key[2], ""].map(str::to_owned)..);
         let gone = namesakes.take_while(|(of, _)| of[..3] == key[..3]).filter(|(of, _)| !tally.0.contains_key(*of));
         let replaced = || gone.map(|(_, known)| known).max_by_key(|known| known.durations.quantile(0.5));
@@ -84,7 +84,7 @@ struct Calls {
     longest: Candidates,
 }
 
-/// Counts the spans of each operation and callee. The longest ones are the examples.
+/// Counts the visits and calls, and the inner spans that call nobody. The longest ones are the examples.
 fn by_callee(
     store: &SpanStore,
     family: &Family,
@@ -92,28 +92,30 @@ fn by_callee(
     self_time: impl Fn(usize) -> u64,
 ) -> Tally {
     let account = family.account(store);
-    let (operations, works) = (family.operations(store), family.works(store));
-    let spans = store.iter().filter(|span| counts(span.index()) && !account.is_idle(*span));
-    let calls = collected(
-        spans.map(|span| ((operations.of(span.index()), works.number(span)), span)),
-        |calls: &mut Calls, span: StoredSpan<'_>| {
+    let (addresses, works) = (family.addresses(store), family.works(store));
+    let spans =
+        store.iter().filter(|span| counts(span.index()) && !account.is_idle(*span) && !account.is_wrapper(*span));
+    let calls =
+        collected(spans.map(|span| (family.identity(span), span)), |calls: &mut Calls, span: StoredSpan<'_>| {
             calls.period.add(span);
             if span.end() > 0 {
                 let duration = account.busy(span);
                 calls.times.push((duration, self_time(span.index()).min(duration)));
                 calls.longest.add(descending(duration), span);
             }
-        },
-    );
-    let counts =
-        calls.into_iter().map(|((Operation { service, name, peer }, work), Calls { period, times, longest })| {
-            let found = longest.examples(store, |_| Note::default());
-            let durations = Histogram::of(times.into_iter());
-            let mut key = named(store, &[service, name, peer]);
-            key[3].clone_from(&works.labels()[work]);
-            (key, Counts { calls: found.count, period, found, durations, ..Counts::default() })
         });
-    Tally(counts.collect())
+    let counts = calls.into_iter().map(|(Identity { service, name, work, peer }, Calls { period, times, longest })| {
+        let found = longest.examples(store, |_| Note::default());
+        let durations = Histogram::of(times.into_iter());
+        let (callee, address) = addresses.describe(peer);
+        let mut key = named(store, &[service, name, callee]);
+        key[3] = format!("{}\n{address}", works.labels()[work]);
+        (key, Counts { calls: found.count, period, found, durations, ..Counts::default() })
+    });
+    // Different attributes may name the same address.
+    let mut tally = Tally::default();
+    counts.for_each(|(key, counts)| tally.add(key, counts));
+    tally
 }
 
 /// The normal latency of an operation, in nanoseconds.
@@ -146,8 +148,8 @@ impl Expected {
         };
         let typical = normal.and_then(|normal| normal.quantile(0.5));
         let limit = typical.map_or(u64::MAX, |typical| {
-            let limit = (typical as f64 * thresholds.get(factor)).max(typical as f64 + thresholds.get(excess) * 1e6);
-            (limit as u64).max(tail.map_or(0, |tail| tail.saturating_add(1)))
+            let margin = Margin { factor: thresholds.get(factor), excess_ms: thresholds.get(excess) };
+            margin.slow_from_ns(typical).max(tail.map_or(0, |tail| tail.saturating_add(1)))
         });
         let absolute = (thresholds.get("absolute") * 1e6) as u64;
         if absolute > 0 && absolute <= limit {
@@ -166,9 +168,9 @@ fn slow_calls(
 ) -> Finding {
     let (calls, median) = (counts.calls, slow.quantile(0.5).unwrap_or(0));
     let factor = expected.typical.map(|typical| median as f64 / typical.max(1) as f64);
-    let whole = match factor {
-        Some(factor) if factor >= thresholds.get("high-factor") && slow.count() * 2 >= calls => Severity::High,
-        Some(factor) if factor < thresholds.get("medium-factor") => Severity::Low,
+    let whole = match expected.typical.map(|typical| Slowdown::of_ns([typical, median])) {
+        Some(by) if by.reaches(thresholds.get("high-factor")) && slow.count() * 2 >= calls => Severity::High,
+        Some(by) if !by.reaches(thresholds.get("medium-factor")) => Severity::Low,
         _ => Severity::Medium,
     };
     let are = if slow.count() == 1 { "is" } else { "are" };

@@ -1,5 +1,6 @@
 //! `hot-key`: a key that receives most of the calls of an operation.
 
+use crate::calls::Databases;
 use crate::detect::prelude::*;
 use crate::statistics::collected;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
@@ -54,40 +55,30 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
 
 /// Attributes with the key of a call.
 const KEYS: [&str; 3] = ["causet.op.key", "messaging.kafka.message.key", "messaging.kafka.message_key"];
-/// Databases whose commands begin with a function and a key: `GET user:17`.
-const BY_COMMAND: [&str; 3] = ["redis", "memcached", "valkey"];
 
 /// The attributes that are read, as symbols of a store.
-struct Keys<'a> {
-    store: &'a SpanStore,
+struct Keys {
     keys: Vec<Sym>,
-    systems: Vec<Sym>,
-    commands: Vec<Sym>,
+    databases: Databases,
 }
 
-impl<'a> Keys<'a> {
-    fn new(store: &'a SpanStore) -> Self {
-        let find = |names: &[&str]| names.iter().filter_map(|name| store.key(name)).collect();
-        Self {
-            store,
-            keys: find(&KEYS),
-            systems: find(&["db.system.name", "db.system"]),
-            commands: find(&["db.query.text", "db.statement"]),
-        }
+impl Keys {
+    fn new(store: &SpanStore) -> Self {
+        Self { keys: KEYS.iter().filter_map(|name| store.key(name)).collect(), databases: Databases::new(store) }
     }
 
     fn is_empty(&self) -> bool {
-        self.keys.is_empty() && self.systems.is_empty()
+        self.keys.is_empty() && !self.databases.has_statements()
     }
 
-    fn of(&self, span: StoredSpan<'_>) -> Option<&'a str> {
-        let text = |keys: &[Sym]| match keys.iter().find_map(|key| span.attribute(*key))? {
-            Any::Str(text) => Some(self.store.text(text)),
+    fn of<'a>(&self, span: StoredSpan<'a>) -> Option<&'a str> {
+        let stated = match self.keys.iter().find_map(|key| span.attribute(*key)) {
+            Some(Any::Str(key)) => Some(span.store().text(key)),
             _ => None,
         };
-        text(&self.keys).or_else(|| {
-            text(&self.systems).filter(|system| BY_COMMAND.contains(system))?;
-            let mut words = text(&self.commands)?.split_whitespace();
+        stated.or_else(|| {
+            // A function and a key: `GET user:17`.
+            let mut words = self.databases.command(span)?.split_whitespace();
             match &*words.next()?.to_ascii_uppercase() {
                 // The name of a script and the number of its keys come first.
                 "EVALSHA" | "EVALSHA_RO" | "FCALL" | "FCALL_RO" => {

@@ -1,10 +1,8 @@
 //! `n-plus-one`: a span that makes many sequential calls of one operation, where a single call would do.
 
-use crate::calls::Statements;
+use crate::calls::Databases;
 use crate::detect::prelude::*;
-use crate::statistics::grouped;
-use crate::store::{Any, SpanKind, SpanStore, Sym};
-use foldhash::HashMap;
+use crate::store::{Any, SpanKind};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -20,9 +18,6 @@ pub(crate) const DETECTOR: Detector = Detector {
     judge,
 };
 
-/// Attributes that identify a database call.
-const QUERIES: [&str; 4] = ["db.system", "db.system.name", "db.statement", "db.query.text"];
-
 /// Indices in [`Counts::sums`]: the time in the calls and in their callers, in nanoseconds.
 const TAKEN: usize = 0;
 const OF: usize = 1;
@@ -30,29 +25,20 @@ const OF: usize = 1;
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let store = view.store;
     let least = thresholds.get("least-calls").max(2.0) as usize;
-    let queries: Vec<Sym> = QUERIES.iter().filter_map(|name| store.key(name)).collect();
-    let mut tally = Tally::default();
-    let operations = view.graph.family().operations(store);
-    let (statements, mut shapes, mut numbers) = (Statements::new(store), HashMap::default(), HashMap::default());
-    // Calls are the same if they have the same peer, and the same statement but for its values.
-    let mut kind = |call: u32| {
-        let span = store.span(call as usize);
-        let shape = *shapes.entry(statements.recorded(span)).or_insert_with(|| {
-            let next = numbers.len();
-            *numbers.entry(statements.of(span).map(query_or_command)).or_insert(next)
-        });
-        ((operations.of(call as usize).peer, shape), call)
-    };
-    let repeated = repeated_calls(view, least, |_| true).into_iter().flat_map(|(parent, operation, calls)| {
-        grouped(calls.into_iter().map(&mut kind)).into_iter().map(move |(_, calls)| (parent, operation, calls))
-    });
+    let (mut tally, databases) = (Tally::default(), Databases::new(store));
     let generation = store.key("gen_ai.operation.name");
-    for (parent, (service, name), calls) in repeated {
-        let leaves = |call: &&u32| leaves_process(store, **call, parent, &queries);
-        let fine = |call: &&u32| !store.span(**call as usize).has_failed();
+    for (parent, calls) in repeated_calls(view, least, |call| Some(view.identity(call))) {
+        let first = store.span(calls[0] as usize);
+        let leaves = |call: &&u32| {
+            let call = store.span(**call as usize);
+            call.kind() == SpanKind::Client
+                || call.service() != store.span(parent).service()
+                || databases.is_named_by(call)
+        };
+        let fine = |call: &&u32| !view.has_failed(**call);
         let enough = calls.iter().filter(leaves).count() >= least && calls.iter().filter(fine).count() >= least;
         // Each turn of a conversation with a model needs the one before it.
-        let operation = generation.and_then(|key| store.span(calls[0] as usize).attribute(key));
+        let operation = generation.and_then(|key| first.attribute(key));
         let is_conversation = matches!(operation, Some(Any::Str(name)) if store.text(name) != "embeddings");
         if !enough || is_conversation || !is_sequential(store, &calls) {
             continue;
@@ -65,7 +51,7 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
             peaks: [Some(calls.len() as i64), None, None, None],
             ..Counts::default()
         };
-        tally.add(named(store, &[service, name]), counts);
+        tally.add(named(store, &[first.service(), first.name()]), counts);
     }
     tally
 }
@@ -96,18 +82,4 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         ];
         Some((severity, title, evidence))
     })
-}
-
-/// An SQL statement as it is; of other commands, whose keys are not quoted, only the first word.
-fn query_or_command(statement: String) -> String {
-    let verb = statement.split(|letter: char| !letter.is_alphabetic()).find(|word| !word.is_empty());
-    let verb = verb.unwrap_or_default().to_ascii_uppercase();
-    if ["SELECT", "INSERT", "UPDATE", "DELETE", "WITH", "CALL"].contains(&&*verb) { statement } else { verb }
-}
-
-/// Whether a call leaves the process: it goes to another service or a database.
-fn leaves_process(store: &SpanStore, call: u32, parent: usize, queries: &[Sym]) -> bool {
-    let (call, parent) = (store.span(call as usize), store.span(parent));
-    let remote = call.service() != parent.service();
-    remote || call.kind() == SpanKind::Client || queries.iter().any(|key| call.attribute(*key).is_some())
 }

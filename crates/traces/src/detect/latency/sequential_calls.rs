@@ -18,7 +18,7 @@ pub(crate) const DETECTOR: Detector = Detector {
 };
 
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
-    let (store, operations) = (view.store, view.graph.family().operations(view.store));
+    let store = view.store;
     let least = thresholds.get("least-calls").max(2.0) as usize;
     let mut savings: Vec<(u32, u64)> = Vec::new();
     let mut names = Vec::new();
@@ -27,7 +27,7 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         // Repeated calls of one operation are the subject of `n-plus-one`.
         let mut differ = || {
             names.clear();
-            names.extend(calls.iter().map(|&span| operations.of(span as usize)).map(|of| (of.name, of.peer)));
+            names.extend(calls.iter().map(|&span| view.identity(span)));
             names.sort_unstable();
             names.dedup();
             names.len() >= least
@@ -35,7 +35,7 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         let times = || calls.iter().map(|span| call(span).duration());
         let saving = times().fold(0, u64::saturating_add) - times().max().unwrap_or(0);
         // A call after a failed one may be its fallback.
-        let succeed = || calls.iter().all(|span| !call(span).has_failed());
+        let succeed = || calls.iter().all(|span| !view.has_failed(*span));
         if saving > 0 && succeed() && is_sequential(store, calls) && differ() {
             savings.push((span, saving.min(store.span(span as usize).duration())));
         }

@@ -7,6 +7,7 @@ use crate::change::RESOLUTION_MS;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::draw::Thinning;
 use crate::root_cause::evidence::early_end::{self, Point};
+use crate::root_cause::evidence::more_calls;
 use crate::root_cause::evidence::timing::{self, Place};
 use crate::root_cause::request::Request;
 use crate::root_cause::traffic::add_all;
@@ -24,6 +25,8 @@ pub(crate) enum Subject<T> {
     /// Of whole requests, by service and name. Additional calls only show here.
     Duration([T; 2]),
     Stops(Point<T>),
+    /// Whether an operation makes its calls one after the other.
+    Sequential(Operation<T>),
     Failures(Operation<T>),
     /// Whether any span of a service failed. A new operation that always fails only shows here.
     AnyFailure(T),
@@ -35,6 +38,7 @@ impl<T> Subject<T> {
             Self::Time(place, instance) => Subject::Time(place.map(&of), of(instance)),
             Self::Duration(root) => Subject::Duration(root.map(of)),
             Self::Stops(point) => Subject::Stops(point.map(of)),
+            Self::Sequential(operation) => Subject::Sequential(operation.map(of)),
             Self::Failures(operation) => Subject::Failures(operation.map(of)),
             Self::AnyFailure(service) => Subject::AnyFailure(of(service)),
         }
@@ -83,7 +87,7 @@ impl Counting {
             let mean = std::mem::take(&mut self.sum) / f64::from(std::mem::take(&mut self.spans));
             let value = Moments::of(match subject {
                 Subject::Time(..) | Subject::Duration(_) => log_ms(mean),
-                Subject::Stops(_) | Subject::Failures(_) => mean,
+                Subject::Stops(_) | Subject::Sequential(_) | Subject::Failures(_) => mean,
                 Subject::AnyFailure(_) => mean.ceil(),
             });
             match self.series.blocks.last_mut() {
@@ -125,6 +129,9 @@ impl Counter {
         }
         for reach in early_end::reached(calls, &step).into_iter().filter(|reach| !reach.is_excused) {
             self.add(Subject::Stops(reach.point), request, reach.is_last.into());
+        }
+        if let Some(overlap) = more_calls::Succession::of(&step) {
+            self.add(Subject::Sequential(step.operation), request, overlap.is_sequential().into());
         }
         for subject in [Subject::Failures(step.operation), Subject::AnyFailure(span.service())] {
             self.add(subject, request, calls.account.is_origin(span).into());

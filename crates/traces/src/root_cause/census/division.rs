@@ -1,7 +1,8 @@
 //! Rules that divide traces into groups. Each trace alone says to which group it belongs.
 
 use super::Census;
-use crate::root_cause::contrast::{Baseline, SLOW_REQUEST_FACTOR};
+use crate::change::{CRITICAL_SLOWDOWN, Slowdown};
+use crate::root_cause::contrast::Baseline;
 use crate::root_cause::draw::Thinning;
 use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};
@@ -34,6 +35,12 @@ pub(in crate::root_cause) struct Period {
 }
 
 impl Period {
+    /// The share of its blocks that follow each other without a break, at most.
+    pub(in crate::root_cause) fn share_of_longest_stretch(&self) -> f64 {
+        let stretches = || self.is_inside.split(|is_inside| !is_inside).map(<[bool]>::len);
+        stretches().max().unwrap_or(0) as f64 / stretches().sum::<usize>().max(1) as f64
+    }
+
     pub(super) fn is_now(&self, census: &Census<'_>, trace: usize) -> Option<bool> {
         self.timeline.block(census, trace).map(|block| self.is_inside.get(block) == Some(&true))
     }
@@ -97,5 +104,5 @@ impl Sides {
 }
 
 pub(super) fn is_slow(ns: u64, median: u64) -> bool {
-    ns as f64 > SLOW_REQUEST_FACTOR * median as f64
+    Slowdown::of_ns([median, ns]).reaches(CRITICAL_SLOWDOWN)
 }

@@ -23,8 +23,13 @@ impl Moments {
         Self { count: self.count - other.count, sum: self.sum - other.sum, squares: self.squares - other.squares }
     }
 
+    /// As if each value counted only with this weight.
+    pub(crate) fn scaled(self, weight: f64) -> Self {
+        Self { count: self.count * weight, sum: self.sum * weight, squares: self.squares * weight }
+    }
+
     pub(crate) fn mean(self) -> f64 {
-        self.sum / self.count.max(1.0)
+        self.sum / self.count.max(f64::MIN_POSITIVE)
     }
 
     /// The sum of the squared deviations from the mean.

@@ -68,18 +68,39 @@ fn without_end((start, end): (u64, u64)) -> (u64, u64) {
     (start, end - (end - start) / JITTER_OF_SIBLING)
 }
 
+/// How the calls of one span follow each other.
+#[derive(Clone, Copy)]
+pub(crate) struct Succession {
+    /// The time of all calls but the longest, and how much of it they add to that one.
+    others_ns: u64,
+    beyond_longest_ns: u64,
+}
+
+impl Succession {
+    /// Nothing without several calls.
+    pub(crate) fn of(step: &Step<'_>) -> Option<Self> {
+        let durations = || step.children.iter().map(|child| child.duration());
+        let longest = durations().max().unwrap_or(0);
+        let others_ns = Some(durations().fold(0, u64::saturating_add) - longest).filter(|ns| *ns > 0)?;
+        Some(Self {
+            others_ns,
+            beyond_longest_ns: covered(&mut step.intervals().collect::<Vec<_>>()).saturating_sub(longest),
+        })
+    }
+
+    pub(crate) fn is_sequential(self) -> bool {
+        self.beyond_longest_ns > self.others_ns / 2
+    }
+}
+
 impl Runs {
     pub(crate) fn add(&mut self, calls: &Calls<'_>, step: &Step<'_>) {
         self.durations.add(step.request, step.span, calls.account.busy(step.span));
-        let durations = || step.children.iter().map(|child| child.duration());
-        let longest = durations().max().unwrap_or(0);
-        let others = durations().fold(0, u64::saturating_add) - longest;
-        if others > 0 {
-            let beyond_longest = covered(&mut step.intervals().collect::<Vec<_>>()).saturating_sub(longest);
+        if let Some(succession @ Succession { others_ns, beyond_longest_ns }) = Succession::of(step) {
             self.at_once +=
-                if beyond_longest == others { 1 } else { at_once(step.intervals().map(without_end)) as u64 };
-            self.sequential.add(step.request, step.span, beyond_longest > others / 2);
-            self.sequential_ns = self.sequential_ns.saturating_add(beyond_longest);
+                if beyond_longest_ns == others_ns { 1 } else { at_once(step.intervals().map(without_end)) as u64 };
+            self.sequential.add(step.request, step.span, succession.is_sequential());
+            self.sequential_ns = self.sequential_ns.saturating_add(beyond_longest_ns);
         }
     }
 
@@ -104,7 +125,7 @@ pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -
     };
     let compared: Vec<Compared<'a, '_>> = known.filter_map(compare).collect();
     let are_real = discoveries(compared.iter().map(|of| of.shift.test));
-    let slower = compared.into_iter().zip(are_real).filter(|(of, is_real)| *is_real && contrast.matters(&of.shift));
+    let slower = compared.into_iter().zip(are_real).filter(|(of, is_real)| *is_real && contrast.is_large(&of.shift));
     slower.filter_map(|(of, _)| clue(contrast, of)).collect()
 }
 
@@ -125,6 +146,8 @@ fn clue<'a>(
     let [usual_ms, present_ms] = runs.map(|runs| runs.sequential_ns as f64 / 1e6 / runs.durations.spans as f64);
     let overlap = Overlap::new(runs);
     let change = match most_added(contrast, repertoire).filter(|added| explains(added.ms)) {
+        // How many calls there are varies with the data, but not whether they run at the same time.
+        Some(_) if !contrast.matters(&shift) => return None,
         Some(Added { point, calls, .. }) => Change::MoreCalls(point, calls, shift),
         None if overlap.is_less() && explains(present_ms - usual_ms) => Change::Sequential(operation, overlap, shift),
         None => return None,

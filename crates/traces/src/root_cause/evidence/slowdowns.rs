@@ -6,9 +6,10 @@
 
 use super::direct::Callees;
 use super::timing::{End, Place, Side, Times};
+use crate::change;
 use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::samples::{Observation, Samples};
-use crate::root_cause::shift::{MIN_EFFECT, Shift, ascending, excess, median};
+use crate::root_cause::shift::{MIN_EFFECT, Shift, ascending, median};
 use crate::root_cause::significance::{MIN_REQUESTS, Test, discoveries, weighted_discoveries};
 use crate::statistics::grouped;
 use causet_checkers::order::Sort;
@@ -180,7 +181,8 @@ fn compare_sites<'a>(
     let compare = |(instance, samples): (&'a str, &Samples)| {
         let share = samples.spans as f64 / now.all.spans as f64;
         if share < MAX_SHARE_OF_MANY
-            && excess(&usual, &ascending(samples.kept().iter().map(Observation::ms))).0 < MIN_EFFECT
+            && change::Slowdown::of_quantiles(&usual, &ascending(samples.kept().iter().map(Observation::ms))).0.ln()
+                < MIN_EFFECT
         {
             return (Site { end, instance, shift: Shift::default(), stands_out: false, share }, Test::SKIPPED);
         }
@@ -195,7 +197,7 @@ fn compare_sites<'a>(
             Baseline::Peers => beside_peers.clone(),
             _ => Shift::new(past.kept(), samples.kept()),
         };
-        let stands_out = 2.0 * beside_peers.effect >= shift.effect && contrast.matters(&beside_peers);
+        let stands_out = 2.0 * beside_peers.effect.ln() >= shift.effect.ln() && contrast.matters(&beside_peers);
         let test = shift.test.and(beside_peers.test);
         (Site { end, instance, shift, stands_out, share }, test)
     };

@@ -19,7 +19,7 @@ use super::score::Suspect;
 use super::share::Share;
 use super::shift::Shift;
 use crate::calls::Operation;
-use crate::outcome::{Confidence, Evidence, RootCause, SpanRef};
+use crate::outcome::{Evidence, RootCause, SpanRef};
 use crate::units::show_duration;
 
 /// Maximum number of examples for a suspect.
@@ -54,15 +54,13 @@ pub(super) fn also(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'_
 }
 
 /// Converts a suspected host for the report. `suspect` is its most affected service.
-pub(super) fn of_host(contrast: Contrast<'_>, host: &BadHost<'_>, suspect: &Suspect<'_>, score: f64) -> RootCause {
+pub(super) fn of_host(contrast: Contrast<'_>, host: &BadHost<'_>, suspect: &Suspect<'_>) -> RootCause {
     let services: Vec<&str> = host.clues.iter().map(|clue| clue.service).collect();
     let cause = root_cause(contrast, suspect, host.clues[0]);
     let what = if host.clues[0].is_timing() { "are slow" } else { "fail" };
     RootCause {
         instance: Some(host.name.to_owned()),
         host: Some(host.name.to_owned()),
-        score: rounded(score),
-        confidence: if score >= 1.0 { Confidence::High } else { Confidence::Medium },
         reason: format!("{} {what} there; for {}, {}", listed(&services), cause.service, cause.reason),
         ..cause
     }
