@@ -12,7 +12,7 @@ fn patterns(request: &mut Request) {
     let route = routes[request.number as usize % routes.len()];
     request.span(0, "web", route, SERVER, [0, 2000]);
     let mut query = |name: &'static str, times: [u64; 2]| {
-        _ = request.span(1, "web", name, CLIENT, times).with("db.system", "mysql")
+        _ = request.span(1, "web", name, CLIENT, times).with("db.system", "mysql");
     };
     match route {
         "/loop" => (0..12).for_each(|at| query("SELECT", [at * 100, at * 100 + 99])),
@@ -145,7 +145,7 @@ fn confidence(write: impl Fn(&mut Request, bool)) -> (String, Confidence) {
 fn an_error_after_a_long_wait_without_a_span_is_no_chain_of_evidence() {
     for (ms, expected) in [(20, Confidence::High), (3000, Confidence::Medium)] {
         let found = confidence(|request, is_hit| {
-            request.root(if is_hit { ms } else { 20 }).error = is_hit.then_some("gave up")
+            request.root(if is_hit { ms } else { 20 }).error = is_hit.then_some("gave up");
         });
         assert_eq!(found, ("web".to_owned(), expected));
     }
