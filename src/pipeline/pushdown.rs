@@ -41,7 +41,7 @@ impl Scale {
     #[doc(hidden)]
     pub fn of(context: &Context) -> Self {
         /// In an analysis, with all that is derived from it.
-        const BYTES_PER_SPAN: u64 = 300;
+        const BYTES_PER_SPAN: u64 = 450;
         let memory = context.limits().memory.or(context.limits().machine).unwrap_or(u64::MAX);
         let fitting_spans = memory / BYTES_PER_SPAN;
         // A task has its spans as blocks, as a store, and as a repaired copy.
