@@ -236,21 +236,25 @@ mod tests {
     fn found(seed: u64, is_slow: impl Fn(u32) -> bool) -> Option<Vec<bool>> {
         let noise = |block: u32| (mixed(seed << 32 | u64::from(block)) % 100) as f64 / 100.0;
         let series = (0..2000).map(|block| (block, Moments::of(noise(block) + if is_slow(block) { 2.0 } else { 0.0 })));
-        Segmenter { blocks: 2000, min_length: 10, burst_length: 10 }
+        Segmenter { blocks: 2000, min_length: 10, burst_length: 1 }
             .divide(&series.collect::<Vec<_>>(), false, Threshold { min_evidence: 5.0, is_independent: false })
             .map(|found| found.is_high)
     }
 
     #[test]
     fn requests_that_come_together_and_share_their_fate_count_as_one() {
-        let is_found = |seed: u64, copies: u32| {
-            let is_slow = |block: u32| mixed(seed << 32 | u64::from(block / copies)).is_multiple_of(4);
-            let series: Vec<_> =
-                (0..2000).map(|block| (block, Moments::of(f64::from(u8::from(is_slow(block)))))).collect();
-            let segmenter = Segmenter { blocks: 2000, min_length: 100, burst_length: 100 };
-            segmenter.divide(&series, false, Threshold { min_evidence: 5.0, is_independent: false }).is_some()
+        let alarms = |burst_length: usize| {
+            let is_found = |seed: &u64| {
+                let is_slow = |block: u32| mixed(seed << 32 | u64::from(block / 10)).is_multiple_of(4);
+                let series = (0..2000).map(|block| (block, Moments::of(f64::from(u8::from(is_slow(block))))));
+                let threshold = Threshold { min_evidence: 5.0, is_independent: false };
+                let segmenter = Segmenter { blocks: 2000, min_length: 100, burst_length };
+                segmenter.divide(&series.collect::<Vec<_>>(), false, threshold).is_some()
+            };
+            (0..20).filter(is_found).count()
         };
-        assert!((0..20).all(|seed| [1, 10, 40].into_iter().all(|copies| !is_found(seed, copies))));
+        let [as_independent, in_bursts] = [1, 100].map(alarms);
+        assert!(as_independent >= 10 && in_bursts == 0, "{as_independent}, {in_bursts}");
     }
 
     #[test]

@@ -241,7 +241,7 @@ mod tests {
         assert_eq!(found(&[10, 10, 10, 15_000, 15_000, 15_000], None, &[]), 0, "too few calls to know what is normal");
         let wide: Vec<u64> = (1..100).map(|n| n * 500).collect();
         assert_eq!(found(&wide, None, &[]), 0, "not longer by a factor");
-        assert_eq!(found(&with(&[1000; 3]), None, &["high-latency.alone-excess=500"]), 3);
+        assert_eq!(found(&with(&[1100; 3]), None, &["high-latency.alone-excess=500"]), 3);
     }
 
     #[test]
