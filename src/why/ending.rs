@@ -231,13 +231,8 @@ fn in_excess<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
         Some((crash, send)) if anomaly.is_transactional => {
             (Place::Crash(crash, Some(send)), Some(crash.nodes[0]), Medium)
         }
-        _ => {
-            let is_own = certain.is_some() && write.server == clues.wrong.server;
-            // If another server shows it twice, either one may have had to drop the repetition.
-            let node = write.server.filter(|_| is_own || certain.is_none() && is_repeated(&write));
-            let is_sure = is_own && is_repeated(&write);
-            (Place::Repeated, node, if is_sure { High } else { Medium })
-        }
+        // The steps do not show which server had to drop the repetition.
+        _ => (Place::Repeated, None, Medium),
     };
     Some(Ending { place, node, confidence, write: Some(write.clone()) })
 }
