@@ -45,7 +45,11 @@ impl<'a> Sink<'a> {
             format.write_spans(piece, &mut to).and_then(|()| to.flush())
         };
         match self {
-            Self::Output => write(&mut io::stdout()),
+            // A reader such as `head` may have seen enough.
+            Self::Output => write(&mut io::stdout()).or_else(|error| match error.kind() {
+                io::ErrorKind::BrokenPipe => Ok(()),
+                _ => Err(error),
+            }),
             Self::File(file) => write(file),
             Self::Folder(folder, files) => {
                 let ending = format.entry.id.rsplit('-').next().unwrap_or_default();

@@ -67,7 +67,8 @@ pub fn diff_in_partitions(
     context: &Context,
 ) -> Option<Result<FullReport, String>> {
     let options = AnalyzeOptions { fail_on, ..AnalyzeOptions::default() };
-    Some(super::cluster::with_reference(&options, (head, base), spill, context)?.map(|(mut report, base)| {
+    let analyzed = super::cluster::with_reference(&options, (head, base), spill, context)?;
+    Some(analyzed.map_err(|message| message.replacen("--reference:", "BASE:", 1)).map(|(mut report, base)| {
         "diff".clone_into(&mut report.command);
         report.inputs.splice(..0, base);
         let Analysis { mut findings, root_causes, compared, changes, tables, .. } =

@@ -198,6 +198,13 @@ fn a_gate_has_the_answers_from_memory() {
     let without_space = plan.run_at(&Inputs::default(), (TINY, &folder.join("missing")), &context);
     assert!(without_space.errors[0].message.contains("set TMPDIR"));
     assert_ne!(without_space.answer(), Some(Answer::Holds));
+    // The traces are only searched for operations that no check covers.
+    std::fs::copy("testdata/histories/cas-register/holds.log", folder.join("history")).unwrap();
+    let plan = "[traces]\ninputs = 'data'\n[[check]]\ninputs = 'history'\nmodel = 'cas-register'".to_owned();
+    let plan = Plan::new(causet::config::parse(&folder.join("causet.toml"), plan).unwrap()).unwrap();
+    for (spill, errors) in [(folder.clone(), 0), (folder.join("missing"), 1)] {
+        assert_eq!(plan.run_at(&Inputs::default(), (TINY, &spill), &context).errors.len(), errors);
+    }
 }
 
 #[test]

@@ -7,7 +7,7 @@ use super::check::absolute;
 use super::cluster::Partitions;
 use super::plan::{Plan, beside, key_mode};
 use super::pushdown::{Catalog, Scale};
-use super::read::read_places;
+use super::read::{read_places, scan_places};
 use super::{CheckRequest, Context, Data, Inputs, faults};
 use crate::config::Incomplete;
 use crate::formats::input::{self, InputPlace};
@@ -169,7 +169,10 @@ impl Run<'_> {
                 data.order_histories(context);
                 data
             }
-            Err(message) => Data { errors: vec![spill_error(message)], ..Data::default() },
+            Err(message) => {
+                self.report.errors.push(spill_error(message));
+                Data::default()
+            }
         }
     }
 
@@ -292,7 +295,14 @@ impl Run<'_> {
         self.read(&data);
         let found = self.histories(&data, &first);
         for requests in groups {
-            self.histories(&read_places(&places, inputs, &reading(&requests)), &requests);
+            let context = &reading(&requests);
+            if self.partitions.is_none() {
+                self.histories(&read_places(&places, inputs, context), &requests);
+                continue;
+            }
+            let (mut data, _) = scan_places(&places, inputs, context, self.spill.0.piece_spans, drop);
+            data.order_histories(context);
+            self.histories(&data, &requests);
         }
         if checks.is_empty() {
             self.unchecked_histories(&data, "this history is not checked; add a [[check]] to the configuration");
