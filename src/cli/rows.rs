@@ -41,7 +41,7 @@ pub(super) fn limit(report: &mut Report, limit: Option<usize>, read: &SpanStore)
 pub(super) fn limit_merged(report: &mut Report, most: Option<usize>) {
     limit(report, most, &SpanStore::default());
     let all = report.analysis.summary.map(|summary| Extent { traces: summary.traces, spans: summary.spans });
-    if let Some((filtered, all)) = report.filtered.as_mut().zip(all) {
+    if let Some((filtered, all)) = report.filtered.as_mut().filter(|filtered| filtered.asked.is_empty()).zip(all) {
         (filtered.read, filtered.matching) = (all, all);
     }
 }

@@ -38,6 +38,11 @@ pub struct AnalyzeOptions {
 }
 
 impl AnalyzeOptions {
+    /// In a selection of traces, a change may be due to the selection.
+    pub(super) fn searches(&self) -> bool {
+        self.search && !self.filter.selects_spans()
+    }
+
     /// Compares with the selected spans, by position: all spans of some traces of normal operation.
     pub fn compare_with(&mut self, normal: &SpanStore, counts: impl Fn(usize) -> bool) {
         let selected: HashSet<u128> =
@@ -78,8 +83,8 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
         context.begin("filtering");
         let Selection { keep, reference: window, trace, account } = options.filter.select(&store)?;
         if options.filter.reference.is_some() {
-            if account.reference.spans == 0 && !store.has_empty_inputs() {
-                return Err(format!("none of {} traces starts in the reference window", account.read.traces));
+            if !store.has_empty_inputs() {
+                options.filter.check_window(&account)?;
             }
             let mut traces = vec![false; store.traces().len()];
             store.iter().for_each(|span| traces[span.trace()] = window[span.index()]);
@@ -97,10 +102,6 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
         report.span_nodes = span_nodes(&store);
     }
     look(&store, part, &options, context, &mut report);
-    let calls = options.calls.as_ref().filter(|_| options.filter.trace.is_none());
-    if let (Some(calls), None) = (calls, &report.cause) {
-        report.analysis.changes = Some(changes(calls, &Calls::new(&store, &Family::new(&store), |_| true)));
-    }
     report.note_losses();
     note_undecided(&store, &options, context, &mut report);
     if options.fail_on.is_some() && report.cause.is_none() {
@@ -131,7 +132,7 @@ fn note_undecided(store: &SpanStore, options: &AnalyzeOptions, context: &Context
 
 /// Links that can only be found while the traces omitted by a filter are still there.
 #[derive(Default)]
-struct Part {
+pub(super) struct Part {
     /// Links of the selected trace.
     links: Option<LinksOfTrace>,
     /// Links to spans that are not in the data.
@@ -139,7 +140,13 @@ struct Part {
 }
 
 /// Fills the report, and checks the limits between the steps.
-fn look(store: &SpanStore, part: Part, options: &AnalyzeOptions, context: &Context, report: &mut FullReport) {
+pub(super) fn look(
+    store: &SpanStore,
+    part: Part,
+    options: &AnalyzeOptions,
+    context: &Context,
+    report: &mut FullReport,
+) {
     let stopped =
         |step: &str| context.stopped().map(|cause| Unknown { detail: format!("{} {step}", cause.detail), ..cause });
     let spans = store.len() as u64;
@@ -160,12 +167,11 @@ fn look(store: &SpanStore, part: Part, options: &AnalyzeOptions, context: &Conte
         report.cause = Some(cause);
         Analysis::default()
     });
-    let findings = found.findings.len();
     report.analysis = Analysis { summary: seen.summary, tables: seen.tables, trace: seen.trace, ..found };
-    report.analysis.findings.retain(|finding| options.filter.shows(finding));
-    let hidden = findings - report.analysis.findings.len();
-    if let Some(filtered) = &mut report.filtered {
-        filtered.findings = hidden as u64;
+    options.filter.hide_findings(report);
+    let calls = options.calls.as_ref().filter(|_| options.filter.trace.is_none());
+    if let (Some(calls), None) = (calls, &report.cause) {
+        report.analysis.changes = Some(changes(calls, &Calls::new(store, &Family::new(store), |_| true)));
     }
 }
 
@@ -191,8 +197,7 @@ fn overview(store: &SpanStore, graph: &CausalOutline, part: Part, filter: &Filte
 
 /// What is wrong, and where it began.
 fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) -> Analysis {
-    // In a selection of traces, a change may be due to the selection.
-    let compares = options.normal.is_some() || options.search && !options.filter.selects_spans();
+    let compares = options.normal.is_some() || options.searches();
     let mut analysis = Analysis::default();
     let (mut findings, ()) = rayon::join(
         || {

@@ -1,16 +1,14 @@
-//! Converts spans that do not fit into memory, piece by piece and in the order of the inputs.
+//! Converts spans that do not fit into memory, piece by piece: in the order of the inputs, or with a filter by partitions.
 
-use super::cluster::scan_until_failure;
+use super::cluster::Partitions;
 use super::pushdown::{Catalog, Scale};
-use super::{Context, Data, Inputs, OutputFile};
+use super::read::scan_until_failure;
+use super::{Context, Data, Filter, Inputs, OutputFile};
 use crate::formats::{Format, Writes};
 use crate::store::SpanStore;
 use crate::units::show_count;
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
-
-/// The formats in which one file after another is one file.
-const STREAMS: [&str; 2] = ["otlp-json", "otlp-proto"];
 
 /// Where the pieces go.
 enum Sink<'a> {
@@ -23,7 +21,7 @@ enum Sink<'a> {
 impl<'a> Sink<'a> {
     fn open(format: &Format, path: Option<&'a Path>, context: &Context) -> io::Result<Self> {
         let id = format.entry.id;
-        match (path, STREAMS.contains(&id)) {
+        match (path, format.concatenates) {
             (None, true) => Ok(Self::Output),
             (Some(path), true) => OutputFile::create(path).map(Self::File),
             (Some(path), false) if !path.exists() => {
@@ -39,14 +37,14 @@ impl<'a> Sink<'a> {
         }
     }
 
-    fn write(&mut self, format: &Format, piece: &SpanStore) -> io::Result<()> {
+    fn write(&mut self, format: &Format, piece: &SpanStore, output: &mut (dyn Write + Send)) -> io::Result<()> {
         let write = |to: &mut (dyn Write + Send)| {
             let mut to = BufWriter::with_capacity(1 << 20, to);
             format.write_spans(piece, &mut to).and_then(|()| to.flush())
         };
         match self {
             // A reader such as `head` may have seen enough.
-            Self::Output => write(&mut io::stdout()).or_else(|error| match error.kind() {
+            Self::Output => write(output).or_else(|error| match error.kind() {
                 io::ErrorKind::BrokenPipe => Ok(()),
                 _ => Err(error),
             }),
@@ -72,18 +70,28 @@ impl<'a> Sink<'a> {
     }
 }
 
-/// Writes the spans of the inputs in each format, to its path or to standard output. `None` if they fit into memory, or if a format
-/// needs all at once. Returns the account of the inputs, and the number of log records, which are not written. If a limit is reached,
-/// no file is left.
+/// What a conversion in pieces has done.
+#[doc(hidden)]
+pub struct Converted {
+    /// The account of the inputs.
+    pub data: Data,
+    pub written_spans: usize,
+    pub lost_logs: usize,
+}
+
+/// Writes the selected traces in each format, to its path or to `output`. `None` if the inputs fit into memory, or if a format
+/// needs all at once. If a limit is reached, or there is no span, no file is left.
 #[doc(hidden)]
 pub fn convert_in_pieces(
-    inputs: &Inputs,
+    (inputs, filter): (&Inputs, &Filter),
     targets: &[(&'static Format, Option<PathBuf>)],
-    scale: Scale,
+    output: &mut (dyn Write + Send),
+    (scale, folder): (Scale, &Path),
     context: &Context,
-) -> Option<Result<(Data, u64), String>> {
-    targets.iter().all(|(format, _)| matches!(format.writes, Writes::Spans(_))).then_some(())?;
-    let catalog = Catalog::of(inputs, &[], context)?;
+) -> Option<Result<Converted, String>> {
+    (filter.trace.is_none() && targets.iter().all(|(format, _)| matches!(format.writes, Writes::Spans(_))))
+        .then_some(())?;
+    let mut catalog = Catalog::of(inputs, &[], context)?;
     let spans = show_count(catalog.excess((inputs, scale, context))?);
     context.note(&format!("about {spans} spans do not fit into memory; they are converted piece by piece"));
     let failure = |path: &Option<PathBuf>, error: io::Error| {
@@ -94,20 +102,45 @@ pub fn convert_in_pieces(
         for (format, path) in targets {
             sinks.push(Sink::open(format, path.as_deref(), context).map_err(|error| failure(path, error))?);
         }
-        let piece_spans = scale.partition_spans.min(4 * scale.piece_spans as u64) as usize;
-        let (mut data, mut rest) = scan_until_failure(&catalog.places, inputs, context, piece_spans, |piece| {
-            let piece = piece.distinct().0;
-            let mut each = sinks.iter_mut().zip(targets);
-            each.try_for_each(|(sink, (format, path))| sink.write(format, &piece).map_err(|error| failure(path, error)))
+        let mut written_spans = 0;
+        let (data, lost_logs) = each_piece((&mut catalog, filter), (inputs, scale, context), folder, |piece| {
+            written_spans += piece.len();
+            let mut each = sinks.iter_mut().zip(targets).filter(|_| !piece.is_empty());
+            each.try_for_each(|(sink, (format, path))| {
+                sink.write(format, piece, output).map_err(|error| failure(path, error))
+            })
         })?;
-        data.errors.splice(0..0, catalog.errors.iter().cloned());
-        for (sink, (format, path)) in sinks.iter_mut().zip(targets).filter(|_| context.stopped().is_none()) {
+        for (sink, (format, path)) in
+            sinks.iter_mut().zip(targets).filter(|_| written_spans > 0 && context.stopped().is_none())
+        {
             sink.finish().map_err(|error| failure(path, error))?;
             super::convert::note_losses(&data, format, context);
         }
-        Ok((data, rest.logs.kept().len() as u64))
+        Ok(Converted { data, written_spans, lost_logs })
     };
     let converted = convert();
     sinks.into_iter().for_each(Sink::discard);
     Some(converted)
+}
+
+/// Returns the account of the inputs, and the number of log records that the pieces lack.
+fn each_piece(
+    (catalog, filter): (&mut Catalog, &Filter),
+    how: (&Inputs, Scale, &Context),
+    folder: &Path,
+    mut write: impl FnMut(&SpanStore) -> Result<(), String> + Send,
+) -> Result<(Data, usize), String> {
+    let ((inputs, scale, context), mut filter) = (how, filter.clone());
+    if filter.is_empty() {
+        let piece_spans = scale.partition_spans.min(4 * scale.piece_spans as u64) as usize;
+        let (mut data, mut rest) =
+            scan_until_failure(&catalog.places, inputs, context, piece_spans, |piece| write(&piece.distinct().0))?;
+        data.errors.splice(0..0, catalog.errors.iter().cloned());
+        return Ok((data, rest.logs.kept().len()));
+    }
+    let narrowed = &catalog.narrowed(&mut filter, how);
+    let count = catalog.partitions(how, folder).unwrap_or(1);
+    let (partitions, mut data) = Partitions::new((catalog, count), (inputs, scale, narrowed), folder, None)?;
+    partitions.each((inputs, context), &mut data.inputs, |spans| write(&filter.whole_traces(spans)?))?;
+    Ok((data, 0))
 }

@@ -1,22 +1,24 @@
 //! Two groups of traces in; what changed from one to the other out.
 
-use super::division::Division;
+use super::cluster::{Job, in_partitions};
+use super::division::{Division, SeenValues};
 use super::filter::Selection;
 use super::{AnalyzeOptions, Context, Data, Filter, Inputs, Scale};
 use crate::calls::Family;
 use crate::compare::{Calls, changes, distinctions};
-use crate::outcome::{Analysis, Changes, Extent, FilterFlag, FullReport, RemarkKind, Report, Severity, Unknown};
+use crate::conditions::attribute_keys;
+use crate::outcome::{Analysis, Changes, Extent, FullReport, Report, Severity, Unknown};
 use crate::overview::timeline;
 use crate::root_cause::{self, Traffic};
 use crate::store::SpanStore;
 use crate::store::repair::Renaming;
-use crate::units::counted;
 use std::borrow::Cow;
 use std::path::Path;
 
 /// Which traces are compared, and what fails.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct DiffOptions {
+#[doc(hidden)]
+pub struct DiffOptions {
     /// Selects on both sides. In one input, its reference window is the base.
     pub filter: Filter,
     /// Divides one input by an attribute.
@@ -32,7 +34,8 @@ pub fn diff(base: &Data, head: &Data, fail_on: Option<Severity>, context: &Conte
 }
 
 /// The same with the repairs of the traces. `inputs` are the base and the head, or one input that the options divide.
-pub(crate) fn full_diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> Result<FullReport, String> {
+#[doc(hidden)]
+pub fn full_diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> Result<FullReport, String> {
     let mut report = FullReport::from(Report { fail_on: options.fail_on, ..Report::new("diff") });
     for data in inputs {
         data.note_histories(context);
@@ -58,17 +61,20 @@ pub(crate) fn full_diff(inputs: &[&Data], options: &DiffOptions, context: &Conte
     Ok(report)
 }
 
-/// The same for all traces of two inputs, if they do not fit into memory together. The temporary files are in the folder of `spill`.
+/// The same if the inputs do not fit into memory together. Without a `base`, the options divide the head.
+/// The temporary files are in the folder of `spill`.
 #[doc(hidden)]
 pub fn diff_in_partitions(
     (head, base): (&Inputs, &[String]),
-    fail_on: Option<Severity>,
+    options: &DiffOptions,
     spill: (Scale, &Path),
     context: &Context,
 ) -> Option<Result<FullReport, String>> {
-    let options = AnalyzeOptions { fail_on, ..AnalyzeOptions::default() };
-    let analyzed = super::cluster::with_reference(&options, (head, base), spill, context)?;
-    Some(analyzed.map_err(|message| message.replacen("--reference:", "BASE:", 1)).map(|(mut report, base)| {
+    let DiffOptions { filter, division, fail_on } = options;
+    let options = &AnalyzeOptions { filter: filter.clone(), fail_on: *fail_on, ..AnalyzeOptions::default() };
+    let job = Job { is_diff: true, by: division.as_ref(), ..Job::new(options, (head, base)) };
+    Some(in_partitions(job, spill, context)?.map(|(mut report, base)| {
+        report.filtered.iter_mut().for_each(|filtered| filtered.findings = 0);
         "diff".clone_into(&mut report.command);
         report.inputs.splice(..0, base);
         let Analysis { mut findings, root_causes, compared, changes, tables, .. } =
@@ -76,20 +82,28 @@ pub fn diff_in_partitions(
         findings.retain(|finding| finding.rule == root_cause::PASSING.id);
         report.analysis = Analysis { findings, root_causes, compared, ..Analysis::default() };
         if let Some((changes, tables)) = changes.zip(tables) {
-            report.diff = Some(Changes { distinctions: tables.distinctions, timeline: tables.timeline, ..changes });
-            add_causes(&mut report);
+            add_changes(
+                Changes { distinctions: tables.distinctions, timeline: tables.timeline, ..changes },
+                filter,
+                &mut report,
+            );
         }
         report.note_losses();
         report
     }))
 }
 
-/// A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
-fn add_causes(report: &mut FullReport) {
-    let is_shown = report.diff.iter().flat_map(|changes| &changes.calls).any(|call| call.severity.is_some());
+/// Adds the changes that the filter shows to a report with root causes.
+fn add_changes(mut changes: Changes, filter: &Filter, report: &mut FullReport) {
+    changes.calls.retain(|call| filter.has(&call.service, &call.operation));
+    changes.significant = changes.calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
+    // A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
+    let is_shown = changes.calls.iter().any(|call| call.severity.is_some());
     let causes = report.analysis.root_causes.iter().filter(|_| !is_shown);
     let causes: Vec<_> = causes.filter_map(root_cause::finding).collect();
     report.analysis.findings.splice(..0, causes);
+    report.analysis.findings.retain(|finding| filter.shows(finding));
+    report.diff = Some(changes);
 }
 
 /// The selected traces of the base and of the head, which may be the same store. Adds the account of the selection.
@@ -102,34 +116,20 @@ fn sides(stores: [&SpanStore; 2], options: &DiffOptions, report: &mut FullReport
         })
     };
     let Selection { keep, mut account, .. } = select(1, filter)?;
-    let keep = match (&options.division, filter.reference) {
-        (Some(division), _) if keep.contains(&true) => {
-            let divided = division.divide(stores[1], &keep, filter)?;
-            let [base, head] = &divided.values;
-            let value = format!("{} from {base} to {head}", division.key);
-            account.asked.push(FilterFlag { flag: "by".to_owned(), value });
-            let mixed = counted(divided.mixed, "trace");
-            report.remark(
-                "--by",
-                RemarkKind::Warning,
-                (divided.mixed > 0).then(|| format!("{mixed} with both values omitted")),
-            );
-            divided.keep
-        }
-        (_, Some(_)) if account.reference.traces == 0 => {
-            return Err(format!("none of {} traces starts in the reference window", account.read.traces));
-        }
-        (_, Some((from, to))) => {
-            let window = Filter { trace: None, since: Some(from), until: Some(to), reference: None, ..filter.clone() };
-            [select(0, &window)?.keep, keep]
-        }
-        _ => [select(0, filter)?.keep, keep],
+    filter.check_window(&account)?;
+    let selected = (stores[1], &keep[..]);
+    let divider = options.division.as_ref().filter(|_| keep.contains(&true));
+    let divider = divider
+        .map(|by| by.divider(SeenValues::of(&by.key, selected, filter), attribute_keys(stores[1])))
+        .transpose()?;
+    let (keep, mixed) = match &divider {
+        Some(divider) => divider.divide(selected, filter),
+        None => ([select(0, filter.of_window().as_ref().unwrap_or(filter))?.keep, keep], 0),
     };
     let [base, head] = [0, 1].map(|side| stores[side].select(&keep[side]));
-    let shown = head.iter().filter(|span| filter.matches(*span)).count() as u64;
-    account.matching = Extent { traces: head.traces().len() as u64, spans: shown };
-    account.context_spans = head.len() as u64 - shown;
+    filter.count_selected(&head, &mut account);
     account.reference = Extent { traces: base.traces().len() as u64, spans: base.len() as u64 };
+    divider.map_or(Ok(()), |divider| divider.note(mixed, &mut account, report))?;
     report.filtered = Some(account);
     Ok([base, head])
 }
@@ -139,15 +139,10 @@ fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Contex
     let [old, new] =
         [(base, &families[0]), (head, &families[1])].map(|(store, family)| Calls::new(store, family, |_| true));
     let (distinctions, timeline) = (distinctions(head, &families[1]), timeline(head, &families[1]));
-    let mut changes = Changes { distinctions, timeline, ..changes(&old, &new) };
-    changes.calls.retain(|call| filter.has(&call.service, &call.operation));
-    changes.significant = changes.calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
-    report.diff = Some(changes);
     context.begin("root causes");
     let normal = Traffic::new(base, &families[0]);
     root_cause::compare(head, &families[1], Some(&normal), &mut report.analysis);
-    add_causes(report);
-    report.analysis.findings.retain(|finding| filter.shows(finding));
+    add_changes(Changes { distinctions, timeline, ..changes(&old, &new) }, filter, report);
     report.note_losses();
     let denial = || super::undecided::Proviso::denial(head, context.reading()).filter(|_| report.fail_on.is_some());
     match head.describe_undecided(0..head.len()).or_else(denial) {

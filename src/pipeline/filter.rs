@@ -4,17 +4,18 @@
 //! a trace id select traces. A service and an operation select the traces that have a matching span, and only matching
 //! spans are shown. Omitted traces and spans are counted.
 
-use crate::outcome::{Extent, FilterFlag, Filtered, Finding};
+use crate::outcome::{Extent, FilterFlag, Filtered, Finding, Report};
 use crate::store::repair::{ID_PLACEHOLDER, Renaming, without_ids};
 use crate::store::{SpanStore, StoredSpan};
 use crate::trace_context::TraceParent;
 use crate::units::duration;
 use causet_checkers::order::Sort;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::str::FromStr;
 
 /// A filter. The default selects everything.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Filter {
     /// Select one trace, which is then shown span by span.
     pub trace: Option<TracePrefix>,
@@ -31,7 +32,7 @@ pub struct Filter {
 }
 
 /// The beginning of a trace id in lower case, parsed from hexadecimal digits or a `traceparent` header.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TracePrefix(String);
 
 impl FromStr for TracePrefix {
@@ -58,7 +59,7 @@ pub(super) fn id_begins_with(trace: u128, digits: &str) -> bool {
 }
 
 /// A time: absolute, or relative to the start of the latest span.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Moment {
     /// Nanoseconds since 1970.
     At(u64),
@@ -139,6 +140,12 @@ impl Filter {
         self.services.iter().any(|asked| means_service(asked, recorded) || means_service(recorded, asked))
     }
 
+    /// Selects the reference window in the place of the period.
+    pub(super) fn of_window(&self) -> Option<Self> {
+        let (from, to) = self.reference?;
+        Some(Self { trace: None, since: Some(from), until: Some(to), reference: None, ..self.clone() })
+    }
+
     /// Makes the relative times absolute.
     pub(super) fn count_from(&mut self, now: u64) {
         let reference = self.reference.iter_mut().flat_map(|(from, to)| [from, to]);
@@ -170,6 +177,20 @@ impl Filter {
     /// # Errors
     /// If a time range is empty, several traces match the id, or no span has the given service or name.
     pub(super) fn select(&self, store: &SpanStore) -> Result<Selection, String> {
+        self.check_names(store)?;
+        self.select_in_part(store)
+    }
+
+    /// Fails if no span has one of the services or names.
+    pub(super) fn check_names(&self, store: &SpanStore) -> Result<(), String> {
+        let unread = || store.synopsis().into_iter().flat_map(|all| &all.names);
+        let (services, names) = (unread().map(|[service, ..]| &**service), unread().map(|[_, _, name, _]| &**name));
+        known("service", (&self.services, means_service), store, StoredSpan::service_text, services)?;
+        known("name", (&self.operations, means_operation), store, StoredSpan::name_text, names)
+    }
+
+    /// Like [`Self::select`], for a store that may lack the services and names.
+    pub(super) fn select_in_part(&self, store: &SpanStore) -> Result<Selection, String> {
         let latest = store.latest_start();
         let resolve = |moment: Moment| moment.counted_from(latest);
         let (since, until) = (self.since.map(resolve), self.until.map(resolve));
@@ -178,10 +199,6 @@ impl Filter {
         if is_empty(since, until) || is_empty(window.map(|of| of.0), window.map(|of| of.1)) {
             return Err("a range of times ends before it starts".to_owned());
         }
-        let unread = || store.synopsis().into_iter().flat_map(|all| &all.names);
-        let (services, names) = (unread().map(|[service, ..]| &**service), unread().map(|[_, _, name, _]| &**name));
-        known("service", (&self.services, means_service), store, StoredSpan::service_text, services)?;
-        known("name", (&self.operations, means_operation), store, StoredSpan::name_text, names)?;
         let trace = self.trace(store)?;
         let starts = store.trace_starts();
         let within = |at: Option<u64>, (from, to): (u64, u64)| at.is_some_and(|at| (from..to).contains(&at));
@@ -214,6 +231,27 @@ impl Filter {
             ..Filtered::default()
         };
         Ok(Selection { keep, reference, trace, account })
+    }
+
+    /// Counts the traces of a store as those that were selected.
+    pub(super) fn count_selected(&self, store: &SpanStore, account: &mut Filtered) {
+        let shown = store.iter().filter(|span| self.matches(*span)).count() as u64;
+        account.matching = Extent { traces: store.traces().len() as u64, spans: shown };
+        account.context_spans = store.len() as u64 - shown;
+    }
+
+    /// Fails if there is a reference window without traces.
+    pub(super) fn check_window(&self, account: &Filtered) -> Result<(), String> {
+        match self.reference.is_some() && account.reference.traces == 0 {
+            true => Err(format!("none of {} traces starts in the reference window", account.read.traces)),
+            false => Ok(()),
+        }
+    }
+
+    /// Omits the findings that are not shown, and counts them.
+    pub(super) fn hide_findings(&self, report: &mut Report) {
+        let hidden = report.analysis.findings.extract_if(.., |finding| !self.shows(finding)).count();
+        report.filtered.iter_mut().for_each(|filtered| filtered.findings = hidden as u64);
     }
 
     /// The traces that an analysis would select, whole and as they were recorded.

@@ -1,8 +1,11 @@
 //! Joins the log records that were read to their spans, and says which ones were omitted.
 
 use super::{Context, Data};
-use crate::store::{OmittedLogs, SpanLogs};
+use crate::outcome::InputAccount;
+use crate::store::{OmittedLogs, SpanLogs, SpanStore, StoreBuilder};
 use crate::units::{counted, show_count, show_size};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 impl Data {
     /// Records that are joined no longer count as ignored.
@@ -37,6 +40,58 @@ impl Data {
         if !reasons.is_empty() {
             let (joined, all) = (show_count(joined), counted(logs.total(), "log record"));
             context.note(&format!("{joined} of {all} joined to spans; omitted: {}", reasons.join(", ")));
+        }
+    }
+}
+
+/// The log records of inputs whose spans are in partitions.
+#[derive(Default)]
+pub(super) struct WaitingLogs {
+    records: SpanLogs,
+    /// As the records number them.
+    inputs: Vec<String>,
+}
+
+/// By the path of an input: what only its partitions show.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Joined {
+    duplicates: BTreeMap<String, u64>,
+    logs: BTreeMap<String, u64>,
+}
+
+fn add_counts<'a>(sums: &mut BTreeMap<String, u64>, counts: impl Iterator<Item = (&'a String, &'a u64)>) {
+    counts.filter(|(_, count)| **count > 0).for_each(|(path, count)| *sums.entry(path.clone()).or_default() += count);
+}
+
+impl WaitingLogs {
+    /// Adds those that a scan has left in its builder.
+    pub(super) fn add(&mut self, rest: &StoreBuilder, context: &Context) {
+        if !context.reading().omits_logs {
+            self.records.append(&rest.logs, self.inputs.len());
+            self.inputs.extend_from_slice(rest.store().inputs());
+        }
+    }
+
+    /// The spans of a partition, without duplicates and with their logs.
+    pub(super) fn join(&mut self, spans: SpanStore) -> (SpanStore, Joined) {
+        let ((mut spans, duplicates), mut joined) = (spans.distinct(), Joined::default());
+        add_counts(&mut joined.duplicates, spans.inputs().iter().zip(&duplicates));
+        let logs = spans.join_logs(&mut self.records);
+        add_counts(&mut joined.logs, logs.iter().filter_map(|(input, count)| Some((self.inputs.get(*input)?, count))));
+        (spans, joined)
+    }
+}
+
+impl Joined {
+    pub(super) fn merge(&mut self, other: &Self) {
+        add_counts(&mut self.duplicates, other.duplicates.iter());
+        add_counts(&mut self.logs, other.logs.iter());
+    }
+
+    pub(super) fn count_in(mut self, accounts: &mut [InputAccount]) {
+        for InputAccount { path, ignored, .. } in accounts {
+            ignored.duplicates += self.duplicates.remove(path).unwrap_or(0);
+            ignored.logs = ignored.logs.saturating_sub(self.logs.remove(path).unwrap_or(0));
         }
     }
 }

@@ -58,6 +58,7 @@ mod workload;
 
 #[doc(hidden)]
 pub use acknowledgments::early_acknowledgment;
+pub(crate) use analyze::full_analysis;
 pub use analyze::{AnalyzeOptions, analyze};
 pub use baseline::{BaselineUpdate, is_conclusive, update_baseline};
 pub use check::{CheckOptions, CheckRequest};
@@ -72,14 +73,16 @@ pub(crate) use demo::demonstrate_in_full;
 pub use demo::{Demonstration, demonstrate};
 pub use diff::diff;
 #[doc(hidden)]
-pub use diff::diff_in_partitions;
+pub use diff::{DiffOptions, diff_in_partitions, full_diff};
+#[doc(hidden)]
+pub use division::Division;
 pub use filter::{Filter, Moment, TracePrefix};
 pub use memory::available_memory;
 pub use order::{OrderQuestion, SpanName, order};
 pub use output_file::{OutputFile, discard_unfinished};
 pub use plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode, with_defaults};
 #[doc(hidden)]
-pub use pushdown::{Scale, read_selected};
+pub use pushdown::{Scale, fits, read_if_fitting, read_selected};
 pub use query::{QueryOptions, query};
 #[doc(hidden)]
 pub use query_inputs::query_inputs;
@@ -91,4 +94,3 @@ pub use simulate::{
 };
 pub use small::{simulate_exhaustively, sweep};
 pub use trial::{ClusterTest, Guarantee};
-pub(crate) use {analyze::full_analysis, diff::DiffOptions, diff::full_diff, division::Division};

@@ -5,7 +5,7 @@
 //! the wanted spans stay. The result is an excerpt with more than the filter selects, and the filter is applied to it as usual.
 
 use super::filter::{Filter, id_begins_with};
-use super::read::{read_places, scan_places};
+use super::read::{read_places, scan_places, scan_until_failure};
 use super::{Context, Data, Inputs};
 use crate::formats::input::{self, InputPlace};
 use crate::formats::traces::parquet::{IndexedFile, TraceSearch, WantedTraces};
@@ -55,6 +55,20 @@ impl Scale {
             sample_spans: in_a_task,
         }
     }
+
+    fn fits(self, spans: u64) -> bool {
+        spans <= self.fitting_spans.max(self.small_spans)
+    }
+
+    /// For one of so many groups of inputs that are in memory together.
+    pub(crate) fn shared_by(self, groups: usize) -> Self {
+        Self { fitting_spans: self.fitting_spans / groups as u64, ..self }
+    }
+
+    /// For work that can't be done in partitions.
+    pub(super) fn unlimited(self) -> Self {
+        Self { fitting_spans: u64::MAX, ..self }
+    }
 }
 
 /// The inputs, by whether they have an index.
@@ -67,6 +81,8 @@ pub(super) struct Catalog {
     pub errors: Vec<crate::outcome::InputError>,
     /// The paths of the others.
     unindexed: BTreeSet<PathBuf>,
+    /// About how many spans a search by time has ruled out.
+    excluded_spans: u64,
 }
 
 impl Catalog {
@@ -79,7 +95,8 @@ impl Catalog {
     /// The same for inputs that are resolved already.
     pub(super) fn of_places(places: Vec<InputPlace>, inputs: &Inputs, damaged: &[PathBuf]) -> Option<Self> {
         let (indexed, others, synopsis, errors) = Default::default();
-        let mut catalog = Self { places, indexed, others, synopsis, errors, unindexed: BTreeSet::new() };
+        let mut catalog =
+            Self { places, indexed, others, synopsis, errors, unindexed: BTreeSet::new(), excluded_spans: 0 };
         let may_be_parquet = inputs.format.is_none_or(|format| format.entry.id == "parquet");
         for place in &catalog.places {
             let path = match place {
@@ -114,15 +131,14 @@ impl Catalog {
 
     /// About how many spans there are, if they do not fit into memory.
     pub(super) fn excess(&self, (inputs, scale, context): (&Inputs, Scale, &Context)) -> Option<u64> {
-        let fits = |spans: u64| spans <= scale.fitting_spans.max(scale.small_spans);
-        (!fits(self.indexed_spans() + self.other_spans())).then_some(())?;
+        (!scale.fits(self.indexed_spans() + self.other_spans())).then_some(())?;
         Some(self.indexed_spans().saturating_add(sampled_spans(&self.others, inputs, context)))
-            .filter(|spans| !fits(*spans))
+            .filter(|spans| !scale.fits(*spans))
     }
 
     /// The number of partitions if the spans do not fit into memory, with a note that they go to this folder.
     pub(super) fn partitions(&self, how: (&Inputs, Scale, &Context), folder: &Path) -> Option<usize> {
-        let ((_, scale, context), spans) = (how, self.excess(how)?);
+        let ((_, scale, context), spans) = (how, self.excess(how)?.saturating_sub(self.excluded_spans).max(1));
         let partitions = spans.div_ceil(scale.partition_spans.max(1));
         let (spans, folder) = (show_count(spans), folder.display());
         context.note(&format!(
@@ -137,23 +153,30 @@ impl Catalog {
         scan_places(&self.others, inputs, context, scale.piece_spans, take);
     }
 
-    /// Reads the traces with these keys, and perhaps the spans that link to them.
-    pub(super) fn read(&self, keys: HashSet<u64>, has_linking_spans: bool, how: (&Inputs, Scale, &Context)) -> Data {
+    /// Reads the traces with these keys, and perhaps the spans that link to them. `None` if they do not fit into memory.
+    pub(super) fn read(
+        &self,
+        keys: HashSet<u64>,
+        has_linking_spans: bool,
+        how: (&Inputs, Scale, &Context),
+    ) -> Option<Data> {
         let (inputs, scale, context) = how;
         let wanted = Arc::new(WantedTraces::new(keys, has_linking_spans, self.unindexed.clone()));
         let selective = context.clone().with_reading(|reading| reading.traces = Some(Arc::clone(&wanted)));
         let (mut kept, mut synopsis) = (StoreBuilder::new(), self.synopsis.clone());
-        let (mut data, mut rest) = scan_places(&self.places, inputs, &selective, scale.piece_spans, |piece| {
+        let (mut data, mut rest) = scan_until_failure(&self.places, inputs, &selective, scale.piece_spans, |piece| {
             kept.copy(&piece, |span| wanted.has_span(span));
             synopsis.merge(Synopsis::of(&piece));
-        });
+            scale.fits(kept.len() as u64).then_some(()).ok_or(())
+        })
+        .ok()?;
         rest.store().inputs().iter().for_each(|name| kept.begin_input(name));
         kept.logs = std::mem::take(&mut rest.logs);
         kept.logs.retain_traces(|trace| wanted.has(trace));
         data.join(kept, context);
         data.spans.set_synopsis(&Arc::new(synopsis));
         data.errors.splice(0..0, self.errors.iter().cloned());
-        data
+        Some(data)
     }
 
     pub(super) fn read_whole(self, inputs: &Inputs, context: &Context) -> Data {
@@ -171,32 +194,28 @@ impl Catalog {
         latest
     }
 
-    /// The keys of the traces that a search finds.
-    fn find(&mut self, search: &TraceSearch<'_>, how: (&Inputs, Scale, &Context)) -> HashSet<u64> {
+    /// The keys of the traces that a search finds; `None` if they are more than the spans that fit into memory.
+    fn find(&mut self, search: &TraceSearch<'_>, how: (&Inputs, Scale, &Context)) -> Option<HashSet<u64>> {
         let (mut keys, go_on) = (HashSet::default(), || how.2.stopped().is_none());
         for file in self.indexed.iter().take_while(|_| go_on()) {
             if search.find(file, &mut keys, &go_on).is_none() {
                 self.unindexed.insert(file.path().to_owned());
             }
+            how.1.fits(keys.len() as u64).then_some(())?;
         }
         let is_unindexed =
             |place: &&InputPlace| matches!(place, InputPlace::File { path, .. } if self.unindexed.contains(path));
         self.others = self.places.iter().filter(is_unindexed).cloned().collect();
-        self.scan_others(how, |piece| {
+        let add = |piece: SpanStore| {
             keys.extend(piece.iter().filter(|span| search.matches(*span)).map(|span| trace_key(span.trace_id())));
-        });
-        keys
+            how.1.fits(keys.len() as u64).then_some(()).ok_or(())
+        };
+        scan_until_failure(&self.others, how.0, how.2, how.1.piece_spans, add).ok().map(|_| keys)
     }
 
-    /// Reads what the filter may select, with the traces that those link to if `follows_links`.
-    pub(super) fn read_selected(
-        mut self,
-        filter: &Filter,
-        follows_links: bool,
-        how: (&Inputs, Scale, &Context),
-    ) -> Data {
-        let context = how.2;
-        context.begin("searching");
+    /// The same for the traces that a filter may select, with the time from which it counts.
+    fn candidates(&mut self, filter: &Filter, how: (&Inputs, Scale, &Context)) -> Option<(HashSet<u64>, Option<u64>)> {
+        how.2.begin("searching");
         let digits = filter.trace.as_ref().map(super::TracePrefix::digits);
         let mut starts: Vec<Range<u64>> = Vec::new();
         let is_by_time = digits.is_none() && filter.has_period();
@@ -215,10 +234,37 @@ impl Catalog {
             _ => {}
         }
         let is_known = starts.is_empty() && search.trace_id.is_none() && search.service.is_none();
-        let mut keys = if is_known { HashSet::default() } else { self.find(&search, how) };
+        let mut keys = if is_known { HashSet::default() } else { self.find(&search, how)? };
         keys.extend(digits.and_then(|digits| u128::from_str_radix(digits, 16).ok()).map(trace_key));
-        let has_linking_spans = follows_links && digits.is_some();
-        let mut data = self.read(keys.clone(), has_linking_spans, how);
+        Some((keys, latest))
+    }
+
+    /// A context in which partitions get only the traces that the filter may select, unless those are too many to list.
+    pub(super) fn narrowed(&mut self, filter: &mut Filter, how: (&Inputs, Scale, &Context)) -> Context {
+        let Some((keys, latest)) = filter.narrows().then(|| self.candidates(filter, how)).flatten() else {
+            return how.2.clone();
+        };
+        latest.into_iter().for_each(|latest| filter.count_from(latest));
+        if filter.has_period() {
+            let periods: Vec<_> =
+                filter.of_window().iter().chain([&*filter]).map(|absolute| absolute.period(0)).collect();
+            let near: u64 = self.indexed.iter().map(|file| file.spans_near(&periods)).sum();
+            self.excluded_spans = self.indexed_spans().saturating_sub(near);
+        }
+        let wanted = Arc::new(WantedTraces::new(keys, false, self.unindexed.clone()));
+        how.2.clone().with_reading(|reading| reading.traces = Some(wanted))
+    }
+
+    /// Reads what the filter may select, with the traces that those link to if `follows_links`. `None` if they do not fit.
+    pub(super) fn read_selected(
+        &mut self,
+        filter: &Filter,
+        follows_links: bool,
+        how: (&Inputs, Scale, &Context),
+    ) -> Option<Data> {
+        let (context, (mut keys, latest)) = (how.2, self.candidates(filter, how)?);
+        let has_linking_spans = follows_links && filter.trace.is_some();
+        let mut data = self.read(keys.clone(), has_linking_spans, how)?;
         let own = data.spans.iter().filter(|span| follows_links && keys.contains(&trace_key(span.trace_id())));
         let linked = own.flat_map(|span| span.links()).map(|link| trace_key(link.trace_id));
         let linked: Vec<u64> = linked.filter(|key| !keys.contains(key)).collect();
@@ -226,7 +272,7 @@ impl Catalog {
             keys.extend(linked);
             drop(data);
             // The notes about the inputs were given.
-            data = self.read(keys, has_linking_spans, (how.0, how.1, &context.silent()));
+            data = self.read(keys, has_linking_spans, (how.0, how.1, &context.silent()))?;
         }
         // A segment may have grown since, and the times must count from where the search did.
         if let Some((latest, all)) = latest.filter(|_| filter.has_relative_times()).zip(data.spans.synopsis().cloned())
@@ -236,7 +282,7 @@ impl Catalog {
         let all: u64 = data.inputs.iter().map(|input| input.spans).sum();
         let [kept, all] = [data.spans.len() as u64, all].map(show_count);
         context.note(&format!("{kept} of {all} spans were loaded; the filters can't select the others"));
-        data
+        Some(data)
     }
 
     /// Whether it pays to read only what the filter may select.
@@ -284,11 +330,29 @@ fn estimated_spans(place: &InputPlace) -> u64 {
 /// also has the spans at the other ends of their links.
 #[doc(hidden)]
 pub fn read_selected(inputs: &Inputs, filter: &Filter, follows_links: bool, scale: Scale, context: &Context) -> Data {
-    match filter.narrows().then(|| Catalog::of(inputs, &[], context)).flatten() {
-        Some(catalog) if catalog.suits(filter, scale) => {
-            catalog.read_selected(filter, follows_links, (inputs, scale, context))
-        }
-        Some(catalog) => catalog.read_whole(inputs, context),
-        None => super::read(inputs, context),
-    }
+    let catalog = filter.narrows().then(|| Catalog::of(inputs, &[], context)).flatten();
+    let how = (inputs, scale.unlimited(), context);
+    let selected = catalog
+        .filter(|all| all.suits(filter, scale))
+        .and_then(|mut all| all.read_selected(filter, follows_links, how));
+    selected.unwrap_or_else(|| super::read(inputs, context))
+}
+
+/// The same, unless the filter leaves more spans than fit into memory, or says nothing about which to read.
+#[doc(hidden)]
+pub fn read_if_fitting(
+    inputs: &Inputs,
+    filter: &Filter,
+    follows_links: bool,
+    scale: Scale,
+    context: &Context,
+) -> Option<Data> {
+    let mut catalog = filter.narrows().then(|| Catalog::of(inputs, &[], context))??;
+    catalog.suits(filter, scale).then(|| catalog.read_selected(filter, follows_links, (inputs, scale, context)))?
+}
+
+/// Whether all spans of the inputs fit into memory, or must be read at once anyway.
+#[doc(hidden)]
+pub fn fits(inputs: &Inputs, scale: Scale, context: &Context) -> bool {
+    Catalog::of(inputs, &[], context).is_none_or(|catalog| catalog.excess((inputs, scale, context)).is_none())
 }

@@ -153,14 +153,7 @@ impl<'a> QueryTally<'a> {
         }
         let (spans, undecided) = meeting(store, selected, self.options, &self.parsed.0)?;
         self.groups.add(store, &spans, exact_durations);
-        let sum = |a: Extent, b: Extent| Extent { traces: a.traces + b.traces, spans: a.spans + b.spans };
-        self.filtered = Filtered {
-            read: sum(self.filtered.read, filtered.read),
-            matching: sum(self.filtered.matching, extent(store, &spans)),
-            reference: sum(self.filtered.reference, filtered.reference),
-            context_spans: 0,
-            ..filtered
-        };
+        self.filtered.add_traces(Filtered { matching: extent(store, &spans), context_spans: 0, ..filtered });
         self.undecided.add(store, &undecided);
         for (count, measure) in self.not_numbers.iter_mut().zip(&self.parsed.2) {
             *count += not_numbers(store, &spans, measure.key());

@@ -3,7 +3,7 @@
 
 use super::pushdown::{Catalog, Scale};
 use super::query::{QueryOptions, QueryTally, query};
-use super::{Context, Data, Done, Inputs};
+use super::{Context, Done, Inputs};
 use crate::formats::traces::parquet::{Sweep, TraceBatch, WantedTraces};
 use crate::outcome::{FullReport, Report};
 use crate::store::{SpanStore, Synopsis, trace_key};
@@ -32,7 +32,7 @@ pub fn query_inputs(
     let (filter, how) = (&options.filter, (inputs, scale, context));
     let mut damaged: Vec<PathBuf> = Vec::new();
     let data = loop {
-        let Some(catalog) = Catalog::of(inputs, &damaged, context) else { break super::read(inputs, context) };
+        let Some(mut catalog) = Catalog::of(inputs, &damaged, context) else { break super::read(inputs, context) };
         let is_few = |catalog: &Catalog| {
             let near = catalog.indexed.iter().map(|file| file.spans_near(&[filter.period(catalog.synopsis.latest)]));
             filter.has_period() && near.sum::<u64>() <= 10 * scale.small_spans
@@ -49,15 +49,20 @@ pub fn query_inputs(
                 }
             }
         }
+        // Only all candidates together show whether the beginning of an id is ambiguous.
+        let selecting = (inputs, if filter.trace.is_some() { scale.unlimited() } else { scale }, context);
+        if let Some(data) = may_select.then(|| catalog.read_selected(filter, false, selecting)).flatten() {
+            break data;
+        }
         let folder = std::env::temp_dir();
-        if let Some(partitions) = (!may_select).then(|| catalog.partitions(how, &folder)).flatten() {
+        if let Some(partitions) = catalog.partitions(how, &folder) {
             let mut tally = QueryTally::new(options)?;
             let add = |spans: &SpanStore| tally.add(spans, scale.exact_durations);
             let (partitions, mut data) = super::cluster::Partitions::new((&catalog, partitions), how, &folder, None)?;
             partitions.each((inputs, context), &mut data.inputs, add)?;
             return tally.finish(&data, scale.exact_durations, context);
         }
-        break if may_select { catalog.read_selected(filter, false, how) } else { catalog.read_whole(inputs, context) };
+        break catalog.read_whole(inputs, context);
     };
     known(data.report("query"));
     query(&data, options, context)
@@ -105,7 +110,7 @@ fn in_batches(
             return Ok(Some(Err(message)));
         }
     }
-    let mut data: Data = catalog.read(keys, false, how);
+    let Some(mut data) = catalog.read(keys, false, how) else { return Ok(None) };
     data.spans.set_synopsis(&synopsis);
     for (file, count) in catalog.indexed.iter().zip(duplicates).filter(|(_, count)| *count > 0) {
         let name = file.path().display().to_string();

@@ -2,7 +2,7 @@
 
 #[cfg(feature = "backends")]
 use super::backend::load as load_backend;
-use super::context::{Context, Done};
+use super::context::{Context, Done, Limits};
 use super::workload::Origin;
 use crate::formats::input::jepsen_run::JepsenRun;
 use crate::formats::input::{self, IgnoreRules, InputPlace, Loaded, Loading, RotatedStream};
@@ -14,9 +14,11 @@ use crate::registry::no_such;
 use crate::store::{Outlet, SpanStore, StoreBuilder};
 use causet_checkers::history::History;
 use causet_checkers::order::Sort;
+use causet_checkers::verdict::CauseKind;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 /// What to read, and how.
 #[derive(Clone, Default)]
@@ -178,6 +180,27 @@ pub(super) fn scan_places(
         rest.outlet = None;
         (data, rest)
     })
+}
+
+/// Like [`scan_places`], but a failure of `take`, such as a full disk, ends the reading.
+pub(super) fn scan_until_failure<E: Send>(
+    places: &[InputPlace],
+    inputs: &Inputs,
+    context: &Context,
+    piece_spans: usize,
+    mut take: impl FnMut(SpanStore) -> Result<(), E> + Send,
+) -> Result<(Data, StoreBuilder), E> {
+    // With any limit, a part can be stopped alone.
+    let (part, mut failure) = (context.within(Limits { timeout: Some(Duration::MAX), ..Limits::default() }), None);
+    let scanned = scan_places(places, inputs, &part, piece_spans, |piece| {
+        if let Some(Err(message)) = failure.is_none().then(|| take(piece)) {
+            failure = Some(message);
+            part.stop().raise(CauseKind::Cancelled);
+        }
+    });
+    // The part may have noticed the limit of memory first.
+    part.stop().raised().filter(|_| failure.is_none()).into_iter().for_each(|kind| context.stop().raise(kind));
+    failure.map_or(Ok(scanned), Err)
 }
 
 /// The accounts and histories of several files, and their spans as they were read.

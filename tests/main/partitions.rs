@@ -2,7 +2,9 @@
 
 use causet::formats::{UnknownFields, by_id};
 use causet::outcome::{Answer, CallChange, CallStats, Severity};
-use causet::pipeline::{self, AnalyzeOptions, Context, Inputs, Plan, Scale, analyze_in_partitions};
+use causet::pipeline::{
+    self, AnalyzeOptions, Context, DiffOptions, Division, Filter, Inputs, Moment, Plan, Scale, analyze_in_partitions,
+};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
@@ -16,6 +18,28 @@ const TINY: Scale = Scale {
     sample_spans: u32::MAX as u64,
 };
 
+/// The ids of a recording's traces fit, but not their spans.
+const SMALL: Scale = Scale { fitting_spans: 1000, partition_spans: 1500, ..TINY };
+
+fn filters() -> [Filter; 4] {
+    let ago = |seconds: u64| Moment::Before(seconds * 1_000_000_000);
+    let orders = Filter { services: vec!["orders".to_owned()], ..Filter::default() };
+    let window = Some((ago(1000), ago(15)));
+    [
+        Filter { since: Some(ago(20)), until: Some(ago(2)), ..Filter::default() },
+        orders.clone(),
+        Filter { reference: window, since: Some(ago(10)), ..Filter::default() },
+        Filter { reference: window, ..orders },
+    ]
+}
+
+/// A copy in Parquet.
+fn indexed(input: &str, name: &str) -> String {
+    let (path, data) = (folder(name).join("spans"), pipeline::read(&Inputs::new([input]), &Context::default()));
+    by_id("parquet").unwrap().write_spans(&data.spans, &mut std::fs::File::create(&path).unwrap()).unwrap();
+    path.display().to_string()
+}
+
 fn folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("partitions-{name}"));
     let _ = std::fs::remove_dir_all(&folder);
@@ -27,6 +51,9 @@ fn folder(name: &str) -> PathBuf {
 fn differences(found: &Value, expected: &Value, path: &str, all: &mut Vec<String>) {
     let is_percentile = ["p50_ns", "p90_ns", "p99_ns"].iter().any(|name| path.ends_with(name));
     match (found, expected) {
+        // Traces that a filter can't select are not read.
+        (Value::Number(found), Value::Number(all))
+            if path.starts_with(".filtered.read") && found.as_u64() <= all.as_u64() => {}
         (Value::Object(found), Value::Object(expected)) if found.keys().eq(expected.keys()) => {
             expected.iter().for_each(|(key, value)| differences(&found[key], value, &format!("{path}.{key}"), all));
         }
@@ -51,11 +78,15 @@ fn the_report_is_that_from_memory_and_no_file_stays() {
     let (folder, context) = (folder("same"), Context::default());
     let [good, bad] = ["reference", "bad-sql"].map(|name| format!("testdata/bookshop/{name}.otlp.zst"));
     let rides = "testdata/normal/rides.jsonl.zst".to_owned();
-    for (paths, reference) in
-        [(vec![rides], vec![]), (vec![bad.clone(), good.clone()], vec![]), (vec![bad], vec![good])]
-    {
-        let (inputs, mut options) = (Inputs::new(&paths), AnalyzeOptions { search: true, ..AnalyzeOptions::default() });
-        let found = analyze_in_partitions(&options, (&inputs, &reference), (TINY, &folder), &context).unwrap().unwrap();
+    let whole = [(vec![rides], vec![]), (vec![bad.clone(), good.clone()], vec![]), (vec![bad.clone()], vec![good])];
+    let stored = (vec![indexed(&bad, "same-input")], vec![]);
+    let filtered =
+        [(vec![bad], vec![]), stored].into_iter().flat_map(|paths| filters().map(|filter| (paths.clone(), filter)));
+    for ((paths, reference), filter) in whole.into_iter().map(|paths| (paths, Filter::default())).chain(filtered) {
+        let (inputs, mut options) =
+            (Inputs::new(&paths), AnalyzeOptions { filter, search: true, ..AnalyzeOptions::default() });
+        let found =
+            analyze_in_partitions(&options, (&inputs, &reference), (SMALL, &folder), &context).unwrap().unwrap();
         if !reference.is_empty() {
             options.compare_with(&pipeline::read(&Inputs::new(&reference), &context).spans, |_| true);
         }
@@ -70,7 +101,7 @@ fn the_report_is_that_from_memory_and_no_file_stays() {
             json!(report)
         });
         differences(&found, &expected, "", &mut all);
-        assert!(all.is_empty(), "{paths:?}: {all:#?}");
+        assert!(all.is_empty(), "{paths:?}, {:?}: {all:#?}", options.filter);
         assert_eq!(std::fs::read_dir(&folder).unwrap().count(), 0);
     }
 }
@@ -216,7 +247,8 @@ fn a_diff_has_the_changes_from_memory_however_small_its_sample() {
     let expected = pipeline::diff(&old, &new, Some(Severity::Medium), &context);
     let with = |sample_spans| {
         let spill = (Scale { sample_spans, partition_spans: 2000, ..TINY }, &*folder);
-        pipeline::diff_in_partitions((&head, &base), Some(Severity::Medium), spill, &context).unwrap().unwrap().report
+        let options = DiffOptions { fail_on: Some(Severity::Medium), ..DiffOptions::default() };
+        pipeline::diff_in_partitions((&head, &base), &options, spill, &context).unwrap().unwrap().report
     };
     let mut all = Vec::new();
     differences(&json!(with(TINY.sample_spans)), &json!(expected), "", &mut all);
@@ -246,7 +278,10 @@ fn pieces_are_converted_to_the_same_spans() {
     let whole = pipeline::read(&inputs, &context);
     let targets =
         ["otlp-json", "otlp-proto", "parquet", "zipkin-json"].map(|id| (by_id(id).unwrap(), Some(folder.join(id))));
-    pipeline::convert_in_pieces(&inputs, &targets, TINY, &context).unwrap().unwrap();
+    let convert = |targets| {
+        pipeline::convert_in_pieces((&inputs, &Filter::default()), targets, &mut Vec::new(), (TINY, &folder), &context)
+    };
+    convert(&targets).unwrap().unwrap();
     for (format, path) in &targets {
         let (id, path) = (format.entry.id, path.as_ref().unwrap());
         let found = pipeline::read(&Inputs::new([path.to_str().unwrap()]), &context);
@@ -254,6 +289,62 @@ fn pieces_are_converted_to_the_same_spans() {
         assert!(text(&found, "otlp-proto") == text(&expected, "otlp-proto"), "{id}");
         assert_eq!(found.inputs.len() > 1, !id.starts_with("otlp"), "{id}");
     }
-    let message = pipeline::convert_in_pieces(&inputs, &targets[2..3], TINY, &context).unwrap().err().unwrap();
+    let message = convert(&targets[2..3]).unwrap().err().unwrap();
     assert!(message.contains("give a new path") && folder.join("parquet/part-00000.parquet").exists(), "{message}");
+}
+
+#[test]
+fn a_diff_within_one_input_is_that_from_memory() {
+    let (folder, context) = (folder("divided"), Context::default());
+    let inputs = Inputs::new(["testdata/bookshop/bad-sql.otlp.zst"]);
+    let data = pipeline::read(&inputs, &context);
+    let by = Division { key: "db.system".to_owned(), values: Some(["redis", "postgresql"].map(str::to_owned)) };
+    let [period, _, window, of_service] = filters();
+    let nothing = Filter { since: Some(Moment::At(u64::MAX)), ..window.clone() };
+    for (filter, division) in [(window, None), (of_service, None), (nothing, None), (period, Some(by))] {
+        let options = DiffOptions { filter, division, fail_on: Some(Severity::Medium) };
+        let found = pipeline::diff_in_partitions((&inputs, &[]), &options, (SMALL, &folder), &context).unwrap();
+        let (expected, mut all) = (pipeline::full_diff(&[&data], &options, &context), Vec::new());
+        differences(&json!(found.unwrap().report), &json!(expected.unwrap().report), "", &mut all);
+        assert!(all.is_empty(), "{options:?}: {all:#?}");
+    }
+}
+
+#[test]
+fn a_selection_that_does_not_fit_is_converted_in_partitions() {
+    let (folder, context) = (folder("selection"), Context::default());
+    let (inputs, [_, filter, ..]) = (Inputs::new(["testdata/bookshop/bad-sql.otlp.zst"]), filters());
+    let read =
+        |fitting_spans| pipeline::read_if_fitting(&inputs, &filter, false, Scale { fitting_spans, ..TINY }, &context);
+    let expected = pipeline::read_selected(&inputs, &filter, false, TINY, &context).spans;
+    assert!(read(expected.len() as u64 - 1).is_none());
+    let (targets, mut bytes) = ([(by_id("otlp-proto").unwrap(), None)], Vec::new());
+    pipeline::convert_in_pieces((&inputs, &filter), &targets, &mut bytes, (SMALL, &folder), &context).unwrap().unwrap();
+    let [found, expected] = [pipeline::read_bytes("out", &bytes, &context).spans, expected];
+    assert_eq!(found.len(), expected.len());
+    // Each span is a duplicate of its original, in all fields.
+    let mut both = causet::store::StoreBuilder::new();
+    [&found, &expected].into_iter().for_each(|store| both.append_store(store));
+    assert_eq!(both.finish().distinct().0.len(), expected.len());
+}
+
+#[test]
+fn logs_are_joined_in_partitions() {
+    let (folder, context) = (folder("logs"), Context::default());
+    let ids = r#""traceId":"00000000000000000000000000000001","spanId":"0000000000000001""#;
+    let span =
+        format!(r#"{{{ids},"name":"GET","kind":2,"startTimeUnixNano":5,"endTimeUnixNano":9,"status":{{"code":2}}}}"#);
+    let log = format!(r#"{{{ids},"severityNumber":17,"body":{{"stringValue":"disk is full"}}}}"#);
+    std::fs::write(
+        folder.join("a"),
+        format!(r#"{{"resourceSpans":[{{"scopeSpans":[{{"spans":[{span},{span}]}}]}}]}}"#),
+    )
+    .unwrap();
+    std::fs::write(folder.join("b"), format!(r#"{{"resourceLogs":[{{"scopeLogs":[{{"logRecords":[{log}]}}]}}]}}"#))
+        .unwrap();
+    let (inputs, options) = (Inputs::new([folder.to_str().unwrap()]), AnalyzeOptions::default());
+    let found = analyze_in_partitions(&options, (&inputs, &[]), (TINY, &folder), &context).unwrap().unwrap();
+    let expected = pipeline::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
+    assert_eq!((&found.inputs, &found.analysis.findings), (&expected.inputs, &expected.analysis.findings));
+    assert_eq!((found.inputs[0].ignored.duplicates, found.inputs[1].ignored.logs), (1, 0));
 }

@@ -62,20 +62,25 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let mut of_reference = options.filter.clone();
         let context = &args.configuration.reading(context)?.searching(&mut options.filter, &inputs.paths);
         let (scale, folder) = (Scale::of(context), std::env::temp_dir());
-        if let Some(report) =
-            pipeline::analyze_in_partitions(&options, (&inputs, &args.reference), (scale, &folder), context)
+        let normal = Inputs { paths: args.reference.clone(), ..inputs.clone() };
+        let share = scale.shared_by(if args.reference.is_empty() { 1 } else { 2 });
+        let select = || pipeline::read_if_fitting(&inputs, &options.filter, true, share, context);
+        let selected = pipeline::fits(&normal, share, context).then(select).flatten();
+        if selected.is_none()
+            && let Some(report) =
+                pipeline::analyze_in_partitions(&options, (&inputs, &args.reference), (scale, &folder), context)
         {
             let mut report = report?;
             report.next = next(args, &report);
             rows::limit_merged(&mut report, args.reporting.limit);
             return Ok(report);
         }
-        let mut data = pipeline::read_selected(&inputs, &options.filter, true, scale, context);
+        let mut data =
+            selected.unwrap_or_else(|| pipeline::read_selected(&inputs, &options.filter, true, scale, context));
         if !args.reference.is_empty() {
-            let paths = args.reference.clone();
             of_reference.trace = None;
-            let context = &context.clone().searching(&mut of_reference, &paths);
-            options.compare_with(&reference(&Inputs { paths, ..inputs }, context, &mut data)?, |_| true);
+            let context = &context.clone().searching(&mut of_reference, &normal.paths);
+            options.compare_with(&reference(&normal, context, &mut data)?, |_| true);
         }
         known.keep(data.report("analyze"));
         let mut report = pipeline::full_analysis(&data, &options, context)?;

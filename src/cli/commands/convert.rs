@@ -92,10 +92,12 @@ fn convert(
         return Err(format!("{} is an input; write to another file", path.display()));
     }
     let scale = pipeline::Scale::of(context);
-    let written = filter.is_empty().then(|| pipeline::convert_in_pieces(inputs, targets, scale, context)).flatten();
-    let (mut data, lost_logs) = match written.transpose()? {
-        Some((data, logs)) => (data, Some(logs)),
-        None => (pipeline::read_selected(inputs, filter, false, scale, context), None),
+    let selected = pipeline::read_if_fitting(inputs, filter, false, scale, context);
+    let (mut output, folder) = (Harmless::new(io::stdout(), false), std::env::temp_dir());
+    let in_pieces = || pipeline::convert_in_pieces((inputs, filter), targets, &mut output, (scale, &folder), context);
+    let (mut data, lost_logs) = match selected.is_none().then(in_pieces).flatten().transpose()? {
+        Some(pieces) => (pieces.data, (pieces.written_spans > 0).then_some(pieces.lost_logs)),
+        None => (selected.unwrap_or_else(|| pipeline::read_selected(inputs, filter, false, scale, context)), None),
     };
     tell(&data);
     if let Some(cause) = context.stopped() {

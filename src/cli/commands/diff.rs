@@ -88,20 +88,25 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     limits::report("diff", &args.reporting, global, |context, known| {
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
         let context = &args.configuration.reading(context)?.searching(&mut options.filter, &inputs.paths);
-        if let ([base, head], true) = (&groups[..], options.filter.is_empty()) {
-            let (head, folder) = (Inputs { paths: head.to_vec(), ..inputs.clone() }, std::env::temp_dir());
-            let spill = (pipeline::Scale::of(context), &*folder);
-            if let Some(report) = pipeline::diff_in_partitions((&head, base), options.fail_on, spill, context) {
-                return report;
-            }
+        let sides: Vec<Inputs> =
+            groups.iter().map(|paths| Inputs { paths: paths.to_vec(), ..inputs.clone() }).collect();
+        let scale = pipeline::Scale::of(context);
+        let select =
+            |side| pipeline::read_if_fitting(side, &options.filter, false, scale.shared_by(sides.len()), context);
+        let selected: Option<Vec<Data>> = sides.iter().map(select).collect();
+        let (head, base) = (&sides[sides.len() - 1], groups[..sides.len() - 1].concat());
+        if selected.is_none()
+            && let Some(report) =
+                pipeline::diff_in_partitions((head, &base), &options, (scale, &std::env::temp_dir()), context)
+        {
+            return report;
         }
-        let read = |paths: &&[String]| {
-            let inputs = Inputs { paths: paths.to_vec(), ..inputs.clone() };
-            let data = pipeline::read_selected(&inputs, &options.filter, false, pipeline::Scale::of(context), context);
+        let read = |side| {
+            let data = pipeline::read_selected(side, &options.filter, false, scale, context);
             known.keep(data.report("diff"));
             data
         };
-        let data: Vec<Data> = groups.iter().map(read).collect();
+        let data = selected.unwrap_or_else(|| sides.iter().map(read).collect());
         pipeline::full_diff(&data.iter().collect::<Vec<_>>(), &options, context)
     })
 }

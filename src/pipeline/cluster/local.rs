@@ -2,20 +2,16 @@
 //!
 //! A file loses its name as soon as it is created, so the system removes it however the process ends.
 
-use super::{Division, Engine, Reply, Round, Source, Task, Worker};
-use crate::formats::input::InputPlace;
+use super::{Division, Engine, Job, Reply, Round, Source, Task, Worker};
 use crate::outcome::{FullReport, InputAccount, Report, Unknown};
+use crate::pipeline::logs::WaitingLogs;
 use crate::pipeline::pushdown::{Catalog, Scale};
-use crate::pipeline::read::scan_places;
-use crate::pipeline::{AnalyzeOptions, Context, Data, Done, Inputs, Limits};
-use crate::store::{SpanStore, StoreBuilder};
-use causet_checkers::verdict::CauseKind;
+use crate::pipeline::{AnalyzeOptions, Context, Done, Inputs};
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
-use std::time::Duration;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// Analyzes traces in partitions if they do not fit into memory; `None` if they do, or if it can't. The temporary files are in `folder`.
 #[doc(hidden)]
@@ -25,19 +21,29 @@ pub fn analyze_in_partitions(
     (scale, folder): (Scale, &Path),
     context: &Context,
 ) -> Option<Result<FullReport, String>> {
-    Some(with_reference(options, (inputs, reference), (scale, folder), context)?.map(|(report, _)| report))
+    Some(in_partitions(Job::new(options, (inputs, reference)), (scale, folder), context)?.map(|(report, _)| report))
 }
 
 /// The same, and the accounts of the reference.
-pub(in crate::pipeline) fn with_reference(
-    options: &AnalyzeOptions,
-    (inputs, reference): (&Inputs, &[String]),
+pub(in crate::pipeline) fn in_partitions(
+    mut job: Job<'_>,
     (scale, folder): (Scale, &Path),
     context: &Context,
 ) -> Option<Result<(FullReport, Vec<InputAccount>), String>> {
-    options.filter.is_empty().then_some(())?;
+    let Job { options, inputs, reference, .. } = job;
+    options.filter.trace.is_none().then_some(())?;
     let all = Inputs { paths: [&inputs.paths[..], reference].concat(), ..inputs.clone() };
-    let partitions = Catalog::of(&all, &[], context)?.partitions((inputs, scale, context), folder)?;
+    let (mut catalog, how) = (Catalog::of(&all, &[], context)?, (inputs, scale, context));
+    catalog.excess(how)?;
+    // The files of a reference have a selection of their own.
+    let context = &if reference.is_empty() {
+        job.unread = catalog.synopsis.clone();
+        catalog.narrowed(&mut job.filter, how)
+    } else {
+        context.clone()
+    };
+    let partitions = catalog.partitions(how, folder)?;
+    drop(catalog);
     let division = Division {
         partitions: Some(partitions),
         split_bytes: u64::MAX,
@@ -45,9 +51,9 @@ pub(in crate::pipeline) fn with_reference(
         is_local: true,
     };
     let worker = Worker::Analyze(options);
-    let mut engine =
-        LocalEngine { worker, inputs, context, folder, piece_spans: scale.piece_spans, shuffles: Vec::new() };
-    let report = super::traces::analysis(options, (inputs, reference), (&mut engine, division), context);
+    let (piece_spans, shuffles, logs) = (scale.partition_spans as usize, Vec::new(), Mutex::default());
+    let mut engine = LocalEngine { worker, inputs, context, folder, piece_spans, shuffles, logs };
+    let report = super::traces::analysis(&job, (&mut engine, division), context);
     Some(report.or_else(|message| {
         let cause = context.stopped().ok_or(message)?;
         let cause = Some(Unknown { detail: format!("{} before all partitions were analyzed", cause.detail), ..cause });
@@ -55,41 +61,21 @@ pub(in crate::pipeline) fn with_reference(
     }))
 }
 
-/// Like [`scan_places`], but a failure of `take`, such as a full disk, ends the reading.
-pub(in crate::pipeline) fn scan_until_failure(
-    places: &[InputPlace],
-    inputs: &Inputs,
-    context: &Context,
-    piece_spans: usize,
-    mut take: impl FnMut(SpanStore) -> Result<(), String> + Send,
-) -> Result<(Data, StoreBuilder), String> {
-    // With any limit, a part can be stopped alone.
-    let (part, mut failure) = (context.within(Limits { timeout: Some(Duration::MAX), ..Limits::default() }), None);
-    let scanned = scan_places(places, inputs, &part, piece_spans, |piece| {
-        if let Some(Err(message)) = failure.is_none().then(|| take(piece)) {
-            failure = Some(message);
-            part.stop().raise(CauseKind::Cancelled);
-        }
-    });
-    // The part may have noticed the limit of memory first.
-    part.stop().raised().filter(|_| failure.is_none()).into_iter().for_each(|kind| context.stop().raise(kind));
-    failure.map_or(Ok(scanned), Err)
-}
-
 /// What a task needs to read inputs of any size.
 #[derive(Clone, Copy)]
 pub(crate) struct Spill<'a> {
-    pub(super) shuffle: &'a Mutex<Shuffle>,
+    shuffle: &'a Mutex<Shuffle>,
+    logs: &'a Mutex<WaitingLogs>,
     pub(super) piece_spans: usize,
 }
 
 impl Spill<'_> {
-    pub(super) fn send(&self, blocks: impl IntoIterator<Item = (usize, Vec<u8>)>) -> Result<(), String> {
-        let mut shuffle = self.shuffle.lock().unwrap_or_else(PoisonError::into_inner);
-        blocks
-            .into_iter()
-            .try_for_each(|(to, block)| shuffle.write(to, &block))
-            .map_err(|error| shuffle.failure(&error))
+    pub(super) fn send(&self, blocks: Vec<(usize, Vec<u8>)>) -> Result<(), String> {
+        self.shuffle.lock().unwrap_or_else(PoisonError::into_inner).send(blocks)
+    }
+
+    pub(super) fn logs(&self) -> MutexGuard<'_, WaitingLogs> {
+        self.logs.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -119,6 +105,10 @@ impl Shuffle {
         };
         let folder = folder.display().to_string();
         Ok(Self { file: file.map_err(|error| failure(&folder, &error))?, folder, blocks: vec![Vec::new(); partitions] })
+    }
+
+    pub(super) fn send(&mut self, blocks: Vec<(usize, Vec<u8>)>) -> Result<(), String> {
+        blocks.into_iter().try_for_each(|(to, block)| self.write(to, &block)).map_err(|error| self.failure(&error))
     }
 
     fn write(&mut self, partition: usize, block: &[u8]) -> io::Result<()> {
@@ -153,12 +143,13 @@ struct LocalEngine<'a> {
     folder: &'a Path,
     piece_spans: usize,
     shuffles: Vec<Shuffle>,
+    logs: Mutex<WaitingLogs>,
 }
 
 impl Engine for LocalEngine<'_> {
     fn run(&mut self, round: &Round, reply: Reply<'_>) -> Result<(), String> {
         let shuffle = Mutex::new(Shuffle::create(self.folder, round.partitions)?);
-        let spill = Spill { shuffle: &shuffle, piece_spans: self.piece_spans };
+        let spill = Spill { shuffle: &shuffle, logs: &self.logs, piece_spans: self.piece_spans };
         let tasks = match &round.source {
             Source::Blocks(blocks) => blocks.len(),
             Source::Shuffle(number) => self.shuffles[*number].blocks.len(),

@@ -16,10 +16,10 @@ mod traces;
 
 pub(crate) use histories::check;
 pub use local::analyze_in_partitions;
-pub(super) use local::{scan_until_failure, with_reference};
+pub(super) use local::in_partitions;
 pub(super) use partitions::Partitions;
-pub(super) use traces::Totals;
 pub(crate) use traces::analyze;
+pub(super) use traces::{Job, Totals};
 
 use super::{AnalyzeOptions, CheckRequest, Context, Inputs};
 use base64::Engine as _;
@@ -188,5 +188,9 @@ fn to_block(value: &impl Serialize) -> Vec<u8> {
 }
 
 fn from_block<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, String> {
-    postcard::from_bytes(bytes).map_err(|error| format!("a damaged block from the cluster: {error}"))
+    postcard::from_bytes(bytes).map_err(damaged)
+}
+
+fn damaged(error: impl std::fmt::Display) -> String {
+    format!("a damaged block from the cluster: {error}")
 }

@@ -1,23 +1,23 @@
 //! Spans that do not fit into memory, in partitions by trace, for work that needs each of them once.
 
 use super::Task;
-use super::local::{Shuffle, Spill, scan_until_failure};
+use super::local::Shuffle;
 use super::traces::{Ties, by_trace, decode};
 use crate::detect::Settings;
 use crate::outcome::InputAccount;
+use crate::pipeline::logs::WaitingLogs;
 use crate::pipeline::pushdown::{Catalog, Scale};
+use crate::pipeline::read::scan_until_failure;
 use crate::pipeline::{Context, Data, Done, Inputs};
-use crate::store::{SpanLogs, SpanStore, Synopsis};
+use crate::store::{SpanStore, Synopsis};
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 pub(in crate::pipeline) struct Partitions {
     shuffle: Shuffle,
     count: usize,
     synopsis: Arc<Synopsis>,
-    logs: SpanLogs,
-    /// The names of the inputs, as the logs number them.
-    logs_of: Vec<String>,
+    logs: WaitingLogs,
     /// `None` if related traces may be apart.
     ties: Option<Ties>,
 }
@@ -31,20 +31,20 @@ impl Partitions {
         folder: &Path,
         settings: Option<&Settings>,
     ) -> Result<(Self, Data), String> {
-        let shuffle = Mutex::new(Shuffle::create(folder, count)?);
-        let spill = Spill { shuffle: &shuffle, piece_spans: scale.piece_spans };
-        let (mut synopsis, mut ties, mut pieces) = (Synopsis::default(), Ties::default(), 0);
-        let (mut data, rest) = scan_until_failure(&catalog.places, inputs, context, scale.piece_spans, |piece| {
-            synopsis.merge(Synopsis::of(&piece));
-            settings.into_iter().for_each(|settings| ties.merge(&Ties::of(&piece, settings)));
-            pieces += 1;
-            spill.send(by_trace(&piece, (false, pieces, 0), count, &mut Vec::new()))
-        })?;
+        let mut shuffle = Shuffle::create(folder, count)?;
+        let (mut synopsis, mut ties, mut pieces) = (catalog.synopsis.clone(), Ties::default(), 0);
+        let (mut data, rest) =
+            scan_until_failure(&catalog.places, inputs, context, scale.partition_spans as usize, |piece| {
+                synopsis.merge(Synopsis::of(&piece));
+                settings.into_iter().for_each(|settings| ties.merge(&Ties::of(&piece, settings)));
+                pieces += 1;
+                shuffle.send(by_trace(&piece, (false, pieces, 0), &mut vec![0; count], context).0)
+            })?;
         data.errors.splice(0..0, catalog.errors.iter().cloned());
-        let (shuffle, synopsis) = (shuffle.into_inner().unwrap_or_else(PoisonError::into_inner), Arc::new(synopsis));
+        let (mut logs, synopsis) = (WaitingLogs::default(), Arc::new(synopsis));
         data.spans.set_synopsis(&synopsis);
-        let (logs_of, logs) = (rest.store().inputs().to_vec(), rest.logs);
-        Ok((Self { shuffle, count, synopsis, logs, logs_of, ties: settings.map(|_| ties) }, data))
+        logs.add(&rest, context);
+        Ok((Self { shuffle, count, synopsis, logs, ties: settings.map(|_| ties) }, data))
     }
 
     /// Passes each partition to `take`, with its logs and the synopsis of all, and then the related traces. Counts duplicates and
@@ -66,18 +66,8 @@ impl Partitions {
                 Some(ties) if !is_last => ties.set_apart(read, &mut related),
                 _ => read.store,
             };
-            let (mut spans, duplicates) = spans.distinct();
-            let joined =
-                if context.reading().omits_logs { Default::default() } else { spans.join_logs(&mut self.logs) };
-            for (name, count) in spans.inputs().iter().zip(duplicates).filter(|(_, count)| *count > 0) {
-                accounts.iter_mut().filter(|of| of.path == *name).take(1).for_each(|of| of.ignored.duplicates += count);
-            }
-            for (name, count) in joined.into_iter().filter_map(|(input, count)| Some((self.logs_of.get(input)?, count)))
-            {
-                let account = accounts.iter_mut().filter(|of| of.path == *name).take(1);
-                account.for_each(|of| of.ignored.logs = of.ignored.logs.saturating_sub(count));
-            }
-            spans.settle_contradictions(context.reading().spans.contradiction_fails());
+            let (mut spans, joined) = self.logs.join(spans);
+            joined.count_in(accounts);
             spans.set_synopsis(&self.synopsis);
             take(&spans)?;
         }

@@ -8,7 +8,7 @@ use crate::formats::input::{self, InputPlace};
 use crate::formats::traces::otlp::segment::StoreName;
 use crate::formats::{self, HEAD, HistoryMapping};
 use crate::outcome::{InputAccount, InputError, InputState, RemarkKind, Skip};
-use crate::pipeline::read::{read_places, unreadable};
+use crate::pipeline::read::{read_places, scan_until_failure, unreadable};
 use crate::pipeline::{Context, Data, Done, Inputs, Progress};
 use crate::store::{PositionUnit, ReadPosition, SpanStore};
 use serde::de::{DeserializeOwned, IgnoredAny};
@@ -291,11 +291,11 @@ pub(super) fn read<T: Serialize>(
     task.reply(blocks, &replies)
 }
 
-/// Like [`read`] for traces, with splits that are whole files of any size. `scatter` gets their spans in pieces, without their log
-/// records, and adds to what the driver needs to know.
+/// Like [`read`] for traces, with splits that are whole files of any size. `scatter` gets their spans in pieces, and adds
+/// to what the driver needs to know.
 pub(super) fn read_in_pieces<T: Serialize + Default + Send>(
     task: &Task<'_>,
-    piece_spans: usize,
+    spill: super::local::Spill<'_>,
     scatter: impl Fn(&Split, SpanStore, &mut T) -> Result<(), String> + Sync,
 ) -> Result<Output, String> {
     let [splits] = task.blocks else { return Err("a task that reads needs one list of files".to_owned()) };
@@ -303,7 +303,8 @@ pub(super) fn read_in_pieces<T: Serialize + Default + Send>(
     for split in from_json::<Vec<Split>>(splits)? {
         let (places, mut content) = (split.places(), T::default());
         let take = |piece| scatter(&split, piece, &mut content);
-        let (mut data, _) = super::local::scan_until_failure(&places, task.inputs, task.context, piece_spans, take)?;
+        let (mut data, rest) = scan_until_failure(&places, task.inputs, task.context, spill.piece_spans, take)?;
+        spill.logs().add(&rest, task.context);
         task.unless_stopped()?;
         data.note_histories(task.context);
         tolerate_damage(&places, task.inputs, &mut data);

@@ -32,7 +32,7 @@ impl Run<'_> {
             if run.plan.wants_traces() {
                 repairs.extend(repairs_of(&repaired));
                 match &mut totals {
-                    Some(totals) => totals.merge(Totals::tables(store, graph)),
+                    Some(totals) => totals.merge(Totals::tables(store, graph, &Default::default())),
                     None => overview = Some(crate::overview::overview(store, graph)),
                 }
             }

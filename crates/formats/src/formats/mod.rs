@@ -79,6 +79,9 @@ pub struct Format {
     has_histories: bool,
     /// Whether each file of a history contains one session.
     has_sessions_in_files: bool,
+    /// Whether one file after another is one file.
+    #[doc(hidden)]
+    pub concatenates: bool,
     /// What the format can write.
     pub writes: Writes,
     /// The parts of a trace that are lost when it is written, as a list for people. Empty if the format is lossless.
@@ -134,6 +137,7 @@ impl Format {
         fields: &[],
         has_histories: false,
         has_sessions_in_files: false,
+        concatenates: false,
         writes: Writes::Nothing,
         loses: &[],
     };

@@ -40,3 +40,23 @@ pub struct Extent {
     /// Number of spans.
     pub spans: u64,
 }
+
+impl Filtered {
+    /// Adds the account of other traces under the same filters.
+    #[doc(hidden)]
+    pub fn add_traces(&mut self, other: Self) {
+        let pairs = [
+            (&mut self.read, other.read),
+            (&mut self.matching, other.matching),
+            (&mut self.reference, other.reference),
+        ];
+        for (ours, theirs) in pairs {
+            ours.traces += theirs.traces;
+            ours.spans += theirs.spans;
+        }
+        self.context_spans += other.context_spans;
+        if self.asked.is_empty() {
+            self.asked = other.asked;
+        }
+    }
+}

@@ -52,7 +52,8 @@ impl ServiceGraph {
         Self::of(store, Call::all(store, family))
     }
 
-    pub(crate) fn of<'a>(store: &SpanStore, calls: impl Iterator<Item = Call<'a>>) -> Self {
+    #[doc(hidden)]
+    pub fn of<'a>(store: &SpanStore, calls: impl Iterator<Item = Call<'a>>) -> Self {
         let mut services = Self::default();
         let between = calls.filter(|call| call.is_between_services());
         let pairs = between.map(|call| ([call.caller, call.callee].map(StoredSpan::service), call));

@@ -44,6 +44,19 @@ pub fn overview(store: &SpanStore, graph: &CausalOutline) -> Analysis {
 /// The overview of the selected spans of a store: totals, operations, and the calls from or to them. Slowest traces and
 /// the causal order are those of the whole store. O(n log n).
 pub fn overview_of(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -> Analysis {
+    let (summary, tables) = mergeable_overview(store, graph, asked);
+    let tables = Tables {
+        dependencies: dependencies(store, graph, asked),
+        critical_path: bottlenecks(store, graph.family(), &CriticalPaths::new(store, graph.family())),
+        timeline: timeline(store, graph.family()),
+        ..tables
+    };
+    Analysis { summary: Some(summary), tables: Some(tables), ..Analysis::default() }
+}
+
+/// The parts of it that each partition computes: totals, operations, slowest traces and the causal order.
+#[doc(hidden)]
+pub fn mergeable_overview(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -> (Summary, Tables) {
     // First, because it needs the most memory. Detectors may run at the same time, and need more memory later.
     let causal = causal(store, graph);
     let selected: Vec<bool> = store.iter().map(asked).collect();
@@ -55,14 +68,11 @@ pub fn overview_of(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -
     let tables = Tables {
         self_total_ns: operations.iter().fold(0, |sum: u64, row| sum.saturating_add(row.self_total_ns)),
         operations,
-        dependencies: dependencies(store, graph, &selected),
-        critical_path: bottlenecks(store, graph.family(), &CriticalPaths::new(store, graph.family())),
-        distinctions: Vec::new(),
-        timeline: timeline(store, graph.family()),
         slowest: slowest(store, graph),
         causal,
+        ..Tables::default()
     };
-    Analysis { summary: Some(summary), tables: Some(tables), ..Analysis::default() }
+    (summary, tables)
 }
 
 fn summary<'a>(store: &SpanStore, spans: impl Iterator<Item = StoredSpan<'a>>) -> Summary {
@@ -120,8 +130,8 @@ fn operations<'a>(
 }
 
 /// The edges of the graph of services, for the calls from or to selected spans.
-fn dependencies(store: &SpanStore, graph: &CausalOutline, selected: &[bool]) -> Vec<Dependency> {
-    let is_selected = |call: &Call<'_>| selected[call.callee.index()] || selected[call.caller.index()];
+fn dependencies(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -> Vec<Dependency> {
+    let is_selected = |call: &Call<'_>| asked(call.callee) || asked(call.caller);
     let services = ServiceGraph::of(store, Call::all(store, graph.family()).filter(is_selected));
     let (services, edges) = services.into_graph().into_nodes_edges();
     let sampling = Sampling::new(store);

@@ -7,11 +7,12 @@
 use super::strings::Sym;
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
+use serde::{Deserialize, Serialize};
 use std::hash::BuildHasher;
 use std::ops::Range;
 
 /// A run of attributes: the position of its shape in `words`; 0 for none.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Rows(u32);
 
 impl Rows {
@@ -63,7 +64,7 @@ pub struct Packed {
 }
 
 /// The type of a value.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[repr(u8)]
 enum Kind {
     Empty,
@@ -117,7 +118,7 @@ impl From<Packed> for Any {
 }
 
 /// All attributes of a store.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Attributes {
     shapes: Shapes,
     /// Runs: the number of a shape, and then a word for each value. The first word is no run.
@@ -139,13 +140,15 @@ impl Default for Attributes {
 type Column = (Sym, Kind, bool);
 
 /// The distinct shapes of runs.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 struct Shapes {
     columns: Vec<Column>,
     /// By shape: the end of its columns.
     ends: Vec<u32>,
+    #[serde(skip)]
     index: HashTable<u32>,
     /// A random seed prevents inputs crafted to cause hash collisions; nothing depends on the order of the index.
+    #[serde(skip)]
     hasher: RandomState,
 }
 

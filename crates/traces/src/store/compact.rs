@@ -1,13 +1,15 @@
 //! Copies some spans of a store, without the strings and attributes of the others.
 
-use super::attributes::{Any, Attribute, Rows};
-use super::builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilder};
-use super::spans::{ResourceId, ScopeId, SpanStore, StoredSpan};
-use super::strings::Sym;
+use super::attributes::{Any, Attributes, Packed, Rows};
+use super::builder::StoreBuilder;
+use super::position::ReadPosition;
+use super::spans::{Event, Resource, Scope, SpanColumns, SpanLink, SpanStore, SpanTraits, StoredSpan};
+use super::strings::{Strings, Sym};
+use serde::{Deserialize, Serialize};
 
 impl SpanStore {
-    /// Like [`SpanStore::select`], but the copy has only what the selected spans need, and no positions. O(selected spans);
-    /// for a few spans of a large store that are kept for long.
+    /// Like [`SpanStore::select`], but the copy has only what the selected spans need, and no positions.
+    /// For a few spans of a large store that are kept for long.
     pub fn compact(&self, keep: &[bool]) -> Self {
         let mut to = StoreBuilder::new();
         to.copy(self, |span| keep[span.index()]);
@@ -18,101 +20,169 @@ impl SpanStore {
 }
 
 impl StoreBuilder {
-    /// Adds some spans of a store. Their positions keep the numbers of their inputs.
+    /// Adds some spans of a store, like [`Self::add_slice`].
     #[doc(hidden)]
     pub fn copy(&mut self, from: &SpanStore, is_wanted: impl Fn(StoredSpan<'_>) -> bool) {
-        let (resources, scopes) = (vec![None; from.resources.len()], vec![None; from.scopes.len()]);
-        let mut copy = Copy { from, to: self, resources, scopes };
-        from.iter().filter(|span| is_wanted(*span)).for_each(|span| copy.span(span));
+        let wanted: Vec<usize> = from.iter().filter(|span| is_wanted(*span)).map(|span| span.index()).collect();
+        self.add_slice(Slicer::new(from).slice(&wanted));
+    }
+
+    /// Adds spans before any input is named. Their positions keep the numbers of their inputs.
+    #[doc(hidden)]
+    pub fn add_slice(&mut self, slice: Slice) {
+        let Slice { strings, attributes, resources, scopes, traces, traits, spans, events, links } = slice;
+        let rest = SpanStore::default();
+        self.append_store(&SpanStore {
+            strings,
+            attributes,
+            resources,
+            scopes,
+            traces,
+            traits,
+            spans,
+            events,
+            links,
+            ..rest
+        });
     }
 }
 
-struct Copy<'a> {
+/// The columns of some spans on their way into another store.
+#[derive(Default, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct Slice {
+    strings: Strings,
+    attributes: Attributes,
+    resources: Vec<Resource>,
+    scopes: Vec<Scope>,
+    traces: Vec<u128>,
+    traits: Vec<SpanTraits>,
+    spans: SpanColumns,
+    events: Vec<Event>,
+    links: Vec<SpanLink>,
+}
+
+impl Slice {
+    /// Only the same version reads these bytes.
+    #[doc(hidden)]
+    pub fn append_to(&self, bytes: Vec<u8>) -> Vec<u8> {
+        postcard::to_extend(self, bytes).expect("columns have a known length")
+    }
+
+    #[doc(hidden)]
+    pub fn from_bytes(bytes: &[u8]) -> postcard::Result<Self> {
+        postcard::from_bytes(bytes)
+    }
+
+    #[doc(hidden)]
+    pub fn positions_mut(&mut self) -> &mut [ReadPosition] {
+        &mut self.spans.position
+    }
+}
+
+/// Numbers the used entries of a table from 0, in the order of their first use.
+struct Renumbering {
+    /// By old number: the new one plus 1, or 0.
+    new: Vec<u32>,
+    old: Vec<u32>,
+}
+
+impl Renumbering {
+    fn new(entries: usize) -> Self {
+        Self { new: vec![0; entries], old: Vec::new() }
+    }
+
+    #[inline]
+    fn of(&mut self, old: u32) -> u32 {
+        let new = &mut self.new[old as usize];
+        if *new == 0 {
+            self.old.push(old);
+            *new = self.old.len() as u32;
+        }
+        *new - 1
+    }
+
+    /// The old numbers in their new order. The numbering begins again.
+    fn take(&mut self) -> Vec<u32> {
+        self.old.iter().for_each(|old| self.new[*old as usize] = 0);
+        std::mem::take(&mut self.old)
+    }
+
+    /// Renumbers a column, and returns the entries of the table that it refers to.
+    fn used<T: Copy>(&mut self, column: &mut [u32], table: &[T]) -> Vec<T> {
+        column.iter_mut().for_each(|entry| *entry = self.of(*entry));
+        self.take().into_iter().map(|old| table[old as usize]).collect()
+    }
+}
+
+/// Cuts slices out of a store, each in time proportional to its own size.
+#[doc(hidden)]
+pub struct Slicer<'a> {
     from: &'a SpanStore,
-    to: &'a mut StoreBuilder,
-    /// The new ids of resources and scopes that were copied.
-    resources: Vec<Option<ResourceId>>,
-    scopes: Vec<Option<ScopeId>>,
+    symbols: Renumbering,
+    entries: Renumbering,
+    attributes: Attributes,
+    /// The pairs of the runs that are being copied, the innermost last.
+    pending: Vec<(Sym, Packed)>,
 }
 
-impl Copy<'_> {
-    fn span(&mut self, span: StoredSpan<'_>) {
-        for event in span.events() {
-            let (name, attributes) = (self.text(event.name), self.rows(event.attributes));
-            self.to.event(NewEvent { name, attributes, ..event });
-        }
-        for link in span.links() {
-            let (trace_state, attributes) = (self.text(link.trace_state), self.rows(link.attributes));
-            self.to.link(NewLink { trace_state, attributes, ..link });
-        }
-        let new = NewSpan {
-            trace_id: span.trace_id(),
-            id: span.id(),
-            parent: span.parent(),
-            trace_state: self.text(span.trace_state()),
-            flags: span.flags(),
-            name: self.text(span.name()),
-            kind: span.kind_number(),
-            start: span.start(),
-            end: span.end(),
-            attributes: self.rows(span.attributes()),
-            status_code: span.status_number(),
-            status_message: self.text(span.status_message()),
-            dropped: span.dropped(),
-            resource: self.resource(span.resource_id()),
-            scope: self.scope(span.scope_id()),
-            position: span.position(),
-        };
-        self.to.span(new);
+impl<'a> Slicer<'a> {
+    #[doc(hidden)]
+    pub fn new(from: &'a SpanStore) -> Self {
+        let entries = from.traces.len().max(from.traits.len()).max(from.resources.len()).max(from.scopes.len());
+        let [symbols, entries] = [from.strings.len(), entries].map(Renumbering::new);
+        Self { from, symbols, entries, attributes: Attributes::default(), pending: Vec::new() }
     }
 
-    fn text(&mut self, text: Sym) -> Sym {
-        self.to.string(self.from.text(text))
+    /// The spans at these positions.
+    #[doc(hidden)]
+    pub fn slice(&mut self, wanted: &[usize]) -> Slice {
+        let (mut spans, events, links) = self.from.columns_of(wanted);
+        let mut slice = Slice {
+            resources: self.entries.used(&mut spans.resource, &self.from.resources),
+            scopes: self.entries.used(&mut spans.scope, &self.from.scopes),
+            traces: self.entries.used(&mut spans.trace, &self.from.traces),
+            traits: self.entries.used(&mut spans.traits, &self.from.traits),
+            spans,
+            events,
+            links,
+            ..Slice::default()
+        };
+        self.symbols.of(Sym::EMPTY.0);
+        for Resource { attributes, schema_url, entities, service, instance, host, .. } in &mut slice.resources {
+            self.copy([schema_url, service, instance, host], [attributes, entities]);
+        }
+        for Scope { name, version, attributes, schema_url, .. } in &mut slice.scopes {
+            self.copy([name, version, schema_url], [attributes]);
+        }
+        for SpanTraits { name, status_message, trace_state, .. } in &mut slice.traits {
+            self.copy([name, status_message, trace_state], []);
+        }
+        slice.spans.attributes.iter_mut().for_each(|rows| self.copy([], [rows]));
+        slice.events.iter_mut().for_each(|event| self.copy([&mut event.name], [&mut event.attributes]));
+        slice.links.iter_mut().for_each(|link| self.copy([&mut link.trace_state], [&mut link.attributes]));
+        let strings = self.from.strings.pick(&self.symbols.take());
+        Slice { strings, attributes: std::mem::take(&mut self.attributes), ..slice }
     }
 
-    fn resource(&mut self, id: ResourceId) -> ResourceId {
-        if let Some(known) = self.resources[id.index()] {
-            return known;
-        }
-        let old = &self.from.resources[id.index()];
-        let new = NewResource {
-            attributes: self.rows(old.attributes),
-            schema_url: self.text(old.schema_url),
-            entities: self.rows(old.entities),
-            ..*old
-        };
-        *self.resources[id.index()].insert(self.to.resource(new))
-    }
-
-    fn scope(&mut self, id: ScopeId) -> ScopeId {
-        if let Some(known) = self.scopes[id.index()] {
-            return known;
-        }
-        let old = &self.from.scopes[id.index()];
-        let new = NewScope {
-            name: self.text(old.name),
-            version: self.text(old.version),
-            attributes: self.rows(old.attributes),
-            schema_url: self.text(old.schema_url),
-            ..*old
-        };
-        *self.scopes[id.index()].insert(self.to.scope(new))
+    fn copy<const T: usize, const R: usize>(&mut self, texts: [&mut Sym; T], runs: [&mut Rows; R]) {
+        texts.into_iter().for_each(|text| text.0 = self.symbols.of(text.0));
+        runs.into_iter().for_each(|rows| *rows = self.rows(*rows));
     }
 
     /// Copies a run and the runs in it, whose depth the readers limit.
     fn rows(&mut self, rows: Rows) -> Rows {
-        let from = &self.from.attributes;
-        let copy = |(key, value): Attribute| {
+        let (from, first) = (&self.from.attributes, self.pending.len());
+        for (key, value) in from.pairs(rows) {
             let value = match value {
-                Any::Str(text) => Any::Str(self.text(text)),
-                Any::Bytes(bytes) => self.to.bytes(from.bytes(bytes)),
+                Any::Str(text) => Any::Str(Sym(self.symbols.of(text.0))),
+                Any::Bytes(bytes) => Any::Bytes(self.attributes.push_bytes(from.bytes(bytes))),
                 Any::List(rows) => Any::List(self.rows(rows)),
                 Any::Map(rows) => Any::Map(self.rows(rows)),
                 Any::Empty | Any::Bool(_) | Any::Int(_) | Any::Double(_) => value,
             };
-            (self.text(key), value)
-        };
-        let pairs: Vec<Attribute> = from.pairs(rows).map(copy).collect();
-        self.to.rows(&pairs)
+            self.pending.push((Sym(self.symbols.of(key.0)), value.into()));
+        }
+        self.attributes.push_rows(self.pending.drain(first..))
     }
 }

@@ -175,7 +175,8 @@ impl SpanLogs {
     }
 
     /// Adds the records of a later part of the same input, in their order, so that it does not matter how it was divided.
-    pub(super) fn append(&mut self, other: &Self, inputs: usize) {
+    #[doc(hidden)]
+    pub fn append(&mut self, other: &Self, inputs: usize) {
         other.records.iter().for_each(|record| self.add(record.clone(), inputs));
         self.omitted.unrelated += other.omitted.unrelated;
         self.omitted.malformed += other.omitted.malformed;

@@ -32,6 +32,8 @@ pub use attributes::Packed;
 pub use attributes::{Any, Attribute, Attributes, BytesId, Rows};
 pub use builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilder, StoreMark};
 #[doc(hidden)]
+pub use compact::{Slice, Slicer};
+#[doc(hidden)]
 pub use excerpt::{Outlet, Synopsis, trace_key};
 pub use lists::Lists;
 pub(crate) use logs::LogKeys;

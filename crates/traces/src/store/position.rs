@@ -4,6 +4,7 @@
 //! an input in parallel does not know which input it reads.
 
 use super::spans::SpanStore;
+use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The unit of a [`ReadPosition`].
@@ -21,7 +22,7 @@ pub enum PositionUnit {
 ///
 /// Layout from the highest bit: 2 bits for the unit (0: unknown), 20 bits for the input's number from 1 (0: the current
 /// input), 42 bits for the line, byte or row.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadPosition(u64);
 
 const NUMBER_BITS: u32 = 42;

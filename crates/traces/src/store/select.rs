@@ -1,53 +1,29 @@
 //! Selecting a subset of a store's spans.
 
-use super::spans::{SpanColumns, SpanStore};
+use super::spans::{Event, SpanColumns, SpanLink, SpanStore};
 
 impl SpanStore {
     /// Keeps only the selected spans (by position), in their order, with their events and links. Strings, attributes,
     /// resources and scopes are kept even if unused. O(size).
     pub fn select(&self, keep: &[bool]) -> Self {
-        let kept: Vec<usize> = (0..self.len()).filter(|&span| keep[span]).collect();
-        let runs = |ends: &[u32]| -> (Vec<usize>, Vec<u32>) {
-            let (mut rows, mut new_ends) = (Vec::new(), Vec::with_capacity(kept.len()));
-            for &span in &kept {
-                let start = if span == 0 { 0 } else { ends[span - 1] };
-                rows.extend(start as usize..ends[span] as usize);
-                new_ends.push(rows.len() as u32);
-            }
-            (rows, new_ends)
-        };
-        let old = &self.spans;
-        let (event_rows, events_end) = runs(&old.events_end);
-        let (link_rows, links_end) = runs(&old.links_end);
+        self.in_order(&Vec::from_iter((0..self.len()).filter(|&span| keep[span])))
+    }
+
+    /// The same for the spans at these positions, in this order.
+    #[doc(hidden)]
+    pub fn in_order(&self, kept: &[usize]) -> Self {
+        let (mut spans, events, links) = self.columns_of(kept);
         // Traces are numbered in order of first appearance.
         let mut number = vec![u32::MAX; self.traces.len()];
         let mut traces = Vec::new();
-        for &span in &kept {
-            let trace = old.trace[span] as usize;
+        for of_span in &mut spans.trace {
+            let trace = *of_span as usize;
             if number[trace] == u32::MAX {
                 number[trace] = traces.len() as u32;
                 traces.push(self.traces[trace]);
             }
+            *of_span = number[trace];
         }
-        let dropped = kept.iter().enumerate().filter_map(|(new, &span)| {
-            let at = old.dropped.binary_search_by_key(&(span as u32), |(span, _)| *span).ok()?;
-            Some((new as u32, old.dropped[at].1))
-        });
-        let spans = SpanColumns {
-            trace: kept.iter().map(|&span| number[old.trace[span] as usize]).collect(),
-            id: pick(&old.id, &kept),
-            parent: pick(&old.parent, &kept),
-            traits: pick(&old.traits, &kept),
-            start: pick(&old.start, &kept),
-            end: pick(&old.end, &kept),
-            attributes: pick(&old.attributes, &kept),
-            resource: pick(&old.resource, &kept),
-            scope: pick(&old.scope, &kept),
-            events_end,
-            links_end,
-            position: pick(&old.position, &kept),
-            dropped: dropped.collect(),
-        };
         Self {
             strings: self.strings.clone(),
             attributes: self.attributes.clone(),
@@ -64,9 +40,45 @@ impl SpanStore {
             listeners: std::sync::OnceLock::new(),
             traces,
             spans,
-            events: pick(&self.events, &event_rows),
-            links: pick(&self.links, &link_rows),
+            events,
+            links,
         }
+    }
+
+    /// The rows of some spans, their events and their links. They still refer to the tables of this store.
+    pub(super) fn columns_of(&self, kept: &[usize]) -> (SpanColumns, Vec<Event>, Vec<SpanLink>) {
+        let runs = |ends: &[u32]| -> (Vec<usize>, Vec<u32>) {
+            let (mut rows, mut new_ends) = (Vec::new(), Vec::with_capacity(kept.len()));
+            for &span in kept {
+                let start = if span == 0 { 0 } else { ends[span - 1] };
+                rows.extend(start as usize..ends[span] as usize);
+                new_ends.push(rows.len() as u32);
+            }
+            (rows, new_ends)
+        };
+        let old = &self.spans;
+        let (event_rows, events_end) = runs(&old.events_end);
+        let (link_rows, links_end) = runs(&old.links_end);
+        let dropped = kept.iter().enumerate().filter_map(|(new, &span)| {
+            let at = old.dropped.binary_search_by_key(&(span as u32), |(span, _)| *span).ok()?;
+            Some((new as u32, old.dropped[at].1))
+        });
+        let spans = SpanColumns {
+            trace: pick(&old.trace, kept),
+            id: pick(&old.id, kept),
+            parent: pick(&old.parent, kept),
+            traits: pick(&old.traits, kept),
+            start: pick(&old.start, kept),
+            end: pick(&old.end, kept),
+            attributes: pick(&old.attributes, kept),
+            resource: pick(&old.resource, kept),
+            scope: pick(&old.scope, kept),
+            events_end,
+            links_end,
+            position: pick(&old.position, kept),
+            dropped: dropped.collect(),
+        };
+        (spans, pick(&self.events, &event_rows), pick(&self.links, &link_rows))
     }
 }
 

@@ -7,13 +7,14 @@ use super::strings::{Strings, Sym};
 use super::urls::Urls;
 use crate::trace_context::{KeyRules, MalformedHeader, TraceState};
 use fixedbitset::FixedBitSet;
+use serde::{Deserialize, Serialize};
 use std::sync::OnceLock;
 
 /// A span's 64-bit id; 0 is "none".
 pub type SpanId = u64;
 
 /// An OTLP resource: the process, host or service that recorded a span.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Resource {
     /// The attributes.
     pub attributes: Rows,
@@ -40,7 +41,7 @@ impl Resource {
 }
 
 /// An instrumentation scope.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Scope {
     /// The name.
     pub name: Sym,
@@ -139,7 +140,7 @@ pub struct SpanStore {
 }
 
 /// Fields that are the same in many spans; each combination is stored once.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct SpanTraits {
     pub(super) name: Sym,
     pub(super) kind: i32,
@@ -149,7 +150,7 @@ pub(super) struct SpanTraits {
     pub(super) flags: u32,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct SpanColumns {
     pub(super) trace: Vec<u32>,
     pub(super) id: Vec<SpanId>,
@@ -188,7 +189,7 @@ impl SpanColumns {
 }
 
 /// An event of a span.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Event {
     /// Time in nanoseconds since the Unix epoch.
     pub time: u64,
@@ -201,7 +202,7 @@ pub struct Event {
 }
 
 /// A link of a span to another.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct SpanLink {
     /// The trace id of the linked span.
     pub trace_id: u128,

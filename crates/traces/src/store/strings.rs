@@ -3,12 +3,13 @@
 use super::bloom::Again;
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
+use serde::{Deserialize, Serialize};
 use std::hash::{BuildHasher, Hasher};
 use std::ops::Range;
 use std::sync::LazyLock;
 
 /// Identifies an interned string. `Sym::EMPTY` is the empty string in every store.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Sym(pub(super) u32);
 
 impl Sym {
@@ -22,7 +23,7 @@ impl Sym {
 }
 
 /// The strings of a store in one buffer. A fast lookup by text needs the builder's index.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Strings {
     text: String,
     ends: Vec<usize>,
@@ -61,6 +62,16 @@ impl Default for Strings {
 }
 
 impl Strings {
+    /// The table of some symbols, of which the first is the empty one.
+    pub(super) fn pick(&self, symbols: &[u32]) -> Self {
+        let mut text = String::new();
+        let append = |symbol: &u32| {
+            text += self.get(Sym(*symbol));
+            text.len()
+        };
+        Self { ends: symbols.iter().map(append).collect(), text, unused: Vec::new() }
+    }
+
     /// The text of a symbol of this table.
     #[inline]
     pub fn get(&self, sym: Sym) -> &str {

@@ -8,26 +8,31 @@
 //!
 //! Unless the sample is everything, the `questions` for root causes follow. The last round reads the second shuffle.
 
+mod agreed;
 mod questions;
+mod scatter;
 mod spans;
 mod tasks;
 mod totals;
 
+pub(in crate::pipeline) use agreed::Job;
+pub(super) use scatter::{Ties, by_trace};
 pub(super) use spans::decode;
-pub(super) use tasks::{Ties, by_trace};
 pub(in crate::pipeline) use totals::Totals;
 
 use super::splits::{self, Splits, Survey};
 use super::{Division, Engine, Output, Packed, Round, Source, Task, each_reply, from_json, replies, to_json, verify};
-use crate::compare::{CallTotals, changes};
-use crate::detect::Tallies;
+use crate::compare::changes;
 use crate::outcome::{FullReport, InputAccount, RemarkKind, Report};
 use crate::pipeline::analyze::insert_causes;
+use crate::pipeline::division::SeenValues;
 use crate::pipeline::{AnalyzeOptions, Context, Inputs};
-use crate::store::repair::{Renaming, store_of_names};
 use crate::units::show_count;
+use agreed::Agreed;
+use scatter::{Scattered, scatter};
 use serde::{Deserialize, Serialize};
-use tasks::{Agreed, Concluded, Counted, RELATED, SAMPLE, Scattered};
+use std::collections::BTreeSet;
+use tasks::{Concluded, Counted, RELATED, Reference, SAMPLE};
 
 const BY_TRACE: Source = Source::Shuffle(0);
 const BY_KIND: Source = Source::Shuffle(1);
@@ -35,6 +40,7 @@ const BY_KIND: Source = Source::Shuffle(1);
 #[derive(Serialize, Deserialize)]
 enum Order {
     Scatter { partitions: usize },
+    Values(Agreed, String),
     Count(Agreed),
     Answer(Agreed, Packed),
     Merge(Agreed, Packed),
@@ -44,17 +50,16 @@ enum Order {
 pub(super) fn work(options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
     match from_json(task.order)? {
         Order::Scatter { partitions } if let Some(spill) = task.spill => {
-            let contradiction_fails = task.context.reading().spans.contradiction_fails();
-            splits::read_in_pieces(task, spill.piece_spans, |split, mut piece, all| {
-                piece.settle_contradictions(contradiction_fails);
-                spill.send(tasks::scatter((split, &piece), (options, task), partitions, all))
+            splits::read_in_pieces(task, spill, |split, piece, all| {
+                spill.send(scatter((split, &piece), (options, task.context), partitions, all))
             })
         }
         Order::Scatter { partitions } => splits::read(task, |split, data, blocks| {
             let mut all = Scattered::default();
-            blocks.extend(tasks::scatter((split, &data.spans), (options, task), partitions, &mut all));
+            blocks.extend(scatter((split, &data.spans), (options, task.context), partitions, &mut all));
             all
         }),
+        Order::Values(agreed, key) => tasks::values(&agreed, &key, options, task),
         Order::Count(agreed) => tasks::count(&agreed, options, task),
         Order::Answer(agreed, question) => questions::answer(&agreed, &question.open()?, task),
         Order::Merge(agreed, question) => questions::merge(&agreed, &question.open()?, task),
@@ -65,107 +70,118 @@ pub(super) fn work(options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, 
 /// Analyzes traces on a cluster, and compares them with those in the paths of `reference`, if any.
 ///
 /// # Errors
-/// If there is a filter, a task fails, or data is lost on the way.
+/// If the filter is invalid or asks for one trace, a task fails, or data is lost on the way.
 pub(crate) fn analyze(
     options: &AnalyzeOptions,
     (inputs, reference): (&Inputs, &[String]),
     (engine, division): (&mut dyn Engine, Division),
     context: &Context,
 ) -> Result<FullReport, String> {
-    analysis(options, (inputs, reference), (engine, division), context).map(|(report, _)| report)
+    if options.filter.trace.is_some() {
+        return Err("one trace needs no cluster; use `causet analyze --trace-id`".to_owned());
+    }
+    analysis(&Job::new(options, (inputs, reference)), (engine, division), context).map(|(report, _)| report)
 }
 
 /// The same, and the accounts of the reference.
 pub(super) fn analysis(
-    options: &AnalyzeOptions,
-    (inputs, reference): (&Inputs, &[String]),
+    job: &Job<'_>,
     (engine, division): (&mut dyn Engine, Division),
     context: &Context,
 ) -> Result<(FullReport, Vec<InputAccount>), String> {
-    if !options.filter.is_empty() {
-        return Err("filters are not applied on a cluster; name fewer files, or use `causet analyze`".to_owned());
-    }
+    let Job { options, inputs, reference, .. } = *job;
     let mut splits = Splits::default();
     splits.add(inputs, false, division, context)?;
     if !reference.is_empty() {
         splits.add(&Inputs { paths: reference.to_vec(), ..inputs.clone() }, true, division, context)?;
     }
     let partitions = splits.partitions(division);
-    let survey: Survey<Scattered> =
+    let mut survey: Survey<Scattered> =
         splits.survey(engine, (to_json(&Order::Scatter { partitions })?, division), inputs.strict, context)?;
-    let agreed = agree(&survey, division, partitions);
-    if !reference.is_empty() && !agreed.has_reference && survey.data.errors.is_empty() {
-        return Err(format!("--reference: no span in {}", reference.join(", ")));
-    }
+    let mut agreed = Agreed::new(job, &survey, division, partitions)?;
     let mut report = FullReport::from(Report { fail_on: options.fail_on, ..survey.data.report("analyze") });
-    let (mut totals, mut normal, mut normal_calls) = (Totals::default(), Tallies::default(), CallTotals::default());
+    let (mut totals, mut normal) = Default::default();
     if survey.contents.iter().any(|split| split.spans > 0) {
-        let mut sent = [vec![0; partitions], vec![0; partitions]];
-        for split in &survey.contents {
-            split.sent.iter().for_each(|(partition, count)| sent[usize::from(split.is_reference)][*partition] += count);
+        if let Some(by) = job.by {
+            let (order, mut seen) = (to_json(&Order::Values(agreed.clone(), by.key.clone()))?, SeenValues::default());
+            let round = Round { order, source: BY_TRACE, partitions: 0 };
+            replies(engine, &round, partitions)?.iter().for_each(|part| seen.merge(part));
+            let keys: BTreeSet<_> =
+                survey.contents.iter().flat_map(|split| &split.synopsis.keys).map(String::as_str).collect();
+            agreed.divider = Some(by.divider(seen, keys)?);
         }
-        context.begin("counting");
-        let mut sent_on = [0; 2];
-        let round =
-            Round { order: to_json(&Order::Count(agreed.clone()))?, source: BY_TRACE, partitions: sent_on.len() };
-        each_reply(engine, (&round, partitions), |partition, counted: Counted| {
-            verify(partition, sent[0][partition] + sent[1][partition], counted.received, "spans and links")?;
-            sent_on = std::array::from_fn(|to| sent_on[to] + counted.sent[to]);
-            totals.merge(counted.totals);
-            normal.merge(counted.reference);
-            normal_calls.merge(counted.reference_calls);
-            Ok(())
-        })?;
-        remark(&mut report, (&agreed, sent_on), division, context);
-        context.begin("root causes");
-        let counts = agreed.is_sampled().then(|| questions::count(engine, &agreed, &sent)).transpose()?;
-        let round = Round { order: to_json(&Order::Conclude(agreed.clone(), counts))?, source: BY_KIND, partitions: 0 };
-        for (partition, concluded) in replies::<Concluded>(engine, &round, sent_on.len())?.into_iter().enumerate() {
-            verify(partition, sent_on[partition], concluded.received, "spans")?;
-            totals.merge(concluded.totals);
-            if partition == SAMPLE {
-                report.analysis = concluded.analysis;
-            }
+        (totals, normal) = count((job, &agreed), &survey.contents, (engine, division), context, &mut report)?;
+    }
+    if !job.filter.is_empty() || job.by.is_some() {
+        let mut account = std::mem::take(&mut totals.preparation.filtered);
+        job.filter.check_window(&account)?;
+        if job.is_diff {
+            account.reference = normal.selected;
         }
+        agreed
+            .divider
+            .iter()
+            .try_for_each(|divider| divider.note(totals.preparation.mixed, &mut account, &mut report))?;
+        report.filtered = Some(account);
     }
-    let read: u64 = survey.contents.iter().filter(|split| !split.is_reference).map(|split| split.spans).sum();
-    if totals.spans != read {
-        return Err(format!("the cluster counted {} of {read} spans", totals.spans));
-    }
-    let mut findings = totals.tallies.judge(agreed.has_reference.then_some(&normal), &options.thresholds);
+    let mut findings = totals.tallies.judge(agreed.has_reference.then_some(&normal.tallies), &options.thresholds);
     findings.extend(report.analysis.findings.drain(..).filter(|finding| finding.rule == crate::root_cause::PASSING.id));
     insert_causes(&mut findings, &report.analysis.root_causes);
     report.analysis.findings = findings;
+    job.filter.hide_findings(&mut report);
     if agreed.merges_calls() {
-        report.analysis.changes = Some(changes(&normal_calls.calls(), &std::mem::take(&mut totals.calls).calls()));
+        report.analysis.changes = Some(changes(&normal.calls.calls(), &std::mem::take(&mut totals.calls).calls()));
     }
+    // A side without traces is nothing to compare, and no pass.
+    if job.is_diff && (normal.selected.spans == 0 || totals.summary.spans == 0) {
+        report.analysis = Default::default();
+    }
+    normal.preparation.joined.count_in(&mut survey.reference);
+    let undecided = totals.undecided.take();
     totals.replace_in(&mut report);
     report.note_losses();
-    let undecided = survey.contents.iter().find_map(|split| split.undecided.as_ref());
     report.cause = report.cause.take().or(undecided.map(|detail| crate::outcome::Unknown::new("missing-data", detail)));
     Ok((report, survey.reference))
 }
 
-fn agree(survey: &Survey<Scattered>, division: Division, partitions: usize) -> Agreed {
-    let side = |is_reference: bool| survey.contents.iter().filter(move |split| split.is_reference == is_reference);
-    let [names, normal] =
-        [false, true].map(|is_reference| store_of_names(side(is_reference).flat_map(|split| &split.names)));
-    let reference_renaming = Renaming::of(&[&normal]).for_parts(&normal);
-    let normal = normal.repaired().with_names(&reference_renaming).store;
-    let operations: Vec<[&str; 2]> = normal.iter().map(|span| [span.service_text(), span.name_text()]).collect();
-    // Both sides have the same share, so that their rates can be compared.
-    let spans = survey.contents.iter().map(|split| u128::from(split.spans)).sum::<u128>().max(1);
-    let mut ties = Ties::default();
-    side(false).for_each(|split| ties.merge(&split.ties));
-    Agreed {
-        shifts: survey.shifts.clone(),
-        renaming: Renaming::of(&[&names]).like(operations.iter().copied()).for_parts(&names),
-        reference_renaming,
-        has_reference: side(true).any(|split| split.spans > 0),
-        ties,
-        sample_hash: u64::try_from((u128::from(division.sample_spans) << 64) / spans).unwrap_or(u64::MAX),
-        partitions,
+/// Runs the rounds after the first. The report gets the analysis of the sample.
+fn count(
+    (job, agreed): (&Job<'_>, &Agreed),
+    splits: &[Scattered],
+    (engine, division): (&mut dyn Engine, Division),
+    context: &Context,
+    report: &mut FullReport,
+) -> Result<(Totals, Reference), String> {
+    let mut sent = [vec![0; agreed.partitions], vec![0; agreed.partitions]];
+    for split in splits {
+        sent[usize::from(split.is_reference)].iter_mut().zip(&split.sent).for_each(|(sum, count)| *sum += count);
     }
+    context.begin("counting");
+    let (mut totals, mut normal, mut sent_on) = (Totals::default(), Reference::default(), [0; 2]);
+    let round = Round { order: to_json(&Order::Count(agreed.clone()))?, source: BY_TRACE, partitions: sent_on.len() };
+    each_reply(engine, (&round, agreed.partitions), |partition, counted: Counted| {
+        sent_on = std::array::from_fn(|to| sent_on[to] + counted.sent[to]);
+        totals.merge(counted.totals);
+        normal.merge(counted.reference);
+        verify(partition, sent[0][partition] + sent[1][partition], counted.received, "spans and links")
+    })?;
+    remark(report, (agreed, sent_on), division, context);
+    context.begin("root causes");
+    let asks = agreed.is_sampled() && (agreed.has_reference || job.options.searches());
+    let counts = asks.then(|| questions::count(engine, agreed, &sent)).transpose()?;
+    let round = Round { order: to_json(&Order::Conclude(agreed.clone(), counts))?, source: BY_KIND, partitions: 0 };
+    for (partition, concluded) in replies::<Concluded>(engine, &round, sent_on.len())?.into_iter().enumerate() {
+        verify(partition, sent_on[partition], concluded.received, "spans")?;
+        totals.merge(concluded.totals);
+        if partition == SAMPLE {
+            report.analysis = concluded.analysis;
+        }
+    }
+    let read: u64 = splits.iter().filter(|split| !split.is_reference).map(|split| split.spans).sum();
+    if totals.preparation.received != read {
+        return Err(format!("the cluster counted {} of {read} spans", totals.preparation.received));
+    }
+    Ok((totals, normal))
 }
 
 /// Says what the last round will not do as the others do.

@@ -1,19 +1,20 @@
 //! What a group of whole traces adds to an analysis, in a form that can be merged: the detectors' tallies, and the tables of the
 //! overview with histograms in the place of percentiles.
 
-use super::tasks::Agreed;
-use crate::calls::{Family, Sampling, ServiceGraph};
+use super::agreed::{Agreed, Preparation};
+use crate::calls::{Call, Family, Sampling, ServiceGraph};
 use crate::causal::CausalOutline;
 use crate::compare::CallTotals;
-use crate::detect::{Settings, Tallies, View};
+use crate::detect::{Tallies, View};
 use crate::extract;
-use crate::outcome::{
-    CausalSummary, Dependency, FullReport, OperationStats, ProblemCount, Repair, SlowTrace, Summary, Tables,
-};
-use crate::overview::{SECOND, SLOWEST, overview};
+use crate::outcome::{CausalSummary, Dependency, FullReport, OperationStats, ProblemCount, SlowTrace, Summary, Tables};
+use crate::overview::{SECOND, SLOWEST, mergeable_overview};
+use crate::pipeline::cluster::Task;
 use crate::pipeline::repair::leaked_contexts;
+use crate::pipeline::undecided::Proviso;
+use crate::pipeline::{AnalyzeOptions, Filter};
 use crate::statistics::{Histogram, weighted_quantile};
-use crate::store::SpanStore;
+use crate::store::{SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -24,11 +25,9 @@ type Table = BTreeMap<String, BTreeMap<String, Calls>>;
 
 #[derive(Default, Serialize, Deserialize)]
 pub(in crate::pipeline) struct Totals {
-    /// Before duplicates are removed.
-    pub spans: u64,
-    /// By input.
-    pub duplicates: Vec<(String, u64)>,
-    pub repairs: Vec<Repair>,
+    pub(super) preparation: Preparation,
+    /// Describes some spans whose outcome is undecided, if findings can fail the run.
+    pub undecided: Option<String>,
     pub tallies: Tallies,
     pub calls: CallTotals,
     pub summary: Summary,
@@ -87,28 +86,35 @@ fn rows(table: &Table) -> impl Iterator<Item = (String, String, &Calls)> {
 
 impl Totals {
     /// Counts whole traces, as they were read.
-    pub(super) fn new(read: SpanStore, agreed: &Agreed, settings: &Settings) -> Self {
-        let spans = read.len() as u64;
-        let (store, duplicates) = read.distinct();
-        let duplicates = store.inputs().iter().cloned().zip(duplicates).filter(|(_, count)| *count > 0).collect();
-        let repaired = store.repaired().with_names(&agreed.renaming);
-        let (store, mut repairs) = (&*repaired.store, crate::pipeline::repair::repairs_of(&repaired));
+    pub(super) fn new(
+        read: SpanStore,
+        agreed: &Agreed,
+        options: &AnalyzeOptions,
+        task: &Task<'_>,
+    ) -> Result<Self, String> {
+        let (store, mut preparation) = agreed.prepared(read, false, task)?;
+        let (store, settings) = (&store, &options.thresholds);
         let graph = CausalOutline::new(store);
-        repairs.extend(leaked_contexts(store, graph.family()));
+        preparation.repairs.extend(leaked_contexts(store, graph.family()));
         let (tables, (tallies, calls)) = rayon::join(
-            || Self::tables(store, &graph),
+            || Self::tables(store, &graph, &options.filter),
             || (Tallies::new(&View::new(store, &graph, settings), settings), agreed.calls(store, graph.family())),
         );
-        Self { spans, duplicates, repairs, tallies, calls, ..tables }
+        let denial = || Proviso::denial(store, task.context.reading());
+        let undecided = options.fail_on.and_then(|_| store.describe_undecided(0..store.len()).or_else(denial));
+        Ok(Self { preparation, undecided, tallies, calls, ..tables })
     }
 
-    /// Only the overview of a store that is repaired.
-    pub(in crate::pipeline) fn tables(store: &SpanStore, graph: &CausalOutline) -> Self {
-        let seen = overview(store, graph);
-        let summary = Summary { operations: extract::count(store, |_| true), ..seen.summary.unwrap_or_default() };
-        let Tables { operations, slowest, causal, .. } = seen.tables.unwrap_or_default();
+    /// Only the overview of the spans that a filter shows in a repaired store.
+    pub(in crate::pipeline) fn tables(store: &SpanStore, graph: &CausalOutline, filter: &Filter) -> Self {
+        let shown = |span: StoredSpan<'_>| filter.matches(span);
+        let (summary, mut tables) = mergeable_overview(store, graph, &shown);
+        let summary = Summary { operations: extract::count(store, shown), ..summary };
+        // The linked span may be among the omitted traces.
+        tables.causal.problems.retain(|problem| filter.is_empty() || problem.id != "missing-link");
+        let Tables { operations, slowest, causal, .. } = tables;
         let mut totals = Self { summary, slowest, causal, ..Self::default() };
-        totals.add_durations(store, graph.family());
+        totals.add_durations(store, graph.family(), filter);
         for stats in operations {
             let calls = row(&mut totals.operations, &stats.service, &stats.operation);
             let OperationStats { count, errors, self_total_ns: self_ns, max_ns, .. } = stats;
@@ -117,7 +123,7 @@ impl Totals {
         totals
     }
 
-    fn add_durations(&mut self, store: &SpanStore, family: &Family) {
+    fn add_durations(&mut self, store: &SpanStore, family: &Family, filter: &Filter) {
         let sampling = Sampling::new(store);
         let add = |calls: &mut Calls, span| {
             calls.weight += sampling.weight(span);
@@ -125,11 +131,12 @@ impl Totals {
                 calls.add_duration(span.duration(), sampling.weight(span));
             }
         };
-        let spans = store.iter().map(|span| (span.index(), span));
+        let spans = store.iter().filter(|span| filter.matches(*span)).map(|span| (span.index(), span));
         for (of, calls) in family.operations(store).collected_by_name(spans, add) {
             row(&mut self.operations, store.text(of.service), store.text(of.name)).merge(calls);
         }
-        let (services, edges) = ServiceGraph::new(store, family).into_graph().into_nodes_edges();
+        let calls = Call::all(store, family).filter(|call| filter.matches(call.caller) || filter.matches(call.callee));
+        let (services, edges) = ServiceGraph::of(store, calls).into_graph().into_nodes_edges();
         for edge in edges {
             let [caller, callee] = [edge.source(), edge.target()].map(|service| &services[service.index()].weight);
             let calls = row(&mut self.dependencies, caller, callee);
@@ -142,9 +149,8 @@ impl Totals {
 
     pub(in crate::pipeline) fn merge(&mut self, other: Self) {
         self.calls.merge(other.calls);
-        self.spans += other.spans;
-        self.duplicates.extend(other.duplicates);
-        self.repairs.extend(other.repairs);
+        self.preparation.merge(other.preparation);
+        self.undecided = self.undecided.take().or(other.undecided);
         self.tallies.merge(other.tallies);
         self.summary = self.summary.and(other.summary);
         for (ours, theirs) in [(&mut self.operations, other.operations), (&mut self.dependencies, other.dependencies)] {
@@ -203,14 +209,7 @@ impl Totals {
             CausalSummary { assumed_edges, depth: self.causal.depth.max(tables.causal.depth), ..self.causal };
         report.analysis.summary = Some(summary);
         report.repairs.clear();
-        report.add_repairs(self.repairs);
-        for (input, count) in self.duplicates {
-            report
-                .inputs
-                .iter_mut()
-                .filter(|account| account.path == input)
-                .take(1)
-                .for_each(|account| account.ignored.duplicates += count);
-        }
+        report.add_repairs(self.preparation.repairs);
+        self.preparation.joined.count_in(&mut report.inputs);
     }
 }

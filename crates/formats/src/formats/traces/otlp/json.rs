@@ -23,6 +23,7 @@ use std::io::{self, BufReader, Read};
 
 pub(crate) const FORMAT: Format = Format {
     fields: &["resourceSpans", "resource", "scopeSpans", "spans", "traceId", "spanId", "startTimeUnixNano"],
+    concatenates: true,
     writes: Writes::Spans(super::json_write::write),
     ..Format::traces("otlp-json", include_str!("../../docs/otlp-json.md"), recognises, read)
 };

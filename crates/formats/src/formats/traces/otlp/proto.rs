@@ -29,6 +29,7 @@ use std::ops::Range;
 
 pub(crate) const FORMAT: Format = Format {
     layout: Layout::Binary,
+    concatenates: true,
     writes: Writes::Spans(super::proto_write::write),
     ..Format::traces("otlp-proto", include_str!("../../docs/otlp-proto.md"), recognises, read)
 };
