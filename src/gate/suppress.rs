@@ -2,7 +2,7 @@
 //! matches nothing causes a warning.
 
 use crate::config::{Loaded, Suppress};
-use crate::outcome::{Answer, Excuse, ExcuseKind, InputError, Report, Warning};
+use crate::outcome::{Answer, Excuse, ExcuseKind, Finding, InputError, Report, Warning};
 use crate::registry::suggest;
 use globset::{GlobBuilder, GlobMatcher};
 use jiff::civil::Date;
@@ -75,16 +75,21 @@ fn suppression(loaded: &Loaded, each: &Suppress, rules: &[&str]) -> Result<Suppr
     })
 }
 
+fn fits(glob: &Option<GlobMatcher>, text: &str) -> bool {
+    glob.as_ref().is_none_or(|glob| glob.is_match(text))
+}
+
 impl Suppression {
+    pub(crate) fn covers(&self, finding: &Finding) -> bool {
+        finding.rule == self.rule
+            && fits(&self.service, &finding.span.service)
+            && fits(&self.operation, &finding.span.operation)
+            && self.input.is_none()
+    }
+
     /// The fingerprints of the problems in a report that it matches.
     fn matches(&self, report: &Report) -> Vec<String> {
-        let fits = |glob: &Option<GlobMatcher>, text: &str| glob.as_ref().is_none_or(|glob| glob.is_match(text));
-        let findings = report.analysis.findings.iter().filter(|finding| {
-            finding.rule == self.rule
-                && fits(&self.service, &finding.span.service)
-                && fits(&self.operation, &finding.span.operation)
-                && self.input.is_none()
-        });
+        let findings = report.analysis.findings.iter().filter(|finding| self.covers(finding));
         let of_traces = self.service.is_none() && self.operation.is_none();
         let results = report.results.iter().filter(|result| {
             result.property == self.rule

@@ -1,5 +1,6 @@
 //! Runs everything in a configuration: reads its inputs, checks the histories, and passes on the traces.
 
+mod earlier_names;
 mod survey;
 mod traces;
 

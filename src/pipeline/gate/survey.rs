@@ -1,5 +1,6 @@
 //! What the gate needs to know of traces. It is gathered from groups of whole traces: all at once, or partition by partition.
 
+use super::earlier_names::InnerNames;
 use crate::calls::undecided::Undecided;
 use crate::causal::CausalGraph;
 use crate::config::Incomplete;
@@ -11,7 +12,6 @@ use crate::pipeline::Plan;
 use crate::store::SpanStore;
 use std::collections::BTreeSet;
 
-#[derive(Default)]
 pub(super) struct Survey {
     pub incomplete: IncompleteTraces,
     /// The numbers of spans that are missing although a child is there, and that have no known duration.
@@ -20,6 +20,7 @@ pub(super) struct Survey {
     pub undecided: Undecided,
     /// The fields of tables that nothing has read.
     pub unread: BTreeSet<String>,
+    pub inner_names: InnerNames,
     pub tallies: Tallies,
     /// The same if all undecided spans have failed; `None` if there are none.
     pub worst: Option<Tallies>,
@@ -43,6 +44,7 @@ impl Survey {
             open: store.iter().filter(|span| !span.is_timed()).count(),
             undecided: Undecided::among(store, 0..store.len()),
             unread: store.unread_fields().into_iter().map(str::to_owned).collect(),
+            inner_names: InnerNames::of(store, graph.family()),
             tallies: tallies(store, graph),
             worst: store.with_undecided_failed().map(|store| tallies(&store, &CausalGraph::new(&store))),
             evidence: plan.expectations.iter().map(|planned| planned.that.evidence(&subject)).collect(),
@@ -55,6 +57,7 @@ impl Survey {
         self.missing += other.missing;
         self.open += other.open;
         self.undecided.merge(other.undecided);
+        self.inner_names.0.extend(other.inner_names.0);
         self.unread.extend(other.unread);
         if self.worst.is_some() || other.worst.is_some() {
             let worst = self.worst.get_or_insert_with(|| self.tallies.clone());

@@ -55,7 +55,7 @@ impl Run<'_> {
         if context.stopped().is_some() {
             return;
         }
-        self.report.analysis.findings = self.findings(&survey.tallies);
+        self.report.analysis.findings = self.findings(&survey.tallies, &survey);
         self.unseen_findings(&survey);
         // Expectations only count findings that are neither known nor suppressed; they can be known or suppressed
         // themselves.
@@ -134,12 +134,21 @@ impl Run<'_> {
         self.gap(Answer::Unknown, self.config(), format!("{carry} that no check uses; {advice}"));
     }
 
-    fn findings(&self, tallies: &Tallies) -> Vec<Finding> {
+    fn findings(&self, tallies: &Tallies, survey: &Survey) -> Vec<Finding> {
         let settings = self.plan.loaded.config.analyze.clone().unwrap_or_default().detectors;
         let setting = |rule: &str| settings.iter().find(|(id, _)| id.as_ref() == rule).map(|(_, setting)| setting);
         let mut findings = tallies.judge(None, &self.plan.thresholds);
         findings.retain(|finding| setting(&finding.rule).is_none_or(|setting| setting.enabled));
+        let is_known = |finding: &Finding| {
+            self.plan
+                .baseline
+                .iter()
+                .flat_map(|known| &known.entries)
+                .any(|entry| entry.fingerprint == finding.fingerprint)
+                || self.plan.suppressions.iter().any(|suppression| suppression.covers(finding))
+        };
         for finding in &mut findings {
+            survey.inner_names.restore(finding, is_known);
             if let Some(severity) = setting(&finding.rule).and_then(|setting| setting.severity) {
                 finding.severity = severity;
             }
@@ -174,7 +183,7 @@ impl Run<'_> {
 
     /// The findings that would count if the undecided spans have failed. One that would fail the gate makes it inconclusive.
     fn worst_findings(&mut self, survey: &Survey) -> Option<Vec<Finding>> {
-        let (worst, undecided) = (self.findings(survey.worst.as_ref()?), survey.undecided.describe()?);
+        let (worst, undecided) = (self.findings(survey.worst.as_ref()?, survey), survey.undecided.describe()?);
         // Suppressions and the baseline apply to them too.
         let (found, gate) = (std::mem::replace(&mut self.report.analysis.findings, worst), self.report.gate.clone());
         self.excuse(false);

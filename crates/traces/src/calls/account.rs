@@ -59,7 +59,8 @@ impl Family {
     }
 
     /// The visits and calls of this family, without the spans inside of processes. The account is about these.
-    pub(crate) fn reduced(&self, store: &SpanStore) -> &Self {
+    #[doc(hidden)]
+    pub fn reduced(&self, store: &SpanStore) -> &Self {
         self.account(store).reduced.as_deref().unwrap_or(self)
     }
 
