@@ -139,10 +139,15 @@ pub fn early_acknowledgment(system: &dyn System, spans: &SpanStore) -> Option<St
 /// The same for the file of a run.
 ///
 /// # Errors
-/// It can't be read.
+/// It shows none, but a part of it can't be read.
 pub(super) fn in_file(system: &dyn System, traces: &Path, context: &Context) -> Result<Option<String>, String> {
     let data = read(&Inputs::new([traces.to_string_lossy()]), context);
-    data.errors.first().map_or_else(|| Ok(early_acknowledgment(system, &data.spans)), |error| Err(error.to_string()))
+    let unread =
+        data.errors.first().cloned().or_else(|| data.inputs.iter().find_map(|input| read::unreadable(input, true)));
+    match (early_acknowledgment(system, &data.spans), unread) {
+        (None, Some(error)) => Err(error.to_string()),
+        (found, _) => Ok(found),
+    }
 }
 
 /// The verdict on a run with an early acknowledgment.

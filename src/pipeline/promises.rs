@@ -7,7 +7,7 @@ use crate::formats::input::again;
 use crate::harness::RunManifest;
 use crate::node::host::Observed;
 use crate::node::{ClientOperation, NodeId, Performed, Response, System};
-use crate::outcome::{Answer, FaultWindow, FullReport, RemarkKind, Report};
+use crate::outcome::{Answer, FaultWindow, FullReport, InputError, RemarkKind, Report};
 use crate::{algorithms, lab};
 use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::{Clocks, Shrink};
@@ -54,6 +54,9 @@ impl SystemRun<'_> {
         // The level of an operation is among its other fields.
         let literal = context.clone().with_reading(|reading| reading.is_literal = true);
         let data = read_history(history, &literal);
+        if !data.errors.is_empty() {
+            return Report { errors: data.errors, ..Report::new("check") }.into();
+        }
         let performed = data.histories.iter().flat_map(|(_, history)| performed(history)).collect();
         self.check(performed, history, context)
     }
@@ -88,7 +91,10 @@ impl CheckRequest {
 fn read_history(path: &str, context: &Context) -> Data {
     match (!Path::new(path).is_file()).then(|| again::content(Path::new(path))).flatten() {
         Some(Ok(bytes)) => super::read_bytes(path, &bytes, context),
-        _ => super::read(&Inputs::new([path]), context),
+        Some(Err(message)) => {
+            Data { errors: vec![InputError { path: path.to_owned(), position: None, message }], ..Data::default() }
+        }
+        None => super::read(&Inputs::new([path]), context),
     }
 }
 

@@ -156,7 +156,9 @@ impl Surroundings<'_> {
             Ok(())
         };
         problems.extend(rereading(context).each(&[path.to_owned()], &mut read).err());
-        if let Some(Ok(run)) = RunManifest::beside(path) {
+        if let Some(run) =
+            RunManifest::beside(path).and_then(|read| read.map_err(|message| problems.push(message)).ok())
+        {
             (notes.faults, notes.has_all_faults) = (run.faults, true);
         } else if format != "jsonl" {
             notes.has_all_faults = self.run.is_some_and(|run| run.has_maelstrom_files);

@@ -99,6 +99,13 @@ fn a_run_in_an_archive_is_checked_once_and_as_in_its_folder() {
         assert_eq!((report.results.len(), &*report.results[0].input), (results, "x/run/history.jsonl"));
         assert_eq!((texts(&report.why[0]), &report.why[0].fault), (texts(&simulated), &simulated.fault));
     }
+    let piped = |files: &[(&str, &[u8])]| {
+        let context = causet::pipeline::Context::default();
+        causet::pipeline::CheckRequest::default()
+            .check(&causet::pipeline::read_bytes("pipe", &tarball(files), &context), &context)
+    };
+    let report = piped(&files);
+    assert_eq!((report.results.len(), &report.errors[..]), (1, &[][..]));
 
     // A real run that has tested too little is no pass there either, whatever its nodes have stored.
     let manifest = json!({
@@ -114,6 +121,7 @@ fn a_run_in_an_archive_is_checked_once_and_as_in_its_folder() {
         ("traces.otlp.jsonl", files[1].1),
         ("faults.json", manifest.as_bytes()),
     ];
+    assert!(piped(&files).errors[0].message.contains("name the archive as a file"));
     fs::write(folder.join("x"), tarball(&files)).unwrap();
     let (code, text) = output(&folder, "check x");
     assert!(!text.contains("n1-0.spans"), "{text}");

@@ -56,9 +56,10 @@ pub(super) fn load(
     } else if all.loaded.is_empty() && all.errors.is_empty() {
         all.loaded.push(InputAccount::ignored(name.to_owned(), EMPTY_FOLDER).into());
     }
-    // The faults of a run are read again for its check, which a pipe does not allow.
-    if Path::new(name).is_file() {
-        all.apply_own_runs();
+    // The manifest of a real run is read again for its check, which a pipe does not allow.
+    if all.apply_own_runs() && !Path::new(name).is_file() {
+        let message = "a run of real processes can't be checked from a pipe; name the archive as a file".to_owned();
+        all.errors.push(InputError { path: name.to_owned(), position: None, message });
     }
     all.apply_runs();
     all.report_parts();
@@ -132,8 +133,8 @@ impl Unpacking<'_> {
         }
     }
 
-    /// Of the folder of a run of Causet, only the history and the traces count.
-    fn apply_own_runs(&mut self) {
+    /// Of the folder of a run of Causet, only the history and the traces count. Returns whether one had real processes.
+    fn apply_own_runs(&mut self) -> bool {
         let paths = self.loaded.iter().map(|loaded| &loaded.account.path).chain(self.errors.iter().map(|of| &of.path));
         let paths: BTreeSet<PathBuf> = paths.map(PathBuf::from).collect();
         let rule = |path: &str| ignore::of_archived_run(Path::new(path), &|path| paths.contains(path));
@@ -143,6 +144,7 @@ impl Unpacking<'_> {
         }
         self.loaded.extend(self.errors.iter().filter_map(|error| ignored(&error.path)));
         self.errors.retain(|error| rule(&error.path).is_none());
+        paths.iter().any(|path| rule(&path.to_string_lossy()) == Some(ignore::RECORDED_RUN))
     }
 
     /// Of the folder of a Jepsen run, only the history counts.
