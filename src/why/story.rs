@@ -309,7 +309,7 @@ impl Teller<'_> {
         match others.is_empty() {
             true if self.clues.servers() <= 1 => String::new(),
             true => format!("; {}, it had heard from no other server that had the value", self.as_recorded()),
-            false => format!("; {} may have confirmed the value", self.names(&others)),
+            false => format!("; it may have heard that {} had the value too", self.names(&others)),
         }
     }
 

@@ -51,7 +51,7 @@ pub(super) fn covered(coverage: &RunCoverage) -> Vec<String> {
     let idle: Vec<&str> = coverage.servers.iter().filter(|server| server.ok == 0).map(|server| &*server.name).collect();
     let all = coverage.servers.len();
     let mut lines = vec![format!(
-        "{} at {} of {}; {} overlapped with another, {} with a write",
+        "{} at {} of {}; {} overlapped with another, and {} with another write",
         counted(coverage.ok, "successful operation"),
         all - idle.len(),
         counted(all as u64, "server"),
@@ -59,15 +59,19 @@ pub(super) fn covered(coverage: &RunCoverage) -> Vec<String> {
         counted(coverage.overlapping_writes, "write"),
     )];
     if !idle.is_empty() && idle.len() < all {
-        lines.push(format!("none at {}", idle.join(", ")));
+        lines.push(format!("none succeeded at {}", idle.join(", ")));
     }
     let during = |of: &crate::outcome::FaultCoverage| {
         let effects = of.effects.map(|times| format!(" (took effect {})", counted(times, "time")));
-        format!("{} during {}{}", count(of.ok), of.kind, effects.unwrap_or_default())
+        let fault = if of.kind == "command" { "--fault-command" } else { of.kind.as_str() };
+        format!("{} succeeded during {fault}{}", count(of.ok), effects.unwrap_or_default())
     };
     let faults: Vec<String> = coverage.faults.iter().map(during).collect();
     lines.extend((!faults.is_empty()).then(|| faults.join(", ")));
-    lines.extend((coverage.stalled_ns > 0).then(|| format!("none for {} in total", duration(coverage.stalled_ns))));
+    lines.extend(
+        (coverage.stalled_ns > 0)
+            .then(|| format!("no operation succeeded for a total of {}", duration(coverage.stalled_ns))),
+    );
     lines
 }
 

@@ -43,7 +43,7 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
             put!(out, "{ODD}no likely cause{ODD:#}, but calls changed, first of all {first}");
         }
         None if report.analysis.findings.iter().any(|finding| finding.severity >= Severity::High) => {
-            put!(out, "{ODD}see the findings{ODD:#}: latency, errors and calls have not changed significantly");
+            put!(out, "{ODD}no significant change{ODD:#} in latency, errors or calls, but there are severe findings");
         }
         None => put!(out, "{GOOD}✓{GOOD:#} no significant worsening of latency, errors or calls"),
     }
@@ -104,7 +104,7 @@ fn no_cause(out: &mut String, report: &Report, look: &Look) {
     match passing(report) {
         Some(line) => headline(out, (ODD, "no incident"), &line, look),
         None if analysis.findings.iter().any(|finding| finding.rule == Finding::PASSING) => {
-            put!(out, "{ODD}see the findings{ODD:#}: no cause found, and the only period that stands out is over");
+            put!(out, "{ODD}no cause found{ODD:#}: a slowdown has ended, but the findings below show other problems");
         }
         None if analysis.findings.iter().all(|finding| finding.severity == Severity::Low) => {
             put!(out, "no period stands out; {DIM}{HINT}{DIM:#}");
