@@ -1,5 +1,5 @@
 //! The modules of the inner crates that have earlier names: each is re-exported whole, with deprecated aliases beside it.
-//! `docs/compatibility.md` lists the successors of the types that were removed.
+//! `docs/reference/upgrading.md` lists the successors of the types that were removed.
 
 /// Raft, Paxos and the other included systems, each with its invariants and known bugs.
 pub mod algorithms {

@@ -6,7 +6,11 @@ use std::process::{Command, Stdio};
 
 #[test]
 fn sessions_are_as_recorded() {
-    trycmd::TestCases::new().case("testdata/cli/*.trycmd").case("README.md").case("docs/*.md");
+    trycmd::TestCases::new()
+        .case("testdata/cli/*.trycmd")
+        .case("README.md")
+        .case("docs/*.md")
+        .case("docs/reference/*.md");
 }
 
 fn causet() -> Command {

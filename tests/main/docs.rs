@@ -8,11 +8,15 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-/// The pages in `docs/`.
-fn manual() -> Vec<PathBuf> {
-    let entries = ["docs", "docs/tutorials"].into_iter().flat_map(|folder| fs::read_dir(folder).unwrap());
+fn pages_in(folders: &[&str]) -> Vec<PathBuf> {
+    let entries = folders.iter().flat_map(|folder| fs::read_dir(folder).unwrap());
     let paths = entries.map(|entry| entry.unwrap().path());
     paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
+}
+
+/// The guides and the reference.
+fn manual() -> Vec<PathBuf> {
+    pages_in(&["docs", "docs/tutorials", "docs/reference"])
 }
 
 /// The manual and the other pages for users.
@@ -32,11 +36,24 @@ fn row(cells: &[&str]) -> String {
     format!("| {} |\n", cells.join(" | "))
 }
 
-fn registry_table(registry: &str) -> String {
+fn registries() -> Vec<String> {
+    let help = causet(&["list", "--help"]);
+    let values = help.split_once("values:").unwrap().1.split_once(']').unwrap().0;
+    values.split(',').map(|registry| registry.trim().to_owned()).collect()
+}
+
+/// The id and the summary of each entry.
+fn entries(registry: &str) -> Vec<[String; 2]> {
     let list: serde_json::Value = serde_json::from_str(&causet(&["list", registry, "--report", "json"])).unwrap();
+    let entries = list["entries"].as_array().unwrap().iter();
+    entries.map(|entry| ["id", "summary"].map(|field| entry[field].as_str().unwrap().to_owned())).collect()
+}
+
+fn registry_table(registry: &str) -> String {
     let mut table = String::from("| id | what |\n|---|---|\n");
-    for entry in list["entries"].as_array().unwrap() {
-        table += &row(&[&format!("`{}`", entry["id"].as_str().unwrap()), entry["summary"].as_str().unwrap()]);
+    for [id, summary] in entries(registry) {
+        let name = if registry == "topics" { format!("[`{id}`]({id}.md)") } else { format!("`{id}`") };
+        table += &row(&[&name, &summary]);
     }
     table
 }
@@ -104,11 +121,24 @@ fn generated_parts_are_current() {
 #[test]
 fn each_registry_has_its_table() {
     let manual: String = manual().iter().map(|path| fs::read_to_string(path).unwrap()).collect();
-    let help = causet(&["list", "--help"]);
-    let registries = help.split_once("values:").unwrap().1.split_once(']').unwrap().0;
     // Known bugs are too many for a table; `causet explain SYSTEM` lists those of one system.
-    for registry in registries.split(',').map(str::trim).filter(|registry| *registry != "mutants") {
+    for registry in registries().into_iter().filter(|registry| registry != "mutants") {
         assert!(manual.contains(&format!("<!-- list {registry} -->")), "docs/ has no table of {registry}");
+    }
+}
+
+#[test]
+fn each_written_page_of_the_reference_is_a_topic_with_an_id_of_its_own() {
+    let ids: Vec<String> = registries().iter().flat_map(|registry| entries(registry)).map(|[id, _]| id).collect();
+    for path in pages_in(&["docs/reference"]) {
+        let (id, page) = (path.file_stem().unwrap().to_str().unwrap(), fs::read_to_string(&path).unwrap());
+        let is_generated = page.contains("\n<!-- ");
+        if !is_generated {
+            assert!(page.starts_with("# "), "{id} has no title");
+            let count = ids.iter().filter(|other| other.as_str() == id).count();
+            assert_eq!(count, 1, "{id} must be in src/cli/commands/topics.rs, and in no other registry");
+            assert!(causet(&["explain", id]).starts_with(&page), "`causet explain {id}` prints another page");
+        }
     }
 }
 
@@ -142,7 +172,7 @@ fn the_readme_is_short_and_leads_to_each_page() {
     let readme = fs::read_to_string("README.md").unwrap();
     assert!(readme.lines().count() < 200);
     assert!(readme.contains(&format!("Rust {}", env!("CARGO_PKG_RUST_VERSION"))));
-    for path in manual() {
+    for path in pages_in(&["docs", "docs/tutorials"]).into_iter().chain([PathBuf::from("docs/reference/README.md")]) {
         let link = format!("]({})", path.display().to_string().replace('\\', "/"));
         assert!(readme.contains(&link), "README.md has no link to {}", path.display());
     }

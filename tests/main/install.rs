@@ -22,9 +22,16 @@ impl Machine {
         for file in ["Cargo.toml", ".ci/release", "integrations/install.sh", "integrations/pre-commit.sh"] {
             machine.write(&format!("source/{file}"), &fs::read_to_string(file).unwrap());
         }
-        for file in
-            ["Cargo.lock", "src/a", "checkers/Cargo.toml", "checkers/src/a", "build.rs", "crates/a", "testdata/rides/a"]
-        {
+        for file in [
+            "Cargo.lock",
+            "src/a",
+            "checkers/Cargo.toml",
+            "checkers/src/a",
+            "build.rs",
+            "crates/a",
+            "docs/reference/a",
+            "testdata/rides/a",
+        ] {
             machine.write(&format!("source/{file}"), "");
         }
         machine.write("tools/cargo", CARGO);

@@ -126,7 +126,7 @@ pub(super) fn run(args: &Arguments, context: &Context) -> Result<u8, String> {
             table(&mut text, title, &runs);
         }
     }
-    put!(text, "Mechanisms are model-labelled. Nodes and faults come from replays; see docs/why.md.");
+    put!(text, "Mechanisms are model-labelled. Nodes and faults come from replays; see `causet explain mechanisms`.");
     Ok(print(&text))
 }
 

@@ -9,8 +9,8 @@ use clap::CommandFactory;
 
 #[derive(Clone, Debug, clap::Args)]
 pub(in crate::cli) struct Arguments {
-    /// Id of a format, model, property, system, mutant, fault, detector, rule set or report; or `gate` or `collect`.
-    /// If several entries have the id: systems/kv, zab/no-dedup
+    /// Id of a format, model, property, system, mutant, fault, detector, rule set, report or topic; or `gate` or
+    /// `collect`. If several entries have the id: systems/kv, zab/no-dedup
     #[arg(value_name = "ID", value_parser = Ids::Of(&[]), hide_possible_values = true)]
     id: String,
 }

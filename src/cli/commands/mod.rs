@@ -28,6 +28,7 @@ pub(super) mod run;
 #[cfg(feature = "serve")]
 pub(super) mod serve;
 pub(super) mod simulate;
+mod topics;
 mod trial;
 
 pub(super) use registries::rules;

@@ -1,5 +1,6 @@
 //! All registries, for `list`, `explain` and completions.
 
+use super::topics::{self, Topic};
 use crate::detect::{self, Detector, Threshold};
 use crate::node::{Mutant, SystemInfo};
 use crate::registry::Entry;
@@ -31,7 +32,7 @@ impl Page {
     }
 }
 
-pub(in crate::cli) const ALL: [Registry; 10] = [
+pub(in crate::cli) const ALL: [Registry; 11] = [
     Registry { id: "formats", pages: || formats::ALL.iter().map(|format| page(&format.entry, "")).collect() },
     Registry { id: "models", pages: || causet_checkers::models::all().iter().map(|model| model_page(model)).collect() },
     Registry { id: "properties", pages: || properties().map(|entry| page(&entry, "")).collect() },
@@ -51,6 +52,7 @@ pub(in crate::cli) const ALL: [Registry; 10] = [
     },
     Registry { id: "rule-sets", pages: || extract::RULE_SETS.iter().map(|set| page(&set.entry, "")).collect() },
     Registry { id: "reports", pages: || report::ALL.iter().map(|renderer| page(&renderer.entry, "")).collect() },
+    Registry { id: "topics", pages: || topics::ALL.iter().map(topic_page).collect() },
 ];
 
 /// Descriptions of the rules that results and findings refer to.
@@ -161,6 +163,13 @@ fn fault_page(fault: &Fault) -> Page {
     page.text.push_str(&line);
     page.more.push(("knob", knob.meaning));
     page
+}
+
+fn topic_page(topic: &Topic) -> Page {
+    let Topic { id, text } = *topic;
+    let summary = text.lines().next().unwrap_or_default().trim_start_matches("# ");
+    let text = format!("{text}\nThis page is docs/reference/{id}.md; `causet list topics` lists the others.\n");
+    Page { id, summary, text, more: Vec::new() }
 }
 
 /// The documentation, with a title added if it has none.
