@@ -31,7 +31,8 @@ impl<'a> Call<'a> {
     }
 
     /// The calls of a store, in the order of their callees.
-    pub(crate) fn all(store: &'a SpanStore, family: &Family) -> impl Iterator<Item = Self> {
+    #[doc(hidden)]
+    pub fn all(store: &'a SpanStore, family: &Family) -> impl Iterator<Item = Self> {
         store.iter().filter_map(|callee| Self::to(callee, family))
     }
 
