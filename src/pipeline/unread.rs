@@ -10,6 +10,13 @@ use crate::store::ReadPosition;
 use causet_checkers::Prepared;
 use causet_checkers::history::History;
 
+/// Names in documents may be data, and as many as there are operations.
+const MAX_PARTS: usize = 20;
+const DOCUMENT_ADVICE: [&str; 2] = [
+    "# no read returned such an input whole. If it has the arguments of the call, give `input` the path of the value,",
+    "# such as \"input.value\" or \"args.1\", and each condition a role. If it is stored as it is, `ignore` says so",
+];
+
 /// Why these fields allow no definite verdict, if so.
 pub(super) fn obstacle(fields: &[UnreadField], context: &Context) -> Option<Unknown> {
     let denies = context.reading().unknown_fields == UnknownFields::Deny;
@@ -84,6 +91,16 @@ impl Source<'_> {
                 )];
                 fields.push(filled!(UnreadField { field, position, settings }));
             }
+        }
+        let parts = prepared.filter(|_| !is_jepsen).map(Prepared::unconfirmed_parts).unwrap_or_default();
+        let parts = parts
+            .into_iter()
+            .map(|(name, index)| (format!("{}.input.{name}", history.function(index as usize)), index));
+        let mut settings = DOCUMENT_ADVICE.map(str::to_owned).to_vec();
+        for (field, index) in parts.filter(|(field, _)| !context.reading().ignores(field)).take(MAX_PARTS) {
+            let (position, settings) =
+                (self.position(history, index).unwrap_or_default(), std::mem::take(&mut settings));
+            fields.push(filled!(UnreadField { field, position, settings }));
         }
         fields
     }

@@ -7,6 +7,7 @@
 
 mod clocks;
 mod custom;
+mod documents;
 mod happens_before;
 mod infer;
 mod initial;

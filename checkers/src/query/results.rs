@@ -289,6 +289,11 @@ impl<'a> Inquiry<'a> {
                         the model option `versions=ignored`; if they return that of their key, `versions=increasing`";
             self.excuse(example, text);
         }
+        if let Some(example) = survey.from_zero {
+            let text = "0 stands for an absent key. If versions begin at 0, give their fields roles and set `first-version = 0` \
+                        in [history]";
+            self.excuse(example, text);
+        }
         if let Some(example) = survey.unconfirmed {
             let text = "no read or condition names such a result. If it is the new version, set the model option `versions` to \
                         `counted`, `increasing` or `opaque`; if it is an outcome, `roles.output = \"outcome\"` and `words` in \

@@ -356,11 +356,95 @@ fn any_word_can_say_why_a_change_was_refused() {
 }
 
 #[test]
-fn versions_that_begin_at_zero_give_no_verdict() {
-    let roles = ("roles.new = 'version'\nroles.old = 'if-version'", DENY);
-    for (first, code, said) in [(0, 3, "record versions that begin at 1"), (1, 0, "holds")] {
-        let (create, change) =
-            (format!("put 'input':1,'new':{first}"), format!("put 'input':2,'old':{first},'new':{}", first + 1));
-        check("zero", &[&create, &change, "get 'output':2"], roles, code, &[said]);
+fn the_version_zero_means_what_a_line_says() {
+    let roles = "roles.new = 'version'\nroles.old = 'if-version'";
+    let put = |value: u8, old: u8| format!("put 'input':{value},'old':{old},'new':{}", value - 1);
+    for (old, code) in [(1, 0), (0, 1)] {
+        let operations = ["put 'input':1,'new':0", &put(2, 0), &put(3, old), "get 'output':3"];
+        check("zero", &operations, (roles, ""), 3, &["first-version = 0"]);
+        let said = check("zero", &operations, (roles, DENY), 3, &["first-version = 1"]);
+        let section = format!("{roles}\n{}", proposed(&said, &["first-version = 0"]));
+        check("zero", &operations, (&section, DENY), code, &["shown plus 1"]);
+    }
+    for (first, code) in [(0, 1), (1, 0)] {
+        check("zero", &[&put(2, 0), "get 'output':2"], (&format!("{roles}\nfirst-version = {first}"), DENY), code, &[]);
+    }
+}
+
+#[test]
+fn a_condition_of_any_name_inside_the_input_gives_no_wrong_verdict() {
+    for seed in 0..100 {
+        let mut random = Random(seed);
+        let (name, is_wrong, is_list) = (random.name().replace('.', "_"), random.below(2) == 0, random.below(2) == 0);
+        let create = if is_list { json!([2, true]) } else { json!({"data": 2, &name: true}) };
+        let mut records = vec![
+            json!({"process": 0, "f": "put", "key": "a", "value": 1}),
+            json!({"process": 0, "f": "get", "key": "a", "value": 1}),
+            json!({"process": 0, "f": "put", "key": if is_wrong { "a" } else { "b" }, "value": create}),
+        ];
+        records.extend(
+            (random.below(2) == 0).then(|| json!({"process": 0, "f": "get", "key": records[2]["key"], "value": 2})),
+        );
+        let history = written(&records, 0);
+        assert_eq!(report(&history, "", UnknownFields::Deny).answer(), Some(Answer::Unknown), "{history}");
+        let [value, flag] = if is_list { ["0", "1"] } else { ["data", &name] };
+        let section = format!("input = 'input.{value}|input'\nroles.'input.{flag}' = 'if-absent'");
+        let right = if is_wrong { Answer::Violated } else { Answer::Holds };
+        assert_eq!(report(&history, &section, UnknownFields::Deny).answer(), Some(right), "{history}");
+    }
+    let documents = ["put 'input':{'a':1}", "get 'output':{'a':1}", "put 'input':{'a':2}", "get 'output':{'a':1}"];
+    check("documents", &documents, ("", DENY), 1, &[]);
+    check("documents", &[documents[0], "get 'output':null"], ("ignore = ['put.input']", DENY), 1, &[]);
+}
+
+#[test]
+fn the_hint_for_a_condition_that_does_not_fit_settles_it() {
+    let read = ["put 'input':1", "get 'output':1,'at':7"];
+    for (operations, role, start, code) in [
+        ([read[0], read[1], "put 'input':2,'at':7"], "if-version", "roles-in", 0),
+        ([read[0], read[1], "put 'input':2,'at':6"], "if-version", "roles-in", 1),
+        (["put 'input':1,'at':null", "put 'input':2", "get 'output':2"], "if-value", "words", 0),
+        (["put 'input':1", "put 'input':2,'at':null", "get 'output':2"], "if-value", "words", 1),
+    ] {
+        let section = format!("roles.at = '{role}'\n");
+        let said = check("unfit", &operations, (&section, DENY), 3, &["`at`"]);
+        check("unfit", &operations, (&(section + &proposed(&said, &[start])), DENY), code, &[]);
+    }
+    let modes = ("roles.mode = 'if-absent'\nwords.if-present = 'XX'", DENY);
+    for (first, code) in [("put 'input':1,'mode':'NX'", 0), ("get 'output':null", 1)] {
+        check("unfit", &[first, "put 'input':2,'mode':'XX'", "get 'output':2"], modes, code, &[]);
+    }
+}
+
+#[test]
+fn an_operation_that_the_model_lacks_may_explain_any_read() {
+    for (model, seen) in [("pn-counter", "3"), ("counter", "7"), ("set", "[2,5]"), ("g-set", "[]")] {
+        let operations = ["add 'input':5", "tweak 'input':2", &format!("read 'output':{seen}")];
+        check("lacking", &operations, ("", &format!("--model {model}")), 3, &["tweak"]);
+    }
+    for (sum, code) in [(3, 0), (7, 1)] {
+        let operations = ["add 'input':5", "decr 'input':2", &format!("read 'output':{sum}")];
+        check("lacking", &operations, ("operations.decr = { f = 'add', input = '-input' }", DENY), code, &[]);
+    }
+}
+
+#[test]
+fn a_field_of_jepsens_maps_can_be_a_part_of_the_key() {
+    for (key, value) in [("key", ":key 7 :value #"), ("value.0", ":value [7 #]")] {
+        for (table, answer) in [(1, Answer::Holds), (0, Answer::Violated)] {
+            let events = |(f, called, returned, table): (&str, &str, &str, u8)| {
+                let event = |(kind, it)| {
+                    format!("{{:process 0 :type :{kind} :f :{f} :table {table} {}}}\n", value.replace('#', it))
+                };
+                [("invoke", called), ("ok", returned)].map(event).concat()
+            };
+            let history =
+                [("write", "1", "1", 0), ("write", "2", "2", table), ("read", "nil", "1", 0)].map(events).concat();
+            assert_eq!(
+                report(&history, &format!("key = ['table', '{key}']"), UnknownFields::Deny).answer(),
+                Some(answer),
+                "{history}"
+            );
+        }
     }
 }

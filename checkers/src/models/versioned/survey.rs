@@ -22,6 +22,8 @@ pub(crate) struct VersionSurvey {
     pub(crate) unconfirmed: Option<u32>,
     /// A change with a condition that returned null, while others return "OK".
     pub(crate) unanswered: Option<u32>,
+    /// A put that returned the version 0, while others return another and a change expects 0.
+    pub(crate) from_zero: Option<u32>,
     /// The second change, if no operation has a version or a condition.
     pub(crate) unversioned: Option<u32>,
 }
@@ -153,6 +155,7 @@ impl VersionSurvey {
                 .filter(|_| may_count && is_open),
             foreign: (is_open && scheme == "increasing" && !has_conditions).then(|| foreign(&ops)).flatten(),
             unconfirmed: is_open.then(|| unconfirmed(&ops)).flatten(),
+            from_zero: from_zero(&ops),
             unanswered: unanswered(&ops),
             unversioned: (is_open && ops.len() == history.len()).then(|| unversioned(&ops)).flatten(),
         }
@@ -216,6 +219,14 @@ fn foreign(ops: &[Parsed<'_>]) -> Option<u32> {
     }
     let is_foreign = |(_, operation, op): &&Parsed<'_>| matches!(op, Op::Get(Some((value, Some(version)))) if !value.is_nil() && keys.get(version).is_some_and(|key| **key != operation.key));
     ops.iter().find(is_foreign).map(|op| op.0)
+}
+
+fn from_zero(ops: &[Parsed<'_>]) -> Option<u32> {
+    let puts =
+        || ops.iter().filter(|(.., op)| matches!(op, Op::Change { value: Some(_), outcome: Outcome::Applied(_), .. }));
+    ops.iter().find(|(.., op)| matches!(op, Op::Change { condition: Condition::Absent, .. }))?;
+    puts().find(|(.., op)| op.versions().0.is_some())?;
+    puts().find(|(_, operation, _)| named(&operation.output, VERSION) == Some(&Value::Int(0))).map(|op| op.0)
 }
 
 fn unanswered(ops: &[Parsed<'_>]) -> Option<u32> {

@@ -188,13 +188,25 @@ fn only_for(property: &str, models: &str) -> Verdict {
 
 /// The verdict of an invariant on an object whose operations the model supports.
 fn on(subject: &Subject<'_>, object: &Object, invariant: impl FnOnce(Operations<'_>) -> Checked) -> Verdict {
+    unsupported(subject, object).map_or_else(|| verdict(subject, object, invariant), Verdict::Unknown)
+}
+
+/// The same only if it is a violation. An operation that the model does not know may explain any result.
+fn violation(
+    subject: &Subject<'_>,
+    object: &Object,
+    invariant: impl FnOnce(Operations<'_>) -> Checked,
+) -> Option<Verdict> {
+    let verdict = verdict(subject, object, invariant);
+    (matches!(verdict, Verdict::Violated(_)) && unsupported(subject, object).is_none()).then_some(verdict)
+}
+
+fn unsupported(subject: &Subject<'_>, object: &Object) -> Option<Cause> {
     let Subject { history, model, .. } = *subject;
     let mut indices = object.1.iter().filter(|_| !model.as_any().is::<Kafka>());
-    if let Some((index, refusal)) = indices.find_map(|&index| Some((index, model.only_reads(history, index).err()?))) {
-        let detail = format!("operation {index}, `{}`: {refusal}", words(history, index));
-        return Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail });
-    }
-    verdict(subject, object, invariant)
+    let (index, refusal) = indices.find_map(|&index| Some((index, model.only_reads(history, index).err()?)))?;
+    let detail = format!("operation {index}, `{}`: {refusal}", words(history, index));
+    Some(Cause { kind: CauseKind::Unsupported, detail })
 }
 
 fn verdict(
@@ -274,7 +286,7 @@ pub(crate) fn broken(subject: &Subject<'_>, object: &Object, property: &str) -> 
             _ => Ok(()),
         }
     };
-    Some(verdict(subject, object, invariant)).filter(|verdict| matches!(verdict, Verdict::Violated(_)))
+    violation(subject, object, invariant)
 }
 
 /// The violation if one of these reads, all called after the last change had returned, lacks an acknowledged update.
@@ -285,5 +297,5 @@ pub(super) fn lost_by(subject: &Subject<'_>, object: &Object, reads: &[u32]) -> 
         None if model.is::<Set>() => set::complete(ops, reads),
         None => Ok(()),
     };
-    Some(verdict(subject, object, invariant)).filter(|verdict| matches!(verdict, Verdict::Violated(_)))
+    violation(subject, object, invariant)
 }

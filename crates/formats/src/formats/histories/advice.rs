@@ -12,7 +12,9 @@ use causet_checkers::vocabulary::resemblance::{
     Class, class, is_error_text, is_http_error, is_mode, is_permission, is_success_text, is_vague, tells_presence,
 };
 
-pub(super) const OWN_MODEL: &str = "# if it matters, only a model of your own can check it";
+pub(super) const FIRST_VERSION: &str = "first-version = 1  # if the version 0 stands for an absent key\n\
+    first-version = 0  # if a new key has the version 0, as in ZooKeeper";
+const OWN_MODEL: &str = "# if it matters, only a model of your own can check it";
 
 /// How a field was read without a setting.
 #[derive(Clone)]
@@ -49,8 +51,30 @@ fn words(meaning: &str, sighting: &Sighting, fits: impl Fn(&Value) -> bool) -> O
     (!words.is_empty()).then(|| format!("words.{meaning} = {}  # {when}", list(words)))
 }
 
+pub(super) fn for_jepsen(path: &str) -> Vec<String> {
+    let key = format!(
+        "key = [{}, \"key\"]  # if it is a part of the key; \"value.0\" is the key in `[key value]`",
+        quoted(path)
+    );
+    vec![key, "# if it matters in another way, only a model of your own can check it".to_owned()]
+}
+
 /// `key` are the paths of the key.
 pub(super) fn settings(path: &str, sighting: &Sighting, key: &[String]) -> Vec<String> {
+    if let Some(line) = &sighting.advice {
+        return vec![line.clone()];
+    }
+    let mut lines = meanings(path, sighting, key);
+    if sighting.values.contains(&Value::Int(0)) && lines.iter().any(|line| line.contains("= \"if-version\"")) {
+        lines.extend(FIRST_VERSION.lines().map(str::to_owned));
+    }
+    if sighting.values.iter().any(|value| value.as_list().is_some()) {
+        lines.push(format!("# each item of a list has a path of its own, such as {}", quoted(&format!("{path}.0"))));
+    }
+    lines
+}
+
+fn meanings(path: &str, sighting: &Sighting, key: &[String]) -> Vec<String> {
     let values = || sighting.values.iter();
     let are_flags = values().next().is_some() && values().all(|it| matches!(it, Value::Bool(_) | Value::Int(0..=1)));
     match &sighting.guess {
@@ -115,7 +139,9 @@ fn roles(path: &str, class: Class, sighting: &Sighting, are_flags: bool) -> Vec<
         Class::Condition if is_permission(path) => {
             return vec![role(path, Role::IfAbsent, ", which false says here")];
         }
-        _ if values().any(is_mode) => return vec![role(path, Role::IfAbsent, "")],
+        _ if values().any(is_mode) => {
+            return vec![role(path, Role::IfAbsent, "; `words.if-present` lists the words for the opposite")];
+        }
         Class::Condition | Class::Version if are_booleans => Some(Role::IfAbsent),
         Class::Failure if are_flags => Some(if is_vague(path) { Role::Unknown } else { Role::Refused }),
         Class::Success | Class::Other | Class::Harmless if are_flags => Some(Role::Applied),

@@ -143,7 +143,14 @@ pub(super) fn infer(given: &HistoryMapping, ignored: &[String], records: &[Value
         || mapping.ignore.iter().any(|path| is_among(path, OWN));
     let mut sample = Sample { records, taken: mapping.paths().chain(&mapping.ignore).cloned().collect() };
     // The field of the results may also have the outcomes of changes.
-    sample.taken.extend(mapping.roles.keys().filter(|path| !is_among(path, OUTPUT) && !is_among(path, VALUE)).cloned());
+    sample.taken.extend(
+        mapping
+            .roles
+            .keys()
+            .chain(mapping.roles_in.values().flat_map(|roles| roles.keys()))
+            .filter(|path| !is_among(path, OUTPUT) && !is_among(path, VALUE))
+            .cloned(),
+    );
     let (mut assumptions, mut warnings) = (Vec::new(), Vec::new());
     let (before, had_key) = (sample.taken.len(), mapping.key.is_some());
     structure_and_times(&mut sample, &mut mapping);

@@ -28,6 +28,7 @@ pub(super) struct Sighting {
     /// Whether only operations on ranges had it.
     pub(super) is_of_ranges: bool,
     pub(super) guess: Option<Guess>,
+    pub(super) advice: Option<String>,
 }
 
 #[derive(Default)]
@@ -36,8 +37,6 @@ pub(super) struct Inventory {
     excused: Vec<String>,
     /// Whether Jepsen wrote the history, so that an error only describes a `fail` or an `info`.
     pub(super) is_jepsen: bool,
-    /// Whether a put has returned the version 0, and whether one has returned another number.
-    versions: [bool; 2],
     fields: BTreeMap<String, Sighting>,
 }
 
@@ -88,6 +87,7 @@ impl Inventory {
                 unset_in,
                 is_of_ranges: true,
                 guess,
+                advice: None,
             });
         }
         self.fields.get_mut(path)
@@ -113,15 +113,10 @@ impl Inventory {
         }
     }
 
-    /// Notes the version that a put returned. The model takes 0 for none, which is a guess if other puts have one.
-    pub(super) fn note_version(&mut self, at: At, (path, version): (&str, &Value)) {
-        let Some(number) = version.as_int() else { return };
-        if !std::mem::replace(&mut self.versions[usize::from(number != 0)], true) && self.versions == [true; 2] {
-            let advice =
-                "# a put returned the version 0, but that stands for an absent key; record versions that begin at 1";
-            if let Some(sighting) = self.sighting(at, path) {
-                sighting.guess = Some(Guess::Setting(advice.to_owned()));
-            }
+    /// Notes a field whose role does not fit here, with the line that may be meant.
+    pub(super) fn advise(&mut self, at: At, path: &str, line: impl FnOnce() -> String) {
+        if let Some(sighting) = self.sighting(at, path) {
+            sighting.advice.get_or_insert_with(line);
         }
     }
 
@@ -149,7 +144,7 @@ impl Inventory {
         }
     }
 
-    /// The fields, the most alarming first. `key` are the paths of the key; `None` for a format that has no mapping.
+    /// The fields, the most alarming first. `key` are the paths of the key; `None` for Jepsen's operation maps.
     pub(super) fn finish(&self, suspects: &Suspects, key: Option<&[String]>, has_rows: bool) -> Vec<UnreadField> {
         let mut fields: Vec<_> =
             self.fields.iter().map(|(path, sighting)| (suspects.doubt(path), path, sighting)).collect();
@@ -162,8 +157,7 @@ impl Inventory {
             };
             let line = doubt.map_or(sighting.first, |(_, at)| at).line;
             let position = format!("{} {line}", if has_rows { "row" } else { "line" });
-            let settings =
-                key.map_or_else(|| vec![advice::OWN_MODEL.to_owned()], |key| advice::settings(path, sighting, key));
+            let settings = key.map_or_else(|| advice::for_jepsen(path), |key| advice::settings(path, sighting, key));
             filled!(UnreadField { field: path.clone(), position, kind, settings })
         };
         fields.into_iter().map(field).collect()

@@ -9,6 +9,7 @@ use crate::formats::syntax::edn::begins_operation;
 use crate::formats::syntax::edn_forms::{Forms, Found};
 use crate::formats::{Format, KeyMode, Reading, Source};
 use causet_checkers::history::Value;
+use causet_checkers::vocabulary::fields::OWN;
 use std::io;
 use std::sync::Arc;
 
@@ -27,11 +28,13 @@ pub(super) fn read_operations(
     into: &mut Reading,
 ) -> io::Result<()> {
     let mut events = Events::new(mode, source);
+    let key = source.options().mapping.key.clone();
     let mut forms = Forms::new(source);
     while let Some((at, found)) = forms.next()? {
         let event = match found {
             Found::Map(mut pairs) => {
                 super::selectors::take_commit_version(&mut pairs);
+                key.iter().for_each(|paths| take_key(&mut pairs, paths.all()));
                 let others = events.kept_fields(at, &pairs);
                 Fields::of(pairs).and_then(|fields| fields.event(at, others))
             }
@@ -42,6 +45,27 @@ pub(super) fn read_operations(
     source.unread_fields = events.unread_fields();
     events.finish(into);
     Ok(())
+}
+
+/// Makes further fields of an operation map a part of its key, which is `:key` or the first item of `:value`.
+pub(super) fn take_key(pairs: &mut Vec<(Value, Value)>, paths: &[String]) {
+    let place = |pairs: &[(Value, Value)], path: &str| {
+        pairs.iter().position(|(name, _)| name.as_str().is_some_and(|name| name.trim_start_matches(':') == path))
+    };
+    let further = || paths.iter().filter(|path| !OWN.contains(&path.split('.').next().unwrap_or_default()));
+    if further().next().is_none() || further().any(|path| place(pairs, path).is_none()) {
+        return;
+    }
+    let names = further().map(String::as_str).chain(["key"]);
+    let mut parts: Vec<Value> = names.filter_map(|path| Some(pairs.remove(place(pairs, path)?).1)).collect();
+    if !paths.iter().any(|path| path == "value.0") {
+        pairs.push((Value::str(":key"), Value::list(parts)));
+    } else if let Some(at) = place(pairs, "value")
+        && let Some([key, rest @ ..]) = pairs[at].1.as_list()
+    {
+        parts.push(key.clone());
+        pairs[at].1 = Value::list([Value::list(parts)].into_iter().chain(rest.iter().cloned()));
+    }
 }
 
 /// Whether the first bytes contain an operation map at a position where operations begin. Other formats may quote an

@@ -36,7 +36,7 @@ fn recognises(head: &[u8]) -> bool {
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let (mut events, mut records) = (Events::new(into.key_mode, source), Records::new(source, Notation::Json));
     while let Some((at, record)) = records.next()? {
-        let event = record.and_then(|record| event(record, at, &mut events));
+        let event = record.and_then(|record| event(record, at, &key, &mut events));
         events.add(at, event, into);
     }
     source.unread_fields = events.unread_fields();
@@ -45,9 +45,11 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
 }
 
 /// The event; `None` for events of the nemesis.
-fn event(value: Value, at: At, events: &mut Events) -> Result<Option<super::events::Event>, String> {
+fn event(value: Value, at: At, key: &[String], events: &mut Events) -> Result<Option<super::events::Event>, String> {
     let Value::Map(pairs) = value else { return Err("expected an operation, a JSON object".into()) };
-    let fields = Fields::of(pairs.to_vec())?;
+    let mut pairs = pairs.to_vec();
+    super::jepsen_edn::take_key(&mut pairs, key);
+    let fields = Fields::of(pairs.clone())?;
     if fields.process.as_ref().and_then(Value::as_str) == Some("nemesis") {
         return Ok(None);
     }

@@ -1,12 +1,14 @@
 //! Turns records with any names into events or complete operations, as a [`HistoryMapping`] says.
 
-use super::advice::Guess;
+use super::advice::{FIRST_VERSION, Guess, quoted};
+use super::cells::{at, is_error, is_zero, text, value_at};
 use super::clock::Clock;
 use super::events::{Kind, brief, without_results};
 use super::infer::{self, Inferred};
 use super::jsonl_line::{Fields, Says};
 use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping, Role};
-use super::roles::{Evidence, Leftovers, Refusal, Roles};
+use super::refusal::Refusal;
+use super::roles::{Evidence, Leftovers, Roles};
 use super::selectors::Selectors;
 use super::unused::{Further, Unused};
 use crate::formats::input::lines::At;
@@ -15,10 +17,10 @@ use crate::formats::{KeyMode, Reading, Source};
 use crate::outcome::Skip;
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::ERROR;
-use causet_checkers::vocabulary::is_unset;
-use causet_checkers::vocabulary::operations::{DELETES, has_no_result, is_observation, is_put, reads_keys};
-use causet_checkers::vocabulary::outcomes::{FAIL, NO_ERROR, NOT_OK, is_timeout};
+use causet_checkers::vocabulary::operations::{DELETES, has_no_result, is_observation, reads_keys};
+use causet_checkers::vocabulary::outcomes::{FAIL, NOT_OK, is_timeout};
 use foldhash::HashMap;
+use std::collections::BTreeMap;
 
 /// The process of a history without processes that is merged with others, which gives it the name of its file.
 #[doc(hidden)]
@@ -39,6 +41,8 @@ pub(super) struct Mapper {
     doubtful: Option<String>,
     reads_empty_text: bool,
     roles: Roles,
+    /// Those of all operations. The mapping has the roles of the present record.
+    general_roles: BTreeMap<String, Role>,
     selectors: Selectors,
     /// The conditions that some records lack. Null in the others may then demand an absent key.
     optional_conditions: Vec<String>,
@@ -52,63 +56,9 @@ struct Call {
     name: Option<String>,
 }
 
-/// The value of a field, or the list of several.
-fn value_at(record: &Value, paths: Option<&OneOrMore>) -> Option<Value> {
-    match paths? {
-        OneOrMore::One(path) => field(record, path).cloned(),
-        OneOrMore::More(paths) if paths.is_empty() => Some(Value::Nil),
-        OneOrMore::More(paths) => {
-            let values: Vec<Option<&Value>> = paths.iter().map(|path| field(record, path)).collect();
-            values
-                .iter()
-                .any(Option::is_some)
-                .then(|| Value::list(values.iter().map(|value| value.cloned().unwrap_or_default())))
-        }
-    }
-}
-
-/// A field that the mapping names; if it names none, the field with causet's own name, which the first records may lack.
-fn at<'r>(record: &'r Value, path: Option<&String>, own: &str) -> Option<&'r Value> {
-    field(record, path.map_or(own, String::as_str)).filter(|value| !value.is_nil())
-}
-
-fn text(record: &Value, path: Option<&String>, own: &str) -> Result<Option<String>, String> {
-    match at(record, path, own) {
-        Some(value @ (Value::Float(_) | Value::List(_))) => {
-            Err(format!("expected text as `{own}`, found {}", brief(value)))
-        }
-        Some(value @ Value::Bool(_)) if own == "process" => {
-            Err(format!("expected text as `{own}`, found {}", brief(value)))
-        }
-        Some(Value::Str(text)) if own == "process" => Ok(Some(text.to_string())),
-        Some(column @ Value::Map(_)) if field(column, "0").is_some() => {
-            Err("expected a record, found whole columns; in pandas, write with `orient=\"records\"`".to_owned())
-        }
-        Some(value @ Value::Map(_)) => {
-            word(value).map(Some).ok_or_else(|| format!("expected text as `{own}`, found {}", brief(value)))
-        }
-        Some(Value::Str(text)) if text.trim().is_empty() => Err(format!("expected text as `{own}`, found none")),
-        value => Ok(value.and_then(word)),
-    }
-}
-
 /// Whether a change returns a number, which may be 0: `add-and-get`, `AddAndGet`.
 fn has_number(function: &str) -> bool {
     function.to_lowercase().ends_with("get")
-}
-
-/// The value that Go gives a field that was not set.
-fn is_zero(value: &Value) -> bool {
-    is_unset(value) || *value == Value::Bool(false)
-}
-
-/// Whether the value of an error field is more than a way to write "none".
-fn is_error(mapping: &HistoryMapping, value: &Value) -> bool {
-    let is_none =
-        |text: &str| NO_ERROR.contains(&&*text.to_lowercase()) || mapping.own_meaning(text) == Some(Meaning::Ok);
-    // Go writes an error without exported fields as `{}`, but one with a code of 0 is none.
-    let is_empty = fields(value).next().is_some() && fields(value).all(|(_, inner)| is_zero(inner));
-    !is_zero(value) && !is_empty && !value.as_str().is_some_and(is_none)
 }
 
 /// What a status of HTTP says, if all servers agree on it. After an error of the server, a change may have happened.
@@ -139,6 +89,7 @@ impl Mapper {
         let roles = Roles::new(&inferred.mapping, evidence);
         let clock = Clock::new(&inferred.mapping, &options.mapping, sample);
         Self {
+            general_roles: inferred.mapping.roles.clone(),
             inferred,
             has_tuples,
             merges,
@@ -184,6 +135,11 @@ impl Mapper {
             ..Fields::default()
         };
         self.values(record, &name, &mut fields)?;
+        let HistoryMapping { roles, roles_in, .. } = &mut self.inferred.mapping;
+        if !roles_in.is_empty() {
+            roles.clone_from(&self.general_roles);
+            roles.extend(roles_in.get(&name).cloned().unwrap_or_default());
+        }
         let (mapping, Further { mut leftovers, mut others, .. }) =
             (&self.inferred.mapping, self.unused.further(record, &name));
         if !self.is_literal {
@@ -203,7 +159,7 @@ impl Mapper {
         if outcome.is_none() && kind != Some(Kind::Invoke) && !self.is_literal {
             self.outcome_in_output(at_record, &mut fields);
         }
-        self.take_stock(at_record, record, (&leftovers, &others), &fields);
+        self.take_stock(at_record, (record, &name), (&leftovers, &others), &fields);
         self.clock.read(&self.inferred.mapping, record, &mut fields)?;
         self.unused.note(at_record, &leftovers, &fields)?;
         if !self.is_literal {
@@ -217,17 +173,14 @@ impl Mapper {
     fn take_stock(
         &mut self,
         at: At,
-        record: &Value,
+        (record, name): (&Value, &str),
         (leftovers, others): (&Leftovers<'_>, &Leftovers<'_>),
         found: &Fields<'_>,
     ) {
         let (inventory, function) = (&mut self.unused.inventory, found.function.as_deref().unwrap_or_default());
         let is_at = |path: &String, value: &Value| field(record, path).is_some_and(|own| std::ptr::eq(own, value));
-        let is_change = matches!(found.kind, None | Some(Kind::Invoke)) && !is_observation(function);
-        let has_role = |value: &Value| {
-            let is_open = |path: &String| value.is_nil() && is_change && self.optional_conditions.contains(path);
-            self.inferred.mapping.roles.keys().any(|path| is_at(path, value) && !is_open(path))
-        };
+        let mapping = &self.inferred.mapping;
+        let has_role = |value: &Value| mapping.roles.keys().any(|path| is_at(path, value));
         // Without a path, errors are found under their usual names.
         let is_error = |path: &String| self.inferred.mapping.error.is_none() && ERROR.contains(&&**path);
         let has_failed = matches!(found.kind.or(found.status), Some(Kind::Fail | Kind::Info));
@@ -236,33 +189,37 @@ impl Mapper {
                 inventory.note(at, function, (path, value));
             }
         }
-        // No model has a read with a condition, which may ask for an earlier version.
-        if matches!(found.kind, None | Some(Kind::Invoke)) && !is_change {
-            let roles = self.inferred.mapping.roles.iter();
-            let conditions = roles.filter(|(_, role)| matches!(role, Role::IfVersion | Role::IfValue | Role::IfAbsent));
-            let stated = conditions.filter_map(|(path, _)| Some((&**path, field(record, path)?)));
-            stated
-                .filter(|(_, value)| !is_zero(value) && !is_unset(value))
-                .for_each(|it| inventory.note(at, function, it));
-        }
-        if !has_failed
-            && found.kind != Some(Kind::Invoke)
-            && is_put(&plain_name(function))
-            && found.result() != Some(&false.into())
-        {
-            let versions = self
-                .inferred
-                .mapping
-                .roles
-                .iter()
-                .chain(&self.roles.inferred)
-                .filter(|(_, role)| **role == Role::Version);
-            versions
-                .filter_map(|(path, _)| Some((&**path, field(record, path)?)))
-                .for_each(|it| inventory.note_version(at, it));
-        }
         for (path, role) in &self.roles.inferred {
             inventory.guess(at, (path, &Value::Nil), Guess::Role(*role));
+        }
+        let roles = mapping
+            .roles
+            .iter()
+            .chain(&self.roles.inferred)
+            .filter(|_| matches!(found.kind, None | Some(Kind::Invoke)));
+        for (path, role) in roles.filter(|(_, role)| matches!(role, Role::IfVersion | Role::IfValue | Role::IfAbsent)) {
+            let Some(value) = field(record, path) else { continue };
+            if is_observation(function) {
+                // No model has a read with a condition, which may ask for an earlier version.
+                if mapping.roles.contains_key(path) && !is_zero(value) {
+                    let line = || {
+                        format!(
+                            "roles-in.{}.{} = \"version\"  # if reads return the version in it",
+                            quoted(name),
+                            quoted(path)
+                        )
+                    };
+                    inventory.advise(at, path, line);
+                }
+            } else if value.is_nil() && self.optional_conditions.contains(path) && !mapping.null_demands_absence() {
+                inventory.advise(at, path, || {
+                    "words.if-absent = \"null\"  # if null demands an absent key; if it demands nothing, `ignore`"
+                        .to_owned()
+                });
+            } else if *role == Role::IfVersion && mapping.first_version.is_none() && word(value).as_deref() == Some("0")
+            {
+                inventory.guess(at, (path, &Value::Int(0)), Guess::Setting(FIRST_VERSION.to_owned()));
+            }
         }
     }
 
@@ -553,6 +510,9 @@ impl Mapper {
             ));
         }
         self.roles.assumption().into_iter().for_each(|text| source.assume(text));
+        if mapping.counts_from_zero() {
+            source.assume("versions begin at 0, so they are shown plus 1".to_owned());
+        }
         if self.reads_empty_text && !self.roles.shows_absence {
             into.history.set_initial(Value::str(""));
         }

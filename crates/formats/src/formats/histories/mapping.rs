@@ -35,12 +35,16 @@ pub struct HistoryMapping {
     pub(super) order: Option<EventOrder>,
     pub(super) decimal_mark: Option<DecimalMark>,
     pub(super) fractions: Option<Fractions>,
+    pub(super) first_version: Option<FirstVersion>,
     /// Fields that do not matter for the verdict.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) ignore: Vec<String>,
     /// By path: fields beside the input and the output.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) roles: BTreeMap<String, Role>,
+    /// By the recorder's name of an operation: the roles that fields have in it instead.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) roles_in: BTreeMap<String, BTreeMap<String, Role>>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) words: BTreeMap<Meaning, OneOrMore>,
     /// By the name that the recorder gives an operation.
@@ -61,6 +65,19 @@ pub(super) enum EventOrder {
 pub(super) enum DecimalMark {
     Point = b'.',
     Comma = b',',
+}
+
+/// The lowest version of a key that exists: 0 or 1.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(try_from = "i64")]
+pub(super) struct FirstVersion(i64);
+
+impl TryFrom<i64> for FirstVersion {
+    type Error = &'static str;
+
+    fn try_from(number: i64) -> Result<Self, Self::Error> {
+        matches!(number, 0 | 1).then_some(Self(number)).ok_or("expected 0 or 1")
+    }
 }
 
 /// What `1.10` in a cell of CSV is.
@@ -146,6 +163,8 @@ pub(super) enum Meaning {
     Info,
     /// In a field with the role `if-absent`: the key must be absent.
     IfAbsent,
+    /// In the same field: the key must exist.
+    IfPresent,
     /// A refusal because the condition did not hold, or because the key was absent.
     Mismatch,
     NoKey,
@@ -216,6 +235,22 @@ impl HistoryMapping {
     /// Whether complete operations have the time of their return and a duration, and no time of their call.
     pub(super) fn counts_back(&self) -> bool {
         self.kind.is_none() && self.call.is_none() && self.ret.is_some() && self.duration.is_some()
+    }
+
+    pub(super) fn counts_from_zero(&self) -> bool {
+        self.first_version == Some(FirstVersion(0))
+    }
+
+    /// A field's value as the models count it, for which the version 0 is an absent key.
+    pub(super) fn shifted_version(&self, role: Role, value: &Value) -> Option<Value> {
+        (self.counts_from_zero() && matches!(role, Role::Version | Role::IfVersion)).then_some(())?;
+        let number = value.as_int().or_else(|| value.as_str()?.parse().ok())?;
+        (number >= 0).then(|| Value::Int(number.saturating_add(1)))
+    }
+
+    /// Whether null in a condition demands an absent key.
+    pub(super) fn null_demands_absence(&self) -> bool {
+        self.own_meaning("null") == Some(Meaning::IfAbsent)
     }
 
     /// The paths of all fields.

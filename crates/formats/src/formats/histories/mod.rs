@@ -3,6 +3,7 @@
 mod advice;
 mod assemble;
 pub(super) mod awdit;
+mod cells;
 mod clock;
 pub(super) mod cobra;
 pub(super) mod csv;
@@ -21,6 +22,7 @@ pub(super) mod mapping;
 pub(super) mod plume;
 pub(super) mod porcupine_kv;
 mod propose;
+mod refusal;
 mod roles;
 mod selectors;
 mod suspects;

@@ -7,7 +7,7 @@ use super::events::brief;
 use super::infer::{Inferred, Sample, flag, infer, is_operation};
 use super::mapper::meaning_of_code;
 use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
-use super::roles::Refusal;
+use super::refusal::Refusal;
 use crate::formats::input::lines::At;
 use crate::formats::syntax::names::{field, fields, word};
 use crate::formats::syntax::parquet_rows;
@@ -27,7 +27,7 @@ const MAX_SAMPLES: usize = 3;
 pub fn proposed_mapping(path: &Path) -> Result<String, String> {
     let records = first_records(path).map_err(|error| error.to_string())?;
     if records.is_empty() {
-        return Err("expected a history or spans in JSON, CSV or Parquet; other formats need no mapping".to_owned());
+        return Err("expected a history or spans in JSON, CSV or Parquet; other formats need no mapping, and `causet check --unknown-fields deny` names their further fields".to_owned());
     }
     let spans = crate::formats::traces::records::propose::proposed(&records);
     if let Some(section) = spans.filter(|_| !records.iter().any(is_operation)) {
@@ -47,7 +47,10 @@ pub fn proposed_mapping(path: &Path) -> Result<String, String> {
         let meaning =
             toml::Value::try_from(meaning).ok().and_then(|it| it.as_str().map(str::to_owned)).unwrap_or_default();
         let words: Vec<String> = words.all().iter().map(|word| quoted(word)).collect();
-        choices.push(format!("words.{meaning} = [{}]  # if that is what they mean", words.join(", ")));
+        choices.push(format!(
+            "words.{meaning} = [{}]  # if that is what they mean; the lists are ok, fail, info, mismatch and no-key",
+            words.join(", ")
+        ));
     }
     let describe = |field: &UnreadField| format!("{}: {}", quoted(&field.field), samples(&records, &field.field));
     choices.extend(UnreadField::choices(&Vec::from_iter(&unread), describe));

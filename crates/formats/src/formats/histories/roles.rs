@@ -5,6 +5,7 @@ use super::events::{Kind, brief};
 use super::infer::is_among;
 use super::jsonl_line::Fields;
 use super::mapping::{HistoryMapping, Meaning, Role};
+use super::refusal::Refusal;
 use crate::formats::syntax::names::{field, fields, leaves, plain_name, same_name, word};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::{
@@ -15,45 +16,10 @@ use causet_checkers::vocabulary::is_unset;
 use causet_checkers::vocabulary::operations::{
     ATTEMPTS, CONTAINS, DELETES, EXCHANGES, GETS, is_acquire, is_observation, is_put,
 };
-use causet_checkers::vocabulary::outcomes::{DELETED, MISMATCH, NO_KEY, is_timeout};
+use causet_checkers::vocabulary::outcomes::{DELETED, is_timeout};
 use causet_checkers::vocabulary::resemblance::{demands_absence, tells_presence};
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// What a store says when it refuses an operation for a reason that its state shows.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Refusal {
-    Mismatch,
-    NoKey,
-}
-
-impl Refusal {
-    pub(super) fn of(word: &str) -> Option<Self> {
-        match &*plain_name(word) {
-            word if MISMATCH.contains(&word) => Some(Self::Mismatch),
-            word if NO_KEY.contains(&word) => Some(Self::NoKey),
-            _ => None,
-        }
-    }
-
-    /// By the words of the mapping.
-    pub(super) fn stated(meaning: Meaning) -> Option<Self> {
-        match meaning {
-            Meaning::Mismatch => Some(Self::Mismatch),
-            Meaning::NoKey => Some(Self::NoKey),
-            _ => None,
-        }
-    }
-
-    /// The same for a status of HTTP.
-    pub(super) fn of_code(code: &str) -> Option<Self> {
-        match code {
-            "412" => Some(Self::Mismatch),
-            "404" => Some(Self::NoKey),
-            _ => None,
-        }
-    }
-}
 
 /// The fields of a record that nothing has read, by their paths.
 pub(super) type Leftovers<'r> = Vec<(String, &'r Value)>;
@@ -148,7 +114,7 @@ fn expected(role: Role) -> &'static str {
         Role::Outcome => "one of the outcomes in [history.words]",
         Role::IfVersion | Role::IfValue => "the only condition of the call",
         Role::IfAbsent => {
-            "the only condition of the call: true, false, a word such as `NX` or `upsert`, or one in `words.if-absent`"
+            "the only condition of the call: true, false, a word such as `NX` or `upsert`, or one in `words.if-absent` or `words.if-present`"
         }
         Role::Version => "the only version",
         _ => "true or false",
@@ -326,9 +292,11 @@ impl Roles {
         let mut op = Operation::of(fields, pending);
         let (input, output) = (op.input.clone(), op.output.clone());
         let announced = self.announced.remove(&process).filter(|_| !op.has_call).unwrap_or_default();
-        let stated = stated_fields(mapping, record).filter(|(_, (_, value))| !value.is_nil());
+        let stated = stated_fields(mapping, record).filter(|(role, (_, value))| {
+            !value.is_nil() || matches!(role, Role::IfValue | Role::IfVersion) && mapping.null_demands_absence()
+        });
         let mut stated: Vec<(Role, (&str, &Value))> =
-            stated.filter_map(|(role, field)| Some((op.role_here(role, field)?, field))).collect();
+            stated.filter_map(|(role, field)| Some((op.role_here(role, field, mapping)?, field))).collect();
         self.announce(&process, if op.is_invocation { &stated } else { &[] });
         let lacking = announced.iter().filter(|(_, path, _)| field(record, path).is_none_or(Value::is_nil));
         stated.extend(lacking.map(|(role, path, value)| (*role, (&**path, value))));
@@ -411,13 +379,22 @@ impl Operation {
 
     /// What a field with a stated role is in this record; `None` if it is still unread. One field may have the expected version
     /// in calls and the new one in returns.
-    fn role_here(&self, role: Role, (path, value): (&str, &Value)) -> Option<Role> {
-        let is_new = !self.has_call && !is_unset(value) && self.expected.as_ref() != Some(value);
+    fn role_here(&self, role: Role, (path, value): (&str, &Value), mapping: &HistoryMapping) -> Option<Role> {
+        let shifted = mapping.shifted_version(role, value);
+        let value = shifted.as_ref().unwrap_or(value);
+        let is_new = !self.has_call
+            && (!is_unset(value) || self.is_first_version(value))
+            && self.expected.as_ref() != Some(value);
         match role {
             Role::Version if self.is_invocation && !is_observation(&self.function) && !is_unset(value) => None,
             Role::IfVersion if is_new && VERSION_BESIDE.contains(&&*last_name(path)) => Some(Role::Version),
             _ => Some(role),
         }
+    }
+
+    /// Whether a value would show, as the result, that versions begin at 0. The model then doubts its own violations.
+    fn is_first_version(&self, value: &Value) -> bool {
+        *value == Value::Int(0) && is_put(&self.function)
     }
 
     fn guard(&mut self, name: &str, condition: &Value) {
@@ -461,6 +438,8 @@ impl Operation {
             }
             self.output = self.output.take().filter(|_| is_read);
         }
+        let shifted = mapping.shifted_version(role, value);
+        let value = shifted.as_ref().unwrap_or(value);
         match role {
             Role::Prefix | Role::From | Role::After | Role::To | Role::Limit | Role::Reverse => return false,
             Role::IfVersion | Role::IfValue | Role::IfAbsent if is_read => return is_stated || is_unset(value),
@@ -473,6 +452,7 @@ impl Operation {
             Role::IfVersion | Role::IfValue | Role::IfAbsent if self.is_guarded => {
                 return is_unset(value) || flag == Some(false);
             }
+            Role::IfVersion if value.is_nil() => self.guard(name, &Value::Int(0)),
             Role::IfVersion => self.guard(name, value),
             Role::IfValue if DELETES.contains(&&*self.function) => {
                 (self.input, self.is_guarded, self.name) = (Some(value.clone()), true, Some("compare-and-delete"));
@@ -508,7 +488,10 @@ impl Operation {
             Role::Version if is_read => {
                 self.output = Some(record_of([("value", self.output.take()), (name, Some(value.clone()))]));
             }
-            Role::Version if is_unset(value) || self.output == Some(false.into()) => {}
+            Role::Version if self.output == Some(false.into()) => {}
+            // A struct has 0 in the fields that it does not use.
+            Role::Version
+                if is_unset(value) && !(self.is_first_version(value) && (is_stated || !path.contains('.'))) => {}
             Role::Version => self.output = Some(record_of([(name, Some(value.clone())), ("", None)])),
         }
         self.has_version |= role == Role::Version;
@@ -516,8 +499,12 @@ impl Operation {
     }
 
     fn take_if_absent(&mut self, path: &str, value: &Value, mapping: &HistoryMapping) -> bool {
-        let is_listed = word(value).and_then(|word| mapping.own_meaning(&word)) == Some(Meaning::IfAbsent);
-        let is_demanded = if is_listed { Some(true) } else { demands_absence(path, value) };
+        let listed = word(value).and_then(|word| mapping.own_meaning(&word));
+        if listed == Some(Meaning::IfPresent) {
+            self.guard("if-revision", &Value::str("*"));
+            return true;
+        }
+        let is_demanded = if listed == Some(Meaning::IfAbsent) { Some(true) } else { demands_absence(path, value) };
         if is_demanded == Some(true) {
             self.guard("if-revision", &Value::Int(0));
         }

@@ -22,11 +22,16 @@ pub(crate) fn fields(record: &Value) -> impl Iterator<Item = (&str, &Value)> + C
 }
 
 /// The value at a path such as `Input.Key`, in which `*` is any name or item, and a number an item of a list (-1 is the
-/// last). A column of a table may have the whole path as its name.
+/// last). A column of a table may have the whole path as its name. Of `a|b`, the first that the record has counts.
 pub(crate) fn field<'v>(record: &'v Value, path: &str) -> Option<&'v Value> {
+    field_at(record, path)
+        .or_else(|| path.contains('|').then(|| path.split('|').find_map(|path| field_at(record, path)))?)
+}
+
+fn field_at<'v>(record: &'v Value, path: &str) -> Option<&'v Value> {
     if let Value::List(items) = record {
         let (first, rest) = path.split_once('.').map_or((path, None), |(first, rest)| (first, Some(rest)));
-        let within = |item: &'v Value| rest.map_or(Some(item), |rest| field(item, rest));
+        let within = |item: &'v Value| rest.map_or(Some(item), |rest| field_at(item, rest));
         return match first.parse::<isize>() {
             Ok(at @ 0..) => within(items.get(at.unsigned_abs())?),
             Ok(at) => within(items.get(items.len().checked_sub(at.unsigned_abs())?)?),
@@ -36,8 +41,10 @@ pub(crate) fn field<'v>(record: &'v Value, path: &str) -> Option<&'v Value> {
     let exact = |path: &str| fields(record).find(|(name, _)| *name == path);
     let named = |path: &str| exact(path).or_else(|| fields(record).find(|(name, _)| same_name(name, path)));
     match path.split_once('.') {
-        Some(("*", rest)) => fields(record).find_map(|(_, value)| field(value, rest)),
-        Some((first, rest)) => named(first).and_then(|(_, inner)| field(inner, rest)).or_else(|| Some(named(path)?.1)),
+        Some(("*", rest)) => fields(record).find_map(|(_, value)| field_at(value, rest)),
+        Some((first, rest)) => {
+            named(first).and_then(|(_, inner)| field_at(inner, rest)).or_else(|| Some(named(path)?.1))
+        }
         None if path == "*" => fields(record).next().map(|(_, value)| value),
         None => named(path).map(|(_, value)| value),
     }

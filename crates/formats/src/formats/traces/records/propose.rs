@@ -150,7 +150,7 @@ fn to_do(mapping: &SpanMapping, columns: &Columns<'_>) -> Vec<String> {
     let statuses: Vec<&Value> = mapping.status.iter().flat_map(|path| columns.values(path)).collect();
     if !statuses.iter().all(|status| is_clear(status)) {
         tasks.push(format!(
-            "list the values of the status that mean success in `ok`; it has {}",
+            "list the values of the status that mean success in `ok`, each in quotes; it has {}",
             samples(statuses.into_iter())
         ));
     }

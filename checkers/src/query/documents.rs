@@ -1,0 +1,59 @@
+//! Objects and lists that a store's model takes for the written value. They may be the arguments of the call instead, with a
+//! condition among them. Only a read that returns one whole shows that its parts are data.
+
+use super::Prepared;
+use crate::history::{Operation, Value};
+use crate::vocabulary::fields::{CONDITION, CONTENT, VERSION};
+use crate::vocabulary::{named, parts};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Removes a value, and all that it contains. Readers have limited the depth.
+fn remove_seen(seen: &Value, unseen: &mut BTreeSet<&Value>) {
+    match seen {
+        Value::Map(pairs) => pairs.iter().for_each(|(_, part)| remove_seen(part, unseen)),
+        Value::List(items) => items.iter().for_each(|part| remove_seen(part, unseen)),
+        _ => return,
+    }
+    unseen.remove(seen);
+}
+
+/// The names of the fields, or `*` for the items of a list.
+fn names(document: &Value) -> Vec<&str> {
+    match document {
+        Value::Map(pairs) => pairs.iter().filter_map(|(name, _)| name.as_str()).collect(),
+        _ => vec!["*"],
+    }
+}
+
+impl Prepared<'_> {
+    fn written_document<'o>(&self, function: &str, op: &'o Operation) -> Option<&'o Value> {
+        let is_guarded = |input| named(input, CONDITION).or(named(input, VERSION)).is_some();
+        let value = match (self.entry.id, function, op.input.as_pair()) {
+            ("versioned-kv", _, Some((Value::Nil, _))) => return None,
+            ("versioned-kv", ..) if is_guarded(&op.input) => parts(&op.input, [CONTENT, CONDITION, VERSION])?[0]?,
+            (_, "cas", pair) => pair?.1,
+            (_, "put" | "write", _) => &op.input,
+            _ => return None,
+        };
+        matches!(value, Value::Map(_) | Value::List(_)).then_some(value)
+    }
+
+    /// The parts of written values that no result shows to be stored, each with the first operation that has it.
+    #[doc(hidden)]
+    pub fn unconfirmed_parts(&self) -> BTreeMap<&str, u32> {
+        let history = self.history;
+        let stores_values = matches!(self.entry.id, "register" | "cas-register" | "kv" | "map" | "versioned-kv");
+        let all = (0..).zip(history.operations()).take_while(|_| stores_values);
+        let document = |(index, op)| Some((index, self.written_document(history.function(index as usize), op)?));
+        let written: Vec<(u32, &Value)> = all.filter_map(document).collect();
+        let mut unseen: BTreeSet<&Value> = written.iter().map(|(_, value)| *value).collect();
+        // A change may just repeat its input.
+        let results =
+            history.operations().iter().take_while(|_| !written.is_empty()).filter(|op| op.output != op.input);
+        results.for_each(|op| remove_seen(&op.output, &mut unseen));
+        let seen = written.iter().filter(|(_, value)| !unseen.contains(value));
+        let stored: BTreeSet<&str> = seen.flat_map(|(_, value)| names(value)).collect();
+        let all = written.iter().rev().flat_map(|(index, value)| names(value).into_iter().map(|name| (name, *index)));
+        all.filter(|(name, _)| !stored.contains(name)).collect()
+    }
+}
