@@ -134,6 +134,13 @@ impl<'a> Probe<'a> {
                 self.scope.iter().zip(&self.reads).filter(is_later_read).map(|(id, _)| *id).collect();
             self.muted.extend(reads.into_iter().chain([wrong]));
         }
+        // Too many results are wrong to set them aside one by one, and a counterexample needs none of the others.
+        let has_result =
+            |id: &OperationId| !example.contains(id) && !self.history.operation(*id as u32).output.is_nil();
+        self.muted.extend(self.scope.iter().copied().filter(has_result));
+        if let Some(found) = self.first_wrong(violation).filter(|(wrong, _)| example.contains(wrong)) {
+            return Some(found);
+        }
         let results = example.into_iter().filter(|id| !self.operation(*id).output.is_nil());
         Some((results.max_by_key(|id| self.operation(*id).ret).or(named(violation))?, None))
     }

@@ -423,7 +423,7 @@ fn an_operation_that_the_model_lacks_may_explain_any_read() {
         check("lacking", &operations, ("", &format!("--model {model}")), 3, &["tweak"]);
     }
     for (sum, code) in [(3, 0), (7, 1)] {
-        let operations = ["add 'input':5", "decr 'input':2", &format!("read 'output':{sum}")];
+        let operations = ["read 'output':0", "add 'input':5", "decr 'input':2", &format!("read 'output':{sum}")];
         check("lacking", &operations, ("operations.decr = { f = 'add', input = '-input' }", DENY), code, &[]);
     }
 }

@@ -53,19 +53,20 @@ pub(super) fn take_key(pairs: &mut Vec<(Value, Value)>, paths: &[String]) {
         pairs.iter().position(|(name, _)| name.as_str().is_some_and(|name| name.trim_start_matches(':') == path))
     };
     let further = || paths.iter().filter(|path| !OWN.contains(&path.split('.').next().unwrap_or_default()));
-    if further().next().is_none() || further().any(|path| place(pairs, path).is_none()) {
+    let mut named = paths.iter().filter(|path| *path != "value.0");
+    if further().next().is_none() || named.any(|path| place(pairs, path).is_none()) {
         return;
     }
     let names = further().map(String::as_str).chain(["key"]);
     let mut parts: Vec<Value> = names.filter_map(|path| Some(pairs.remove(place(pairs, path)?).1)).collect();
-    if !paths.iter().any(|path| path == "value.0") {
-        pairs.push((Value::str(":key"), Value::list(parts)));
-    } else if let Some(at) = place(pairs, "value")
-        && let Some([key, rest @ ..]) = pairs[at].1.as_list()
-    {
+    if paths.iter().any(|path| path == "value.0") {
+        // A completion without a pair has the key of its call.
+        let Some(at) = place(pairs, "value") else { return };
+        let Some((key, value)) = pairs[at].1.as_pair() else { return };
         parts.push(key.clone());
-        pairs[at].1 = Value::list([Value::list(parts)].into_iter().chain(rest.iter().cloned()));
+        pairs[at].1 = value.clone();
     }
+    pairs.push((Value::str(":key"), Value::list(parts)));
 }
 
 /// Whether the first bytes contain an operation map at a position where operations begin. Other formats may quote an

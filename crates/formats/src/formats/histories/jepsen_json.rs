@@ -34,6 +34,7 @@ fn recognises(head: &[u8]) -> bool {
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
+    let key = source.options().mapping.key.as_ref().map_or_else(Vec::new, |paths| paths.all().to_vec());
     let (mut events, mut records) = (Events::new(into.key_mode, source), Records::new(source, Notation::Json));
     while let Some((at, record)) = records.next()? {
         let event = record.and_then(|record| event(record, at, &key, &mut events));

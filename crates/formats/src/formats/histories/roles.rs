@@ -481,21 +481,22 @@ impl Operation {
             _ if self.is_refused => {}
             Role::Found => return self.take_found(flag == Some(true)) || is_stated,
             Role::Version if self.has_version => return is_unset(value),
-            Role::Version if is_read && self.output.as_ref().is_none_or(Value::is_nil) => {}
-            Role::Version if is_read && is_unset(value) && self.output.as_ref().is_some_and(is_unset) => {
-                self.output = Some(Value::Nil);
-            }
-            Role::Version if is_read => {
-                self.output = Some(record_of([("value", self.output.take()), (name, Some(value.clone()))]));
-            }
-            Role::Version if self.output == Some(false.into()) => {}
             // A struct has 0 in the fields that it does not use.
-            Role::Version
-                if is_unset(value) && !(self.is_first_version(value) && (is_stated || !path.contains('.'))) => {}
-            Role::Version => self.output = Some(record_of([(name, Some(value.clone())), ("", None)])),
+            Role::Version => self.take_version(name, value, is_stated || !path.contains('.')),
         }
-        self.has_version |= role == Role::Version;
         true
+    }
+
+    fn take_version(&mut self, name: &str, version: &Value, may_be_zero: bool) {
+        let is_read = is_observation(&self.function);
+        let is_missing = is_unset(version) && !(may_be_zero && self.is_first_version(version));
+        self.output = match self.output.take() {
+            absent @ (None | Some(Value::Nil)) if is_read => absent,
+            Some(value) if is_read && is_missing && is_unset(&value) => Some(Value::Nil),
+            output if !is_read && (is_missing || output == Some(false.into())) => output,
+            value => Some(record_of([("value", value.filter(|_| is_read)), (name, Some(version.clone()))])),
+        };
+        self.has_version = true;
     }
 
     fn take_if_absent(&mut self, path: &str, value: &Value, mapping: &HistoryMapping) -> bool {
