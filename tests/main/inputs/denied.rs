@@ -448,3 +448,23 @@ fn a_field_of_jepsens_maps_can_be_a_part_of_the_key() {
         }
     }
 }
+
+#[test]
+fn what_the_mapping_names_needs_no_further_line() {
+    let dry = ["put 'input':1,'options':{}", "put 'input':2,'options':{'dry':true}", "get 'output':2"];
+    check("named", &dry, ("roles.'options.dry' = 'refused'", DENY), 1, &[]);
+    let stored = "operations.add = 'put-if-absent'\nroles.said = 'outcome'\nwords = { ok = 'Y', mismatch = 'N' }";
+    let swap = "value = 'item'\noperations.swap = { f = 'cas', input = ['old', 'item'], output = 'won' }";
+    for (said, old, code) in [("N", 1, 0), ("Y", 5, 1)] {
+        check(
+            "named",
+            &["add 'input':1,'said':'Y'", &format!("add 'input':2,'said':'{said}'"), "get 'output':1"],
+            (stored, DENY),
+            code,
+            &[],
+        );
+        check("named", &["put 'item':1", &format!("swap 'item':2,'old':{old},'won':true")], (swap, DENY), code, &[]);
+    }
+    let folder = folder("nameless", &[("h", br#"{"who":"ann","op":"put","value":1,"start":0,"end":1}"#)]);
+    expect(&folder, "init --from h", 0, &["no field looks like `process`", "## \"who\": \"ann\""]);
+}

@@ -5,6 +5,7 @@ use super::cells::{at, is_error, is_zero, text, value_at};
 use super::clock::Clock;
 use super::events::{Kind, brief, without_results};
 use super::infer::{self, Inferred};
+use super::inventory::covers;
 use super::jsonl_line::{Fields, Says};
 use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping, Role};
 use super::refusal::Refusal;
@@ -185,7 +186,11 @@ impl Mapper {
         let is_error = |path: &String| self.inferred.mapping.error.is_none() && ERROR.contains(&&**path);
         let has_failed = matches!(found.kind.or(found.status), Some(Kind::Fail | Kind::Info));
         for (path, value) in leftovers.iter().chain(others.iter().filter(|(_, value)| !has_role(value))) {
-            if !(is_error(path) && (has_failed || is_zero(value))) {
+            // An empty object only lacks the parts that the mapping names.
+            let is_parent =
+                || mapping.paths().chain(mapping.roles.keys()).any(|named| covers(&format!("{path}.*"), named));
+            let is_empty = matches!(value, Value::Map(parts) if parts.is_empty()) || value.is_nil();
+            if !(is_empty && is_parent() || is_error(path) && (has_failed || is_zero(value))) {
                 inventory.note(at, function, (path, value));
             }
         }
@@ -457,12 +462,16 @@ impl Mapper {
         fields.input = get(own_input.or(mapping.input.as_ref()), "input");
         fields.output = get(own_output.or(mapping.output.as_ref()), "output");
         let value = get(mapping.value.as_ref(), "value");
+        let is_value_in = |own: Option<&OneOrMore>| {
+            own.zip(mapping.value.as_ref())
+                .is_some_and(|(own, value)| value.all().iter().all(|path| own.all().contains(path)))
+        };
         match fields.kind {
             Some(Kind::Invoke) if own_input.is_some() => {}
             Some(Kind::Ok) if own_output.is_some() || *has_structs && fields.output.is_some() => {}
             Some(Kind::Ok) if fields.output.is_some() && mapping.output.is_some() => {}
             Some(_) => fields.value = value,
-            None if value.is_none() => {}
+            None if value.is_none() || is_value_in(own_input) => {}
             None if function == "txn" && fields.output.is_none() => {
                 fields.input = fields.input.take().or_else(|| Some(without_results(value.as_ref()?.as_list()?)));
                 fields.output = value;
@@ -480,20 +489,7 @@ impl Mapper {
             None => return Err("expected `input` and `output` in a complete operation, not `value` beside them".into()),
         }
         if *has_structs && !self.is_literal {
-            let (is_call, is_return) = (fields.kind == Some(Kind::Invoke), fields.kind == Some(Kind::Ok));
-            let output = fields.output.as_ref().or(fields.value.as_ref().filter(|_| is_return));
-            self.reads_empty_text |= is_read && output.and_then(Value::as_str) == Some("");
-            if own_input.is_none() && DELETES.contains(&&*plain_name(function)) {
-                fields.input.take_if(|value| is_zero(value));
-                fields.value.take_if(|value| is_call && is_zero(value));
-            }
-            let (unset, is_own) =
-                if is_read { (&mut fields.input, own_input) } else { (&mut fields.output, own_output) };
-            let event = Some(&mut fields.value).filter(|_| if is_read { is_call } else { is_return });
-            let is_unset = is_own.is_none() && (is_read || !has_number(function));
-            for slot in [Some(unset), event].into_iter().flatten().filter(|_| is_unset) {
-                slot.take_if(|value| is_zero(value) && value.as_bool().is_none());
-            }
+            self.reads_empty_text |= forget_zeros(function, [own_input, own_output], fields);
         }
         fields.function = Some(function.to_owned().into());
         Ok(())
@@ -525,6 +521,29 @@ impl Mapper {
         }
         self.unused.report(source, into);
     }
+}
+
+/// Removes the values that a struct for all operations has left at zero. Returns whether a read returned an empty text.
+fn forget_zeros(
+    function: &str,
+    [own_input, own_output]: [Option<&OneOrMore>; 2],
+    fields: &mut Fields<'static>,
+) -> bool {
+    let is_read = is_observation(function);
+    let (is_call, is_return) = (fields.kind == Some(Kind::Invoke), fields.kind == Some(Kind::Ok));
+    let output = fields.output.as_ref().or(fields.value.as_ref().filter(|_| is_return));
+    let reads_empty_text = is_read && output.and_then(Value::as_str) == Some("");
+    if own_input.is_none() && DELETES.contains(&&*plain_name(function)) {
+        fields.input.take_if(|value| is_zero(value));
+        fields.value.take_if(|value| is_call && is_zero(value));
+    }
+    let (unset, is_own) = if is_read { (&mut fields.input, own_input) } else { (&mut fields.output, own_output) };
+    let event = Some(&mut fields.value).filter(|_| if is_read { is_call } else { is_return });
+    let is_unset = is_own.is_none() && (is_read || !has_number(function));
+    for slot in [Some(unset), event].into_iter().flatten().filter(|_| is_unset) {
+        slot.take_if(|value| is_zero(value) && value.as_bool().is_none());
+    }
+    reads_empty_text
 }
 
 /// Whether all values are pairs, and a read is called with `[key, null]`.

@@ -9,7 +9,7 @@ use super::mapper::meaning_of_code;
 use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
 use super::refusal::Refusal;
 use crate::formats::input::lines::At;
-use crate::formats::syntax::names::{field, fields, word};
+use crate::formats::syntax::names::{field, fields, leaves, word};
 use crate::formats::syntax::parquet_rows;
 use crate::formats::syntax::records::{self, Notation, SAMPLE};
 use crate::formats::{HEAD, KeyMode, ReadOptions, Reading, Source};
@@ -41,6 +41,13 @@ pub fn proposed_mapping(path: &Path) -> Result<String, String> {
     let mut text = String::new();
     for (missing, _) in needed.iter().filter(|(_, is_there)| !is_there) {
         text += &format!("# To do: no field looks like {missing}; name it.\n");
+    }
+    // Without these, no record can be read, and so none has shown its fields.
+    if !text.is_empty() {
+        let paths: BTreeSet<String> =
+            records.iter().flat_map(|record| leaves(fields(record))).map(|(path, _)| path).collect();
+        let others = paths.iter().filter(|path| mapping.paths().all(|known| known != *path));
+        text.extend(others.map(|path| format!("## {}: {}\n", quoted(path), samples(&records, path))));
     }
     let mut choices = Vec::new();
     for (meaning, words) in words.iter().filter(|(meaning, _)| !mapping.words.contains_key(meaning)) {

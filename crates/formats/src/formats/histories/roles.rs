@@ -558,6 +558,14 @@ impl Operation {
             (None, None) if !is_stated && *value == Value::Bool(true) => return false,
             (own, _) => match own.or_else(|| mapping.meaning(&word)).or(is_timeout(&word).then_some(Meaning::Info)) {
                 Some(Meaning::Ok) if self.is_plain_delete() && says_deleted(value) => return self.take_found(true),
+                Some(Meaning::Ok)
+                    if is_stated
+                        && ATTEMPTS.contains(&&*self.function)
+                        && self.output.is_none()
+                        && mapping.words.contains_key(&Meaning::Mismatch) =>
+                {
+                    self.output = Some(true.into())
+                }
                 Some(Meaning::Ok | Meaning::Return) => {}
                 Some(Meaning::Fail) => self.outcome = Some(Kind::Fail),
                 Some(Meaning::Info) => self.outcome = Some(Kind::Info),
