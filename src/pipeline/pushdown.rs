@@ -35,6 +35,8 @@ pub struct Scale {
     pub partition_spans: u64,
     /// It computes what can't be merged from a sample of this size.
     pub sample_spans: u64,
+    /// The merged samples of one question for root causes take at most this much.
+    pub answer_bytes: u64,
 }
 
 impl Scale {
@@ -53,6 +55,7 @@ impl Scale {
             exact_durations: 1 << 24,
             partition_spans: in_a_task,
             sample_spans: in_a_task,
+            answer_bytes: memory / 8,
         }
     }
 

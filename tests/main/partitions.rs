@@ -16,6 +16,7 @@ const TINY: Scale = Scale {
     exact_durations: usize::MAX,
     partition_spans: 400,
     sample_spans: u32::MAX as u64,
+    answer_bytes: u64::MAX,
 };
 
 /// The ids of a recording's traces fit, but not their spans.
@@ -347,4 +348,22 @@ fn logs_are_joined_in_partitions() {
     let expected = pipeline::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
     assert_eq!((&found.inputs, &found.analysis.findings), (&expected.inputs, &expected.analysis.findings));
     assert_eq!((found.inputs[0].ignored.duplicates, found.inputs[1].ignored.logs), (1, 0));
+}
+
+#[test]
+fn causes_come_from_all_selected_traces_and_survive_smaller_samples() {
+    let (folder, context) = (folder("causes"), Context::default());
+    let inputs = Inputs::new(["testdata/rides/locked-table.jsonl.zst"]);
+    for filter in [Filter::default(), filters()[2].clone()] {
+        let options = AnalyzeOptions { filter, search: true, ..AnalyzeOptions::default() };
+        let expected = pipeline::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap().analysis;
+        for answer_bytes in [u64::MAX, 0] {
+            let spill = (Scale { sample_spans: 2000, answer_bytes, ..SMALL }, &*folder);
+            let found = analyze_in_partitions(&options, (&inputs, &[]), spill, &context).unwrap().unwrap();
+            let [cause, right] = [&found.analysis, &expected].map(|analysis| &analysis.root_causes[0]);
+            assert_eq!((&cause.service, &found.analysis.compared), (&right.service, &expected.compared));
+            assert_eq!(found.remarks.iter().any(|remark| remark.text.contains("smaller samples")), answer_bytes == 0);
+            assert!(answer_bytes == 0 || cause.score == right.score);
+        }
+    }
 }

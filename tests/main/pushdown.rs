@@ -18,6 +18,7 @@ const TINY: Scale = Scale {
     exact_durations: usize::MAX,
     partition_spans: 50,
     sample_spans: 1,
+    answer_bytes: u64::MAX,
 };
 
 struct Dice(u64);

@@ -7,6 +7,7 @@ use crate::outcome::{FullReport, InputAccount, Report, Unknown};
 use crate::pipeline::logs::WaitingLogs;
 use crate::pipeline::pushdown::{Catalog, Scale};
 use crate::pipeline::{AnalyzeOptions, Context, Done, Inputs};
+use std::cell::Cell;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
@@ -51,8 +52,8 @@ pub(in crate::pipeline) fn in_partitions(
         is_local: true,
     };
     let worker = Worker::Analyze(options);
-    let (piece_spans, shuffles, logs) = (scale.partition_spans as usize, Vec::new(), Mutex::default());
-    let mut engine = LocalEngine { worker, inputs, context, folder, piece_spans, shuffles, logs };
+    let (shuffles, logs, rounds) = Default::default();
+    let mut engine = LocalEngine { worker, inputs, context, folder, scale, shuffles, logs, rounds };
     let report = super::traces::analysis(&job, (&mut engine, division), context);
     Some(report.or_else(|message| {
         let cause = context.stopped().ok_or(message)?;
@@ -136,40 +137,64 @@ fn failure(folder: &str, error: &io::Error) -> String {
     format!("temporary files in {folder}: {error}; set TMPDIR to a folder with more space, or raise --max-memory")
 }
 
-struct LocalEngine<'a> {
+pub(crate) struct LocalEngine<'a> {
     worker: Worker<'a>,
     inputs: &'a Inputs,
     context: &'a Context,
     folder: &'a Path,
-    piece_spans: usize,
+    pub(super) scale: Scale,
     shuffles: Vec<Shuffle>,
     logs: Mutex<WaitingLogs>,
+    rounds: Cell<usize>,
 }
 
-impl Engine for LocalEngine<'_> {
-    fn run(&mut self, round: &Round, reply: Reply<'_>) -> Result<(), String> {
+impl LocalEngine<'_> {
+    /// Lets `work` do each task of a round, so that what they share need not be serialized. Returns the blocks that they have sent.
+    pub(super) fn each_task(
+        &self,
+        round: &Round,
+        mut work: impl FnMut(&Task<'_>) -> Result<(), String>,
+    ) -> Result<Shuffle, String> {
         let shuffle = Mutex::new(Shuffle::create(self.folder, round.partitions)?);
-        let spill = Spill { shuffle: &shuffle, logs: &self.logs, piece_spans: self.piece_spans };
+        let spill =
+            Some(Spill { shuffle: &shuffle, logs: &self.logs, piece_spans: self.scale.partition_spans as usize });
         let tasks = match &round.source {
             Source::Blocks(blocks) => blocks.len(),
             Source::Shuffle(number) => self.shuffles[*number].blocks.len(),
         };
-        let stage = format!("partitions, round {}", self.shuffles.len());
+        self.rounds.update(|rounds| rounds + 1);
+        let stage = format!("partitions, round {}", self.rounds.get());
         for number in 0..tasks {
             self.context.at(&stage, Done::Items(number as u64, tasks as u64));
             let blocks = match &round.source {
                 Source::Blocks(blocks) => vec![blocks[number].clone()],
                 Source::Shuffle(shuffle) => self.shuffles[*shuffle].read(number)?,
             };
-            let (inputs, context) = (self.inputs, self.context);
-            let task = Task { number, order: &round.order, blocks: &blocks, inputs, context, spill: Some(spill) };
-            let output = self.worker.run(&task)?;
-            spill.send(output.blocks)?;
-            reply(&output.reply)?;
+            work(&Task {
+                number,
+                order: &round.order,
+                blocks: &blocks,
+                inputs: self.inputs,
+                context: self.context,
+                spill,
+            })?;
         }
-        if round.partitions > 0 {
-            self.shuffles.push(shuffle.into_inner().unwrap_or_else(PoisonError::into_inner));
-        }
+        Ok(shuffle.into_inner().unwrap_or_else(PoisonError::into_inner))
+    }
+}
+
+impl Engine for LocalEngine<'_> {
+    fn run(&mut self, round: &Round, reply: Reply<'_>) -> Result<(), String> {
+        let shuffle = self.each_task(round, |task| {
+            let output = self.worker.run(task)?;
+            task.spill.map_or(Ok(()), |spill| spill.send(output.blocks))?;
+            reply(&output.reply)
+        })?;
+        self.shuffles.extend((round.partitions > 0).then_some(shuffle));
         Ok(())
+    }
+
+    fn local(&self) -> Option<&LocalEngine<'_>> {
+        Some(self)
     }
 }

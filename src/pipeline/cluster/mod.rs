@@ -32,6 +32,11 @@ use std::collections::BTreeMap;
 pub(crate) trait Engine {
     /// Runs the tasks of a round, and passes on their replies in any order.
     fn run(&mut self, round: &Round, reply: Reply<'_>) -> Result<(), String>;
+
+    /// The engine itself, if its tasks run in this process.
+    fn local(&self) -> Option<&local::LocalEngine<'_>> {
+        None
+    }
 }
 
 pub(crate) type Reply<'a> = &'a mut dyn FnMut(&[u8]) -> Result<(), String>;

@@ -24,8 +24,8 @@ impl RequestKinds {
     pub(crate) fn route(&self, span: StoredSpan<'_>) -> u64 {
         let mut keys = self.0.iter().filter(|_| span.kind() != SpanKind::Client);
         let Some(Any::Str(route)) = keys.find_map(|key| span.attribute(*key)) else { return 0 };
-        let path = span.store().text(route).split('?').next().unwrap_or_default();
-        let words = path.split('/').filter(|word| !word.bytes().any(|byte| byte.is_ascii_digit()));
+        let path = span.store().text(route).split(['?']).next().unwrap_or_default();
+        let words = path.split(['/']).filter(|word| !word.bytes().any(|byte| byte.is_ascii_digit()));
         words.fold(0, |hash, word| mixed(hash ^ hashed(word)))
     }
 }

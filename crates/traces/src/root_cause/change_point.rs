@@ -142,8 +142,8 @@ fn candidates(blocks: &Blocks, segmenter: &Segmenter) -> Vec<Candidate> {
 /// The score of the worse side of a period, and whether that is the high one; nothing if neither is worth a report. `known`
 /// collects the suspects of the periods so far: their incidents lie on one side of this period, and do not make it the worse one.
 fn worse_side([low, high]: &[Traffic; 2], candidate: &Candidate, known: &mut Vec<String>) -> Option<(f64, bool)> {
-    let mut causes = [[high, low], [low, high]]
-        .map(|[normal, now]| causes::find(Contrast { normal, now, baseline: Baseline::Period }));
+    let find = |normal, now| causes::find(Contrast { normal, now, baseline: Baseline::Period });
+    let mut causes = <[_; 2]>::from(rayon::join(|| find(high, low), || find(low, high)));
     let is_new = |cause: &Cause<'_>| !known.contains(&cause.reported.service);
     if causes.iter().any(|causes| causes.first().is_some_and(is_new)) {
         causes.iter_mut().for_each(|causes| causes.retain(is_new));

@@ -21,9 +21,10 @@ pub struct Question {
 }
 
 impl Question {
+    /// For one of so many `parts` into which a hash divides the traces.
     #[doc(hidden)]
-    pub fn answer(&self, mut part: SpanStore) -> Answer {
-        with_census(&mut part, self.setting.as_ref(), |census| census.answer(&self.asked))
+    pub fn answer(&self, mut part: SpanStore, parts: usize) -> Answer {
+        with_census(&mut part, self.setting.as_ref(), |census| census.answer(&self.asked, parts))
     }
 }
 
@@ -81,8 +82,17 @@ fn polled<T, E>(
     ask: Ask<'_, E>,
     search: impl FnOnce(&mut Poll<'_, E>) -> Result<T, E>,
 ) -> Result<(T, Setting), E> {
-    let setting = ask(Question { is_reference, asked: Asked::Setting, setting: None })?.setting;
-    let ask = &mut |asked| ask(Question { is_reference, asked, setting: Some(setting.clone()) });
+    let mut first = ask(Question { is_reference, asked: Asked::Setting, setting: None })?;
+    let setting = std::mem::take(&mut first.setting);
+    // The instances of a service may all be in different parts.
+    let processes = setting.processes.iter();
+    first.survey.has_peers = processes.clone().zip(processes.skip(1)).any(|(one, next)| one.service == next.service);
+    let mut first = Some(first);
+    let ask =
+        &mut |asked| match first.take_if(|_| matches!(asked, Asked::Survey { beside: None, without_failed: false })) {
+            Some(known) => Ok(known),
+            None => ask(Question { is_reference, asked, setting: Some(setting.clone()) }),
+        };
     Ok((search(&mut Poll { ask, has_weights: setting.has_weights })?, setting))
 }
 
@@ -134,9 +144,9 @@ mod tests {
             let parts = [0, 1, 2].map(|part| requests(failing_percent, |trace| mixed(!trace) % 3 == part));
             let Ok(counts) = Counts::new::<Infallible>(false, &mut |question| {
                 let mut sum = Answer::default();
-                for mut of_part in parts.iter().map(|part| question.answer(part.clone())) {
-                    of_part.keep_share(parts.len());
-                    sum.merge(of_part);
+                for part in &parts {
+                    sum.merge(question.answer(part.clone(), parts.len()));
+                    assert!(!sum.fit(u64::MAX));
                 }
                 Ok(sum)
             });

@@ -6,7 +6,7 @@ use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};
 
 /// Number of requests in a sample: enough to notice that 2 % of them became slow.
-const MAX_REQUESTS: usize = 800;
+pub(super) const MAX_REQUESTS: usize = 800;
 
 /// The calls of one request at one place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -38,6 +38,8 @@ pub(super) struct Samples {
     /// Number of spans from which the sample was drawn.
     pub spans: u64,
     kept: Vec<Observation>,
+    /// A smaller size than usual, if memory is short.
+    limit: Option<usize>,
     /// While spans are added: the smallest key that was left out. Larger ones are not kept either.
     #[serde(skip)]
     left_out: Option<u64>,
@@ -47,6 +49,9 @@ impl Samples {
     /// The spans of a request must be added one after the other.
     pub(super) fn add(&mut self, request: Request, span: StoredSpan<'_>, ns: u64) {
         self.spans += 1;
+        if self.left_out.is_some_and(|left_out| request.key >= left_out) {
+            return;
+        }
         // A message waits before its span begins.
         let whole_ns = span.duration().max(ns);
         if let Some(last) = self.kept.last_mut().filter(|last| last.key == request.key) {
@@ -82,7 +87,9 @@ impl Samples {
     /// Adds other requests. Call [`Self::trim`] after the last.
     pub(super) fn merge(&mut self, other: Self) {
         self.spans += other.spans;
-        self.kept.extend(other.kept);
+        // Most of what a part adds to a large sample is beyond its last key.
+        let last = self.limit.map_or(u64::MAX, |_| self.complete_up_to());
+        self.kept.extend(other.kept.into_iter().filter(|request| request.key <= last));
         if self.kept.len() >= 2 * MAX_REQUESTS {
             self.trim();
         }
@@ -101,11 +108,20 @@ impl Samples {
         self.shrink();
         self.left_out = None;
         self.kept.sort_unstable();
+        self.kept.truncate(self.limit.unwrap_or(MAX_REQUESTS));
+        self.kept.shrink_to_fit();
+    }
+
+    /// From now on, a trimmed sample has at most so many requests.
+    pub(super) fn limit(&mut self, requests: usize) {
+        self.limit = Some(requests.min(self.limit.unwrap_or(MAX_REQUESTS)));
+        self.trim();
     }
 
     /// Keeps what a trimmed sample can add to that of so many random parts: twice its expected share, and a margin for chance.
     pub(super) fn keep_share(&mut self, parts: usize) {
         self.kept.truncate(2 * MAX_REQUESTS / parts.max(1) + 32);
+        self.kept.shrink_to_fit();
     }
 
     /// A quantile of the durations of calls in nanoseconds; 0 if there are none.
@@ -116,7 +132,7 @@ impl Samples {
 
     /// The key up to which a trimmed sample has all requests.
     pub(super) fn complete_up_to(&self) -> u64 {
-        self.kept.get(MAX_REQUESTS - 1).map_or(u64::MAX, |last| last.key)
+        self.kept.get(self.limit.unwrap_or(MAX_REQUESTS) - 1).map_or(u64::MAX, |last| last.key)
     }
 
     pub(super) fn kept(&self) -> &[Observation] {

@@ -145,6 +145,17 @@ impl Traffic {
         self.samples().for_each(|samples| samples.keep_share(parts));
     }
 
+    /// Limits the samples of single instances, which are most of all, to so many requests, and the others to eight times as many.
+    /// Returns the number of all that are kept.
+    pub(super) fn limit_samples(&mut self, requests: usize) -> usize {
+        self.timings
+            .values_mut()
+            .flat_map(|times| times.sites.values_mut())
+            .for_each(|samples| samples.limit(requests));
+        self.samples().for_each(|samples| samples.limit(8 * requests));
+        self.samples().map(|samples| samples.kept().len()).sum()
+    }
+
     fn samples(&mut self) -> impl Iterator<Item = &mut Samples> {
         let runs = self.runs.values_mut().map(|runs| &mut runs.durations);
         let timings = self.timings.values_mut().flat_map(Times::samples);

@@ -454,6 +454,7 @@ impl<'a> StoredSpan<'a> {
     }
 
     /// The value of the attribute with this key.
+    #[inline]
     pub fn attribute(self, key: Sym) -> Option<Any> {
         self.store.attributes.find(self.attributes(), key)
     }

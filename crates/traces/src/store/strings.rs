@@ -124,7 +124,10 @@ impl Strings {
 
     fn find_all<'a>(&self, texts: &[&'a str]) -> foldhash::HashMap<&'a str, Option<Sym>> {
         let mut symbols: foldhash::HashMap<&str, Option<Sym>> = texts.iter().map(|text| (*text, None)).collect();
-        for (sym, text) in self.iter() {
+        // Its length and its first byte rule out most strings, faster than their hashes would.
+        let slot = |text: &str| text.len() % 64 * 256 + usize::from(text.bytes().next().unwrap_or(0));
+        let slots: fixedbitset::FixedBitSet = texts.iter().map(|text| slot(text)).collect();
+        for (sym, text) in self.iter().filter(|(_, text)| slots.contains(slot(text))) {
             if let Some(found) = symbols.get_mut(text).filter(|_| self.unused.binary_search(&sym).is_err()) {
                 *found = Some(sym);
             }

@@ -63,7 +63,10 @@ pub(super) fn work(options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, 
         Order::Count(agreed) => tasks::count(&agreed, options, task),
         Order::Answer(agreed, question) => questions::answer(&agreed, &question.open()?, task),
         Order::Merge(agreed, question) => questions::merge(&agreed, &question.open()?, task),
-        Order::Conclude(agreed, counts) => tasks::conclude(&agreed, counts.as_ref(), options, task),
+        Order::Conclude(agreed, counts) => {
+            let counts = counts.map(|counts| counts.open()).transpose()?;
+            task.reply(Vec::new(), &tasks::conclude(&agreed, counts.as_ref(), options, task)?)
+        }
     }
 }
 
@@ -168,9 +171,19 @@ fn count(
     remark(report, (agreed, sent_on), division, context);
     context.begin("root causes");
     let asks = agreed.is_sampled() && (agreed.has_reference || job.options.searches());
-    let counts = asks.then(|| questions::count(engine, agreed, &sent)).transpose()?;
-    let round = Round { order: to_json(&Order::Conclude(agreed.clone(), counts))?, source: BY_KIND, partitions: 0 };
-    for (partition, concluded) in replies::<Concluded>(engine, &round, sent_on.len())?.into_iter().enumerate() {
+    let (counts, is_thinned) = asks.then(|| questions::count(engine, agreed, &sent)).transpose()?.unzip();
+    let thinned = "root causes compare smaller samples of durations than they would with more memory";
+    report.remark("--max-memory", RemarkKind::Assumption, (is_thinned == Some(true)).then(|| thinned.to_owned()));
+    let (mut round, mut all) = (Round { order: Vec::new(), source: BY_KIND, partitions: 0 }, Vec::<Concluded>::new());
+    if let Some(engine) = engine.local() {
+        engine.each_task(&round, |task| {
+            tasks::conclude(agreed, counts.as_ref(), job.options, task).map(|one| all.push(one))
+        })?;
+    } else {
+        round.order = to_json(&Order::Conclude(agreed.clone(), counts.as_ref().map(Packed::new)))?;
+        all = replies(engine, &round, sent_on.len())?;
+    }
+    for (partition, concluded) in all.into_iter().enumerate() {
         verify(partition, sent_on[partition], concluded.received, "spans")?;
         totals.merge(concluded.totals);
         if partition == SAMPLE {

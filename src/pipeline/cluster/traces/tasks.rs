@@ -10,7 +10,7 @@ use crate::detect::Tallies;
 use crate::outcome::{Analysis, Extent, FullReport};
 use crate::pipeline::AnalyzeOptions;
 use crate::pipeline::analyze::{Part, look};
-use crate::pipeline::cluster::{Output, Packed, Task};
+use crate::pipeline::cluster::{Output, Task};
 use crate::pipeline::division::SeenValues;
 use crate::root_cause::Counts;
 use crate::statistics::mixed;
@@ -117,10 +117,10 @@ pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) 
 /// Counts the related traces together, or analyzes the sample as one machine would. The root causes are those of `counts`, if any.
 pub(super) fn conclude(
     agreed: &Agreed,
-    counts: Option<&Packed>,
+    counts: Option<&Counts>,
     options: &AnalyzeOptions,
     task: &Task<'_>,
-) -> Result<Output, String> {
+) -> Result<Concluded, String> {
     let [read, normal] = [false, true].map(|is_reference| decode(task, is_reference, &[]));
     let (read, normal) = (read?.store, normal?.store);
     let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
@@ -136,10 +136,10 @@ pub(super) fn conclude(
         look(&sample, Part::default(), &options, task.context, &mut report);
         task.context.exhibit_traces(&sample, &report);
         concluded.analysis = report.report.analysis;
-        if let Some(counts) = counts.map(Packed::open::<Counts>).transpose()? {
+        if let Some(counts) = counts {
             counts.compare(sample, &mut concluded.analysis);
         }
     }
     task.unless_stopped()?;
-    task.reply(Vec::new(), &concluded)
+    Ok(concluded)
 }

@@ -16,17 +16,24 @@ pub(super) use survey::Survey;
 use super::calls::Calls;
 use super::draw::Thinning;
 use super::odds::{Evening, Odds};
+use super::samples::{MAX_REQUESTS, Observation};
 use super::setting::Setting;
+use super::significance::MIN_REQUESTS;
 use super::traffic::{Purpose, Traffic};
 use crate::store::{StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
 use std::convert::Infallible;
+use std::ops::Range;
 
 /// What to count.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Asked {
+    /// With a survey of all traces.
     Setting,
-    Survey { beside: Option<Period>, without_failed: bool },
+    Survey {
+        beside: Option<Period>,
+        without_failed: bool,
+    },
     Odds(Vec<Sides>),
     Blocks(Timeline, Thinning, Evening),
     Sides(Vec<(Sides, Evening)>),
@@ -37,7 +44,7 @@ pub(super) enum Asked {
 #[doc(hidden)]
 pub struct Answer {
     pub(super) setting: Setting,
-    survey: Survey,
+    pub(super) survey: Survey,
     odds: Vec<Odds>,
     blocks: Blocks,
     sides: Vec<Counted>,
@@ -110,12 +117,18 @@ impl Answer {
         }
     }
 
-    /// Makes it small, if it is that of one of so many parts into which a hash divides the traces.
+    /// Makes the samples smaller until they take at most so many bytes, or are too small for a test. Returns whether it had to.
     #[doc(hidden)]
-    pub fn keep_share(&mut self, parts: usize) {
-        self.survey.keep_share(parts);
-        self.odds.iter_mut().for_each(|odds| odds.keep_share(parts));
-        self.sides.iter_mut().flat_map(|of| &mut of.traffic).for_each(|traffic| traffic.keep_share(parts));
+    pub fn fit(&mut self, bytes: u64) -> bool {
+        let mut requests = MAX_REQUESTS;
+        loop {
+            let kept: usize =
+                self.sides.iter_mut().flat_map(|of| &mut of.traffic).map(|side| side.limit_samples(requests)).sum();
+            if (kept * size_of::<Observation>()) as u64 <= bytes || requests / 2 < MIN_REQUESTS {
+                return requests < MAX_REQUESTS;
+            }
+            requests /= 2;
+        }
     }
 }
 
@@ -130,14 +143,18 @@ impl<'a> Census<'a> {
     /// Lets a search ask these traces.
     pub(super) fn polled<T>(&self, search: impl FnOnce(&mut Poll<'_, Infallible>) -> Result<T, Infallible>) -> T {
         let Ok(found) =
-            search(&mut Poll { ask: &mut |asked| Ok(self.answer(&asked)), has_weights: self.calls.has_weights() });
+            search(&mut Poll { ask: &mut |asked| Ok(self.answer(&asked, 1)), has_weights: self.calls.has_weights() });
         found
     }
 
-    pub(super) fn answer(&self, asked: &Asked) -> Answer {
+    /// If these traces are one of several `parts` into which a hash divides all, its samples have only their share.
+    pub(super) fn answer(&self, asked: &Asked, parts: usize) -> Answer {
         let mut answer = Answer::default();
         match asked {
-            Asked::Setting => answer.setting = Setting::new(self.calls),
+            Asked::Setting => {
+                answer.setting = Setting::new(self.calls);
+                answer.survey = Survey::new(self, None, false);
+            }
             Asked::Survey { beside, without_failed } => {
                 answer.survey = Survey::new(self, beside.as_ref(), *without_failed);
             }
@@ -146,8 +163,12 @@ impl<'a> Census<'a> {
                 let weights = evening.weights(self.calls, |trace| timeline.block(self, trace).map(|_| 0));
                 answer.blocks = Blocks::new(self, timeline, thinning, &weights);
             }
-            Asked::Sides(all) => answer.sides = all.iter().map(|(sides, evening)| self.count(sides, evening)).collect(),
+            Asked::Sides(all) => {
+                answer.sides = all.iter().map(|(sides, evening)| self.count(sides, evening, parts)).collect()
+            }
         }
+        answer.survey.keep_share(parts);
+        answer.odds.iter_mut().for_each(|odds| odds.keep_share(parts));
         answer
     }
 
@@ -156,7 +177,7 @@ impl<'a> Census<'a> {
         Odds::new(self.calls, |trace| sides.group(side[trace]))
     }
 
-    fn count(&self, sides: &Sides, evening: &Evening) -> Counted {
+    fn count(&self, sides: &Sides, evening: &Evening, parts: usize) -> Counted {
         let calls = self.calls;
         let side = sides.of_traces(self);
         let weights = evening.weights(calls, |trace| sides.group(side[trace]));
@@ -172,8 +193,17 @@ impl<'a> Census<'a> {
                 .into_iter()
                 .for_each(|is_now| requests[usize::from(is_now)] += calls.sampling.weight(root));
         }
-        let traffic = Traffic::<Sym>::count(calls, |trace| side[trace].map(usize::from), &weights, purpose);
-        Counted { traffic: traffic.map(|side| side.named(calls)), requests }
+        let count = |traces: Range<usize>| {
+            let window = |trace: usize| side[trace].filter(|_| traces.contains(&trace)).map(usize::from);
+            Traffic::<Sym>::count::<2>(calls, window, &weights, purpose).map(|side| side.named(calls))
+        };
+        // This is the longest step of an analysis. Each further thread would need samples of its own.
+        let middle = side.len() / rayon::current_num_threads().min(2);
+        let (mut traffic, rest) =
+            rayon::join(|| count(0..middle), || (middle < side.len()).then(|| count(middle..side.len())));
+        traffic.iter_mut().zip(rest.into_iter().flatten()).for_each(|(ours, theirs)| ours.merge(theirs));
+        traffic.iter_mut().for_each(|side| side.keep_share(parts));
+        Counted { traffic, requests }
     }
 
     fn root(&self, trace: usize) -> Option<StoredSpan<'a>> {
