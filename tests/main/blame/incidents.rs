@@ -189,3 +189,14 @@ fn a_new_statement_that_fails_with_the_known_ones_is_the_fault_of_the_database()
     assert_eq!(services(&causes), ["postgresql"]);
     assert!(causes[0].reason.contains("with database status 53100"), "{}", causes[0].reason);
 }
+
+#[test]
+fn all_callers_of_a_cause_and_its_repetitions_stand_below_it() {
+    for name in ["slow-dns", "n-plus-one"] {
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
+        command.current_dir("testdata/bookshop").args(["analyze", "-q", "--reference", "reference.otlp.zst"]);
+        let text = String::from_utf8(command.arg(format!("{name}.otlp.zst")).output().unwrap().stdout).unwrap();
+        let tops: Vec<&str> = text.lines().filter(|line| line.starts_with(" F-")).collect();
+        assert!(matches!(tops[..], [only] if only.contains("root-cause")) && text.contains("↳ F-2"), "{text}");
+    }
+}

@@ -53,7 +53,7 @@ enum Key<'a> {
     Alone(usize),
 }
 
-/// The findings of an analysis, in the order of the worst of each group. Unless they are `merged`, equal ones stay apart.
+/// The findings of an analysis: causes first, and then in the order of the worst of each group. Unless they are `merged`, equal ones stay apart.
 pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
     let findings = &analysis.findings;
     let causes = analysis.root_causes.iter().filter(|cause| cause.confidence > Confidence::Low);
@@ -62,12 +62,14 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
             of.rule == Finding::CAUSE && of.span.service == cause.service && of.title.ends_with(&cause.reason)
         })
     };
-    let causes: Vec<(&RootCause, usize)> = causes.filter_map(|cause| Some((cause, finding_of(cause)?))).collect();
+    let causes: Vec<_> =
+        causes.filter_map(|cause| Some((cause, finding_of(cause)?, callers(cause, analysis)))).collect();
     let wordings: Vec<String> = findings.iter().map(|finding| wording(&finding.title)).collect();
     let key = |(at, finding): (usize, &Finding)| {
-        let mut explaining = causes.iter().filter(|(cause, own)| *own == at || explains(cause, finding));
+        let mut explaining =
+            causes.iter().filter(|(cause, own, callers)| *own == at || explains(cause, callers, finding));
         match explaining.next() {
-            Some((_, cause)) => (Key::Cause(*cause), at),
+            Some((_, cause, _)) => (Key::Cause(*cause), at),
             None if merged => (Key::Equal(&findings[at].rule, finding.severity, &wordings[at]), at),
             None => (Key::Alone(at), at),
         }
@@ -81,18 +83,32 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
         }
         _ => Group { findings: members, explained: Vec::new() },
     };
-    grouped(findings.iter().enumerate().map(key)).into_iter().map(group).collect()
+    let all = grouped(findings.iter().enumerate().map(key)).into_iter();
+    let (of_causes, others): (Vec<_>, Vec<_>) = all.partition(|(key, _)| matches!(key, Key::Cause(_)));
+    of_causes.into_iter().chain(others).map(group).collect()
 }
 
-/// A title without its numbers and their units. A name may have digits, as `db1` does.
+/// The services from which calls lead to a cause. It names only those of one kind of request as waiting.
+fn callers<'a>(cause: &'a RootCause, analysis: &'a Analysis) -> BTreeSet<&'a str> {
+    let mut callers: BTreeSet<&str> = cause.waiting.iter().map(String::as_str).collect();
+    let mut next: Vec<&str> = callers.iter().copied().chain([&*cause.service]).collect();
+    while let Some(callee) = next.pop() {
+        let calls = analysis.tables.iter().flat_map(|tables| &tables.dependencies).filter(|call| call.callee == callee);
+        next.extend(calls.map(|call| &*call.caller).filter(|caller| callers.insert(caller)));
+    }
+    callers
+}
+
+/// A title without its numbers, their units, and the way of its example through services. A name may have digits, as `db1` does.
 fn wording(title: &str) -> String {
+    let title = title.rsplit_once(": ").filter(|(_, way)| way.contains('→')).map_or(title, |(rest, _)| rest);
     let is_number = |word: &str| word.chars().find(|letter| letter.is_alphanumeric()).is_some_and(char::is_numeric);
     let words = title.split([' ', '(', ')']).filter(|word| !is_number(word));
     words.filter(|word| !["ns", "µs", "ms", "s", "min"].contains(&word.trim_end_matches(','))).collect()
 }
 
 /// Whether a finding is about the calls in which a cause shows, or about callers that only pass them on.
-fn explains(cause: &RootCause, finding: &Finding) -> bool {
+fn explains(cause: &RootCause, callers: &BTreeSet<&str>, finding: &Finding) -> bool {
     let number = |name: &str| finding.evidence.iter().find(|number| number.name == name).map(|number| number.value);
     let is_own = match (number("errors-that-began-here"), number("errors"), number("own-share")) {
         (Some(own), Some(all), _) => 2.0 * own > all,
@@ -103,14 +119,18 @@ fn explains(cause: &RootCause, finding: &Finding) -> bool {
     let is_there = |service: &str, operation: &str| {
         service == cause.service || cause.exemplars.iter().any(|of| of.service == service && of.operation == operation)
     };
+    let is_of_time = cause.evidence.iter().any(|number| number.name == "request-time");
+    let may_wait = is_of_time && number("own-share").is_some() && callers.contains(&*span.service);
     let passes_on = !is_own
         && finding.cause.as_ref().map_or_else(
-            || cause.waiting.contains(&span.service),
+            || may_wait || cause.waiting.contains(&span.service),
             |origin| is_there(&origin.service, &origin.operation),
         );
     // A cause whose calls do not fail says nothing about errors that begin in the same service.
-    let is_of_time = cause.evidence.iter().any(|number| number.name == "request-time");
     let is_elsewhere = cause.operation.as_ref().is_some_and(|operation| *operation != span.operation);
     let is_unrelated = is_of_time && is_elsewhere && is_own && number("errors").is_some();
-    OF_SYMPTOMS.contains(&&*finding.rule) && !is_unrelated && (is_there(&span.service, &span.operation) || passes_on)
+    let comes_from_below = !is_own && finding.cause.is_some();
+    let is_in_it = is_there(&span.service, &span.operation) && !comes_from_below;
+    let repeats_it = (&*finding.rule, cause.fault.as_deref()) == ("n-plus-one", Some("more-calls")) && is_in_it;
+    repeats_it || OF_SYMPTOMS.contains(&&*finding.rule) && !is_unrelated && (is_in_it || passes_on)
 }

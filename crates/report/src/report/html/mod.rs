@@ -56,7 +56,11 @@ struct Setting<'a> {
 
 fn render(report: &FullReport, _: &Look) -> String {
     let main = main(report, &Setting::default());
-    frame::document(&format!("causet {}: {}", report.command, headline(report)), &main, frame::Home::File)
+    frame::document(
+        &format!("causet {}: {}", report.command, cause(report).unwrap_or_else(|| headline(report))),
+        &main,
+        frame::Home::File,
+    )
 }
 
 /// The content of the page, with its data.
@@ -111,11 +115,11 @@ fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting
         traces(&mut page);
     }
     tables::all(&mut page, report, all, most.rows);
-    page.finish(&top(report, all, setting))
+    page.finish(&top(report, (all, cards), setting))
 }
 
 /// The headline and the most important numbers.
-fn top(report: &FullReport, all: &[Case<'_>], setting: &Setting<'_>) -> String {
+fn top(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>) -> String {
     let mut out = String::new();
     let class = match (report.answer(), all.iter().map(Case::level).max()) {
         (Some(Answer::Holds), _) if lattice::is_only_partial(report) => "unknown",
@@ -129,7 +133,7 @@ fn top(report: &FullReport, all: &[Case<'_>], setting: &Setting<'_>) -> String {
     put!(out, "<p class=\"dim\">{command} {}</p>", env!("CARGO_PKG_VERSION"));
     let summary = setting.headline.map_or_else(|| headline(report), str::to_owned);
     let is_live_violation = setting.headline.is_some() && report.results.iter().any(|of| of.answer == Answer::Violated);
-    match what_is_wrong(report, all).filter(|_| !is_live_violation) {
+    match what_is_wrong(report, cards).filter(|_| !is_live_violation) {
         Some(wrong) => {
             put!(out, "<h1 class=\"{class}\">{}</h1>\n<p>{}</p>", escape(&shorten(&wrong, NAME)), escape(&summary));
         }
@@ -145,9 +149,19 @@ fn top(report: &FullReport, all: &[Case<'_>], setting: &Setting<'_>) -> String {
     out + setting.lead
 }
 
+fn cause(report: &Report) -> Option<String> {
+    let cause = report.analysis.root_causes.first().filter(|cause| cause.confidence > Confidence::Low)?;
+    Some(format!("{} {}", root_causes::name(cause), root_causes::verdict(cause)))
+}
+
 /// The first violation of a property or an expectation, or else the cause.
-fn what_is_wrong(report: &Report, all: &[Case<'_>]) -> Option<String> {
-    let violated = || all.iter().filter(|case| case.answer == Answer::Violated && case.weight == Weight::Counts);
+fn what_is_wrong(report: &Report, cards: &[Card<'_>]) -> Option<String> {
+    let violated = || {
+        cards
+            .iter()
+            .map(|card| card.case)
+            .filter(|case| case.answer == Answer::Violated && case.weight == Weight::Counts)
+    };
     let title = |case: &Case<'_>| {
         case.headline
             .strip_suffix(&format!(": {}", case.why))
@@ -155,10 +169,8 @@ fn what_is_wrong(report: &Report, all: &[Case<'_>]) -> Option<String> {
             .unwrap_or(&case.headline)
             .to_owned()
     };
-    let cause = report.analysis.root_causes.first().filter(|cause| cause.confidence > Confidence::Low);
-    let cause = cause.map(|cause| format!("{} {}", root_causes::name(cause), root_causes::verdict(cause)));
     let violation = violated().find(|case| !["findings", "changes"].contains(&&*case.group)).map(title);
-    violation.or(cause).or_else(|| violated().next().map(title))
+    violation.or(cause(report)).or_else(|| violated().next().map(title))
 }
 
 /// The worst first.
