@@ -276,6 +276,16 @@ impl<'a> Evidence<'a> {
                 ));
             }
         }
+        let spares_majority = |kind: &&str| {
+            self.windows_of(kind).any(|(of, ..)| (1..self.nodes.len().div_ceil(2)).contains(&of.nodes.len()))
+        };
+        let untested = self
+            .fault_kinds()
+            .filter(spares_majority)
+            .filter(|kind| self.during(kind) == 0 && !self.lacks_successes(kind));
+        caveats.extend(untested.map(|kind| {
+            format!("no operation succeeded during the fault {kind}, so only the recovery from it was tested")
+        }));
         caveats
     }
 
@@ -365,8 +375,12 @@ impl<'a> Evidence<'a> {
 
     fn unrecovered(&self, kind: &str) -> Option<String> {
         let after = self.within(self.outage_end_ns(kind)?, u64::MAX);
-        (self.during(kind) < MIN_CASES && after < MIN_CASES)
-            .then(|| format!("too few operations succeeded during or after the fault {kind}: a pass needs {MIN_CASES}"))
+        (self.during(kind) < MIN_CASES && after < MIN_CASES).then(|| {
+            format!(
+                "too few operations succeeded during or after the fault {kind}: a pass needs {MIN_CASES}; raise {}",
+                self.flags()[0]
+            )
+        })
     }
 
     fn too_few(&self) -> Option<String> {

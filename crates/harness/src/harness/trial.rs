@@ -190,7 +190,10 @@ pub fn conduct(
     manifest.inconclusive = Some(Unknown::new("missing-data", "the run did not reach its end"));
     manifest.has_final_reads = Some(false);
     manifest.servers_trace_operations = cluster.traces_operations();
-    let claim = Arc::new(files::claim(&trial.out).map_err(in_folder)?);
+    let claim = Arc::new(files::claim(&trial.out).map_err(|error| match error.kind() {
+        std::io::ErrorKind::PermissionDenied => in_folder(error) + "; give --out a folder that belongs to this user",
+        _ => in_folder(error),
+    })?);
     let nodes_folder = files::prepare(&trial.out, &manifest).map_err(in_folder)?;
     let folder = nodes_folder.path();
     let _rotation = LogRotation::start(folder.clone());
@@ -404,6 +407,7 @@ impl<'a> Stage<'a> {
         let count = |outcome: Response| operations.iter().filter(|of| of.performed.outcome == outcome).count() as u64;
         let successful = operations.iter().filter(|of| of.error.is_none()).map(|of| &of.performed);
         let latencies = sorted(successful.filter_map(|of| Some(of.return_ns? - of.call_ns)));
+        const NUMBERS_VARY: &str = " (numbers vary)";
         let refusals = lock(&self.refusals);
         let mut errors: BTreeMap<(&str, String), ErrorCount> = BTreeMap::new();
         let of_operations = operations.iter().filter_map(|of| {
@@ -414,7 +418,11 @@ impl<'a> Stage<'a> {
             // Messages that differ only in keys or values are the same error.
             let shape = text.replace(|c: char| c.is_ascii_digit(), "");
             let first = || filled!(ErrorCount { outcome: outcome.to_owned(), example: text.clone(), count: 0 });
-            errors.entry((outcome, shape)).or_insert_with(first).count += times;
+            let error = errors.entry((outcome, shape)).or_insert_with(first);
+            error.count += times;
+            if error.example != *text && !error.example.ends_with(NUMBERS_VARY) {
+                error.example += NUMBERS_VARY;
+            }
         }
         let mut errors: Vec<ErrorCount> = errors.into_values().collect();
         errors.order_by_number(|error| std::cmp::Reverse(error.count));

@@ -227,7 +227,12 @@ impl Machines {
         let (Some(port), name) = (self.file.cluster.port, node_name(node)) else { return Ok(()) };
         let socket = (address(node), port.get()).into();
         let accepts = || TcpStream::connect_timeout(&socket, LEADER_TIMEOUT).map(drop);
-        let refusal = |_| format!("{name} accepted no connection at {socket}: {}", last_words(&self.log(&name)));
+        let doubt = if self.clocks.is_some() {
+            " (some programs do not start under libfaketime; try without clock-jump)"
+        } else {
+            ""
+        };
+        let refusal = |_| format!("{name} accepted no connection at {socket}{doubt}: {}", last_words(&self.log(&name)));
         // A run that is stopped during a restart has not failed.
         self.retry(&|| accepts().map_err(refusal)).or_else(|error| match self.stop.raised() {
             Some(_) if starts > 0 => Ok(()),
