@@ -53,11 +53,17 @@ pub mod detect {
 
 /// File formats: bytes to spans or operations, and back.
 pub mod formats {
-    pub use causet_formats::formats::*;
+    pub use causet_formats::{
+        ALL, Format, HEAD, HistoryMapping, Ignored, InputLimits, KeyMode, ReadOptions, Reading, Skip, Skipped, Source,
+        SpanMapping, UnknownFields, Writes, by_id, export_request, journal, json_text, json_value, log_regex,
+        recognise, sidenotes,
+    };
+    #[doc(hidden)]
+    pub use causet_formats::{UNNAMED_PROCESS, bodies, proposed_mapping, traces};
 
     /// Finds, unpacks and recognizes inputs.
     pub mod input {
-        pub use causet_formats::formats::input::*;
+        pub use causet_formats::input::*;
 
         aliases! {
             Place = formats::input::InputPlace;

@@ -1,6 +1,6 @@
 //! What the collector counts about itself, and `/metrics` in the Prometheus text format.
 
-use super::receive::protocol::Refusal;
+use super::refusal::Refusal;
 use std::fmt::Write;
 use std::sync::atomic::{AtomicU64, Ordering};
 

@@ -16,6 +16,7 @@ mod counters;
 mod live;
 mod page;
 mod receive;
+mod refusal;
 mod storage;
 
 pub use live::Publish;
@@ -23,7 +24,7 @@ pub use live::Publish;
 pub use live::{LiveTraces, Snapshot};
 pub use receive::route::{ClusterConsistency, ClusterOptions, Route};
 pub use receive::tls::TlsOptions;
-pub use storage::segments::{Durability, StoreOptions};
+pub use storage::options::{Durability, StoreOptions};
 
 use crate::detect::Settings;
 use crate::outcome::Report;

@@ -1,8 +1,7 @@
 //! `attribute.sum("key")` and the other metrics of a numeric attribute.
 
-use super::evidence::arguments;
-use super::judge::{Limit, Subject};
-use super::measure::selection;
+use super::limit::Limit;
+use super::subject::{Subject, arguments, selection};
 use super::tally::{Count, Examples, Numbers};
 use crate::calls::Sampling;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};

@@ -1,7 +1,6 @@
 //! The claims in expectations, such as `before("A", "B")`: what traces show about each, and its answer.
 
-use super::evidence::arguments;
-use super::judge::{Judged, Subject};
+use super::subject::{Judged, Subject, arguments};
 use super::tally::Count;
 use crate::causal::EventId;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};

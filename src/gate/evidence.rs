@@ -2,8 +2,8 @@
 //! memory together.
 
 use super::claims::{self, Claim};
-use super::judge::{Subject, limit_of};
-use super::measure::{self, Seen};
+use super::measure::{self, Seen, limit_of};
+use super::subject::{Subject, arguments};
 use super::tally::Count;
 use crate::calls::Sampling;
 use crate::calls::undecided::Undecided;
@@ -45,11 +45,6 @@ pub(super) struct Leaf {
 pub(super) enum Shown {
     Metric(Seen),
     Claim(Claim),
-}
-
-/// The arguments of a metric or a claim.
-pub(super) fn arguments(call: &Node) -> &[Node] {
-    if let NodeKind::Call(_, arguments) = &call.kind { arguments } else { &[] }
 }
 
 impl Evidence {

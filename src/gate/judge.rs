@@ -4,47 +4,20 @@
 //! is undecided.
 
 use super::claims::CLAIMS;
-use super::evidence::{Evidence, Leaf, Shown, arguments};
-use super::measure::{self, Unit};
+use super::evidence::{Evidence, Leaf, Shown};
+use super::limit::{Limit, Unit};
+use super::measure::{self, limit_of, unknown};
 use super::metrics::{self, Measured, Results};
+use super::subject::arguments;
+pub use super::subject::{Judged, Subject};
 use super::tally::EXEMPLARS;
-use crate::causal::CausalGraph;
 use crate::conditions::syntax::{self, Node, NodeKind, Operator};
-use crate::conditions::{Condition, absent_attributes, concerns_outcome, concerns_relatives};
-use crate::outcome::{Answer, Finding, SpanRef};
-use crate::registry::suggest;
-use crate::store::{SpanStore, StoredSpan};
+use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives};
+use crate::outcome::{Answer, SpanRef};
+use crate::store::SpanStore;
 use crate::units::counted;
 
 pub use crate::conditions::syntax::SyntaxError;
-
-/// The data that expectations are evaluated on.
-#[derive(Clone, Copy)]
-pub struct Subject<'a> {
-    /// The spans.
-    pub store: &'a SpanStore,
-    /// The causal order of the spans.
-    pub graph: &'a CausalGraph,
-    /// The findings, without known and suppressed ones.
-    pub findings: &'a [Finding],
-    /// Number of violated check results; `None` if there is no check.
-    pub violations: Option<u64>,
-    /// The trace of each span that is known to be missing; `None` if incomplete traces are accepted as they are.
-    pub missing: Option<&'a [usize]>,
-}
-
-impl Subject<'_> {
-    /// How many spans may meet a condition although they are not counted: missing ones, and those that lack the data.
-    pub(super) fn unseen(&self, condition: &Condition) -> usize {
-        let lacking = self.store.iter().filter(|span| condition.answer(self.store, *span).is_none());
-        self.missing.map_or(0, |missing| missing.len() + lacking.count())
-    }
-
-    /// How many spans have not ended, if that matters.
-    pub(super) fn count_open<'s>(&self, open: impl Iterator<Item = StoredSpan<'s>>) -> usize {
-        if self.missing.is_some() { open.count() } else { 0 }
-    }
-}
 
 /// A valid expression.
 #[derive(Clone, Debug)]
@@ -77,17 +50,6 @@ impl Expression {
     }
 }
 
-/// The result of an expectation.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Judged {
-    /// The verdict.
-    pub answer: Answer,
-    /// The measured value, and what was expected.
-    pub detail: String,
-    /// Example spans of a violation.
-    pub exemplars: Vec<SpanRef>,
-}
-
 /// Parses an expression and checks everything that does not depend on the data: names of metrics, and types.
 pub fn parse(text: &str) -> Result<Expression, SyntaxError> {
     let node = syntax::parse(text)?;
@@ -113,38 +75,6 @@ fn check(node: &Node) -> Result<(), SyntaxError> {
             node.at,
             format!("expected a claim ({}) or a comparison such as requests.error_rate < 0.01", CLAIMS.join(", ")),
         )),
-    }
-}
-
-fn unknown(node: &Node, name: &str) -> SyntaxError {
-    let known = measure::METRICS.iter().map(|(name, _)| *name).chain(CLAIMS);
-    (node.at, format!("no metric or claim `{name}`{}", suggest(name, known)))
-}
-
-/// The limit that a comparison states; `None` for any other node.
-pub(super) fn limit_of(node: &Node) -> Result<Option<Limit>, SyntaxError> {
-    let NodeKind::Compare(operator, left, right) = &node.kind else { return Ok(None) };
-    let NodeKind::Call(name, _) = &left.kind else {
-        return Err((left.at, "expected a metric here, such as requests.error_rate < 0.01".to_owned()));
-    };
-    let unit = measure::unit(name).ok_or_else(|| unknown(left, name))?;
-    Ok(Some(Limit { metric: name.clone(), unit, operator: *operator, number: limit(unit, *operator, right)? }))
-}
-
-/// The number on the right side of a comparison, in the unit of the metric.
-fn limit(unit: Unit, operator: Operator, node: &Node) -> Result<f64, SyntaxError> {
-    if operator == Operator::Like {
-        return Err((node.at, "`~` compares text; compare a number with <, <=, >, >=, == or !=".to_owned()));
-    }
-    match (unit, &node.kind) {
-        (Unit::Nanos, _) => crate::conditions::duration(node),
-        (Unit::Share, NodeKind::Number(number, percent)) if percent == "%" => Ok(number / 100.0),
-        (Unit::Share, NodeKind::Number(number, none)) if none.is_empty() && *number >= 1.0 => {
-            Err((node.at, format!("expected a share below 1, or a percentage; did you mean {number}%?")))
-        }
-        (_, NodeKind::Number(number, none)) if none.is_empty() => Ok(*number),
-        (Unit::Share, _) => Err((node.at, "expected a share, such as 0.01 or 1%".to_owned())),
-        (Unit::Count, _) => Err((node.at, "expected a plain number".to_owned())),
     }
 }
 
@@ -308,28 +238,6 @@ pub fn contradictions(expectations: &[Expression]) -> Vec<(usize, usize, String)
         }
     }
     found
-}
-
-/// A limit on a metric, in the unit of the metric.
-pub(super) struct Limit {
-    pub metric: String,
-    pub unit: Unit,
-    pub operator: Operator,
-    pub number: f64,
-}
-
-impl Limit {
-    fn show(&self) -> String {
-        format!("{} {}", self.operator.sign(), self.unit.show(self.number))
-    }
-
-    /// Whether any value satisfies both limits.
-    fn agrees_with(&self, other: &Self) -> bool {
-        let (a, b) = (self.number, other.number);
-        let beside = [a, b].into_iter().flat_map(|limit| [limit, limit - 1.0, limit + 1.0]);
-        let mut numbers = beside.chain([(a + b) / 2.0]);
-        numbers.any(|number| self.operator.holds(number, a) && other.operator.holds(number, b))
-    }
 }
 
 fn limits_of(node: &Node) -> Vec<Limit> {

@@ -1,34 +1,17 @@
 //! The metrics in expectations, and which spans each is about.
 
-use super::evidence::arguments;
-use super::judge::{Limit, Subject};
+use super::claims::CLAIMS;
+use super::limit::{Limit, Unit};
+use super::subject::{Subject, arguments, selection};
 use super::tally::{Count, Examples, Numbers, Rate};
 use super::{attributes, requests};
 use crate::calls::{Family, Sampling};
-use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
+use crate::conditions::syntax::{Node, NodeKind, Operator, SyntaxError};
 use crate::conditions::{Condition, Name, Names, condition};
+use crate::registry::suggest;
 use crate::statistics::weighted_quantile;
 use crate::store::{SpanStore, StoredSpan};
-use crate::units::show_limit;
 use causet_checkers::order::Sort;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Unit {
-    Nanos,
-    /// From 0 to 1.
-    Share,
-    Count,
-}
-
-impl Unit {
-    pub(super) fn show(self, value: f64) -> String {
-        match self {
-            Self::Nanos => show_limit(value as u64),
-            Self::Share => format!("{} %", (value * 1e5).round() / 1e3),
-            Self::Count => format!("{value}"),
-        }
-    }
-}
 
 pub(super) const METRICS: [(&str, Unit); 25] = [
     ("latency.min", Unit::Nanos),
@@ -116,23 +99,6 @@ pub(super) fn gather(
         }
         _ if name.starts_with("attribute.") => Seen::Numbers(attributes::gather(call, limit, subject, names)?),
         _ => calls(limit, (&selection(call, arguments, names)?, arguments.is_empty()), subject, undecided),
-    })
-}
-
-/// The spans that the arguments of a metric select.
-pub(super) fn selection(node: &Node, arguments: &[Node], names: &Names<'_>) -> Result<Condition, SyntaxError> {
-    Ok(match arguments {
-        [] => Condition::All(Vec::new()),
-        [Node { kind: NodeKind::Text(text), at }] => Condition::Named(names.either(text, *at)?),
-        [
-            Node { kind: NodeKind::Text(service), at: service_at },
-            Node { kind: NodeKind::Text(operation), at: operation_at },
-        ] => Condition::All(vec![
-            Condition::Named(Name::Service(names.service(service, *service_at)?)),
-            Condition::Named(Name::Operation(names.operation(operation, *operation_at)?)),
-        ]),
-        [one] => condition(one, names)?,
-        _ => return Err((node.at, "expected a service, an operation, both, or a condition".to_owned())),
     })
 }
 
@@ -253,5 +219,37 @@ pub(super) fn statistic(name: &str, ascending: &[(f64, f64)]) -> f64 {
         "p95" => rank(0.95),
         "p99" => rank(0.99),
         _ => ascending.last().map_or(0.0, |(number, _)| *number),
+    }
+}
+
+pub(super) fn unknown(node: &Node, name: &str) -> SyntaxError {
+    let known = METRICS.iter().map(|(name, _)| *name).chain(CLAIMS);
+    (node.at, format!("no metric or claim `{name}`{}", suggest(name, known)))
+}
+
+/// The limit that a comparison states; `None` for any other node.
+pub(super) fn limit_of(node: &Node) -> Result<Option<Limit>, SyntaxError> {
+    let NodeKind::Compare(operator, left, right) = &node.kind else { return Ok(None) };
+    let NodeKind::Call(name, _) = &left.kind else {
+        return Err((left.at, "expected a metric here, such as requests.error_rate < 0.01".to_owned()));
+    };
+    let unit = unit(name).ok_or_else(|| unknown(left, name))?;
+    Ok(Some(Limit { metric: name.clone(), unit, operator: *operator, number: limit(unit, *operator, right)? }))
+}
+
+/// The number on the right side of a comparison, in the unit of the metric.
+pub(super) fn limit(unit: Unit, operator: Operator, node: &Node) -> Result<f64, SyntaxError> {
+    if operator == Operator::Like {
+        return Err((node.at, "`~` compares text; compare a number with <, <=, >, >=, == or !=".to_owned()));
+    }
+    match (unit, &node.kind) {
+        (Unit::Nanos, _) => crate::conditions::duration(node),
+        (Unit::Share, NodeKind::Number(number, percent)) if percent == "%" => Ok(number / 100.0),
+        (Unit::Share, NodeKind::Number(number, none)) if none.is_empty() && *number >= 1.0 => {
+            Err((node.at, format!("expected a share below 1, or a percentage; did you mean {number}%?")))
+        }
+        (_, NodeKind::Number(number, none)) if none.is_empty() => Ok(*number),
+        (Unit::Share, _) => Err((node.at, "expected a share, such as 0.01 or 1%".to_owned())),
+        (Unit::Count, _) => Err((node.at, "expected a plain number".to_owned())),
     }
 }

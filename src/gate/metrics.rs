@@ -2,8 +2,9 @@
 //!
 //! Spans that are missing or have not ended could change a metric: its range has every value that it could then have.
 
-use super::evidence::{Facts, arguments};
+use super::evidence::Facts;
 use super::measure::{Seen, statistic};
+use super::subject::arguments;
 use super::tally::{Count, EXEMPLARS, Numbers, Rate};
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::outcome::{Finding, Severity, SpanRef};

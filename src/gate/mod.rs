@@ -10,10 +10,12 @@ mod claims;
 pub mod complete;
 mod evidence;
 pub mod judge;
+mod limit;
 mod measure;
 mod metrics;
 mod requests;
 pub mod rules;
+mod subject;
 pub mod suppress;
 mod tally;
 

@@ -1,6 +1,6 @@
 //! `requests.error_rate`: the share of the requests that failed. A request is one trace, and has the outcome of its root span.
 
-use super::judge::Subject;
+use super::subject::Subject;
 use super::tally::{Examples, Rate};
 use crate::calls::Sampling;
 use crate::conditions::Condition;

@@ -1,6 +1,6 @@
 //! Collects the histories and traces that the `html` page shows, if the [`Context`] asks for them.
 
-use super::why::{Checked, Surroundings};
+use super::check::why::{Checked, Surroundings};
 use super::{Context, Data, read_bytes};
 use crate::lab::{Experiment, files};
 use crate::outcome::{

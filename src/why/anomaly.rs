@@ -3,15 +3,12 @@
 //! It is about the operations of the counterexample, and about the values that they wrote or returned.
 
 use super::CheckedAs;
-use super::probe::{Change, MAX_CANDIDATES, Probe};
-use super::values::{Writers, Written, granted, shows};
+use super::probe::{Change, MAX_CANDIDATES, Probe, of_example};
+use super::values::{OperationId, Writers, Written, granted, shows};
 use crate::outcome::Violation;
 use causet_checkers::history::{History, Operation, Status, Value};
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// An index into the history.
-pub(super) type OperationId = usize;
 
 /// Properties that let replicas lag, as long as they agree in the end.
 const CONVERGENT: [&str; 3] = ["eventual", "strong-eventual", "durable"];
@@ -354,10 +351,6 @@ impl Anomaly {
 /// The first operation whose result no valid order explains.
 pub(super) fn first_wrong(history: &History, violation: &Violation, how: &CheckedAs<'_>) -> Option<OperationId> {
     Probe::new(history, violation, how).first_wrong(violation).map(|(wrong, _)| wrong)
-}
-
-pub(super) fn of_example(violation: &Violation) -> impl Iterator<Item = OperationId> {
-    violation.operations.iter().map(|operation| operation.index as usize)
 }
 
 /// The number of steps in the input of a transaction; 0 for other operations.

@@ -1,6 +1,6 @@
 //! All that is known about the operations behind a violation: their routes, the trail of the value, and shared state.
 
-use super::anomaly::{Anomaly, OperationId};
+use super::anomaly::Anomaly;
 use super::content::is_json;
 use super::disturbances::{Disturbance, Disturbances, Trouble};
 use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
@@ -8,7 +8,7 @@ use super::from_history::interval;
 use super::route::Route;
 use super::shared_state::{SharedState, is_service};
 use super::trail::{Holding, Tracker, Trail};
-use super::values::{Writers, shows};
+use super::values::{OperationId, Writers, shows};
 use crate::outcome::WhyBasis;
 use causet_checkers::history::{History, Status, Value};
 use causet_checkers::order::Sort;

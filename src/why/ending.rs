@@ -3,13 +3,13 @@
 //! Without a trail, the same questions are asked of the routes. These only limit who can have had the value, so fewer
 //! questions have an answer.
 
-use super::anomaly::OperationId;
 use super::clues::Clues;
 use super::disturbances::Disturbance;
 use super::execution::{EventId, Party};
 use super::route::Route;
 use super::shared_state::{Access, Overwrite, is_service};
 use super::trail::Trail;
+use super::values::OperationId;
 use crate::outcome::{Confidence, Mechanism, WhyBasis};
 use Confidence::{High, Low, Medium};
 

@@ -47,7 +47,7 @@ pub(super) fn cut(
     let places: BTreeMap<EventId, u32> = chosen.iter().copied().zip(0..).collect();
     let mut excerpt = diagram(execution, &places, labels);
     if let Some((tracker, trail)) = clues.tracker.as_ref().zip(ending.trail(clues)) {
-        let value = super::story::short(&trail.written.value);
+        let value = short(&trail.written.value);
         let is_of_way =
             |id: &EventId| way.contains(id) || execution.receipts(*id).any(|receive| way.contains(&receive));
         let is_plain = |id: &EventId| labels.iter().all(|(known, _)| known != id);
@@ -136,4 +136,16 @@ fn diagram(execution: &Execution<'_>, places: &BTreeMap<EventId, u32>, labels: &
     };
     excerpt.nodes = nodes.iter().map(node).collect();
     excerpt
+}
+
+/// The maximum length of a value in a step, in characters.
+pub(super) const MAX_VALUE: usize = 32;
+
+/// Shortens a value at its beginning, since the latest data is mostly at the end.
+pub(super) fn short(value: &dyn std::fmt::Display) -> String {
+    let text = value.to_string();
+    match text.chars().count().checked_sub(MAX_VALUE) {
+        Some(excess @ 1..) => ['…'].into_iter().chain(text.chars().skip(excess + 1)).collect(),
+        _ => text,
+    }
 }

@@ -1,8 +1,8 @@
 //! A run as events and messages, on one clock and in an order in which no message arrives before it is sent.
 
-use super::anomaly::OperationId;
 use super::clocks::{self, ClockChange};
 use super::go_on;
+use super::values::OperationId;
 use crate::outcome::WhyBasis;
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;

@@ -2,10 +2,10 @@
 //!
 //! A reply is a part of the activity of its request. A journal does not say why a node sent any other message.
 
-use super::anomaly::OperationId;
 use super::execution::{Act, Activity, ActivityId, Draft, Event, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
 use super::go_on;
+use super::values::OperationId;
 use crate::formats::journal::JournalEvent;
 use crate::outcome::WhyBasis;
 use causet_checkers::budget::Stop;

@@ -1,9 +1,9 @@
 //! Finds the span of each operation of a history.
 
-use super::anomaly::OperationId;
 use super::execution::MILLISECOND;
 use super::from_history::interval;
 use super::go_on;
+use super::values::OperationId;
 use crate::formats::sidenotes::Sidenotes;
 use crate::store::SpanStore;
 use causet_checkers::budget::Stop;

@@ -2,7 +2,7 @@
 //! write twice. This works for every model, and each answer can be checked.
 
 use super::CheckedAs;
-use super::anomaly::{OperationId, of_example};
+use super::values::OperationId;
 use crate::outcome::Violation;
 use causet_checkers::budget::Budget;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
@@ -320,4 +320,8 @@ impl<'a> Probe<'a> {
         }
         Some(if self.begins_late { builder.finish().beginning_late() } else { builder.finish() })
     }
+}
+
+pub(super) fn of_example(violation: &Violation) -> impl Iterator<Item = OperationId> {
+    violation.operations.iter().map(|operation| operation.index as usize)
 }

@@ -1,7 +1,7 @@
 //! Follows one operation through a run: its requests, the messages that they caused, and the servers behind its result.
 
-use super::anomaly::OperationId;
 use super::execution::{Act, EventId, Execution, Party};
+use super::values::OperationId;
 use crate::outcome::WhyBasis;
 use causet_checkers::history::{History, OPEN};
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,12 +3,11 @@
 //! A service keeps its promise, however weak that is. So a mistake is always that of a node: it writes back what it read
 //! before another write, trusts a read that may be old, or ignores a refusal.
 
-use super::anomaly::OperationId;
 use super::clues::Clues;
 use super::execution::{Act, EventId, Execution, Party};
 use super::route::Route;
 use super::trail::Trail;
-use super::values::{contains, named_by};
+use super::values::{OperationId, contains, named_by};
 use crate::formats::json_value;
 use causet_checkers::history::{Status, Value};
 use std::collections::BTreeMap;

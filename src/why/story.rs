@@ -4,17 +4,17 @@
 //! Records may be sampled, and lose their end in a crash. So a step says that something did not happen only where they are
 //! provably complete, and otherwise that they do not show it.
 
-use super::anomaly::OperationId;
 use super::blame::Blame;
 use super::clues::Clues;
 use super::content::word;
 use super::disturbances::{Disturbance, Trouble};
 use super::ending::{Ending, Place};
-use super::excerpt;
+use super::excerpt::{self, MAX_VALUE, short};
 use super::execution::{Act, EventId, Execution, Party};
 use super::from_history::interval;
 use super::route::Route;
 use super::trail::Holding;
+use super::values::OperationId;
 use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::{FaultWindow, ValueHolder, Why, WhyBasis, WhyStep};
 use crate::units::{counted, show_duration};
@@ -22,8 +22,6 @@ use causet_checkers::explain::etcd_words;
 use causet_checkers::history::{Status, Value};
 use causet_checkers::order::Sort;
 
-/// The maximum length of a value in a step, in characters.
-const MAX_VALUE: usize = 32;
 /// The maximum number of parts of a long transaction in a step.
 const MAX_PARTS: usize = 3;
 
@@ -97,15 +95,6 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, blame: &Blame<
 
 pub(super) fn time_span(nanos: i64) -> String {
     show_duration(nanos.unsigned_abs())
-}
-
-/// Shortens a value at its beginning, since the latest data is mostly at the end.
-pub(super) fn short(value: &dyn std::fmt::Display) -> String {
-    let text = value.to_string();
-    match text.chars().count().checked_sub(MAX_VALUE) {
-        Some(excess @ 1..) => ['…'].into_iter().chain(text.chars().skip(excess + 1)).collect(),
-        _ => text,
-    }
 }
 
 /// The same, but the cut keeps a value that is in it.

@@ -1,7 +1,7 @@
 //! Finds attributes `causet.values` in a form that can't be read. They would pass for messages without the value.
 
 use super::content::is_json;
-use super::story::short;
+use super::excerpt::short;
 use crate::formats::json_value;
 use crate::store::{Any, SpanStore};
 use causet_checkers::budget::Stop;

@@ -1,11 +1,13 @@
 //! Follows values from the writes that made them to a result that shows them. Only a value that a single write made
 //! identifies it.
 
-use super::anomaly::OperationId;
 use super::content;
 use causet_checkers::history::{History, Operation, Status, Value};
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// An index into the history.
+pub(super) type OperationId = usize;
 
 /// The values of one object in an input or output, in order.
 struct Shown<'h> {

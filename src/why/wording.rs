@@ -4,10 +4,11 @@
 
 use super::content::word;
 use super::ending::{Ending, Place};
+use super::excerpt::short;
 use super::execution::{Act, EventId, Party};
 use super::route::Route;
 use super::shared_state::{Access, Kind, Overwrite};
-use super::story::{Line, Teller, listed, short, short_around, time_span};
+use super::story::{Line, Teller, listed, short_around, time_span};
 use super::trail::{Holding, Trail};
 use super::values::{Written, shows};
 use crate::outcome::WhyBasis;

@@ -1,4 +1,4 @@
-//! The checkers have no circle of imports: between their layers, and between the modules of each folder.
+//! Circles of imports between the modules of a folder. The checkers have none, and no other folder may get its first.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -6,6 +6,19 @@ use std::path::Path;
 
 /// The modules of `checkers/src` from the bottom up. Each may import only those before it.
 const LAYERS: &str = "suggest intern order history verdict budget explain vocabulary specification search models isolation properties query online recorder";
+
+/// The folders that still have a circle, for each crate. `.` is its root.
+const TANGLED: [(&str, &str); 6] = [
+    ("crates/report/src", "report/text"),
+    ("crates/traces/src", "calls causal causal/graph root_cause store"),
+    ("crates/formats/src", ". histories input traces traces/otlp traces/records"),
+    (
+        "crates/systems/src",
+        "algorithms/cache algorithms/common algorithms/mapreduce algorithms/multi_paxos algorithms/raft algorithms/zab node sim",
+    ),
+    ("crates/harness/src", ". harness"),
+    ("src", "cli collect lab pipeline/cluster why"),
+];
 
 /// A module as its path from the root of the crate.
 type Module = Vec<String>;
@@ -19,9 +32,14 @@ fn read(folder: &Path, module: &[String], found: &mut BTreeMap<Module, String>) 
             read(&path, &own, found);
             continue;
         }
+        if path.extension().is_none_or(|extension| extension != "rs") || name.ends_with("tests") || name == "testing" {
+            continue;
+        }
         let text = fs::read_to_string(&path).unwrap();
-        let lines =
-            text.lines().take_while(|line| *line != "#[cfg(test)]").filter(|line| !line.trim().starts_with("//"));
+        let lines = text
+            .lines()
+            .take_while(|line| !line.ends_with("mod tests {"))
+            .filter(|line| !line.trim().starts_with("//"));
         let code = lines.collect::<Vec<_>>().join("\n");
         let is_shown = |statement: &&str| !(statement.contains("#[doc(hidden)]") && statement.contains("pub use"));
         found.insert(own, code.split_inclusive(';').filter(is_shown).collect());
@@ -74,7 +92,11 @@ fn imports(modules: &BTreeMap<Module, String>) -> BTreeSet<(Module, Module)> {
         let starts = ["crate::", "super::"].into_iter().flat_map(|prefix| code.match_indices(prefix));
         for path in starts.filter(|(at, _)| !code[..*at].ends_with([':', '$'])).flat_map(|(at, _)| paths(&code[at..])) {
             let target = resolve(modules, module, &path);
-            assert!(module.is_empty() || !target.is_empty(), "{module:?} imports {path:?} from the root of the crate");
+            let is_layered = modules.contains_key(&["specification".to_owned()][..]);
+            assert!(
+                !is_layered || module.is_empty() || !target.is_empty(),
+                "{module:?} imports {path:?} from the root of the crate"
+            );
             // A module may use what its parent defines.
             if let Some(depth) = module.iter().zip(&target).position(|(own, other)| own != other) {
                 found.insert((module[..=depth].to_vec(), target[..=depth].to_vec()));
@@ -113,6 +135,19 @@ fn no_import_of_the_checkers_goes_up() {
 #[test]
 fn the_checkers_have_no_circle_of_imports() {
     assert_eq!(circles(imports(&checkers())), Vec::<String>::new());
+}
+
+#[test]
+fn only_the_listed_folders_have_circles() {
+    for (root, expected) in TANGLED {
+        let mut modules = BTreeMap::new();
+        read(Path::new(root), &[], &mut modules);
+        let found = circles(imports(&modules));
+        let importers = found.iter().filter_map(|import| import.split(' ').next());
+        let folders =
+            importers.map(|module| module.rsplit_once("::").map_or(".", |(folder, _)| folder).replace("::", "/"));
+        assert_eq!(Vec::from_iter(BTreeSet::from_iter(folders)).join(" "), expected, "{root}: {found:#?}");
+    }
 }
 
 #[test]

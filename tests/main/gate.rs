@@ -417,3 +417,41 @@ fn a_history_among_the_traces_never_passes() {
     assert_eq!(output.status.code(), Some(3), "{printed}{}", String::from_utf8_lossy(&output.stderr));
     assert!(printed.contains("[[check]]"), "{printed}");
 }
+
+/// A request whose handler, a span inside the process, makes many calls at once.
+fn fanning_out() -> String {
+    let span = |id: u32, parent: u32, name: &str, kind: u8| {
+        serde_json::json!({
+            "traceId": format!("{:032x}", 1), "spanId": format!("{id:016x}"),
+            "parentSpanId": if parent == 0 { String::new() } else { format!("{parent:016x}") },
+            "name": name, "kind": kind, "startTimeUnixNano": "1760000000000000000", "endTimeUnixNano": "1760000001000000000",
+        })
+    };
+    let mut spans = vec![span(1, 0, "GET /shelf", 2), span(2, 1, "handler", 1)];
+    spans.extend((3..300).map(|id| span(id, 2, "GET /book", 3)));
+    let resource = serde_json::json!({"attributes": [{"key": "service.name", "value": {"stringValue": "shop"}}]});
+    serde_json::json!({"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": spans}]}]}).to_string()
+}
+
+#[test]
+fn a_baseline_or_suppression_may_name_the_span_inside_a_process() {
+    let folder = folder("inner-names");
+    fs::write(folder.join("traces/good.jsonl"), fanning_out()).unwrap();
+    let config =
+        format!("{TRACES}[analyze]\nfail-on = \"critical\"\n[analyze.detectors.fan-out]\nseverity = \"critical\"\n");
+    let (code, text) = gate(&folder, &config);
+    assert!(code == 1 && text.contains("GET /shelf"), "{text}");
+    let names = [("GET /shelf", 0), ("handler", 0), ("other handler", 1)];
+    for (name, expected) in names {
+        let suppression = format!("[[suppress]]\nrule = \"fan-out\"\nreason = \"known\"\noperation = \"{name}\"\n");
+        assert_eq!(gate(&folder, &(config.clone() + &suppression)).0, expected, "{name}");
+    }
+    assert_eq!(said(&run(&folder, &["baseline", "write"])).0, 0);
+    let path = folder.join("causet-baseline.json");
+    let written = fs::read_to_string(&path).unwrap();
+    let fingerprint = |name| causet::outcome::fingerprint(&["fan-out", "shop", name]);
+    for (name, expected) in names {
+        fs::write(&path, written.replace(&fingerprint("GET /shelf"), &fingerprint(name))).unwrap();
+        assert_eq!(gate(&folder, &config).0, expected, "{name}");
+    }
+}

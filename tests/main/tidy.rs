@@ -55,8 +55,8 @@ fn only_three_files_know_the_frame_library() {
     assert_eq!(
         knows.collect::<Vec<_>>(),
         [
-            "crates/formats/src/formats/syntax/parquet_rows.rs",
             "crates/formats/src/query/frame.rs",
+            "crates/formats/src/syntax/parquet_rows.rs",
             "crates/traces/src/store/frames.rs"
         ]
         .map(PathBuf::from)

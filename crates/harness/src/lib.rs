@@ -20,7 +20,7 @@ pub mod probe;
 #[cfg(feature = "serve")]
 pub mod served;
 
-use causet_formats::formats;
+use causet_formats as formats;
 use causet_report::{outcome, registry, statistics, units};
 use causet_systems::node;
 #[cfg(feature = "serve")]

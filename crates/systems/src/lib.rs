@@ -9,12 +9,15 @@
 extern crate causet_report;
 
 pub mod algorithms;
+#[cfg(feature = "net")]
+#[doc(hidden)]
+pub mod net;
 pub mod node;
 #[cfg(feature = "serve")]
 pub mod runtime;
 pub mod sim;
 
 #[cfg(feature = "serve")]
-use causet_formats::{durable, formats};
+use causet_formats::{self as formats, durable};
 use causet_report::{registry, statistics, units};
 use causet_traces::{store, trace_context};

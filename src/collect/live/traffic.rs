@@ -107,8 +107,7 @@ impl LiveTraces {
         if !std::mem::take(&mut self.is_changed) {
             return None;
         }
-        let mut data = Data::default();
-        data.spans = self.select(|id| self.is_complete(id));
+        let mut data = Data { spans: self.select(|id| self.is_complete(id)), ..Data::default() };
         if data.spans.is_empty() {
             return None;
         }

@@ -4,7 +4,7 @@
 //! the senders do. A request that would exceed it is refused: for now if others hold the memory, for good if it needs more
 //! than there is.
 
-use super::protocol::{Failure, Refusal};
+use crate::collect::refusal::{Failure, Refusal};
 use http_body_util::BodyExt;
 use hyper::body::{Bytes, Incoming};
 use std::sync::Arc;

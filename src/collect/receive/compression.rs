@@ -3,15 +3,14 @@
 //! A stream must be complete and have nothing after it: otherwise, spans would be acknowledged that nobody decoded.
 
 use super::body::{Held, too_large};
-use super::protocol::{Failure, Refusal};
+use super::protocol::ACCEPTED;
+use crate::collect::refusal::{Failure, Refusal};
 use flate2::bufread::{DeflateDecoder, MultiGzDecoder, ZlibDecoder};
 use hyper::header::HeaderValue;
 use std::io::{self, Read};
 
 /// Each stream of a body needs a new decoder, and empty ones reach no other limit.
 const MAX_STREAMS: usize = 4096;
-/// The names, as they are offered to senders.
-pub(super) const ACCEPTED: &str = "gzip, zstd, deflate, zlib, snappy, x-snappy-framed, lz4";
 /// zstd frames that need a larger window are refused: 2^26 bytes are the greatest useful window for the default limit.
 const ZSTD_WINDOW: u32 = 26;
 /// Bytes decompressed at a time.

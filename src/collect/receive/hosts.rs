@@ -3,7 +3,7 @@
 //! A web site can make its own name lead to the collector's address; a browser then lets it read and send as if it were the
 //! same origin. Such a request still names that site in `Host` (HTTP/1) or `:authority` (HTTP/2).
 
-use super::protocol::{Failure, Refusal};
+use crate::collect::refusal::{Failure, Refusal};
 use hyper::Request;
 use hyper::header::{HOST, ORIGIN};
 use std::net::IpAddr;

@@ -1,25 +1,25 @@
 //! The connection to another instance: OTLP/HTTP over HTTP/2, encrypted if this instance has a certificate.
 
 use super::hosts;
-use super::protocol::{Failure, Refusal};
-use super::route::RANK;
-use http_body_util::{BodyExt, Full};
+use crate::collect::refusal::{Failure, Refusal};
+use causet_systems::net;
+use causet_systems::net::http::HttpConnection;
 use hyper::body::Bytes;
-use hyper::client::conn::http2::{Builder, SendRequest};
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE};
 use hyper::{Request, StatusCode};
-use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use std::error::Error;
 use std::time::Duration;
-use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::Mutex;
 use tokio_rustls::TlsConnector;
-use tokio_rustls::rustls::pki_types::ServerName;
+
+/// In forwarded requests: the position of the receiver among the owners. Such requests are not forwarded again.
+pub(crate) const RANK: &str = "x-causet-rank";
 
 /// Time for another instance to store a request.
 const LONGEST: Duration = Duration::from_secs(10);
 /// An instance is asked whether it is there after it was silent for this long.
 const PING: Duration = Duration::from_secs(5);
+const MAX_RESPONSE_BYTES: usize = 1 << 20;
 
 type AnyError = Box<dyn Error + Send + Sync>;
 
@@ -28,7 +28,7 @@ pub(super) struct Peer {
     address: String,
     token: Option<String>,
     tls: Option<TlsConnector>,
-    connection: Mutex<Option<SendRequest<Full<Bytes>>>>,
+    connection: Mutex<Option<HttpConnection>>,
 }
 
 impl Peer {
@@ -58,40 +58,23 @@ impl Peer {
         if let Some(token) = &self.token {
             request = request.header(AUTHORIZATION, format!("Bearer {token}"));
         }
-        let response = sender.send_request(request.body(Full::new(message))?).await?;
-        let status = response.status();
-        let _ = response.into_body().collect().await;
-        Ok(status)
+        Ok(sender.send(request.body(message)?, MAX_RESPONSE_BYTES).await?.status())
     }
 
-    async fn connect(&self) -> Result<SendRequest<Full<Bytes>>, AnyError> {
+    async fn connect(&self) -> Result<HttpConnection, AnyError> {
         let mut connection = self.connection.lock().await;
-        if let Some(sender) = connection.as_ref().filter(|sender| !sender.is_closed()) {
-            return Ok(sender.clone());
+        if let Some(open) = connection.as_ref().and_then(HttpConnection::shared) {
+            return Ok(open);
         }
-        let stream = tokio::net::TcpStream::connect(&self.address).await?;
-        let _ = stream.set_nodelay(true);
-        let sender = match &self.tls {
-            None => begin(stream).await?,
-            Some(tls) => {
-                let encrypted = tls.connect(ServerName::try_from(hosts::name(&self.address))?, stream).await;
-                let hint =
-                    |error| format!("TLS: {error}; every instance needs --tls-cert, from an issuer in --tls-peer-ca");
-                begin(encrypted.map_err(hint)?).await?
-            }
-        };
-        *connection = Some(sender.clone());
-        Ok(sender)
+        let mut stream = net::connect(&self.address).await?;
+        if let Some(tls) = &self.tls {
+            let hint =
+                |error| format!("TLS: {error}; every instance needs --tls-cert, from an issuer in --tls-peer-ca");
+            stream = net::tls::secure(stream, hosts::name(&self.address), tls).await.map_err(hint)?;
+        }
+        // The connection to an instance that hangs is closed, which frees the copies that are queued in it.
+        let opened = HttpConnection::http2(stream, PING, LONGEST).await?;
+        *connection = opened.shared();
+        Ok(opened)
     }
-}
-
-async fn begin(
-    stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
-) -> Result<SendRequest<Full<Bytes>>, AnyError> {
-    let mut builder = Builder::new(TokioExecutor::new());
-    // The connection to an instance that hangs is closed, which frees the copies that are queued in it.
-    builder.timer(TokioTimer::new()).keep_alive_interval(PING).keep_alive_timeout(LONGEST).keep_alive_while_idle(true);
-    let (sender, driver) = builder.handshake(TokioIo::new(stream)).await?;
-    tokio::spawn(driver);
-    Ok(sender)
 }

@@ -3,7 +3,7 @@
 //! A unary gRPC call is one length-prefixed message in each direction and a status in the trailers; hyper does the rest.
 //! Both protocols share limits, decoding and storage, and a request is kept as the bytes that were sent.
 
-use super::compression;
+use crate::collect::refusal::{Failure, Refusal};
 use crate::formats::export_request::{Signal, Wire};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD_NO_PAD;
@@ -15,6 +15,9 @@ use hyper::{Response, StatusCode};
 use prost::Message;
 use serde_json::json;
 use std::convert::Infallible;
+
+/// The names, as they are offered to senders.
+pub(super) const ACCEPTED: &str = "gzip, zstd, deflate, zlib, snappy, x-snappy-framed, lz4";
 
 /// The body of every answer.
 pub(crate) type Body = BoxBody<Bytes, Infallible>;
@@ -68,25 +71,6 @@ pub(crate) fn service(path: &str) -> Option<(Signal, bool)> {
     })
 }
 
-/// Why a request is refused.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Refusal {
-    Malformed,
-    Unauthorized,
-    /// The request names a host that is not allowed.
-    Host,
-    NotFound,
-    Method,
-    TimedOut,
-    TooLarge,
-    ContentType,
-    Compression,
-    /// The senders send more than can be processed.
-    Busy,
-    /// Spans can't be stored, or the collector is shutting down.
-    Unavailable,
-}
-
 impl Refusal {
     /// Every kind, in the order of the counters.
     pub(crate) const ALL: [Self; 11] = [
@@ -130,13 +114,6 @@ impl Refusal {
     pub(crate) fn because(self, message: impl Into<String>) -> Failure {
         Failure { refusal: self, message: message.into() }
     }
-}
-
-/// A refused request, with a message for the sender.
-#[derive(Clone, Debug)]
-pub(crate) struct Failure {
-    pub refusal: Refusal,
-    pub message: String,
 }
 
 /// Seconds after which a throttled sender should try again.
@@ -232,7 +209,7 @@ pub(crate) fn refusal(protocol: Protocol, failure: &Failure) -> Response<Body> {
         Refusal::Unauthorized => drop(headers.insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"))),
         Refusal::Compression => {
             let name = if protocol == Protocol::Grpc { "grpc-accept-encoding" } else { "accept-encoding" };
-            headers.insert(HeaderName::from_static(name), HeaderValue::from_static(compression::ACCEPTED));
+            headers.insert(HeaderName::from_static(name), HeaderValue::from_static(ACCEPTED));
         }
         _ => {}
     }

@@ -1,7 +1,7 @@
 //! Tells the operator what was refused: the first case of each kind at once, and then a line per period with their number.
 
-use super::protocol::Failure;
 use crate::collect::counters::Counters;
+use crate::collect::refusal::Failure;
 use crate::pipeline::Context;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

@@ -6,8 +6,8 @@
 
 use super::body::Held;
 use super::peer::Peer;
-use super::protocol::{Failure, Refusal};
 use super::refusals::Refusals;
+use crate::collect::refusal::{Failure, Refusal};
 use crate::collect::storage::segments::Segments;
 use crate::formats::export_request::encode;
 use crate::formats::traces::otlp::logs_request::LogsRequest;
@@ -20,8 +20,6 @@ use std::sync::Arc;
 use tokio::task::JoinSet;
 use tokio_rustls::TlsConnector;
 
-/// In forwarded requests: the position of the receiver among the owners. Such requests are not forwarded again.
-pub(crate) const RANK: &str = "x-causet-rank";
 /// Spans that start within the same hour have the same owners.
 const HOUR: u64 = 3_600_000_000_000;
 

@@ -1,13 +1,12 @@
 //! TLS for every port, with client certificates if asked for, and for the connections to other instances.
 
+use causet_systems::net::tls::{Trust, chain, trusting};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use tokio_rustls::rustls::client::WebPkiServerVerifier;
-use tokio_rustls::rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use tokio_rustls::rustls::pki_types::pem::PemObject;
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
+use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
-use tokio_rustls::rustls::{ClientConfig, DigitallySignedStruct, Error, RootCertStore, ServerConfig, SignatureScheme};
+use tokio_rustls::rustls::{RootCertStore, ServerConfig};
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 /// Files in PEM format.
@@ -48,65 +47,14 @@ pub(crate) fn connector(
     identity: Option<&(PathBuf, PathBuf)>,
 ) -> Result<TlsConnector, String> {
     let path = peer_issuers.unwrap_or(&options.certificate);
-    let issued = WebPkiServerVerifier::builder(issuers(path)?).build().map_err(|error| wrong(path, &error))?;
-    let builder = match peer_issuers {
-        Some(_) => ClientConfig::builder().with_webpki_verifier(issued),
-        None => {
-            let verifier = OwnOrIssued { own: certificates(path)?.remove(0), issued };
-            ClientConfig::builder().dangerous().with_custom_certificate_verifier(Arc::new(verifier))
-        }
-    };
+    let trust = if peer_issuers.is_some() { Trust::Web } else { Trust::WebOrOwn };
+    let builder = trusting(Some(certificates(path)?), trust).ok_or_else(|| wrong(path, &"no usable certificate"))?;
     let (certificate, key) = identity.map_or((&options.certificate, &options.key), |(first, second)| (first, second));
     let key = PrivateKeyDer::from_pem_file(key).map_err(|error| wrong(key, &error))?;
     let config = builder.with_client_auth_cert(certificates(certificate)?, key);
     let mut config = config.map_err(|error| wrong(certificate, &error))?;
     config.alpn_protocols = vec![b"h2".to_vec()];
     Ok(TlsConnector::from(Arc::new(config)))
-}
-
-/// Also trusts a peer with this instance's own certificate: the handshake proves that it has the same private key.
-#[derive(Debug)]
-struct OwnOrIssued {
-    own: CertificateDer<'static>,
-    issued: Arc<WebPkiServerVerifier>,
-}
-
-impl ServerCertVerifier for OwnOrIssued {
-    fn verify_server_cert(
-        &self,
-        certificate: &CertificateDer<'_>,
-        intermediates: &[CertificateDer<'_>],
-        name: &ServerName<'_>,
-        ocsp: &[u8],
-        now: UnixTime,
-    ) -> Result<ServerCertVerified, Error> {
-        match *certificate == self.own {
-            true => Ok(ServerCertVerified::assertion()),
-            false => self.issued.verify_server_cert(certificate, intermediates, name, ocsp, now),
-        }
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        self.issued.verify_tls12_signature(message, certificate, signature)
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        self.issued.verify_tls13_signature(message, certificate, signature)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.issued.supported_verify_schemes()
-    }
 }
 
 fn issuers(path: &Path) -> Result<Arc<RootCertStore>, String> {
@@ -119,11 +67,7 @@ fn issuers(path: &Path) -> Result<Arc<RootCertStore>, String> {
 
 /// The certificates in a file; at least one.
 pub(crate) fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
-    let read = CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>);
-    match read.map_err(|error| wrong(path, &error))? {
-        certificates if certificates.is_empty() => Err(format!("{}: no certificate in PEM format", path.display())),
-        certificates => Ok(certificates),
-    }
+    chain(&std::fs::read(path).map_err(|error| wrong(path, &error))?, &path.display().to_string())
 }
 
 fn wrong(path: &Path, error: &dyn std::fmt::Display) -> String {

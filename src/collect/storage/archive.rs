@@ -8,24 +8,21 @@
 //! Log records may belong to spans in other files, so they are not joined here. They move to a segment of their own, before
 //! the Parquet file appears.
 
-use super::compaction::Compaction;
+use super::compaction::{Compaction, read_intact, read_whole};
 use super::inventory::{self, ARCHIVING, Temporary};
 use super::retention::Retention;
 use crate::collect::counters::Counters;
 use crate::formats::traces::otlp::logs;
 use crate::formats::traces::otlp::segment::{FileKind, Records, StoreName, append_record};
 use crate::formats::traces::parquet;
-use crate::pipeline::{Context, Inputs, read};
-use crate::store::SpanStore;
 use std::collections::{BTreeSet, VecDeque};
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
+use std::{fs, io};
 
 /// How often the limits of the store are applied.
 const PERIOD: Duration = Duration::from_secs(10);
@@ -76,22 +73,6 @@ impl Archive {
             let _ = thread.join();
         }
     }
-}
-
-/// The readable spans of a file, and its first damage.
-fn read_intact(path: &Path) -> (SpanStore, Option<String>) {
-    let context = Context::default().with_reading(|reading| reading.omits_logs = true);
-    let data = read(&Inputs::new([path.display().to_string()]), &context);
-    let skipped = data.inputs.iter().flat_map(|input| input.skipped.first()).next();
-    let skipped = skipped.map(|skip| format!("{}: {}", skip.position, skip.reason));
-    let damage = skipped.or_else(|| data.errors.first().map(ToString::to_string));
-    (data.spans, damage)
-}
-
-/// The spans of a file, if all of it is readable.
-pub(super) fn read_whole(path: &Path) -> Result<SpanStore, String> {
-    let (spans, damage) = read_intact(path);
-    damage.map_or(Ok(spans), Err)
 }
 
 struct Worker {

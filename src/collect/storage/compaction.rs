@@ -3,14 +3,15 @@
 //! The merged file replaces the *last* of its sources, and the others are deleted afterwards. Readers go from the oldest file to
 //! the newest, so one that misses a deleted file finds its spans later. A crash in between leaves duplicates, which count once.
 
-use super::archive::read_whole;
 use super::inventory::{self, ARCHIVING, Temporary};
 use super::retention::Retention;
 use crate::collect::counters::Counters;
 use crate::formats::traces::otlp::segment::{FileKind, StoreName};
 use crate::formats::traces::parquet;
-use crate::store::StoreBuilder;
+use crate::pipeline::{Context, Inputs, read};
+use crate::store::{SpanStore, StoreBuilder};
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::time::Duration;
 use std::{fs, io};
 
@@ -90,4 +91,20 @@ impl Compaction {
         Counters::add(&store.counters.merged_files, names.len() as u64);
         Ok(true)
     }
+}
+
+/// The readable spans of a file, and its first damage.
+pub(super) fn read_intact(path: &Path) -> (SpanStore, Option<String>) {
+    let context = Context::default().with_reading(|reading| reading.omits_logs = true);
+    let data = read(&Inputs::new([path.display().to_string()]), &context);
+    let skipped = data.inputs.iter().flat_map(|input| input.skipped.first()).next();
+    let skipped = skipped.map(|skip| format!("{}: {}", skip.position, skip.reason));
+    let damage = skipped.or_else(|| data.errors.first().map(ToString::to_string));
+    (data.spans, damage)
+}
+
+/// The spans of a file, if all of it is readable.
+pub(super) fn read_whole(path: &Path) -> Result<SpanStore, String> {
+    let (spans, damage) = read_intact(path);
+    damage.map_or(Ok(spans), Err)
 }

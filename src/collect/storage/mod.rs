@@ -3,5 +3,6 @@
 mod archive;
 mod compaction;
 mod inventory;
+pub(super) mod options;
 mod retention;
 pub(super) mod segments;

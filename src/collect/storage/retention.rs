@@ -4,7 +4,7 @@
 //! it writes, so they also hold while the conversion is busy.
 
 use super::inventory;
-use super::segments::StoreOptions;
+use super::options::StoreOptions;
 use crate::collect::counters::Counters;
 use crate::formats::traces::otlp::segment::{FileKind, StoreName};
 use crate::pipeline::Context;

@@ -5,9 +5,10 @@
 
 use super::archive::Archive;
 use super::inventory::{self, CREATING, Inventory, Temporary};
+use super::options::{Durability, StoreOptions};
 use super::retention::Retention;
 use crate::collect::counters::Counters;
-use crate::collect::receive::protocol::{Failure, Refusal};
+use crate::collect::refusal::{Failure, Refusal};
 use crate::durable::{EndMark, LogPosition, lock_folder};
 use crate::formats::traces::otlp::segment::{FileKind, HEADER, StoreName, append_record};
 use crate::pipeline::Context;
@@ -22,49 +23,6 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
-
-/// When a request is acknowledged.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Durability {
-    /// When its spans are in memory: a crash loses the last ones.
-    Memory,
-    /// When the operating system has its spans: they survive a crash of the collector.
-    #[default]
-    Os,
-    /// When its spans are on the disk: they survive a power failure.
-    Disk,
-}
-
-/// The folder that spans are stored in, and for how long.
-#[derive(Clone, Debug)]
-pub struct StoreOptions {
-    /// The folder.
-    pub folder: PathBuf,
-    /// When a request is acknowledged.
-    pub durability: Durability,
-    /// A segment is closed at this size, in bytes, or at a quarter of `keep_bytes`.
-    pub segment_bytes: u64,
-    /// A segment is closed at this age.
-    pub segment_age: Duration,
-    /// Closed segments older than this are deleted.
-    pub keep_age: Option<Duration>,
-    /// The oldest closed files are deleted above this size of all files, in bytes.
-    pub keep_bytes: Option<u64>,
-}
-
-impl StoreOptions {
-    /// A folder with the default limits.
-    pub fn new(folder: impl Into<PathBuf>) -> Self {
-        Self {
-            folder: folder.into(),
-            durability: Durability::default(),
-            segment_bytes: 64 << 20,
-            segment_age: Duration::from_secs(15 * 60),
-            keep_age: None,
-            keep_bytes: None,
-        }
-    }
-}
 
 type Reply = oneshot::Sender<Result<(), String>>;
 

@@ -5,23 +5,18 @@
 use super::address::Address;
 use crate::pipeline::Context;
 use crate::units::{show_limit, show_size};
-use http_body_util::{BodyExt, Empty, Limited};
+use causet_systems::net::http::{HttpConnection, HttpError};
+use causet_systems::net::{self, tls};
 use hyper::body::Bytes;
-use hyper::client::conn::http1::{SendRequest, handshake};
 use hyper::header::{ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING, HOST, HeaderMap, LOCATION, RETRY_AFTER, USER_AGENT};
 use hyper::{Request, Response, StatusCode};
-use hyper_util::rt::TokioIo;
 use std::error::Error;
 use std::io::Read;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant, SystemTime};
-use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::runtime::Runtime;
 use tokio_rustls::TlsConnector;
-use tokio_rustls::rustls::pki_types::pem::PemObject;
-use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
-use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 use url::{Position, Url};
 
 const MAX_RESPONSE_BYTES: usize = 1 << 30;
@@ -34,7 +29,6 @@ const MAX_RETRY_AFTER: Duration = Duration::from_secs(300);
 const PERIOD: Duration = Duration::from_millis(20);
 
 type AnyError = Box<dyn Error + Send + Sync>;
-type Connection = SendRequest<Empty<Bytes>>;
 
 /// Why a request has no usable response.
 pub(super) struct Failure {
@@ -73,7 +67,7 @@ pub(super) struct Client<'a> {
     /// `None` only while the client is dropped.
     runtime: Option<Runtime>,
     tls: Option<TlsConnector>,
-    idle: Mutex<Vec<Connection>>,
+    idle: Mutex<Vec<HttpConnection>>,
     /// A rate limit holds for all threads.
     not_before: Mutex<Instant>,
     has_connected: AtomicBool,
@@ -247,39 +241,28 @@ impl<'a> Client<'a> {
                 .header(ACCEPT, "application/json")
                 .header(ACCEPT_ENCODING, "gzip")
                 .header(USER_AGENT, concat!("causet/", env!("CARGO_PKG_VERSION")))
-                .body(Empty::new())?;
+                .body(Bytes::new())?;
             request.headers_mut().extend(self.address.headers.clone());
             Ok::<_, AnyError>(request)
         };
-        let idle = locked(&self.idle).pop();
-        let mut sent = None;
-        // The server may have closed an idle connection; that is no failed attempt.
-        if let Some(mut connection) = idle
-            && connection.ready().await.is_ok()
-        {
-            sent = connection.send_request(request()?).await.ok().map(|response| (connection, response));
-        }
-        let (connection, response) = match sent {
-            Some(sent) => sent,
-            None => {
-                let mut connection = self.connect(url).await?;
-                let response = connection.send_request(request()?).await?;
-                (connection, response)
+        let mut idle = locked(&self.idle).pop();
+        loop {
+            let was_idle = idle.is_some();
+            let mut connection = if let Some(idle) = idle.take() { idle } else { self.connect(url).await? };
+            match connection.send(request()?, MAX_RESPONSE_BYTES).await {
+                // The server may have closed an idle connection; that is no failed attempt.
+                Err(HttpError::NotSent(_) | HttpError::NoResponse(_)) if was_idle => {}
+                response => return Ok(response.inspect(|_| locked(&self.idle).push(connection))?),
             }
-        };
-        let (head, body) = response.into_parts();
-        let body = Limited::new(body, MAX_RESPONSE_BYTES).collect().await?.to_bytes();
-        locked(&self.idle).push(connection);
-        Ok(Response::from_parts(head, body))
+        }
     }
 
-    async fn connect(&self, url: &Url) -> Result<Connection, AnyError> {
+    async fn connect(&self, url: &Url) -> Result<HttpConnection, AnyError> {
         let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']).to_owned();
-        let stream = tokio::net::TcpStream::connect((&*host, url.port_or_known_default().unwrap_or_default())).await;
+        let stream = net::connect((&*host, url.port_or_known_default().unwrap_or_default())).await;
         let stream = stream.map_err(|error| format!("can't connect: {error}"))?;
-        stream.set_nodelay(true)?;
-        let connection = match &self.tls {
-            None => begin(stream).await?,
+        let stream = match &self.tls {
+            None => stream,
             Some(tls) => {
                 let hint = |error: std::io::Error| match error.to_string() {
                     text if text.contains("CaUsedAsEndEntity") => {
@@ -289,11 +272,11 @@ impl<'a> Client<'a> {
                     }
                     text => format!("TLS: {text}; ?ca-file=PATH names the issuer of a private certificate"),
                 };
-                begin(tls.connect(ServerName::try_from(host)?, stream).await.map_err(hint)?).await?
+                tls::secure(stream, host, tls).await.map_err(hint)?
             }
         };
         self.has_connected.store(true, Ordering::Relaxed);
-        Ok(connection)
+        Ok(HttpConnection::http1(stream).await?)
     }
 }
 
@@ -306,25 +289,14 @@ impl Drop for Client<'_> {
     }
 }
 
-async fn begin(stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static) -> Result<Connection, AnyError> {
-    let (connection, driver) = handshake(TokioIo::new(stream)).await?;
-    tokio::spawn(driver);
-    Ok(connection)
-}
-
 /// Trusts the issuers in a file, or else those of the operating system.
 fn connector(ca_file: Option<&str>) -> Result<TlsConnector, String> {
-    let mut roots = RootCertStore::empty();
-    if let Some(path) = ca_file {
-        let pem = std::fs::read(path).map_err(|error| format!("`ca-file`: {path}: {error}"))?;
-        roots.add_parsable_certificates(CertificateDer::pem_slice_iter(&pem).map_while(Result::ok));
-        if roots.is_empty() {
-            return Err(format!("`ca-file`: {path}: expected certificates in PEM format"));
-        }
-    } else {
-        roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    }
-    Ok(Arc::new(ClientConfig::builder().with_root_certificates(roots).with_no_client_auth()).into())
+    let read = |path: &str| {
+        let name = format!("`ca-file`: {path}");
+        tls::chain(&std::fs::read(path).map_err(|error| format!("{name}: {error}"))?, &name)
+    };
+    let client = tls::trusting(ca_file.map(read).transpose()?, tls::Trust::Web);
+    Ok(Arc::new(client.ok_or("no issuer is trusted; ?ca-file=PATH names one")?.with_no_client_auth()).into())
 }
 
 /// The header has seconds or a date.

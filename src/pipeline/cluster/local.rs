@@ -4,8 +4,8 @@
 
 use super::{Division, Engine, Job, Reply, Round, Source, Task, Worker};
 use crate::outcome::{FullReport, InputAccount, Report, Unknown};
-use crate::pipeline::logs::WaitingLogs;
-use crate::pipeline::pushdown::{Catalog, Scale};
+use crate::pipeline::inputs::logs::WaitingLogs;
+use crate::pipeline::inputs::pushdown::{Catalog, Scale};
 use crate::pipeline::{AnalyzeOptions, Context, Done, Inputs};
 use std::cell::Cell;
 use std::fs::{self, File, OpenOptions};

@@ -8,9 +8,12 @@
 //! A task gives the same bytes each time, so an engine may repeat it. The driver does not trust the engine: each task must reply
 //! once, and each partition must have received what was sent to it.
 
+pub(super) mod convert_pieces;
+pub(super) mod diff;
 mod histories;
 mod local;
 mod partitions;
+pub(super) mod query_inputs;
 mod splits;
 mod traces;
 

@@ -8,7 +8,7 @@ use crate::formats::input::{self, InputPlace};
 use crate::formats::traces::otlp::segment::StoreName;
 use crate::formats::{self, HEAD, HistoryMapping};
 use crate::outcome::{InputAccount, InputError, InputState, RemarkKind, Skip};
-use crate::pipeline::read::{read_places, scan_until_failure, unreadable};
+use crate::pipeline::inputs::read::{read_places, scan_until_failure, unreadable};
 use crate::pipeline::{Context, Data, Done, Inputs, Progress};
 use crate::store::{PositionUnit, ReadPosition, SpanStore};
 use serde::de::{DeserializeOwned, IgnoredAny};

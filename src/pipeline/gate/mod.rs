@@ -1,20 +1,23 @@
 //! Runs everything in a configuration: reads its inputs, checks the histories, and passes on the traces.
 
+pub(super) mod baseline;
 mod earlier_names;
+pub(super) mod plan;
 mod survey;
 mod traces;
 
-use super::check::absolute;
+use super::check::faults;
+use super::check::request::absolute;
 use super::cluster::Partitions;
-use super::plan::{Plan, beside, key_mode};
-use super::pushdown::{Catalog, Scale};
-use super::read::{read_places, scan_places};
-use super::{CheckRequest, Context, Data, Inputs, faults};
+use super::inputs::pushdown::{Catalog, Scale};
+use super::inputs::read::{read_places, scan_places};
+use super::{CheckRequest, Context, Data, Inputs};
 use crate::config::Incomplete;
 use crate::formats::input::{self, InputPlace};
 use crate::outcome::{Answer, FullReport, Gap, Gate, InputAccount, InputError, InputState, Report, Skip, Warning};
 use crate::store::SpanStore;
 use causet_checkers::history::History;
+use plan::{Plan, beside, key_mode};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use toml::Spanned;

@@ -8,13 +8,14 @@ use crate::config::Incomplete;
 use crate::detect::{self, Tallies};
 use crate::extract;
 use crate::formats::json_value;
-use crate::gate::{self, Results, baseline, judge::Judged, rules, suppress};
+use crate::gate::judge::Judged;
+use crate::gate::{self, Results, baseline, rules, suppress};
 use crate::outcome::{Answer, Expectation, Finding, InputAccount, fingerprint, path_from};
 use crate::pipeline::Data;
-use crate::pipeline::check::{Source, absolute, known_as};
+use crate::pipeline::check::request::{Source, absolute, known_as};
 use crate::pipeline::cluster::Totals;
-use crate::pipeline::repair::repairs_of;
-use crate::pipeline::undecided::{Proviso, hidden_finding};
+use crate::pipeline::inputs::repair::repairs_of;
+use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
 use crate::store::SpanStore;
 use std::collections::BTreeSet;
 

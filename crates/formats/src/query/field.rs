@@ -2,8 +2,8 @@
 
 use crate::conditions::attribute;
 use crate::conditions::syntax::{self, Node, NodeKind};
-use crate::formats::traces::otlp::json_write::Plain;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use crate::traces::otlp::json_write::Plain;
 use foldhash::{HashMap, HashMapExt};
 use serde_json::Value;
 use std::borrow::Cow;

@@ -3,7 +3,7 @@
 use super::outdated::is_outdated;
 use super::trial::{Stage, futile, kind_of};
 use super::workloads::only_reads;
-use super::{CallError, ClientConnection, LiveSpan, OperationCall, SpanValue, files, lock};
+use super::{CallError, ClientConnection, LiveSpan, OperationCall, SpanValue, lock};
 use crate::formats::json_text;
 use crate::node::record::SpanRole;
 use crate::node::{ClientOperation, NodeId, Performed, Random, Response};
@@ -274,20 +274,11 @@ impl<'a> Client<'a> {
 
     fn operation_span(&self, recorded: &Recorded, context: TraceParent, end_ns: u64) -> LiveSpan {
         let Performed { operation, outcome, process, call_ns, .. } = &recorded.performed;
-        let output = if let Response::Ok(output) = outcome { Some(output) } else { None };
-        let attributes = [
-            ("causet.op.f", Some(operation.function.to_string())),
-            ("causet.op.key", operation.key.as_ref().map(json_text)),
-            ("causet.op.input", Some(json_text(&operation.input))),
-            ("causet.op.output", output.map(json_text)),
-            ("causet.op.status", Some(files::status(outcome).to_owned())),
-            ("causet.op.process", Some(process.clone())),
-        ];
-        let attributes = attributes.into_iter().filter_map(|(name, text)| Some((name, SpanValue::Text(text?))));
+        let attributes = crate::node::record::attributes::of_operation((operation, process, outcome), &json_text);
         let resource = (self.stage.client_service.clone(), self.name.clone(), 0);
         LiveSpan {
             end_ns,
-            attributes: attributes.collect(),
+            attributes: attributes.map(|(name, text)| (name, SpanValue::Text(text))).collect(),
             error: recorded.error.clone(),
             ..LiveSpan::new(context, &operation.function, SpanRole::Client, resource, *call_ns)
         }

@@ -126,7 +126,7 @@ pub(super) fn prepare(folder: &Path, manifest: &RunManifest) -> io::Result<Nodes
     Ok(nodes)
 }
 
-pub(super) fn status(outcome: &Response) -> &'static str {
+fn status(outcome: &Response) -> &'static str {
     match outcome {
         Response::Ok(_) => "ok",
         Response::Fail => "fail",

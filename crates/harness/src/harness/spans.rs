@@ -3,8 +3,8 @@
 use super::{RunClock, lock};
 use crate::formats;
 use crate::node::Random;
-use crate::node::record::SpanRole;
-use crate::store::{Any, Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, ResourceId, Rows, StoreBuilder};
+use crate::node::record::{SpanRole, attributes};
+use crate::store::{Any, Attribute, NewEvent, NewLink, NewScope, NewSpan, ResourceId, Rows, StoreBuilder};
 use crate::trace_context::{Flags, TraceParent};
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -161,13 +161,7 @@ fn write_batch(spans: impl Iterator<Item = LiveSpan>, epoch_ns: u64, to: &mut Bu
     let mut resources: BTreeMap<_, ResourceId> = BTreeMap::new();
     for span in spans {
         let resource = *resources.entry(span.resource).or_insert_with_key(|(service, instance, incarnation)| {
-            let pairs = [
-                ("service.name", SpanValue::Text(service.to_string())),
-                ("service.instance.id", SpanValue::Text(instance.to_string())),
-                ("causet.incarnation", SpanValue::Number(*incarnation)),
-            ];
-            let attributes = rows(&mut store, &pairs);
-            store.resource(NewResource { attributes, ..NewResource::default() })
+            attributes::resource(service, instance, *incarnation, &mut store)
         });
         for event in &span.events {
             let (name, attributes) = (store.string(event.name), rows(&mut store, &event.attributes));

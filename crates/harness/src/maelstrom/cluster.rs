@@ -1,14 +1,14 @@
 //! The processes of the nodes, and their clients.
 
+use super::NodeWatch;
 use super::consumer::Consumer;
 use super::message::{Message, excerpt};
 use super::network::{ADMIN, Inbox, MessageRouter};
 use super::pipes::{Network, write_input};
+use super::program::NodeProgram;
 use super::requests::{self, RawResponse};
 use super::tracing::Sent;
-use super::{LatencyDistribution, NodeWatch, Topology, services};
 use crate::disk::Disk;
-use crate::harness::workloads::StandardWorkload;
 use crate::harness::{
     CallError, ChildProcess, ClientConnection, ClusterUnderTest, Disruption, OperationCall, Surroundings, links_across,
     lock,
@@ -16,7 +16,6 @@ use crate::harness::{
 use causet_checkers::history::Value;
 use serde_json::json;
 use std::collections::BTreeMap;
-use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -45,68 +44,6 @@ fn not_started(program: &std::path::Path, error: &io::Error) -> String {
         _ => "",
     };
     format!("{program}: {error}{hint}")
-}
-
-/// A program, and how its nodes are connected.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct NodeProgram {
-    /// The executable.
-    pub path: PathBuf,
-    /// Its arguments.
-    pub arguments: Vec<OsString>,
-    /// The workload whose requests it answers.
-    pub workload: &'static StandardWorkload,
-    /// The number of nodes.
-    pub nodes: usize,
-    /// The mean time that a message takes, unless it is from or to a client.
-    pub latency: Duration,
-    /// The neighbors in the workload `broadcast`.
-    pub topology: Topology,
-    #[doc(hidden)]
-    pub latency_distribution: LatencyDistribution,
-    /// How long a node may take to answer `init` or `topology`.
-    #[doc(hidden)]
-    pub setup_timeout: Duration,
-    /// Whether each client counts its `msg_id` from 1. Otherwise no two requests have the same.
-    #[doc(hidden)]
-    pub numbers_requests_by_client: bool,
-    /// The names of the nodes, if they are not `n1`, `n2` and so on.
-    #[doc(hidden)]
-    pub names: Option<Vec<String>>,
-}
-
-impl NodeProgram {
-    /// Three nodes of a program without arguments.
-    pub fn new(path: PathBuf, workload: &'static StandardWorkload) -> Self {
-        Self {
-            path,
-            arguments: Vec::new(),
-            workload,
-            nodes: 3,
-            latency: Duration::ZERO,
-            topology: Topology::Grid,
-            latency_distribution: LatencyDistribution::Uniform,
-            setup_timeout: Duration::from_secs(20),
-            numbers_requests_by_client: false,
-            names: None,
-        }
-    }
-
-    /// The same with these nodes. A name must suit a file, and must not be that of a client or a service.
-    #[doc(hidden)]
-    pub fn with_names(self, names: Vec<String>) -> Result<Self, String> {
-        for (at, name) in names.iter().enumerate() {
-            let is_plain = name.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));
-            let is_client = name.strip_prefix('c').is_some_and(|number| number.parse::<u64>().is_ok());
-            if !is_plain || !name.starts_with(char::is_alphanumeric) {
-                return Err(format!("{name:?} is no name; use letters and digits"));
-            } else if is_client || services::NAMES.contains(&&**name) || names[..at].contains(name) {
-                return Err(format!("{name} is the name of a client, a service or another node"));
-            }
-        }
-        Ok(Self { nodes: names.len(), names: Some(names), ..self })
-    }
 }
 
 #[derive(Default)]

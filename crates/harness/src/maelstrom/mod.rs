@@ -11,15 +11,18 @@ mod consumer;
 mod latency;
 mod message;
 mod network;
+mod node_watch;
 mod pipes;
+mod program;
 mod requests;
 mod services;
 mod topology;
 mod tracing;
 
-pub use cluster::{MaelstromCluster, NodeProgram};
+pub use cluster::MaelstromCluster;
 #[doc(hidden)]
 pub use latency::LatencyDistribution;
 #[doc(hidden)]
-pub use pipes::NodeWatch;
+pub use node_watch::NodeWatch;
+pub use program::NodeProgram;
 pub use topology::Topology;

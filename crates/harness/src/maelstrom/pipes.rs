@@ -2,57 +2,20 @@
 
 use super::message::{Message, excerpt};
 use super::network::MessageRouter;
+use super::node_watch::BATCH_BYTES;
 use crate::harness::{Surroundings, last_words, lock};
-use std::fs::File;
-use std::io::{self, BufRead, BufReader, PipeReader, Read, Write};
+use std::io::{self, BufRead, BufReader, Write};
 use std::path::Path;
 use std::process::{ChildStdin, ChildStdout};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::Receiver;
-use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::sync::{Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
 const MAX_LINE_BYTES: usize = 64 << 20;
-/// Lines that wait for a node are written together, up to about the capacity of a pipe.
-const BATCH_BYTES: usize = 64 << 10;
 /// Only in these first lines of a node must the newline come soon. Later an overloaded node may stall for seconds before
 /// it, and a newline that is really missing shows when the next message follows.
 const TIMED_LINES: u64 = 4;
-
-type Printer = dyn Fn(&str) + Send;
-
-/// What is shown while the nodes run.
-#[doc(hidden)]
-#[derive(Clone, Default)]
-pub struct NodeWatch {
-    /// Gets each line.
-    pub printer: Option<Arc<Mutex<Printer>>>,
-    /// The standard error of the nodes.
-    pub logs: bool,
-    /// Each message when it is sent.
-    pub sends: bool,
-    /// Each message when it is received.
-    pub receives: bool,
-}
-
-impl NodeWatch {
-    pub(super) fn show(&self, line: &str) {
-        if let Some(printer) = &self.printer {
-            printer.lock().unwrap_or_else(PoisonError::into_inner)(line);
-        }
-    }
-
-    /// Shows the lines of a node's standard error, and copies them to its log.
-    pub(super) fn follow(&self, name: &str, errors: PipeReader, mut log: File) {
-        let (mut errors, mut line) = (BufReader::new(errors), Vec::new());
-        while errors.by_ref().take(BATCH_BYTES as u64).read_until(b'\n', &mut line).is_ok_and(|length| length > 0) {
-            // A log is no reason to end a run.
-            let _ = log.write_all(&line);
-            self.show(&format!("{name}: {}", String::from_utf8_lossy(&line).trim_end()));
-            line.clear();
-        }
-    }
-}
 
 /// What the threads of a cluster share.
 pub(super) struct Network {

@@ -10,6 +10,7 @@ use super::message::{Message, excerpt};
 use crate::formats::bodies;
 use crate::harness::{LiveEvent, LiveSpan, RunClock, SpanValue, TraceFile};
 use crate::node::record::SpanRole;
+use crate::node::record::attributes::ExactPlace;
 use crate::trace_context::TraceParent;
 use causet_traces::carried;
 use std::collections::BTreeMap;
@@ -80,13 +81,14 @@ impl MessageTracer {
 
     /// The next event of a process.
     pub(super) fn event(&mut self, process: &str, kind: &'static str) -> LiveEvent {
+        self.event_after(0, process, kind)
+    }
+
+    fn event_after(&mut self, peer: u64, process: &str, kind: &'static str) -> LiveEvent {
         self.last_event += 1;
         self.lifetime(process).events += 1;
-        let attributes = vec![
-            ("causet.event.id", SpanValue::Number(self.last_event)),
-            ("causet.seq", SpanValue::Number(self.lifetime(process).events)),
-            ("causet.event.kind", SpanValue::Text(kind.to_owned())),
-        ];
+        let place = ExactPlace { id: self.last_event, seq: self.lifetime(process).events, peer };
+        let attributes = place.attributes(kind, |text| SpanValue::Text(text.to_owned()), SpanValue::Number);
         LiveEvent { name: kind, time_ns: self.clock.now_ns(), attributes }
     }
 
@@ -105,9 +107,8 @@ impl MessageTracer {
     }
 
     pub(super) fn receive_event(&mut self, message: &Message, sent: &Sent) -> LiveEvent {
-        let mut event = self.event(&message.dest, "receive");
+        let mut event = self.event_after(sent.event, &message.dest, "receive");
         event.attributes.extend([
-            ("causet.peer", SpanValue::Number(sent.event)),
             ("message", SpanValue::Text(excerpt(message.kind()))),
             ("from", SpanValue::Text(sent.process.to_string())),
         ]);

@@ -3,11 +3,10 @@
 //! The library reads a node's offset from a file whenever the node asks for the time. So a jump has taken effect if the
 //! file was opened after it.
 
-use super::file::node_name;
+use super::network::node_name;
 use nix::sys::inotify::{AddWatchFlags, InitFlags, Inotify};
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 const LIBRARY_VARIABLE: &str = "CAUSET_LIBFAKETIME";
 /// The variant for programs with threads.

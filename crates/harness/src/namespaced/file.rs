@@ -1,6 +1,6 @@
 //! A cluster file: its keys, and the placeholders in their values.
 
-use super::network;
+use super::network::{self, node_name};
 use crate::registry::no_such;
 use crate::units::duration;
 use serde::Deserialize;
@@ -76,10 +76,6 @@ pub(super) struct ClusterFile {
     /// The absolute folder of the run's nodes, once it has begun.
     pub nodes_folder: PathBuf,
     overrides: BTreeMap<String, NodeTable>,
-}
-
-pub(super) fn node_name(node: usize) -> String {
-    format!("n{}", node + 1)
 }
 
 impl ClusterFile {

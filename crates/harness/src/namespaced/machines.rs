@@ -3,8 +3,8 @@
 use super::OTLP_HTTP_PORT;
 use super::clocks::NodeClocks;
 use super::commands::{self, environment, log_to};
-use super::file::{ClusterFile, node_name};
-use super::network::{self, HARNESS_ADDRESS, Network, address};
+use super::file::ClusterFile;
+use super::network::{self, HARNESS_ADDRESS, Network, address, node_name};
 use super::node::{NodePlan, NodeProcesses, SHARED_MEMORY};
 use super::switch::Switch;
 use crate::disk::Disk;
@@ -12,13 +12,12 @@ use crate::harness::{ChildProcess, Surroundings, last_words, lock};
 use causet_checkers::budget::Stop;
 use nix::mount::{MntFlags, MsFlags, mount, umount2};
 use nix::sys::signal::Signal;
-use std::fs;
-use std::io;
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
+use std::{fs, io};
 
 const POLL: Duration = Duration::from_millis(5);
 const RETRY_PAUSE: Duration = Duration::from_millis(50);

@@ -33,8 +33,9 @@ use crate::harness::{
     ClientConnection, ClusterUnderTest, Disruption, OperationSource, Surroundings, links_across, lock,
 };
 use clients::Clients;
-use file::{ClusterFile, node_name};
+use file::ClusterFile;
 use machines::{Equipment, Machines};
+use network::node_name;
 use nix::sys::signal::Signal;
 use std::collections::BTreeMap;
 use std::net::IpAddr;

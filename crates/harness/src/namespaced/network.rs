@@ -4,7 +4,6 @@
 //! [`Switch`](super::switch::Switch). All interfaces have one hardware address and no ARP, so that nothing is sent but
 //! what the programs send.
 
-use super::file::node_name;
 use super::namespaces;
 use nix::sched::{CloneFlags, setns, unshare};
 use std::fs::{self, File};
@@ -111,4 +110,8 @@ fn ip(commands: &str) -> io::Result<()> {
             Err(io::Error::other(format!("ip: {}", String::from_utf8_lossy(&output.stderr).trim().replace('\n', "; "))))
         }
     }
+}
+
+pub(super) fn node_name(node: usize) -> String {
+    format!("n{}", node + 1)
 }

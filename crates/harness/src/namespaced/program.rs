@@ -4,8 +4,8 @@
 //! A process has one connection at a time. It is used again for the next one, unless it has missed a deadline.
 
 use super::commands::{environment, shell};
-use super::file::{ClusterFile, node_name};
-use super::network::address;
+use super::file::ClusterFile;
+use super::network::{address, node_name};
 use crate::external::python_command;
 use crate::formats::{json_text, json_value};
 use crate::harness::{CallError, ChildProcess, ClientConnection, OperationCall, OperationSource, last_words, lock};

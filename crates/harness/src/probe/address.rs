@@ -1,15 +1,45 @@
 //! The URL of a server. No message quotes it, since it may contain a password.
 
-use super::conninfo;
-use super::libpq::{self, Fallback, PostgresSettings};
+use super::conninfo::{ENCODE_PASSWORD, decoded};
 use crate::registry::no_such;
-use percent_encoding::percent_decode_str;
+pub(super) use causet_systems::net::tls::Trust;
 use std::fmt;
 use std::net::IpAddr;
 use std::time::Duration;
 use url::Url;
 
-const SCHEMES: [(&str, Product); 8] = [
+/// What a connection does if its first choice, with or without TLS, fails.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Fallback {
+    #[default]
+    Never,
+    /// `sslmode=prefer`.
+    ToPlain,
+    /// `sslmode=allow`.
+    ToTls,
+}
+
+/// The settings that only PostgreSQL has.
+#[derive(Clone, Default)]
+pub(super) struct PostgresSettings {
+    pub options: Option<String>,
+    pub application_name: Option<String>,
+    pub fallback: Fallback,
+    pub target: SessionTarget,
+}
+
+/// A value of `target_session_attrs`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum SessionTarget {
+    #[default]
+    Any,
+    ReadWrite,
+    ReadOnly,
+    Primary,
+    Standby,
+}
+
+pub(super) const SCHEMES: [(&str, Product); 8] = [
     ("postgres", Product::Postgres),
     ("postgresql", Product::Postgres),
     ("mysql", Product::Mysql),
@@ -20,7 +50,6 @@ const SCHEMES: [(&str, Product); 8] = [
     ("etcds", Product::Etcd),
 ];
 const PARAMETERS: [&str; 5] = ["sslmode", "sslrootcert", "sslcert", "sslkey", "master"];
-pub(super) const ENCODE_PASSWORD: &str = "in a password, write `/`, `?`, `#` and `@` as %2F, %3F, %23 and %40";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Product {
@@ -45,17 +74,6 @@ impl Product {
             Self::Etcd => 2379,
         }
     }
-}
-
-/// What the certificate of a server must prove.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Trust {
-    /// Nothing: the connection is only encrypted.
-    Anyone,
-    Issuer,
-    /// A certificate that is itself in `sslrootcert` need not have the server's name.
-    IssuerAndNameOrPinned,
-    IssuerAndName,
 }
 
 /// The contents of PEM files.
@@ -121,24 +139,11 @@ impl DatabaseUrl {
         }
     }
 
-    /// The same for any connection string of libpq too, which may have several hosts. `variable` looks up the environment
-    /// variables that complete such a string.
-    #[doc(hidden)]
-    pub fn parse_all(
+    pub(super) fn of_url(
         text: &str,
+        (scheme, product): (&str, Product),
         password: Option<&str>,
-        variable: &dyn Fn(&str) -> Option<String>,
-    ) -> Result<Vec<Self>, String> {
-        let (scheme, rest) = text.split_once("://").unwrap_or_default();
-        match SCHEMES.iter().find(|(known, _)| *known == scheme) {
-            Some((_, Product::Postgres)) => libpq::servers(&conninfo::of_uri(rest)?, password, variable),
-            Some(&(scheme, product)) => Ok(vec![Self::of_url(text, (scheme, product), password)?]),
-            None if conninfo::is_list(text) => libpq::servers(&conninfo::of_list(text)?, password, variable),
-            None => Err("expected a URL that begins with postgres://, mysql://, redis:// or etcd://".to_owned()),
-        }
-    }
-
-    fn of_url(text: &str, (scheme, product): (&str, Product), password: Option<&str>) -> Result<Self, String> {
+    ) -> Result<Self, String> {
         let url = Url::parse(text).map_err(|error| format!("{error}; {ENCODE_PASSWORD}"))?;
         // Otherwise a part of the password would be taken for the host or the path, and be shown.
         if url.fragment().is_some() || url[url::Position::BeforePath..].contains('@') {
@@ -204,11 +209,6 @@ impl DatabaseUrl {
     pub(super) fn scrubbed(&self, message: &str) -> String {
         self.password.as_ref().map_or_else(|| message.to_owned(), |password| message.replace(password, "***"))
     }
-}
-
-/// The text without percent-encoding; `None` if it is empty.
-pub(super) fn decoded(text: &str) -> Option<String> {
-    Some(percent_decode_str(text).decode_utf8_lossy().into_owned()).filter(|text| !text.is_empty())
 }
 
 /// Whether a host, which may have a given address, is known to be this machine.

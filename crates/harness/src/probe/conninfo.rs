@@ -2,7 +2,7 @@
 //!
 //! The `url` crate does not do, because a URI may have several hosts or none, and `+` in it is no space.
 
-use super::address::{ENCODE_PASSWORD, decoded};
+use percent_encoding::percent_decode_str;
 
 /// Keywords with their values. Of several with one name, the last counts.
 pub(super) type Keywords = Vec<(String, String)>;
@@ -73,4 +73,11 @@ fn host_and_port(server: &str) -> (&str, &str) {
         Some((address, rest)) => (address, rest.strip_prefix(':').unwrap_or(rest)),
         None => server.split_once(':').unwrap_or((server, "")),
     }
+}
+
+pub(super) const ENCODE_PASSWORD: &str = "in a password, write `/`, `?`, `#` and `@` as %2F, %3F, %23 and %40";
+
+/// The text without percent-encoding; `None` if it is empty.
+pub(super) fn decoded(text: &str) -> Option<String> {
+    Some(percent_decode_str(text).decode_utf8_lossy().into_owned()).filter(|text| !text.is_empty())
 }

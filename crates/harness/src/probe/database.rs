@@ -3,7 +3,7 @@
 use super::address::Product;
 use super::identity::ServerIdentity;
 use super::session::{Deadline, READ_ONLY, Referral, Request, Session, SessionSettings, message};
-use super::{DatabaseUrl, IsolationSetting, etcd, mysql, postgres, promises, redis, tls};
+use super::{DatabaseUrl, IsolationSetting, etcd, mysql, postgres, promises, redis, transport};
 use crate::harness::workloads::{self, StandardWorkload};
 use crate::harness::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings, lock};
 use crate::registry::no_such;
@@ -70,7 +70,10 @@ impl ProbedDatabase {
         if servers.iter().any(|server| server.product != product) {
             return Err("all URLs must be servers of one database".to_owned());
         }
-        servers.iter().flat_map(|server| &server.tls).try_for_each(|files| tls::configuration(files).map(drop))?;
+        servers
+            .iter()
+            .flat_map(|server| &server.tls)
+            .try_for_each(|files| transport::configuration(files).map(drop))?;
         let (levels, level) = (promises::levels(product), promises::checked_level(product, level)?);
         let settings = SessionSettings { namespace: random_namespace(), level: levels[0], is_replica: false };
         let (connect_timeout, written_keys) = (timeout.max(MIN_CONNECT_TIMEOUT), Mutex::default());

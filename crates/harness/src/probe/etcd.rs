@@ -13,10 +13,7 @@ use crate::harness::CallError;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use causet_checkers::history::Value;
-use http_body_util::{BodyExt, Full, Limited};
-use hyper::body::Bytes;
-use hyper::client::conn::http1::{self, SendRequest};
-use hyper_util::rt::TokioIo;
+use causet_systems::net::http::{HttpConnection, HttpError};
 use serde_json::{Value as Json, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,7 +24,7 @@ const MAX_REASON_BYTES: usize = 250;
 const REJECTIONS: [u64; 3] = [3, 7, 16];
 
 pub(super) struct EtcdSession {
-    sender: SendRequest<Full<Bytes>>,
+    sender: HttpConnection,
     host: String,
     token: Option<String>,
     settings: SessionSettings,
@@ -44,9 +41,7 @@ pub(super) fn connect(url: &DatabaseUrl, settings: SessionSettings, deadline: De
     let driver = Driver::new()?;
     let connecting = async {
         let stream = transport::secure(transport::connect(url).await?, url).await?;
-        let (sender, connection) = http1::handshake(TokioIo::new(stream)).await.map_err(|error| error.to_string())?;
-        tokio::spawn(connection);
-        Ok::<_, String>(sender)
+        HttpConnection::http1(stream).await.map_err(|error| error.to_string())
     };
     let sender = driver.run(deadline, connecting).ok_or("timeout")??;
     let mut session = EtcdSession { sender, host: url.to_string(), token: None, settings, driver };
@@ -91,17 +86,13 @@ impl EtcdSession {
         if let Some(token) = &self.token {
             request = request.header("authorization", token);
         }
-        let request =
-            request.body(Full::from(body.to_string())).map_err(|error| CallError::Fatal(error.to_string()))?;
-        let exchange = async {
-            self.sender.ready().await.map_err(|error| CallError::Disconnected(error.to_string()))?;
-            let response =
-                self.sender.send_request(request).await.map_err(|error| CallError::Unknown(error.to_string()))?;
-            let status = response.status();
-            let body = Limited::new(response.into_body(), MAX_RESPONSE_BYTES).collect().await;
-            Ok::<_, CallError>((status, body.map_err(|error| CallError::Unknown(error.to_string()))?.to_bytes()))
-        };
-        let (status, bytes) = self.driver.run(deadline, exchange).ok_or_else(timed_out)??;
+        let request = request.body(body.to_string().into()).map_err(|error| CallError::Fatal(error.to_string()))?;
+        let (status, bytes) =
+            match self.driver.run(deadline, self.sender.send(request, MAX_RESPONSE_BYTES)).ok_or_else(timed_out)? {
+                Ok(response) => (response.status(), response.into_body()),
+                Err(HttpError::NotSent(reason)) => return Err(CallError::Disconnected(reason)),
+                Err(error) => return Err(CallError::Unknown(error.to_string())),
+            };
         let body: Json = serde_json::from_slice(&bytes).unwrap_or_default();
         if status.is_success() && body["header"].is_object() {
             return Ok(body);

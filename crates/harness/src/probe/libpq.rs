@@ -1,9 +1,12 @@
 //! What the keywords of libpq mean for `probe`: "Parameter Key Words" and "Environment Variables" in PostgreSQL's manual.
 //! Each is honored or refused.
 
-use super::address::{self, Certificates, DatabaseUrl, ENCODE_PASSWORD, Product, Trust};
-use super::conninfo::Keywords;
+use super::address::{
+    self, Certificates, DatabaseUrl, Fallback, PostgresSettings, Product, SCHEMES, SessionTarget, Trust,
+};
+use super::conninfo::{self, ENCODE_PASSWORD, Keywords};
 use crate::registry::suggest;
+use Support::{Full, Only};
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::path::Path;
@@ -17,8 +20,6 @@ enum Support {
     /// Only these values, which describe what the client does anyway; and why no others.
     Only(&'static [&'static str], &'static str),
 }
-
-use Support::{Full, Only};
 
 const NO_KEEPALIVES: &str = "--op-timeout ends a silent connection";
 const NO_GSS: &str = "the client has no GSSAPI";
@@ -69,37 +70,6 @@ const KEYWORDS: [(&str, &str, Support); 41] = [
     ("ssl_min_protocol_version", "PGSSLMINPROTOCOLVERSION", Only(&["TLSv1", "TLSv1.1", "TLSv1.2"], TLS_VERSIONS)),
 ];
 const TLS_VERSIONS: &str = "the client offers TLS 1.2 and 1.3";
-
-/// What a connection does if its first choice, with or without TLS, fails.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Fallback {
-    #[default]
-    Never,
-    /// `sslmode=prefer`.
-    ToPlain,
-    /// `sslmode=allow`.
-    ToTls,
-}
-
-/// A value of `target_session_attrs`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum SessionTarget {
-    #[default]
-    Any,
-    ReadWrite,
-    ReadOnly,
-    Primary,
-    Standby,
-}
-
-/// The settings that only PostgreSQL has.
-#[derive(Clone, Default)]
-pub(super) struct PostgresSettings {
-    pub options: Option<String>,
-    pub application_name: Option<String>,
-    pub fallback: Fallback,
-    pub target: SessionTarget,
-}
 
 /// The value of each keyword that has one.
 struct Settings(BTreeMap<&'static str, String>);
@@ -248,4 +218,23 @@ pub(super) fn servers(
         })
     };
     (0..count).map(server).collect()
+}
+
+impl DatabaseUrl {
+    /// The same for any connection string of libpq too, which may have several hosts. `variable` looks up the environment
+    /// variables that complete such a string.
+    #[doc(hidden)]
+    pub fn parse_all(
+        text: &str,
+        password: Option<&str>,
+        variable: &dyn Fn(&str) -> Option<String>,
+    ) -> Result<Vec<Self>, String> {
+        let (scheme, rest) = text.split_once("://").unwrap_or_default();
+        match SCHEMES.iter().find(|(known, _)| *known == scheme) {
+            Some((_, Product::Postgres)) => servers(&conninfo::of_uri(rest)?, password, variable),
+            Some(&(scheme, product)) => Ok(vec![Self::of_url(text, (scheme, product), password)?]),
+            None if conninfo::is_list(text) => servers(&conninfo::of_list(text)?, password, variable),
+            None => Err("expected a URL that begins with postgres://, mysql://, redis:// or etcd://".to_owned()),
+        }
+    }
 }

@@ -22,7 +22,6 @@ mod redis;
 mod redis_link;
 mod session;
 mod sql;
-mod tls;
 mod transport;
 
 pub use address::DatabaseUrl;

@@ -4,8 +4,8 @@ use super::IsolationSetting;
 use super::address::{Certificates, DatabaseUrl};
 use super::session::{Deadline, SessionSettings};
 use super::sql::{SqlError, SqlLink, SqlReply, SqlSession};
-use super::tls::system_roots;
 use super::transport::Driver;
+use causet_systems::net::tls::system_roots;
 use mysql_async::prelude::Queryable;
 use mysql_async::{ClientIdentity, Conn, Error, OptsBuilder, Row, SslOpts};
 

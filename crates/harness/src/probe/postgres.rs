@@ -1,11 +1,11 @@
 //! PostgreSQL. Errors: "Serialization Failure Handling" and "PostgreSQL Error Codes" in its manual.
 
 use super::IsolationSetting;
-use super::address::DatabaseUrl;
-use super::libpq::{Fallback, SessionTarget};
+use super::address::{DatabaseUrl, Fallback, SessionTarget};
 use super::session::{Deadline, READ_ONLY, SessionSettings};
 use super::sql::{SqlError, SqlLink, SqlReply, SqlSession};
-use super::transport::{self, Driver, Duplex};
+use super::transport::{self, Driver};
+use causet_systems::net::Duplex;
 use std::error::Error as _;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio_postgres::config::SslMode;

@@ -2,7 +2,7 @@
 
 use super::address::DatabaseUrl;
 use super::session::{Deadline, message, timed_out};
-use super::tls;
+use super::transport;
 use crate::harness::CallError;
 use redis::{Cmd, Parser, RedisError, Value as Reply, cmd};
 use std::io::{self, Read, Write};
@@ -46,7 +46,7 @@ impl RedisLink {
             None => Box::new(plain),
             Some(certificates) => {
                 let name = ServerName::try_from(url.host.clone()).map_err(|error| error.to_string())?;
-                let session = ClientConnection::new(Arc::new(tls::configuration(certificates)?), name);
+                let session = ClientConnection::new(Arc::new(transport::configuration(certificates)?), name);
                 Box::new(StreamOwned::new(session.map_err(|error| format!("TLS: {error}"))?, plain))
             }
         };

@@ -1,18 +1,12 @@
 //! TCP and TLS for the asynchronous clients, and the runtime in which a session drives its client.
 
-use super::address::DatabaseUrl;
+use super::address::{Certificates, DatabaseUrl};
 use super::session::Deadline;
-use super::tls::configuration;
+use causet_systems::net::{self, Duplex, tls};
 use std::sync::Arc;
-use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::TcpStream;
-use tokio_rustls::TlsConnector;
-use tokio_rustls::rustls::pki_types::ServerName;
-
-/// A connection with or without TLS.
-pub(super) trait Duplex: AsyncRead + AsyncWrite + Unpin + Send {}
-
-impl<T: AsyncRead + AsyncWrite + Unpin + Send> Duplex for T {}
+use tokio_rustls::rustls::ClientConfig;
+use tokio_rustls::rustls::pki_types::PrivateKeyDer;
+use tokio_rustls::rustls::pki_types::pem::PemObject;
 
 /// The runtime of one connection. It only runs while its session waits, and dropping it closes the connection, so no
 /// client library can send anything later.
@@ -47,18 +41,26 @@ pub(super) async fn connect(url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String
         }
         #[cfg(not(unix))]
         (Some(_), _) => return Err("Unix-domain sockets are not supported on this system".to_owned()),
-        (None, Some(address)) => TcpStream::connect((address, url.port)).await,
-        (None, None) => TcpStream::connect((&*url.host, url.port)).await,
+        (None, Some(address)) => net::connect((address, url.port)).await,
+        (None, None) => net::connect((&*url.host, url.port)).await,
     };
-    let stream = stream.map_err(|error| error.to_string())?;
-    stream.set_nodelay(true).map_err(|error| error.to_string())?;
-    Ok(Box::new(stream))
+    stream.map_err(|error| error.to_string())
 }
 
 /// Starts TLS if the URL asks for it.
 pub(super) async fn secure(stream: Box<dyn Duplex>, url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String> {
     let Some(certificates) = &url.tls else { return Ok(stream) };
-    let name = ServerName::try_from(url.host.clone()).map_err(|error| error.to_string())?;
-    let stream = TlsConnector::from(Arc::new(configuration(certificates)?)).connect(name, stream).await;
-    Ok(Box::new(stream.map_err(|error| format!("TLS: {error}"))?))
+    let connector = Arc::new(configuration(certificates)?).into();
+    tls::secure(stream, url.host.clone(), &connector).await.map_err(|error| format!("TLS: {error}"))
+}
+
+/// Also tells whether the files of a URL are usable.
+pub(super) fn configuration(certificates: &Certificates) -> Result<ClientConfig, String> {
+    let roots = certificates.roots.as_ref().filter(|_| certificates.trust != tls::Trust::Anyone);
+    let roots = roots.map(|pem| tls::chain(pem, "sslrootcert")).transpose()?;
+    let builder =
+        tls::trusting(roots, certificates.trust).ok_or("no issuer is trusted; name one with sslrootcert=FILE")?;
+    let Some((certificate, key)) = &certificates.identity else { return Ok(builder.with_no_client_auth()) };
+    let key = PrivateKeyDer::from_pem_slice(key).map_err(|_| "sslkey: expected a private key in PEM format")?;
+    builder.with_client_auth_cert(tls::chain(certificate, "sslcert")?, key).map_err(|error| format!("sslkey: {error}"))
 }

@@ -1,5 +1,7 @@
 //! The results of an analysis of traces: totals, tables, the causal order, findings and root causes.
 
+use super::change::{Distinction, Timeline, TraceGroup};
+use super::waterfall::PathStep;
 use super::{Changes, Comparison, Finding, RootCause, SpanRef, Waterfall};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
@@ -141,64 +143,7 @@ pub struct Dependency {
     pub p99_ns: u64,
 }
 
-/// An attribute value that is more frequent in some traces than in others that begin with the same operation.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct Distinction {
-    /// The traces that the value is frequent in.
-    pub group: TraceGroup,
-    /// The service whose spans have the attribute; none: the root span.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub service: Option<String>,
-    /// The attribute's key.
-    pub attribute: String,
-    /// Its value.
-    pub value: String,
-    /// Traces of the group with the value …
-    pub with: u64,
-    /// … and in all; for other spans than the root, all that have the attribute.
-    pub of: u64,
-    /// Other traces with the value …
-    pub others_with: u64,
-    /// … and in all, likewise.
-    pub others: u64,
-}
-
-/// Which traces are compared with the others.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum TraceGroup {
-    /// The root span takes more than twice the median of its operation.
-    #[default]
-    Slow,
-    /// The root span failed.
-    Failed,
-}
-
 words!(TraceGroup: Slow = "slow", Failed = "failed");
-
-/// Traces by the time of their start.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct Timeline {
-    /// Nanoseconds since the Unix epoch.
-    pub start_ns: u64,
-    /// The length of each interval.
-    pub step_ns: u64,
-    /// The intervals, in order of time.
-    pub intervals: Vec<Interval>,
-}
-
-/// The traces that start in one interval.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct Interval {
-    /// Number of traces.
-    pub traces: u64,
-    /// Traces whose root span failed.
-    pub failed: u64,
-    /// Of the root spans' durations; null without traces.
-    pub p50_ns: Option<u64>,
-    /// The 95th percentile.
-    pub p95_ns: Option<u64>,
-}
 
 /// An operation on the critical paths of some traces.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -250,17 +195,6 @@ pub struct SlowTrace {
     pub errors: u64,
     /// The critical path by operation, the longest share first.
     pub critical_path: Vec<PathStep>,
-}
-
-/// The part of the critical path that one operation contributes.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub struct PathStep {
-    /// The first span of the operation on the path.
-    pub span: SpanRef,
-    /// Time on the critical path.
-    pub self_ns: u64,
-    /// Share of the root's duration, from 0 to 1.
-    pub share: f64,
 }
 
 /// The size of the causal graph, and problems with the data.

@@ -1,8 +1,65 @@
 //! What changed between two groups of traces.
 
-use super::{Distinction, Severity, SpanRef, TimeWindow, Timeline};
+use super::{Severity, SpanRef, TimeWindow};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+/// An attribute value that is more frequent in some traces than in others that begin with the same operation.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Distinction {
+    /// The traces that the value is frequent in.
+    pub group: TraceGroup,
+    /// The service whose spans have the attribute; none: the root span.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub service: Option<String>,
+    /// The attribute's key.
+    pub attribute: String,
+    /// Its value.
+    pub value: String,
+    /// Traces of the group with the value …
+    pub with: u64,
+    /// … and in all; for other spans than the root, all that have the attribute.
+    pub of: u64,
+    /// Other traces with the value …
+    pub others_with: u64,
+    /// … and in all, likewise.
+    pub others: u64,
+}
+
+/// Which traces are compared with the others.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum TraceGroup {
+    /// The root span takes more than twice the median of its operation.
+    #[default]
+    Slow,
+    /// The root span failed.
+    Failed,
+}
+
+/// Traces by the time of their start.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Timeline {
+    /// Nanoseconds since the Unix epoch.
+    pub start_ns: u64,
+    /// The length of each interval.
+    pub step_ns: u64,
+    /// The intervals, in order of time.
+    pub intervals: Vec<Interval>,
+}
+
+/// The traces that start in one interval.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Interval {
+    /// Number of traces.
+    pub traces: u64,
+    /// Traces whose root span failed.
+    pub failed: u64,
+    /// Of the root spans' durations; null without traces.
+    pub p50_ns: Option<u64>,
+    /// The 95th percentile.
+    pub p95_ns: Option<u64>,
+}
 
 /// The calls of two groups of traces, compared.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

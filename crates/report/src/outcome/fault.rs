@@ -1,7 +1,5 @@
 //! Faults that were active during a counterexample, and between which calls and returns.
 
-use super::{ViolatingOperation, Violation};
-use causet_checkers::order::Sort;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -31,41 +29,10 @@ pub struct FaultDuring {
     pub ended_after: Option<i64>,
 }
 
-impl Violation {
-    /// Notes the faults that overlap the counterexample. `times` gives the call and the return of an operation by the
-    /// clock of the faults; if it knows none, nothing is noted, because a fault at a wrong place would mislead.
-    pub fn note_faults(
-        &mut self,
-        windows: &[FaultWindow],
-        times: impl Fn(&ViolatingOperation) -> Option<(i64, Option<i64>)>,
-    ) {
-        let mut moments: Vec<(i64, i64)> = Vec::new();
-        for operation in &self.operations {
-            let Some((call, ret)) = times(operation) else { return };
-            moments.push((call, operation.call));
-            moments.extend(ret.zip(operation.ret));
-        }
-        let first = moments.iter().map(|(time, _)| *time).min();
-        let is_open = self.operations.iter().any(|operation| operation.ret.is_none());
-        let last = if is_open { Some(i64::MAX) } else { moments.iter().map(|(time, _)| *time).max() };
-        let (Some(first), Some(last)) = (first, last) else { return };
-        let before = |time: i64| moments.iter().filter(|(at, _)| *at <= time).map(|(_, position)| *position).max();
-        let overlaps =
-            |window: &&FaultWindow| window.start_ns <= last && window.end_ns.is_none_or(|end_ns| end_ns >= first);
-        self.faults = (windows.iter().filter(overlaps))
-            .map(|window| FaultDuring {
-                window: window.clone(),
-                began_after: before(window.start_ns),
-                ended_after: before(window.end_ns.unwrap_or(i64::MAX)),
-            })
-            .collect();
-        self.faults.order_by_number(|fault| fault.window.start_ns);
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::outcome::{ViolatingOperation, Violation};
 
     fn operation(call: i64, ret: Option<i64>) -> ViolatingOperation {
         ViolatingOperation {

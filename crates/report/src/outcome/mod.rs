@@ -28,10 +28,10 @@ mod waterfall;
 mod why;
 
 pub use analysis::{
-    Analysis, Bottleneck, CausalSummary, Dependency, Distinction, ExactSummary, Interval, OperationStats, PathStep,
-    ProblemCount, SlowTrace, Speedup, Summary, Tables, Timeline, TraceGroup,
+    Analysis, Bottleneck, CausalSummary, Dependency, ExactSummary, OperationStats, ProblemCount, SlowTrace, Speedup,
+    Summary, Tables,
 };
-pub use change::{Aspect, CallChange, CallStats, ChangeKind, Changes};
+pub use change::{Aspect, CallChange, CallStats, ChangeKind, Changes, Distinction, Interval, Timeline, TraceGroup};
 pub use check::{
     CheckResult, Circumstances, LevelAnswer, Measured, OperationStatus, Reason, ViolatingOperation, Violation,
 };
@@ -63,6 +63,7 @@ pub use simulation::{
 pub use span::{Place, Position, SpanRef};
 pub use unread::{UnreadField, UnreadKind};
 pub use value::OperationValue;
+pub use waterfall::PathStep;
 pub use waterfall::{LinkDirection, Waterfall, WaterfallLink, WaterfallRow};
 pub use why::{ExcerptEvent, ExcerptMessage, ExcerptNode, Mechanism, RunExcerpt, ValueHolder, Why, WhyBasis, WhyStep};
 

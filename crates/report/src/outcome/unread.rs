@@ -1,6 +1,5 @@
 //! The fields of a history that nothing has read. They are the condition of a verdict, or the reason why there is none.
 
-use super::{Answer, CheckResult, FullReport};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -77,44 +76,5 @@ impl UnreadField {
             (!quoted.is_empty()).then(|| format!("ignore = [{}]  # those that do not matter", quoted.join(", "))),
         );
         lines
-    }
-}
-
-impl FullReport {
-    /// Adds unread fields, except those that it has already.
-    #[doc(hidden)]
-    pub fn add_unread(&mut self, fields: impl IntoIterator<Item = UnreadField>) {
-        let earlier = self.unread_fields.len();
-        for field in fields {
-            let is_same = |known: &UnreadField| {
-                (&known.field, &known.input, &known.check) == (&field.field, &field.input, &field.check)
-            };
-            if !self.unread_fields[..earlier].iter().any(is_same) {
-                self.unread_fields.push(field);
-            }
-        }
-    }
-
-    fn unread_of<'a>(&'a self, result: &'a CheckResult) -> impl Iterator<Item = &'a UnreadField> {
-        self.unread_fields.iter().filter(|field| field.input == result.input && field.check == result.check)
-    }
-
-    /// What the definite ones among some results rest on, as the end of a sentence: "if `cf` does not matter".
-    #[doc(hidden)]
-    pub fn condition<'a>(&'a self, results: impl IntoIterator<Item = &'a CheckResult>) -> Option<String> {
-        let definite = results.into_iter().filter(|result| matches!(result.answer, Answer::Holds | Answer::Violated));
-        let fields: Vec<&UnreadField> = definite.flat_map(|result| self.unread_of(result)).collect();
-        UnreadField::irrelevant(&fields).map(|sentence| format!("if {sentence}"))
-    }
-
-    /// The lines for `[history]` that would settle a result which is unknown because of its fields.
-    pub(crate) fn choices(&self, result: &CheckResult) -> Vec<String> {
-        let fields: Vec<&UnreadField> = self.unread_of(result).collect();
-        if result.answer != Answer::Unknown || fields.iter().all(|field| field.settings.is_empty()) {
-            return Vec::new();
-        }
-        UnreadField::choices(&fields, |field| {
-            format!("`{}`, {}", field.field, field.position).trim_end_matches(", ").to_owned()
-        })
     }
 }

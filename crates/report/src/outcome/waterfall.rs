@@ -1,9 +1,20 @@
 //! One trace, span by span.
 
-use super::{PathStep, SpanRef};
+use super::SpanRef;
 use causet_checkers::order::Sort;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+/// The part of the critical path that one operation contributes.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct PathStep {
+    /// The first span of the operation on the path.
+    pub span: SpanRef,
+    /// Time on the critical path.
+    pub self_ns: u64,
+    /// Share of the root's duration, from 0 to 1.
+    pub share: f64,
+}
 
 /// One trace, span by span.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -4,7 +4,7 @@ use super::changes;
 use super::headline::headline;
 use super::markup::shorten;
 use super::numbers::{count, counted, duration};
-use super::text::timeline::timeline;
+use super::timeline::timeline;
 use crate::outcome::{
     Answer, CallChange, CheckResult, Excuse, ExcuseKind, Expectation, FaultDuring, FaultWindow, Finding, FullReport,
     OperationValue, Report, Severity, SpanRef, Unknown, ViolatingOperation, Violation, fingerprint,

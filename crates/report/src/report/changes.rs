@@ -1,30 +1,13 @@
 //! Changed calls between two groups of traces, as text and as HTML.
 
 use super::numbers::{count, duration};
-use super::text::overview::{Table, distinctions};
-use super::text::{BAD, DIM, GOOD, HEAD};
-use super::{Look, html};
-use crate::outcome::{Aspect, CallChange, CallStats, ChangeKind, Changes, Report};
+use super::style::{BAD, GOOD, HEAD};
+use crate::outcome::{Aspect, CallChange, CallStats, ChangeKind, Changes};
 use causet_checkers::order::Sort;
 
 /// Number of calls on a page if none differs.
-const UNCHANGED: usize = 10;
-const COLUMNS: [&str; 8] = ["caller", "call", "change", "calls", "errors", "p50", "p95", "p99"];
-
-/// All of a comparison that was asked for.
-pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &Look) {
-    super::text::root_causes::text(out, report, look);
-    super::text::overview::account(out, report, look);
-    put!(out, "{}", summary(changes));
-    if look.verbosity >= 0 {
-        super::course::text(out, report, look);
-        table(out, "Changed calls, what matters most first", changes, look, look.limit.unwrap_or(usize::MAX));
-        if changes.has_too_few_traces() {
-            unproven(out, changes, look);
-        }
-        distinctions(out, &changes.distinctions, look, changes.distinctions.len());
-    }
-}
+pub(super) const UNCHANGED: usize = 10;
+pub(super) const COLUMNS: [&str; 8] = ["caller", "call", "change", "calls", "errors", "p50", "p95", "p99"];
 
 /// `12 of 96 kinds of calls changed: 10 for the worse`.
 pub(super) fn summary(changes: &Changes) -> String {
@@ -46,27 +29,8 @@ fn kinds(number: u64) -> String {
     format!("{} kind{} of calls", count(number), if number == 1 { "" } else { "s" })
 }
 
-/// The significant changes.
-pub(super) fn table(out: &mut String, title: &str, changes: &Changes, look: &Look, rows: usize) {
-    let significant = changes.calls.iter().filter(|call| !call.changed.is_empty());
-    let shown = significant.take(rows).map(row).collect::<Vec<_>>();
-    let more = changes.significant.saturating_sub(shown.len() as u64);
-    let table = Table { title, names: 3, columns: COLUMNS.to_vec(), rows: shown, more };
-    table.without(if look.width < 150 { &["calls", "p50", "p99"] } else { &[] }).print(out, look);
-    let example = changes.calls.first().filter(|call| !call.changed.is_empty() && rows > 0);
-    if let Some(CallChange { example, .. }) = example {
-        put!(out, " {DIM}for example span {} of trace {}{DIM:#}", example.span_id, example.trace_id);
-    }
-}
-
-fn row(call: &CallChange) -> Vec<String> {
-    let name = format!("{} {}", call.service, call.title());
-    let caller = call.caller.as_ref().map_or_else(String::new, |caller| format!("{caller} →"));
-    [caller, name, what(call)].into_iter().chain(numbers(call)).collect()
-}
-
 /// The calls that differ plainly, though not significantly; the largest difference in time first.
-fn differences(changes: &Changes) -> Vec<CallChange> {
+pub(super) fn differences(changes: &Changes) -> Vec<CallChange> {
     let difference = |call: &CallChange| {
         let (base, head) = (call.base.unwrap_or_default(), call.head.unwrap_or_default());
         let calls_ratio =
@@ -87,15 +51,7 @@ fn differences(changes: &Changes) -> Vec<CallChange> {
     found.into_iter().map(|(_, call)| call).collect()
 }
 
-const UNPROVEN: &str = "Differences, which may be chance";
-
-fn unproven(out: &mut String, changes: &Changes, look: &Look) {
-    let found = differences(changes);
-    let rows: Vec<_> = found.iter().take(look.limit.unwrap_or(usize::MAX)).map(row).collect();
-    let table =
-        Table { title: UNPROVEN, names: 3, columns: COLUMNS.to_vec(), more: (found.len() - rows.len()) as u64, rows };
-    table.without(&["p95", "p99"]).print(out, look);
-}
+pub(super) const UNPROVEN: &str = "Differences, which may be chance";
 
 /// `vanished`, `slower ×74, more errors`.
 pub(super) fn what(call: &CallChange) -> String {
@@ -137,7 +93,7 @@ pub(super) fn what(call: &CallChange) -> String {
 }
 
 /// Calls, errors and percentiles, before and after.
-fn numbers(call: &CallChange) -> [String; 5] {
+pub(super) fn numbers(call: &CallChange) -> [String; 5] {
     let pair = |of: fn(&CallStats) -> String| {
         let [old, new] = [&call.base, &call.head].map(|stats| stats.as_ref().map_or_else(|| "–".to_owned(), of));
         if old == new { old } else { format!("{old} → {new}") }
@@ -155,58 +111,4 @@ fn numbers(call: &CallChange) -> [String; 5] {
 pub(super) fn sentence(call: &CallChange) -> String {
     let [calls, errors, p50, p95, _] = numbers(call);
     format!("{}: {calls} calls, errors {errors}, p50 {p50}, p95 {p95}", what(call))
-}
-
-/// As a section of a page, with the latency of each call before and after on one logarithmic scale.
-pub(super) fn page(out: &mut String, changes: &Changes, most: usize) {
-    let significant: Vec<_> = changes.calls.iter().filter(|call| !call.changed.is_empty()).cloned().collect();
-    if significant.is_empty() {
-        out.push_str("<p>No kind of call changed significantly.</p>\n");
-    }
-    rows(out, &significant, most);
-    match differences(changes) {
-        found if !found.is_empty() && (significant.is_empty() || changes.has_too_few_traces()) => {
-            put!(out, "<h3>{UNPROVEN}</h3>");
-            rows(out, &found, most);
-        }
-        _ if significant.is_empty() => rows(out, &changes.calls, most.min(UNCHANGED)),
-        _ => {}
-    }
-}
-
-fn rows(out: &mut String, calls: &[CallChange], most: usize) {
-    let all = || calls.iter().take(most).flat_map(|call| [call.base, call.head]).flatten();
-    let Some((least, longest)) = all().map(|stats| stats.p50_ns).min().zip(all().map(|stats| stats.p99_ns).max())
-    else {
-        return;
-    };
-    let least = least.max(longest / 100_000).max(1);
-    let place = |ns: u64| (ns.max(least) as f64 / least as f64).ln() / (longest as f64 / least as f64).ln().max(0.1);
-    let range = |class: &str, stats: Option<CallStats>| {
-        let [p50, p95, p99] = stats.map(|stats| [stats.p50_ns, stats.p95_ns, stats.p99_ns].map(place))?;
-        Some(format!("<i class=\"{class}\" style=\"--p50:{p50:.3};--p95:{p95:.3};--p99:{p99:.3}\"></i>"))
-    };
-    let row = |call: &CallChange| {
-        let severity = call.severity.map_or("", |severity| severity.id());
-        let caller = call.caller.as_ref().map_or_else(String::new, |caller| format!("{} → ", html::name(caller)));
-        let name = html::name(&format!("{} {}", call.service, call.title()));
-        let link = html::Links::default().to(&call.example.trace_id, &call.example.span_id, &name);
-        let change = format!("<span class=\"{severity}\">{}</span>", html::name(&what(call)));
-        let ranges: String = [range("was", call.base), range("now", call.head)].into_iter().flatten().collect();
-        let texts = [
-            format!("<span class=\"dim\">{caller}</span>{link}"),
-            change,
-            format!("<span class=\"range\">{ranges}</span>"),
-        ];
-        texts.into_iter().chain(numbers(call)).collect()
-    };
-    put!(
-        out,
-        "<p class=\"legend\"><span class=\"was\">reference</span> <span class=\"now\">now</span> The dot is the median, the \
-         bar ends at p95, the line at p99; the scale is logarithmic, from {} to {}.</p>",
-        duration(least),
-        duration(longest)
-    );
-    let columns = [&COLUMNS[1..3], &["latency"], &COLUMNS[3..]].concat();
-    html::table(out, &columns, 3, most, calls.iter().map(row).collect());
 }

@@ -1,25 +1,24 @@
 //! Traces, failures and durations over time: as sparklines in text, and as a chart in HTML.
 
 use super::Look;
-use super::html::chart::{Series, chart};
-use super::numbers::{clock, count, duration, moment};
-use super::text::DIM;
+use super::numbers::{count, duration, moment};
+use super::style::DIM;
 use crate::outcome::{Interval, Report, Severity, Timeline};
 
 const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 /// Terminals with fewer lines have no room for it.
 const HEIGHT: u16 = 40;
-const DAY_NS: u64 = 86_400_000_000_000;
+pub(super) const DAY_NS: u64 = 86_400_000_000_000;
 
 /// A line of the chart: its name, its values, and the greatest one, also in words.
 type Row = (&'static str, Vec<Option<f64>>, f64, String);
 
-fn timeline(report: &Report) -> Option<&Timeline> {
+pub(super) fn timeline(report: &Report) -> Option<&Timeline> {
     let analyzed = report.analysis.tables.as_ref().map(|tables| &tables.timeline);
     analyzed.or(report.diff.as_ref().map(|diff| &diff.timeline))?.as_ref()
 }
 
-fn rows(timeline: &Timeline) -> Vec<Row> {
+pub(super) fn rows(timeline: &Timeline) -> Vec<Row> {
     let row = |name, value: fn(&Interval) -> Option<f64>, words: fn(f64) -> String| {
         let values: Vec<_> = timeline.intervals.iter().map(value).collect();
         let most = values.iter().flatten().copied().fold(0.0, f64::max);
@@ -38,7 +37,7 @@ fn rows(timeline: &Timeline) -> Vec<Row> {
 
 /// When the effect of the first suspect began, or else the first finding that did not begin with the data; and in which
 /// interval.
-fn onset(report: &Report, timeline: &Timeline) -> Option<(u64, usize)> {
+pub(super) fn onset(report: &Report, timeline: &Timeline) -> Option<(u64, usize)> {
     let suspect = report.analysis.root_causes.iter().find_map(|cause| cause.onset_ns);
     // Of many rare errors, some begin late by chance.
     let mut findings = report.analysis.findings.iter().filter(|finding| finding.severity > Severity::Low);
@@ -65,27 +64,4 @@ pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
     if let Some((since, at)) = onset(report, timeline) {
         put!(out, " {:<7} {:at$}▲ {DIM}{} UTC{DIM:#}", "", "", moment(since));
     }
-}
-
-/// As a section of a page.
-pub(super) fn page(out: &mut String, report: &Report) {
-    let Some(timeline) = timeline(report) else { return };
-    let (rows, onset) = (rows(timeline), onset(report, timeline));
-    let series = rows.iter().map(|(name, values, top, most)| {
-        let class = if *name == "failed" { "wf" } else { "wb" };
-        Series { name, values, top: (*top, most), class }
-    });
-    let length = timeline.step_ns * timeline.intervals.len() as u64;
-    let end = timeline.start_ns + length;
-    let label = if length < DAY_NS { clock } else { moment };
-    let ticks = [timeline.start_ns, timeline.start_ns + length / 2, end].map(label);
-    out.push_str(&chart("traces over time", &series.collect::<Vec<_>>(), &ticks, onset.map(|(_, at)| at)));
-    let since = onset.map_or_else(String::new, |(since, _)| format!("; the problem began at {}", moment(since)));
-    put!(
-        out,
-        "<p class=\"dim\">{} to {} UTC, {} for each bar{since}</p>",
-        moment(timeline.start_ns),
-        moment(end),
-        duration(timeline.step_ns)
-    );
 }

@@ -1,9 +1,8 @@
 //! The consistency levels of a history: which hold, and which follow from which. Part of `text` and `html`.
 
-use super::html;
 use super::markup::escape;
 use super::numbers::{count, duration};
-use super::text::{DIM, mark};
+use super::style::{DIM, mark};
 use crate::outcome::{Answer, CheckResult, LevelAnswer, Measured, Report};
 
 /// The word for a history that has some levels, but not all.
@@ -94,14 +93,6 @@ const WIDTH: usize = 300;
 const HEIGHT: usize = 26;
 const ROW: usize = 46;
 
-/// A drawing for each history.
-pub(super) fn page(out: &mut String, report: &Report) {
-    for result in report.results.iter().filter(|result| !result.levels.is_empty()) {
-        put!(out, "<h3>{}</h3>", html::name(&result.input));
-        draw(out, &result.levels);
-    }
-}
-
 /// Whether a result explains a level in the lattice of another one.
 pub(super) fn is_explanation(report: &Report, result: &CheckResult) -> bool {
     !result.counts && report.results.iter().any(|lattice| is_limit(lattice, result))
@@ -114,7 +105,7 @@ fn is_limit(result: &CheckResult, other: &CheckResult) -> bool {
 }
 
 /// Stronger levels above weaker ones, with a line to each next weaker one.
-fn draw(out: &mut String, levels: &[LevelAnswer]) {
+pub(super) fn draw(out: &mut String, levels: &[LevelAnswer]) {
     let ranks = ranks(levels);
     let in_row = |rank: usize| ranks.iter().filter(|&&other| other == rank).count();
     let rows = ranks.iter().max().map_or(0, |last| last + 1);

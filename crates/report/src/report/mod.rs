@@ -18,7 +18,9 @@ mod markup;
 mod ndjson;
 mod numbers;
 mod printable;
+mod style;
 mod text;
+mod timeline;
 
 #[doc(hidden)]
 pub use headline::headline;

@@ -1,6 +1,6 @@
 //! Inputs and effects: everything that a process and its environment exchange.
 
-use super::{Carries, ClientOperation, NodeId, Part, Random, Response};
+use super::{ClientOperation, NodeId, Random, Response};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::{self, Debug, Write};
@@ -431,4 +431,66 @@ impl<M, R> Effect<M, R> {
         }
         self
     }
+}
+
+/// The part of a node that a timer, a log or a note belongs to: the process itself or a protocol nested in it.
+///
+/// A process that contains others gives each a number from 1, passes on the inputs that concern it
+/// ([`NodeInput::nested`]), and runs its steps with [`Effects::nested`](super::Effects::nested):
+///
+/// ```text
+/// fn step(&mut self, input: NodeInput<Message, Record>, out: &mut Effects<Message, Record>) {
+///     if let Some(input) = input.nested(1) {
+///         out.nested(1, |out| self.raft.step(input, out));
+///     }
+///     match input {
+///         NodeInput::Message { from, message: Message::Prepare { .. } } => …
+///         NodeInput::Timer(Timer { name: "deadline", part: Part::OWN, .. }) => …
+/// ```
+///
+/// Its `Message` and `Record` implement [`Carries`] for those of the nested protocol. All parts of a node share the
+/// disk's barriers: what is durable up to a barrier is durable for every part, and one write makes the data of all parts
+/// durable. Each part has its own blobs and its own log, so that [`Effects::rewrite`](super::Effects::rewrite) of one keeps the others.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct Part(u32);
+
+impl Part {
+    /// The process itself.
+    pub const OWN: Self = Self(0);
+
+    /// This part, seen from the process that contains it as this number.
+    pub(super) fn within(self, part: u8) -> Self {
+        assert!(part > 0, "nested protocols are numbered from 1");
+        assert!(self.0 < 1 << 24, "protocols are nested at most four levels deep");
+        Self(self.0 << 8 | u32::from(part))
+    }
+
+    /// A number that identifies the part, for files.
+    pub fn number(self) -> u32 {
+        self.0
+    }
+
+    /// The number of the nested protocol, and the part as it sees it.
+    pub fn split(self) -> Option<(u8, Self)> {
+        (self != Self::OWN).then_some((self.0 as u8, Self(self.0 >> 8)))
+    }
+}
+
+/// `1`, or `1.2` for a protocol inside a nested one.
+impl fmt::Display for Part {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.split() {
+            None => f.write_str("0"),
+            Some((part, Self::OWN)) => write!(f, "{part}"),
+            Some((part, inner)) => write!(f, "{part}.{inner}"),
+        }
+    }
+}
+
+/// A message (or record) that can contain those of a nested protocol.
+pub trait Carries<T>: Sized {
+    /// Wraps a message of this part.
+    fn carry(part: u8, inner: T) -> Self;
+    /// The message of this part inside; `None` if there is none.
+    fn carried(&self, part: u8) -> Option<&T>;
 }

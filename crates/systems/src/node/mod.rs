@@ -48,12 +48,12 @@ pub use algorithm::{
 };
 pub use clocks::{ClockRules, NodeClocks, Stamp, merge};
 pub use effects::{Barrier, Effect, Effects, Field, Hand, NodeInput, Note, Process, Recovered, SpanToken, Timer};
+pub use effects::{Carries, Part};
 pub use erased::{AnyNode, AnyWatch, Bytes, System};
 pub use guard::{guarded, is_guarded};
 pub use history::{Attempt, Operations, Performed, never_successful};
 pub use ids::{Cluster, NodeId, NodeName, Role};
 pub(crate) use nested::carries;
-pub use nested::{Carries, Part};
 pub use operation::{ClientOperation, Response};
 pub use quorum::{Quorum, majority};
 pub use random::Random;

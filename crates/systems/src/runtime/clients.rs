@@ -1,7 +1,7 @@
 //! The connections of clients. Each has a client of the system to itself, and its commands take effect in their order.
 
 use super::ServeOptions;
-use super::engine::{Call, Input, Standing};
+use super::input::{Call, Input, Standing};
 use super::options::Layout;
 use super::replies::{Outbox, ReplyBudget};
 use super::resp::{self, Frame};

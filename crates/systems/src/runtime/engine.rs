@@ -3,16 +3,17 @@
 use super::disk::{Done, Folder, Job};
 use super::export::Exporter;
 use super::handshake::Handshake;
+use super::input::{Call, Input, Standing};
 use super::options::Layout;
 use super::peers::Link;
-use super::surroundings::{Surroundings, wall_clock};
+use super::surroundings::Surroundings;
 use super::tasks::Workshop;
-use super::tracer::Tracer;
+use super::tracer::{Tracer, wall_clock};
 use super::{ServeOptions, Tell, secret};
 use crate::algorithms::raft;
 use crate::node::host::{ClockReading, DiskContents, Environment, Host, HostInput, Parcel, Stepped};
 use crate::node::record::Recording;
-use crate::node::{ClientOperation, MILLISECOND, NodeId, Response, Setup, System};
+use crate::node::{MILLISECOND, NodeId, Response, Setup, System};
 use crate::trace_context::TraceParent;
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -26,33 +27,6 @@ const MOST_UNWRITTEN: usize = 64 << 20;
 const TURN: usize = 256;
 /// The longest sleep.
 const NAP: u64 = 100 * MILLISECOND;
-
-/// What sockets bring.
-pub(super) enum Input {
-    Parcels(Vec<Parcel>),
-    Call(Call),
-    Standing(oneshot::Sender<Standing>),
-}
-
-/// The present roles of the server, and the leader that it knows.
-pub(super) struct Standing {
-    pub(super) roles: Vec<String>,
-    pub(super) leader: Option<NodeId>,
-    /// The voters in its latest configuration, if the system is Raft.
-    pub(super) members: Option<Vec<NodeId>>,
-}
-
-/// An operation for a client of this process, which has no other.
-pub(super) struct Call {
-    pub(super) slot: u16,
-    /// Whether a new client takes the slot over, which knows nothing of the last one.
-    pub(super) is_new: bool,
-    pub(super) operation: ClientOperation,
-    /// The caller's span.
-    pub(super) parent: Option<TraceParent>,
-    /// Gets `None` if the client refuses the operation at once.
-    pub(super) reply: oneshot::Sender<Option<Response>>,
-}
 
 pub(super) struct Engine<'a> {
     host: Host<'a>,

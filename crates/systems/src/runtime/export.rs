@@ -2,20 +2,18 @@
 //! for it; spans that find no room are counted and lost.
 
 use super::options::Layout;
-use super::tracer::{Event, SERVER_BITS, Span};
+use super::span::{Event, SERVER_BITS, Span};
 use super::{ServeOptions, ServerNews, SpanTarget, Tell};
 use crate::formats::json_text;
 use crate::formats::traces::otlp::{export_request, json_write};
-use crate::node::record::{RecordedKind, SpanRole};
-use crate::node::{Cluster, Stamp};
-use crate::sim::export::{event_pairs, int_pair, operation_pairs, text_pair};
-use crate::store::{Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, SpanStore, StoreBuilder};
-use causet_traces::carried;
-use http_body_util::Full;
-use hyper::body::Bytes;
+use crate::net;
+use crate::net::http::HttpConnection;
+use crate::node::Cluster;
+use crate::node::record::attributes::{ExactPlace, clock_pairs, operation_pairs, resource};
+use crate::node::record::{SpanRole, attributes};
+use crate::store::{NewLink, NewScope, NewSpan, SpanStore, StoreBuilder};
 use hyper::header::{CONTENT_TYPE, HOST, HeaderName, HeaderValue};
 use hyper::{HeaderMap, Request, Uri};
-use std::fmt::Write as _;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -29,6 +27,7 @@ const BATCH: usize = 2000;
 /// The pause between batches. That of a complete recording in a file is short, since a crash loses what waits.
 const PAUSE: Duration = Duration::from_millis(500);
 const SHORT_PAUSE: Duration = Duration::from_millis(5);
+const MAX_RESPONSE_BYTES: usize = 1 << 20;
 const PATIENCE: Duration = Duration::from_secs(5);
 const BETWEEN_WARNINGS: Duration = Duration::from_secs(10);
 
@@ -176,12 +175,10 @@ fn end_line(mut file: File) -> io::Result<File> {
 
 async fn post(uri: &Uri, headers: &HeaderMap, body: Vec<u8>) -> io::Result<()> {
     let address = format!("{}:{}", uri.host().unwrap_or_default(), uri.port_u16().unwrap_or(80));
-    let stream = hyper_util::rt::TokioIo::new(tokio::net::TcpStream::connect(address).await?);
-    let (mut sender, connection) = hyper::client::conn::http1::handshake(stream).await.map_err(io::Error::other)?;
-    tokio::spawn(connection);
-    let mut request = Request::post(uri.path()).body(Full::new(Bytes::from(body))).map_err(io::Error::other)?;
+    let mut connection = HttpConnection::http1(net::connect(address).await?).await.map_err(io::Error::other)?;
+    let mut request = Request::post(uri.path()).body(body.into()).map_err(io::Error::other)?;
     *request.headers_mut() = headers.clone();
-    let status = sender.send_request(request).await.map_err(io::Error::other)?.status();
+    let status = connection.send(request, MAX_RESPONSE_BYTES).await.map_err(io::Error::other)?.status();
     if status.is_success() { Ok(()) } else { Err(io::Error::other(format!("the answer is {status}"))) }
 }
 
@@ -198,13 +195,7 @@ impl Origin {
         let name = store.string("causet-serve");
         let scope = store.scope(NewScope { name, ..NewScope::default() });
         for (service, of_clients) in [(self.system.to_owned(), false), (format!("{}-client", self.system), true)] {
-            let pairs = [
-                text_pair(&mut store, "service.name", &service),
-                text_pair(&mut store, "service.instance.id", &format!("n{}", self.layout.me)),
-                int_pair(&mut store, "causet.incarnation", self.incarnation.into()),
-            ];
-            let attributes = store.rows(&pairs);
-            let resource = store.resource(NewResource { attributes, ..NewResource::default() });
+            let resource = resource(&service, &format!("n{}", self.layout.me), self.incarnation.into(), &mut store);
             for span in spans.iter().filter(|span| (role(span) == SpanRole::Client) == of_clients) {
                 span.events.iter().for_each(|event| add_event(event, self.layout.cluster(), &mut store));
                 let span = new_span(span, &mut store);
@@ -220,36 +211,18 @@ fn role(span: &Span) -> SpanRole {
     if span.kind == SpanRole::Client && span.parent != 0 { SpanRole::Server } else { span.kind }
 }
 
-fn clock_pairs(stamp: &Stamp, pairs: &mut Vec<Attribute>, store: &mut StoreBuilder) {
-    let mut vector = String::from("{");
-    for (at, (lane, count)) in stamp.vector.iter().enumerate() {
-        let (server, incarnation) = (lane % (1 << SERVER_BITS) + 1, lane >> SERVER_BITS);
-        let _ = write!(vector, "{}\"n{server}.{incarnation}\":{count}", if at > 0 { "," } else { "" });
-    }
-    vector.push('}');
-    pairs.push(text_pair(store, "causet.clock.vector", &vector));
-    pairs.push(int_pair(store, "causet.clock.lamport", stamp.lamport));
+fn lane(number: u32) -> (impl std::fmt::Display, u32) {
+    (std::fmt::from_fn(move |to| write!(to, "n{}", number % (1 << SERVER_BITS) + 1)), number >> SERVER_BITS)
 }
 
 fn add_event(event: &Event, cluster: Cluster, store: &mut StoreBuilder) {
     let mut pairs = Vec::new();
     if let Some((id, seq, peer, stamp)) = &event.exact {
-        pairs.push(int_pair(store, "causet.event.id", *id));
-        pairs.push(int_pair(store, "causet.seq", *seq));
-        pairs.push(text_pair(store, "causet.event.kind", event.kind.id()));
-        if *peer > 0 {
-            pairs.push(int_pair(
-                store,
-                if event.kind == RecordedKind::Start { "causet.recovered" } else { "causet.peer" },
-                *peer,
-            ));
-        }
-        clock_pairs(stamp, &mut pairs, store);
+        pairs = ExactPlace { id: *id, seq: *seq, peer: *peer }.pairs(event.kind, store);
+        pairs.extend(clock_pairs(stamp, lane, store));
     }
-    pairs.extend((!event.values.is_empty()).then(|| text_pair(store, carried::ATTRIBUTE, &event.values)));
-    let name = event_pairs(event.kind, &event.about, cluster, &mut pairs, store);
-    let (name, attributes) = (store.string(name), store.rows(&pairs));
-    store.event(NewEvent { time: event.time, name, attributes, dropped_attributes: 0 });
+    let values = Some(&*event.values).filter(|values| !values.is_empty());
+    attributes::add_event((event.kind, &event.about, values), event.time, cluster, pairs, store);
 }
 
 fn new_span(span: &Span, store: &mut StoreBuilder) -> NewSpan {
@@ -258,7 +231,7 @@ fn new_span(span: &Span, store: &mut StoreBuilder) -> NewSpan {
     }
     let (mut pairs, mut status_code) = (Vec::new(), 0);
     if let Some(stamp) = &span.stamp {
-        clock_pairs(stamp, &mut pairs, store);
+        pairs.extend(clock_pairs(stamp, lane, store));
     }
     if let Some((operation, process, outcome)) = span.operation.as_deref() {
         status_code = operation_pairs(operation, process, outcome, &json_text, &mut pairs, store);

@@ -4,8 +4,8 @@
 //! frame (u32), and these two. Messages are lost while there is no connection or too much waits for it: all systems expect
 //! that of a network.
 
-use super::engine::Input;
 use super::handshake::{Handshake, refused};
+use super::input::Input;
 use super::options::Layout;
 use super::{ServeOptions, ServerNews, Tell};
 use crate::node::host::Parcel;

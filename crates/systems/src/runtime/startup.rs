@@ -4,7 +4,7 @@ use super::disk::Folder;
 use super::handshake::Handshake;
 use super::options::Layout;
 use super::roster::Roster;
-use super::surroundings::wall_clock;
+use super::tracer::wall_clock;
 use super::{ServeOptions, ServerNews, Tell};
 use crate::algorithms::raft::MemberView;
 use crate::node::{NodeId, SystemInfo, majority};

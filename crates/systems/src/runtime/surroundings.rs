@@ -5,7 +5,7 @@ use super::disk::{Done, Job, weight};
 use super::options::Layout;
 use super::peers::Link;
 use super::tasks::Workshop;
-use super::tracer::Tracer;
+use super::tracer::{Tracer, wall_clock};
 use super::{ServerNews, Tell};
 use crate::algorithms::common::rebuild::REBUILT;
 use crate::algorithms::mapreduce::external::Order;
@@ -14,13 +14,8 @@ use crate::node::record::{Incarnation, note_text};
 use crate::node::{Field, NodeId, Note, Response, SpanToken, Timer};
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
-use std::time::{Instant, SystemTime};
+use std::time::Instant;
 use tokio::sync::{mpsc, oneshot};
-
-/// The wall clock in nanoseconds since 1970.
-pub(super) fn wall_clock() -> u64 {
-    SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).map_or(0, |since| since.as_nanos() as u64)
-}
 
 /// A timer: when it expires, its number, and whose it is.
 pub(super) type Alarm = (u64, u64, NodeId, Timer);

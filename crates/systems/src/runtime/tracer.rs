@@ -10,7 +10,7 @@
 use super::export::Exporter;
 use super::index::Life;
 use super::secret::random_number;
-use super::surroundings::wall_clock;
+use super::span::{Event, SERVER_BITS, Span};
 use crate::node::envelope::{self, MessageContext};
 use crate::node::host::{HostInput, NewWrite, Parcel, SpanUse};
 use crate::node::record::{EventDetail, RecordedKind, SpanRole};
@@ -21,43 +21,12 @@ use crate::node::{
 use crate::trace_context::{Flags, TraceParent};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
+use std::time::SystemTime;
 
 /// Servers answer each other for ever, so a trace ends after this many messages.
 const HOPS: u8 = 6;
 /// A span of a server that is kept for this long will not be resumed.
 const LONGEST: u64 = 10_000 * MILLISECOND;
-/// The bits of a lane that are the number of its server. The others are its incarnation.
-pub(super) const SERVER_BITS: u32 = 6;
-
-/// An event in a span.
-pub(super) struct Event {
-    pub(super) kind: RecordedKind,
-    pub(super) time: u64,
-    pub(super) about: EventDetail,
-    /// In a complete recording: its id, its position in the lane, the id of its peer or 0, and its clocks.
-    pub(super) exact: Option<(u64, u64, u64, Stamp)>,
-    /// In a complete recording: the values of clients that its message or its write carries.
-    pub(super) values: String,
-}
-
-/// A span.
-pub(super) struct Span {
-    pub(super) context: TraceParent,
-    pub(super) parent: u64,
-    pub(super) link: Option<TraceParent>,
-    pub(super) name: Cow<'static, str>,
-    pub(super) kind: SpanRole,
-    pub(super) start: u64,
-    pub(super) end: u64,
-    pub(super) events: Vec<Event>,
-    /// In a sampled recording: the clocks at its start.
-    pub(super) stamp: Option<Stamp>,
-    /// The operation that it records, with its process and its response.
-    pub(super) operation: Option<Box<(ClientOperation, String, Response)>>,
-    hops: u8,
-    /// How often it is kept open.
-    kept: u32,
-}
 
 /// What a message carries: the id of its send, the number of messages before it in the trace, and the rest.
 pub(super) fn context_of(parcel: &Parcel) -> Option<(u64, u8, MessageContext)> {
@@ -346,4 +315,9 @@ impl Tracer {
         self.exporter.push(&mut self.ended);
         self.exporter.finish();
     }
+}
+
+/// The wall clock in nanoseconds since 1970.
+pub(super) fn wall_clock() -> u64 {
+    SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).map_or(0, |since| since.as_nanos() as u64)
 }

@@ -1,14 +1,11 @@
 //! Exports a recording as spans, as an OpenTelemetry SDK in each node would.
 
-use crate::node::record::{EventDetail, RecordedKind, Recorder, SpanRow};
-use crate::node::{ClientOperation, Cluster, Field, NodeId, Part, Response, Role, Stamp};
-use crate::store::{
-    Any, Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, ResourceId, ScopeId, StoreBuilder,
-};
+use crate::node::record::attributes::{ExactPlace, add_event, clock_pairs, operation_pairs, resource, text_pair};
+use crate::node::record::{Recorder, SpanRow};
+use crate::node::{NodeId, Role};
+use crate::store::{NewLink, NewScope, NewSpan, ResourceId, ScopeId, StoreBuilder};
 use causet_checkers::history::Value;
 use causet_checkers::order::Sort;
-use causet_traces::carried;
-use std::fmt::Write;
 
 /// The start of simulated time in exported traces: 1 January 2026, 00:00 UTC.
 const EPOCH_NS: i64 = 1_767_225_600 * 1_000_000_000;
@@ -40,34 +37,25 @@ impl Recorder {
             Role::Server => system.to_owned(),
             Role::Client | Role::Admin => format!("{system}-client"),
         };
-        let name = self.name(lane.node);
-        let pairs = [
-            text_pair(store, "service.name", &service),
-            text_pair(store, "service.instance.id", &name),
-            int_pair(store, "causet.incarnation", lane.incarnation.into()),
-        ];
-        let attributes = store.rows(&pairs);
-        store.resource(NewResource { attributes, ..NewResource::default() })
+        resource(&service, &self.name(lane.node), lane.incarnation.into(), store)
     }
 
     fn export_event(&self, at: u32, store: &mut StoreBuilder) {
         let event = &self.events()[at as usize];
-        let mut pairs = vec![
-            int_pair(store, "causet.event.id", u64::from(at) + 1),
-            int_pair(store, "causet.seq", event.seq.into()),
-            text_pair(store, "causet.event.kind", event.kind.id()),
-        ];
-        if event.peer > 0 {
-            let name = if event.kind == RecordedKind::Start { "causet.recovered" } else { "causet.peer" };
-            pairs.push(int_pair(store, name, event.peer.into()));
-        }
-        let vector = self.vector_text(&event.own);
-        pairs.push(text_pair(store, "causet.clock.vector", &vector));
-        pairs.push(int_pair(store, "causet.clock.lamport", event.own.lamport));
-        pairs.extend(self.values(at + 1).map(|values| text_pair(store, carried::ATTRIBUTE, values)));
-        let name = event_pairs(event.kind, &event.about, self.cluster(), &mut pairs, store);
-        let (name, attributes) = (store.string(name), store.rows(&pairs));
-        store.event(NewEvent { time: instant(event.local_ns), name, attributes, dropped_attributes: 0 });
+        let place = ExactPlace { id: u64::from(at) + 1, seq: event.seq.into(), peer: event.peer.into() };
+        let mut pairs = place.pairs(event.kind, store);
+        let lane = |number: u32| {
+            let lane = self.lanes()[number as usize];
+            (self.cluster().name(lane.node), lane.incarnation)
+        };
+        pairs.extend(clock_pairs(&event.own, lane, store));
+        add_event(
+            (event.kind, &event.about, self.values(at + 1)),
+            instant(event.local_ns),
+            self.cluster(),
+            pairs,
+            store,
+        );
     }
 
     fn export_span(
@@ -117,88 +105,8 @@ impl Recorder {
     fn name(&self, node: NodeId) -> String {
         self.cluster().name(node).to_string()
     }
-
-    /// A node's own vector clock as JSON: `{"n1.0": 4}`.
-    fn vector_text(&self, stamp: &Stamp) -> String {
-        let mut text = String::from("{");
-        for (at, (lane, count)) in stamp.vector.iter().enumerate() {
-            let comma = if at > 0 { "," } else { "" };
-            let lane = self.lanes()[*lane as usize];
-            let _ = write!(text, "{comma}\"{}.{}\":{count}", self.cluster().name(lane.node), lane.incarnation);
-        }
-        text.push('}');
-        text
-    }
-}
-
-/// Adds the attributes that describe an event; returns the event's name.
-pub(crate) fn event_pairs(
-    kind: RecordedKind,
-    about: &EventDetail,
-    cluster: Cluster,
-    pairs: &mut Vec<Attribute>,
-    store: &mut StoreBuilder,
-) -> &'static str {
-    match about {
-        EventDetail::Nothing => return kind.id(),
-        EventDetail::Message(name, node) => {
-            let direction = if kind == RecordedKind::Send { "to" } else { "from" };
-            pairs.push(text_pair(store, "message", name));
-            pairs.push(text_pair(store, direction, &cluster.name(*node).to_string()));
-        }
-        EventDetail::Timer(name) => pairs.push(text_pair(store, "timer", name)),
-        EventDetail::Note(note) => {
-            for (name, field) in &note.fields {
-                pairs.push(match field {
-                    Field::Int(number) => int_pair(store, name, *number),
-                    Field::Node(node) => text_pair(store, name, &cluster.name(*node).to_string()),
-                    Field::Word(word) => text_pair(store, name, word),
-                });
-            }
-            if note.part != Part::OWN {
-                pairs.push(text_pair(store, "part", &note.part.to_string()));
-            }
-            return note.name;
-        }
-    }
-    kind.id()
 }
 
 fn instant(local: i64) -> u64 {
     (EPOCH_NS + local).max(1) as u64
-}
-
-pub(crate) fn text_pair(store: &mut StoreBuilder, name: &str, value: &str) -> Attribute {
-    (store.string(name), Any::Str(store.string(value)))
-}
-
-pub(crate) fn int_pair(store: &mut StoreBuilder, name: &str, value: u64) -> Attribute {
-    (store.string(name), Any::Int(value as i64))
-}
-
-/// Adds the attributes that mark a span as an operation; returns the span's status.
-pub(crate) fn operation_pairs(
-    operation: &ClientOperation,
-    process: &str,
-    outcome: &Response,
-    text: &impl Fn(&Value) -> String,
-    pairs: &mut Vec<Attribute>,
-    store: &mut StoreBuilder,
-) -> i32 {
-    pairs.push(text_pair(store, "causet.op.f", &operation.function));
-    if let Some(key) = &operation.key {
-        pairs.push(text_pair(store, "causet.op.key", &text(key)));
-    }
-    pairs.push(text_pair(store, "causet.op.input", &text(&operation.input)));
-    let (status, code) = match outcome {
-        Response::Ok(output) => {
-            pairs.push(text_pair(store, "causet.op.output", &text(output)));
-            ("ok", 1)
-        }
-        Response::Fail => ("fail", 2),
-        Response::Unknown => ("info", 2),
-    };
-    pairs.push(text_pair(store, "causet.op.status", status));
-    pairs.push(text_pair(store, "causet.op.process", process));
-    code
 }

@@ -1,10 +1,18 @@
 //! Which spans failed, and which succeeded.
 
 use super::protocols::{CodeClass, Protocol, ResponseCodes, grpc_code};
-use super::undecided::{CONTRADICTION_KEY, UNDECIDED_KEY, UNREAD_KEY};
 use crate::store::{Any, LogKeys, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
 use fixedbitset::FixedBitSet;
 use std::borrow::Cow;
+
+/// The fields of which one says that the span failed, and another that it did not.
+pub const CONTRADICTION_KEY: &str = "causet.outcome.contradiction";
+
+/// Why nothing shows that the span succeeded.
+pub const UNDECIDED_KEY: &str = "causet.outcome.undecided";
+
+/// The fields of its record that nothing has read, separated by `, `.
+pub const UNREAD_KEY: &str = "causet.unread";
 
 /// The attributes and events that tell failures, as symbols of a store.
 pub struct Failures {

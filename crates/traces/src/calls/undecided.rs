@@ -4,18 +4,12 @@
 
 use super::Failures;
 use super::failure::SpanOutcome;
+pub use super::failure::{CONTRADICTION_KEY, UNDECIDED_KEY, UNREAD_KEY};
 use super::protocols::CODE_KEYS;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use crate::units::counted;
 use fixedbitset::FixedBitSet;
 use std::collections::BTreeSet;
-
-/// Why nothing shows that the span succeeded.
-pub const UNDECIDED_KEY: &str = "causet.outcome.undecided";
-/// The fields of which one says that the span failed, and another that it did not.
-pub const CONTRADICTION_KEY: &str = "causet.outcome.contradiction";
-/// The fields of its record that nothing has read, separated by `, `.
-pub const UNREAD_KEY: &str = "causet.unread";
 
 /// Whether the conventions define an attribute as a part of the outcome. It may be absent while all is well.
 pub fn is_outcome_key(key: &str) -> bool {

@@ -17,6 +17,7 @@ use self::relatives::{Forest, Relation};
 use self::syntax::{Node, NodeKind as Syntax, Operator, SyntaxError};
 use crate::registry::suggest;
 use crate::statistics::sorted;
+pub use crate::store::attribute_keys;
 use crate::store::{Any, SpanStore, StatusCode, StoredSpan, Sym};
 use crate::units::nanoseconds;
 use globset::{Glob, GlobMatcher};
@@ -153,20 +154,6 @@ impl<'a> Names<'a> {
             }
         }
     }
-}
-
-/// The keys of all attributes of spans and of their resources, in order of first appearance. O(attributes).
-pub fn attribute_keys(store: &SpanStore) -> Vec<&str> {
-    let mut seen = vec![false; store.strings().len()];
-    let rows = store.iter().flat_map(|span| [span.attributes(), span.resource().attributes]);
-    let keys = rows.flat_map(|rows| store.attributes().pairs(rows)).map(|(key, _)| key);
-    let mut keys: Vec<&str> =
-        keys.filter(|key| !std::mem::replace(&mut seen[key.index()], true)).map(|key| store.text(key)).collect();
-    if let Some(synopsis) = store.synopsis() {
-        let own: foldhash::HashSet<&str> = keys.iter().copied().collect();
-        keys.extend(synopsis.keys.iter().map(String::as_str).filter(|key| !own.contains(key)));
-    }
-    keys
 }
 
 /// Attributes that OpenTelemetry's semantic conventions renamed.

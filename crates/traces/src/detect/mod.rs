@@ -9,6 +9,7 @@
 //! of a process. Those of `instrumentation` are about the spans themselves, and those of `consensus` about their events.
 
 mod consensus;
+mod consensus_terms;
 mod errors;
 mod group;
 mod instrumentation;
@@ -17,7 +18,7 @@ mod pairs;
 mod settings;
 mod tally;
 
-pub use consensus::{CONSENSUS_TERMS, ConsensusTerm};
+pub use consensus_terms::{CONSENSUS_TERMS, ConsensusTerm};
 pub use settings::{Settings, Threshold, Thresholds};
 pub use tally::Tally;
 

@@ -17,7 +17,8 @@ mod sets;
 
 #[doc(hidden)]
 pub use extraction::{Doubt, Extraction, Origin, Stream};
-pub use rules::{Rule, RuleText, TEMPLATES};
+pub use rules::{Rule, TEMPLATES};
+pub use sets::RuleText;
 pub use sets::{RULE_SETS, RuleSet, rule_set};
 
 use crate::calls::undecided::CONTRADICTION_KEY;

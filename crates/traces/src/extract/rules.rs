@@ -6,31 +6,12 @@
 //! that it is the last word. `{name}`, `{service}`, `{instance}` and `{span.kind}` are fields of the span. A template
 //! that is a single placeholder keeps the attribute's type.
 
-use super::sets::Convention;
+use super::sets::{Convention, RuleText};
 use crate::store::{Any, Rows, SpanKind, SpanStore, StoredSpan};
 use globset::{Glob, GlobMatcher};
 
 /// The templates of a rule, in the order of [`RuleText::templates`].
 pub const TEMPLATES: [&str; 6] = ["f", "key", "input", "output", "status", "process"];
-
-/// The text of a rule, before it is parsed. Omitted filters match every span.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct RuleText {
-    /// Name of the rule in messages.
-    pub name: String,
-    /// Whether it may match no span.
-    pub is_optional: bool,
-    /// The span's name, as a glob.
-    pub span: Option<String>,
-    /// The service, as a glob.
-    pub service: Option<String>,
-    /// The span's kind.
-    pub kind: Option<String>,
-    /// Keys (alternatives separated by `|`) and globs for their values.
-    pub attributes: Vec<(String, String)>,
-    /// See [`TEMPLATES`].
-    pub templates: [Option<String>; 6],
-}
 
 /// A valid rule.
 #[derive(Clone, Debug)]

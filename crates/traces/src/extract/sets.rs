@@ -3,8 +3,26 @@
 //! Templates can't express these conventions: a span may carry several operations, and its meaning may depend on other
 //! spans. So the rule of a set selects the spans, and its template `f`, `{@ID}`, names the code that reads them.
 
-use super::rules::RuleText;
 use crate::registry::Entry;
+
+/// The text of a rule, before it is parsed. Omitted filters match every span.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RuleText {
+    /// Name of the rule in messages.
+    pub name: String,
+    /// Whether it may match no span.
+    pub is_optional: bool,
+    /// The span's name, as a glob.
+    pub span: Option<String>,
+    /// The service, as a glob.
+    pub service: Option<String>,
+    /// The span's kind.
+    pub kind: Option<String>,
+    /// Keys (alternatives separated by `|`) and globs for their values.
+    pub attributes: Vec<(String, String)>,
+    /// See [`TEMPLATES`].
+    pub templates: [Option<String>; 6],
+}
 
 /// A set of rules.
 pub struct RuleSet {

@@ -1,7 +1,7 @@
 //! Changes that are evidence against a service.
 
-use super::evidence::early_end::Point;
 use super::evidence::more_calls::Overlap;
+use super::evidence::repertoire::Point;
 use super::evidence::timing::Place;
 use super::share::Share;
 use super::shift::Shift;

@@ -2,9 +2,8 @@
 
 use super::clue::{Change, Clue, Scope, SymptomOf};
 use super::contrast::Contrast;
-use super::evidence::early_end::Point;
 use super::evidence::error_origin::Failing;
-use super::evidence::repertoire::Repertoires;
+use super::evidence::repertoire::{Point, Repertoires};
 use super::evidence::timing::Place;
 use super::score::Suspect;
 use crate::calls::Operation;

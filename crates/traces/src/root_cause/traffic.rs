@@ -1,9 +1,10 @@
 //! The counts of a group of complete traces, for comparison with other traces.
 
 use super::calls::Calls;
-use super::evidence::early_end::{self, Point, Reached};
+use super::evidence::early_end::{self, Reached};
 use super::evidence::error_origin::Failing;
 use super::evidence::more_calls::Runs;
+use super::evidence::repertoire::Point;
 use super::evidence::timing::{self, Place, Times};
 use super::odds::Evening;
 use super::parties::Party;

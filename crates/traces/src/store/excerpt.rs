@@ -5,7 +5,6 @@
 
 use super::repair::{Name, telling_names};
 use super::{SpanStore, StoreBuilder, Sym};
-use crate::conditions::attribute_keys;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -125,4 +124,18 @@ impl StoreBuilder {
         let _ = outlet.pieces.send(full.finish());
         self.outlet = Some(outlet);
     }
+}
+
+/// The keys of all attributes of spans and of their resources, in order of first appearance. O(attributes).
+pub fn attribute_keys(store: &SpanStore) -> Vec<&str> {
+    let mut seen = vec![false; store.strings().len()];
+    let rows = store.iter().flat_map(|span| [span.attributes(), span.resource().attributes]);
+    let keys = rows.flat_map(|rows| store.attributes().pairs(rows)).map(|(key, _)| key);
+    let mut keys: Vec<&str> =
+        keys.filter(|key| !std::mem::replace(&mut seen[key.index()], true)).map(|key| store.text(key)).collect();
+    if let Some(synopsis) = store.synopsis() {
+        let own: foldhash::HashSet<&str> = keys.iter().copied().collect();
+        keys.extend(synopsis.keys.iter().map(String::as_str).filter(|key| !own.contains(key)));
+    }
+    keys
 }

@@ -34,7 +34,7 @@ pub use builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilde
 #[doc(hidden)]
 pub use compact::{Slice, Slicer};
 #[doc(hidden)]
-pub use excerpt::{Outlet, Synopsis, trace_key};
+pub use excerpt::{Outlet, Synopsis, attribute_keys, trace_key};
 pub use lists::Lists;
 pub(crate) use logs::LogKeys;
 #[doc(hidden)]

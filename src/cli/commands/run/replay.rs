@@ -8,7 +8,7 @@ use crate::cli::{limits, passwords};
 use crate::harness::{Conducted, HISTORY_FILE, RunSchedule, TrialPlan};
 use crate::outcome::{Answer, FullReport, InputError, RemarkKind};
 use crate::pipeline::Context;
-use crate::pipeline::shrink_run::{ViolatedRun, shrink_run};
+use crate::pipeline::systems::shrink_run::{ViolatedRun, shrink_run};
 use clap::{Args, FromArgMatches};
 use std::path::Path;
 use std::time::Duration;

@@ -5,11 +5,12 @@ use super::rows::{self, Row};
 use super::scatter::{Outline, PartId, Scattered};
 use crate::formats::UNNAMED_PROCESS;
 use crate::outcome::{FullReport, InputAccount, InputState, RemarkKind};
-use crate::pipeline::check::{RUNS_BACKWARDS, Source, known_as};
+use crate::pipeline::check::histories::RUNS_BACKWARDS;
+use crate::pipeline::check::merge::SingleClients;
+use crate::pipeline::check::request::{Source, known_as};
+use crate::pipeline::check::suggest::renamed;
+use crate::pipeline::check::workload::Workload;
 use crate::pipeline::cluster::splits::{Shift, Survey};
-use crate::pipeline::merge::SingleClients;
-use crate::pipeline::suggest::renamed;
-use crate::pipeline::workload::Workload;
 use crate::pipeline::{CheckOptions, CheckRequest, Context, Data, OperationOrder};
 use crate::units::show_count;
 use causet_checkers::history::{History, Operation, Status, Value};
@@ -190,7 +191,7 @@ impl Whole<'_> {
         let query = Query { model: options.model.as_deref(), options: &options.model_options, ..Query::default() };
         let prepared = prepare(specimens, &query).ok();
         let model = prepared.as_ref().and_then(|prepared| models::find(prepared.model()));
-        let model = model.filter(|_| crate::pipeline::unread::obstacle(&self.fields, context).is_none());
+        let model = model.filter(|_| crate::pipeline::check::unread::obstacle(&self.fields, context).is_none());
         refuse_unstated_versions(model.filter(|_| lost.is_none() && self.unread.is_none()), &options)?;
         // A partition may see only results that look like acknowledgments.
         let unread = self.unread.clone().or_else(|| Some(prepared?.unread_results()?.to_owned()));

@@ -2,9 +2,9 @@
 
 use super::rows::{Row, SentValue, Times, partition};
 use crate::pipeline::Data;
+use crate::pipeline::check::merge::runs_backwards;
 use crate::pipeline::cluster::splits::Split;
 use crate::pipeline::cluster::to_block;
-use crate::pipeline::merge::runs_backwards;
 use crate::store::ReadPosition;
 use causet_checkers::history::{History, Operation, Status, Value};
 use foldhash::{HashMap, HashSet};

@@ -7,11 +7,14 @@ mod argument;
 mod cards;
 pub(super) mod chart;
 mod data;
+mod diff;
 mod frame;
+mod levels;
 #[doc(hidden)]
 pub mod live;
 mod live_run;
 mod parts;
+mod plot;
 pub(super) mod svg;
 mod tables;
 mod waterfall;
@@ -24,7 +27,7 @@ use super::headline::{coverage, headline};
 use super::markup::{escape, shorten};
 use super::numbers::{count, share};
 use super::text::root_causes;
-use super::{Look, Renderer, Syntax, changes, course, filtered, lattice};
+use super::{Look, Renderer, Syntax, filtered, lattice};
 use crate::outcome::{Answer, Confidence, FullReport, Report, Severity, Summary};
 use cards::Card;
 use parts::{Fold, NAME, Page};
@@ -86,7 +89,7 @@ fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting
     let title = if report.analysis.findings.is_empty() { "Problems" } else { "Findings" };
     page.part("findings", title, Fold::Never, |out| cards::open(out, report, cards, links, most));
     page.part("levels", "Consistency levels", Fold::Never, |out| {
-        lattice::page(out, report);
+        levels::page(out, report);
         cards::of_levels(out, cards, links, most);
     });
     page.part("warnings", "Warnings", Fold::Open, |out| tables::warnings(out, report, most.rows));
@@ -108,9 +111,9 @@ fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting
     let calls = data::calls(report);
     page.view("services", "Services", !calls.is_empty(), |out| tables::calls(out, &calls, most.rows));
     if let Some(diff) = report.diff.as_ref().or(report.analysis.changes.as_ref()) {
-        page.part("changes", "Against the reference", Fold::Open, |out| changes::page(out, diff, most.rows));
+        page.part("changes", "Against the reference", Fold::Open, |out| diff::page(out, diff, most.rows));
     }
-    page.part("time", "Over time", Fold::Open, |out| course::page(out, report));
+    page.part("time", "Over time", Fold::Open, |out| plot::page(out, report));
     if report.analysis.trace.is_none() {
         traces(&mut page);
     }

@@ -7,7 +7,7 @@
 use crate::outcome::{FaultDuring, FullReport, ViolatingOperation, Violation};
 use crate::report::cases::{FAULTS, fault_text};
 use crate::report::markup::{escape, shorten};
-use crate::report::text::timeline::label;
+use crate::report::timeline::label;
 use crate::report::{Look, Renderer, Syntax, filtered};
 use causet_checkers::order::Sort;
 use std::collections::BTreeMap;

@@ -8,13 +8,13 @@ use crate::report::cases::Case;
 use crate::report::headline::repairs;
 use crate::report::markup::{escape, shorten};
 use crate::report::numbers::{count, duration, moment};
-use crate::report::text::overview;
+use crate::report::text::distinctions;
 
 /// The sections at the end of a page, which begin folded.
 pub(super) fn all(page: &mut Page, report: &FullReport, cases: &[Case<'_>], most: usize) {
     // Without a card, the checks are the result.
     let checks = if cases.iter().any(Case::is_open) { Fold::Closed } else { Fold::Open };
-    page.part("common", overview::IN_COMMON, Fold::Closed, |out| distinctions(out, report, most));
+    page.part("common", distinctions::IN_COMMON, Fold::Closed, |out| distinctions(out, report, most));
     page.part("path", "Critical path of all traces", Fold::Closed, |out| critical_path(out, &report.analysis, most));
     page.part("operations", "Operations", Fold::Closed, |out| operations(out, &report.analysis, most));
     page.part("events", "Events of the run", Fold::Closed, |out| story(out, report, most));
@@ -32,7 +32,7 @@ pub(super) fn all(page: &mut Page, report: &FullReport, cases: &[Case<'_>], most
 fn distinctions(out: &mut String, report: &Report, most: usize) {
     let analyzed = report.analysis.tables.iter().flat_map(|tables| &tables.distinctions);
     let all = analyzed.chain(report.diff.iter().flat_map(|diff| &diff.distinctions));
-    let rows = all.map(|each| overview::distinction(each).map(|text| name(&text)).to_vec()).collect();
+    let rows = all.map(|each| distinctions::distinction(each).map(|text| name(&text)).to_vec()).collect();
     table(out, &["attribute", "traces"], 2, most, rows);
 }
 

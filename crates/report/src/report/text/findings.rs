@@ -1,12 +1,12 @@
 //! The findings in the text report.
 
-use super::overview::more;
-use super::{BAD, DIM, GOOD, HEAD, ODD};
+use super::more;
 use crate::outcome::{Analysis, Finding, Severity};
 use crate::report::Look;
 use crate::report::grouping::{Group, groups};
 use crate::report::markup::shorten;
 use crate::report::numbers::moment;
+use crate::report::style::{BAD, DIM, GOOD, HEAD, ODD};
 
 /// The findings of an analysis, in rows of one or two lines.
 pub(super) struct Findings<'a> {

@@ -1,10 +1,10 @@
 //! The gate's part of the `text` report: expectations, findings, missing data, and a summary line.
 
-use super::overview::more;
-use super::{BAD, DIM, HEAD, ODD, mark};
+use super::more;
 use crate::outcome::{Answer, ExcuseKind, Expectation, FullReport, Gate, Report, SpanRef};
 use crate::report::Look;
 use crate::report::numbers::counted;
+use crate::report::style::{BAD, DIM, HEAD, ODD, mark};
 use std::collections::BTreeSet;
 
 /// Everything except the results of checks.

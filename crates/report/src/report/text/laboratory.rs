@@ -1,13 +1,13 @@
 //! The parts of the text report about simulated runs: a single run, a range of seeds, and the kill matrix.
 
-use super::overview::more;
-use super::{BAD, DIM, GOOD, HEAD, ODD};
+use super::more;
 use crate::outcome::{
     ExhaustiveRun, FaultSummary, MutantRow, RunFailure, ScriptRun, ScriptStep, SeedSearch, Simulation, StoryLine,
     Sweep, SweepRow, Unjudged,
 };
 use crate::report::Look;
 use crate::report::numbers::{count, counted, duration};
+use crate::report::style::{BAD, DIM, GOOD, HEAD, ODD};
 use crate::units::show_seconds;
 use anstyle::Style;
 

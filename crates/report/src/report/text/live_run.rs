@@ -1,10 +1,11 @@
 //! The head of the report on a test of real processes: operations, errors, faults, and what was covered.
 
-use super::{DIM, HEAD, shortened};
+use super::shortened;
 use crate::outcome::{LiveRun, ScheduleSize};
 use crate::report::Look;
 use crate::report::headline::covered;
 use crate::report::numbers::{count, counted, duration};
+use crate::report::style::{DIM, HEAD};
 use std::collections::BTreeMap;
 
 const ERRORS_SHOWN: usize = 4;

@@ -1,5 +1,7 @@
 //! `text`: the report for a terminal.
 
+mod diff;
+pub(super) mod distinctions;
 mod findings;
 mod gate;
 mod laboratory;
@@ -9,30 +11,23 @@ mod order;
 pub(super) mod overview;
 mod query;
 pub(super) mod root_causes;
-pub(super) mod timeline;
 pub(super) mod waterfall;
 pub(super) mod why;
 
 use super::cases::{KEYS, meanwhile, some_keys};
 use super::numbers::{count, counted};
 use super::printable::printable;
-use super::{Look, Renderer, Syntax, changes, headline, lattice};
+use super::style::{BAD, DIM, HEAD, ODD, mark};
+use super::timeline::timeline;
+use super::{Look, Renderer, Syntax, headline, lattice};
 use crate::outcome::{
     Answer, CheckResult, ExcuseKind, FullReport, InputAccount, InputState, LabReport, OperationValue, RemarkKind,
     Report, Severity, Skip, Summary, Unknown, Violation,
 };
-use anstyle::{AnsiColor, Style};
 use causet_checkers::order::Sort;
 use std::collections::BTreeSet;
-use timeline::timeline;
 
 pub(super) const RENDERER: Renderer = Renderer::new("text", include_str!("../docs/text.md"), Syntax::Text, render);
-
-pub(super) const GOOD: Style = AnsiColor::Green.on_default();
-pub(super) const BAD: Style = AnsiColor::Red.on_default().bold();
-pub(super) const ODD: Style = AnsiColor::Yellow.on_default();
-pub(super) const HEAD: Style = Style::new().bold();
-pub(super) const DIM: Style = Style::new().dimmed();
 
 /// Maximum number of explained counterexamples; for the others, only the key is shown.
 const TOLD: usize = 3;
@@ -57,7 +52,7 @@ fn render(report: &FullReport, look: &Look) -> String {
     query::text(&mut out, report, look);
     if let Some(diff) = &report.diff {
         headline::warnings(report).for_each(|warning| put!(out, "{ODD}warning: {warning}{ODD:#}"));
-        changes::text(&mut out, report, diff, look);
+        diff::text(&mut out, report, diff, look);
     }
     if report.analysis.summary.is_none() {
         repairs(&mut out, report, look);
@@ -198,15 +193,6 @@ pub(super) fn shortened(name: &str, width: usize) -> String {
 }
 
 // ---- check -----------------------------------------------------------------------------------------------------
-
-pub(super) fn mark(answer: Answer) -> (Style, char) {
-    match answer {
-        Answer::Holds => (GOOD, '✓'),
-        Answer::Violated | Answer::Error => (BAD, '✗'),
-        Answer::Unknown => (ODD, '?'),
-        Answer::Empty => (DIM, '∅'),
-    }
-}
 
 fn results(out: &mut String, report: &FullReport, look: &Look) {
     let width = report.results.iter().map(|result| result.input.chars().count()).max().unwrap_or(0);
@@ -370,5 +356,12 @@ fn explain_one(out: &mut String, report: &Report, example: &Violation, whole: bo
     // With more operations, the timeline is not readable.
     if example.operations.len() <= 24 {
         out.push_str(&timeline(&example.operations, example.failed_at, look.width));
+    }
+}
+
+/// Says how many rows are omitted.
+pub(crate) fn more(out: &mut String, rows: u64) {
+    if rows > 0 {
+        put!(out, " {DIM}… and {} more (--limit 0 shows all){DIM:#}", count(rows));
     }
 }

@@ -1,10 +1,10 @@
 //! The answers of `causet order` in the text report.
 
-use super::overview::more;
-use super::{DIM, GOOD, HEAD, ODD};
+use super::more;
 use crate::outcome::{Concurrent, Evidenced, Order, Pair, SpanEvent, Step};
 use crate::report::Look;
 use crate::report::numbers::{count, counted, duration};
+use crate::report::style::{DIM, GOOD, HEAD, ODD};
 
 pub(super) fn text(out: &mut String, order: &Order, look: &Look) {
     match order {

@@ -1,11 +1,13 @@
 //! The overview of traces in the text report: tables that are fitted to the height of the terminal.
 
+use super::distinctions::distinctions;
 use super::findings::Findings;
-use super::{DIM, HEAD, ODD, shortened};
-use crate::outcome::{CausalSummary, Distinction, ExactSummary, Report, SlowTrace, Summary, Tables};
+use super::{diff, more, shortened};
+use crate::outcome::{CausalSummary, ExactSummary, Report, SlowTrace, Summary, Tables};
 use crate::report::markup::shorten;
 use crate::report::numbers::{count, counted, duration, moment, share};
-use crate::report::{Look, changes, course, filtered};
+use crate::report::style::{DIM, HEAD, ODD};
+use crate::report::{Look, course, filtered};
 use std::fmt::Write;
 
 pub(crate) fn overview(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
@@ -21,7 +23,7 @@ pub(crate) fn overview(out: &mut String, report: &Report, summary: &Summary, loo
     let [found, changed, rows, path, slow, alike, problems, calls] =
         plan(report, tables, look, (timed, out.lines().count(), findings.rows()));
     if let Some(changes) = &report.analysis.changes {
-        changes::table(out, "Changed since the reference", changes, look, changed);
+        diff::table(out, "Changed since the reference", changes, look, changed);
     }
     operations(out, report, tables, look, (timed, rows));
     dependencies(out, report, tables, look, (timed, calls));
@@ -217,13 +219,6 @@ impl Table<'_> {
     }
 }
 
-/// Says how many rows are omitted.
-pub(crate) fn more(out: &mut String, rows: u64) {
-    if rows > 0 {
-        put!(out, " {DIM}… and {} more (--limit 0 shows all){DIM:#}", count(rows));
-    }
-}
-
 /// The number of omitted rows of a table, including those that `--limit` removed.
 fn rest(report: &Report, table: &str, total: usize, shown: usize) -> u64 {
     total.saturating_sub(shown) as u64
@@ -324,28 +319,6 @@ fn slowest(out: &mut String, tables: &Tables, look: &Look, rows: usize) {
             put!(out, "   {percent:>6}  {} {}", step.span.service, step.span.operation);
         }
     }
-}
-
-/// Attribute values that distinguish slow and failed traces.
-pub(crate) fn distinctions(out: &mut String, all: &[Distinction], look: &Look, rows: usize) {
-    if rows == 0 {
-        return;
-    }
-    put!(out, "\n{HEAD}{IN_COMMON}{HEAD:#}");
-    for [name, facts] in all.iter().take(rows).map(distinction) {
-        let room = look.width.saturating_sub(facts.chars().count() + 3).max(16);
-        put!(out, " {}  {DIM}{facts}{DIM:#}", shortened(&name, room));
-    }
-}
-
-pub(crate) const IN_COMMON: &str = "What slow and failed traces have in common";
-
-/// An attribute with its value, and the traces that have it.
-pub(crate) fn distinction(each: &Distinction) -> [String; 2] {
-    let service = each.service.as_ref().map_or_else(String::new, |service| format!("{service} "));
-    let [with, of, others_with, others] = [each.with, each.of, each.others_with, each.others].map(count);
-    let facts = format!("{with} of {of} {} traces, {others_with} of {others} others", each.group.id());
-    [format!("{service}{}={}", each.attribute, each.value), facts]
 }
 
 /// The duration of the root span, if the trace took noticeably longer: a part of it was asynchronous.

@@ -1,9 +1,10 @@
 //! The rows of a query in the text report. Any number of columns with any text has to fit the terminal.
 
-use super::overview::{account, more, wrapped};
-use super::{HEAD, ODD};
+use super::more;
+use super::overview::{account, wrapped};
 use crate::outcome::{FullReport, QueryRow};
 use crate::report::numbers::{count, duration};
+use crate::report::style::{HEAD, ODD};
 use crate::report::{Look, headline};
 use serde_json::Value;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};

@@ -1,7 +1,7 @@
 //! The suspected root causes, with which a text report begins.
 
-use super::overview::{distinction, wrapped};
-use super::{BAD, DIM, GOOD, ODD};
+use super::distinctions::distinction;
+use super::overview::wrapped;
 use crate::outcome::{
     Changes, Comparison, Confidence, Finding, Impact, Report, RootCause, Severity, TimeWindow, TraceGroup,
 };
@@ -9,6 +9,7 @@ use crate::report::Look;
 use crate::report::changes::what;
 use crate::report::markup::shorten;
 use crate::report::numbers::{clock, count, counted, moment};
+use crate::report::style::{BAD, DIM, GOOD, ODD};
 use anstyle::Style;
 
 /// Minimum score of further suspects that are shown, relative to the first.

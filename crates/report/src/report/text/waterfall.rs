@@ -1,10 +1,11 @@
 //! One trace as a waterfall in the text report.
 
-use super::overview::{more, root_time};
-use super::{BAD, DIM, GOOD, HEAD, ODD, shortened};
+use super::overview::root_time;
+use super::{more, shortened};
 use crate::outcome::{FullReport, LinkDirection, TimedEvent, Waterfall, WaterfallLink, WaterfallRow};
 use crate::report::Look;
 use crate::report::numbers::{counted, duration, moment};
+use crate::report::style::{BAD, DIM, GOOD, HEAD, ODD};
 use causet_checkers::order::Sort;
 use std::fmt::Write;
 

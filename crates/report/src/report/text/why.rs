@@ -1,9 +1,9 @@
 //! The part of the text report that says why a violation happened.
 
-use super::{BAD, DIM, HEAD, ODD};
 use crate::outcome::{FaultWindow, Mechanism, Why, WhyBasis};
 use crate::report::Look;
 use crate::report::numbers::clock;
+use crate::report::style::{BAD, DIM, HEAD, ODD};
 
 /// Later times are dates, not times since the start of a run.
 const A_YEAR: i64 = 365 * 24 * 3600 * 1_000_000_000;

@@ -40,8 +40,8 @@ mod snapshots;
 
 use super::common::rebuild::Rebuild;
 use super::common::{
-    self, Ask, Ballot, ClientMessage, Command, Executed, Incoming, Kv, Outgoing, Request, Result, SessionClient,
-    StateMachine, Waiting, redirect,
+    self, Ask, Ballot, ClientMessage, Command, Executed, Incoming, Kv, Outgoing, Reader, Request, Result,
+    SessionClient, StateMachine, Waiting, redirect,
 };
 use crate::node::{
     Algorithm, Barrier, Effects, MILLISECOND, NodeId, NodeInput, Process, Quorum, Recovered, Setup, Timer,
@@ -49,12 +49,35 @@ use crate::node::{
 use about::ABOUT;
 use acceptor::Acceptor;
 use learner::Learner;
+use members::Change;
 pub use message::Message;
 use phase_one::PhaseOne;
-use phase_two::Leader;
+use phase_two::{Peer, Proposal, Wanted};
 use serde::{Deserialize, Serialize};
 use snapshots::Snapshot;
 use std::collections::{BTreeMap, VecDeque};
+
+/// The state of a leader. It is lost when the leadership ends.
+#[derive(Default)]
+pub struct Leader<S: StateMachine> {
+    pub phase: PhaseOne<S>,
+    /// The next slot for a proposal.
+    pub next: Slot,
+    /// Proposals that are not known to be chosen.
+    pub open: BTreeMap<Slot, Proposal<S>>,
+    /// Requests that wait for a slot, and their size.
+    pub queue: VecDeque<Wanted<S>>,
+    pub queued: usize,
+    /// Clients whose commands wait or are proposed.
+    pub waiting: BTreeMap<NodeId, Waiting>,
+    /// Reads, by the slot that has to be applied first.
+    pub reads: BTreeMap<Slot, Vec<Reader<S>>>,
+    pub peers: BTreeMap<NodeId, Peer>,
+    /// The last round of heartbeats, and when each was sent.
+    pub round: u64,
+    pub sent: VecDeque<(u64, u64)>,
+    pub change: Option<Change>,
+}
 
 /// The interval between a leader's heartbeats.
 const HEARTBEAT: u64 = 50 * MILLISECOND;

@@ -1,38 +1,14 @@
 //! Phase 2: the leader proposes a value for each slot, and finds out when it is chosen (S§2.2, S§3).
 
-use super::members::Change;
 use super::{
-    Ballot, Command, HEARTBEAT, Message, Out, PhaseOne, Request, Result, Role, Server, Slot, SlotValue, Waiting,
-    mutants,
+    Ballot, Command, HEARTBEAT, Leader, Message, Out, Request, Result, Role, Server, Slot, SlotValue, Waiting, mutants,
 };
-use crate::algorithms::common::{Reader, StateMachine, admit, answer};
+use crate::algorithms::common::{StateMachine, admit, answer};
 use crate::node::{NodeId, Quorum, Timer};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 
 /// The highest number of requests in a slot.
 const BATCH: usize = 64;
-
-/// The state of a leader. It is lost when the leadership ends.
-#[derive(Default)]
-pub struct Leader<S: StateMachine> {
-    pub phase: PhaseOne<S>,
-    /// The next slot for a proposal.
-    pub next: Slot,
-    /// Proposals that are not known to be chosen.
-    pub open: BTreeMap<Slot, Proposal<S>>,
-    /// Requests that wait for a slot, and their size.
-    pub queue: VecDeque<Wanted<S>>,
-    pub queued: usize,
-    /// Clients whose commands wait or are proposed.
-    pub waiting: BTreeMap<NodeId, Waiting>,
-    /// Reads, by the slot that has to be applied first.
-    pub reads: BTreeMap<Slot, Vec<Reader<S>>>,
-    pub peers: BTreeMap<NodeId, Peer>,
-    /// The last round of heartbeats, and when each was sent.
-    pub round: u64,
-    pub sent: VecDeque<(u64, u64)>,
-    pub change: Option<Change>,
-}
 
 /// A proposal of the leader's ballot.
 pub struct Proposal<S: StateMachine> {

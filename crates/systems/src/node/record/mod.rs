@@ -4,6 +4,8 @@
 //! ([`NodeClocks`]) are recorded too, for comparison. A vector clock has one component for each lane; a lane is one
 //! incarnation of a node, and lanes are numbered in the order in which they start.
 
+#[doc(hidden)]
+pub mod attributes;
 mod causes;
 mod spans;
 

@@ -164,7 +164,7 @@ impl<'a> Census<'a> {
                 answer.blocks = Blocks::new(self, timeline, thinning, &weights);
             }
             Asked::Sides(all) => {
-                answer.sides = all.iter().map(|(sides, evening)| self.count(sides, evening, parts)).collect()
+                answer.sides = all.iter().map(|(sides, evening)| self.count(sides, evening, parts)).collect();
             }
         }
         answer.survey.keep_share(parts);

@@ -3,7 +3,7 @@
 //! For each operation and each of its calls, this counts how often no further call followed. It does not need recorded
 //! errors. A call "stops early" if no span of its callee follows, and a message if nobody handles it.
 
-use super::repertoire::Repertoires;
+use super::repertoire::{Point, Repertoires, Role};
 use super::timing::Place;
 use super::{direct, failures};
 use crate::calls::Operation;
@@ -13,7 +13,7 @@ use crate::root_cause::clue::{Change, Clue, SYMPTOM, Scope, weight_of_rise};
 use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::{MIN_REQUESTS, discoveries};
-use crate::store::{Any, SpanKind, StatusCode, StoredSpan, Sym};
+use crate::store::{Any, StatusCode, StoredSpan, Sym};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,27 +22,6 @@ use std::collections::{BTreeMap, BTreeSet};
 const MIN_RISE: f64 = 0.04;
 /// Without a reference, early ends have their full weight from this number of requests on.
 const MANY_REQUESTS: f64 = 50.0;
-
-/// A point in an operation: after a certain call, or before the first one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct Point<T> {
-    pub of: Operation<T>,
-    /// Service and operation of the last call; empty before the first call.
-    pub after: [T; 2],
-}
-
-impl<T> Point<T> {
-    pub(crate) fn map<U>(self, of: impl Fn(T) -> U) -> Point<U> {
-        Point { of: self.of.map(&of), after: self.after.map(of) }
-    }
-}
-
-impl Point<String> {
-    pub(crate) fn as_ref(&self) -> Point<&str> {
-        let Operation { service, name, peer } = &self.of;
-        Point { of: Operation { service, name, peer }, after: self.after.each_ref().map(String::as_str) }
-    }
-}
 
 /// The spans that reached a point.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -60,27 +39,6 @@ pub(crate) struct Reached {
     /// How many of the stops have a code or status for success, and how many follow a response of a cache.
     succeeded: u64,
     after_cache: u64,
-}
-
-/// What the spans of an operation are.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) enum Role {
-    #[default]
-    Visit,
-    Call,
-    Message,
-    /// A visit that calls nobody and states no outcome, or one of its inner spans. Only these can show that it stopped early.
-    Inner,
-}
-
-impl Role {
-    fn of(span: StoredSpan<'_>) -> Self {
-        match span.kind() {
-            SpanKind::Client => Self::Call,
-            SpanKind::Producer => Self::Message,
-            _ => Self::Visit,
-        }
-    }
 }
 
 impl Reached {

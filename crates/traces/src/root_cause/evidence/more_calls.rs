@@ -3,8 +3,7 @@
 //!
 //! No single call is slower than before, so that the times of `timing` show nothing.
 
-use super::early_end::Point;
-use super::repertoire::{Repertoire, Repertoires};
+use super::repertoire::{Point, Repertoire, Repertoires};
 use crate::calls::Operation;
 use crate::calls::waiting::JITTER_OF_SIBLING;
 use crate::root_cause::calls::{Calls, Step};

@@ -10,9 +10,9 @@ pub(super) use quotes::quoted;
 
 use super::clue::{Change, Clue, Scope};
 use super::contrast::{Baseline, Contrast};
-use super::evidence::early_end::Point;
 use super::evidence::host::BadHost;
 use super::evidence::more_calls::Overlap;
+use super::evidence::repertoire::Point;
 use super::evidence::timing::Place;
 use super::evidence::work::MoreWork;
 use super::score::Suspect;

@@ -1,0 +1,193 @@
+//! Builds a history from the records of a file in JSON, CSV or Parquet.
+//!
+//! Events and complete operations go to separate builders, because the type of a mixed file is known only at the end.
+
+use super::events::{Calls, Kind, literal_output, other_fields, same_transaction, take_late_input, unless_repeated};
+use super::jsonl_line::Says;
+use super::mapper::Mapper;
+use crate::input::lines::At;
+use crate::store::{PositionUnit, ReadPosition};
+use crate::{KeyMode, Reading, Source};
+use causet_checkers::history::{Complete, Completion, HistoryBuilder, Value};
+use std::borrow::Cow;
+
+pub(crate) struct Assembly {
+    pub(super) mapper: Mapper,
+    tables: Tables,
+    /// Whether the lines of positions are the rows of a table.
+    has_rows: bool,
+}
+
+impl Assembly {
+    /// `sample` has the first records.
+    pub(crate) fn new(source: &Source, sample: &[Value], keys: KeyMode) -> Self {
+        let tables = Tables { is_literal: source.options().is_literal, ..Tables::default() };
+        Self { mapper: Mapper::new(source, sample, keys), tables, has_rows: false }
+    }
+
+    pub(crate) fn of_rows(self) -> Self {
+        Self { has_rows: true, ..self }
+    }
+
+    /// Adds a record, or the reason why there is none.
+    pub(crate) fn record(&mut self, at: At, record: Result<&Value, String>) {
+        if self.tables.is_literal
+            && let Ok(Value::Map(pairs)) = &record
+        {
+            let fields = other_fields(pairs);
+            self.tables.events.builder.set_fields(fields.clone());
+            self.tables.operations.builder.set_fields(fields);
+        }
+        let says = record.and_then(|record| self.mapper.says(at, record));
+        self.tables.take(at, says);
+    }
+
+    /// Adds a line with causet's own names.
+    #[inline]
+    pub(super) fn own_line(&mut self, at: At, says: Says<'_>) {
+        self.mapper.unused.note_own(&says);
+        let says = match says {
+            Says::Event { ref process, .. } if self.mapper.awaits_return(process) => self.mapper.own_return(says),
+            says if self.mapper.has_tuples => says.with_tuples(),
+            says => Ok(says),
+        };
+        self.tables.take(at, says);
+    }
+
+    pub(crate) fn finish(self, source: &mut Source, into: &mut Reading) {
+        let earlier = std::mem::take(&mut into.skipped);
+        self.tables.finish(into);
+        if self.has_rows {
+            let row = |bits| ReadPosition::from_bits(bits).get().map_or(0, |(_, row)| row);
+            into.history.map_positions(|bits| ReadPosition::new(PositionUnit::Row, row(bits)).to_bits());
+            into.skipped
+                .map_positions(|position| position.split(',').next().unwrap_or_default().replace("line", "row"));
+        }
+        let own = std::mem::replace(&mut into.skipped, earlier);
+        into.skipped.append(own);
+        self.mapper.finish(self.has_rows, source, into);
+    }
+}
+
+/// Skipped lines: the total, and the position and reason of the first ones.
+#[derive(Default)]
+struct Losses {
+    told: Vec<(At, Cow<'static, str>)>,
+    total: u64,
+}
+
+impl Losses {
+    fn push(&mut self, at: At, reason: impl Into<Cow<'static, str>>) {
+        self.total += 1;
+        if self.told.len() < crate::Skipped::KEPT {
+            self.told.push((at, reason.into()));
+        }
+    }
+
+    fn into_skipped(all: [Self; 2], into: &mut Reading) {
+        let total: u64 = all.iter().map(|losses| losses.total).sum();
+        let mut told: Vec<_> = all.into_iter().flat_map(|losses| losses.told).collect();
+        told.sort_unstable();
+        let untold = total - told.len() as u64;
+        told.into_iter().for_each(|(at, reason)| into.skipped.push(at, reason));
+        (0..untold).for_each(|_| into.skipped.push("", ""));
+    }
+}
+
+/// The history as built from one type of line, either events or complete operations, with its skipped lines.
+#[derive(Default)]
+struct Table {
+    builder: HistoryBuilder,
+    misfits: Losses,
+    places: Losses,
+}
+
+#[derive(Default)]
+struct Tables {
+    events: Table,
+    operations: Table,
+    events_first: bool,
+    calls: Calls,
+    damaged: Losses,
+    nemesis: u64,
+    is_literal: bool,
+}
+
+impl Tables {
+    #[inline(always)]
+    fn take(&mut self, at: At, says: Result<Says<'_>, String>) {
+        match says {
+            Err(reason) => self.damaged.push(at, reason),
+            Ok(Says::Nemesis) => self.nemesis += 1,
+            Ok(Says::Operation { process, function, complete }) => {
+                self.operations.places.push(at, "");
+                self.operations.builder.set_position(at.position());
+                let complete = Complete { process: &process, function: &function, ..complete };
+                if let Err(bad) = self.operations.builder.operation(complete) {
+                    self.operations.misfits.push(at, bad.to_string());
+                }
+            }
+            Ok(Says::Event { process, function, kind, key, value, time }) => {
+                self.events_first |= self.operations.places.total == 0;
+                self.events.places.push(at, "");
+                self.events.builder.set_position(at.position());
+                if let Err(reason) = self.event(&process, &function, kind, key, value, time) {
+                    self.events.misfits.push(at, reason);
+                }
+            }
+        }
+    }
+
+    fn event(
+        &mut self,
+        process: &str,
+        function: &str,
+        kind: Kind,
+        key: Option<Value>,
+        value: Value,
+        time: Option<i64>,
+    ) -> Result<(), String> {
+        let builder = &mut self.events.builder;
+        if kind == Kind::Invoke {
+            let key = key.unwrap_or_default();
+            builder.invoke(process, function, key.clone(), value, time).map_err(|bad| bad.to_string())?;
+            self.calls.called(process, None, key);
+            return Ok(());
+        }
+        self.calls.check_key(process, key.as_ref().filter(|key| !key.is_nil()))?;
+        if !self.is_literal {
+            take_late_input(builder, process, function, kind, &value);
+        }
+        let completion = match kind {
+            Kind::Ok => {
+                let input = builder.open_input(process);
+                input.map_or(Ok(()), |input| same_transaction(function, input, &value))?;
+                Completion::Ok(if self.is_literal { literal_output } else { unless_repeated }(function, value, input))
+            }
+            Kind::Fail => Completion::Fail,
+            _ => Completion::Info,
+        };
+        builder.complete(process, function, completion, time).map_err(|bad| bad.to_string())?;
+        self.calls.completed(process);
+        Ok(())
+    }
+
+    /// The more frequent type of line determines the history; in a tie, the type that came first.
+    fn finish(self, into: &mut Reading) {
+        let (events, operations) = (self.events.places.total, self.operations.places.total);
+        let by_events = events > operations || (events == operations && self.events_first);
+        let (kept, mut other, reason) = if by_events {
+            (self.events, self.operations, "a complete operation among events: their orders can't be compared")
+        } else {
+            (self.operations, self.events, "an event among complete operations: their orders can't be compared")
+        };
+        other.places.told.iter_mut().for_each(|(_, why)| *why = reason.into());
+        debug_assert!(into.history.is_empty(), "a reading is of one source");
+        into.history = kept.builder;
+        into.ignored.nemesis += self.nemesis;
+        let mut losses = kept.misfits;
+        losses.total += other.places.total;
+        losses.told.append(&mut other.places.told);
+        Losses::into_skipped([self.damaged, losses], into);
+    }
+}

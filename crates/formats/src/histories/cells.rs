@@ -1,0 +1,67 @@
+//! Reads single fields of a record: as a value, as a text, or as an error.
+
+use super::events::brief;
+use super::mapping::{HistoryMapping, Meaning, OneOrMore};
+use crate::syntax::names::{field, fields, word};
+use causet_checkers::history::Value;
+use causet_checkers::vocabulary::is_unset;
+use causet_checkers::vocabulary::outcomes::NO_ERROR;
+
+/// The value of a field, or the list of several. A minus before the path negates a number.
+pub(super) fn value_at(record: &Value, paths: Option<&OneOrMore>) -> Option<Value> {
+    match paths? {
+        OneOrMore::One(path) => match (field(record, path)?, path.starts_with('-')) {
+            (number, true) if fields(record).all(|(name, _)| name != path) => {
+                number.as_int()?.checked_neg().map(Value::Int)
+            }
+            (value, _) => Some(value.clone()),
+        },
+        OneOrMore::More(paths) if paths.is_empty() => Some(Value::Nil),
+        OneOrMore::More(paths) => {
+            let values: Vec<Option<&Value>> = paths.iter().map(|path| field(record, path)).collect();
+            values
+                .iter()
+                .any(Option::is_some)
+                .then(|| Value::list(values.iter().map(|value| value.cloned().unwrap_or_default())))
+        }
+    }
+}
+
+/// A field that the mapping names; if it names none, the field with causet's own name, which the first records may lack.
+pub(super) fn at<'r>(record: &'r Value, path: Option<&String>, own: &str) -> Option<&'r Value> {
+    field(record, path.map_or(own, String::as_str)).filter(|value| !value.is_nil())
+}
+
+pub(super) fn text(record: &Value, path: Option<&String>, own: &str) -> Result<Option<String>, String> {
+    match at(record, path, own) {
+        Some(value @ (Value::Float(_) | Value::List(_))) => {
+            Err(format!("expected text as `{own}`, found {}", brief(value)))
+        }
+        Some(value @ Value::Bool(_)) if own == "process" => {
+            Err(format!("expected text as `{own}`, found {}", brief(value)))
+        }
+        Some(Value::Str(text)) if own == "process" => Ok(Some(text.to_string())),
+        Some(column @ Value::Map(_)) if field(column, "0").is_some() => {
+            Err("expected a record, found whole columns; in pandas, write with `orient=\"records\"`".to_owned())
+        }
+        Some(value @ Value::Map(_)) => {
+            word(value).map(Some).ok_or_else(|| format!("expected text as `{own}`, found {}", brief(value)))
+        }
+        Some(Value::Str(text)) if text.trim().is_empty() => Err(format!("expected text as `{own}`, found none")),
+        value => Ok(value.and_then(word)),
+    }
+}
+
+/// The value that Go gives a field that was not set.
+pub(super) fn is_zero(value: &Value) -> bool {
+    is_unset(value) || *value == Value::Bool(false)
+}
+
+/// Whether the value of an error field is more than a way to write "none".
+pub(super) fn is_error(mapping: &HistoryMapping, value: &Value) -> bool {
+    let is_none =
+        |text: &str| NO_ERROR.contains(&&*text.to_lowercase()) || mapping.own_meaning(text) == Some(Meaning::Ok);
+    // Go writes an error without exported fields as `{}`, but one with a code of 0 is none.
+    let is_empty = fields(value).next().is_some() && fields(value).all(|(_, inner)| is_zero(inner));
+    !is_zero(value) && !is_empty && !value.as_str().is_some_and(is_none)
+}

@@ -1,0 +1,139 @@
+//! `history-csv`: a table with an event or a complete operation in each row, with the fields of `jsonl` as its columns.
+
+use super::assemble::Assembly;
+use super::infer::{is_name, is_operation, is_time};
+use super::mapping::Fractions;
+use crate::input::lines::At;
+use crate::syntax::names::fields;
+use crate::syntax::records::SAMPLE;
+use crate::syntax::table::{self, Header, TableRows};
+use crate::{Format, HistoryMapping, Layout, Reading, Source};
+use causet_checkers::history::Value;
+use foldhash::HashMap;
+use std::io;
+
+pub(crate) const FORMAT: Format = Format {
+    layout: Layout::Lines,
+    ..Format::history("history-csv", include_str!("../docs/history-csv.md"), recognises, read)
+};
+
+fn recognises(head: &[u8]) -> bool {
+    Header::find(head, &is_operation).is_some()
+}
+
+/// Whether a table has the columns that a mapping names.
+pub(crate) fn is_described(head: &[u8], mapping: &HistoryMapping) -> bool {
+    Header::find(head, &|columns| mapping.describes(columns)).is_some()
+}
+
+/// The first rows of a table, with any columns.
+pub(super) fn sample(head: &[u8]) -> Vec<Value> {
+    let Some(header) = Header::find(head, &is_operation).or_else(|| Header::find(head, &|row| fields(row).count() > 2))
+    else {
+        return Vec::new();
+    };
+    first_rows(header.table(head), &header, &HistoryMapping::default())
+}
+
+fn first_rows(table: &[u8], header: &Header, mapping: &HistoryMapping) -> Vec<Value> {
+    let Ok(mut rows) = TableRows::new(table, header, At::START) else { return Vec::new() };
+    // A column that is empty in these rows has a meaning too.
+    let columns = rows.columns();
+    let mut cells = Cells::new(header, mapping);
+    let rows = std::iter::from_fn(|| rows.next().ok()?).take(SAMPLE).filter_map(|(_, row)| cells.row(&row.ok()?).ok());
+    let with_columns = |row: Value| {
+        let pairs = fields(&row).chain(fields(&columns)).map(|(name, value)| (Value::str(name), value.clone()));
+        Value::Map(pairs.collect())
+    };
+    rows.map(with_columns).collect()
+}
+
+/// Gives the cells of a table their types.
+struct Cells<'a> {
+    header: &'a Header,
+    mapping: &'a HistoryMapping,
+    /// By column: whether it has times.
+    are_times: HashMap<String, bool>,
+    /// How each value with a fraction was first written.
+    spellings: HashMap<Value, String>,
+    /// By column: how each number was first written, if with an exponent.
+    exponents: HashMap<String, HashMap<Value, Option<String>>>,
+}
+
+impl<'a> Cells<'a> {
+    fn new(header: &'a Header, mapping: &'a HistoryMapping) -> Self {
+        let (are_times, spellings, exponents) = Default::default();
+        Self { header, mapping, are_times, spellings, exponents }
+    }
+
+    fn row(&mut self, row: &Value) -> Result<Value, String> {
+        let cell = |(name, cell): (&str, &Value)| {
+            // The keys 1.1 and 1.10 are different.
+            let text =
+                cell.as_str().filter(|text| !is_name(name) || text.parse::<i64>().is_ok() || text.starts_with('['));
+            Ok((Value::str(name), text.map_or_else(|| Ok(cell.clone()), |text| self.cell(name, text))?))
+        };
+        fields(row).map(cell).collect::<Result<_, String>>().map(Value::Map)
+    }
+
+    /// `1.10` and `1.1` are one number, or two versions; `1e3` and `1000` one number, or two ids.
+    fn cell(&mut self, column: &str, text: &str) -> Result<Value, String> {
+        let value = self.header.typed(text)?;
+        let is_number = matches!(&value, Value::Float(number) if number.get().is_finite()) || value.as_int().is_some();
+        if !is_number || self.has_times(column) {
+            return Ok(value);
+        }
+        let has_exponent = text.contains(['e', 'E']);
+        let has_fraction = value.as_int().is_none() || text.contains(['.', ',']);
+        let first = match self.mapping.fractions {
+            Some(Fractions::Text) if has_fraction || has_exponent => return Ok(Value::str(text)),
+            Some(_) => return Ok(value),
+            // An id in hexadecimal has no point and no sign.
+            None if has_exponent && text.contains(['.', ',', '+', '-']) => return Ok(value),
+            None => self.other_exponent(column, &value, has_exponent.then_some(text)).or_else(|| {
+                let first = (has_fraction && !has_exponent).then(|| self.spellings.entry(value.clone()))?;
+                Some(first.or_insert_with(|| text.to_owned()).clone()).filter(|first| first != text)
+            }),
+        };
+        match first {
+            None => Ok(value),
+            Some(first) => Err(format!(
+                "{first} and {text} are one number or two texts; set `fractions` in [history] to numbers or text"
+            )),
+        }
+    }
+
+    fn has_times(&mut self, column: &str) -> bool {
+        let known = self.are_times.get(column).copied();
+        known.unwrap_or_else(|| *self.are_times.entry(column.to_owned()).or_insert(is_time(column, self.mapping)))
+    }
+
+    /// An earlier spelling of a number in its column, if only one of the two has an exponent or they have different ones. A
+    /// program formats each column in one way.
+    fn other_exponent(&mut self, column: &str, value: &Value, exponent: Option<&str>) -> Option<String> {
+        if !self.exponents.contains_key(column) {
+            self.exponents.insert(column.to_owned(), HashMap::default());
+        }
+        let first = self.exponents.get_mut(column)?.entry(value.clone()).or_insert_with(|| exponent.map(str::to_owned));
+        (first.as_deref() != exponent).then(|| first.clone().unwrap_or_else(|| value.to_string()))
+    }
+}
+
+fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
+    let mapping = source.options().mapping.clone();
+    let Some((header, table)) = table::open(source, &|columns| is_operation(columns) || mapping.describes(columns))?
+    else {
+        into.skipped.push(source.at(), "expected a header with the columns process, f, and call or type");
+        return Ok(());
+    };
+    let header = header.with_decimal_mark(mapping.decimal_mark.map(|mark| char::from(mark as u8)));
+    let (mut assembly, start) =
+        (Assembly::new(source, &first_rows(&table, &header, &mapping), into.key_mode), source.at());
+    let mut rows = TableRows::new(&mut *source, &header, start)?;
+    let mut cells = Cells::new(&header, &mapping);
+    while let Some((at, row)) = rows.next()? {
+        assembly.record(at, row.and_then(|row| cells.row(&row)).as_ref().map_err(String::clone));
+    }
+    assembly.finish(source, into);
+    Ok(())
+}

@@ -1,0 +1,525 @@
+//! `jsonl`: causet's own history format, with one event or one complete operation per JSON line.
+//!
+//! Blocks of lines are parsed in parallel into records that borrow from the block; then the records are added in order.
+//! Arrays and indented objects are read one after the other.
+
+use super::assemble::Assembly;
+use super::infer::is_operation;
+use super::jsonl_line::{Says, parse_line};
+use crate::input::is_indented;
+use crate::input::lines::{At, BOM, Lines, Piece, each_line, is_comment};
+use crate::syntax::records::{self, Notation, Records, SAMPLE};
+use crate::syntax::strings::Strings;
+use crate::syntax::values::{Bad, Json, write_json};
+use crate::{Format, HEAD, Reading, Source, Writes};
+use causet_checkers::history::{History, OPEN, Status, Value};
+use rayon::prelude::*;
+use std::collections::BTreeSet;
+use std::io::{self, Write};
+
+/// The format.
+pub(crate) const FORMAT: Format = Format {
+    writes: Writes::History(write_history),
+    fields: &["process", "f", "call", "return", "input", "output", "key"],
+    ..Format::history("jsonl", include_str!("../docs/jsonl.md"), recognises, read)
+};
+
+fn recognises(head: &[u8]) -> bool {
+    let cut = !head.ends_with(b"\n");
+    let mut lines = each_line(At::START, head.strip_prefix(BOM).unwrap_or(head)).peekable();
+    while let Some((_, line)) = lines.next() {
+        match names_operation(line, cut && lines.peek().is_none()) {
+            Some(true) => return true,
+            Some(false) => {}
+            None => return false,
+        }
+    }
+    has_records(head, &is_operation)
+}
+
+/// Whether a text begins with such records in JSON.
+pub(crate) fn has_records(head: &[u8], is_record: &dyn Fn(&Value) -> bool) -> bool {
+    let begins = head.trim_ascii_start().first().is_some_and(|byte| b"{[\xef".contains(byte));
+    begins && records::leading(head, Notation::Json, 3, is_record).iter().any(is_record)
+}
+
+fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
+    let options = source.options().clone();
+    let is_record = |record: &Value| is_operation(record) || options.mapping.describes(record);
+    let head = source.peek(HEAD)?;
+    let text = head.strip_prefix(BOM).unwrap_or(&head).trim_ascii_start();
+    let (sampled, inferred) = if is_plain(text) { (PLAIN_LINES, 2) } else { (SAMPLE, usize::MAX) };
+    let sample = records::leading(&head, Notation::Json, sampled, &is_record);
+    let mut assembly = Assembly::new(source, &sample[..sample.len().min(inferred)], into.key_mode);
+    assembly.mapper.unused.inventory.recognize(&sample);
+    let add = |assembly: &mut Assembly, at: At, document: Result<Value, String>| match document {
+        Ok(document) => {
+            records::unwrapped(&document, &is_record).into_iter().for_each(|record| assembly.record(at, Ok(record)));
+        }
+        Err(reason) => assembly.record(at, Err(reason)),
+    };
+    let is_array =
+        text.strip_prefix(b"[").is_some_and(|rest| matches!(rest.trim_ascii_start().first(), Some(b'{' | b']')));
+    if is_array || is_indented(text) && (head.len() == HEAD || Json::new(text).record().is_ok()) {
+        let mut documents = Records::new(source, Notation::Json);
+        while let Some((at, document)) = documents.next()? {
+            add(&mut assembly, at, document);
+        }
+    } else {
+        let (is_own, mut lines) = (assembly.mapper.is_own(), Lines::new(source));
+        let mut take = |at: At, line: Line<'_>| match line {
+            Line::Own(says) => assembly.own_line(at, says),
+            Line::Other(document) => add(&mut assembly, at, document),
+            Line::PassedOver(record) => assembly.mapper.unused.note_passed_over(at, &record),
+            Line::Comment => into.ignored.logs += 1,
+        };
+        let mut parser = Parser::new(is_own, options.limits.nesting);
+        while let Some(piece) = lines.next()? {
+            match piece {
+                Piece::Lines { at, bytes } => parser.block(at, bytes, &mut take),
+                Piece::TooLong { at, reason } => take(at, Line::Other(Err(reason))),
+            }
+        }
+    }
+    assembly.finish(source, into);
+    Ok(())
+}
+
+const PLAIN_LINES: usize = 20;
+
+/// Whether the first lines leave nothing to infer: they have causet's own names, and no value that may be `[key, value]`.
+fn is_plain(text: &[u8]) -> bool {
+    let (mut strings, whole) = (Strings::default(), memchr::memrchr(b'\n', text).unwrap_or(text.len()));
+    let mut lines = each_line(At::START, &text[..whole]).take(PLAIN_LINES);
+    lines.all(|(_, line)| match parse_line(Json::new(line), &mut strings, &mut 0) {
+        Some(Says::Event { key: None, value, function, .. }) => {
+            value.as_pair().is_none() || matches!(&*function, "cas" | "txn")
+        }
+        says => says.is_some(),
+    })
+}
+
+enum Line<'a> {
+    Own(Says<'a>),
+    Other(Result<Value, String>),
+    /// Comes beside an own line that has a further field for the first time in its block.
+    PassedOver(Value),
+    Comment,
+}
+
+/// A line that needs the mapper, with the position of its error if it has one.
+#[cold]
+fn other_line(at: At, line: &[u8], nesting: usize) -> (At, Line<'static>) {
+    // Files that were concatenated have a byte order mark each.
+    let text = line.strip_prefix(BOM).unwrap_or(line);
+    if is_comment(text) {
+        return (at, Line::Comment);
+    }
+    let mut json =
+        Json::new(text.strip_suffix(b",").filter(|text| text.ends_with(b"}")).unwrap_or(text)).nested_up_to(nesting);
+    match json.record().and_then(|record| json.end().map(|()| record)) {
+        Ok(record) => (at, Line::Other(Ok(record))),
+        Err(Bad { at: place, reason }) => {
+            (At { byte: at.byte + place as u64, ..at }, Line::Other(Err(reason.into_owned())))
+        }
+    }
+}
+
+fn write_history(history: &History, to: &mut dyn Write) -> io::Result<()> {
+    write_initial(history, to)?;
+    let mut line = Vec::new();
+    for index in history.by_call() {
+        let operation = history.operation(index as u32);
+        line.clear();
+        line.extend(b"{\"process\":");
+        serde_json::to_writer(&mut line, history.process(index))?;
+        line.extend(b",\"f\":");
+        serde_json::to_writer(&mut line, history.function(index))?;
+        if !operation.key.is_nil() {
+            line.extend(b",\"key\":");
+            write_json(&operation.key, &mut line)?;
+        }
+        line.extend(b",\"input\":");
+        write_json(&operation.input, &mut line)?;
+        line.extend(b",\"output\":");
+        write_json(&operation.output, &mut line)?;
+        write!(line, ",\"call\":{}", operation.call)?;
+        // A span without an end may still have an output; its return time is then the maximum time.
+        if operation.ret != OPEN || operation.status == Status::Ok {
+            write!(line, ",\"return\":{}", operation.ret)?;
+        }
+        writeln!(line, ",\"status\":\"{}\"}}", operation.status.id())?;
+        to.write_all(&line)?;
+    }
+    Ok(())
+}
+
+/// Writes the initial values as an operation before all others, because the format has no line for them.
+fn write_initial(history: &History, to: &mut dyn Write) -> io::Result<()> {
+    let Some(initial) = history.initial() else { return Ok(()) };
+    let operations = history.operations();
+    let first = operations.iter().map(|operation| operation.call).min().unwrap_or(0);
+    let mut put = |function: &str, key: &Value, input: &Value| {
+        write!(to, "{{\"process\":\"initial\",\"f\":\"{function}\",\"key\":")?;
+        write_json(key, to)?;
+        write!(to, ",\"input\":")?;
+        write_json(input, to)?;
+        writeln!(to, ",\"call\":{},\"return\":{},\"status\":\"ok\"}}", first - 2, first - 1)
+    };
+    if (0..history.len()).all(|index| history.function(index) != "txn") {
+        let keys: BTreeSet<&Value> = operations.iter().map(|operation| &operation.key).collect();
+        return keys.into_iter().try_for_each(|key| put("put", key, initial));
+    }
+    // Transactions find null before the first write.
+    if initial.is_nil() {
+        return Ok(());
+    }
+    let steps = operations.iter().filter_map(|operation| operation.input.as_list()).flatten();
+    let keys: BTreeSet<&Value> = steps.filter_map(|step| step.as_list()?.get(1)).collect();
+    let writes = keys.into_iter().map(|key| Value::list(["w".into(), key.clone(), initial.clone()]));
+    put("txn", &Value::Nil, &Value::list(writes))
+}
+
+/// Whether a line has the field names of an operation; `None` if it certainly has another format. For a truncated line,
+/// checks the names before the end.
+fn names_operation(line: &[u8], cut: bool) -> Option<bool> {
+    let (mut process, mut function, mut other) = (false, false, false);
+    let read = Json::new(line).object::<Bad>(|name, json| {
+        process |= name == "process";
+        function |= name == "f";
+        other |= matches!(&*name, "resourceSpans" | "resource_spans" | "resourceLogs" | "resourceMetrics");
+        json.value().map(drop)
+    });
+    match (read.is_ok(), cut) {
+        _ if other => None,
+        (true, _) => Some(process && function),
+        (false, true) => Some(process || function),
+        (false, false) => Some(false),
+    }
+}
+
+/// Parses lines, with a cache of keys for each thread.
+struct Parser {
+    is_own: bool,
+    nesting: usize,
+    caches: Vec<Strings>,
+}
+
+impl Parser {
+    /// Each thread gets at least so many bytes.
+    const CHUNK: usize = 64 * 1024;
+
+    fn new(is_own: bool, nesting: usize) -> Self {
+        Self { is_own, nesting, caches: (0..rayon::current_num_threads()).map(|_| Strings::default()).collect() }
+    }
+
+    /// Passes the lines of a block to `take`, in order. One thread does not collect them first.
+    fn block<'a>(&mut self, mut at: At, bytes: &'a [u8], mut take: impl FnMut(At, Line<'a>)) {
+        let how = (self.is_own, self.nesting);
+        let size = bytes.len().div_ceil(self.caches.len()).max(Self::CHUNK);
+        if size >= bytes.len() {
+            return parse_lines(at, bytes, how, &mut self.caches[0], take);
+        }
+        let (mut chunks, mut rest) = (Vec::new(), bytes);
+        while !rest.is_empty() {
+            let size = size.min(rest.len());
+            let end = memchr::memchr(b'\n', &rest[size - 1..]).map_or(rest.len(), |feed| size + feed);
+            let (chunk, after) = rest.split_at(end);
+            chunks.push((at, chunk));
+            (at, rest) = (at.after(chunk), after);
+        }
+        let parse = |((at, chunk), strings): ((At, &'a [u8]), &mut Strings)| {
+            let mut lines = Vec::with_capacity(chunk.len() / 64);
+            parse_lines(at, chunk, how, strings, |at, line| lines.push((at, line)));
+            lines
+        };
+        let parsed: Vec<_> = chunks.into_par_iter().zip(&mut self.caches).map(parse).collect();
+        parsed.into_iter().flatten().for_each(|(at, line)| take(at, line));
+    }
+}
+
+fn parse_lines<'a>(
+    first: At,
+    bytes: &'a [u8],
+    (is_own, nesting): (bool, usize),
+    strings: &mut Strings,
+    mut take: impl FnMut(At, Line<'a>),
+) {
+    let text = std::str::from_utf8(bytes).ok();
+    let mut passed_over = 0;
+    for (at, line) in each_line(first, bytes) {
+        let start = (at.byte - first.byte) as usize;
+        let text = text.and_then(|text| text.get(start..start + line.len()));
+        let json = text.map_or_else(|| Json::new(line), Json::of_text).nested_up_to(nesting);
+        let before = passed_over;
+        match if is_own { parse_line(json, strings, &mut passed_over) } else { None } {
+            Some(says) => {
+                take(at, Line::Own(says));
+                if passed_over != before
+                    && let (_, Line::Other(Ok(record))) = other_line(at, line, nesting)
+                {
+                    take(at, Line::PassedOver(record));
+                }
+            }
+            None => {
+                let (at, line) = other_line(at, line, nesting);
+                take(at, line);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::testing::{Case, check, check_skips, read, read_as, shown, survives};
+    use super::*;
+    use crate::KeyMode;
+    use crate::store::ReadPosition;
+    use causet_checkers::history::{Complete, Completion, HistoryBuilder};
+
+    const CALL: &str = r#"{"process":"a","type":"invoke","f":"read"}"#;
+    const DONE: &str = r#"{"process":"a","type":"ok","f":"read","value":3}"#;
+    const WHOLE: &str = r#"{"process":"a","f":"read","output":3,"call":5,"return":9}"#;
+
+    #[test]
+    fn an_input_repeated_is_no_output() {
+        let history = |function: &str, input: &str, value: &str| {
+            let call = format!(r#"{{"process":"a","type":"invoke","f":"{function}","value":{input}}}"#);
+            let done = format!(r#"{{"process":"a","type":"ok","f":"{function}","value":{value}}}"#);
+            format!("{call}\n{done}\n")
+        };
+        for (function, input, value, output) in [
+            ("add", "3", "3", "null"),
+            ("add", "[1]", "[1]", "null"),
+            ("add", "3", "4", "4"),
+            ("add", "true", "true", "true"),
+            ("append", r#""x""#, r#""x""#, "null"),
+            ("append", "3", "3", "3"),
+            ("cas", "[1,2]", "[1,2]", "true"),
+            ("cas", "[1,2]", "[1,3]", "[1, 3]"),
+            ("acquire", "3", "3", "3"),
+            ("read", "3", "3", "3"),
+        ] {
+            let (read, _, _) = read(&FORMAT, history(function, input, value));
+            assert_eq!(read.operations()[0].output.to_string(), output, "{function} {input} {value}");
+        }
+    }
+
+    #[test]
+    fn events_in_the_order_of_their_lines() {
+        check(
+            &FORMAT,
+            FORMAT.entry.example,
+            &[r#"c1 write "x": 3 -> null [1..2]"#, r#"c2 read "x": null -> 3 [3..4]"#],
+        );
+        assert_eq!(read(&FORMAT, FORMAT.entry.example).0.time_ns(1), Some((18, 21)));
+        let lines = [0, 1].map(|at| read(&FORMAT, FORMAT.entry.example).0.position(at).map(ReadPosition::from_bits));
+        assert_eq!(lines.map(|line| line.unwrap().to_string()), ["line 1", "line 3"]);
+        let late = FORMAT.entry.example.replace("21", "\"1\"").replace("18", "2.0");
+        assert_eq!(read(&FORMAT, &late).0.time_ns(1), Some((2, 1)), "times need not be monotonic");
+        let cases = [
+            (format!("\u{feff}{CALL}\r\n\r\n {DONE}"), "a read null -> 3 [1..2]"),
+            (format!("{CALL}\n{}", DONE.replace("value", "output")), "a read null -> 3 [1..2]"),
+            (format!("{CALL}\n{}", DONE.replace("\"ok\"", "\"info\"")), "a read null -> null [1..open]"),
+            (format!("{CALL}\n{DONE}").replace("\"a\"", "17"), "17 read null -> 3 [1..2]"),
+            (
+                CALL.replace("\"f\"", "\"x\":{\"f\":[]},\"key\":[1],\"value\":1e2,\"f\""),
+                "a read [1]: 100 -> null [1..open]",
+            ),
+        ];
+        for (text, expected) in cases {
+            check(&FORMAT, &text, &[expected]);
+        }
+    }
+
+    #[test]
+    fn complete_operations_in_the_order_of_their_times() {
+        let with = |from: &str, to: &str| WHOLE.replace(from, to);
+        let cases = [
+            (WHOLE.to_owned(), "a read null -> 3 [5..9]"),
+            (with("9}", "9223372036854775807}"), "a read null -> 3 [5..open]"),
+            (with("9}", "\"9\"}"), "a read null -> 3 [5..9]"),
+            (with("9}", "9.0,\"status\":\"ok\"}"), "a read null -> 3 [5..9]"),
+            (with("9}", "9,\"status\":\"info\"}"), "a read null -> null [5..open]"),
+            (with("\"output\":3,", ""), "a read null -> null [5..9]"),
+            (with(",\"output\":3,\"call\":5,\"return\":9", ",\"call\":5"), "a read null -> null [5..open]"),
+            (with("\"output\":3", "\"output\":null"), "a read null -> null [5..9]"),
+        ];
+        for (text, expected) in cases {
+            check(&FORMAT, &text, &[expected]);
+        }
+        let failed = with("9}", "9,\"status\":\"fail\"}");
+        assert_eq!(read(&FORMAT, failed).0.failed(), 1);
+    }
+
+    #[test]
+    fn a_damaged_line_costs_itself() {
+        let cases: [Case<'_>; 19] = [
+            (format!("{CALL}\n{{\"process\":\"b\",\"ty\n{DONE}\n"), 1, &[("line 2, byte 59", "closing quote")]),
+            (format!("{CALL}\n\0\0\n{DONE}"), 1, &[("line 2, byte 43", "JSON object")]),
+            (format!("{CALL}\n[{DONE}]"), 1, &[("line 2, byte 43", "JSON object")]),
+            (format!("{CALL} {DONE}"), 0, &[("line 1, byte 43", "end of the line")]),
+            (format!("{CALL}\n{}", &DONE[..40]), 1, &[("line 2, byte 82", "closing quote")]),
+            (CALL.replace("invoke", "maybe"), 0, &[("line 1, byte 0", "invoke, ok, fail or info")]),
+            (CALL.replace("\"a\"", "true"), 0, &[("line 1, byte 0", "text as `process`")]),
+            (CALL.replace("\"process\"", "\"p\""), 0, &[("line 1, byte 0", "expected `process`")]),
+            (CALL.replace("\"f\"", "\"g\""), 0, &[("line 1, byte 0", "expected `f`")]),
+            (CALL.replace("type", "sort"), 0, &[("line 1, byte 0", "`type` (an event) or `call`")]),
+            (CALL.replace("{", "{\"call\":1,"), 0, &[("line 1, byte 0", "found both")]),
+            (CALL.replace("{", "{\"f\":\"x\","), 0, &[("line 1, byte 0", "duplicate field `f`")]),
+            (CALL.replace("{", "{\"time\":\"soon\","), 0, &[("line 1, byte 0", "expected a time")]),
+            (WHOLE.replace("9}", "4}"), 0, &[("line 1, byte 0", "returns before")]),
+            (WHOLE.replace("return", "until"), 0, &[("line 1, byte 0", "expected `return`")]),
+            (WHOLE.replace("9}", "null}"), 0, &[("line 1, byte 0", "expected `return`")]),
+            (
+                WHOLE.replace("\"output\":3", "\"status\":\"ok\"").replace("return", "until"),
+                0,
+                &[("line 1, byte 0", "`return`")],
+            ),
+            (WHOLE.replace("{", "{\"value\":4,"), 0, &[("line 1, byte 0", "not `value`")]),
+            (WHOLE.replace("9}", "99999999999999999999}"), 0, &[("line 1, byte 0", "64 bits")]),
+        ];
+        for (text, operations, losses) in cases {
+            check_skips(&FORMAT, text, operations, losses);
+        }
+        let deep = format!("{CALL}\n{{\"value\":{}\n{DONE}", "[".repeat(5000));
+        check_skips(&FORMAT, deep, 1, &[("line 2, byte 181", "deeper")]);
+        check_skips(&FORMAT, "", 0, &[]);
+        check_skips(&FORMAT, b"{\"process\":\"\xff\"}", 0, &[("line 1, byte 12", "UTF-8")]);
+        let keyed = format!("{}\n{}", CALL.replace('{', "{\"key\":1,"), DONE.replace('{', "{\"key\":2,"));
+        check_skips(&FORMAT, keyed, 1, &[("line 2, byte 51", "key of the call, 1, found 2")]);
+    }
+
+    #[test]
+    fn keys_in_tuples_are_split_on_request() {
+        let text = r#"{"process":"a","type":"invoke","f":"read","value":["x",null]}
+{"process":"a","type":"ok","f":"read","value":["x",3]}
+{"process":"a","type":"invoke","f":"read"}"#;
+        let (history, skipped, _) = read_as(&FORMAT, text.as_bytes(), KeyMode::Tuple);
+        assert_eq!(shown(&history), [r#"a read "x": null -> 3 [1..2]"#]);
+        assert_eq!(skipped.first()[0].position, "line 3, byte 117");
+        assert_eq!(shown(&read(&FORMAT, text).0)[0], r#"a read ["x", null] -> ["x", 3] [1..2]"#);
+        let whole = r#"{"process":"a","f":"read","input":["x",null],"output":["x",3],"call":5,"return":9}"#;
+        let (history, _, _) = read_as(&FORMAT, whole.as_bytes(), KeyMode::Tuple);
+        assert_eq!(shown(&history), [r#"a read "x": null -> 3 [5..9]"#]);
+    }
+
+    #[test]
+    fn of_two_kinds_the_smaller_is_refused() {
+        let events = format!("{CALL}\n{WHOLE}\n{DONE}\n");
+        check_skips(&FORMAT, &events, 1, &[("line 2, byte 43", "a complete operation among events")]);
+        assert_eq!(shown(&read(&FORMAT, events).0), ["a read null -> 3 [1..2]"]);
+        let operations = format!("{WHOLE}\n{CALL}\n@\n{WHOLE}\n");
+        let losses = [("line 2, byte 58", "an event among complete operations"), ("line 3, byte 101", "JSON object")];
+        check_skips(&FORMAT, operations, 2, &losses);
+        check_skips(&FORMAT, format!("{CALL}\n{WHOLE}\n"), 1, &[("line 2, byte 43", "a complete operation")]);
+        let many = WHOLE.to_owned() + &format!("\n{CALL}").repeat(3000) + &format!("\n{WHOLE}").repeat(5000);
+        let (history, skipped, _) = read(&FORMAT, many);
+        assert_eq!((history.len(), skipped.total(), skipped.first().len()), (5001, 3000, 1000));
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn every_damage_is_survived_and_told() {
+        let lines =
+            |text: &[u8]| text.split(|byte| *byte == b'\n').filter(|line| !line.trim_ascii().is_empty()).count();
+        survives(&FORMAT, FORMAT.entry.example, true, lines);
+        let nemesis = format!("{{\"process\":\"nemesis\",\"type\":\"info\",\"f\":\"kill\"}}\n{CALL}\n{DONE}");
+        survives(&FORMAT, &nemesis, true, lines);
+    }
+
+    #[test]
+    fn other_texts_are_not_taken_for_it() {
+        let texts = ["", "{", "{}", "[1]", r#"{"resourceSpans":[],"process":1,"f":2}"#, r#"{"a":{"process":1,"f":2}}"#];
+        for text in texts {
+            assert!(!recognises(text.as_bytes()), "{text}");
+        }
+        assert!(recognises(br#"{"resource":"db","process":1,"f":"read","call":1}"#));
+        assert!(recognises(format!("@@@\n{CALL}\n").as_bytes()));
+        assert!(recognises(format!("{{\"process\":1,\"value\":[{}", "1,".repeat(40_000)).as_bytes()));
+    }
+
+    /// A small seeded random generator, for histories with unusual values.
+    struct Random(u64);
+
+    impl Random {
+        fn below(&mut self, bound: u64) -> u64 {
+            self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            (self.0 >> 33) % bound
+        }
+
+        fn value(&mut self, depth: u32) -> Value {
+            match self.below(if depth == 0 { 7 } else { 9 }) {
+                0 => Value::Nil,
+                1 => Value::Bool(self.below(2) == 0),
+                2 => Value::Int(self.below(100) as i64 - 50),
+                3 => Value::Int([i64::MIN, i64::MAX, 1 << 53][self.below(3) as usize]),
+                4 => Value::float(f64::from_bits(self.0)).clone(),
+                5 => Value::BigInt(format!("{}{:020}", 1 + self.below(9), self.below(1 << 30)).into()),
+                6 => Value::str(["", "x", ":k", "\"\\\n\u{1}", "é😀\u{7f}\u{2028}"][self.below(5) as usize]),
+                7 => Value::list((0..self.below(4)).map(|_| self.value(depth - 1)).collect::<Vec<_>>()),
+                _ => Value::map(
+                    (0..self.below(4))
+                        .map(|i| (Value::str(&format!("k{i}")), self.value(depth - 1)))
+                        .collect::<Vec<_>>(),
+                ),
+            }
+        }
+    }
+
+    #[test]
+    fn what_is_written_reads_back() {
+        let mut random = Random(7);
+        for _ in 0..300 {
+            let mut builder = HistoryBuilder::new();
+            for call in 0..random.below(20) as i64 {
+                let completion = match random.below(4) {
+                    0 => Completion::Info,
+                    1 => Completion::Fail,
+                    _ => Completion::Ok(random.value(3)),
+                };
+                let process = ["c1", "17", "ä \"q\""][random.below(3) as usize];
+                let ret = (random.below(4) > 0).then(|| call + random.below(5) as i64);
+                let (key, input) = (random.value(2), random.value(3));
+                builder.operation(Complete { process, function: "f", key, input, call, ret, completion }).unwrap();
+            }
+            let history = builder.finish();
+            let mut text = Vec::new();
+            write_history(&history, &mut text).unwrap();
+            let nans = String::from_utf8_lossy(&text).contains("NaN");
+            let (again, skipped, _) = read(&FORMAT, &text);
+            assert_eq!(skipped.first(), []);
+            assert!(nans || shown(&again) == shown(&history), "{}", String::from_utf8_lossy(&text));
+            assert!(nans || again.operations() == history.operations());
+            assert!(nans || again.failures() == history.failures());
+        }
+    }
+
+    #[test]
+    fn events_are_written_as_complete_operations() {
+        let (history, _, _) = read(&FORMAT, FORMAT.entry.example);
+        let mut text = Vec::new();
+        write_history(&history, &mut text).unwrap();
+        let expected =
+            r#"{"process":"c1","f":"write","key":"x","input":3,"output":null,"call":1,"return":2,"status":"ok"}"#;
+        assert_eq!(String::from_utf8_lossy(&text).lines().next(), Some(expected));
+        assert_eq!(read(&FORMAT, text).0.operations(), history.operations());
+    }
+
+    #[test]
+    fn blocks_and_threads_do_not_change_the_order() {
+        let line =
+            |i: usize| format!("{{\"process\":{},\"f\":\"read\",\"output\":{i},\"call\":{i},\"return\":{i}}}\n", i % 7);
+        let mut text: String = (0..100_000).map(line).collect();
+        text += "@\n";
+        let (history, skipped, _) = read(&FORMAT, &text);
+        assert!(
+            history
+                .operations()
+                .iter()
+                .enumerate()
+                .all(|(i, op)| op.call == i as i64 && op.output == Value::Int(i as i64))
+        );
+        assert_eq!(skipped.first()[0].position, format!("line 100001, byte {}", text.len() - 2));
+    }
+}

@@ -1,0 +1,564 @@
+//! Turns records with any names into events or complete operations, as a [`HistoryMapping`] says.
+
+use super::advice::{FIRST_VERSION, Guess, quoted};
+use super::cells::{at, is_error, is_zero, text, value_at};
+use super::clock::Clock;
+use super::events::{Kind, brief, without_results};
+use super::infer::{self, Inferred};
+use super::inventory::covers;
+use super::jsonl_line::{Fields, Says};
+use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping, Role};
+use super::refusal::Refusal;
+use super::roles::{Evidence, Leftovers, Roles};
+use super::selectors::Selectors;
+use super::unused::{Further, Unused};
+use crate::input::lines::At;
+use crate::outcome::Skip;
+use crate::syntax::names::{field, fields, plain_name, word};
+use crate::{KeyMode, Reading, Source};
+use causet_checkers::history::Value;
+use causet_checkers::vocabulary::fields::ERROR;
+use causet_checkers::vocabulary::operations::{DELETES, has_no_result, is_observation, reads_keys};
+use causet_checkers::vocabulary::outcomes::{FAIL, NOT_OK, is_timeout};
+use foldhash::HashMap;
+use std::collections::BTreeMap;
+
+/// The process of a history without processes that is merged with others, which gives it the name of its file.
+#[doc(hidden)]
+pub const UNNAMED: &str = "client";
+
+pub(super) struct Mapper {
+    inferred: Inferred,
+    /// Whether values are `[key, value]`.
+    pub(super) has_tuples: bool,
+    merges: bool,
+    is_literal: bool,
+    /// The calls that have not returned, by their id or else their process.
+    calls: HashMap<Value, Call>,
+    /// By process: which of its lanes have a pending call. Calls with ids may overlap, and each lane is a process.
+    lanes: HashMap<String, Vec<bool>>,
+    clock: Clock,
+    /// The first word of an unknown outcome that the recorder may mean as a failure.
+    doubtful: Option<String>,
+    reads_empty_text: bool,
+    roles: Roles,
+    /// Those of all operations. The mapping has the roles of the present record.
+    general_roles: BTreeMap<String, Role>,
+    selectors: Selectors,
+    /// The conditions that some records lack. Null in the others may then demand an absent key.
+    optional_conditions: Vec<String>,
+    pub(super) unused: Unused,
+}
+
+struct Call {
+    process: String,
+    lane: usize,
+    /// The recorder's name of the operation.
+    name: Option<String>,
+}
+
+/// Whether a change returns a number, which may be 0: `add-and-get`, `AddAndGet`.
+fn has_number(function: &str) -> bool {
+    function.to_lowercase().ends_with("get")
+}
+
+/// What a status of HTTP says, if all servers agree on it. After an error of the server, a change may have happened.
+pub(super) fn meaning_of_code(status: &str) -> Option<Meaning> {
+    match status.parse::<u16>().ok()? {
+        200 | 201 | 204 => Some(Meaning::Ok),
+        408 | 500..600 => Some(Meaning::Info),
+        _ => None,
+    }
+}
+
+impl Mapper {
+    pub(super) fn new(source: &Source, sample: &[Value], keys: KeyMode) -> Self {
+        let options = source.options();
+        let inferred = infer::infer(&options.mapping, &options.ignored_fields, sample);
+        let has_tuples = keys == KeyMode::Tuple || keys == KeyMode::Auto && shows_tuples(&inferred.mapping, sample);
+        let mut unused = Unused::new(&inferred.mapping, &options.mapping, inferred.has_structs);
+        for (path, line) in &inferred.guesses {
+            unused.inventory.guess(At::START, (path, &Value::Nil), Guess::Setting(line.clone()));
+        }
+        let is_optional = |path: &&String| sample.iter().any(|record| field(record, path).is_none());
+        let conditions =
+            inferred.mapping.roles.iter().filter(|(_, role)| matches!(role, Role::IfValue | Role::IfVersion));
+        let optional_conditions = conditions.map(|(path, _)| path).filter(is_optional).cloned().collect();
+        let (calls, lanes) = Default::default();
+        let (merges, is_literal) = (options.merges, options.is_literal);
+        let evidence = (!is_literal && !has_tuples).then(|| Evidence::of(&inferred.mapping, sample));
+        let roles = Roles::new(&inferred.mapping, evidence);
+        let clock = Clock::new(&inferred.mapping, &options.mapping, sample);
+        Self {
+            general_roles: inferred.mapping.roles.clone(),
+            inferred,
+            has_tuples,
+            merges,
+            is_literal,
+            calls,
+            lanes,
+            clock,
+            doubtful: None,
+            reads_empty_text: false,
+            roles,
+            selectors: Selectors::default(),
+            optional_conditions,
+            unused,
+        }
+    }
+
+    /// Whether lines with causet's own names need no mapping.
+    pub(super) fn is_own(&self) -> bool {
+        self.inferred.is_own && !self.is_literal
+    }
+
+    pub(super) fn says(&mut self, at_record: At, record: &Value) -> Result<Says<'static>, String> {
+        let mapping = &self.inferred.mapping;
+        let process = text(record, mapping.process.as_ref(), "process")?;
+        if matches!(process.as_deref(), Some("nemesis" | ":nemesis")) {
+            return Ok(Says::Nemesis);
+        }
+        let name = text(record, mapping.f.as_ref(), "f")?;
+        let is_complete = at(record, mapping.call.as_ref(), "call").is_some() || mapping.counts_back();
+        let kind = self.kind(record, is_complete)?;
+        let refusal = self.refusal(record, kind);
+        let outcome = match refusal {
+            _ if kind == Some(Meaning::Invoke) => None,
+            Some(_) => Some(Kind::Ok),
+            None => self.outcome(at_record, record, kind)?,
+        };
+        let (process, name) = self.pair(record, kind, process, name)?;
+        let kind = kind.map(|kind| if kind == Meaning::Invoke { Kind::Invoke } else { outcome.unwrap_or(Kind::Ok) });
+        let mut fields = Fields {
+            process: Some(process.into()),
+            kind,
+            status: outcome.filter(|_| is_complete),
+            ..Fields::default()
+        };
+        self.values(record, &name, &mut fields)?;
+        let HistoryMapping { roles, roles_in, .. } = &mut self.inferred.mapping;
+        if !roles_in.is_empty() {
+            roles.clone_from(&self.general_roles);
+            roles.extend(roles_in.get(&name).cloned().unwrap_or_default());
+        }
+        let (mapping, Further { mut leftovers, mut others, .. }) =
+            (&self.inferred.mapping, self.unused.further(record, &name));
+        if !self.is_literal {
+            self.selectors.apply(mapping, [&mut leftovers, &mut others], &mut fields)?;
+        }
+        // An error beside a status that says `ok`.
+        let error = mapping.error.as_ref().and_then(|path| Some((path.clone(), field(record, path)?)));
+        leftovers.extend(
+            error.filter(|(_, error)| outcome == Some(Kind::Ok) && refusal.is_none() && is_error(mapping, error)),
+        );
+        // A refusal is an answer that a model of the user's must find among the fields.
+        if self.is_literal && refusal.is_some() {
+            let paths = [&mapping.error, &mapping.status].into_iter().flatten();
+            leftovers.extend(paths.filter_map(|path| Some((path.clone(), field(record, path)?))));
+        }
+        self.roles.apply((mapping, record), refusal.filter(|_| !self.is_literal), &mut leftovers, &mut fields)?;
+        if outcome.is_none() && kind != Some(Kind::Invoke) && !self.is_literal {
+            self.outcome_in_output(at_record, &mut fields);
+        }
+        self.take_stock(at_record, (record, &name), (&leftovers, &others), &fields);
+        self.clock.read(&self.inferred.mapping, record, &mut fields)?;
+        self.unused.note(at_record, &leftovers, &fields)?;
+        if !self.is_literal {
+            self.unused.note_answer(at_record, &name, &leftovers, &fields);
+        }
+        let says = fields.says()?;
+        if self.has_tuples { says.with_tuples() } else { Ok(says) }
+    }
+
+    /// Notes what is left of a record, and which roles it was the first to be given by a guess.
+    fn take_stock(
+        &mut self,
+        at: At,
+        (record, name): (&Value, &str),
+        (leftovers, others): (&Leftovers<'_>, &Leftovers<'_>),
+        found: &Fields<'_>,
+    ) {
+        let (inventory, function) = (&mut self.unused.inventory, found.function.as_deref().unwrap_or_default());
+        let is_at = |path: &String, value: &Value| field(record, path).is_some_and(|own| std::ptr::eq(own, value));
+        let mapping = &self.inferred.mapping;
+        let has_role = |value: &Value| mapping.roles.keys().any(|path| is_at(path, value));
+        // Without a path, errors are found under their usual names.
+        let is_error = |path: &String| self.inferred.mapping.error.is_none() && ERROR.contains(&&**path);
+        let has_failed = matches!(found.kind.or(found.status), Some(Kind::Fail | Kind::Info));
+        for (path, value) in leftovers.iter().chain(others.iter().filter(|(_, value)| !has_role(value))) {
+            // An empty object only lacks the parts that the mapping names.
+            let is_parent =
+                || mapping.paths().chain(mapping.roles.keys()).any(|named| covers(&format!("{path}.*"), named));
+            let is_empty = matches!(value, Value::Map(parts) if parts.is_empty()) || value.is_nil();
+            if !(is_empty && is_parent() || is_error(path) && (has_failed || is_zero(value))) {
+                inventory.note(at, function, (path, value));
+            }
+        }
+        for (path, role) in &self.roles.inferred {
+            inventory.guess(at, (path, &Value::Nil), Guess::Role(*role));
+        }
+        let roles = mapping
+            .roles
+            .iter()
+            .chain(&self.roles.inferred)
+            .filter(|_| matches!(found.kind, None | Some(Kind::Invoke)));
+        for (path, role) in roles.filter(|(_, role)| matches!(role, Role::IfVersion | Role::IfValue | Role::IfAbsent)) {
+            let Some(value) = field(record, path) else { continue };
+            if is_observation(function) {
+                // No model has a read with a condition, which may ask for an earlier version.
+                if mapping.roles.contains_key(path) && !is_zero(value) {
+                    let line = || {
+                        format!(
+                            "roles-in.{}.{} = \"version\"  # if reads return the version in it",
+                            quoted(name),
+                            quoted(path)
+                        )
+                    };
+                    inventory.advise(at, path, line);
+                }
+            } else if value.is_nil() && self.optional_conditions.contains(path) && !mapping.null_demands_absence() {
+                inventory.advise(at, path, || {
+                    "words.if-absent = \"null\"  # if null demands an absent key; if it demands nothing, `ignore`"
+                        .to_owned()
+                });
+            } else if *role == Role::IfVersion && mapping.first_version.is_none() && word(value).as_deref() == Some("0")
+            {
+                inventory.guess(at, (path, &Value::Int(0)), Guess::Setting(FIRST_VERSION.to_owned()));
+            }
+        }
+    }
+
+    /// Whether the pending call of a process had a role, on which the meaning of its return depends.
+    #[inline]
+    pub(super) fn awaits_return(&self, process: &str) -> bool {
+        self.roles.has_wrapped(process)
+    }
+
+    /// Such a return, if it has only causet's own fields.
+    #[cold]
+    pub(super) fn own_return<'a>(&mut self, says: Says<'a>) -> Result<Says<'a>, String> {
+        let Says::Event { process, function, kind, key, value, time } = says else { return Ok(says) };
+        let mut fields = Fields {
+            process: Some(process.into_owned().into()),
+            function: Some(function.into_owned().into()),
+            kind: Some(kind),
+            key,
+            value: Some(value).filter(|value| !value.is_nil()),
+            time,
+            ..Fields::default()
+        };
+        self.roles.apply((&self.inferred.mapping, &Value::Nil), None, &mut Vec::new(), &mut fields)?;
+        let says = fields.says()?;
+        if self.has_tuples { says.with_tuples() } else { Ok(says) }
+    }
+
+    /// What kind of event a record is; `None` for a complete operation.
+    fn kind(&self, record: &Value, is_complete: bool) -> Result<Option<Meaning>, String> {
+        let mapping = &self.inferred.mapping;
+        let is_taken = mapping.kind.is_none() && mapping.paths().any(|path| path.eq_ignore_ascii_case("type"));
+        match (text(record, mapping.kind.as_ref(), "type")?.filter(|_| !is_taken), is_complete) {
+            (None, true) => Ok(None),
+            (Some(_), true) => Err("expected `type` (an event) or `call` (a complete operation), found both".into()),
+            (None, false) => Err(format!(
+                "expected `{}` (an event) or `{}` (a complete operation)",
+                mapping.kind.as_deref().unwrap_or("type"),
+                mapping.call.as_deref().unwrap_or("call")
+            )),
+            (Some(word), false) => {
+                mapping.meaning(&word).filter(|it| *it < Meaning::IfAbsent).map(Some).ok_or_else(|| {
+                    format!(
+                        "expected invoke, ok, fail or info as `type`, found {word}; [history.words] adds other words"
+                    )
+                })
+            }
+        }
+    }
+
+    /// The refusal that the status or the error names, if the models know what it shows.
+    fn refusal(&self, record: &Value, kind: Option<Meaning>) -> Option<Refusal> {
+        let mapping = &self.inferred.mapping;
+        let mut paths = [&mapping.status, &mapping.error].into_iter().flatten();
+        let of = |path: &String| {
+            let (value, is_status) = (field(record, path)?, Some(path) == mapping.status.as_ref());
+            let word = word(value)?;
+            match mapping.own_meaning(&word) {
+                Some(meaning) => Refusal::stated(meaning),
+                None => value.as_str().and_then(Refusal::of).or(Refusal::of_code(&word).filter(|_| is_status)),
+            }
+        };
+        let has_returned = matches!(kind, None | Some(Meaning::Return | Meaning::Ok));
+        let refusal = paths.find_map(of);
+        refusal.filter(|_| has_returned)
+    }
+
+    /// How an operation ended, if the record says so.
+    fn outcome(&mut self, at_record: At, record: &Value, kind: Option<Meaning>) -> Result<Option<Kind>, String> {
+        let mapping = &self.inferred.mapping;
+        let status = text(record, mapping.status.as_ref(), "status")?;
+        let flag =
+            mapping.status.as_ref().filter(|_| status.as_ref().is_some_and(|it| mapping.own_meaning(it).is_none()));
+        let status = flag.and_then(|path| infer::flag(path, field(record, path)?)).map(str::to_owned).or(status);
+        let error = ERROR.iter().find_map(|own| {
+            let error = at(record, mapping.error.as_ref(), own).filter(|it| is_error(mapping, it))?;
+            Some((mapping.error.as_deref().unwrap_or(own), error))
+        });
+        let message = error.and_then(|(_, error)| word(error)).unwrap_or_default();
+        let of_type = kind.filter(|kind| *kind != Meaning::Return && (*kind != Meaning::Ok || status.is_none()));
+        let (path, said) = match of_type {
+            Some(_) => (mapping.kind.as_deref().unwrap_or("type"), text(record, mapping.kind.as_ref(), "type")?),
+            None => (mapping.status.as_deref().unwrap_or("status"), status.clone()),
+        };
+        let is_stated = said.as_ref().is_some_and(|said| mapping.own_meaning(said).is_some());
+        let is_one_of =
+            |words: &[&str]| !is_stated && said.as_ref().is_some_and(|said| words.contains(&&*plain_name(said)));
+        let of_error = error.and_then(|_| mapping.own_meaning(&message));
+        let meaning = match &said {
+            Some(said) => of_type.or_else(|| mapping.meaning(said)).or_else(|| meaning_of_code(said)),
+            None if error.is_some() => of_error.or(Some(Meaning::Info)),
+            None => return Ok(None),
+        };
+        // The error says more than a word that is only usual.
+        let meaning = match (meaning, of_error) {
+            (Some(Meaning::Fail), Some(Meaning::Info)) if !is_stated => of_error,
+            (Some(Meaning::Fail), _) if of_type.is_none() && mapping.words.is_empty() && is_timeout(&message) => {
+                Some(Meaning::Info)
+            }
+            (Some(Meaning::Info), Some(Meaning::Fail)) if is_one_of(NOT_OK) => of_error,
+            _ => meaning,
+        };
+        let is_vague = said.is_none() || is_one_of(NOT_OK) || is_one_of(&FAIL[1..]);
+        let inventory = &mut self.unused.inventory;
+        let guessed = match error.filter(|(path, _)| !inventory.is_excused(path) && (is_vague || !inventory.is_jepsen))
+        {
+            _ if !matches!(meaning, Some(Meaning::Fail | Meaning::Info)) => None,
+            Some(_) if of_error == meaning || meaning == Some(Meaning::Info) && (!is_vague || is_timeout(&message)) => {
+                None
+            }
+            Some(error) => Some(error),
+            None => field(record, path).filter(|_| is_vague && said.is_some()).map(|value| (path, value)),
+        };
+        guessed.into_iter().for_each(|field| inventory.guess(at_record, field, Guess::Outcome));
+        if meaning == Some(Meaning::Info) && is_vague && of_error.is_none() {
+            self.doubtful.get_or_insert_with(|| match &said {
+                Some(said) => format!("the status `{said}`"),
+                None => format!("an error such as `{}`", brief(&Value::str(&message)).trim_matches('"')),
+            });
+        }
+        match meaning {
+            Some(Meaning::Ok | Meaning::Return) => Ok(Some(Kind::Ok)),
+            Some(Meaning::Fail) => Ok(Some(Kind::Fail)),
+            Some(Meaning::Info) => Ok(Some(Kind::Info)),
+            _ => Err(format!(
+                "expected ok, fail or info as `status`, found {}; [history.words] adds other words",
+                status.unwrap_or_default()
+            )),
+        }
+    }
+
+    /// Takes a word in the output for the outcome: of a change that has no result, or in a field that may hold both.
+    fn outcome_in_output(&mut self, at: At, fields: &mut Fields<'static>) {
+        let is_both =
+            matches!(&self.inferred.mapping.output, Some(OneOrMore::One(path)) if path.eq_ignore_ascii_case("result"));
+        let may_be = is_both || fields.function.as_deref().is_some_and(has_no_result);
+        let Some(word) = fields.output.as_ref().and_then(Value::as_str).filter(|_| may_be) else { return };
+        if matches!(self.inferred.mapping.meaning(word), Some(Meaning::Fail | Meaning::Info)) {
+            let mapping = &self.inferred.mapping;
+            if mapping.own_meaning(word).is_none() {
+                self.doubtful.get_or_insert_with(|| format!("the result `{word}`"));
+            }
+            if mapping.own_meaning(word).is_none() && !is_timeout(word) {
+                let path = mapping.output.as_ref().and_then(|paths| paths.all().first()).map_or("output", |path| path);
+                self.unused.inventory.guess(at, (path, &Value::str(word)), Guess::Outcome);
+            }
+            let outcome = if mapping.own_meaning(word) == Some(Meaning::Fail) { Kind::Fail } else { Kind::Info };
+            *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(outcome);
+            fields.output = None;
+        }
+    }
+
+    /// The process and the recorder's name of the operation, which a return may leave to its call.
+    fn pair(
+        &mut self,
+        record: &Value,
+        kind: Option<Meaning>,
+        process: Option<String>,
+        name: Option<String>,
+    ) -> Result<(String, String), String> {
+        let mapping = &self.inferred.mapping;
+        let expected = |path: &Option<String>, own: &str, what: &str| {
+            let path = path.as_deref().unwrap_or(own);
+            format!("expected `{path}`, {what}; for other names, run `causet init --from FILE`")
+        };
+        let process = process.or_else(|| (self.merges && mapping.process.is_none()).then(|| UNNAMED.to_owned()));
+        let id = mapping.id.as_ref().filter(|_| kind.is_some());
+        let id = id
+            .map(|path| {
+                field(record, path)
+                    .cloned()
+                    .ok_or_else(|| expected(&mapping.id, "id", "which pairs a call with its return"))
+            })
+            .transpose()?;
+        let has_id = id.is_some();
+        let id = id.or_else(|| process.as_deref().map(Value::str)).unwrap_or_default();
+        let is_return = kind.is_some_and(|kind| kind != Meaning::Invoke);
+        let call = if is_return { self.calls.remove(&id) } else { None };
+        if has_id && is_return && call.is_none() {
+            return Err(format!("a return of the call {}, which is not pending", brief(&id)));
+        }
+        let (process, mut lane, name) = match call {
+            Some(call) => (Some(call.process), call.lane, name.or(call.name)),
+            None => (process, 0, name),
+        };
+        let process = process.ok_or_else(|| expected(&mapping.process, "process", "text or a number"))?;
+        let name = name.ok_or_else(|| expected(&mapping.f, "f", "the name of the operation"))?;
+        if has_id {
+            if !is_return && self.calls.contains_key(&id) {
+                return Err(format!("a second call with the id {}", brief(&id)));
+            }
+            let lanes = self.lanes.entry(process.clone()).or_default();
+            if !is_return {
+                lane = lanes.iter().position(|is_busy| !is_busy).unwrap_or(lanes.len());
+                lanes.resize(lanes.len().max(lane + 1), false);
+            }
+            lanes[lane] = !is_return;
+        }
+        if kind == Some(Meaning::Invoke) {
+            self.calls.insert(id, Call { process: process.clone(), lane, name: Some(name.clone()) });
+        }
+        Ok((if lane == 0 { process } else { format!("{process}#{}", lane + 1) }, name))
+    }
+
+    /// Whether the only value of a complete operation is what it returned. A model of the user's has no listings.
+    fn value_is_result(&self, function: &str) -> bool {
+        is_observation(function) || !self.is_literal && reads_keys(function)
+    }
+
+    fn values(&mut self, record: &Value, name: &str, fields: &mut Fields<'static>) -> Result<(), String> {
+        let Inferred { mapping, has_structs, .. } = &self.inferred;
+        let (function, own_input, own_output) = match mapping.operations.get(name) {
+            Some(OperationMapping::Fields { f, input, output }) => (&**f, input.as_ref(), output.as_ref()),
+            Some(OperationMapping::Name(function)) => (&**function, None, None),
+            None if name.parse::<i64>().is_ok() && *has_structs => {
+                return Err(format!("the operation {name} is a number; give it a name in [history.operations]"));
+            }
+            None => (name, None, None),
+        };
+        let get = |paths: Option<&OneOrMore>, own: &str| match paths {
+            Some(_) => value_at(record, paths),
+            None => field(record, own)
+                .filter(|_| {
+                    !mapping
+                        .paths()
+                        .any(|path| path.split('.').next().is_some_and(|root| root.eq_ignore_ascii_case(own)))
+                })
+                .cloned(),
+        };
+        let is_read = is_observation(function);
+        // A return need not repeat all parts of the key of its call.
+        let lacks_part = |key: &OneOrMore| key.all().iter().any(|path| field(record, path).is_none());
+        let is_partial =
+            fields.kind.is_some_and(|kind| kind != Kind::Invoke) && mapping.key.as_ref().is_some_and(lacks_part);
+        fields.key = get(mapping.key.as_ref(), "key").filter(|_| !is_partial);
+        fields.input = get(own_input.or(mapping.input.as_ref()), "input");
+        fields.output = get(own_output.or(mapping.output.as_ref()), "output");
+        let value = get(mapping.value.as_ref(), "value");
+        let is_value_in = |own: Option<&OneOrMore>| {
+            own.zip(mapping.value.as_ref())
+                .is_some_and(|(own, value)| value.all().iter().all(|path| own.all().contains(path)))
+        };
+        match fields.kind {
+            Some(Kind::Invoke) if own_input.is_some() => {}
+            Some(Kind::Ok) if own_output.is_some() || *has_structs && fields.output.is_some() => {}
+            Some(Kind::Ok) if fields.output.is_some() && mapping.output.is_some() => {}
+            Some(_) => fields.value = value,
+            None if value.is_none() || is_value_in(own_input) => {}
+            None if function == "txn" && fields.output.is_none() => {
+                fields.input = fields.input.take().or_else(|| Some(without_results(value.as_ref()?.as_list()?)));
+                fields.output = value;
+            }
+            None if self.value_is_result(function) && fields.output.is_none() => fields.output = value,
+            // Only the model knows which of the two it is.
+            None if self.is_literal && fields.input.is_none() && fields.output.is_none() => {
+                fields.input.clone_from(&value);
+                fields.output = value;
+            }
+            None if !is_read && fields.input.is_none() => fields.input = value,
+            None if value.as_ref().is_some_and(|value| {
+                value.is_nil() || [&fields.input, &fields.output].contains(&&Some(value.clone()))
+            }) => {}
+            None => return Err("expected `input` and `output` in a complete operation, not `value` beside them".into()),
+        }
+        if *has_structs && !self.is_literal {
+            self.reads_empty_text |= forget_zeros(function, [own_input, own_output], fields);
+        }
+        fields.function = Some(function.to_owned().into());
+        Ok(())
+    }
+
+    /// Says what was assumed, and which fields were not understood.
+    pub(super) fn finish(self, has_rows: bool, source: &mut Source, into: &mut Reading) {
+        let Inferred { mapping, assumptions, warnings, .. } = self.inferred;
+        assumptions.into_iter().for_each(|text| source.assume(text));
+        warnings.into_iter().for_each(|text| source.warn(text));
+        if let Some(what) = self.doubtful {
+            source.assume(format!(
+                "an operation with {what} may have happened; list the words for certain failures in [history.words]"
+            ));
+        }
+        self.roles.assumption().into_iter().for_each(|text| source.assume(text));
+        if mapping.counts_from_zero() {
+            source.assume("versions begin at 0, so they are shown plus 1".to_owned());
+        }
+        if self.reads_empty_text && !self.roles.shows_absence {
+            into.history.set_initial(Value::str(""));
+        }
+        self.clock.report(into);
+        let key = mapping.key.as_ref().map_or(&[][..], OneOrMore::all);
+        source.unread_fields = self.unused.inventory.finish(&self.unused.suspects, Some(key), has_rows);
+        if let Some((at, reason)) = self.unused.missing_answer() {
+            let position = if has_rows { format!("row {}", at.line) } else { at.to_string() };
+            source.unread = Some(Skip { position, reason });
+        }
+        self.unused.report(source, into);
+    }
+}
+
+/// Removes the values that a struct for all operations has left at zero. Returns whether a read returned an empty text.
+fn forget_zeros(
+    function: &str,
+    [own_input, own_output]: [Option<&OneOrMore>; 2],
+    fields: &mut Fields<'static>,
+) -> bool {
+    let is_read = is_observation(function);
+    let (is_call, is_return) = (fields.kind == Some(Kind::Invoke), fields.kind == Some(Kind::Ok));
+    let output = fields.output.as_ref().or(fields.value.as_ref().filter(|_| is_return));
+    let reads_empty_text = is_read && output.and_then(Value::as_str) == Some("");
+    if own_input.is_none() && DELETES.contains(&&*plain_name(function)) {
+        fields.input.take_if(|value| is_zero(value));
+        fields.value.take_if(|value| is_call && is_zero(value));
+    }
+    let (unset, is_own) = if is_read { (&mut fields.input, own_input) } else { (&mut fields.output, own_output) };
+    let event = Some(&mut fields.value).filter(|_| if is_read { is_call } else { is_return });
+    let is_unset = is_own.is_none() && (is_read || !has_number(function));
+    for slot in [Some(unset), event].into_iter().flatten().filter(|_| is_unset) {
+        slot.take_if(|value| is_zero(value) && value.as_bool().is_none());
+    }
+    reads_empty_text
+}
+
+/// Whether all values are pairs, and a read is called with `[key, null]`.
+fn shows_tuples(mapping: &HistoryMapping, sample: &[Value]) -> bool {
+    let kind = |record: &Value| mapping.meaning(&word(field(record, mapping.kind.as_ref()?)?)?);
+    let pair =
+        |record: &Value| value_at(record, mapping.value.as_ref()).and_then(|value| Some(value.as_pair()?.1.clone()));
+    let is_read = |record: &Value| {
+        text(record, mapping.f.as_ref(), "f").is_ok_and(|name| name.is_some_and(|name| is_observation(&name)))
+    };
+    let is_client = |record: &&Value| fields(record).all(|(_, value)| value.as_str() != Some("nemesis"));
+    let events =
+        || sample.iter().filter(is_client).filter(|record| matches!(kind(record), Some(Meaning::Invoke | Meaning::Ok)));
+    mapping.key.is_none()
+        && events().all(|record| pair(record).is_some())
+        && events()
+            .any(|record| kind(record) == Some(Meaning::Invoke) && is_read(record) && pair(record) == Some(Value::Nil))
+}

@@ -1,0 +1,84 @@
+//! `porcupine-kv`: the key-value histories of Porcupine's test suite.
+//!
+//! The format resembles Jepsen's operation maps, with a separate field for the key. Reading an absent key returns "",
+//! not null, so the reader sets [`History::initial`].
+//!
+//! [`History::initial`]: causet_checkers::history::History::initial
+
+use super::events::{Event, Kind};
+use super::jepsen_edn::{first_operation, function_name, read_operations};
+use crate::{Format, KeyMode, Reading, Source};
+use causet_checkers::history::Value;
+use std::io;
+
+pub(crate) const FORMAT: Format =
+    Format::history("porcupine-kv", include_str!("../docs/porcupine-kv.md"), recognises, read);
+
+fn recognises(head: &[u8]) -> bool {
+    first_operation(head).is_some_and(|fields| {
+        let function = fields.function.as_ref().and_then(|name| function_name(name).ok());
+        fields.key.is_some() && matches!(function.as_deref(), Some("get" | "put" | "append"))
+    })
+}
+
+fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
+    let check = |event: Event| match event.key.is_none() && matches!(event.kind, Kind::Invoke | Kind::Ok) {
+        true => Err("expected an operation with a `:key`".to_owned()),
+        false => Ok(event),
+    };
+    read_operations(source, KeyMode::None, check, into)?;
+    into.history.set_initial(Value::str(""));
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::testing::{Case, check, check_skips, survives};
+    use super::*;
+
+    #[test]
+    fn values_stay_what_they_are() {
+        check(&FORMAT, FORMAT.entry.example, &[r#"0 put "9": "x" -> null [1..3]"#, r#"1 get "9": null -> "" [2..4]"#]);
+        let text = "{:process 0, :type :invoke, :f :append, :key \"1\", :value \"x 0 0 y\"}\r\n\
+                    {:process 1, :type :invoke, :f :get, :key [7 8], :value nil}\r\n\
+                    {:process 0, :type :info, :f :append, :key \"1\", :value nil}\r\n\
+                    {:process 1, :type :ok, :f :get, :key [7 8], :value [1 2]}";
+        check(&FORMAT, text, &[r#"0 append "1": "x 0 0 y" -> null [1..open]"#, "1 get [7, 8]: null -> [1, 2] [2..4]"]);
+    }
+
+    #[test]
+    fn what_does_not_fit_is_told() {
+        let call = "{:process 0, :type :invoke, :f :get, :key \"1\", :value nil}";
+        let cases: [Case<'_>; 4] = [
+            (call.replace(":key \"1\", ", ""), 0, &[("line 1, byte 0", "`:key`")]),
+            (
+                format!("{call}\n{{:process 0, :type :ok, :f :get, :key \"2\"}}"),
+                1,
+                &[("line 2, byte 59", "key of the call")],
+            ),
+            (format!("{call}\n{{:process 0, :type :ok, :f :get, :ke"), 1, &[("line 2, byte 59", "the input ends")]),
+            (format!("{call}\n{call}"), 1, &[("line 2, byte 59", "still open")]),
+        ];
+        for (text, operations, losses) in cases {
+            check_skips(&FORMAT, text, operations, losses);
+        }
+    }
+
+    #[test]
+    fn every_damage_is_survived_and_told() {
+        survives(&FORMAT, FORMAT.entry.example, false, |text| {
+            let whole = |line: &[u8]| line.contains(&b'{') && !line.contains(&b';');
+            text.split(|byte| *byte == b'\n').filter(|line| whole(line)).count()
+        });
+    }
+
+    #[test]
+    fn recognised_by_key_and_name() {
+        let jepsen = "{:process 0, :type :invoke, :f :get, :value nil}";
+        let other = "{:process 0, :type :invoke, :f :lock, :key 1, :value nil}";
+        for text in ["", jepsen, other, r#"{"process":0,"f":"get","key":"x"}"#] {
+            assert!(!recognises(text.as_bytes()), "{text}");
+        }
+        assert!(recognises(format!("{{:damaged\n{}", FORMAT.entry.example).as_bytes()));
+    }
+}

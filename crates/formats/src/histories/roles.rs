@@ -1,0 +1,577 @@
+//! Fields beside the input and the output that state a condition, a version or an outcome. They become part of the operation,
+//! in the shapes that the models know. `roles` in [history] names them; usual names need no entry.
+
+use super::events::{Kind, brief};
+use super::infer::is_among;
+use super::jsonl_line::Fields;
+use super::mapping::{HistoryMapping, Meaning, Role};
+use super::refusal::Refusal;
+use crate::syntax::names::{field, fields, leaves, plain_name, same_name, word};
+use causet_checkers::history::Value;
+use causet_checkers::vocabulary::fields::{
+    APPLIED_BESIDE, CONDITION, ERROR_PART, FOUND_BESIDE, IF_ABSENT, OUTPUT, TOKEN_BESIDE, UNKNOWN, VALUE,
+    VERSION_BESIDE,
+};
+use causet_checkers::vocabulary::is_unset;
+use causet_checkers::vocabulary::operations::{
+    ATTEMPTS, CONTAINS, DELETES, EXCHANGES, GETS, is_acquire, is_observation, is_put,
+};
+use causet_checkers::vocabulary::outcomes::{DELETED, is_timeout};
+use causet_checkers::vocabulary::resemblance::{demands_absence, tells_presence};
+use foldhash::HashMap;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The fields of a record that nothing has read, by their paths.
+pub(super) type Leftovers<'r> = Vec<(String, &'r Value)>;
+
+/// What the first records show.
+#[derive(Default)]
+pub(super) struct Evidence {
+    /// The names of the versions beside the input and the output that are results.
+    result_versions: Vec<&'static str>,
+    /// Whether the versions in structs are in use.
+    has_struct_versions: bool,
+    has_leases: bool,
+    /// `versioned-kv` has no `append`.
+    has_appends: bool,
+    /// Whether there are keys with values: a set has a `remove` too.
+    has_puts: bool,
+    /// Whether puts answer `OK`, so that null is the answer of one that was refused, as in Redis.
+    puts_say_ok: bool,
+}
+
+/// A call that was wrapped: its own value, its new name, and the version that it expects.
+struct Pending {
+    value: Value,
+    name: Option<&'static str>,
+    expected: Option<Value>,
+}
+
+pub(super) struct Roles {
+    /// `None` if only the roles of the mapping count.
+    evidence: Option<Evidence>,
+    /// The path of the struct that has the name of the operation, with its dot.
+    request: Option<String>,
+    /// By process.
+    wrapped: HashMap<String, Pending>,
+    /// By process: the flags about the outcome that its call had, such as `dryRun`. They count for a return that lacks them.
+    announced: HashMap<String, Vec<(Role, String, Value)>>,
+    /// Whether a role has said that a read found nothing, so that an empty text is a value.
+    pub(super) shows_absence: bool,
+    /// The roles that were inferred and used.
+    pub(super) inferred: BTreeMap<String, Role>,
+}
+
+/// One record while its roles are applied.
+struct Operation {
+    function: String,
+    /// The name that its condition gives it.
+    name: Option<&'static str>,
+    /// Whether the record is only a call.
+    is_invocation: bool,
+    has_call: bool,
+    has_return: bool,
+    input: Option<Value>,
+    output: Option<Value>,
+    /// Whether its input has a condition or a token.
+    is_guarded: bool,
+    /// The version that it expects.
+    expected: Option<Value>,
+    is_refused: bool,
+    has_version: bool,
+    outcome: Option<Kind>,
+}
+
+/// The fields that `roles` names. Separators usually do not count, but `rev` and `_rev` are two fields if both have a role.
+fn stated_fields<'r>(
+    mapping: &'r HistoryMapping,
+    record: &'r Value,
+) -> impl Iterator<Item = (Role, (&'r str, &'r Value))> {
+    let has_twin = |path: &str| mapping.roles.keys().any(|other| other != path && same_name(other, path));
+    let is_exact = |path: &str| leaves(fields(record)).iter().any(|(own, _)| own == path);
+    let roles = mapping.roles.iter().filter(|(_, role)| !Role::SELECTORS.contains(role));
+    let found = roles.filter_map(|(path, role)| Some((*role, (&**path, field(record, path)?))));
+    found.filter(move |(_, (path, _))| !has_twin(path) || is_exact(path))
+}
+
+fn last_name(path: &str) -> String {
+    plain_name(path.rsplit('.').next().unwrap_or(path))
+}
+
+/// The model tells by this name whether versions may be counted, or need not even grow.
+fn version_name(path: &str, role: Role) -> &'static str {
+    let name = last_name(path);
+    let names = match () {
+        () if name.contains("etag") || name == "ifmatch" => ["etag", "if-match"],
+        () if name.contains("version") && !name.contains("resource") => ["version", "if-version"],
+        () => ["revision", "if-revision"],
+    };
+    names[usize::from(role == Role::IfVersion)]
+}
+
+fn expected(role: Role) -> &'static str {
+    match role {
+        Role::Outcome => "one of the outcomes in [history.words]",
+        Role::IfVersion | Role::IfValue => "the only condition of the call",
+        Role::IfAbsent => {
+            "the only condition of the call: true, false, a word such as `NX` or `upsert`, or one in `words.if-absent` or `words.if-present`"
+        }
+        Role::Version => "the only version",
+        _ => "true or false",
+    }
+}
+
+fn record_of(parts: [(&str, Option<Value>); 2]) -> Value {
+    Value::map(parts.into_iter().filter_map(|(name, part)| Some((Value::str(name), part?))))
+}
+
+fn truth(value: &Value) -> Option<bool> {
+    value.as_bool().or_else(|| [false, true].get(usize::try_from(value.as_int()?).ok()?).copied())
+}
+
+/// The word with which a store says that a delete has found its key.
+fn says_deleted(value: &Value) -> bool {
+    value.as_str().is_some_and(|text| DELETED.contains(&&*plain_name(text)))
+}
+
+impl Evidence {
+    pub(super) fn of(mapping: &HistoryMapping, sample: &[Value]) -> Self {
+        let name = |record: &Value| {
+            let name = word(field(record, mapping.f.as_deref().unwrap_or("f"))?)?;
+            Some(plain_name(mapping.function(&name)))
+        };
+        let names: BTreeSet<String> = sample.iter().filter_map(name).collect();
+        let is_get = |record: &&Value| name(record).is_some_and(|name| GETS.contains(&&*name));
+        let set = |record: &Value, name: &str| field(record, name).filter(|value| !is_unset(value)).cloned();
+        let conditions: BTreeSet<Value> =
+            sample.iter().flat_map(|record| CONDITION.iter().filter_map(move |name| set(record, name))).collect();
+        let is_result = |version: &&str| {
+            let versioned = |record: &Value| {
+                let paths = [&mapping.input, &mapping.output, &mapping.value].into_iter().flatten();
+                let mut values = paths.flat_map(|paths| paths.all()).filter_map(|path| field(record, path));
+                let version = set(record, version)?;
+                Some((values.find(|value| !value.is_nil()).cloned(), version))
+            };
+            let read: BTreeSet<_> = sample.iter().filter(is_get).filter_map(versioned).collect();
+            let written: BTreeSet<_> = sample.iter().filter(|record| !is_get(record)).filter_map(versioned).collect();
+            let versions: BTreeSet<&Value> = read.iter().chain(&written).map(|(_, version)| version).collect();
+            // That of a program or a schema is constant, or has dots.
+            let is_of_data =
+                versions.len() > 1 && versions.iter().all(|it| it.as_str().is_none_or(|text| !text.contains('.')));
+            // In a change, it may also be the version that was expected.
+            let is_read_back = !read.is_empty() && 2 * read.intersection(&written).count() > read.len();
+            versions.iter().any(|version| conditions.contains(*version))
+                && (is_of_data || read.len() + written.len() == 1)
+                || is_of_data && is_read_back
+        };
+        let mut nested: Vec<(String, &Value)> = Vec::new();
+        for (name, value) in sample.iter().flat_map(fields) {
+            nested.extend(
+                fields(value)
+                    .chain(name.contains('.').then_some((name, value)))
+                    .map(|(name, value)| (last_name(name), value)),
+            );
+        }
+        let versions: BTreeSet<&Value> =
+            nested.iter().filter(|(name, _)| VERSION_BESIDE.contains(&&**name)).map(|(_, value)| *value).collect();
+        let says_ok = |record: &Value| {
+            let paths = [&mapping.output, &mapping.value].into_iter().flatten().flat_map(|paths| paths.all());
+            let is_call = mapping.kind.as_ref().and_then(|path| mapping.meaning(&word(field(record, path)?)?));
+            is_call != Some(Meaning::Invoke)
+                && name(record).is_some_and(|name| is_put(&name))
+                && paths.take(1).any(|path| field(record, path).and_then(Value::as_str) == Some("OK"))
+        };
+        Self {
+            has_puts: names.iter().any(|name| is_put(name) || EXCHANGES.contains(&&**name)),
+            puts_say_ok: sample.iter().any(says_ok),
+            result_versions: VERSION_BESIDE.iter().copied().filter(is_result).collect(),
+            has_struct_versions: versions.len() > 1 || nested.iter().any(|(name, _)| name == "err"),
+            has_leases: names.iter().any(|name| is_acquire(name)),
+            has_appends: names.contains("append"),
+        }
+    }
+}
+
+impl Roles {
+    pub(super) fn new(mapping: &HistoryMapping, evidence: Option<Evidence>) -> Self {
+        let request = mapping.f.as_ref().and_then(|path| Some(format!("{}.", path.rsplit_once('.')?.0)));
+        Self {
+            evidence,
+            request,
+            wrapped: HashMap::default(),
+            announced: HashMap::default(),
+            shows_absence: false,
+            inferred: BTreeMap::new(),
+        }
+    }
+
+    /// The role that a field has by its name, in this operation.
+    fn usual(&self, path: &str, value: &Value, op: &Operation) -> Option<Role> {
+        let evidence = self.evidence.as_ref()?;
+        let (name, function) = (&*last_name(path), &*op.function);
+        let is_nested = path.contains('.');
+        // Porcupine's events have the request and the response in one field.
+        let is_request = self.request.as_ref().is_some_and(|root| path.starts_with(root)) && op.has_call;
+        let is_change = is_put(function) || DELETES.contains(&function) || function == "cas";
+        let has_versions = (is_change || GETS.contains(&function)) && !evidence.has_appends && !evidence.has_leases;
+        let is_flag = value.as_bool().is_some() && op.has_return && !is_request;
+        Some(match name {
+            _ if has_versions && is_change && CONDITION.contains(&name) => Role::IfVersion,
+            _ if has_versions && is_nested && evidence.has_struct_versions && VERSION_BESIDE.contains(&name) => {
+                if is_request {
+                    Role::IfVersion
+                } else {
+                    Role::Version
+                }
+            }
+            _ if has_versions && !is_nested && op.has_return && evidence.result_versions.contains(&name) => {
+                Role::Version
+            }
+            _ if IF_ABSENT.contains(&name) && has_versions && value.as_bool().is_some() => Role::IfAbsent,
+            "ifnonematch" if has_versions && is_change && value.as_str() == Some("*") => Role::IfAbsent,
+            _ if TOKEN_BESIDE.contains(&name) && evidence.has_leases && value.as_int().is_some() => Role::Token,
+            _ if UNKNOWN.contains(&name) && is_flag => Role::Unknown,
+            _ if FOUND_BESIDE.contains(&name) && is_flag && !is_put(function) && !(op.is_guarded && is_nested) => {
+                Role::Found
+            }
+            "ok" if is_flag && is_nested && matches!(function, "load" | "loadanddelete") => Role::Found,
+            _ if APPLIED_BESIDE.contains(&name)
+                && is_flag
+                && (op.is_guarded || ATTEMPTS.contains(&function) || evidence.has_leases && is_acquire(function)) =>
+            {
+                Role::Applied
+            }
+            // The model tries what this means. 0 or false may also say that the delete failed.
+            _ if op.is_plain_delete()
+                && evidence.has_puts
+                && op.has_return
+                && !is_request
+                && op.output.as_ref().is_none_or(Value::is_nil)
+                && (truth(value) == Some(true) && tells_presence(path) || says_deleted(value)) =>
+            {
+                Role::Found
+            }
+            _ if ERROR_PART.contains(&name) && is_nested && op.has_return && !is_request => Role::Outcome,
+            _ => return None,
+        })
+    }
+
+    #[inline]
+    pub(super) fn has_wrapped(&self, process: &str) -> bool {
+        !self.wrapped.is_empty() && self.wrapped.contains_key(process)
+            || !self.announced.is_empty() && self.announced.contains_key(process)
+    }
+
+    /// The roles that were inferred, in words.
+    pub(super) fn assumption(&self) -> Option<String> {
+        let said: Vec<String> =
+            self.inferred.iter().map(|(path, role)| format!("`{path}` is {}", role.meaning())).collect();
+        (!said.is_empty()).then(|| format!("{}; `roles` or `ignore` in [history] changes that", said.join(", ")))
+    }
+
+    /// Keeps the flags among the fields of a call for its return.
+    fn announce(&mut self, process: &str, stated: &[(Role, (&str, &Value))]) {
+        let flags = stated.iter().filter(|(role, _)| matches!(role, Role::Applied | Role::Refused | Role::Unknown));
+        let flags: Vec<_> = flags.map(|&(role, (path, value))| (role, path.to_owned(), value.clone())).collect();
+        self.announced.extend((!flags.is_empty()).then(|| (process.to_owned(), flags)));
+    }
+
+    /// Makes the fields that have a role part of the operation, and removes them from `leftovers`.
+    pub(super) fn apply(
+        &mut self,
+        (mapping, record): (&HistoryMapping, &Value),
+        refusal: Option<Refusal>,
+        leftovers: &mut Leftovers<'_>,
+        fields: &mut Fields<'static>,
+    ) -> Result<(), String> {
+        if leftovers.is_empty() && refusal.is_none() && mapping.roles.is_empty() && self.wrapped.is_empty() {
+            return Ok(());
+        }
+        let process = fields.process.as_deref().unwrap_or_default().to_owned();
+        let pending = self.wrapped.remove(&process).filter(|_| fields.kind.is_some_and(|kind| kind != Kind::Invoke));
+        let mut op = Operation::of(fields, pending);
+        let (input, output) = (op.input.clone(), op.output.clone());
+        let announced = self.announced.remove(&process).filter(|_| !op.has_call).unwrap_or_default();
+        let stated = stated_fields(mapping, record).filter(|(role, (_, value))| {
+            !value.is_nil() || matches!(role, Role::IfValue | Role::IfVersion) && mapping.null_demands_absence()
+        });
+        let mut stated: Vec<(Role, (&str, &Value))> =
+            stated.filter_map(|(role, field)| Some((op.role_here(role, field, mapping)?, field))).collect();
+        self.announce(&process, if op.is_invocation { &stated } else { &[] });
+        let lacking = announced.iter().filter(|(_, path, _)| field(record, path).is_none_or(Value::is_nil));
+        stated.extend(lacking.map(|(role, path, value)| (*role, (&**path, value))));
+        leftovers.retain(|(_, value)| !stated.iter().any(|(_, (_, own))| std::ptr::eq(*own, *value)));
+        // A role may depend on those before it: `ok` is the result only of a change with a condition.
+        let has_roles =
+            !stated.is_empty() || leftovers.iter().any(|(path, value)| self.usual(path, value, &op).is_some());
+        for role in Role::ALL.into_iter().filter(|_| has_roles) {
+            for &(_, (path, value)) in stated.iter().filter(|(own, _)| *own == role) {
+                if !op.take(role, (path, value), (mapping, true)) {
+                    return Err(format!("expected {} as `{path}`, found {}", expected(role), brief(value)));
+                }
+            }
+            leftovers.retain(|(path, value)| {
+                let is_taken =
+                    self.usual(path, value, &op) == Some(role) && op.take(role, (path, value), (mapping, false));
+                if is_taken && !self.inferred.contains_key(path) {
+                    self.inferred.insert(path.clone(), role);
+                }
+                !is_taken
+            });
+        }
+        refusal.into_iter().for_each(|refusal| op.refuse(refusal));
+        let null_refuses = self.evidence.as_ref().is_some_and(|evidence| evidence.puts_say_ok) && is_put(&op.function);
+        if null_refuses && op.is_guarded && op.output == Some(Value::Nil) && output == op.output {
+            op.refuse(Refusal::Mismatch);
+        }
+        self.shows_absence |= op.output != output && op.output == Some(Value::Nil) && is_observation(&op.function);
+        if op.input != input {
+            let pending = Pending { value: input.unwrap_or_default(), name: op.name, expected: op.expected };
+            self.wrapped.extend((fields.kind == Some(Kind::Invoke)).then_some((process, pending)));
+            (fields.input, fields.value) = (op.input, None);
+        }
+        // `put_if_match` is a `put` now. A return that lacks the condition has the name of its call.
+        if op.is_guarded && is_put(&op.function) && !matches!(&*op.function, "put" | "write") {
+            fields.function = Some("put".into());
+        }
+        if let Some(name) = op.name {
+            fields.function = Some(name.into());
+            op.output = op.output.filter(|output| !output.is_nil()).or(Some(true.into()));
+        }
+        if op.has_return && (op.output != output || op.is_guarded) {
+            (fields.output, fields.value) = (op.output, None);
+        }
+        if let Some(outcome) = op.outcome.filter(|outcome| op.has_return || *outcome == Kind::Info) {
+            *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(outcome);
+        }
+        Ok(())
+    }
+}
+
+impl Operation {
+    /// `pending` is the call of a return.
+    fn of(fields: &Fields<'_>, pending: Option<Pending>) -> Self {
+        let (pending, name, expected) =
+            pending.map_or((None, None, None), |call| (Some(call.value), call.name, call.expected));
+        let has_call = matches!(fields.kind, None | Some(Kind::Invoke));
+        let has_return = matches!(fields.kind.or(fields.status), None | Some(Kind::Ok));
+        let either = |own: &Option<Value>| fields.value.clone().or_else(|| own.clone());
+        Self {
+            function: plain_name(fields.function.as_deref().unwrap_or_default()),
+            name,
+            is_invocation: fields.kind == Some(Kind::Invoke),
+            has_call,
+            has_return,
+            input: either(&fields.input).filter(|_| has_call),
+            // A return may repeat the value of its call.
+            output: either(&fields.output).filter(|output| has_return && Some(output) != pending.as_ref()),
+            is_guarded: pending.is_some(),
+            expected,
+            is_refused: false,
+            has_version: false,
+            outcome: None,
+        }
+    }
+
+    fn is_plain_delete(&self) -> bool {
+        DELETES.contains(&&*self.function) && !self.is_guarded
+    }
+
+    /// What a field with a stated role is in this record; `None` if it is still unread. One field may have the expected version
+    /// in calls and the new one in returns.
+    fn role_here(&self, role: Role, (path, value): (&str, &Value), mapping: &HistoryMapping) -> Option<Role> {
+        let shifted = mapping.shifted_version(role, value);
+        let value = shifted.as_ref().unwrap_or(value);
+        let is_new = !self.has_call
+            && (!is_unset(value) || self.is_first_version(value))
+            && self.expected.as_ref() != Some(value);
+        match role {
+            Role::Version if self.is_invocation && !is_observation(&self.function) && !is_unset(value) => None,
+            Role::IfVersion if is_new && VERSION_BESIDE.contains(&&*last_name(path)) => Some(Role::Version),
+            _ => Some(role),
+        }
+    }
+
+    /// Whether a value would show, as the result, that versions begin at 0. The model then doubts its own violations.
+    fn is_first_version(&self, value: &Value) -> bool {
+        *value == Value::Int(0) && is_put(&self.function)
+    }
+
+    fn guard(&mut self, name: &str, condition: &Value) {
+        self.expected = Some(condition.clone());
+        let value = self.input.take().filter(|_| !DELETES.contains(&&*self.function));
+        (self.input, self.is_guarded) = (Some(record_of([(name, Some(condition.clone())), ("value", value)])), true);
+    }
+
+    fn refuse(&mut self, refusal: Refusal) {
+        let function = &*self.function;
+        self.is_refused = true;
+        match refusal {
+            Refusal::NoKey if GETS.contains(&function) => self.output = Some(Value::Nil),
+            Refusal::NoKey if self.is_guarded => {
+                self.output = Some(record_of([("found", Some(false.into())), ("", None)]));
+            }
+            Refusal::NoKey if DELETES.contains(&function) => self.output = Some(false.into()),
+            _ if self.is_guarded || ATTEMPTS.contains(&function) => self.output = Some(false.into()),
+            _ => self.outcome = Some(Kind::Fail),
+        }
+    }
+
+    /// Applies a role. Returns false if the value does not fit it, so that the field is still unread.
+    ///
+    /// `unknown` overrides `fail`, because a recorder may call every timeout a failure. `applied` says nothing of a read: in a
+    /// struct for all operations, it is false for each.
+    fn take(
+        &mut self,
+        role: Role,
+        (path, value): (&str, &Value),
+        (mapping, is_stated): (&HistoryMapping, bool),
+    ) -> bool {
+        let (name, is_read) = (version_name(path, role), is_observation(&self.function));
+        let flag = truth(value).or((role == Role::Found && says_deleted(value)).then_some(true));
+        // The field may be the output or a part of it, which says only how a change ended.
+        let is_output = |output: &Value| output == value || fields(output).any(|(_, part)| std::ptr::eq(part, value));
+        let is_in_output = path.split('.').next().is_some_and(|root| is_among(root, OUTPUT) || is_among(root, VALUE));
+        if is_stated && is_in_output && self.output.as_ref().is_some_and(is_output) {
+            if is_read && !path.contains('.') {
+                return true;
+            }
+            self.output = self.output.take().filter(|_| is_read);
+        }
+        let shifted = mapping.shifted_version(role, value);
+        let value = shifted.as_ref().unwrap_or(value);
+        match role {
+            Role::Prefix | Role::From | Role::After | Role::To | Role::Limit | Role::Reverse => return false,
+            Role::IfVersion | Role::IfValue | Role::IfAbsent if is_read => return is_stated || is_unset(value),
+            // A return may repeat the condition of its call.
+            Role::IfVersion | Role::IfValue | Role::IfAbsent if !self.has_call => {
+                return self.is_guarded || !self.has_return || is_unset(value) || flag == Some(false);
+            }
+            Role::IfVersion if value.as_str() == Some("") => {}
+            // The models know one condition and one version.
+            Role::IfVersion | Role::IfValue | Role::IfAbsent if self.is_guarded => {
+                return is_unset(value) || flag == Some(false);
+            }
+            Role::IfVersion if value.is_nil() => self.guard(name, &Value::Int(0)),
+            Role::IfVersion => self.guard(name, value),
+            Role::IfValue if DELETES.contains(&&*self.function) => {
+                (self.input, self.is_guarded, self.name) = (Some(value.clone()), true, Some("compare-and-delete"));
+            }
+            Role::IfValue => {
+                let pair = Value::list([value.clone(), self.input.take().unwrap_or_default()]);
+                (self.input, self.is_guarded, self.name) = (Some(pair), true, Some("cas"));
+            }
+            Role::IfAbsent => return self.take_if_absent(path, value, mapping),
+            Role::Token if is_acquire(&self.function) => {
+                if self.has_return && !is_unset(value) && self.output != Some(false.into()) {
+                    self.output = Some(value.clone());
+                }
+            }
+            Role::Token if is_read || !self.has_call => {}
+            Role::Token if is_put(&self.function) => self.guard("token", value),
+            Role::Token => (self.input, self.is_guarded) = (Some(value.clone()), true),
+            Role::Unknown if is_stated && !self.is_invocation && flag == Some(true) => self.outcome = Some(Kind::Info),
+            _ if !self.has_return => {}
+            Role::Unknown | Role::Applied | Role::Refused | Role::Found if flag.is_none() => return false,
+            Role::Unknown => self.outcome = self.outcome.or((flag == Some(true)).then_some(Kind::Info)),
+            Role::Outcome => return self.take_outcome(value, (mapping, is_stated)),
+            Role::Refused if is_read && flag == Some(true) => self.outcome = self.outcome.or(Some(Kind::Fail)),
+            Role::Applied | Role::Refused if is_read => {}
+            Role::Applied | Role::Refused => self.take_applied(path, flag == Some(role == Role::Applied)),
+            _ if self.is_refused => {}
+            Role::Found => return self.take_found(flag == Some(true)) || is_stated,
+            Role::Version if self.has_version => return is_unset(value),
+            // A struct has 0 in the fields that it does not use.
+            Role::Version => self.take_version(name, value, is_stated || !path.contains('.')),
+        }
+        true
+    }
+
+    fn take_version(&mut self, name: &str, version: &Value, may_be_zero: bool) {
+        let is_read = is_observation(&self.function);
+        let is_missing = is_unset(version) && !(may_be_zero && self.is_first_version(version));
+        self.output = match self.output.take() {
+            absent @ (None | Some(Value::Nil)) if is_read => absent,
+            Some(value) if is_read && is_missing && is_unset(&value) => Some(Value::Nil),
+            output if !is_read && (is_missing || output == Some(false.into())) => output,
+            value => Some(record_of([("value", value.filter(|_| is_read)), (name, Some(version.clone()))])),
+        };
+        self.has_version = true;
+    }
+
+    fn take_if_absent(&mut self, path: &str, value: &Value, mapping: &HistoryMapping) -> bool {
+        let listed = word(value).and_then(|word| mapping.own_meaning(&word));
+        if listed == Some(Meaning::IfPresent) {
+            self.guard("if-revision", &Value::str("*"));
+            return true;
+        }
+        let is_demanded = if listed == Some(Meaning::IfAbsent) { Some(true) } else { demands_absence(path, value) };
+        if is_demanded == Some(true) {
+            self.guard("if-revision", &Value::Int(0));
+        }
+        is_demanded.is_some()
+    }
+
+    fn take_applied(&mut self, path: &str, is_applied: bool) {
+        // A delete affects a row exactly if there is one.
+        if self.is_plain_delete() && (tells_presence(path) || is_among(path, OUTPUT)) {
+            self.take_found(is_applied);
+            return;
+        }
+        let has_result = self.is_guarded || ATTEMPTS.contains(&&*self.function) || is_acquire(&self.function);
+        match is_applied {
+            false if has_result => (self.output, self.is_refused) = (Some(false.into()), true),
+            false => self.outcome = Some(Kind::Fail),
+            true if has_result && self.output.as_ref().is_none_or(is_unset) => self.output = Some(true.into()),
+            true => {}
+        }
+    }
+
+    fn take_found(&mut self, is_found: bool) -> bool {
+        let (function, found) = (&*self.function, Some(Value::Bool(is_found)));
+        if is_observation(function) {
+            // A key that is there has a value.
+            let is_consistent = !is_found || self.output.as_ref().is_some_and(|output| !output.is_nil());
+            let has_value = self.output.as_ref().is_some_and(|output| !is_unset(output));
+            self.output = self.output.take().filter(|_| is_found).or(Some(Value::Nil));
+            return is_consistent && (is_found || !has_value);
+        }
+        match function {
+            _ if CONTAINS.contains(&function) => self.output = found,
+            _ if EXCHANGES.contains(&function) || DELETES.contains(&function) => {
+                let value = self.output.take().filter(|value| is_found && !value.is_nil() && value.as_bool().is_none());
+                self.output = Some(record_of([("value", value), ("found", found)]));
+            }
+            _ => return !is_found,
+        }
+        true
+    }
+
+    fn take_outcome(&mut self, value: &Value, (mapping, is_stated): (&HistoryMapping, bool)) -> bool {
+        let Some(word) = word(value) else { return is_unset(value) };
+        let refusal = Refusal::of(&word).or(Refusal::of_code(&word));
+        match (mapping.own_meaning(&word), refusal) {
+            (Some(meaning), _) if let Some(refusal) = Refusal::stated(meaning) => self.refuse(refusal),
+            (None, Some(refusal)) => self.refuse(refusal),
+            (None, None) if is_unset(value) || matches!(value, Value::Int(200..300)) => {}
+            (None, None) if !is_stated && *value == Value::Bool(false) => {}
+            (None, None) if !is_stated && *value == Value::Bool(true) => return false,
+            (own, _) => match own.or_else(|| mapping.meaning(&word)).or(is_timeout(&word).then_some(Meaning::Info)) {
+                Some(Meaning::Ok) if self.is_plain_delete() && says_deleted(value) => return self.take_found(true),
+                Some(Meaning::Ok)
+                    if is_stated
+                        && ATTEMPTS.contains(&&*self.function)
+                        && self.output.is_none()
+                        && mapping.words.contains_key(&Meaning::Mismatch) =>
+                {
+                    self.output = Some(true.into());
+                }
+                Some(Meaning::Ok | Meaning::Return) => {}
+                Some(Meaning::Fail) => self.outcome = Some(Kind::Fail),
+                Some(Meaning::Info) => self.outcome = Some(Kind::Info),
+                _ => return false,
+            },
+        }
+        true
+    }
+}

@@ -1,0 +1,337 @@
+//! Finds the fields of a history's records that no mapping explains, and the values that the records lack.
+
+use super::events::Kind;
+use super::infer::is_among;
+use super::inventory::Inventory;
+use super::jsonl_line::{Fields, Says};
+use super::mapping::{HistoryMapping, OperationMapping};
+use super::roles::Leftovers;
+use super::suspects::{Suspects, is_of_call, may_be_result};
+use crate::input::lines::At;
+use crate::syntax::names::{field, fields, plain_name};
+use crate::{Reading, Source};
+use causet_checkers::history::{Complete, Completion, Value};
+use causet_checkers::vocabulary::fields::{INPUT, OUTPUT, OWN, RECORDING, RETURN, VALUE};
+use causet_checkers::vocabulary::is_unset;
+use causet_checkers::vocabulary::operations::{has_no_result, is_observation, null_is_answer};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+const MAX_NAMES: usize = 20;
+const MAX_IDS: usize = 10_000;
+const MAX_DEPTH: usize = 5;
+
+/// The first record of a change without its result: where it is, the recorder's name for it, and a field that may have the result.
+struct Blank {
+    at: At,
+    name: String,
+    field: Option<String>,
+}
+
+pub(super) struct Unused {
+    /// The paths whose whole value is understood.
+    known: Vec<String>,
+    /// Causet's own names for which the mapping has other fields, such as `key` beside `key = "id"`.
+    replaced: Vec<String>,
+    /// The paths that only some operations read, each with the recorder's name of one.
+    of_operations: Vec<(String, String)>,
+    /// The paths of words, whose value may be a variant of an enum with more fields in it.
+    words: Vec<String>,
+    /// The paths of the configuration that no record has had.
+    unseen: Vec<String>,
+    names: BTreeSet<String>,
+    pub(super) suspects: Suspects,
+    pub(super) inventory: Inventory,
+    /// By the changes for which null is an answer; `None` once one of them has had a result.
+    blanks: BTreeMap<String, Option<Blank>>,
+    /// The first values of a field `id` in calls.
+    ids: BTreeSet<Value>,
+    has_key: bool,
+    /// Whether the records are structs, which have the fields of all operations.
+    has_structs: bool,
+    /// Whether a read returned; whether one had a value; the same for the calls of writes.
+    reads: (bool, bool),
+    writes: (bool, bool),
+}
+
+impl Unused {
+    pub(super) fn new(mapping: &HistoryMapping, configured: &HistoryMapping, has_structs: bool) -> Self {
+        let words: Vec<String> = [&mapping.f, &mapping.kind, &mapping.status].into_iter().flatten().cloned().collect();
+        let is_root = |own: &&str| {
+            mapping.paths().any(|path| path.split_once('.').is_some_and(|(root, _)| root.eq_ignore_ascii_case(own)))
+        };
+        let is_replaced = |own: &String| match &**own {
+            "process" => mapping.process.is_some(),
+            "f" => mapping.f.is_some(),
+            "type" => mapping.kind.is_some(),
+            "status" => mapping.status.is_some(),
+            "key" => mapping.key.is_some(),
+            "input" => mapping.input.is_some(),
+            "output" => mapping.output.is_some(),
+            "value" => mapping.value.is_some(),
+            "call" => mapping.call.is_some(),
+            _ => mapping.ret.is_some(),
+        };
+        let own = OWN.iter().copied().filter(|own| *own != "time" && !is_root(own)).map(str::to_owned);
+        let (replaced, own): (Vec<String>, Vec<String>) = own.partition(is_replaced);
+        let of_all = HistoryMapping { operations: BTreeMap::new(), ..mapping.clone() };
+        let known =
+            of_all.paths().filter(|path| !words.contains(path)).chain(&mapping.ignore).cloned().chain(own).collect();
+        let mut of_operations = Vec::new();
+        for (name, operation) in &mapping.operations {
+            let OperationMapping::Fields { input, output, .. } = operation else { continue };
+            let paths = [input, output].into_iter().flatten().flat_map(|paths| paths.all());
+            of_operations.extend(paths.map(|path| (path.clone(), name.clone())));
+        }
+        let is_rare = |path: &&String| [&configured.error, &configured.status].contains(&&Some((*path).clone()));
+        let unseen = configured
+            .paths()
+            .filter(|path| !is_rare(path) && mapping.paths().any(|used| used == *path))
+            .chain(mapping.roles.keys())
+            .cloned()
+            .collect();
+        let (has_key, inventory) = (mapping.key.is_some(), Inventory::new(mapping.ignore.iter().cloned()));
+        let (reads, writes) = ((false, mapping.output.is_some()), (false, mapping.input.is_some()));
+        let (names, ids, suspects, blanks) = Default::default();
+        Self {
+            known,
+            replaced,
+            of_operations,
+            words,
+            unseen,
+            names,
+            suspects,
+            inventory,
+            blanks,
+            ids,
+            has_key,
+            has_structs,
+            reads,
+            writes,
+        }
+    }
+
+    /// The fields of a record that the mapping does not name. `name` is the recorder's name of its operation.
+    pub(super) fn further<'r>(&mut self, record: &'r Value, name: &str) -> Further<'r> {
+        self.unseen.retain(|path| field(record, path).is_none());
+        let at = |paths: &[String]| paths.iter().filter_map(|path| field(record, path)).collect::<Vec<&Value>>();
+        let mut further = Further { used: at(&self.known), misplaced: at(&self.replaced), ..Further::default() };
+        further.used.extend(at(&self.words).into_iter().filter(|word| !matches!(word, Value::Map(_))));
+        for (path, reader) in &self.of_operations {
+            let Some(value) = field(record, path) else { continue };
+            if reader == name {
+                // If the operation takes only a part of the usual field, the other parts are unread.
+                let holds_it = |whole: &mut &Value| !std::ptr::eq(*whole, value) && is_used(whole, &[value], MAX_DEPTH);
+                further.misplaced.extend(further.used.extract_if(.., holds_it));
+            }
+            let is_used = reader == name || self.has_structs && (is_unset(value) || *value == Value::Bool(false));
+            if is_used { further.used.push(value) } else { further.misplaced.push(value) }
+        }
+        further.collect(record, "", 0, false);
+        further
+    }
+
+    /// Notes the further fields of a line that was read without the mapper.
+    #[cold]
+    pub(super) fn note_passed_over(&mut self, at: At, record: &Value) {
+        let has_surplus_time = field(record, "call").is_some();
+        for field in fields(record).filter(|(name, _)| !OWN.contains(name) || *name == "time" && has_surplus_time) {
+            self.inventory.note(at, "", field);
+        }
+    }
+
+    /// Notes the unread fields of a record. One that was probably meant as a missing field is an error: without its return, an
+    /// operation would be concurrent with everything after it, and without its output, a read would have returned null.
+    pub(super) fn note(&mut self, at: At, leftovers: &Leftovers<'_>, found: &Fields<'_>) -> Result<(), String> {
+        let names = || leftovers.iter().map(|(name, _)| name);
+        let function = found.function.as_deref().unwrap_or_default();
+        let has_input = matches!(found.kind, None | Some(Kind::Invoke));
+        let has_output = matches!(found.kind.or(found.status), None | Some(Kind::Ok));
+        let is_write = has_no_result(function) || function.eq_ignore_ascii_case("cas");
+        let lacks_output = has_output && is_observation(function) && found.output.is_none() && found.value.is_none();
+        let lacks_input = has_input && is_write && found.input.is_none() && found.value.is_none();
+        let lacks_return = found.kind.is_none() && found.ret.is_none() && found.status != Some(Kind::Info);
+        for (lacks, known) in
+            [(lacks_return, RETURN), (lacks_output, OUTPUT), (lacks_input, INPUT), (lacks_input || lacks_output, VALUE)]
+        {
+            if let Some(name) = names().find(|name| lacks && is_among(name, known)) {
+                return Err(format!(
+                    "expected `{}`, found `{name}`; [history] in causet.toml says what a field means",
+                    known[0]
+                ));
+            }
+        }
+        self.reads =
+            (self.reads.0 || lacks_output, self.reads.1 || has_output && is_observation(function) && !lacks_output);
+        self.writes = (self.writes.0 || lacks_input, self.writes.1 || has_input && is_write && !lacks_input);
+        self.has_key |= found.key.is_some();
+        // An id that several operations have is that of their object.
+        if let Some((name, id)) =
+            leftovers.iter().find(|(name, _)| has_input && !self.has_key && plain_name(name) == "id")
+            && self.ids.len() < MAX_IDS
+            && !self.ids.insert((*id).clone())
+        {
+            self.names.insert(name.clone());
+        }
+        let room = MAX_NAMES.saturating_sub(self.names.len());
+        self.names.extend(names().filter(|name| !RECORDING.contains(&&*plain_name(name))).take(room).cloned());
+        // The details of a failure or a timeout change nothing.
+        if has_output || found.kind == Some(Kind::Invoke) {
+            self.suspects.note(at, (function, !has_input), found.key.as_ref(), leftovers);
+        } else if found.kind.is_none() && found.status == Some(Kind::Info) {
+            let of_call: Leftovers<'_> = leftovers.iter().filter(|field| is_of_call(field)).cloned().collect();
+            // Not in the group of the complete operations, whose responses have fields that these lack.
+            self.suspects.note(at, (function, true), found.key.as_ref(), &of_call);
+        }
+        if let Some(result) = found.result().filter(|_| has_output) {
+            self.suspects.note_result(function, result);
+        }
+        Ok(())
+    }
+
+    /// Notes whether a change for which null is an answer has a result. `name` is the recorder's.
+    pub(super) fn note_answer(&mut self, at: At, name: &str, leftovers: &Leftovers<'_>, found: &Fields<'_>) {
+        let Some(function) = found.function.as_deref().filter(|function| null_is_answer(function)) else { return };
+        match (found.kind.or(found.status), found.result()) {
+            (None | Some(Kind::Ok), None) if found.kind.is_some() || found.ret.is_some() => {
+                let first = || Some(Blank { at, name: name.to_owned(), field: None });
+                if let Some(blank) = self.blanks.entry(function.to_owned()).or_insert_with(first) {
+                    let other = || leftovers.iter().find(|(path, value)| may_be_result(path, value));
+                    blank.field = blank.field.take().or_else(|| Some(other()?.0.clone()));
+                }
+            }
+            (None | Some(Kind::Ok), Some(_)) => self.answered(function),
+            // Then the status says whether it stored.
+            (Some(Kind::Fail), _) if plain_name(function) == "putifabsent" => self.answered(function),
+            _ => {}
+        }
+    }
+
+    fn answered(&mut self, function: &str) {
+        match self.blanks.get_mut(function) {
+            Some(blank) => *blank = None,
+            None => self.blanks.extend([(function.to_owned(), None)]),
+        }
+    }
+
+    /// A change whose results were not recorded, and would be taken for null: where it first is, and what settles that.
+    pub(super) fn missing_answer(&self) -> Option<(At, String)> {
+        let (function, Blank { at, name, field }) =
+            self.blanks.iter().find_map(|(function, blank)| Some((function, blank.as_ref()?)))?;
+        let setting = |output: &str| format!("`operations.{name:?} = {{ f = {function:?}, output = {output} }}`");
+        let advice = match field {
+            Some(path) => format!("In [history], set {} if that field has it", setting(&format!("{path:?}"))),
+            None => format!("Record it; or in [history], set {} if all of them returned null", setting("[]")),
+        };
+        Some((*at, format!("no `{name}` has a result. {advice}")))
+    }
+
+    /// Notes a record that has only causet's own fields.
+    #[inline]
+    pub(super) fn note_own(&mut self, says: &Says<'_>) {
+        let returned = match says {
+            Says::Event { function, kind: kind @ (Kind::Invoke | Kind::Ok), value, .. } => {
+                self.suspects.count((function, *kind == Kind::Ok));
+                (*kind == Kind::Ok).then_some((function, value))
+            }
+            Says::Operation { function, complete: Complete { completion: Completion::Ok(output), .. }, .. } => {
+                self.suspects.count((function, false));
+                Some((function, output))
+            }
+            _ => None,
+        };
+        if let Some((function, result)) = returned.filter(|(_, result)| !result.is_nil()) {
+            self.suspects.note_result(function, result);
+            if null_is_answer(function) {
+                self.answered(function);
+            }
+        }
+        if self.reads.1 && self.writes.1 {
+            return;
+        }
+        let (function, has_output) = match says {
+            Says::Event { function, kind, value, .. } => (function, *kind == Kind::Ok && !value.is_nil()),
+            Says::Operation { function, complete, .. } => {
+                (function, matches!(&complete.completion, Completion::Ok(output) if !output.is_nil()))
+            }
+            Says::Nemesis => return,
+        };
+        if is_observation(function) {
+            self.reads.1 |= has_output;
+        } else {
+            self.writes.1 = true;
+        }
+    }
+
+    /// Says which fields of the mapping no record has, and whether the values may be in fields that it does not name.
+    pub(super) fn report(self, source: &mut Source, into: &mut Reading) {
+        let listed = |names: Vec<&String>| names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
+        if into.history.is_empty() {
+            return;
+        }
+        if !self.unseen.is_empty() {
+            source.warn(format!("no record has {}, which [history] names", listed(self.unseen.iter().collect())));
+        }
+        let missing = [(self.reads, "read has an output"), (self.writes, "change has an input")];
+        let missing = missing.iter().find(|((is_needed, is_there), _)| *is_needed && !is_there);
+        if let Some((_, missing)) = missing.filter(|_| !self.names.is_empty()) {
+            let reason = format!(
+                "no {missing}, and {} is not understood; name or `ignore` it in [history]; `causet init --from FILE` proposes \
+                 that section",
+                listed(self.names.iter().collect())
+            );
+            into.skipped.push("the whole history", reason);
+        }
+    }
+}
+
+/// The values in a record that the mapping does not use.
+#[derive(Default)]
+pub(super) struct Further<'r> {
+    used: Vec<&'r Value>,
+    /// Values under names that mean something in other records.
+    misplaced: Vec<&'r Value>,
+    /// Those that may have a role.
+    pub(super) leftovers: Leftovers<'r>,
+    /// Those about which nothing is guessed: empty and misplaced ones, and the parts of `metadata` and the like.
+    pub(super) others: Leftovers<'r>,
+}
+
+impl<'r> Further<'r> {
+    fn collect(&mut self, record: &'r Value, path: &str, depth: usize, is_other: bool) {
+        let items = record
+            .as_list()
+            .unwrap_or_default()
+            .iter()
+            .enumerate()
+            .map(|(at, item)| (Cow::Owned(at.to_string()), item));
+        for (name, value) in fields(record).map(|(name, value)| (Cow::Borrowed(name), value)).chain(items) {
+            if is_used(value, &self.used, 0) {
+                continue;
+            }
+            let is_other = is_other || is_used(value, &self.misplaced, 0);
+            let has_parts = match value {
+                Value::Map(pairs) => !pairs.is_empty(),
+                // A list is one value, unless a path leads into it.
+                Value::List(_) => [&self.used, &self.misplaced].iter().any(|known| is_used(value, known, MAX_DEPTH)),
+                _ => false,
+            };
+            if has_parts && depth < MAX_DEPTH {
+                let is_recording = depth == 0 && value.as_list().is_none() && RECORDING.contains(&&*plain_name(&name));
+                self.collect(value, &format!("{path}{name}."), depth + 1, is_other || is_recording);
+                continue;
+            }
+            let is_empty =
+                value.is_nil() || value.as_str() == Some("") || matches!(value, Value::Map(it) if it.is_empty());
+            if is_other || is_empty { &mut self.others } else { &mut self.leftovers }
+                .push((format!("{path}{name}"), value));
+        }
+    }
+}
+
+/// Whether a value, or a part of it down to some depth, is among the used ones.
+fn is_used(value: &Value, used: &[&Value], depth: usize) -> bool {
+    let mut parts = fields(value).map(|(_, part)| part).chain(value.as_list().unwrap_or_default());
+    used.iter().any(|known| std::ptr::eq(*known, value))
+        || depth > 0 && parts.any(|part| is_used(part, used, depth - 1))
+}

@@ -1,0 +1,201 @@
+//! Records in any packaging: objects one after another, on one line each or indented, in arrays, or in a wrapping object.
+//!
+//! Arrays are streamed. After damage, reading resumes at the next line that begins an object.
+
+use super::names::{field, fields};
+use super::values::{Bad, Json};
+use crate::input::lines::{At, BOM, is_comment};
+use crate::input::window::Window;
+use crate::{HEAD, InputLimits, Source};
+use causet_checkers::history::Value;
+use std::io;
+
+/// The number of records from which the names and units of a file are inferred.
+pub(crate) const SAMPLE: usize = 300;
+
+/// How objects are written.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Notation {
+    Json,
+    /// See [`super::literal`].
+    Printed,
+}
+
+/// A record or the reason why it is unreadable, with its position.
+pub(crate) type Found = (At, Result<Value, String>);
+
+pub(crate) struct Records<'s> {
+    window: Window<&'s mut Source>,
+    at: At,
+    notation: Notation,
+    limits: InputLimits,
+    /// The number of arrays that are open.
+    arrays: usize,
+    /// The number of bytes that were read since the last line feed, if they are all blank.
+    indentation: usize,
+    is_torn: bool,
+    /// Whether the records end with the outermost list, whatever follows it.
+    pub(crate) ends_with_list: bool,
+    /// Whether a list may lack its end.
+    pub(crate) may_stay_open: bool,
+}
+
+impl<'s> Records<'s> {
+    pub(crate) fn new(source: &'s mut Source, notation: Notation) -> Self {
+        let (at, limits) = (source.at(), source.options().limits);
+        Self {
+            window: Window::new(source, at.byte),
+            at,
+            notation,
+            limits,
+            arrays: 0,
+            indentation: 0,
+            is_torn: false,
+            ends_with_list: false,
+            may_stay_open: false,
+        }
+    }
+
+    fn advance(&mut self, length: usize) {
+        self.at = self.at.after(&self.window.rest()[..length]);
+        self.window.at += length;
+    }
+
+    /// The next record; `None` at the end.
+    pub(crate) fn next(&mut self) -> io::Result<Option<Found>> {
+        loop {
+            self.window.fill(BOM.len())?;
+            let rest = self.window.rest();
+            let length = match rest {
+                [] if self.arrays == 0 || self.is_torn || self.may_stay_open => return Ok(None),
+                [b']', ..] if self.arrays == 1 && self.ends_with_list => return Ok(None),
+                [] => {
+                    self.arrays = 0;
+                    return Ok(Some((self.at, Err("the file is cut: it ends within an array".to_owned()))));
+                }
+                [b'{', ..] => return self.object().map(Some),
+                [b'[', ..] => {
+                    self.arrays += 1;
+                    1
+                }
+                [b']', ..] if self.arrays > 0 || self.is_torn => {
+                    self.arrays = self.arrays.saturating_sub(1);
+                    1
+                }
+                [b',' | b' ' | b'\t' | b'\r' | b'\n', ..] => 1,
+                _ if rest.starts_with(BOM) => BOM.len(),
+                _ if is_comment(&rest[..rest.len().min(3)]) => {
+                    self.pass_line()?;
+                    continue;
+                }
+                _ => {
+                    let at = self.at;
+                    self.resume(usize::MAX)?;
+                    return Ok(Some((at, Err("expected a JSON object, `{`".to_owned()))));
+                }
+            };
+            self.indentation = if rest[0] == b'\n' { 0 } else { self.indentation + 1 };
+            self.advance(length);
+        }
+    }
+
+    fn object(&mut self) -> io::Result<Found> {
+        let (at, mut size) = (self.at, HEAD);
+        let Bad { at: place, reason } = loop {
+            self.window.fill(size)?;
+            let rest = self.window.rest();
+            let bad = match parse(rest, self.notation, &self.limits) {
+                Ok((record, length)) => {
+                    self.advance(length);
+                    return Ok((at, Ok(record)));
+                }
+                Err(bad) => bad,
+            };
+            // An error in the last line may come from the end of the window.
+            if self.window.has_ended || memchr::memchr(b'\n', &rest[bad.at.min(rest.len())..]).is_some() {
+                break bad;
+            } else if rest.len() > self.limits.value_bytes {
+                break Bad { at: 0, reason: self.limits.too_large("a record").into() };
+            }
+            size = (4 * rest.len()).min(self.limits.value_bytes.saturating_add(1));
+        };
+        let rest = self.window.rest();
+        let line = memchr::memchr(b'\n', rest).unwrap_or(rest.len());
+        // A torn line fails only where the next one begins.
+        let is_torn_line = place > line && rest.get(place) == Some(&b'{');
+        let position = at.after(&rest[..if is_torn_line { line } else { place.min(rest.len()) }]);
+        let reason = if place >= rest.trim_ascii_end().len() {
+            format!("the file is cut: {reason}")
+        } else {
+            reason.into_owned()
+        };
+        self.resume(self.indentation)?;
+        Ok((position, Err(reason)))
+    }
+
+    fn pass_line(&mut self) -> io::Result<()> {
+        loop {
+            let feed = memchr::memchr(b'\n', self.window.rest());
+            self.advance(feed.map_or(self.window.rest().len(), |feed| feed + 1));
+            self.window.fill(1)?;
+            if feed.is_some() || self.window.rest().is_empty() {
+                self.indentation = 0;
+                return Ok(());
+            }
+        }
+    }
+
+    /// Passes to the next line that begins with an object, indented by at most so much.
+    fn resume(&mut self, indentation: usize) -> io::Result<()> {
+        self.is_torn = true;
+        loop {
+            self.pass_line()?;
+            self.window.fill(256)?;
+            let rest = self.window.rest();
+            let blanks = rest.iter().take(256).take_while(|byte| b" \t,[".contains(byte)).count();
+            if rest.is_empty() || blanks <= indentation && rest.get(blanks) == Some(&b'{') {
+                return Ok(());
+            }
+        }
+    }
+}
+
+fn parse(text: &[u8], notation: Notation, limits: &InputLimits) -> Result<(Value, usize), Bad> {
+    if notation == Notation::Printed {
+        return super::literal::parse(text);
+    }
+    let mut json = Json::new(text).nested_up_to(limits.nesting);
+    json.record().map(|record| (record, json.position()))
+}
+
+/// The records in a document: itself, or the items of a list in it, as in `{"data": […]}` and in the responses of
+/// Elasticsearch. A document without any is returned as it is, so that its reader says what it lacks.
+pub(crate) fn unwrapped<'v>(document: &'v Value, is_record: &dyn Fn(&Value) -> bool) -> Vec<&'v Value> {
+    let inner = |item: &'v Value| fields(item).find(|(name, _)| *name == "_source").map_or(item, |(_, source)| source);
+    if is_record(inner(document)) {
+        return vec![inner(document)];
+    }
+    let holders = [Some(document), field(document, "hits")].into_iter().flatten();
+    let lists = holders.flat_map(fields).filter_map(|(_, value)| value.as_list());
+    let lists = lists.filter(|items| items.iter().take(3).any(|item| is_record(inner(item))));
+    let found: Vec<&Value> = lists.flatten().map(inner).collect();
+    if found.is_empty() { vec![document] } else { found }
+}
+
+/// The first records in the first bytes of an input, which may end within a wrapping object.
+pub(crate) fn leading(head: &[u8], notation: Notation, most: usize, is_record: &dyn Fn(&Value) -> bool) -> Vec<Value> {
+    let read = |text: &[u8]| {
+        let mut source = Source::plain(text);
+        let mut records = Records::new(&mut source, notation);
+        let documents = std::iter::from_fn(|| records.next().ok()?).take(most);
+        let documents: Vec<Value> = documents.filter_map(|(_, record)| record.ok()).collect();
+        documents.iter().flat_map(|document| unwrapped(document, is_record)).take(most).cloned().collect::<Vec<_>>()
+    };
+    let text = head.strip_prefix(BOM).unwrap_or(head).trim_ascii_start();
+    let found = read(text);
+    if found.iter().any(is_record) || head.len() < HEAD || !text.starts_with(b"{") {
+        return found;
+    }
+    let mut lists = super::brackets::openings(text).filter(|at| text[*at] == b'[').take(3);
+    lists.find_map(|at| Some(read(&text[at..])).filter(|found| found.first().is_some_and(is_record))).unwrap_or(found)
+}

@@ -1,0 +1,234 @@
+//! Tables as text, as programs and spreadsheets write them: any usual separator, a title above the header, empty rows, and
+//! numbers with a decimal comma or thousands separators. Each row becomes a record, like an object in JSON.
+
+use super::literal;
+use super::records::Found;
+use crate::input::lines::{At, BOM, is_comment};
+use crate::{HEAD, Source};
+use causet_checkers::history::Value;
+use csv::{ByteRecord, ReaderBuilder, Trim};
+use regex::Regex;
+use std::collections::BTreeSet;
+use std::io::{self, Read};
+use std::sync::LazyLock;
+
+const SEPARATORS: [u8; 4] = *b",;\t|";
+const MAX_TITLE_LINES: usize = 30;
+
+/// Where the table in a text begins, and how it is written.
+pub(crate) struct Header {
+    /// The number of bytes above the header.
+    start: usize,
+    separator: u8,
+    /// The character before a fraction, if the first rows show it.
+    decimal_mark: Option<char>,
+}
+
+fn reader<R: Read>(text: R, separator: u8) -> csv::Reader<R> {
+    ReaderBuilder::new().delimiter(separator).has_headers(false).flexible(true).trim(Trim::All).from_reader(text)
+}
+
+/// The text of a cell. What is not UTF-8 is in a legacy encoding; as Latin-1, different cells stay different.
+fn text(cell: &[u8]) -> String {
+    let text = str::from_utf8(cell).map_or_else(|_| cell.iter().map(|byte| char::from(*byte)).collect(), str::to_owned);
+    // After a separator and a space, the quotes are part of the cell.
+    let inner = text.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).filter(|inner| !inner.contains('"'));
+    inner.unwrap_or(&text).trim_matches(['\u{feff}', '\u{a0}']).to_owned()
+}
+
+impl Header {
+    /// Finds the first line whose cells are the names of a kind of table. `is_header` gets them as a record.
+    pub(crate) fn find(head: &[u8], is_header: &dyn Fn(&Value) -> bool) -> Option<Self> {
+        let mut start = if head.starts_with(BOM) { BOM.len() } else { 0 };
+        for line in head[start..].split_inclusive(|byte| *byte == b'\n').take(MAX_TITLE_LINES) {
+            let is_data = matches!(line.trim_ascii_start().first(), Some(b'{' | b'[')) || line.contains(&0);
+            for separator in SEPARATORS.into_iter().filter(|separator| !is_data && line.contains(separator)) {
+                let Some(Ok(cells)) = reader(line, separator).byte_records().next() else { continue };
+                let names = cells.iter().map(|cell| (Value::str(&text(cell)), Value::Nil));
+                if cells.iter().all(|cell| cell.len() < 100) && is_header(&Value::Map(names.collect())) {
+                    return Some(Self { start, separator, decimal_mark: decimal_mark(&head[start..], separator) });
+                }
+            }
+            start += line.len();
+        }
+        None
+    }
+
+    /// The part of the text in which it was found that begins with the header.
+    pub(crate) fn table<'t>(&self, head: &'t [u8]) -> &'t [u8] {
+        &head[self.start..]
+    }
+
+    /// A cell as the value that it spells.
+    pub(crate) fn typed(&self, cell: &str) -> Result<Value, String> {
+        static ROUNDED: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\d(?:[.,]\d{1,10})?E\+(?:1[1-9]|[2-9]\d)$"));
+        if ROUNDED.is_match(cell) {
+            return Err(format!(
+                "{cell} was rounded by a spreadsheet; format the column as text, or use the original file"
+            ));
+        }
+        if cell.starts_with('#') && cell.ends_with(['!', '?']) || cell == "#N/A" {
+            return Err(format!("{cell} is an error of a spreadsheet, not a value"));
+        }
+        let found = literal::scalar(&self.number(cell)?).or_else(|| literal::collection(cell));
+        Ok(found.unwrap_or_else(|| Value::str(cell)))
+    }
+
+    /// The same table with this decimal mark, if one is given.
+    pub(crate) fn with_decimal_mark(self, mark: Option<char>) -> Self {
+        Self { decimal_mark: mark.or(self.decimal_mark), ..self }
+    }
+
+    /// A cell with ASCII digits, a decimal point, and no thousands separators.
+    fn number(&self, cell: &str) -> Result<String, String> {
+        static GROUPED: LazyLock<Regex> = LazyLock::new(|| {
+            pattern(
+                r"^-?[1-9][0-9]{0,2}(?:(?:\.[0-9]{3})+|(?:,[0-9]{3})+|(?:[ '\u{a0}\u{202f}][0-9]{3})+)(?:[.,][0-9]+)?$",
+            )
+        });
+        let narrow = |char: char| match char {
+            '，'..='９' => char::from((char as u32 - 0xfee0) as u8),
+            '−' => '-',
+            other => other,
+        };
+        let text: String = cell.chars().map(narrow).collect();
+        let is_grouped = GROUPED.is_match(&text);
+        let mark = match self.decimal_mark {
+            Some(mark) => mark,
+            None if is_grouped && (text.contains(',') || text.contains('.') && self.separator == b';') => {
+                return Err(format!(
+                    "{cell} has either a fraction or thousands; for a history, set `decimal-mark` in [history]"
+                ));
+            }
+            None => '.',
+        };
+        let digits = text.chars().filter(|char| !is_grouped || char.is_ascii_digit() || *char == mark || *char == '-');
+        Ok(digits.map(|char| if char == mark { '.' } else { char }).collect())
+    }
+}
+
+fn pattern(text: &str) -> Regex {
+    Regex::new(text).expect("the pattern is valid")
+}
+
+/// The decimal mark of the numbers that have only one reading, if they agree: `1,5` and `1.234.567` have, `1,234` has not.
+fn decimal_mark(text: &[u8], separator: u8) -> Option<char> {
+    static SHOWS: LazyLock<[(char, Regex); 2]> = LazyLock::new(|| {
+        [('.', r"\.", ","), (',', ",", r"\.")].map(|(mark, own, other)| {
+            let fraction = format!(r"\d+{own}(?:\d{{1,2}}|\d{{4,}})|(?:0|\d{{4,}}){own}\d+");
+            let groups =
+                format!(r"[1-9]\d{{0,2}}(?:(?:{other}\d{{3}}){{2,}}|(?:(?:{other}|[ '\u{{a0}}])\d{{3}})+{own}\d+)");
+            (mark, pattern(&format!("^-?(?:{fraction}|{groups})$")))
+        })
+    });
+    let shown = |cell: &[u8]| SHOWS.iter().find(|(_, shows)| shows.is_match(&self::text(cell))).map(|(mark, _)| *mark);
+    let mut marks = BTreeSet::new();
+    for row in reader(text, separator).into_byte_records().map_while(Result::ok) {
+        marks.extend(row.iter().filter(|cell| cell.contains(&b',') || cell.contains(&b'.')).filter_map(shown));
+    }
+    marks.pop_first().filter(|_| marks.is_empty())
+}
+
+/// The rows of a table, with their cells as text. Empty cells are omitted.
+pub(crate) struct TableRows<R> {
+    reader: csv::Reader<R>,
+    /// The position of the header.
+    start: At,
+    names: Vec<Value>,
+    separator: u8,
+    row: ByteRecord,
+}
+
+/// Finds the table in an input, and passes what is above it.
+pub(crate) fn open(source: &mut Source, is_header: &dyn Fn(&Value) -> bool) -> io::Result<Option<(Header, Vec<u8>)>> {
+    let head = source.peek(HEAD)?;
+    let Some(header) = Header::find(&head, is_header) else { return Ok(None) };
+    source.pass(header.start)?;
+    let table = header.table(&head).to_vec();
+    Ok(Some((header, table)))
+}
+
+impl<R: Read> TableRows<R> {
+    /// Reads a text that begins with the header, at this position.
+    pub(crate) fn new(text: R, header: &Header, start: At) -> io::Result<Self> {
+        let (mut reader, mut row) = (reader(text, header.separator), ByteRecord::new());
+        reader.read_byte_record(&mut row)?;
+        let names = row.iter().map(|name| Value::str(&self::text(name))).collect();
+        Ok(Self { names, separator: header.separator, reader, start, row })
+    }
+
+    /// A record with all columns and no values.
+    pub(crate) fn columns(&self) -> Value {
+        Value::Map(self.names.iter().map(|name| (name.clone(), Value::Nil)).collect())
+    }
+
+    /// Whether a later line of a cell has as many cells as the header, or more.
+    fn has_rows(&self, cell: &[u8]) -> bool {
+        let cells = |line: &[u8]| memchr::memchr_iter(self.separator, line).count() + 1;
+        cell.split(|byte| matches!(byte, b'\n' | b'\r')).skip(1).any(|line| cells(line) >= self.names.len().max(2))
+    }
+
+    /// The next row; `None` at the end.
+    pub(crate) fn next(&mut self) -> io::Result<Option<Found>> {
+        let named = self.names.iter().rposition(|name| name.as_str() != Some("")).map_or(0, |last| last + 1);
+        while self.reader.read_byte_record(&mut self.row)? {
+            let (line, byte) = self.row.position().map_or((1, 0), |position| (position.line(), position.byte()));
+            let at = At { line: self.start.line + line - 1, byte: self.start.byte + byte };
+            let filled = self.row.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1);
+            let cells: Vec<Value> = self.row.iter().map(|cell| Value::str(&text(cell))).collect();
+            // Markdown has a rule below the header, and files that were concatenated repeat the header.
+            let is_rule = self.row.iter().all(|cell| cell.iter().all(|byte| b"-:+".contains(byte)));
+            if is_rule && self.row.as_slice().len() > named
+                || filled == 0
+                || cells == self.names
+                || is_comment(&self.row[0]) && self.row.len() < named
+            {
+                continue;
+            }
+            if self.row.len() < named || filled > self.names.len() {
+                return Ok(Some((
+                    at,
+                    Err(format!("expected {named} cells as in the header, found {}", self.row.len())),
+                )));
+            }
+            if self.row.iter().any(|cell| self.has_rows(cell)) {
+                return Ok(Some((at, Err("a cell contains further rows; is a closing quote missing?".to_owned()))));
+            }
+            let pairs = self.names.iter().cloned().zip(cells);
+            let pairs = pairs.filter(|(name, cell)| name.as_str() != Some("") && cell.as_str() != Some(""));
+            return Ok(Some((at, Ok(Value::Map(pairs.collect())))));
+        }
+        Ok(None)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The values of the first column.
+    fn values(text: &str) -> String {
+        let header = Header::find(text.as_bytes(), &|_| true).unwrap();
+        let mut rows = TableRows::new(text.as_bytes(), &header, At::START).unwrap();
+        let cells = std::iter::from_fn(|| rows.next().unwrap()).map(|(_, row)| {
+            let cell = super::super::names::field(&row?, "a").unwrap().as_str().unwrap().to_owned();
+            header.typed(&cell).map(|value| value.to_string())
+        });
+        cells.map(|cell| cell.unwrap_or_else(|_| "error".to_owned())).collect::<Vec<_>>().join(" ")
+    }
+
+    #[test]
+    fn numbers_are_read_only_if_the_file_shows_what_they_mean() {
+        for (text, expected) in [
+            ("a;b\n1,5;\n1.234;\n1.234,5;\n", "1.5 1234 1234.5"),
+            ("a,b\n\"1,234,567\",\n\"1,234\",\n1.234,\n", "1234567 1234 1.234"),
+            ("a,b\n1.100,\"1,2\"\n2.5,\n", "1.1 2.5"),
+            ("a,b\n1,\"two\nlines\"\n2,\"open\n3,x\n", "1 error"),
+            ("a;b\n1 234;\n1.234;\n1,234;\n", "1234 error error"),
+            ("a,b\n−１２,\n1.234,\n007,\n1e3,\nTRUE,\n\"[1, None]\",\n", r#"-12 1.234 "007" 1000 true [1, null]"#),
+            ("a,b\n1.77236E+18,\n#REF!,\n1\n1,2,3\n,\n", "error error error error"),
+        ] {
+            assert_eq!(values(text), expected, "{text}");
+        }
+    }
+}

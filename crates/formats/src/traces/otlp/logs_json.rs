@@ -1,0 +1,173 @@
+//! OTLP's log records as JSON. Each becomes its protobuf message, so that both encodings mean the same.
+
+use super::json_decode::{Group, Level, ResourceFields, ScopeFields, Sink};
+use super::json_parts::{LOGS, deserializer, fields, is_among, items};
+use super::json_sink::{base64, is_none, span_id, trace_id};
+use super::logs;
+use crate::syntax::json::{AnyValue, At, Decode, KeyValue, List, MAX_DEPTH, Scalar, Text, message};
+use crate::syntax::json_cursor::JsonCursor;
+use opentelemetry_proto::tonic::common::v1::{self as common, any_value::Value};
+use opentelemetry_proto::tonic::logs::v1::{LogRecord, SeverityNumber};
+use opentelemetry_proto::tonic::resource::v1::Resource;
+use serde::de::{Deserializer, IgnoredAny};
+use std::cell::Cell;
+use std::marker::PhantomData;
+
+/// The names of the lists in positions.
+pub(super) const LOG_LISTS: &[&str] = &["resourceLogs", "scopeLogs", "logRecords"];
+
+message! {
+    LogFields {
+        time: Scalar<'de> = "timeUnixNano" | "time_unix_nano",
+        observed_time: Scalar<'de> = "observedTimeUnixNano" | "observed_time_unix_nano",
+        severity_number: Scalar<'de> = "severityNumber" | "severity_number",
+        severity_text: Text<'de> = "severityText" | "severity_text",
+        body: AnyValue<'de> = "body",
+        attributes: List<KeyValue<'de>> = "attributes",
+        dropped_attributes: Scalar<'de> = "droppedAttributesCount" | "dropped_attributes_count",
+        flags: Scalar<'de> = "flags",
+        trace_id: Text<'de> = "traceId" | "trace_id",
+        span_id: Text<'de> = "spanId" | "span_id",
+        event_name: Text<'de> = "eventName" | "event_name",
+    }
+}
+
+/// A `ResourceLogs` (level 0) or a `ScopeLogs` (1). Records get the resource of their span, so theirs is not read.
+pub(super) struct LogGroup<const LEVEL: usize>;
+
+impl<const LEVEL: usize> Level for LogGroup<LEVEL> {
+    const INDEX: Option<usize> = Some(LEVEL);
+    fn decode<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D) -> Result<(), D::Error> {
+        const OWNERS: &[&str] = &["resource", "scope", "instrumentationLibrary", "instrumentation_library"];
+        let (fields, seen) = ([OWNERS, LOGS[LEVEL + 1]], &mut <(IgnoredAny, Text<'de>)>::default());
+        let lists = std::mem::replace(&mut sink.place.lists, LOG_LISTS);
+        let result = match LEVEL {
+            0 => {
+                let level = PhantomData::<LogGroup<1>>;
+                input.deserialize_any(Group { name: "ResourceLogs", fields, sink: &mut *sink, seen, level })
+            }
+            _ => {
+                let level = PhantomData::<Record>;
+                input.deserialize_any(Group { name: "ScopeLogs", fields, sink: &mut *sink, seen, level })
+            }
+        };
+        sink.place.lists = lists;
+        result
+    }
+}
+
+struct Record;
+
+impl Level for Record {
+    const INDEX: Option<usize> = Some(2);
+    fn decode<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D) -> Result<(), D::Error> {
+        let fault = Cell::new(None);
+        let fields = LogFields::decode(input, At::top(&fault))?;
+        logs::add(checked(&fault).and_then(|()| record(&fields)), &sink.place, sink.into);
+        Ok(())
+    }
+}
+
+/// Reads a list of `ResourceLogs` (level 0), of `ScopeLogs` (1) or of records (2) in which serde failed: each record is
+/// delimited first, so that a value of a wrong type costs only its record.
+pub(super) fn read_list(cursor: &mut JsonCursor<'_>, level: usize, sink: &mut Sink<'_>) -> Option<()> {
+    let lists = std::mem::replace(&mut sink.place.lists, LOG_LISTS);
+    sink.place.indices[level] = 0;
+    let end = items(cursor, |cursor| {
+        match LOGS.get(level + 1) {
+            None => logs::add(record_of(cursor.skip()?), &sink.place, sink.into),
+            Some(names) => fields(cursor, |name, cursor| match is_among(name, names) {
+                true => read_list(cursor, level + 1, sink),
+                false => cursor.skip().map(drop),
+            })?,
+        }
+        sink.place.indices[level] += 1;
+        Some(())
+    });
+    sink.place.lists = lists;
+    end
+}
+
+fn checked(fault: &Cell<Option<&'static str>>) -> Result<(), String> {
+    fault.get().map_or(Ok(()), |expected| Err(format!("expected {expected}")))
+}
+
+fn decoded<'t, T: Decode<'t>>(text: &'t [u8]) -> Result<T, String> {
+    let fault = Cell::new(None);
+    let value = T::decode(&mut deserializer(text), At::top(&fault));
+    checked(&fault).and(value.map_err(|error| super::json::without_position(&error)))
+}
+
+pub(super) fn record_of(text: &[u8]) -> Result<LogRecord, String> {
+    record(&decoded(text)?)
+}
+
+pub(super) fn resource_of(text: &[u8]) -> Result<Resource, String> {
+    let fields: ResourceFields<'_> = decoded(text)?;
+    let dropped_attributes_count = fields.dropped_attributes.unsigned_32()?;
+    Ok(Resource { attributes: pairs(&fields.attributes.0)?, dropped_attributes_count, ..Resource::default() })
+}
+
+pub(super) fn scope_of(text: &[u8]) -> Result<common::InstrumentationScope, String> {
+    let fields: ScopeFields<'_> = decoded(text)?;
+    Ok(common::InstrumentationScope {
+        name: fields.name.as_str().into_owned(),
+        version: fields.version.as_str().into_owned(),
+        attributes: pairs(&fields.attributes.0)?,
+        dropped_attributes_count: fields.dropped_attributes.unsigned_32()?,
+    })
+}
+
+fn record(fields: &LogFields<'_>) -> Result<LogRecord, String> {
+    let time = |name, time: &Scalar<'_>| time.unsigned().map_err(|reason| format!("{name}: {reason}"));
+    let [trace, span] = [&fields.trace_id.0, &fields.span_id.0];
+    let named = match &fields.severity_number {
+        Scalar::Text(name) => {
+            let name = name.to_ascii_uppercase();
+            SeverityNumber::from_str_name(&format!("SEVERITY_NUMBER_{}", name.trim_start_matches("SEVERITY_NUMBER_")))
+        }
+        _ => None,
+    };
+    let number = || fields.severity_number.unsigned_32().map_err(|reason| format!("severityNumber: {reason}"));
+    Ok(LogRecord {
+        time_unix_nano: time("timeUnixNano", &fields.time)?,
+        observed_time_unix_nano: time("observedTimeUnixNano", &fields.observed_time)?,
+        severity_number: named.map_or_else(|| number().map(u32::cast_signed), |named| Ok(named as i32))?,
+        severity_text: fields.severity_text.as_str().into_owned(),
+        body: value(&fields.body)?,
+        attributes: pairs(&fields.attributes.0)?,
+        dropped_attributes_count: fields.dropped_attributes.unsigned_32()?,
+        flags: fields.flags.unsigned_32()?,
+        trace_id: if is_none(trace) { Vec::new() } else { trace_id("traceId", trace)?.to_be_bytes().to_vec() },
+        span_id: if is_none(span) { Vec::new() } else { span_id("spanId", span)?.to_be_bytes().to_vec() },
+        event_name: fields.event_name.as_str().into_owned(),
+    })
+}
+
+fn pairs(pairs: &[KeyValue<'_>]) -> Result<Vec<common::KeyValue>, String> {
+    let pair = |pair: &KeyValue<'_>| {
+        let key = pair.key.as_str().into_owned();
+        let value = value(&pair.value).map_err(|reason| format!("attribute `{key}`: {reason}"))?;
+        Ok(common::KeyValue { key, value, ..common::KeyValue::default() })
+    };
+    pairs.iter().map(pair).collect()
+}
+
+/// The decoder has limited the depth.
+fn value(any: &AnyValue<'_>) -> Result<Option<common::AnyValue>, String> {
+    let converted = match any {
+        AnyValue::Empty => return Ok(None),
+        AnyValue::Str(text) => Value::StringValue(text.as_str().into_owned()),
+        AnyValue::Bool(scalar) => Value::BoolValue(scalar.boolean()?),
+        AnyValue::Int(scalar) => Value::IntValue(scalar.signed()?),
+        AnyValue::Double(scalar) => Value::DoubleValue(scalar.double()?),
+        AnyValue::Bytes(text) => Value::BytesValue(base64(&text.0)?),
+        AnyValue::List(items) => {
+            let values = items.iter().map(|item| value(item).map(Option::unwrap_or_default));
+            Value::ArrayValue(common::ArrayValue { values: values.collect::<Result<_, _>>()? })
+        }
+        AnyValue::Map(map) => Value::KvlistValue(common::KeyValueList { values: pairs(map)? }),
+        AnyValue::TooDeep => return Err(format!("nested deeper than {MAX_DEPTH} levels")),
+    };
+    Ok(Some(common::AnyValue { value: Some(converted) }))
+}

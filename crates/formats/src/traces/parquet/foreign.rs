@@ -1,0 +1,85 @@
+//! Parquet files that other programs wrote: causet's own columns with other types, other tables of spans, and histories.
+
+use super::rows::take;
+use super::{COLUMNS, Cells};
+use crate::histories::{Assembly, is_operation};
+use crate::input::lines::At;
+use crate::input::unknown;
+use crate::store::frames::{Column, ColumnTable};
+use crate::syntax::names::{field, fields};
+use crate::syntax::records::SAMPLE;
+use crate::syntax::{parquet_rows, times};
+use crate::traces::records::is_mapped_span;
+use crate::traces::records::span::{Place, SpanRecords};
+use crate::{Reading, Source, json_text};
+use causet_checkers::history::Value;
+use std::borrow::Cow;
+
+/// Reads a file by its footer.
+pub(super) fn read(bytes: &[u8], source: &mut Source, into: &mut Reading) -> Result<(), String> {
+    let columns = parquet_rows::columns(bytes)?;
+    if COLUMNS.iter().all(|(name, _)| fields(&columns).any(|(column, _)| column == *name)) {
+        parquet_rows::read(bytes, |first, rows| take(first, rows.and_then(|rows| own_table(&rows)), into))
+    } else if is_mapped_span(&columns, &source.options().spans) {
+        let mut spans = SpanRecords::of_table(source, &columns, into);
+        parquet_rows::read(bytes, |first, rows| match rows {
+            Ok(rows) => (first..).zip(&rows).for_each(|(row, record)| spans.add(Place::Row(row), record, None, into)),
+            Err(error) => into.skipped.push(format!("row {first}"), error),
+        })?;
+        spans.finish(source, into, false);
+        Ok(())
+    } else if is_operation(&columns) || source.options().mapping.describes(&columns) {
+        history(bytes, source, into)
+    } else {
+        let names: Vec<String> = fields(&columns).map(|(name, _)| name.to_owned()).collect();
+        Err(format!(
+            "the columns are not those of spans or operations; {}",
+            unknown::closest(&names).unwrap_or_default()
+        ))
+    }
+}
+
+fn history(bytes: &[u8], source: &mut Source, into: &mut Reading) -> Result<(), String> {
+    let mut assembly = None;
+    parquet_rows::read(bytes, |first, rows| match rows {
+        Ok(rows) => {
+            let new = || Assembly::new(source, &rows[..rows.len().min(SAMPLE)], into.key_mode).of_rows();
+            let assembly = assembly.get_or_insert_with(new);
+            (first..).zip(&rows).for_each(|(row, record)| assembly.record(At { line: row, byte: 0 }, Ok(record)));
+        }
+        Err(error) => into.skipped.push(format!("row {first}"), error),
+    })?;
+    assembly.into_iter().for_each(|assembly| assembly.finish(source, into));
+    Ok(())
+}
+
+/// Rows with causet's own columns, in their own types.
+fn own_table(rows: &[Value]) -> Result<ColumnTable<'static>, String> {
+    fn numbers<T: TryFrom<i128>>(rows: &[Value], name: &str) -> Result<Vec<T>, String> {
+        let number = |row: &Value| {
+            let cell = field(row, name).unwrap_or(&Value::Int(0));
+            let number = match cell {
+                Value::Int(number) => Some((*number).into()),
+                Value::BigInt(text) | Value::Str(text) => {
+                    text.parse().ok().or_else(|| times::instant(text).map(i128::from))
+                }
+                _ => None,
+            };
+            number
+                .and_then(|number| number.try_into().ok())
+                .ok_or_else(|| format!("{cell} does not fit the column `{name}`"))
+        };
+        rows.iter().map(number).collect()
+    }
+    let text = |cell: &Value| Cow::Owned(cell.as_str().map_or_else(|| json_text(cell), str::to_owned));
+    let column = |(name, cells): &(&'static str, Cells)| {
+        let column = match cells {
+            Cells::U32(_) => Column::U32(numbers(rows, name)?),
+            Cells::U64(_) => Column::U64(numbers(rows, name)?),
+            Cells::I32(_) => Column::I32(numbers(rows, name)?),
+            _ => Column::Text(rows.iter().map(|row| field(row, name).map(text)).collect()),
+        };
+        Ok((*name, column))
+    };
+    COLUMNS.iter().map(column).collect()
+}

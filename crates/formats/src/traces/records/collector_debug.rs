@@ -1,0 +1,178 @@
+//! `collector-debug`: spans as the Collector's debug exporter prints them with `verbosity: detailed`.
+
+use super::Draft;
+use super::span::SpanRecords;
+use crate::input::lines::{At, read_lines};
+use crate::syntax::literal;
+use crate::{Format, Layout, Reading, Source};
+use causet_checkers::history::Value;
+use memchr::memmem;
+use std::io;
+
+pub(crate) const FORMAT: Format = Format {
+    layout: Layout::Printed,
+    ..Format::traces("collector-debug", include_str!("../../docs/collector-debug.md"), recognises, read)
+};
+
+fn recognises(head: &[u8]) -> bool {
+    (head.starts_with(b"Span #") || memmem::find(head, b"\nSpan #").is_some())
+        && memmem::find(head, b"\n    Trace ID ").is_some()
+}
+
+/// What the lines with an arrow belong to.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Section {
+    /// Logs, metrics, and the Collector's own messages.
+    #[default]
+    Other,
+    Resource,
+    Scope,
+    Span,
+    Event,
+    Link,
+}
+
+#[derive(Default)]
+struct Printed {
+    section: Section,
+    resource: Draft,
+    scope: Draft,
+    span: Option<(At, Draft)>,
+    attributes: Draft,
+    /// The fields and the attributes of each.
+    events: Vec<(Draft, Draft)>,
+    links: Vec<(Draft, Draft)>,
+    /// Set while the last attribute is text that may continue on the next line: its number of open parentheses, and whether
+    /// one at the end of its line was taken for its own.
+    open: Option<(isize, bool)>,
+}
+
+fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
+    let (mut spans, mut printed) = (SpanRecords::of_exporter(), Printed::default());
+    read_lines(source, into, |at, line, into| {
+        let line = String::from_utf8_lossy(line);
+        let Some(section) = heading(&line) else { return printed.line(at, &line, into) };
+        if !matches!(section, Section::Event | Section::Link) {
+            printed.store(&mut spans, into);
+        }
+        match section {
+            Section::Resource => printed.resource = Draft::default(),
+            Section::Scope => printed.scope = Draft::default(),
+            Section::Span => printed.span = Some((at, Draft::default())),
+            Section::Event => printed.events.push(Default::default()),
+            Section::Link => printed.links.push(Default::default()),
+            Section::Other => {}
+        }
+        (printed.section, printed.open) = (section, None);
+    })?;
+    printed.store(&mut spans, into);
+    spans.finish(source, into, false);
+    Ok(())
+}
+
+/// The section that a line such as `Span #3` begins. The first one of a batch follows the prefix of the logger.
+fn heading(line: &str) -> Option<Section> {
+    let (name, number) = line.rsplit_once(" #")?;
+    number.parse::<u64>().ok()?;
+    Some(match (name, name.rsplit(['\t', ' ']).next()?) {
+        (_, "ResourceSpans") => Section::Resource,
+        (_, "ResourceMetrics" | "ResourceLog" | "ResourceProfiles") => Section::Other,
+        ("ScopeSpans" | "InstrumentationLibrarySpans", _) => Section::Scope,
+        ("Span", _) => Section::Span,
+        ("SpanEvent", _) => Section::Event,
+        ("SpanLink", _) => Section::Link,
+        _ => return None,
+    })
+}
+
+/// The value in `Str(text)`, `Int(3)` or `Slice([1,2])`.
+fn typed(text: &str) -> Option<Value> {
+    let (kind, rest) = text.split_once('(')?;
+    let inner = rest.strip_suffix(')').unwrap_or(rest);
+    let value = match &*kind.to_lowercase() {
+        "str" | "string" | "bytes" => None,
+        "int" | "double" | "bool" => literal::scalar(inner),
+        "slice" | "array" | "map" => literal::collection(inner),
+        "empty" => Some(Value::Nil),
+        _ => return None,
+    };
+    Some(value.unwrap_or_else(|| Value::str(inner)))
+}
+
+/// The value of [`Printed::open`] after a line, with so many parentheses open before it.
+fn open_after(line: &str, before: isize) -> Option<(isize, bool)> {
+    let open = before + line.matches('(').count() as isize - line.matches(')').count() as isize;
+    (open > 0 || !line.ends_with(')')).then_some((open, line.ends_with(')')))
+}
+
+impl Printed {
+    /// The fields, if it has any, and the attributes of the current section.
+    fn current(&mut self) -> Option<(Option<&mut Draft>, &mut Draft)> {
+        match self.section {
+            Section::Resource => Some((None, &mut self.resource)),
+            Section::Span => Some((None, &mut self.attributes)),
+            Section::Event => self.events.last_mut().map(|(fields, attributes)| (Some(fields), attributes)),
+            Section::Link => self.links.last_mut().map(|(fields, attributes)| (Some(fields), attributes)),
+            Section::Scope | Section::Other => None,
+        }
+    }
+
+    fn line(&mut self, at: At, line: &str, into: &mut Reading) {
+        let pair = |text: &str| {
+            text.split_once(": ")
+                .or(text.strip_suffix(':').map(|name| (name, "")))
+                .map(|(name, value)| (name.trim().to_owned(), value.to_owned()))
+        };
+        let (arrow, was_open) = (line.trim_start().strip_prefix("-> ").and_then(pair), self.open.take());
+        let field = line.strip_prefix("    ").and_then(pair).filter(|_| was_open.is_none());
+        if let Some(scope) = line
+            .strip_prefix("InstrumentationScope ")
+            .or(line.strip_prefix("InstrumentationLibrary "))
+            .filter(|scope| !scope.ends_with(':'))
+        {
+            let (name, version) = scope.split_once(' ').unwrap_or((scope, ""));
+            self.scope = Draft(vec![("name".into(), Value::str(name)), ("version".into(), Value::str(version))]);
+        } else if let Some((name, text)) = arrow {
+            match (self.current(), typed(&text)) {
+                (Some((_, attributes)), Some(value)) => {
+                    attributes.set(&name, value);
+                    self.open = open_after(&text, 0);
+                }
+                (Some((Some(fields), _)), None) => fields.set(&name, Value::str(&text)),
+                _ => {}
+            }
+        } else if let Some((name, text)) = field.filter(|_| self.section != Section::Other) {
+            match &mut self.span {
+                // The heading of the next span is missing.
+                Some((_, span)) if name == "Trace ID" && !span.0.is_empty() => {
+                    into.skipped.push(at, "a span without its heading, `Span #`");
+                }
+                Some((_, span)) => span.set(&name, Value::str(&text)),
+                None => {}
+            }
+        } else if let Some((open, was_closed)) =
+            was_open.filter(|_| !["Events:", "Links:"].contains(&line) && !line.starts_with("\t{"))
+        {
+            if let Some((_, attributes)) = self.current() {
+                attributes.append(&format!(
+                    "{}\n{}",
+                    if was_closed { ")" } else { "" },
+                    line.strip_suffix(')').unwrap_or(line)
+                ));
+            }
+            self.open = open_after(line, open);
+        } else if self.section == Section::Other {
+            into.ignored.logs += 1;
+        }
+    }
+
+    fn store(&mut self, spans: &mut SpanRecords, into: &mut Reading) {
+        let Some((at, mut span)) = self.span.take() else { return };
+        span.set("attributes", std::mem::take(&mut self.attributes).into_value());
+        span.set("events", super::with_attributes(std::mem::take(&mut self.events)));
+        span.set("links", super::with_attributes(std::mem::take(&mut self.links)));
+        span.set("resource", self.resource.clone().into_value());
+        span.set("scope", self.scope.clone().into_value());
+        spans.add(at.into(), &span.into_value(), None, into);
+    }
+}

@@ -1,0 +1,129 @@
+//! A timeline of operations for a terminal: one lane per process, one bar per operation.
+//!
+//! The axis shows the order of calls and returns, not their distance: every distinct time gets one step, so operations
+//! overlap in the picture if and only if they overlap in the history.
+
+use super::markup::shorten;
+use crate::outcome::{OperationStatus, ViolatingOperation};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The width without a terminal. Names and labels are not shortened then, but bars need not be as long as they can be.
+const PIPED: usize = 200;
+
+/// Draws the operations in at most `width` columns and marks the one with index `mark`.
+pub(crate) fn timeline(operations: &[ViolatingOperation], mark: Option<u64>, width: usize) -> String {
+    let moments: BTreeSet<i64> = operations.iter().flat_map(|op| [Some(op.call), op.ret]).flatten().collect();
+    let moments: BTreeMap<i64, usize> = moments.into_iter().zip(0..).collect();
+    let mut lanes: BTreeMap<&str, Vec<&ViolatingOperation>> = BTreeMap::new();
+    for operation in operations {
+        lanes.entry(&operation.process).or_default().push(operation);
+    }
+    // Without a terminal, nothing is shortened.
+    let longest_name = if width == usize::MAX { width } else { 16 };
+    let name_width = lanes.keys().map(|name| name.chars().count()).max().unwrap_or(0).min(longest_name);
+    let step = step_width(operations, &moments, width.min(PIPED).saturating_sub(name_width + 6));
+    let mut out = String::new();
+    for (name, lane) in lanes {
+        let mut line = String::new();
+        let mut rest = Vec::new();
+        for operation in lane {
+            let from = moments[&operation.call] * step;
+            let to = operation.ret.map_or(moments.len() * step, |ret| moments[&ret] * step);
+            let mark = if Some(operation.index) == mark { " ✗" } else { "" };
+            let bar = bar(operation, to - from + 1) + mark;
+            let used = line.chars().count();
+            if used > from {
+                // Concurrent operations of one process get separate lines.
+                rest.push((from, bar));
+                continue;
+            }
+            line.extend(std::iter::repeat_n(' ', from - used));
+            line.push_str(&bar);
+        }
+        let short: String = name.chars().take(longest_name).collect();
+        out.push_str(&format!("  {short:<name_width$}  {line}\n"));
+        for (from, bar) in rest {
+            out.push_str(&format!("  {:<name_width$}  {}{bar}\n", "", " ".repeat(from)));
+        }
+    }
+    out
+}
+
+/// The label of a bar.
+pub(crate) fn label(operation: &ViolatingOperation) -> String {
+    if let Some(words) = operation.own_words() {
+        return shorten(&words, 60);
+    }
+    let mut text = operation.function.clone();
+    if !operation.input.is_nil() {
+        text.push_str(&format!(" {}", operation.input));
+    }
+    match operation.status {
+        OperationStatus::Info => text.push_str(" → ?"),
+        OperationStatus::Fail => text.push_str(" → failed"),
+        OperationStatus::Ok if operation.output.is_nil() && !operation.input.is_nil() => {}
+        OperationStatus::Ok => text.push_str(&format!(" → {}", operation.output)),
+    }
+    shorten(&text, 40)
+}
+
+fn bar(operation: &ViolatingOperation, width: usize) -> String {
+    let label = label(operation);
+    let inner = width.saturating_sub(2);
+    let pad = inner.saturating_sub(label.chars().count() + 2);
+    let (left, right) = (pad / 2, pad - pad / 2);
+    let end = if operation.ret.is_some() { '┤' } else { '…' };
+    format!("├{} {label} {}{end}", "─".repeat(left), "─".repeat(right))
+}
+
+/// The number of columns of each step, such that each label fits its bar if the width allows.
+fn step_width(operations: &[ViolatingOperation], moments: &BTreeMap<i64, usize>, width: usize) -> usize {
+    let needed = operations.iter().map(|operation| {
+        let steps = operation.ret.map_or(moments.len(), |ret| moments[&ret]) - moments[&operation.call];
+        (label(operation).chars().count() + 5).div_ceil(steps.max(1))
+    });
+    let fits = width / moments.len().max(1);
+    needed.max().unwrap_or(1).min(fits.max(1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::outcome::Value;
+
+    fn operation(
+        index: u64,
+        process: &str,
+        f: &str,
+        output: Option<i64>,
+        call: i64,
+        ret: Option<i64>,
+    ) -> ViolatingOperation {
+        ViolatingOperation {
+            index,
+            process: process.into(),
+            function: f.into(),
+            input: if f == "write" { Value::Int(1) } else { Value::Nil }.into(),
+            output: output.map_or(Value::Nil, Value::Int).into(),
+            call,
+            ret,
+            status: if ret.is_some() { OperationStatus::Ok } else { OperationStatus::Info },
+            ..ViolatingOperation::default()
+        }
+    }
+
+    #[test]
+    fn bars_overlap_as_operations_do() {
+        let operations = [
+            operation(0, "c1", "write", None, 1, Some(3)),
+            operation(1, "c2", "read", Some(2), 2, Some(4)),
+            operation(2, "c3", "write", None, 3, None),
+        ];
+        let expected =
+            "  c1  ├─── write 1 ───┤\n  c2          ├── read → 2 ───┤ ✗\n  c3                  ├─ write 1 → ? ─…\n";
+        assert_eq!(timeline(&operations, Some(1), 80), expected);
+        // An operation that is concurrent with another one of its process has a line of its own.
+        let operations = operations.map(|operation| ViolatingOperation { process: "c".into(), ..operation });
+        assert!(timeline(&operations, Some(1), 80).contains("read → 2 ───┤ ✗\n"));
+    }
+}

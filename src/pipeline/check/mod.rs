@@ -1,0 +1,19 @@
+//! Checks histories and the operations in spans, and explains their violations.
+
+pub(super) mod acknowledgments;
+pub(super) mod clocks;
+pub(super) mod faults;
+pub(super) mod histories;
+pub(super) mod merge;
+pub(super) mod once;
+pub(super) mod own_model;
+pub(super) mod promises;
+pub(super) mod recorded_run;
+pub(super) mod replays;
+pub(super) mod request;
+pub(super) mod results;
+pub(super) mod spans;
+pub(super) mod suggest;
+pub(super) mod unread;
+pub(super) mod why;
+pub(super) mod workload;

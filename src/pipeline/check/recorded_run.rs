@@ -1,0 +1,77 @@
+//! What the folder of a run of real processes adds to the check of its files.
+
+use super::acknowledgments;
+use super::request::known_as;
+use crate::formats::json_value;
+use crate::harness::RunManifest;
+use crate::outcome::{Circumstances, FullReport, RemarkKind, Unknown};
+use crate::pipeline::{CheckOptions, CheckRequest};
+use causet_checkers::history::Value;
+use causet_checkers::models;
+use std::path::Path;
+
+impl CheckOptions {
+    pub(crate) fn add_early_acknowledgment(&self, input: &str, description: &str, report: &mut FullReport) {
+        let known_as = &known_as(&self.folder, input);
+        let about = Circumstances { check: &self.name, input, known_as, ..Circumstances::default() };
+        self.add(vec![acknowledgments::violated(&about, description)], report);
+    }
+}
+
+impl CheckRequest {
+    /// The request for a file that `causet run` or `causet probe` has written: what the user left open is as in that run.
+    /// If that run was inconclusive, so is the report.
+    pub(crate) fn of_recorded_run(&self, input: &str, report: &mut FullReport) -> Option<Self> {
+        let run = note_recorded_run(input, input, report)?;
+        if let Some(description) = &run.early_acknowledgment {
+            self.options.add_early_acknowledgment(input, description, report);
+        }
+        let mut request = self.clone();
+        request.options.model = request.options.model.or_else(|| run.model.clone());
+        let id = |model: Option<&str>| model.map(|id| models::find(id).map_or(id, |entry| entry.id).to_owned());
+        let is_same_model = id(request.options.model.as_deref()) == id(run.model.as_deref());
+        for (name, text) in run.model_options.iter().filter(|_| is_same_model) {
+            if self.options.model_options.iter().all(|(given, _)| given != name) {
+                let value = json_value(text).unwrap_or_else(|| Value::str(text));
+                request.options.model_options.push((name.clone(), value));
+                report.remark(input, RemarkKind::Assumption, [format!("--model-option {name}={text}, as in the run")]);
+            }
+        }
+        if self.follows_workload && !run.properties.is_empty() {
+            let text =
+                format!("a run of the workload {}, to be checked for {}", run.workload, run.properties.join(" and "));
+            report.remark(input, RemarkKind::Assumption, [text]);
+            request.options.properties = run.properties;
+            request.follows_workload = false;
+        }
+        Some(request)
+    }
+}
+
+/// The run that has written a file of this input, if there is one. The report says if it was inconclusive, or can't be read.
+pub(crate) fn note_recorded_run(file: &str, input: &str, report: &mut FullReport) -> Option<RunManifest> {
+    let run = RunManifest::beside(Path::new(file))?;
+    let run = run.map_err(|error| report.remark(input, RemarkKind::Warning, [format!("not used: {error}")])).ok()?;
+    report.cause = report.cause.take().or_else(|| run.inconclusive.clone());
+    Some(run)
+}
+
+/// The run that has written this file, if its manifest can be read.
+pub(crate) fn run_of(file: &str) -> Option<RunManifest> {
+    RunManifest::beside(Path::new(file))?.ok()
+}
+
+/// Why the files of a run can't decide a property.
+pub(crate) fn undecidable(run: Option<&RunManifest>, property: &str) -> Option<Unknown> {
+    without_final_reads(property).filter(|_| run.is_some_and(RunManifest::lacks_final_reads))
+}
+
+/// Why a property has no verdict in a run that ended early, if it takes the last read of a process for the final state.
+pub(crate) fn without_final_reads(property: &str) -> Option<Unknown> {
+    matches!(property, "durable" | "eventual")
+        .then(|| Unknown::new("missing-data", "the run ended before its final reads"))
+}
+
+pub(crate) fn options(model: &str, properties: &[String]) -> CheckOptions {
+    CheckOptions { model: Some(model.to_owned()), properties: properties.to_vec(), ..CheckOptions::default() }
+}

@@ -1,0 +1,167 @@
+//! Checks the operations that spans carry.
+
+use super::request::{CheckOptions, Source};
+use crate::calls::Family;
+use crate::config::FailOn;
+use crate::extract::{self, Doubt, Extraction};
+use crate::formats::json_value;
+use crate::outcome::{Answer, CheckResult, FullReport, InputError, Reason, Unknown};
+use crate::pipeline::Context;
+use crate::pipeline::inputs::undecided::Proviso;
+use crate::store::SpanStore;
+use causet_checkers::Shrink;
+use causet_checkers::history::{History, Value};
+use std::collections::BTreeSet;
+
+/// Describes the spans that do not say whether they failed, and have no status of an operation in its place.
+fn undecided(spans: &SpanStore) -> Option<String> {
+    let (function, status) = (spans.key("causet.op.f"), spans.key("causet.op.status"));
+    let rows = spans.undecided_spans().ones().map(|span| spans.span(span));
+    // Without such attributes, rules may make an operation of any span.
+    let rows = rows.filter(|span| function.is_none_or(|key| span.attribute(key).is_some()));
+    spans.describe_undecided(
+        rows.filter(|span| status.is_none_or(|key| span.attribute(key).is_none())).map(|span| span.index()),
+    )
+}
+
+impl CheckOptions {
+    pub(crate) fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut FullReport) {
+        let mut extraction = extract::extraction(spans, &self.rules, &json_value, None);
+        let id = |span: usize| format!("span {:016x}", spans.span(span).id());
+        if let Some((span, first, second)) = &extraction.conflict {
+            let message = format!(
+                "the rules `{first}` and `{second}` make different operations of this span; narrow one of them"
+            );
+            report.errors.push(InputError { path: source.input.to_owned(), position: Some(id(*span)), message });
+            return;
+        }
+        let history = extraction.history().beginning_late();
+        let refused = extraction.refused.first().map(|(span, reason)| format!("{}: {reason}", id(*span)));
+        let lost = source.lost.or(refused).or_else(|| extraction.blind.first().cloned());
+        let idle = || Some(format!("no span matches {}, which is not `optional`", extraction.idle.as_ref()?));
+        // A node that crashes loses its last spans, but the clients of a run have recorded every operation.
+        let may_lack_operations = source.run.as_ref().is_none_or(|run| run.servers_trace_operations);
+        let orphan = || may_lack_operations.then(|| missing_parent(spans)).flatten();
+        let unread = || Proviso::denial(spans, context.reading());
+        let lost = lost.or_else(|| {
+            orphan().or_else(idle).or_else(unread).or_else(|| undecided(spans)).filter(|_| !history.is_empty())
+        });
+        let source = Source { spans: Some(spans), lost, ..source };
+        let first = report.results.len();
+        self.each_property(&history, &source, context, report);
+        let disputes = self.disputes(&extraction, &source, context, &report.results[first..]);
+        extraction.doubts.extend(disputes);
+        if let Some(input) = report.inputs.iter_mut().rfind(|input| input.path == source.input) {
+            input.operations = history.len() as u64;
+            extraction.unusable().into_iter().for_each(|(span, reason)| input.skipped.push(id(span), reason));
+        }
+        for result in &mut report.results[first..] {
+            state_assumptions(result, &history, &extraction);
+            if let Some(doubt) = extraction.doubts.first() {
+                let detail = format!("{}: {}; `lenient` checks the rest", id(doubt.span), doubt.reason);
+                self.withhold(result, &history, &extraction.doubts, detail);
+            }
+        }
+    }
+
+    /// A span with the status error counts as pending. If the output that it records would be a violation, the error may
+    /// only mean "not found", and the key must not hold.
+    fn disputes(
+        &self,
+        extraction: &Extraction,
+        source: &Source<'_>,
+        context: &Context,
+        known: &[CheckResult],
+    ) -> Vec<Doubt> {
+        if extraction.disputed().next().is_none() {
+            return Vec::new();
+        }
+        let mut trusted = FullReport::default();
+        let options = Self { shrink: Shrink::Off, fail_fast: false, ..self.clone() };
+        options.each_property(
+            &extraction.history_with_disputed_outputs().beginning_late(),
+            source,
+            context,
+            &mut trusted,
+        );
+        let (before, after) = (failing_keys(known), failing_keys(&trusted.results));
+        let is_new = |key: &Value| [key, &Value::Nil].iter().any(|key| after.contains(key) && !before.contains(key));
+        let reason =
+            "it has the status error, and its output does not fit the other operations; set `causet.op.status`";
+        let disputed = extraction.disputed().filter(|(_, key)| is_new(key));
+        disputed.map(|(span, key)| Doubt::unverified(span, vec![key.clone()], reason.to_owned())).collect()
+    }
+
+    /// Lists the keys in doubt as undecided, and takes back a verdict that they hold.
+    fn withhold(&self, result: &mut CheckResult, history: &History, doubts: &[Doubt], detail: String) {
+        let mut keys: BTreeSet<&Value> =
+            doubts.iter().flat_map(|doubt| &doubt.keys).filter(|key| !key.is_nil()).collect();
+        let checked: BTreeSet<&Value> = history.operations().iter().map(|operation| &operation.key).collect();
+        result.partitions += keys.difference(&checked).count() as u64;
+        let violated = result.counterexamples.iter().filter_map(|example| example.partition.as_deref());
+        for key in violated.chain(result.undecided_keys.iter().map(|key| &**key)) {
+            keys.remove(key);
+        }
+        let added = keys.len() as u64;
+        result.undecided_keys.extend(keys.into_iter().cloned().map(Into::into));
+        match result.answer {
+            Answer::Violated => {
+                // A baseline that accepts the violation must not accept what was not checked, even if its key is unknown.
+                result.undecided +=
+                    added.max(u64::from(doubts.iter().any(|doubt| doubt.keys.is_empty()) && result.undecided == 0));
+                result.undecided_counts |= self.fail_on != FailOn::Never && !self.lenient;
+            }
+            Answer::Holds if self.lenient => {}
+            Answer::Holds | Answer::Empty => {
+                result.answer = Answer::Unknown;
+                result.cause = Some(Unknown::new("missing-data", detail));
+                result.measures.clear();
+            }
+            Answer::Unknown => result.counts = self.fail_on != FailOn::Never && (result.counts || !self.lenient),
+            Answer::Error => {}
+        }
+        for level in result.levels.iter_mut().filter(|level| level.answer == Answer::Holds && !self.lenient) {
+            level.answer = Answer::Unknown;
+            level.is_limit = false;
+            level.measures.clear();
+        }
+    }
+}
+
+/// The keys that do not hold; nil if a result that does not hold names none.
+fn failing_keys(results: &[CheckResult]) -> BTreeSet<Value> {
+    let mut keys = BTreeSet::new();
+    for result in results.iter().filter(|result| matches!(result.answer, Answer::Violated | Answer::Unknown)) {
+        let operations = result.counterexamples.iter().flat_map(|example| &example.operations);
+        let named = operations.filter_map(|operation| operation.key.as_ref()).chain(&result.undecided_keys);
+        let named: Vec<Value> = named.map(|key| (**key).clone()).collect();
+        keys.extend(if named.is_empty() { vec![Value::Nil] } else { named });
+    }
+    keys
+}
+
+/// Begins each explanation with what was assumed about its operations.
+fn state_assumptions(result: &mut CheckResult, history: &History, extraction: &Extraction) {
+    for example in &mut result.counterexamples {
+        let mut stated = BTreeSet::new();
+        let mut assumed = Vec::new();
+        for from in example.operations.iter().map(|operation| operation.index) {
+            let texts = history.position(from as usize).and_then(|span| extraction.assumptions.get(&(span as usize)));
+            let texts = texts.into_iter().flatten().filter(|text| stated.insert(*text));
+            assumed.extend(texts.map(|text| Reason {
+                kind: "assumption".to_owned(),
+                from,
+                to: None,
+                text: text.to_string(),
+            }));
+        }
+        example.because.splice(0..0, assumed);
+    }
+}
+
+/// A span that is missing although a child of it is there: it may have carried an operation.
+pub(crate) fn missing_parent(spans: &SpanStore) -> Option<String> {
+    let family = Family::new(spans);
+    let orphan = family.orphans(spans).next()?;
+    Some(format!("span {:016x}, the parent of span {:016x}, is missing", orphan.parent(), orphan.id()))
+}

@@ -1,0 +1,138 @@
+//! What the model has not read of a history. With `unknown-fields = "deny"`, it makes the verdict unknown; otherwise it is the
+//! verdict's condition.
+
+use super::request::{CheckOptions, Source};
+use crate::external::ModelSession;
+use crate::formats::UnknownFields;
+use crate::outcome::{CheckResult, FullReport, RemarkKind, Unknown, UnreadField, UnreadKind};
+use crate::pipeline::Context;
+use crate::store::ReadPosition;
+use causet_checkers::Prepared;
+use causet_checkers::history::History;
+
+/// Names in documents may be data, and as many as there are operations.
+const MAX_PARTS: usize = 20;
+const DOCUMENT_ADVICE: [&str; 2] = [
+    "# no read returned such an input whole. If it has the arguments of the call, give `input` the path of the value,",
+    "# such as \"input.value\" or \"args.1\", and each condition a role. If it is stored as it is, `ignore` says so",
+];
+
+/// Why these fields allow no definite verdict, if so.
+pub(crate) fn obstacle(fields: &[UnreadField], context: &Context) -> Option<Unknown> {
+    let denies = context.reading().unknown_fields == UnknownFields::Deny;
+    let first = fields.iter().find(|field| denies || field.kind == UnreadKind::Suspect)?;
+    let position = if first.position.is_empty() { String::new() } else { format!("{}: ", first.position) };
+    let (noun, verb) = if fields.len() == 1 { ("field", "is") } else { ("fields", "are") };
+    // Otherwise one setting may give a verdict that rests on the other fields.
+    let deny = if denies { "" } else { "set `unknown-fields = \"deny\"`, and " };
+    let detail = format!(
+        "{position}the {noun} {} {verb} not understood; {deny}use `key`, `roles`, `words` or `ignore` in [history]",
+        UnreadField::names(fields)
+    );
+    Some(Unknown::new("missing-data", detail))
+}
+
+impl CheckOptions {
+    /// Why a built-in model can give no verdict: `cause`, or else what is unread. Adds the unread fields to the report.
+    pub(crate) fn unless_unread(
+        &self,
+        cause: Option<Unknown>,
+        (history, prepared): (&History, Option<&Prepared<'_>>),
+        source: &Source<'_>,
+        context: &Context,
+        report: &mut FullReport,
+    ) -> Option<Unknown> {
+        let cause = cause.or_else(|| Some(Unknown::new("missing-data", source.unread.clone()?)));
+        let fields = source.unread_by(history, prepared, context);
+        let obstacle = obstacle(&fields, context);
+        if cause.is_none() || obstacle.is_some() {
+            self.note_unread(source.input, fields, context, report);
+        }
+        cause.or(obstacle)
+    }
+
+    /// Adds the fields that the results of this check wait for, or rest on.
+    pub(crate) fn note_unread(
+        &self,
+        input: &str,
+        mut fields: Vec<UnreadField>,
+        context: &Context,
+        report: &mut FullReport,
+    ) {
+        if obstacle(&fields, context).is_none() {
+            // The reader has named its guesses among its assumptions.
+            fields.retain(|field| field.kind != UnreadKind::Guessed);
+            fields.iter_mut().for_each(|field| field.settings.clear());
+            let advice = "`ignore` in [history] declares that, and `--unknown-fields deny` shows other meanings";
+            let warning = UnreadField::irrelevant(&Vec::from_iter(&fields));
+            let warning = warning.map(|sentence| format!("the verdict is right only if {sentence}; {advice}"));
+            report.remark(input, RemarkKind::Warning, warning);
+        }
+        for field in &mut fields {
+            input.clone_into(&mut field.input);
+            field.check.clone_from(&self.name);
+        }
+        report.add_unread(fields);
+    }
+}
+
+impl Source<'_> {
+    /// The fields that the reader has left, and the inputs and outputs that a built-in model does not look at.
+    fn unread_by(&self, history: &History, prepared: Option<&Prepared<'_>>, context: &Context) -> Vec<UnreadField> {
+        let Some(mut fields) = self.fields.map(<[UnreadField]>::to_vec) else { return Vec::new() };
+        // Jepsen defines what `:value` is.
+        let is_jepsen = self.surroundings.file.is_some_and(|(_, format)| format.starts_with("jepsen"));
+        for (index, part) in prepared.filter(|_| !is_jepsen).map(Prepared::unread_values).unwrap_or_default() {
+            let field = format!("{}.{part}", history.function(index as usize));
+            if !context.reading().ignores(&field) {
+                let position = self.position(history, index).unwrap_or_default();
+                let settings = vec![format!(
+                    "# the model does not check this {part}; `key` or `operations` can give it a meaning"
+                )];
+                fields.push(filled!(UnreadField { field, position, settings }));
+            }
+        }
+        let parts = prepared.filter(|_| !is_jepsen).map(Prepared::unconfirmed_parts).unwrap_or_default();
+        let parts = parts
+            .into_iter()
+            .map(|(name, index)| (format!("{}.input.{name}", history.function(index as usize)), index));
+        let mut settings = DOCUMENT_ADVICE.map(str::to_owned).to_vec();
+        for (field, index) in parts.filter(|(field, _)| !context.reading().ignores(field)).take(MAX_PARTS) {
+            let (position, settings) =
+                (self.position(history, index).unwrap_or_default(), std::mem::take(&mut settings));
+            fields.push(filled!(UnreadField { field, position, settings }));
+        }
+        fields
+    }
+
+    /// The fields that a model of the user's has not read so far.
+    pub(crate) fn unread_in(&self, session: &ModelSession) -> Vec<UnreadField> {
+        let mut fields = self.fields.unwrap_or_default().to_vec();
+        fields.retain(|field| field.kind == UnreadKind::Guessed || !session.has_read(&field.field));
+        // A program need not say which fields it reads.
+        for field in fields.iter_mut().filter(|field| session.needs.fields && field.kind == UnreadKind::Suspect) {
+            field.kind = UnreadKind::Plain;
+        }
+        fields
+    }
+
+    /// Where an operation is in its file.
+    fn position(&self, history: &History, index: u32) -> Option<String> {
+        // Otherwise positions are those of spans, or of the rows of a partition.
+        self.surroundings.file?;
+        let position =
+            Some(ReadPosition::from_bits(history.position(index as usize)?)).filter(|it| it.get().is_some())?;
+        let file = position.input().and_then(|at| self.files.get(at));
+        Some(format!("{}{position}", file.map(|file| format!("{file}, ")).unwrap_or_default()))
+    }
+
+    /// Begins the cause of an unknown verdict with the position of the operation that it quotes.
+    pub(crate) fn locate_doubt(&self, result: &mut CheckResult, history: &History, prepared: &Prepared<'_>) {
+        let Some(cause) = result.cause.as_mut() else { return };
+        if let Some(position) =
+            prepared.doubted_operation(&cause.detail).and_then(|index| self.position(history, index))
+        {
+            cause.detail = format!("{position}: {}", cause.detail);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! Converts spans that do not fit into memory, piece by piece: in the order of the inputs, or with a filter by partitions.
+
+use super::Partitions;
+use crate::formats::{Format, Writes};
+use crate::pipeline::inputs::pushdown::{Catalog, Scale};
+use crate::pipeline::inputs::read::scan_until_failure;
+use crate::pipeline::{Context, Data, Filter, Inputs, OutputFile};
+use crate::store::SpanStore;
+use crate::units::show_count;
+use std::io::{self, BufWriter, Write};
+use std::path::{Path, PathBuf};
+
+/// Where the pieces go.
+enum Sink<'a> {
+    Output,
+    File(OutputFile),
+    /// A file for each piece, of which so many are written.
+    Folder(&'a Path, usize),
+}
+
+impl<'a> Sink<'a> {
+    fn open(format: &Format, path: Option<&'a Path>, context: &Context) -> io::Result<Self> {
+        let id = format.entry.id;
+        match (path, format.concatenates) {
+            (None, true) => Ok(Self::Output),
+            (Some(path), true) => OutputFile::create(path).map(Self::File),
+            (Some(path), false) if !path.exists() => {
+                context.note(&format!(
+                    "one file of {id} would not fit into memory; {} becomes a folder of files",
+                    path.display()
+                ));
+                std::fs::create_dir(path).map(|()| Self::Folder(path, 0))
+            }
+            _ => Err(io::Error::other(format!(
+                "one file of {id} would not fit into memory; give a new path, which becomes a folder, or raise --max-memory"
+            ))),
+        }
+    }
+
+    fn write(&mut self, format: &Format, piece: &SpanStore, output: &mut (dyn Write + Send)) -> io::Result<()> {
+        let write = |to: &mut (dyn Write + Send)| {
+            let mut to = BufWriter::with_capacity(1 << 20, to);
+            format.write_spans(piece, &mut to).and_then(|()| to.flush())
+        };
+        match self {
+            // A reader such as `head` may have seen enough.
+            Self::Output => write(output).or_else(|error| match error.kind() {
+                io::ErrorKind::BrokenPipe => Ok(()),
+                _ => Err(error),
+            }),
+            Self::File(file) => write(file),
+            Self::Folder(folder, files) => {
+                let ending = format.entry.id.rsplit('-').next().unwrap_or_default();
+                let mut file = OutputFile::create(&folder.join(format!("part-{files:05}.{ending}")))?;
+                *files += 1;
+                write(&mut file).and_then(|()| file.finish())
+            }
+        }
+    }
+
+    fn finish(&mut self) -> io::Result<()> {
+        if let Self::File(file) = std::mem::replace(self, Self::Output) { file.finish() } else { Ok(()) }
+    }
+
+    /// A part of the spans must not pass for all.
+    fn discard(self) {
+        if let Self::Folder(folder, _) = self {
+            let _ = std::fs::remove_dir_all(folder);
+        }
+    }
+}
+
+/// What a conversion in pieces has done.
+#[doc(hidden)]
+pub struct Converted {
+    /// The account of the inputs.
+    pub data: Data,
+    pub written_spans: usize,
+    pub lost_logs: usize,
+}
+
+/// Writes the selected traces in each format, to its path or to `output`. `None` if the inputs fit into memory, or if a format
+/// needs all at once. If a limit is reached, or there is no span, no file is left.
+#[doc(hidden)]
+pub fn convert_in_pieces(
+    (inputs, filter): (&Inputs, &Filter),
+    targets: &[(&'static Format, Option<PathBuf>)],
+    output: &mut (dyn Write + Send),
+    (scale, folder): (Scale, &Path),
+    context: &Context,
+) -> Option<Result<Converted, String>> {
+    (filter.trace.is_none() && targets.iter().all(|(format, _)| matches!(format.writes, Writes::Spans(_))))
+        .then_some(())?;
+    let mut catalog = Catalog::of(inputs, &[], context)?;
+    let spans = show_count(catalog.excess((inputs, scale, context))?);
+    context.note(&format!("about {spans} spans do not fit into memory; they are converted piece by piece"));
+    let failure = |path: &Option<PathBuf>, error: io::Error| {
+        format!("{}: {error}", path.as_ref().map_or("standard output".into(), |path| path.to_string_lossy()))
+    };
+    let mut sinks = Vec::new();
+    let mut convert = || {
+        for (format, path) in targets {
+            sinks.push(Sink::open(format, path.as_deref(), context).map_err(|error| failure(path, error))?);
+        }
+        let mut written_spans = 0;
+        let (data, lost_logs) = each_piece((&mut catalog, filter), (inputs, scale, context), folder, |piece| {
+            written_spans += piece.len();
+            let mut each = sinks.iter_mut().zip(targets).filter(|_| !piece.is_empty());
+            each.try_for_each(|(sink, (format, path))| {
+                sink.write(format, piece, output).map_err(|error| failure(path, error))
+            })
+        })?;
+        for (sink, (format, path)) in
+            sinks.iter_mut().zip(targets).filter(|_| written_spans > 0 && context.stopped().is_none())
+        {
+            sink.finish().map_err(|error| failure(path, error))?;
+            crate::pipeline::traces::convert::note_losses(&data, format, context);
+        }
+        Ok(Converted { data, written_spans, lost_logs })
+    };
+    let converted = convert();
+    sinks.into_iter().for_each(Sink::discard);
+    Some(converted)
+}
+
+/// Returns the account of the inputs, and the number of log records that the pieces lack.
+fn each_piece(
+    (catalog, filter): (&mut Catalog, &Filter),
+    how: (&Inputs, Scale, &Context),
+    folder: &Path,
+    mut write: impl FnMut(&SpanStore) -> Result<(), String> + Send,
+) -> Result<(Data, usize), String> {
+    let ((inputs, scale, context), mut filter) = (how, filter.clone());
+    if filter.is_empty() {
+        let piece_spans = scale.partition_spans.min(4 * scale.piece_spans as u64) as usize;
+        let (mut data, mut rest) =
+            scan_until_failure(&catalog.places, inputs, context, piece_spans, |piece| write(&piece.distinct().0))?;
+        data.errors.splice(0..0, catalog.errors.iter().cloned());
+        return Ok((data, rest.logs.kept().len()));
+    }
+    let narrowed = &catalog.narrowed(&mut filter, how);
+    let count = catalog.partitions(how, folder).unwrap_or(1);
+    let (partitions, mut data) = Partitions::new((catalog, count), (inputs, scale, narrowed), folder, None)?;
+    partitions.each((inputs, context), &mut data.inputs, |spans| write(&filter.whole_traces(spans)?))?;
+    Ok((data, 0))
+}

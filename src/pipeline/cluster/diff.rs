@@ -1,0 +1,40 @@
+//! Compares two groups of traces that do not fit into memory together.
+
+use super::{Job, in_partitions};
+use crate::outcome::{Analysis, Changes, FullReport};
+use crate::pipeline::traces::diff::{DiffOptions, add_changes};
+use crate::pipeline::{AnalyzeOptions, Context, Inputs, Scale};
+use crate::root_cause;
+use std::path::Path;
+
+/// As [`full_diff`](crate::pipeline::full_diff), if the inputs do not fit into memory together. Without a `base`, the options divide the head.
+/// The temporary files are in the folder of `spill`.
+#[doc(hidden)]
+pub fn diff_in_partitions(
+    (head, base): (&Inputs, &[String]),
+    options: &DiffOptions,
+    spill: (Scale, &Path),
+    context: &Context,
+) -> Option<Result<FullReport, String>> {
+    let DiffOptions { filter, division, fail_on } = options;
+    let options = &AnalyzeOptions { filter: filter.clone(), fail_on: *fail_on, ..AnalyzeOptions::default() };
+    let job = Job { is_diff: true, by: division.as_ref(), ..Job::new(options, (head, base)) };
+    Some(in_partitions(job, spill, context)?.map(|(mut report, base)| {
+        report.filtered.iter_mut().for_each(|filtered| filtered.findings = 0);
+        "diff".clone_into(&mut report.command);
+        report.inputs.splice(..0, base);
+        let Analysis { mut findings, root_causes, compared, changes, tables, .. } =
+            std::mem::take(&mut report.analysis);
+        findings.retain(|finding| finding.rule == root_cause::PASSING.id);
+        report.analysis = Analysis { findings, root_causes, compared, ..Analysis::default() };
+        if let Some((changes, tables)) = changes.zip(tables) {
+            add_changes(
+                Changes { distinctions: tables.distinctions, timeline: tables.timeline, ..changes },
+                filter,
+                &mut report,
+            );
+        }
+        report.note_losses();
+        report
+    }))
+}

@@ -1,0 +1,123 @@
+//! Answers a query while its inputs are read: files with an index are aggregated batch by batch, and only in the needed columns.
+//! Other inputs that do not fit into memory are aggregated partition by partition.
+
+use crate::formats::traces::parquet::{Sweep, TraceBatch, WantedTraces};
+use crate::outcome::{FullReport, Report};
+use crate::pipeline::inputs::pushdown::{Catalog, Scale};
+use crate::pipeline::traces::query::{QueryOptions, QueryTally, query};
+use crate::pipeline::{Context, Done, Inputs};
+use crate::store::{SpanStore, Synopsis, trace_key};
+use foldhash::HashSet;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+/// With more, the spans of a trace are all over the files, and batches would take quadratic time.
+const MAX_READS_PER_GROUP: f64 = 8.0;
+/// A store that changes this often under a query is read at once.
+const MAX_ATTEMPTS: usize = 16;
+
+/// Like [`query`] of what [`read`](crate::pipeline::read) returns. `known` gets the account of the inputs as soon as there is one.
+///
+/// # Errors
+/// Those of [`query`].
+#[doc(hidden)]
+pub fn query_inputs(
+    inputs: &Inputs,
+    options: &QueryOptions,
+    scale: Scale,
+    known: &dyn Fn(Report),
+    context: &Context,
+) -> Result<FullReport, String> {
+    options.parse()?;
+    let (filter, how) = (&options.filter, (inputs, scale, context));
+    let mut damaged: Vec<PathBuf> = Vec::new();
+    let data = loop {
+        let Some(mut catalog) = Catalog::of(inputs, &damaged, context) else {
+            break crate::pipeline::read(inputs, context);
+        };
+        let is_few = |catalog: &Catalog| {
+            let near = catalog.indexed.iter().map(|file| file.spans_near(&[filter.period(catalog.synopsis.latest)]));
+            filter.has_period() && near.sum::<u64>() <= 10 * scale.small_spans
+        };
+        let may_sweep = filter.trace.is_none() && catalog.indexed_spans() > catalog.other_spans();
+        let may_select = filter.narrows() && catalog.suits(filter, scale);
+        if may_sweep && !(may_select && is_few(&catalog)) && damaged.len() < MAX_ATTEMPTS {
+            match in_batches(&catalog, options, how) {
+                Ok(Some(report)) => return report,
+                Ok(None) => {}
+                Err(file) => {
+                    damaged.push(catalog.indexed[file].path().to_owned());
+                    continue;
+                }
+            }
+        }
+        // Only all candidates together show whether the beginning of an id is ambiguous.
+        let selecting = (inputs, if filter.trace.is_some() { scale.unlimited() } else { scale }, context);
+        if let Some(data) = may_select.then(|| catalog.read_selected(filter, false, selecting)).flatten() {
+            break data;
+        }
+        let folder = std::env::temp_dir();
+        if let Some(partitions) = catalog.partitions(how, &folder) {
+            let mut tally = QueryTally::new(options)?;
+            let add = |spans: &SpanStore| tally.add(spans, scale.exact_durations);
+            let (partitions, mut data) = super::Partitions::new((&catalog, partitions), how, &folder, None)?;
+            partitions.each((inputs, context), &mut data.inputs, add)?;
+            return tally.finish(&data, scale.exact_durations, context);
+        }
+        break catalog.read_whole(inputs, context);
+    };
+    known(data.report("query"));
+    query(&data, options, context)
+}
+
+/// `None` if batches do not suit the files. An error is the position of a file that is damaged, or has changed.
+fn in_batches(
+    catalog: &Catalog,
+    options: &QueryOptions,
+    how: (&Inputs, Scale, &Context),
+) -> Result<Option<Result<FullReport, String>>, usize> {
+    let (_, scale, context) = how;
+    // The traces of the other files, such as the open segment of a store, are the last batch.
+    let (mut keys, mut synopsis) = (HashSet::default(), catalog.synopsis.clone());
+    catalog.scan_others(how, |piece| {
+        keys.extend(piece.traces().iter().map(|id| trace_key(*id)));
+        synopsis.merge(Synopsis::of(&piece));
+    });
+    let (excluded, synopsis) = (WantedTraces::new(keys.clone(), false, Default::default()), Arc::new(synopsis));
+    let sweep = Sweep::new(&catalog.indexed, &excluded)?;
+    let Some(mut tally) = QueryTally::new(options).ok().filter(|_| sweep.reads_per_group() <= MAX_READS_PER_GROUP)
+    else {
+        return Ok(None);
+    };
+    let (needs, contradiction_fails) = (tally.outline_needs(context), context.reading().spans.contradiction_fails());
+    let period = [options.filter.period(synopsis.latest)];
+    let skips = options.filter.has_period() && catalog.indexed_spans() >= scale.small_spans;
+    let mut duplicates = vec![0; catalog.indexed.len()];
+    for batch in (0..sweep.batches()).take_while(|_| context.stopped().is_none()) {
+        context.at("aggregating", Done::Items(batch as u64, sweep.batches() as u64));
+        if skips && !sweep.overlaps(batch, &period) {
+            continue;
+        }
+        let mut spans = match sweep.read(batch, needs.as_ref())? {
+            TraceBatch::Outlines(spans) => spans,
+            TraceBatch::Whole(spans, files) => {
+                let (mut spans, by_input) = spans.distinct();
+                files.into_iter().zip(by_input).for_each(|(file, count)| duplicates[file] += count);
+                spans.settle_contradictions(contradiction_fails);
+                spans
+            }
+        };
+        spans.set_synopsis(&synopsis);
+        if let Err(message) = tally.add(&spans, scale.exact_durations) {
+            return Ok(Some(Err(message)));
+        }
+    }
+    let Some(mut data) = catalog.read(keys, false, how) else { return Ok(None) };
+    data.spans.set_synopsis(&synopsis);
+    for (file, count) in catalog.indexed.iter().zip(duplicates).filter(|(_, count)| *count > 0) {
+        let name = file.path().display().to_string();
+        data.inputs.iter_mut().filter(|input| input.path == name).for_each(|input| input.ignored.duplicates += count);
+        context.note(&format!("{name}: {count} spans are duplicates of earlier ones and count once"));
+    }
+    Ok(Some(tally.finish(&data, scale.exact_durations, context)))
+}

@@ -1,0 +1,38 @@
+//! The baseline: violations and findings that are known and do not fail the gate.
+
+use crate::gate::baseline::KnownIssues;
+use crate::outcome::{Answer, Difference, Issue, Report};
+use crate::pipeline::{OutputFile, Plan};
+use std::io;
+
+/// The result of an update.
+pub struct BaselineUpdate {
+    /// Number of entries in the baseline after the update.
+    pub entries: usize,
+    /// Problems that are not in the old baseline.
+    pub new: Vec<Issue>,
+    /// Entries of the old baseline that no longer occur.
+    pub gone: Vec<Issue>,
+}
+
+/// Whether a gate's report is complete. A baseline made of an incomplete report would lack the problems that could not
+/// be checked.
+pub fn is_conclusive(report: &Report) -> bool {
+    let decided = |answer| matches!(answer, Answer::Holds | Answer::Violated);
+    report.answers().all(decided) && report.results.iter().all(|result| result.undecided == 0)
+}
+
+/// Updates the baseline with a gate's report and writes the file: removes entries that no longer occur, and if
+/// `accept`, adds new problems.
+pub fn update_baseline(plan: &Plan, report: &Report, accept: bool) -> io::Result<BaselineUpdate> {
+    let now = report.issues();
+    let known = plan.baseline.as_ref().map_or(&[][..], |baseline| &baseline.entries);
+    let difference = Difference::between(known, &now);
+    let new = difference.worse().cloned().collect();
+    let gone: Vec<Issue> = difference.gone.into_iter().cloned().collect();
+    let kept = known.iter().filter(|issue| !gone.contains(issue)).cloned().collect();
+    let entries = if accept { now } else { kept };
+    let update = BaselineUpdate { entries: entries.len(), new, gone };
+    OutputFile::write(&plan.baseline_path(), KnownIssues::new(entries).text().as_bytes())?;
+    Ok(update)
+}

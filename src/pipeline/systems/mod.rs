@@ -1,0 +1,8 @@
+//! Runs systems, simulated or as real processes, and checks what they did.
+
+pub(super) mod demo;
+pub(super) mod sealed;
+pub(crate) mod shrink_run;
+pub(super) mod simulate;
+pub(super) mod small;
+pub(super) mod trial;

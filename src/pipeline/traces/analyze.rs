@@ -1,0 +1,225 @@
+//! Analyzes traces: overview, causal order, critical paths, findings and root causes.
+
+use crate::calls::Family;
+use crate::causal::CausalOutline;
+use crate::compare::{Calls, changes, distinctions};
+use crate::detect::{self, Settings, Tallies, View};
+use crate::extract;
+use crate::outcome::{
+    Analysis, Finding, FullReport, ProblemCount, Report, RootCause, Severity, Summary, Tables, Unknown,
+};
+use crate::overview::{LinksOfTrace, links_of_trace, missing_links, overview_of, span_events, span_nodes, waterfall};
+use crate::pipeline::filter::Selection;
+use crate::pipeline::inputs::repair::leaked_contexts;
+use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
+use crate::pipeline::{Context, Data, Filter};
+use crate::root_cause::{self, Traffic};
+use crate::store::repair::Renaming;
+use crate::store::{SpanStore, StoredSpan};
+use foldhash::HashSet;
+use std::borrow::Cow;
+
+/// Options of an analysis.
+#[derive(Clone, Default)]
+pub struct AnalyzeOptions {
+    /// Which traces are analyzed, and which spans are shown.
+    pub filter: Filter,
+    /// Thresholds of the detectors.
+    pub thresholds: Settings,
+    /// Traces of normal operation that detectors compare with.
+    pub reference: Option<Tallies>,
+    /// Traces of normal operation that are compared to find root causes.
+    pub normal: Option<Traffic>,
+    /// Calls in normal operation, to show what changed since.
+    pub calls: Option<Calls>,
+    /// Whether to look for a period in which something was wrong, if there is no normal traffic to compare with.
+    pub search: bool,
+    /// Findings of at least this severity are violations; without it, no finding is.
+    pub fail_on: Option<Severity>,
+}
+
+impl AnalyzeOptions {
+    /// In a selection of traces, a change may be due to the selection.
+    pub(crate) fn searches(&self) -> bool {
+        self.search && !self.filter.selects_spans()
+    }
+
+    /// Compares with the selected spans, by position: all spans of some traces of normal operation.
+    pub fn compare_with(&mut self, normal: &SpanStore, counts: impl Fn(usize) -> bool) {
+        let selected: HashSet<u128> =
+            normal.iter().filter(|span| counts(span.index())).map(|span| span.trace_id()).collect();
+        let normal = &*normal.repaired().with_names(&Renaming::of(&[normal])).store;
+        let traces: Vec<bool> = normal.traces().iter().map(|id| selected.contains(id)).collect();
+        self.compare_with_traces(normal, &traces);
+    }
+
+    /// The same for some traces of a store that is already repaired.
+    fn compare_with_traces(&mut self, normal: &SpanStore, traces: &[bool]) {
+        let family = Family::new(normal);
+        let [traffic] = Traffic::split(normal, &family, |trace| traces[trace].then_some(0));
+        self.reference = Some(Tallies::reference(normal, &family, |span| traces[normal.span(span).trace()]));
+        self.normal = Some(traffic);
+        self.calls = Some(Calls::new(normal, &family, |trace| traces[trace]));
+    }
+}
+
+/// Analyzes traces. If a limit is reached, the report has the partial result.
+///
+/// # Errors
+/// If the filter is invalid or matches nothing.
+pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Result<Report, String> {
+    full_analysis(data, options, context).map(|full| full.report)
+}
+
+/// The same with the repairs of the traces, and the events of a selected trace.
+pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Context) -> Result<FullReport, String> {
+    let mut report = FullReport::from(Report { fail_on: options.fail_on, ..data.report("analyze") });
+    data.note_histories(context);
+    let renaming = Renaming::of(&[&data.spans]).like(options.normal.iter().flat_map(Traffic::operations));
+    let repaired = data.spans.repaired().with_names(&renaming);
+    report.repairs = crate::pipeline::inputs::repair::repairs_of(&repaired);
+    let (mut store, mut part) = (repaired.store, Part::default());
+    let mut options = Cow::Borrowed(options);
+    if !options.filter.is_empty() {
+        context.begin("filtering");
+        let Selection { keep, reference: window, trace, account } = options.filter.select(&store)?;
+        if options.filter.reference.is_some() {
+            if !store.has_empty_inputs() {
+                options.filter.check_window(&account)?;
+            }
+            let mut traces = vec![false; store.traces().len()];
+            store.iter().for_each(|span| traces[span.trace()] = window[span.index()]);
+            options.to_mut().compare_with_traces(&store, &traces);
+        }
+        report.filtered = Some(account);
+        part.links = trace.map(|trace| links_of_trace(&store, trace));
+        part.missing_links = Some(missing_links(&store, |span| keep[span.index()]));
+        if keep.contains(&false) {
+            store = Cow::Owned(store.select(&keep));
+        }
+    }
+    if part.links.is_some() {
+        report.span_events = span_events(&store);
+        report.span_nodes = span_nodes(&store);
+    }
+    look(&store, part, &options, context, &mut report);
+    report.note_losses();
+    note_undecided(&store, &options, context, &mut report);
+    if options.fail_on.is_some() && report.cause.is_none() {
+        report.cause = Proviso::denial(&store, context.reading()).map(|detail| Unknown::new("missing-data", &detail));
+    }
+    context.exhibit_traces(&store, &report);
+    Ok(report)
+}
+
+/// Undecided spans leave the verdict unknown if their failures would be a finding that fails the run.
+fn note_undecided(store: &SpanStore, options: &AnalyzeOptions, context: &Context, report: &mut FullReport) {
+    let Some(undecided) = report.cause.is_none().then(|| store.describe_undecided(0..store.len())).flatten() else {
+        return;
+    };
+    let hidden = options.fail_on.and_then(|limit| {
+        let store = store.with_undecided_failed()?;
+        let graph = CausalOutline::new(&store);
+        let view = View::new(&store, &graph, &options.thresholds);
+        let mut worst = detect::detect(&view, options.reference.as_ref(), &options.thresholds);
+        worst.retain(|finding| options.filter.shows(finding));
+        hidden_finding(&undecided, &report.analysis.findings, &worst, limit)
+    });
+    match hidden {
+        Some(detail) => report.cause = Some(Unknown::new("missing-data", &detail)),
+        None => context.note(&undecided),
+    }
+}
+
+/// Links that can only be found while the traces omitted by a filter are still there.
+#[derive(Default)]
+pub(crate) struct Part {
+    /// Links of the selected trace.
+    links: Option<LinksOfTrace>,
+    /// Links to spans that are not in the data.
+    missing_links: Option<Option<ProblemCount>>,
+}
+
+/// Fills the report, and checks the limits between the steps.
+pub(crate) fn look(
+    store: &SpanStore,
+    part: Part,
+    options: &AnalyzeOptions,
+    context: &Context,
+    report: &mut FullReport,
+) {
+    let stopped =
+        |step: &str| context.stopped().map(|cause| Unknown { detail: format!("{} {step}", cause.detail), ..cause });
+    let spans = store.len() as u64;
+    let summary = Some(Summary { spans, ..Summary::default() });
+    report.analysis = Analysis { summary, tables: Some(Tables::default()), ..Analysis::default() };
+    report.cause = stopped(&format!("after reading {spans} spans"));
+    if report.cause.is_some() {
+        return;
+    }
+    context.begin("overview and findings");
+    let graph = CausalOutline::new(store);
+    report.repairs.extend(leaked_contexts(store, graph.family()));
+    let (seen, found) = rayon::join(
+        || overview(store, &graph, part, &options.filter),
+        || stopped("before the detectors ran").map_or_else(|| Ok(findings(store, &graph, options)), Err),
+    );
+    let found = found.unwrap_or_else(|cause| {
+        report.cause = Some(cause);
+        Analysis::default()
+    });
+    report.analysis = Analysis { summary: seen.summary, tables: seen.tables, trace: seen.trace, ..found };
+    options.filter.hide_findings(report);
+    let calls = options.calls.as_ref().filter(|_| options.filter.trace.is_none());
+    if let (Some(calls), None) = (calls, &report.cause) {
+        report.analysis.changes = Some(changes(calls, &Calls::new(store, &Family::new(store), |_| true)));
+    }
+}
+
+/// What the traces look like.
+fn overview(store: &SpanStore, graph: &CausalOutline, part: Part, filter: &Filter) -> Analysis {
+    let shown = |span: StoredSpan<'_>| filter.matches(span);
+    let mut analysis = overview_of(store, graph, &shown);
+    if let Some(summary) = &mut analysis.summary {
+        summary.operations = extract::count(store, shown);
+    }
+    if let Some(tables) = &mut analysis.tables {
+        tables.distinctions = distinctions(store, graph.family());
+        if let Some(missing) = part.missing_links {
+            let problems = &mut tables.causal.problems;
+            problems.retain(|problem| problem.id != "missing-link");
+            problems.extend(missing);
+        }
+    }
+    let links = part.links.filter(|_| !store.is_empty());
+    analysis.trace = links.map(|links| waterfall(store, graph, links));
+    analysis
+}
+
+/// What is wrong, and where it began.
+fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) -> Analysis {
+    let compares = options.normal.is_some() || options.searches();
+    let mut analysis = Analysis::default();
+    let (mut findings, ()) = rayon::join(
+        || {
+            let view = View::new(store, graph, &options.thresholds);
+            detect::detect(&view, options.reference.as_ref(), &options.thresholds)
+        },
+        || {
+            if compares {
+                root_cause::compare(store, graph.family(), options.normal.as_ref(), &mut analysis);
+            }
+        },
+    );
+    findings.append(&mut analysis.findings);
+    insert_causes(&mut findings, &analysis.root_causes);
+    Analysis { findings, ..analysis }
+}
+
+/// A cause comes before its symptoms of the same severity.
+pub(crate) fn insert_causes(findings: &mut Vec<Finding>, causes: &[RootCause]) {
+    for cause in causes.iter().rev().filter_map(root_cause::finding) {
+        let place = findings.iter().position(|finding| finding.severity <= cause.severity).unwrap_or(findings.len());
+        findings.insert(place, cause);
+    }
+}

@@ -1,0 +1,113 @@
+//! Converts data into another format.
+
+use crate::calls::Family;
+use crate::causal::{CausalGraph, Diagnosis, ExactOrder, SpanOrder};
+use crate::extract;
+use crate::formats::{Format, Writes, json_value};
+use crate::latency::CriticalPaths;
+use crate::pipeline::check::spans;
+use crate::pipeline::{Context, Data};
+use crate::store::SpanStore;
+use causet_checkers::history::History;
+use std::borrow::Cow;
+use std::io::{self, BufWriter, Write};
+
+/// Writes data in a format. `open` is called only after it is certain that the format can represent the data. Returns
+/// the number of operations that were omitted because they are malformed, or their span is missing.
+///
+/// # Errors
+/// If the format can't represent the data, or writing fails.
+pub fn convert<W: Write + Send>(
+    data: &Data,
+    format: &Format,
+    open: impl FnOnce() -> io::Result<W>,
+    context: &Context,
+) -> Result<usize, String> {
+    let (id, spans) = (format.entry.id, &data.spans);
+    let mut refused = 0;
+    let is_history = matches!(format.writes, Writes::History(_));
+    let history = match &data.histories[..] {
+        _ if !is_history && spans.is_empty() => {
+            return Err(format!("`{id}` holds traces, but the input is a history"));
+        }
+        _ if !is_history => Cow::default(),
+        [_, _, ..] => return Err("several histories can't become one; convert them one by one".to_owned()),
+        [(_, history)] => Cow::Borrowed(history),
+        [] => {
+            let extracted = extract::extract(spans, &[], json_value);
+            let missing = spans::missing_parent(spans);
+            refused = extracted.refused.len() + usize::from(missing.is_some());
+            missing.iter().for_each(|missing| context.warn(missing));
+            for (span, reason) in extracted.refused.iter().take(5) {
+                context.warn(&format!("span {:016x} skipped: {reason}", spans.span(*span).id()));
+            }
+            Cow::Owned(extracted.history)
+        }
+    };
+    if is_history && history.is_empty() {
+        return Err(format!("`{id}` holds a history, but no span carries an operation (causet.op.f)"));
+    }
+    context.begin(&format!("writing {id}"));
+    let written = open().and_then(|to| {
+        let mut to = BufWriter::with_capacity(1 << 20, to);
+        write(spans, &history, format, &mut to, context)?;
+        to.flush()
+    });
+    match written {
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => return Err(error.to_string()),
+        _ => {}
+    }
+    note_losses(data, format, context);
+    Ok(refused)
+}
+
+/// Says what of the data a format can't hold.
+pub(crate) fn note_losses(data: &Data, format: &Format, context: &Context) {
+    let (id, spans) = (format.entry.id, &data.spans);
+    if !format.loses.is_empty() {
+        context.note(&format!("{id} can't hold {}", format.loses.join("; ")));
+    }
+    let (what, omitted) = match matches!(format.writes, Writes::History(_)) {
+        true => ("span", if data.histories.is_empty() { 0 } else { spans.len() }),
+        false => ("operation", data.histories.iter().map(|(_, history)| history.len()).sum()),
+    };
+    if omitted > 0 {
+        let s = if omitted == 1 { "" } else { "s" };
+        context.note(&format!("{id} can't hold {what}s: {omitted} {what}{s} omitted"));
+    }
+}
+
+/// Writes the spans or the history, whichever the format holds.
+fn write(
+    spans: &SpanStore,
+    history: &History,
+    format: &Format,
+    to: &mut (impl Write + Send),
+    context: &Context,
+) -> io::Result<()> {
+    let warn = |problem: &Diagnosis| {
+        context.warn(&format!("{} {}: {}", problem.count, problem.problem.id(), problem.problem.summary()));
+    };
+    match format.writes {
+        Writes::Spans(write) | Writes::Picture(write) => write(spans, to),
+        Writes::Graph(write) => match ExactOrder::new(spans) {
+            Some(order) => write(&order.drawing(spans), to),
+            None => write(&CausalGraph::new(spans).drawing(spans), to),
+        },
+        Writes::Flames(write) => write(&CriticalPaths::new(spans, &Family::new(spans)).flames(spans), to),
+        Writes::Order(write) => match ExactOrder::new(spans) {
+            Some(order) => {
+                order.problems().iter().for_each(warn);
+                if order.is_empty() {
+                    return Err(io::Error::other("none of the exact events (causet.event.id) could be read"));
+                }
+                write(&mut order.rows(spans), to)
+            }
+            None => write(&mut SpanOrder::new(&CausalGraph::new(spans), spans).rows(), to),
+        },
+        Writes::History(write) => write(history, to),
+        Writes::Nothing => {
+            Err(io::Error::new(io::ErrorKind::Unsupported, format!("`{}` is only read", format.entry.id)))
+        }
+    }
+}

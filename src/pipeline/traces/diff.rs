@@ -1,0 +1,124 @@
+//! Two groups of traces in; what changed from one to the other out.
+
+use super::division::{Division, SeenValues};
+use crate::calls::Family;
+use crate::compare::{Calls, changes, distinctions};
+use crate::conditions::attribute_keys;
+use crate::outcome::{Changes, Extent, FullReport, Report, Severity, Unknown};
+use crate::overview::timeline;
+use crate::pipeline::filter::Selection;
+use crate::pipeline::{Context, Data, Filter};
+use crate::root_cause::{self, Traffic};
+use crate::store::SpanStore;
+use crate::store::repair::Renaming;
+use std::borrow::Cow;
+
+/// Which traces are compared, and what fails.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct DiffOptions {
+    /// Selects on both sides. In one input, its reference window is the base.
+    pub filter: Filter,
+    /// Divides one input by an attribute.
+    pub division: Option<Division>,
+    pub fail_on: Option<Severity>,
+}
+
+/// Compares the calls of two groups of traces: how many there are, how many fail, and how long they take. Changes for the
+/// worse of severity `fail_on` and above are violations; without it, none are.
+pub fn diff(base: &Data, head: &Data, fail_on: Option<Severity>, context: &Context) -> Report {
+    let options = DiffOptions { fail_on, ..DiffOptions::default() };
+    full_diff(&[base, head], &options, context).expect("only a filter or a division can be wrong").report
+}
+
+/// The same with the repairs of the traces. `inputs` are the base and the head, or one input that the options divide.
+#[doc(hidden)]
+pub fn full_diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> Result<FullReport, String> {
+    let mut report = FullReport::from(Report { fail_on: options.fail_on, ..Report::new("diff") });
+    for data in inputs {
+        data.note_histories(context);
+        report.append(data.report("diff").into());
+    }
+    let after = |cause: Unknown| Unknown::new(cause.kind, format!("{} before the traces were compared", cause.detail));
+    report.cause = context.stopped().map(after).or(report.cause.take());
+    if context.stopped().is_some() || inputs.iter().any(|data| data.spans.has_empty_inputs()) {
+        return Ok(report);
+    }
+    context.begin("comparing calls");
+    let renaming = Renaming::of(&inputs.iter().map(|data| &data.spans).collect::<Vec<_>>());
+    let repaired: Vec<_> = inputs.iter().map(|data| data.spans.repaired().with_names(&renaming)).collect();
+    report.add_repairs(repaired.iter().flat_map(crate::pipeline::inputs::repair::repairs_of));
+    let stores = [&*repaired[0].store, &*repaired[repaired.len() - 1].store];
+    let [base, head] = match options.filter.is_empty() && options.division.is_none() {
+        true => stores.map(Cow::Borrowed),
+        false => sides(stores, options, &mut report)?.map(Cow::Owned),
+    };
+    if !base.is_empty() && !head.is_empty() {
+        compare(&base, &head, &options.filter, context, &mut report);
+    }
+    Ok(report)
+}
+
+/// Adds the changes that the filter shows to a report with root causes.
+pub(crate) fn add_changes(mut changes: Changes, filter: &Filter, report: &mut FullReport) {
+    changes.calls.retain(|call| filter.has(&call.service, &call.operation));
+    changes.significant = changes.calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
+    // A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
+    let is_shown = changes.calls.iter().any(|call| call.severity.is_some());
+    let causes = report.analysis.root_causes.iter().filter(|_| !is_shown);
+    let causes: Vec<_> = causes.filter_map(root_cause::finding).collect();
+    report.analysis.findings.splice(..0, causes);
+    report.analysis.findings.retain(|finding| filter.shows(finding));
+    report.diff = Some(changes);
+}
+
+/// The selected traces of the base and of the head, which may be the same store. Adds the account of the selection.
+fn sides(stores: [&SpanStore; 2], options: &DiffOptions, report: &mut FullReport) -> Result<[SpanStore; 2], String> {
+    let filter = &options.filter;
+    let select = |side: usize, filter: &Filter| {
+        filter.select(stores[side]).map_err(|message| match std::ptr::eq(stores[0], stores[1]) {
+            true => message,
+            false => format!("{}: {message}", ["BASE", "HEAD"][side]),
+        })
+    };
+    let Selection { keep, mut account, .. } = select(1, filter)?;
+    filter.check_window(&account)?;
+    let selected = (stores[1], &keep[..]);
+    let divider = options.division.as_ref().filter(|_| keep.contains(&true));
+    let divider = divider
+        .map(|by| by.divider(SeenValues::of(&by.key, selected, filter), attribute_keys(stores[1])))
+        .transpose()?;
+    let (keep, mixed) = match &divider {
+        Some(divider) => divider.divide(selected, filter),
+        None => ([select(0, filter.of_window().as_ref().unwrap_or(filter))?.keep, keep], 0),
+    };
+    let [base, head] = [0, 1].map(|side| stores[side].select(&keep[side]));
+    filter.count_selected(&head, &mut account);
+    account.reference = Extent { traces: base.traces().len() as u64, spans: base.len() as u64 };
+    divider.map_or(Ok(()), |divider| divider.note(mixed, &mut account, report))?;
+    report.filtered = Some(account);
+    Ok([base, head])
+}
+
+fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Context, report: &mut FullReport) {
+    let families = [base, head].map(Family::new);
+    let [old, new] =
+        [(base, &families[0]), (head, &families[1])].map(|(store, family)| Calls::new(store, family, |_| true));
+    let (distinctions, timeline) = (distinctions(head, &families[1]), timeline(head, &families[1]));
+    context.begin("root causes");
+    let normal = Traffic::new(base, &families[0]);
+    root_cause::compare(head, &families[1], Some(&normal), &mut report.analysis);
+    add_changes(Changes { distinctions, timeline, ..changes(&old, &new) }, filter, report);
+    report.note_losses();
+    let denial = || {
+        crate::pipeline::inputs::undecided::Proviso::denial(head, context.reading())
+            .filter(|_| report.fail_on.is_some())
+    };
+    match head.describe_undecided(0..head.len()).or_else(denial) {
+        Some(detail) if report.fail_on.is_some() && report.cause.is_none() => {
+            report.cause = Some(crate::outcome::Unknown::new("missing-data", &detail));
+        }
+        undecided => undecided.iter().for_each(|text| context.note(text)),
+    }
+    context.exhibit_traces(head, report);
+}

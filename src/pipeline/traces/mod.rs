@@ -1,0 +1,8 @@
+//! The verbs on spans that are in memory.
+
+pub(super) mod analyze;
+pub(super) mod convert;
+pub(super) mod diff;
+pub(super) mod division;
+pub(super) mod order;
+pub(super) mod query;

@@ -1,0 +1,324 @@
+//! Selects spans by conditions, groups them, and measures each group.
+
+use crate::conditions::syntax::{self, Node, NodeKind, SyntaxError};
+use crate::conditions::{
+    attribute, attribute_keys, concerns_outcome, concerns_relatives, is_similar, number_in, predicate,
+};
+use crate::formats::traces::parquet::OutlineNeeds;
+use crate::outcome::{Extent, FilterFlag, Filtered, FullReport, QueryRow, RemarkKind, Repair, Unknown};
+use crate::pipeline::{Context, Data, Filter};
+use crate::query::{AttributeMeasure, Groups, SpanField};
+use crate::registry::suggest;
+use crate::store::{Any, SpanStore};
+use rayon::prelude::*;
+use std::collections::BTreeSet;
+
+/// Options of a query. The default measures all spans as one group.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct QueryOptions {
+    /// Conditions in the syntax of the gate, such as `kind == "server" and duration > 1s`. A span must meet all of them.
+    pub conditions: Vec<String>,
+    /// The fields to group by: `service`, `operation`, `kind`, `status`, the key of an attribute, or `attribute("key")`.
+    pub by: Vec<String>,
+    /// The keys of numeric attributes to sum in each group, in the column `sum(KEY)`.
+    pub sums: Vec<String>,
+    /// The keys of numeric attributes for the columns `p50(KEY)`, `p90(KEY)`, `p99(KEY)` and `max(KEY)`.
+    pub percentiles: Vec<String>,
+    /// Selects spans before the conditions do. Conditions on relatives still see whole traces.
+    pub filter: Filter,
+    /// Maximum number of rows; `None`: all.
+    pub limit: Option<usize>,
+}
+
+/// The conditions, the fields of the groups, and the measures of attributes.
+type ParsedQuery = (Vec<Node>, Vec<SpanField>, Vec<AttributeMeasure>);
+
+impl QueryOptions {
+    /// Parses the conditions and the fields, which needs no data.
+    pub(crate) fn parse(&self) -> Result<ParsedQuery, String> {
+        let conditions = self.conditions.iter().map(|text| syntax::parse(text).map_err(|error| located(text, error)));
+        let mut by = Vec::new();
+        for text in &self.by {
+            let field = SpanField::parse(text).map_err(|message| format!("--by: {message}"))?;
+            if !by.contains(&field) {
+                by.push(field);
+            }
+        }
+        let sums = self.sums.iter().map(|text| measured_key("--sum", text).map(AttributeMeasure::Sum));
+        let percentiles =
+            self.percentiles.iter().map(|text| measured_key("--percentiles", text).map(AttributeMeasure::Percentiles));
+        let mut measures = Vec::new();
+        for measure in sums.chain(percentiles) {
+            let measure = measure?;
+            if let Some(name) = by.iter().map(SpanField::name).find(|name| measure.columns().contains(name)) {
+                return Err(format!("--by: `{name}` is also the name of a measured column"));
+            }
+            if !measures.contains(&measure) {
+                measures.push(measure);
+            }
+        }
+        Ok((conditions.collect::<Result<_, _>>()?, by, measures))
+    }
+}
+
+fn measured_key(flag: &str, text: &str) -> Result<String, String> {
+    match SpanField::parse(text) {
+        Ok(SpanField::Attribute(key)) => Ok(key),
+        _ => Err(format!("{flag}: expected the key of a numeric attribute, or attribute(\"key\"), found `{text}`")),
+    }
+}
+
+fn located(condition: &str, (at, message): SyntaxError) -> String {
+    let column = condition.char_indices().take_while(|(offset, _)| *offset < at).count() + 1;
+    format!("--where `{condition}`, column {column}: {message}")
+}
+
+/// Counts the spans, their errors and their percentiles in each group. The report has them in
+/// [`rows`](FullReport::rows), the largest group first, and is `empty` if no span matches.
+///
+/// ```
+/// use causet::pipeline::{Context, Inputs, QueryOptions, query, read};
+///
+/// let context = Context::default();
+/// let data = read(&Inputs::new(["testdata/gate/bad.jsonl"]), &context);
+/// let mut options = QueryOptions::default();
+/// options.conditions.push("status == 'error'".into());
+/// options.by.push("service".into());
+/// let rows = query(&data, &options, &context)?.rows.unwrap_or_default();
+/// assert!(rows[0].fields["service"].is_string() && rows[0].errors == rows[0].count);
+/// # Ok::<(), String>(())
+/// ```
+///
+/// # Errors
+/// If a condition, a field or the filter is invalid, or names a service or an operation that no span has.
+pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<FullReport, String> {
+    QueryTally::new(options)?.finish(data, usize::MAX, context)
+}
+
+/// What a query has found in some batches of whole traces.
+pub(crate) struct QueryTally<'a> {
+    options: &'a QueryOptions,
+    parsed: ParsedQuery,
+    groups: Groups,
+    repairs: Vec<Repair>,
+    filtered: Filtered,
+    undecided: Undecided,
+    /// For each measure: the spans with a value that is not a number.
+    not_numbers: Vec<usize>,
+    latest_end: u64,
+}
+
+/// The spans that lack the data to tell whether they match.
+#[derive(Default)]
+struct Undecided {
+    count: usize,
+    /// The ids of the first.
+    first: Option<(u128, u64)>,
+    /// Those whose outcome is undecided: their number, and a store with the first.
+    outcomes: crate::calls::undecided::Undecided,
+}
+
+impl<'a> QueryTally<'a> {
+    pub(crate) fn new(options: &'a QueryOptions) -> Result<Self, String> {
+        let parsed = options.parse()?;
+        let (groups, not_numbers) = (Groups::new(&parsed.1, &parsed.2), vec![0; parsed.2.len()]);
+        let (repairs, filtered, undecided) = Default::default();
+        Ok(Self { options, parsed, groups, repairs, filtered, undecided, not_numbers, latest_end: 0 })
+    }
+
+    fn grouped_keys(&self) -> impl Iterator<Item = &str> {
+        self.parsed.1.iter().filter_map(|field| if let SpanField::Attribute(key) = field { Some(&**key) } else { None })
+    }
+
+    /// `None` if the query needs whole spans.
+    pub(crate) fn outline_needs(&self, context: &Context) -> Option<OutlineNeeds> {
+        let (conditions, _, measures) = &self.parsed;
+        let keys = self.grouped_keys().chain(conditions.iter().flat_map(keys_in));
+        let keys: BTreeSet<&str> = keys.chain(measures.iter().map(AttributeMeasure::key)).collect();
+        let needs_outcomes =
+            conditions.iter().any(concerns_outcome) || context.reading().spans.contradiction_fails().is_some();
+        let keys = keys.into_iter().map(str::to_owned).collect();
+        (!conditions.iter().any(concerns_relatives)).then_some(OutlineNeeds { keys, needs_outcomes })
+    }
+
+    /// Adds whole traces without duplicates.
+    pub(crate) fn add(&mut self, traces: &SpanStore, exact_durations: usize) -> Result<(), String> {
+        let repaired = traces.repaired();
+        let store = &*repaired.store;
+        self.repairs.extend(crate::pipeline::inputs::repair::repairs_of(&repaired));
+        let (selected, filtered) = selected(store, &self.options.filter)?;
+        if store.has_empty_inputs() {
+            return Ok(());
+        }
+        let (spans, undecided) = meeting(store, selected, self.options, &self.parsed.0)?;
+        self.groups.add(store, &spans, exact_durations);
+        self.filtered.add_traces(Filtered { matching: extent(store, &spans), context_spans: 0, ..filtered });
+        self.undecided.add(store, &undecided);
+        for (count, measure) in self.not_numbers.iter_mut().zip(&self.parsed.2) {
+            *count += not_numbers(store, &spans, measure.key());
+        }
+        self.latest_end = store.iter().map(|span| span.end()).fold(self.latest_end, u64::max);
+        Ok(())
+    }
+
+    /// Adds the last traces, which come with the account of all inputs.
+    pub(crate) fn finish(
+        mut self,
+        data: &Data,
+        exact_durations: usize,
+        context: &Context,
+    ) -> Result<FullReport, String> {
+        let (store, mut report) = (&data.spans, FullReport::from(data.report("query")));
+        (report.by, report.rows) = (self.parsed.1.iter().map(SpanField::name).collect(), Some(Vec::new()));
+        report.measures = self.parsed.2.iter().flat_map(AttributeMeasure::columns).collect();
+        data.note_histories(context);
+        // The counts of a part of the input would look like those of the whole.
+        if let Some(cause) = context.stopped() {
+            let spans = self.filtered.read.spans + store.len() as u64;
+            report.cause = Some(Unknown { detail: format!("{} after reading {spans} spans", cause.detail), ..cause });
+            return Ok(report);
+        }
+        context.begin("grouping");
+        self.add(store, exact_durations)?;
+        if store.has_empty_inputs() {
+            return Ok(report);
+        }
+        report.remark("--by", RemarkKind::Warning, absent(store, self.grouped_keys().collect()));
+        let Self { options, parsed: (conditions, _, measures), groups, mut filtered, .. } = self;
+        report.add_repairs(self.repairs);
+        let rounded = groups.has_rounded().then(|| "those of large groups are rounded by less than 1 %".to_owned());
+        let (rows, omitted) = groups.rows(options.limit.unwrap_or(usize::MAX));
+        report.rows = Some(rows);
+        let flag = |condition: &String| FilterFlag { flag: "where".to_owned(), value: condition.clone() };
+        filtered.asked.extend(options.conditions.iter().map(flag));
+        filtered.rows.extend((omitted > 0).then(|| (QueryRow::TABLE.to_owned(), omitted as u64)));
+        report.filtered = Some(filtered);
+
+        report.remark("--where", RemarkKind::Warning, absent(store, conditions.iter().flat_map(keys_in).collect()));
+        self.undecided.note(conditions.iter().any(concerns_relatives), &mut report);
+        for (measure, others) in measures.iter().zip(self.not_numbers) {
+            let flag = if matches!(measure, AttributeMeasure::Sum(_)) { "--sum" } else { "--percentiles" };
+            report.remark(flag, RemarkKind::Warning, absent(store, vec![measure.key()]));
+            let text = || format!("not measured: in {others} of the spans, `{}` is not a number", measure.key());
+            report.remark(flag, RemarkKind::Warning, (others > 0).then(text));
+        }
+        // Logs with vector clocks have positions instead of times, which all lie in the first second of 1970.
+        let is_logical = (1..1_000_000_000).contains(&self.latest_end);
+        let logical = is_logical.then(|| "the traces have no wall-clock times, so these are not latencies".to_owned());
+        report.remark("percentiles", RemarkKind::Warning, logical);
+        report.remark("percentiles", RemarkKind::Assumption, rounded);
+        Ok(report)
+    }
+}
+
+/// The spans that the filter shows, and its account.
+fn selected(store: &SpanStore, filter: &Filter) -> Result<(Vec<u32>, Filtered), String> {
+    if filter.is_empty() {
+        let read = Extent { traces: store.traces().len() as u64, spans: store.len() as u64 };
+        return Ok(((0..store.len() as u32).collect(), Filtered { read, ..Filtered::default() }));
+    }
+    let selection = filter.select(store)?;
+    let shown = store.iter().filter(|span| selection.keep[span.index()] && filter.matches(*span));
+    Ok((shown.map(|span| span.index() as u32).collect(), selection.account))
+}
+
+impl Undecided {
+    fn add(&mut self, store: &SpanStore, spans: &[u32]) {
+        let each = || spans.iter().map(|span| store.span(*span as usize));
+        self.count += spans.len();
+        self.first = self.first.or(each().next().map(|span| (span.trace_id(), span.id())));
+        self.outcomes.merge(crate::calls::undecided::Undecided::among(store, each().map(|span| span.index())));
+    }
+
+    /// Warns of them. If a question about relatives finds only such spans, "none" would be a wrong answer.
+    fn note(&self, is_about_relatives: bool, report: &mut FullReport) {
+        let Some((trace, span)) = self.first else { return };
+        let reason = match self.outcomes.describe() {
+            _ if is_about_relatives => {
+                format!("their traces have missing or incomplete spans (first: span {span:016x} of trace {trace:032x})")
+            }
+            Some(reason) => reason,
+            None => "have no end, no duration or dropped attributes".to_owned(),
+        };
+        let text = format!("{} of the spans may match, but {reason}", self.count);
+        if is_about_relatives && report.rows.as_ref().is_some_and(Vec::is_empty) {
+            report.cause = Some(Unknown::new("missing-data", format!("can't tell whether any span matches: {text}")));
+        } else {
+            report.remark("--where", RemarkKind::Warning, [format!("not counted: {text}")]);
+        }
+    }
+}
+
+/// How many of the spans have a value in this attribute that is not a number.
+fn not_numbers(store: &SpanStore, spans: &[u32], key: &str) -> usize {
+    let Some(key) = store.key(key) else { return 0 };
+    let values = spans.iter().filter_map(|span| attribute(store, store.span(*span as usize), key));
+    values.filter(|value| !matches!(value, Any::Empty) && number_in(store, *value).is_none()).count()
+}
+
+/// The spans that meet all conditions, and those that lack the data to tell.
+fn meeting(
+    store: &SpanStore,
+    spans: Vec<u32>,
+    options: &QueryOptions,
+    conditions: &[Node],
+) -> Result<(Vec<u32>, Vec<u32>), String> {
+    if conditions.is_empty() {
+        return Ok((spans, Vec::new()));
+    }
+    let mut answers = vec![Some(true); spans.len()];
+    for (text, node) in options.conditions.iter().zip(conditions) {
+        let meets = predicate(node, store).map_err(|error| located(text, error))?;
+        let open = answers.par_iter_mut().zip(&spans).filter(|(answer, _)| **answer != Some(false));
+        open.for_each(|(answer, span)| match meets(store.span(*span as usize)) {
+            Some(true) => {}
+            other => *answer = other,
+        });
+    }
+    let with = |wanted: Option<bool>| -> Vec<u32> {
+        spans.iter().zip(&answers).filter_map(|(span, answer)| (*answer == wanted).then_some(*span)).collect()
+    };
+    Ok((with(Some(true)), with(None)))
+}
+
+fn extent(store: &SpanStore, spans: &[u32]) -> Extent {
+    if spans.len() == store.len() {
+        return Extent { traces: store.traces().len() as u64, spans: store.len() as u64 };
+    }
+    let mut traces = vec![false; store.traces().len()];
+    spans.iter().for_each(|span| traces[store.span(*span as usize).trace()] = true);
+    Extent { traces: traces.into_iter().filter(|seen| *seen).count() as u64, spans: spans.len() as u64 }
+}
+
+/// The keys of the attributes that a valid condition reads.
+fn keys_in(node: &Node) -> Vec<&str> {
+    match &node.kind {
+        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().flat_map(keys_in).collect(),
+        NodeKind::Not(inner) | NodeKind::Compare(_, inner, _) => keys_in(inner),
+        NodeKind::Call(name, arguments) if name == "attribute" => match &arguments[..] {
+            [Node { kind: NodeKind::Text(key), .. }] => vec![key],
+            _ => Vec::new(),
+        },
+        NodeKind::Call(_, arguments) => arguments.iter().flat_map(keys_in).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// A warning for each key that no span has. It is no error: attributes such as `error.type` are absent while all is well.
+fn absent(store: &SpanStore, mut keys: Vec<&str>) -> Vec<String> {
+    if keys.is_empty() {
+        return Vec::new();
+    }
+    let known = attribute_keys(store);
+    keys.retain(|key| !known.contains(key));
+    let names = || SpanField::BUILT_IN.into_iter().map(|(name, _)| name).chain(known.iter().copied());
+    let warning = |key: &str| {
+        let hint = match names().find(|name| is_similar(name, key)) {
+            Some(similar) => format!("; did you mean `{similar}`?"),
+            None => suggest(key, names()),
+        };
+        format!("no span has the attribute `{key}`{hint}")
+    };
+    keys.into_iter().map(warning).collect()
+}
