@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [docs, semver, scripts, slow, exhaustive, fuzz, clients, page, databases, application, races, crates, packaged, release, git_cargo, git_pip, spark]
+        part: [docs, semver, scripts, slow, exhaustive, fuzz, features, fuzzer, clients, page, databases, application, races, crates, packaged, release, git_cargo, git_pip, spark]
     runs-on: ubuntu-24.04
     container: rust:1.95-bookworm
     timeout-minutes: 180
