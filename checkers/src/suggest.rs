@@ -12,7 +12,7 @@ pub fn suggest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Stri
     match near.filter(|(nearness, _)| *nearness > 0.8).max_by(|a, b| a.0.total_cmp(&b.0)) {
         Some((_, near)) => format!("; did you mean `{near}`?"),
         None if known.is_empty() => String::new(),
-        None if known.len() <= 24 => format!("; there are {}", known.join(", ")),
+        None if known.len() <= 32 => format!("; there are {}", known.join(", ")),
         None => format!("; there are {}, … ({} in all)", known[..24].join(", "), known.len()),
     }
 }

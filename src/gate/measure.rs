@@ -1,4 +1,4 @@
-//! The metrics in expectations, and which spans each is about.
+//! The metrics in expectations: their limits, and which spans each is about.
 
 use super::claims::CLAIMS;
 use super::limit::{Limit, Unit};

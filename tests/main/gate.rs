@@ -427,7 +427,7 @@ fn fanning_out() -> String {
             "name": name, "kind": kind, "startTimeUnixNano": "1760000000000000000", "endTimeUnixNano": "1760000001000000000",
         })
     };
-    let mut spans = vec![span(1, 0, "GET /shelf", 2), span(2, 1, "handler", 1)];
+    let mut spans = vec![span(1, 0, "GET /shelf", 2), span(2, 1, "handler", 1), span(300, 1, "other handler", 1)];
     spans.extend((3..300).map(|id| span(id, 2, "GET /book", 3)));
     let resource = serde_json::json!({"attributes": [{"key": "service.name", "value": {"stringValue": "shop"}}]});
     serde_json::json!({"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": spans}]}]}).to_string()

@@ -170,7 +170,7 @@ fn every_dependency_is_used() {
                 inside = line == "[dependencies]" || line == "[dev-dependencies]";
             } else if inside && let Some((name, _)) = line.split_once('=') {
                 let name = name.trim().trim_end_matches(".workspace").replace('-', "_");
-                if !text.contains(&format!("{name}::")) {
+                if !text.contains(&format!("{name}::")) && !text.contains(&format!("use {name} as ")) {
                     unused.push(format!("{package}: {name}"));
                 }
             }

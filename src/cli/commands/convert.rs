@@ -114,9 +114,7 @@ fn convert(
     }
     let (read, has_spans) = (data.spans.traces().len(), !data.spans.has_empty_inputs());
     if !filter.is_empty() {
-        if let Some((input, _)) = data.histories.first() {
-            return Err(format!("{} is a history, but filters select traces", data.inputs[*input].path));
-        }
+        data.check_filterable()?;
         data.spans = filter.whole_traces(&data.spans)?;
         context.note(&format!("the filters select {} of {read} traces", data.spans.traces().len()));
     }

@@ -94,6 +94,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let select =
             |side| pipeline::read_if_fitting(side, &options.filter, false, scale.shared_by(sides.len()), context);
         let selected: Option<Vec<Data>> = sides.iter().map(select).collect();
+        selected.iter().flatten().for_each(|data| known.keep(data.report("diff")));
         let (head, base) = (&sides[sides.len() - 1], groups[..sides.len() - 1].concat());
         if selected.is_none()
             && let Some(report) =

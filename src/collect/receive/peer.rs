@@ -4,6 +4,7 @@ use super::hosts;
 use crate::collect::refusal::{Failure, Refusal};
 use causet_systems::net;
 use causet_systems::net::http::HttpConnection;
+use http_body_util::{BodyExt, Limited};
 use hyper::body::Bytes;
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE};
 use hyper::{Request, StatusCode};
@@ -58,7 +59,10 @@ impl Peer {
         if let Some(token) = &self.token {
             request = request.header(AUTHORIZATION, format!("Bearer {token}"));
         }
-        Ok(sender.send(request.body(message)?, MAX_RESPONSE_BYTES).await?.status())
+        let (head, body) = sender.begin(request.body(message)?).await?.into_parts();
+        // An unread body would reset the stream.
+        let _ = Limited::new(body, MAX_RESPONSE_BYTES).collect().await;
+        Ok(head.status)
     }
 
     async fn connect(&self) -> Result<HttpConnection, AnyError> {

@@ -16,7 +16,7 @@ use prost::Message;
 use serde_json::json;
 use std::convert::Infallible;
 
-/// The names, as they are offered to senders.
+/// The compressions, as they are offered to senders.
 pub(super) const ACCEPTED: &str = "gzip, zstd, deflate, zlib, snappy, x-snappy-framed, lz4";
 
 /// The body of every answer.

@@ -47,6 +47,8 @@ pub(crate) fn connector(
     identity: Option<&(PathBuf, PathBuf)>,
 ) -> Result<TlsConnector, String> {
     let path = peer_issuers.unwrap_or(&options.certificate);
+    // `trusting` would skip an unusable one.
+    issuers(path)?;
     let trust = if peer_issuers.is_some() { Trust::Web } else { Trust::WebOrOwn };
     let builder = trusting(Some(certificates(path)?), trust).ok_or_else(|| wrong(path, &"no usable certificate"))?;
     let (certificate, key) = identity.map_or((&options.certificate, &options.key), |(first, second)| (first, second));

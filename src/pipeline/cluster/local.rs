@@ -2,7 +2,8 @@
 //!
 //! A file loses its name as soon as it is created, so the system removes it however the process ends.
 
-use super::{Division, Engine, Job, Reply, Round, Source, Task, Worker};
+use super::traces::Job;
+use super::{Division, Engine, Reply, Round, Source, Task, Worker};
 use crate::outcome::{FullReport, InputAccount, Report, Unknown};
 use crate::pipeline::inputs::logs::WaitingLogs;
 use crate::pipeline::inputs::pushdown::{Catalog, Scale};
@@ -26,7 +27,7 @@ pub fn analyze_in_partitions(
 }
 
 /// The same, and the accounts of the reference.
-pub(in crate::pipeline) fn in_partitions(
+pub(super) fn in_partitions(
     mut job: Job<'_>,
     (scale, folder): (Scale, &Path),
     context: &Context,
@@ -55,6 +56,7 @@ pub(in crate::pipeline) fn in_partitions(
     let (shuffles, logs, rounds) = Default::default();
     let mut engine = LocalEngine { worker, inputs, context, folder, scale, shuffles, logs, rounds };
     let report = super::traces::analysis(&job, (&mut engine, division), context);
+    engine.logs.get_mut().unwrap_or_else(PoisonError::into_inner).note_omitted(context);
     Some(report.or_else(|message| {
         let cause = context.stopped().ok_or(message)?;
         let cause = Some(Unknown { detail: format!("{} before all partitions were analyzed", cause.detail), ..cause });

@@ -1,5 +1,5 @@
 //! Checks and analyses on several machines. An [`Engine`], such as Apache Spark, runs the tasks and moves their bytes. `local.rs`
-//! is the engine for inputs that exceed the memory of one machine.
+//! is the engine for inputs that exceed the memory of one machine. `diff`, `query` and `convert` on such inputs are here too.
 //!
 //! The *driver* ([`check`], [`analyze`]) asks for rounds of tasks and merges their replies; each task is a call of [`Worker`]
 //! on some machine. In the first round, tasks read the inputs and address *blocks* of operations or spans to partitions, by key
@@ -19,10 +19,9 @@ mod traces;
 
 pub(crate) use histories::check;
 pub use local::analyze_in_partitions;
-pub(super) use local::in_partitions;
 pub(super) use partitions::Partitions;
+pub(super) use traces::Totals;
 pub(crate) use traces::analyze;
-pub(super) use traces::{Job, Totals};
 
 use super::{AnalyzeOptions, CheckRequest, Context, Inputs};
 use base64::Engine as _;

@@ -44,6 +44,7 @@ impl Partitions {
         let (mut logs, synopsis) = (WaitingLogs::default(), Arc::new(synopsis));
         data.spans.set_synopsis(&synopsis);
         logs.add(&rest, context);
+        logs.note_omitted(context);
         Ok((Self { shuffle, count, synopsis, logs, ties: settings.map(|_| ties) }, data))
     }
 

@@ -3,33 +3,58 @@
 
 use crate::calls::Family;
 use crate::outcome::{Finding, SpanRef, fingerprint};
-use crate::store::SpanStore;
-use foldhash::HashSet;
-use std::collections::BTreeSet;
+use crate::store::{SpanStore, StoredSpan};
+use std::collections::{BTreeMap, BTreeSet};
 
-const RULES: [&str; 4] = ["sequential-calls", "fan-out", "concurrency-limit", "exception-cascade"];
+const ABOUT_CALLS: [&str; 3] = ["sequential-calls", "fan-out", "concurrency-limit"];
+const ABOUT_ERRORS: &str = "exception-cascade";
 
-/// The service, the name of a visit or call, and the name of a span inside it.
+/// What is inside the visits of one operation.
 #[derive(Default)]
-pub(super) struct InnerNames(pub BTreeSet<[String; 3]>);
+struct Inside {
+    /// The span that makes the most calls, which may be the visit, after their number.
+    caller: (usize, String),
+    failed: BTreeSet<String>,
+}
+
+/// By the service and the name of a visit or call.
+#[derive(Default)]
+pub(super) struct InnerNames(BTreeMap<[String; 2], Inside>);
 
 impl InnerNames {
     pub(super) fn of(store: &SpanStore, family: &Family) -> Self {
-        let calls = family.reduced(store);
-        let inner = store.iter().filter(|span| calls.is_inner(*span));
-        let names = inner
-            .filter_map(|span| Some([span.service(), store.span(calls.parent(span.index())?).name(), span.name()]));
-        Self(HashSet::from_iter(names).into_iter().map(|names| names.map(|name| store.text(name).to_owned())).collect())
+        let (calls, mut all) = (family.reduced(store), foldhash::HashMap::<_, Inside>::default());
+        let is_inner = |span: &StoredSpan<'_>| calls.is_inner(*span);
+        for span in store.iter() {
+            let visit = calls.parent(span.index()).filter(|_| is_inner(&span)).map_or(span, |at| store.span(at));
+            let inside = all.entry([span.service(), visit.name()]).or_default();
+            let made = family.children(span.index()).iter().filter(|child| !is_inner(&store.span(**child as usize)));
+            let caller = (made.count(), span.name_text());
+            if caller > (inside.caller.0, &inside.caller.1) {
+                inside.caller = (caller.0, caller.1.to_owned());
+            }
+            inside.failed.extend((is_inner(&span) && span.has_failed()).then(|| span.name_text().to_owned()));
+        }
+        Self(all.into_iter().map(|(names, inside)| (names.map(|name| store.text(name).to_owned()), inside)).collect())
     }
 
-    /// Gives a finding the name of an inner span if the user knows it only by that.
-    pub(super) fn restore(&self, finding: &mut Finding, is_known: impl Fn(&Finding) -> bool) {
-        if !RULES.contains(&&*finding.rule) || is_known(finding) {
-            return;
+    pub(super) fn merge(&mut self, other: Self) {
+        for (names, Inside { caller, failed }) in other.0 {
+            let own = self.0.entry(names).or_default();
+            own.caller = caller.max(std::mem::take(&mut own.caller));
+            own.failed.extend(failed);
         }
+    }
+
+    /// Gives a finding the name of the inner span that it is about, if the user knows it only by that.
+    pub(super) fn restore(&self, finding: &mut Finding, is_known: impl Fn(&Finding) -> bool) {
         let SpanRef { service, operation, .. } = &finding.span;
-        let inside = self.0.iter().filter(|[of, visit, _]| (of, visit) == (service, operation));
-        let mut earlier = inside.map(|[.., name]| Finding {
+        let Some(inside) = self.0.get(&[service.clone(), operation.clone()]).filter(|_| !is_known(finding)) else {
+            return;
+        };
+        let failed = inside.failed.iter().filter(|_| finding.rule == ABOUT_ERRORS);
+        let names = failed.chain(ABOUT_CALLS.contains(&&*finding.rule).then_some(&inside.caller.1));
+        let mut earlier = names.map(|name| Finding {
             span: SpanRef { operation: name.clone(), ..finding.span.clone() },
             fingerprint: fingerprint(&[&finding.rule, service, name]),
             ..finding.clone()

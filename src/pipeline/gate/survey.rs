@@ -57,7 +57,7 @@ impl Survey {
         self.missing += other.missing;
         self.open += other.open;
         self.undecided.merge(other.undecided);
-        self.inner_names.0.extend(other.inner_names.0);
+        self.inner_names.merge(other.inner_names);
         self.unread.extend(other.unread);
         if self.worst.is_some() || other.worst.is_some() {
             let worst = self.worst.get_or_insert_with(|| self.tallies.clone());

@@ -18,29 +18,34 @@ impl Data {
             }
             joined += count;
         }
-        let OmittedLogs { unrelated, malformed, duplicates, above_limits } = logs.omitted;
-        let limits = format!(
-            "above the limits ({} for a span, {} for all; the most severe are kept)",
-            SpanLogs::MAX_PER_SPAN,
-            show_size(SpanLogs::MAX_BYTES as u64)
-        );
-        let first = logs.first_malformed.take().map(|(inputs, reason)| {
-            let name = inputs.checked_sub(1).and_then(|input| self.spans.inputs().get(input));
-            format!("malformed (the first: {}, {reason})", name.map_or("", |name| name))
-        });
-        let reasons = [
-            (unrelated, "without a span id or a message"),
-            (logs.kept().len() as u64 - joined, "whose span is not in the data"),
-            (duplicates, "repeated"),
-            (above_limits, &*limits),
-            (malformed, first.as_deref().unwrap_or_default()),
-        ];
-        let reasons = reasons.into_iter().filter(|(count, _)| *count > 0);
-        let reasons: Vec<String> = reasons.map(|(count, reason)| format!("{} {reason}", show_count(count))).collect();
-        if !reasons.is_empty() {
-            let (joined, all) = (show_count(joined), counted(logs.total(), "log record"));
-            context.note(&format!("{joined} of {all} joined to spans; omitted: {}", reasons.join(", ")));
-        }
+        note_omitted(&mut logs, self.spans.inputs(), Some(joined), context);
+    }
+}
+
+fn note_omitted(logs: &mut SpanLogs, inputs: &[String], joined: Option<u64>, context: &Context) {
+    let OmittedLogs { unrelated, malformed, duplicates, above_limits } = logs.omitted;
+    let limits = format!(
+        "above the limits ({} for a span, {} for all; the most severe are kept)",
+        SpanLogs::MAX_PER_SPAN,
+        show_size(SpanLogs::MAX_BYTES as u64)
+    );
+    let first = logs.first_malformed.as_ref().map(|(count, reason)| {
+        let name = count.checked_sub(1).and_then(|input| inputs.get(input));
+        format!("malformed (the first: {}, {reason})", name.map_or("", |name| name))
+    });
+    let reasons = [
+        (unrelated, "without a span id or a message"),
+        (joined.map_or(0, |joined| logs.kept().len() as u64 - joined), "whose span is not in the data"),
+        (duplicates, "repeated"),
+        (above_limits, &*limits),
+        (malformed, first.as_deref().unwrap_or_default()),
+    ];
+    let reasons = reasons.into_iter().filter(|(count, _)| *count > 0);
+    let reasons: Vec<String> = reasons.map(|(count, reason)| format!("{} {reason}", show_count(count))).collect();
+    if !reasons.is_empty() {
+        let all = counted(logs.total(), "log record");
+        let used = joined.map_or(all.clone(), |joined| format!("{} of {all} joined to spans", show_count(joined)));
+        context.note(&format!("{used}; omitted: {}", reasons.join(", ")));
     }
 }
 
@@ -70,6 +75,10 @@ impl WaitingLogs {
             self.records.append(&rest.logs, self.inputs.len());
             self.inputs.extend_from_slice(rest.store().inputs());
         }
+    }
+
+    pub(crate) fn note_omitted(&mut self, context: &Context) {
+        note_omitted(&mut self.records, &self.inputs, None, context);
     }
 
     /// The spans of a partition, without duplicates and with their logs.

@@ -111,3 +111,10 @@ fn write(
         }
     }
 }
+
+impl Data {
+    pub(crate) fn check_filterable(&self) -> Result<(), String> {
+        let history = self.histories.first().map(|(input, _)| &self.inputs[*input].path);
+        history.map_or(Ok(()), |path| Err(format!("{path} is a history, but filters select traces")))
+    }
+}

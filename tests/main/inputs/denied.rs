@@ -366,6 +366,8 @@ fn the_version_zero_means_what_a_line_says() {
         let section = format!("{roles}\n{}", proposed(&said, &["first-version = 0"]));
         check("zero", &operations, (&section, DENY), code, &["shown plus 1"]);
     }
+    let unshifted = ["put 'input':1,'new':0", "get 'output':{'value':1,'version':0}"];
+    check("zero", &unshifted, ("roles.new = 'version'\nfirst-version = 0", DENY), 3, &["needs an entry in `roles`"]);
     for (first, code) in [(0, 1), (1, 0)] {
         check("zero", &[&put(2, 0), "get 'output':2"], (&format!("{roles}\nfirst-version = {first}"), DENY), code, &[]);
     }
@@ -410,6 +412,8 @@ fn the_hint_for_a_condition_that_does_not_fit_settles_it() {
         let said = check("unfit", &operations, (&section, DENY), 3, &["`at`"]);
         check("unfit", &operations, (&(section + &proposed(&said, &[start])), DENY), code, &[]);
     }
+    let columns = ["put 'input':1,'at':null", "delete 'at':null", "get 'output':null,'at':null"];
+    check("unfit", &columns, ("roles.at = 'if-version'\nwords.if-absent = 'null'", DENY), 0, &[]);
     let modes = ("roles.mode = 'if-absent'\nwords.if-present = 'XX'", DENY);
     for (first, code) in [("put 'input':1,'mode':'NX'", 0), ("get 'output':null", 1)] {
         check("unfit", &[first, "put 'input':2,'mode':'XX'", "get 'output':2"], modes, code, &[]);
@@ -467,4 +471,25 @@ fn what_the_mapping_names_needs_no_further_line() {
     }
     let folder = folder("nameless", &[("h", br#"{"who":"ann","op":"put","value":1,"start":0,"end":1}"#)]);
     expect(&folder, "init --from h", 0, &["no field looks like `process`", "## \"who\": \"ann\""]);
+}
+
+#[test]
+fn a_completion_may_lack_a_part_of_the_key_but_a_call_may_not() {
+    for (events, answer) in [
+        (["[1 5] :table 0", "[1 5]", "[1 nil] :table 0", "[1 5]"], Answer::Holds),
+        (["[1 5] :table 0", "[1 5]", "[1 nil] :table 0", "[1 nil]"], Answer::Violated),
+        (["[1 5] :table 0", "[1 5]", "[1 nil] :table 1", "[1 nil]"], Answer::Holds),
+        // The other table may have had that value from the start.
+        (["[1 5] :table 0", "[1 5]", "[1 nil] :table 1", "[1 5]"], Answer::Unknown),
+        (["5 :table 0", "5 :table 0", "nil :table 1", "5 :table 1"], Answer::Unknown),
+    ] {
+        let heads = [":invoke :f :write", ":ok :f :write", ":invoke :f :read", ":ok :f :read"];
+        let history =
+            [0, 1, 2, 3].map(|at| format!("{{:process 0 :type {} :value {}}}\n", heads[at], events[at])).concat();
+        assert_eq!(
+            report(&history, "key = ['table', 'value.0']", UnknownFields::Deny).answer(),
+            Some(answer),
+            "{history}"
+        );
+    }
 }

@@ -54,6 +54,8 @@ pub(super) struct Event {
 
 /// Builds a history from events; they must be pushed in history order.
 pub(super) struct Events {
+    /// The processes whose open call got a key of several parts.
+    pub(super) keyed: std::collections::BTreeSet<Option<Value>>,
     /// Whether values are `[key value]`; `None` until an event decides it.
     tuples: Option<bool>,
     /// Whether there was an invocation; a history of transactions may have only completions.
@@ -79,10 +81,10 @@ impl Events {
             KeyMode::Tuple => Some(true),
             KeyMode::None => Some(false),
         };
-        let (held, calls, messages, functions, keyword_calls) = Default::default();
+        let (held, calls, messages, functions, keyword_calls, keyed) = Default::default();
         let is_literal = source.options().is_literal;
         let inventory = Inventory::new(source.options().ignored().cloned());
-        Self { tuples, invoked: false, held, calls, messages, functions, keyword_calls, is_literal, inventory }
+        Self { keyed, tuples, invoked: false, held, calls, messages, functions, keyword_calls, is_literal, inventory }
     }
 
     /// The fields of the records that Jepsen does not define.

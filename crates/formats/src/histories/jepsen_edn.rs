@@ -34,7 +34,7 @@ pub(super) fn read_operations(
         let event = match found {
             Found::Map(mut pairs) => {
                 super::selectors::take_commit_version(&mut pairs);
-                key.iter().for_each(|paths| take_key(&mut pairs, paths.all()));
+                key.iter().for_each(|paths| take_key(&mut pairs, paths.all(), &mut events.keyed));
                 let others = events.kept_fields(at, &pairs);
                 Fields::of(pairs).and_then(|fields| fields.event(at, others))
             }
@@ -48,25 +48,41 @@ pub(super) fn read_operations(
 }
 
 /// Makes further fields of an operation map a part of its key, which is `:key` or the first item of `:value`.
-pub(super) fn take_key(pairs: &mut Vec<(Value, Value)>, paths: &[String]) {
+pub(super) fn take_key(
+    pairs: &mut Vec<(Value, Value)>,
+    paths: &[String],
+    keyed: &mut std::collections::BTreeSet<Option<Value>>,
+) {
     let place = |pairs: &[(Value, Value)], path: &str| {
         pairs.iter().position(|(name, _)| name.as_str().is_some_and(|name| name.trim_start_matches(':') == path))
     };
     let further = || paths.iter().filter(|path| !OWN.contains(&path.split('.').next().unwrap_or_default()));
-    let mut named = paths.iter().filter(|path| *path != "value.0");
-    if further().next().is_none() || named.any(|path| place(pairs, path).is_none()) {
+    if further().next().is_none() {
         return;
     }
-    let names = further().map(String::as_str).chain(["key"]);
-    let mut parts: Vec<Value> = names.filter_map(|path| Some(pairs.remove(place(pairs, path)?).1)).collect();
-    if paths.iter().any(|path| path == "value.0") {
-        // A completion without a pair has the key of its call.
-        let Some(at) = place(pairs, "value") else { return };
-        let Some((key, value)) = pairs[at].1.as_pair() else { return };
-        parts.push(key.clone());
-        pairs[at].1 = value.clone();
+    let word = place(pairs, "type").and_then(|at| pairs[at].1.as_str());
+    let is_call = word.and_then(Kind::of) == Some(Kind::Invoke);
+    let has_names = paths.iter().all(|path| path == "value.0" || place(pairs, path).is_some());
+    let in_value = paths.iter().any(|path| path == "value.0");
+    let pair = place(pairs, "value").filter(|_| in_value).and_then(|at| {
+        let (key, value) = pairs[at].1.as_pair()?;
+        Some((at, key.clone(), value.clone()))
+    });
+    let is_whole = has_names && pair.is_some() == in_value;
+    let process = place(pairs, "process").map(|at| pairs[at].1.clone());
+    let follows_keyed = keyed.remove(&process) && !is_call;
+    // Without all parts, a completion has the key of its call, and the fields of a call stay unread.
+    if !is_whole && !follows_keyed {
+        return;
     }
-    pairs.push((Value::str(":key"), Value::list(parts)));
+    keyed.extend(is_call.then_some(process));
+    let last = pair.map(|(at, key, value)| {
+        pairs[at].1 = value;
+        key
+    });
+    let names = further().map(String::as_str).chain(["key"]);
+    let parts: Vec<Value> = names.filter_map(|path| Some(pairs.remove(place(pairs, path)?).1)).chain(last).collect();
+    pairs.extend(is_whole.then(|| (Value::str(":key"), Value::list(parts))));
 }
 
 /// Whether the first bytes contain an operation map at a position where operations begin. Other formats may quote an

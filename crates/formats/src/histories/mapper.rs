@@ -109,7 +109,7 @@ impl Mapper {
 
     /// Whether lines with causet's own names need no mapping.
     pub(super) fn is_own(&self) -> bool {
-        self.inferred.is_own && !self.is_literal
+        self.inferred.is_own && !self.is_literal && !self.inferred.mapping.counts_from_zero()
     }
 
     pub(super) fn says(&mut self, at_record: At, record: &Value) -> Result<Says<'static>, String> {

@@ -9,7 +9,7 @@ use super::refusal::Refusal;
 use crate::syntax::names::{field, fields, leaves, plain_name, same_name, word};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::{
-    APPLIED_BESIDE, CONDITION, ERROR_PART, FOUND_BESIDE, IF_ABSENT, OUTPUT, TOKEN_BESIDE, UNKNOWN, VALUE,
+    APPLIED_BESIDE, CONDITION, ERROR_PART, FOUND_BESIDE, IF_ABSENT, OUTPUT, TOKEN_BESIDE, UNKNOWN, VALUE, VERSION,
     VERSION_BESIDE,
 };
 use causet_checkers::vocabulary::is_unset;
@@ -292,9 +292,9 @@ impl Roles {
         let mut op = Operation::of(fields, pending);
         let (input, output) = (op.input.clone(), op.output.clone());
         let announced = self.announced.remove(&process).filter(|_| !op.has_call).unwrap_or_default();
-        let stated = stated_fields(mapping, record).filter(|(role, (_, value))| {
-            !value.is_nil() || matches!(role, Role::IfValue | Role::IfVersion) && mapping.null_demands_absence()
-        });
+        let null_counts = mapping.null_demands_absence() && !DELETES.contains(&&*op.function);
+        let takes_null = |role: &Role| matches!(role, Role::IfValue | Role::IfVersion) && null_counts;
+        let stated = stated_fields(mapping, record).filter(|(role, (_, value))| !value.is_nil() || takes_null(role));
         let mut stated: Vec<(Role, (&str, &Value))> =
             stated.filter_map(|(role, field)| Some((op.role_here(role, field, mapping)?, field))).collect();
         self.announce(&process, if op.is_invocation { &stated } else { &[] });
@@ -319,6 +319,7 @@ impl Roles {
                 !is_taken
             });
         }
+        op.check_shifted(mapping)?;
         refusal.into_iter().for_each(|refusal| op.refuse(refusal));
         let null_refuses = self.evidence.as_ref().is_some_and(|evidence| evidence.puts_say_ok) && is_put(&op.function);
         if null_refuses && op.is_guarded && op.output == Some(Value::Nil) && output == op.output {
@@ -370,6 +371,16 @@ impl Operation {
             is_refused: false,
             has_version: false,
             outcome: None,
+        }
+    }
+
+    /// Refuses a version that the model would read although no role has shifted it.
+    fn check_shifted(&self, mapping: &HistoryMapping) -> Result<(), String> {
+        let sides = [(&self.input, self.is_guarded, CONDITION), (&self.output, self.has_version, VERSION)];
+        let mut unshifted = sides.into_iter().filter(|(_, has_role, _)| !has_role && mapping.counts_from_zero());
+        match unshifted.find_map(|(side, _, names)| fields(side.as_ref()?).find(|(name, _)| is_among(name, names))) {
+            Some((name, _)) => Err(format!("with `first-version = 0`, the path of `{name}` needs an entry in `roles`")),
+            None => Ok(()),
         }
     }
 

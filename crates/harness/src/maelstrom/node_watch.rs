@@ -4,8 +4,7 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, PipeReader, Read, Write};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// Lines that wait for a node are written together, up to about the capacity of a pipe.
-pub(super) const BATCH_BYTES: usize = 64 << 10;
+const MAX_LINE_BYTES: usize = 64 << 10;
 
 type Printer = dyn Fn(&str) + Send;
 
@@ -33,7 +32,7 @@ impl NodeWatch {
     /// Shows the lines of a node's standard error, and copies them to its log.
     pub(super) fn follow(&self, name: &str, errors: PipeReader, mut log: File) {
         let (mut errors, mut line) = (BufReader::new(errors), Vec::new());
-        while errors.by_ref().take(BATCH_BYTES as u64).read_until(b'\n', &mut line).is_ok_and(|length| length > 0) {
+        while errors.by_ref().take(MAX_LINE_BYTES as u64).read_until(b'\n', &mut line).is_ok_and(|length| length > 0) {
             // A log is no reason to end a run.
             let _ = log.write_all(&line);
             self.show(&format!("{name}: {}", String::from_utf8_lossy(&line).trim_end()));

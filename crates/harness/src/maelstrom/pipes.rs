@@ -2,7 +2,6 @@
 
 use super::message::{Message, excerpt};
 use super::network::MessageRouter;
-use super::node_watch::BATCH_BYTES;
 use crate::harness::{Surroundings, last_words, lock};
 use std::io::{self, BufRead, BufReader, Write};
 use std::path::Path;
@@ -12,6 +11,8 @@ use std::sync::mpsc::Receiver;
 use std::sync::{Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
+/// Lines that wait for a node are written together, up to about the capacity of a pipe.
+const BATCH_BYTES: usize = 64 << 10;
 const MAX_LINE_BYTES: usize = 64 << 20;
 /// Only in these first lines of a node must the newline come soon. Later an overloaded node may stall for seconds before
 /// it, and a newline that is really missing shows when the next message follows.

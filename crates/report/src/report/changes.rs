@@ -1,4 +1,4 @@
-//! Changed calls between two groups of traces, as text and as HTML.
+//! The wording of changed calls, which the text and the page share.
 
 use super::numbers::{count, duration};
 use super::style::{BAD, GOOD, HEAD};

@@ -1,4 +1,4 @@
-//! Traces, failures and durations over time: as sparklines in text, and as a chart in HTML.
+//! Traces, failures and durations over time, and their sparklines.
 
 use super::Look;
 use super::numbers::{count, duration, moment};

@@ -2,7 +2,7 @@
 
 use super::Duplex;
 use http_body_util::{BodyExt, Full, Limited};
-use hyper::body::Bytes;
+use hyper::body::{Bytes, Incoming};
 use hyper::client::conn::{http1, http2};
 use hyper::{Request, Response};
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
@@ -60,8 +60,8 @@ impl HttpConnection {
         }
     }
 
-    /// Reads at most `max_bytes` of the response's body.
-    pub async fn send(&mut self, request: Request<Bytes>, max_bytes: usize) -> Result<Response<Bytes>, HttpError> {
+    /// Returns as soon as the status and the headers are there.
+    pub async fn begin(&mut self, request: Request<Bytes>) -> Result<Response<Incoming>, HttpError> {
         let response = match self {
             Self::Http1(sender) => {
                 sender.ready().await.map_err(|error| HttpError::NotSent(error.to_string()))?;
@@ -69,7 +69,12 @@ impl HttpConnection {
             }
             Self::Http2(sender) => sender.send_request(request.map(Full::new)).await,
         };
-        let (head, body) = response.map_err(|error| HttpError::NoResponse(error.to_string()))?.into_parts();
+        response.map_err(|error| HttpError::NoResponse(error.to_string()))
+    }
+
+    /// Reads at most `max_bytes` of the response's body.
+    pub async fn send(&mut self, request: Request<Bytes>, max_bytes: usize) -> Result<Response<Bytes>, HttpError> {
+        let (head, body) = self.begin(request).await?.into_parts();
         let body = Limited::new(body, max_bytes).collect().await.map_err(|error| HttpError::Body(error.to_string()))?;
         Ok(Response::from_parts(head, body.to_bytes()))
     }

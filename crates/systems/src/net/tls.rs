@@ -1,4 +1,4 @@
-//! Which servers a client trusts, and how it identifies itself.
+//! Which servers a client trusts.
 
 use super::Duplex;
 use std::io;
@@ -68,7 +68,7 @@ pub async fn secure(stream: Box<dyn Duplex>, host: String, tls: &TlsConnector) -
     Ok(Box::new(tls.connect(ServerName::try_from(host).map_err(io::Error::other)?, stream).await?))
 }
 
-/// Verifies as the web does, but also trusts a server whose own certificate is among the roots. `openssl req -x509`
+/// Verifies as the web does, but may also trust a server whose own certificate is among the roots. `openssl req -x509`
 /// makes one that is marked as an issuer and has only a common name, and the web's rules refuse both.
 #[derive(Debug)]
 struct Verifier {

@@ -27,7 +27,6 @@ const BATCH: usize = 2000;
 /// The pause between batches. That of a complete recording in a file is short, since a crash loses what waits.
 const PAUSE: Duration = Duration::from_millis(500);
 const SHORT_PAUSE: Duration = Duration::from_millis(5);
-const MAX_RESPONSE_BYTES: usize = 1 << 20;
 const PATIENCE: Duration = Duration::from_secs(5);
 const BETWEEN_WARNINGS: Duration = Duration::from_secs(10);
 
@@ -178,7 +177,7 @@ async fn post(uri: &Uri, headers: &HeaderMap, body: Vec<u8>) -> io::Result<()> {
     let mut connection = HttpConnection::http1(net::connect(address).await?).await.map_err(io::Error::other)?;
     let mut request = Request::post(uri.path()).body(body.into()).map_err(io::Error::other)?;
     *request.headers_mut() = headers.clone();
-    let status = connection.send(request, MAX_RESPONSE_BYTES).await.map_err(io::Error::other)?.status();
+    let status = connection.begin(request).await.map_err(io::Error::other)?.status();
     if status.is_success() { Ok(()) } else { Err(io::Error::other(format!("the answer is {status}"))) }
 }
 

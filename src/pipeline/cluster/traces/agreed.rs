@@ -55,11 +55,17 @@ struct Side {
 }
 
 impl Side {
-    /// Also returns a store with the repaired names.
-    fn new(all: &Synopsis, mut filter: Filter, reference: &SpanStore) -> Result<(Self, SpanStore), String> {
+    /// Also returns a store with the repaired names. Without a `common` renaming, it follows the reference.
+    fn new(
+        all: &Synopsis,
+        mut filter: Filter,
+        reference: &SpanStore,
+        common: Option<Renaming>,
+    ) -> Result<(Self, SpanStore), String> {
         let names = store_of_names(all.names.iter());
         let operations: Vec<[&str; 2]> = reference.iter().map(|span| [span.service_text(), span.name_text()]).collect();
-        let renaming = Renaming::of(&[&names]).like(operations.iter().copied()).for_parts(&names);
+        let renaming =
+            common.unwrap_or_else(|| Renaming::of(&[&names]).like(operations.iter().copied())).for_parts(&names);
         let mut names = names.repaired().with_names(&renaming).store.into_owned();
         // It is an excerpt, so no message counts its spans.
         names.set_synopsis(&Default::default());
@@ -129,13 +135,18 @@ impl Agreed {
         } else {
             Filter { reference: job.filter.reference, ..Filter::default() }
         };
-        let (normal, names) =
-            Side::new(&all[usize::from(!shares_inputs)], filter.of_window().unwrap_or(filter), &SpanStore::default())?;
+        let common = job.is_diff.then(|| Renaming::of(&[&store_of_names(all.iter().flat_map(|side| &side.names))]));
+        let (normal, names) = Side::new(
+            &all[usize::from(!shares_inputs)],
+            filter.of_window().unwrap_or(filter),
+            &SpanStore::default(),
+            common.clone(),
+        )?;
         // Both sides have the same share, so that their rates can be compared.
         let spans = survey.contents.iter().map(|split| u128::from(split.spans)).sum::<u128>().max(1);
         Ok(Self {
             shifts: survey.shifts.clone(),
-            sides: [Side::new(&all[0], job.filter.clone(), &names)?.0, normal],
+            sides: [Side::new(&all[0], job.filter.clone(), &names, common)?.0, normal],
             divider: None,
             has_reference,
             shares_inputs,

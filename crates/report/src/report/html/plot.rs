@@ -1,11 +1,10 @@
-//! The plot of a run's course.
+//! The chart of traces, failures and durations over time.
 
 use super::chart::{Series, chart};
 use crate::outcome::Report;
 use crate::report::course::{DAY_NS, onset, rows, timeline};
 use crate::report::numbers::{clock, duration, moment};
 
-/// As a section of a page.
 pub(super) fn page(out: &mut String, report: &Report) {
     let Some(timeline) = timeline(report) else { return };
     let (rows, onset) = (rows(timeline), onset(report, timeline));
