@@ -1,6 +1,5 @@
 //! Command-line arguments, parsed by clap. The verbs in `commands/` interpret them.
 
-use super::commands;
 use super::ids::Ids;
 use crate::config::{self, Loaded};
 use crate::formats::input::{IgnoreRules, is_backend};
@@ -8,92 +7,9 @@ use crate::formats::{Format, InputLimits, KeyMode, UnknownFields};
 use crate::outcome::{InputError, Severity};
 use crate::pipeline::{self, Filter, Moment, Plan, TracePrefix};
 use crate::units::{duration, size};
-use clap::{Args, Parser, Subcommand, ValueEnum};
+use clap::{Args, ValueEnum};
 use std::path::PathBuf;
 use std::time::Duration;
-
-/// The version, and the commit that `build.rs` has found.
-const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("CAUSET_BUILT_FROM"), ")");
-
-/// Did the distributed system do the right thing, and if not, why?
-#[derive(Debug, Parser)]
-#[command(name = "causet", version = VERSION, after_help = super::exit::HELP)]
-#[command(max_term_width = 100)]
-pub(super) struct Cli {
-    #[command(flatten)]
-    pub global: Global,
-    #[command(subcommand)]
-    pub command: Command,
-}
-
-#[derive(Debug, Subcommand)]
-pub(super) enum Command {
-    /// Find a bug in a simulated cluster, and analyze recorded traces, on built-in data
-    Demo,
-    /// Analyze traces: overview, slowest traces, causal order, findings
-    Analyze(commands::analyze::Arguments),
-    /// Filter and group spans: counts, errors and percentiles as a table, JSON or CSV
-    Query(commands::query::Arguments),
-    /// Compare two groups of traces: what became slower, fails, is new or vanished
-    Diff(commands::diff::Arguments),
-    /// Check histories of operations against consistency properties
-    Check(commands::check::Arguments),
-    /// Check histories, and explain each violation: its mechanism, node and fault
-    #[command(after_help = "Examples:
-  causet why history.jsonl traces.otlp.jsonl
-  causet why store/latest
-  causet why history.edn --report json | jq .why")]
-    Why(commands::check::Arguments),
-    /// Show how two spans are causally related, and why
-    Order(commands::order::Arguments),
-    /// Receive OpenTelemetry traces over the network and store them
-    #[cfg(feature = "collect")]
-    Collect(commands::collect::Arguments),
-    /// Run an included algorithm, such as Raft, under faults and check it
-    Simulate(commands::simulate::Arguments),
-    /// Start a cluster of real processes, test it under faults, and check it
-    Run(commands::run::Arguments),
-    /// Test your nodes with Maelstrom's command line, as in the Gossip Glomers challenges
-    #[command(subcommand)]
-    Maelstrom(commands::maelstrom::What),
-    /// Test what a running PostgreSQL, MySQL, Redis or etcd guarantees
-    Probe(commands::probe::Arguments),
-    /// Run one server of an included system, on real sockets and disks
-    #[cfg(feature = "serve")]
-    Serve(commands::serve::Arguments),
-    /// Show a known bug, or play a script of an included algorithm, message by message
-    Play(commands::play::Arguments),
-    /// Test the checkers: which check finds which known bug, and how fast
-    Mutants(commands::mutants::Arguments),
-    /// Measure how often root causes are found in labeled incidents
-    #[command(subcommand)]
-    Eval(commands::eval::What),
-    /// Run the checks in causet.toml; the exit code is the verdict (for CI)
-    Gate(commands::gate::Arguments),
-    /// Write a commented causet.toml
-    Init(commands::init::Arguments),
-    /// Show the configuration with all defaults
-    #[command(subcommand)]
-    Config(commands::config::What),
-    /// Manage the baseline of known violations and findings
-    #[command(subcommand)]
-    Baseline(commands::baseline::What),
-    /// Convert traces or a history into another format
-    Convert(commands::convert::Arguments),
-    /// List formats, models, properties, systems, detectors …
-    List(commands::list::Arguments),
-    /// Print the documentation of a format, model, detector …
-    Explain(commands::explain::Arguments),
-    /// Generate the man page, shell completions and JSON Schemas
-    #[command(subcommand)]
-    Generate(commands::generate::What),
-    /// Drive a cluster, for `python -m causet.spark`
-    #[command(hide = true)]
-    Cluster(commands::cluster::Arguments),
-    /// Run a task of a cluster from standard input
-    #[command(hide = true)]
-    Worker,
-}
 
 /// Options that every verb has.
 #[derive(Clone, Debug, Args)]
@@ -384,15 +300,4 @@ pub(super) fn words(options: impl IntoIterator<Item = (&'static str, Option<Stri
 pub(super) fn severity(text: &str) -> Result<Severity, String> {
     let found = Severity::ALL.into_iter().find(|severity| severity.id() == text);
     found.ok_or_else(|| "expected low, medium, high or critical".to_owned())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_command_line_is_consistent() {
-        use clap::CommandFactory;
-        Cli::command().debug_assert();
-    }
 }

@@ -1,6 +1,6 @@
 //! `causet --help`: a description, first commands to try, the verbs by job, and the options.
 
-use super::args::Cli;
+use super::commands::Cli;
 use clap::{Command, CommandFactory};
 
 const HEAD: &str = "\

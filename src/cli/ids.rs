@@ -1,7 +1,7 @@
 //! Registry ids as arguments. Shells complete them, but any text is accepted here: an unknown id is reported later, so
 //! that the error appears in every requested report.
 
-use super::commands::registries;
+use super::registries;
 use crate::formats::{self, Format};
 use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use std::ffi::OsStr;

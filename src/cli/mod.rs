@@ -16,16 +16,17 @@ mod help;
 mod ids;
 mod limits;
 mod model;
+mod notes;
 mod output;
 mod passwords;
 mod progress;
+pub(super) mod registries;
 mod rows;
-#[cfg(feature = "collect")]
-mod settings;
 mod shortcut;
+mod topics;
 
-use args::{Cli, Command};
 use clap::FromArgMatches;
+use commands::{Cli, Command};
 use std::panic::UnwindSafe;
 use std::process::ExitCode;
 
@@ -40,7 +41,7 @@ pub fn main() -> ExitCode {
     let cli = match shortcut::parse(&words).map_or_else(whole, Ok) {
         Ok(cli) => cli,
         Err(error) if error.use_stderr() && passwords::are_given() => {
-            error.to_string().trim_end().lines().for_each(output::note);
+            error.to_string().trim_end().lines().for_each(notes::note);
             return ExitCode::from(exit::USAGE);
         }
         Err(error) => error.exit(),
@@ -59,14 +60,14 @@ pub fn main() -> ExitCode {
     output::choose_color(cli.global.color);
     install_panic_hook();
     if let Err(error) = ctrlc::set_handler(limits::interrupt) {
-        output::note(&format!("causet: interrupts are not handled: {error}"));
+        notes::note(&format!("causet: interrupts are not handled: {error}"));
     }
     let pool = rayon::ThreadPoolBuilder::new()
         .num_threads(cli.global.threads.map_or(0, usize::from))
         // Debug builds need room for the nesting that readers allow.
         .stack_size(16 << 20);
     if let Err(error) = pool.build_global() {
-        output::note(&format!("causet: can't start threads: {error}"));
+        notes::note(&format!("causet: can't start threads: {error}"));
         return ExitCode::from(exit::USAGE);
     }
     ExitCode::from(limits::code(unless_bug(|| run(&cli))))
@@ -129,8 +130,8 @@ fn install_panic_hook() {
             return;
         }
         let message = panic.payload_as_str().unwrap_or_default();
-        output::note(&format!("causet: this is a bug in causet{place}: {message}"));
-        output::note("Please report it, with the command and, if you can, the input.");
+        notes::note(&format!("causet: this is a bug in causet{place}: {message}"));
+        notes::note("Please report it, with the command and, if you can, the input.");
     }));
 }
 

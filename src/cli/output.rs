@@ -2,6 +2,7 @@
 //! what a CI system would execute.
 
 use super::args::{Color, Global, Reporting};
+use super::notes::{note, note_formatted, printed};
 use super::progress::Display;
 use super::{browser, exit};
 use crate::formats::input;
@@ -25,15 +26,6 @@ pub(super) fn choose_color(color: Color) {
     }
 }
 
-/// A text as it is printed: without colors if they are not wanted, and without passwords and workflow commands.
-fn printed(text: &str, syntax: Syntax, color: anstream::ColorChoice) -> String {
-    let text = match color {
-        anstream::ColorChoice::Never => anstream::adapter::strip_str(text).to_string(),
-        _ => text.to_owned(),
-    };
-    report::inert(&super::passwords::hidden(text), syntax).into_owned()
-}
-
 /// Writes to standard output and returns the exit code: an error if the text could not be written, success if the
 /// reader closed the pipe.
 #[must_use]
@@ -51,21 +43,6 @@ fn print_as(text: &str, syntax: Syntax) -> u8 {
         }
         _ => 0,
     }
-}
-
-/// Writes a line to standard error, without characters that control a terminal or begin another line.
-pub(super) fn note(text: &str) {
-    // A password may have such a character.
-    let mut line = super::passwords::hidden(text.to_owned());
-    report::tame(&mut line);
-    note_formatted(&line);
-}
-
-/// Writes a text with its own lines and colors to standard error. Errors are ignored, whereas `eprintln!` would panic.
-pub(super) fn note_formatted(text: &str) {
-    let mut err = anstream::stderr().lock();
-    let text = printed(text, Syntax::Text, err.current_choice());
-    let _ = writeln!(err, "{text}");
 }
 
 /// Reports an error of the run on standard error.

@@ -1,6 +1,6 @@
 //! Shows progress on standard error if it is a terminal. Notes and warnings are always printed there.
 
-use super::output;
+use super::notes;
 use crate::pipeline::{Done, Progress};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use std::io::IsTerminal;
@@ -90,11 +90,11 @@ impl Progress for Display {
 
     fn note(&self, text: &str) {
         if !self.quiet {
-            self.line().bar.suspend(|| output::note(&format!("note: {text}")));
+            self.line().bar.suspend(|| notes::note(&format!("note: {text}")));
         }
     }
 
     fn warn(&self, text: &str) {
-        self.line().bar.suspend(|| output::note(&format!("warning: {text}")));
+        self.line().bar.suspend(|| notes::note(&format!("warning: {text}")));
     }
 }

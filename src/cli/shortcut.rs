@@ -1,7 +1,8 @@
 //! Parses the command line of the verbs that tests and scripts run many times, without building the arguments of all others,
 //! which takes longer than a small check. Help and mistakes are left to the whole parser.
 
-use super::args::{Cli, Command, Global};
+use super::args::Global;
+use super::commands::{Cli, Command};
 use clap::{Args, FromArgMatches};
 use std::ffi::OsString;
 

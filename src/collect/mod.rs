@@ -13,6 +13,7 @@
 #![expect(clippy::disallowed_methods, reason = "a server needs clocks and threads")]
 
 mod counters;
+mod hashes;
 mod live;
 mod page;
 mod receive;

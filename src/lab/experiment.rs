@@ -1,10 +1,13 @@
 //! The experiment: the arguments of `causet simulate`, and the simulator's configuration that follows from them.
 
-use super::witness;
-use crate::node::{Allowed, Cluster, Mutant, Random, System, Workload};
+use crate::node::{Cluster, Mutant, Random, System, Workload};
 use crate::registry::no_such;
 use crate::sim::faults::{self, Fault};
 use crate::sim::{LONGEST, Load, PlannedOperation, Recording, SECOND, Schedule, SimConfig, ambushes, dense};
+
+/// Kinds that are not part of a swarm, but added to some hard runs.
+pub(super) const RARE: &[&str] =
+    &["power-failure", "crash-sending", "drop-large", "scattered-write", "blob-rot", "clock-error"];
 
 /// Everything that a run depends on, as the user specifies it.
 #[derive(Clone)]
@@ -57,9 +60,6 @@ pub enum FaultChoice {
 
 /// Kinds that need precise timing and many windows: only dense schedules have them.
 const PRECISE: &[&str] = &["stall"];
-
-/// Kinds that are not part of a swarm, but added to some hard runs.
-const RARE: &[&str] = &["power-failure", "crash-sending", "drop-large", "scattered-write", "blob-rot", "clock-error"];
 
 /// The additional faults of a schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -154,84 +154,6 @@ impl Experiment {
         }
     }
 
-    /// A stress test: the seed chooses the size of the cluster, the load, the workload, the options and many faults.
-    /// Every second run has the options without which the known bug may have no effect.
-    pub fn hard(system: &'static dyn System, seed: u64, mutant: Option<&'static Mutant>) -> Self {
-        let about = system.about();
-        let mut random = Random::stream(seed, "hard");
-        let mut kinds = swarm(system, seed);
-        for (fault, amount) in kinds.clone() {
-            (0..random.below(3)).for_each(|_| kinds.push((fault, amount)));
-        }
-        // One third of the seeds each: a swarm of faults, ambushes with few other faults, or both.
-        let style = random.below(3);
-        if style == 1 {
-            kinds.truncate(random.below(2) as usize);
-        }
-        if style > 0
-            && random.chance(0.2)
-            && about.tolerates.contains(&"membership")
-            && let Some(fault) = faults::by_id("membership")
-        {
-            kinds.push((fault, fault.knob.default));
-        }
-        let mut rare = Random::stream(seed, "rare faults");
-        let others: Vec<&&'static Fault> = faults::ALL
-            .iter()
-            .filter(|fault| RARE.contains(&fault.entry.id) && about.tolerates.contains(&fault.entry.id))
-            .collect();
-        if rare.chance(0.3)
-            && let Some(fault) = rare.pick(&others)
-        {
-            kinds.push((**fault, fault.knob.default));
-        }
-        // Other intervals and timeouts don't reveal bugs.
-        let knobs = about.options.iter().filter(|knob| !matches!(knob.allowed, Allowed::Time(..)));
-        let options = knobs.filter_map(|knob| {
-            let value = random.pick(knob.tries)?;
-            random.chance(0.6).then(|| (knob.name.to_owned(), (*value).to_owned()))
-        });
-        let mut options: Vec<(String, String)> = options.collect();
-        if let Some(mutant) = mutant
-            && seed.is_multiple_of(2)
-        {
-            let needed = witness::options(mutant);
-            options.retain(|(name, _)| needed.iter().all(|(other, _)| other != name));
-            options.extend(needed);
-        }
-        let burst = *random.pick(&[1, 1, 10, 40]).unwrap_or(&1);
-        let faults = if style == 0 { FaultStyle::Plain } else { FaultStyle::Ambushes };
-        let experiment = Self {
-            mutant,
-            servers: *random.pick(&[3, 3, 4, about.servers]).unwrap_or(&3),
-            clients: random.between(2, if burst > 1 { 5 } else { 8 }) as u16,
-            // Many concurrent operations are expensive for the checker too.
-            operations: random.between(100, 500) / if burst > 1 { 3 } else { 1 },
-            burst,
-            keys: random.between(1, 3),
-            workload: random.pick(about.workloads).unwrap_or(&about.workloads[0]),
-            active_ns: random.between(2, 10) * SECOND / 2,
-            faults: FaultChoice::Drawn(kinds, faults),
-            options,
-            ..Self::new(system, seed)
-        };
-        let mut random = Random::stream(seed, "dense style");
-        if random.chance(0.3) { experiment.dense(&mut random) } else { experiment }
-    }
-
-    /// Replaces the faults by many short ones, and uses bursts of operations, so that some operations are concurrent.
-    fn dense(self, random: &mut Random) -> Self {
-        Self {
-            clients: random.between(4, 10) as u16,
-            operations: random.between(200, 500),
-            burst: *random.pick(&[1, 10, 10, 40]).unwrap_or(&1),
-            keys: random.between(2, 5),
-            active_ns: random.between(4, 8) * SECOND / 2,
-            faults: FaultChoice::Drawn(Vec::new(), FaultStyle::Dense),
-            ..self
-        }
-    }
-
     /// The kinds of faults for this seed.
     pub fn kinds(&self) -> Chosen {
         match &self.faults {
@@ -303,7 +225,7 @@ impl Experiment {
 }
 
 /// Chooses one to four kinds of faults, so that runs differ in what they test (Groce et al., "Swarm testing", 2012).
-fn swarm(system: &dyn System, seed: u64) -> Chosen {
+pub(super) fn swarm(system: &dyn System, seed: u64) -> Chosen {
     let mut random = Random::stream(seed, "swarm");
     let tolerates = system.about().tolerates;
     let usual = |id: &str| tolerates.contains(&id) && !RARE.contains(&id) && !PRECISE.contains(&id);

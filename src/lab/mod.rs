@@ -8,10 +8,12 @@ pub mod diagnosis;
 mod experiment;
 mod explore;
 pub mod files;
+mod hard;
 pub mod incidents;
 mod judge;
 #[cfg(feature = "serve")]
 pub(crate) mod known_bug;
+mod labels;
 pub mod locate;
 mod mutants;
 mod script;

@@ -3,8 +3,8 @@
 
 use super::clues::Clues;
 use super::disturbances::{Disturbance, Trouble};
-use super::ending::{Ending, Place};
 use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
+use super::place::{Ending, Place};
 use super::route::Route;
 use crate::formats::sidenotes::Sidenotes;
 use crate::harness::Disruption;

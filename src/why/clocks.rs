@@ -3,21 +3,12 @@
 //! A message can't arrive before it is sent. So each one that a node receives gives a lower bound of the correction of its
 //! clock, and each one that it sends an upper bound. Where the bounds contradict each other, the clock has changed.
 
-use super::execution::{Act, Event, EventId, MILLISECOND, Participant, Party};
+use super::execution::{Act, ClockChange, Event, EventId, MILLISECOND, Participant, Party};
 use super::go_on;
 use causet_checkers::budget::Stop;
 
 /// Smaller changes of a correction are errors of the estimate.
 const NOTICEABLE: i64 = 10 * MILLISECOND;
-
-/// A node's clock jumped, or has drifted.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct ClockChange {
-    /// The first event after the change.
-    pub event: EventId,
-    /// How far the clock went forwards.
-    pub by: i64,
-}
 
 /// A bound of a correction, at a position in a lane.
 #[derive(Clone, Copy)]

@@ -1,12 +1,12 @@
 //! All that is known about the operations behind a violation: their routes, the trail of the value, and shared state.
 
+use super::accesses::{SharedState, is_service};
 use super::anomaly::Anomaly;
 use super::content::is_json;
 use super::disturbances::{Disturbance, Disturbances, Trouble};
 use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
 use super::route::Route;
-use super::shared_state::{SharedState, is_service};
 use super::trail::{Holding, Tracker, Trail};
 use super::values::{OperationId, Writers, shows};
 use crate::outcome::WhyBasis;

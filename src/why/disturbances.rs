@@ -3,9 +3,9 @@
 //! Messages with the same fate form one disturbance if they are close in time, and if no message on any of their links
 //! had another fate meanwhile.
 
+use super::accesses::is_service;
 use super::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
 use super::go_on;
-use super::shared_state::is_service;
 use crate::outcome::{FaultWindow, WhyBasis};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;

@@ -2,8 +2,8 @@
 
 use super::blame::Blame;
 use super::clues::Clues;
-use super::ending::{Ending, Place};
 use super::execution::{Act, EventId, Execution, Party};
+use super::place::{Ending, Place};
 use crate::outcome::{ExcerptEvent, ExcerptMessage, ExcerptNode, FaultWindow, RunExcerpt};
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};

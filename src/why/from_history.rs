@@ -1,6 +1,7 @@
 //! The run as far as a history alone shows it: calls and returns, and the nodes that the clients talked to.
 
-use super::execution::{Act, Activity, Draft, Event, Execution};
+use super::draft::Draft;
+use super::execution::{Act, Activity, Event, Execution};
 use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::WhyBasis;
 use causet_checkers::history::{History, OPEN};

@@ -2,7 +2,8 @@
 //!
 //! A reply is a part of the activity of its request. A journal does not say why a node sent any other message.
 
-use super::execution::{Act, Activity, ActivityId, Draft, Event, EventId, Execution, MILLISECOND, Party};
+use super::draft::Draft;
+use super::execution::{Act, Activity, ActivityId, Event, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
 use super::go_on;
 use super::values::OperationId;

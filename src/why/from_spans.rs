@@ -4,10 +4,11 @@
 //! remote parent or from each span that it is linked to, and a server's span ends with its reply. The traces are reduced to their
 //! visits and calls first, and `calls` says whom a call was for and whether it failed.
 
-use super::execution::{Act, Activity, Draft, Event, EventId, Execution, MILLISECOND, Party};
-use super::matching::SpansOfOperations;
+use super::draft::Draft;
+use super::execution::{Act, Activity, Event, EventId, Execution, MILLISECOND, Party};
+use super::matching::{self, SpansOfOperations};
 use super::places::{Place, places};
-use super::{go_on, matching, silence};
+use super::{go_on, silence};
 use crate::calls::{Addresses, Family, linked_spans};
 use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::WhyBasis;

@@ -11,12 +11,14 @@
 //!    chooses the fault. These are judgments, with a confidence.
 //! 5. `story` and `wording` tell what the records show, and `excerpt` cuts it out for a diagram. These are observations.
 
+mod accesses;
 mod anomaly;
 mod blame;
 mod clocks;
 mod clues;
 mod content;
 mod disturbances;
+mod draft;
 mod ending;
 mod excerpt;
 mod execution;
@@ -24,6 +26,7 @@ mod from_history;
 mod from_journal;
 mod from_spans;
 mod matching;
+mod place;
 mod places;
 mod probe;
 mod replicas;
@@ -97,7 +100,7 @@ impl<'a> Inquiry<'a> {
         go_on(&self.stop)?;
         let explain = |execution: &Execution<'_>, disturbances: &Disturbances| {
             let clues = Clues::new(self.history, execution, disturbances, &anomaly)?;
-            let ending = ending::Ending::of(&clues);
+            let ending = place::Ending::of(&clues);
             let blame = blame::blame(&clues, &ending, self.notes);
             let why = story::tell(&clues, &ending, &blame, self.notes);
             let keys = violation.partition.iter().map(ToString::to_string).collect();

@@ -3,7 +3,8 @@
 //! A node is an instance, else a host, else a service. Processes of one of these that follow each other are lives of one
 //! node. Those that run at the same time are nodes of their own, since each has its own memory and order of events.
 
-use super::execution::{Draft, Party};
+use super::draft::Draft;
+use super::execution::Party;
 use crate::calls::Family;
 use crate::store::{Resource, SpanKind, SpanStore};
 use causet_checkers::order::Sort;

@@ -5,8 +5,8 @@
 
 use super::clues::Clues;
 use super::disturbances::Disturbance;
-use super::ending::{Ending, Place, at};
 use super::execution::{EventId, Party};
+use super::place::{Ending, Place, at};
 use super::route::Route;
 use super::trail::{Holding, Trail};
 use super::values::shows;

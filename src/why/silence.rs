@@ -3,7 +3,8 @@
 //! If the spans of a name nearly always reach several servers, or nearly always answer their sender, then one that does
 //! not has probably sent a message that was lost.
 
-use super::execution::{Act, Draft, Event, Party};
+use super::draft::Draft;
+use super::execution::{Act, Event, Party};
 use super::go_on;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -5,8 +5,8 @@
 
 use super::clues::Clues;
 use super::content;
-use super::ending::{Ending, MAX_ADDITIONS, Place};
 use super::execution::{EventId, Party};
+use super::place::{Ending, MAX_ADDITIONS, Place};
 use super::route::Route;
 use crate::formats::json_value;
 use crate::outcome::Confidence;

@@ -3,11 +3,11 @@
 //! A message carries the value if its content has it. Where that can be a coincidence, as with a number in JSON or a value
 //! that other operations name too, its sender must also have had the value.
 
+use super::accesses::only_names;
 use super::content::{self, Atom, has_word, is_json};
 use super::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
 use super::route::Route;
-use super::shared_state::only_names;
 use super::values::{Written, named_by};
 use crate::formats::json_value;
 use causet_checkers::history::{History, Value};

@@ -2,12 +2,13 @@
 //!
 //! The summary says only what its place shows. What it says about results is checked against the history.
 
+use super::accesses::{Access, Kind};
 use super::content::word;
-use super::ending::{Ending, Place};
 use super::excerpt::short;
 use super::execution::{Act, EventId, Party};
+use super::place::{Ending, Place};
 use super::route::Route;
-use super::shared_state::{Access, Kind, Overwrite};
+use super::shared_state::Overwrite;
 use super::story::{Line, Teller, listed, short_around, time_span};
 use super::trail::{Holding, Trail};
 use super::values::{Written, shows};

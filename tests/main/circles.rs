@@ -1,4 +1,4 @@
-//! Circles of imports between the modules of a folder. The checkers have none, and no other folder may get its first.
+//! Circles of imports between the modules of a folder. No crate has one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -6,19 +6,6 @@ use std::path::Path;
 
 /// The modules of `checkers/src` from the bottom up. Each may import only those before it.
 const LAYERS: &str = "suggest intern order history verdict budget explain vocabulary specification search models isolation properties query online recorder";
-
-/// The folders that still have a circle, for each crate. `.` is its root.
-const TANGLED: [(&str, &str); 6] = [
-    ("crates/report/src", "report/text"),
-    ("crates/traces/src", "calls causal causal/graph root_cause store"),
-    ("crates/formats/src", ". histories input traces traces/otlp traces/records"),
-    (
-        "crates/systems/src",
-        "algorithms/cache algorithms/common algorithms/mapreduce algorithms/multi_paxos algorithms/raft algorithms/zab node sim",
-    ),
-    ("crates/harness/src", ". harness"),
-    ("src", "cli collect lab pipeline/cluster why"),
-];
 
 /// A module as its path from the root of the crate.
 type Module = Vec<String>;
@@ -133,20 +120,12 @@ fn no_import_of_the_checkers_goes_up() {
 }
 
 #[test]
-fn the_checkers_have_no_circle_of_imports() {
-    assert_eq!(circles(imports(&checkers())), Vec::<String>::new());
-}
-
-#[test]
-fn only_the_listed_folders_have_circles() {
-    for (root, expected) in TANGLED {
+fn no_crate_has_a_circle_of_imports() {
+    let inner = fs::read_dir("crates").unwrap().map(|entry| entry.unwrap().path()).filter(|path| path.is_dir());
+    for root in inner.chain([".".into(), "checkers".into()]) {
         let mut modules = BTreeMap::new();
-        read(Path::new(root), &[], &mut modules);
-        let found = circles(imports(&modules));
-        let importers = found.iter().filter_map(|import| import.split(' ').next());
-        let folders =
-            importers.map(|module| module.rsplit_once("::").map_or(".", |(folder, _)| folder).replace("::", "/"));
-        assert_eq!(Vec::from_iter(BTreeSet::from_iter(folders)).join(" "), expected, "{root}: {found:#?}");
+        read(&root.join("src"), &[], &mut modules);
+        assert_eq!(circles(imports(&modules)), Vec::<String>::new(), "{}", root.display());
     }
 }
 

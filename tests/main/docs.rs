@@ -136,7 +136,7 @@ fn each_written_page_of_the_reference_is_a_topic_with_an_id_of_its_own() {
         if !is_generated {
             assert!(page.starts_with("# "), "{id} has no title");
             let count = ids.iter().filter(|other| other.as_str() == id).count();
-            assert_eq!(count, 1, "{id} must be in src/cli/commands/topics.rs, and in no other registry");
+            assert_eq!(count, 1, "{id} must be in src/cli/topics.rs, and in no other registry");
             assert!(causet(&["explain", id]).starts_with(&page), "`causet explain {id}` prints another page");
         }
     }

@@ -18,30 +18,35 @@ mod histories;
 pub mod input;
 pub mod journal;
 mod options;
+mod propose;
 pub mod query;
 pub mod sidenotes;
+mod stream;
 mod syntax;
 #[cfg(test)]
 mod testing;
+mod text;
 #[doc(hidden)]
 pub mod traces;
 
 pub use crate::outcome::{Ignored, Skip, Skipped};
-pub use histories::mapping::HistoryMapping;
 #[doc(hidden)]
-pub use histories::{UNNAMED_PROCESS, proposed_mapping};
-pub use input::source::Source;
+pub use histories::UNNAMED_PROCESS;
+pub use options::history::HistoryMapping;
+pub use options::spans::SpanMapping;
 pub use options::{InputLimits, ReadOptions, UnknownFields};
+#[doc(hidden)]
+pub use propose::proposed_mapping;
+pub use stream::source::Source;
 pub use traces::otlp::export_request;
-pub use traces::records::mapping::SpanMapping;
 pub use traces::shiviz::log_regex;
 
-use crate::registry::Entry;
-use crate::store::{Drawing, Flames, OrderedEvent, SpanStore, StoreBuilder};
 use causet_checkers::history::{History, HistoryBuilder, Value};
 use causet_report::{outcome, registry, statistics, units};
 use causet_traces::{calls, conditions, store, trace_context};
+use registry::Entry;
 use std::io;
+use store::{Drawing, Flames, OrderedEvent, SpanStore, StoreBuilder};
 
 /// Every format, in the order in which recognition tries them.
 pub static ALL: &[Format] = &[
@@ -57,7 +62,7 @@ pub static ALL: &[Format] = &[
     histories::dbcop::FORMAT,
     histories::cobra::FORMAT,
     histories::jsonl::FORMAT,
-    traces::otlp::json::FORMAT,
+    traces::otlp::json_file::FORMAT,
     traces::jaeger::FORMAT,
     traces::zipkin::FORMAT,
     traces::records::JSON,
@@ -67,7 +72,7 @@ pub static ALL: &[Format] = &[
     histories::csv::FORMAT,
     traces::records::CSV,
     traces::shiviz::FORMAT,
-    traces::otlp::proto::FORMAT,
+    traces::otlp::proto_file::FORMAT,
     export::causal_jsonl::FORMAT,
     export::dot::FORMAT,
     export::folded::FORMAT,

@@ -1,10 +1,10 @@
 //! What the file of a history says beside its operations: the faults of the nemesis, and the node and the span of each
 //! operation. Checks need none of this, so it is read only to explain a violation.
 
-use super::input::lines::{Lines, Piece};
-use super::syntax::edn_forms::{Forms, Found};
-use super::{Source, json_value};
 use crate::outcome::FaultWindow;
+use crate::stream::lines::{Lines, Piece};
+use crate::syntax::edn_forms::{Forms, Found};
+use crate::{Source, json_value};
 use causet_checkers::history::Value;
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};

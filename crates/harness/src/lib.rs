@@ -7,6 +7,8 @@
 #[macro_use]
 extern crate causet_report;
 
+#[cfg(any(target_os = "linux", feature = "probe"))]
+mod addresses;
 #[doc(hidden)]
 pub mod disk;
 pub mod external;

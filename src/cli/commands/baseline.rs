@@ -1,7 +1,8 @@
 //! `causet baseline`: manages the known violations and findings, so that only new ones fail the gate.
 
 use crate::cli::args::{Configuration, Fields, Global, Reporting};
-use crate::cli::output::{complain, note_formatted, print};
+use crate::cli::notes::note_formatted;
+use crate::cli::output::{complain, print};
 use crate::cli::{exit, limits};
 use crate::pipeline::{self, Inputs};
 use crate::report::{self, Look};

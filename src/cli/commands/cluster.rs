@@ -2,8 +2,8 @@
 //!
 //! Each order begins with the driver's arguments, so a worker has the same options and the same configuration.
 
-use super::{analyze, check};
-use crate::cli::args::{Cli, Command, Configuration, Global};
+use super::{Cli, Command, analyze, check};
+use crate::cli::args::{Configuration, Global};
 use crate::cli::engine::{DRIVER, EngineProcess, read_message, write_message};
 use crate::cli::{exit, limits, rows};
 use crate::external::ModelProgram;

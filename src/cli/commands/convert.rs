@@ -3,7 +3,8 @@
 use crate::cli::args::{self, Global};
 use crate::cli::harmless::Harmless;
 use crate::cli::ids::Ids;
-use crate::cli::output::{complain, note, outputs};
+use crate::cli::notes::note;
+use crate::cli::output::{complain, outputs};
 use crate::cli::{exit, limits};
 use crate::config::KeyOption;
 use crate::formats::input::{self, InputPlace};

@@ -1,9 +1,9 @@
 //! `causet explain ID`: the documentation of any registry entry.
 
-use super::registries::{self, Page};
-use crate::cli::args::Cli;
+use super::Cli;
 use crate::cli::ids::Ids;
 use crate::cli::output::print;
+use crate::cli::registries::{self, Page};
 use crate::registry::no_such;
 use clap::CommandFactory;
 

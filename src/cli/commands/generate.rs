@@ -1,6 +1,6 @@
 //! `causet generate`: man page, shell completions and JSON Schemas.
 
-use crate::cli::args::Cli;
+use super::Cli;
 use crate::cli::exit;
 use crate::cli::output::{complain, print};
 use clap::{CommandFactory, Subcommand};

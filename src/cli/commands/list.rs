@@ -1,7 +1,7 @@
 //! `causet list REGISTRY`: lists the entries of a registry.
 
-use super::registries;
 use crate::cli::output::print;
+use crate::cli::registries;
 use crate::report::SCHEMA_VERSION;
 use clap::ValueEnum;
 use clap::builder::PossibleValuesParser;

@@ -23,12 +23,107 @@ pub(super) mod order;
 pub(super) mod play;
 pub(super) mod probe;
 pub(super) mod query;
-pub(super) mod registries;
 pub(super) mod run;
 #[cfg(feature = "serve")]
 pub(super) mod serve;
 pub(super) mod simulate;
-mod topics;
 mod trial;
 
-pub(super) use registries::rules;
+pub(super) use super::registries::rules;
+
+use super::args::Global;
+use clap::{Parser, Subcommand};
+
+/// The version, and the commit that `build.rs` has found.
+const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("CAUSET_BUILT_FROM"), ")");
+
+/// Did the distributed system do the right thing, and if not, why?
+#[derive(Debug, Parser)]
+#[command(name = "causet", version = VERSION, after_help = super::exit::HELP)]
+#[command(max_term_width = 100)]
+pub(super) struct Cli {
+    #[command(flatten)]
+    pub global: Global,
+    #[command(subcommand)]
+    pub command: Command,
+}
+
+#[derive(Debug, Subcommand)]
+pub(super) enum Command {
+    /// Find a bug in a simulated cluster, and analyze recorded traces, on built-in data
+    Demo,
+    /// Analyze traces: overview, slowest traces, causal order, findings
+    Analyze(analyze::Arguments),
+    /// Filter and group spans: counts, errors and percentiles as a table, JSON or CSV
+    Query(query::Arguments),
+    /// Compare two groups of traces: what became slower, fails, is new or vanished
+    Diff(diff::Arguments),
+    /// Check histories of operations against consistency properties
+    Check(check::Arguments),
+    /// Check histories, and explain each violation: its mechanism, node and fault
+    #[command(after_help = "Examples:
+  causet why history.jsonl traces.otlp.jsonl
+  causet why store/latest
+  causet why history.edn --report json | jq .why")]
+    Why(check::Arguments),
+    /// Show how two spans are causally related, and why
+    Order(order::Arguments),
+    /// Receive OpenTelemetry traces over the network and store them
+    #[cfg(feature = "collect")]
+    Collect(collect::Arguments),
+    /// Run an included algorithm, such as Raft, under faults and check it
+    Simulate(simulate::Arguments),
+    /// Start a cluster of real processes, test it under faults, and check it
+    Run(run::Arguments),
+    /// Test your nodes with Maelstrom's command line, as in the Gossip Glomers challenges
+    #[command(subcommand)]
+    Maelstrom(maelstrom::What),
+    /// Test what a running PostgreSQL, MySQL, Redis or etcd guarantees
+    Probe(probe::Arguments),
+    /// Run one server of an included system, on real sockets and disks
+    #[cfg(feature = "serve")]
+    Serve(serve::Arguments),
+    /// Show a known bug, or play a script of an included algorithm, message by message
+    Play(play::Arguments),
+    /// Test the checkers: which check finds which known bug, and how fast
+    Mutants(mutants::Arguments),
+    /// Measure how often root causes are found in labeled incidents
+    #[command(subcommand)]
+    Eval(eval::What),
+    /// Run the checks in causet.toml; the exit code is the verdict (for CI)
+    Gate(gate::Arguments),
+    /// Write a commented causet.toml
+    Init(init::Arguments),
+    /// Show the configuration with all defaults
+    #[command(subcommand)]
+    Config(config::What),
+    /// Manage the baseline of known violations and findings
+    #[command(subcommand)]
+    Baseline(baseline::What),
+    /// Convert traces or a history into another format
+    Convert(convert::Arguments),
+    /// List formats, models, properties, systems, detectors …
+    List(list::Arguments),
+    /// Print the documentation of a format, model, detector …
+    Explain(explain::Arguments),
+    /// Generate the man page, shell completions and JSON Schemas
+    #[command(subcommand)]
+    Generate(generate::What),
+    /// Drive a cluster, for `python -m causet.spark`
+    #[command(hide = true)]
+    Cluster(cluster::Arguments),
+    /// Run a task of a cluster from standard input
+    #[command(hide = true)]
+    Worker,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Cli;
+
+    #[test]
+    fn the_command_line_is_consistent() {
+        use clap::CommandFactory;
+        Cli::command().debug_assert();
+    }
+}

@@ -2,9 +2,8 @@
 
 use crate::algorithms;
 use crate::cli::args::{Global, Reporting};
-use crate::cli::commands::registries;
 use crate::cli::ids::Ids;
-use crate::cli::{limits, output};
+use crate::cli::{limits, output, registries};
 use crate::lab::{Experiment, Script, files};
 use crate::node::Mutant;
 use crate::outcome::{LabReport, Report};

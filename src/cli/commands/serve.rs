@@ -3,7 +3,7 @@
 use crate::algorithms;
 use crate::cli::args::Global;
 use crate::cli::ids::Ids;
-use crate::cli::{limits, output};
+use crate::cli::{limits, notes, output};
 use crate::lab::files::mutant_of;
 use crate::node::{System, SystemInfo};
 use crate::registry::no_such;
@@ -88,9 +88,9 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             let _ = output::print(&format!("{name} serves {id}: clients at {clients}, servers at {servers}\n"));
         }
         ServerNews::Milestone(_) if quiet => {}
-        ServerNews::Milestone(text) => output::note(&format!("{:.3} {name} {text}", jiff::Timestamp::now())),
-        ServerNews::Warning(text) => output::note(&format!("{:.3} {name} warning: {text}", jiff::Timestamp::now())),
-        other => output::note(&format!("{:.3} {name} {other:?}", jiff::Timestamp::now())),
+        ServerNews::Milestone(text) => notes::note(&format!("{:.3} {name} {text}", jiff::Timestamp::now())),
+        ServerNews::Warning(text) => notes::note(&format!("{:.3} {name} warning: {text}", jiff::Timestamp::now())),
+        other => notes::note(&format!("{:.3} {name} {other:?}", jiff::Timestamp::now())),
     };
     if global.max_memory.is_some() {
         tell(ServerNews::Warning("--max-memory does not limit a server".to_owned()));

@@ -5,7 +5,7 @@
 //! recent whole traces have still received spans, such as those of asynchronous work.
 
 use crate::calls::Peers;
-use crate::collect::receive::route::{mix, text_hash};
+use crate::collect::hashes::{mix, text_hash};
 use crate::store::{SpanId, SpanKind, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};

@@ -11,7 +11,7 @@ use super::analysis::Analyst;
 use super::arrival::{Arrivals, DEADLINE};
 use crate::collect::CollectOptions;
 use crate::collect::counters::Counters;
-use crate::collect::receive::route::{mix, text_hash};
+use crate::collect::hashes::{mix, text_hash};
 use crate::outcome::Report;
 use crate::pipeline::Data;
 use crate::store::{SpanLog, SpanLogs, SpanStore, StoreBuilder, Sym};

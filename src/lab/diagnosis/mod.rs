@@ -3,12 +3,11 @@
 //! `truth` finds them by replaying a violated run with changes. `sealed` exports the run without anything that gives them
 //! away, and `score` compares what `why` makes of that, and what trivial guesses do.
 
-mod labels;
 mod score;
 mod sealed;
 mod truth;
 
-pub use labels::{is_for_tuning, mechanism_of};
+pub use super::labels::{is_for_tuning, mechanism_of};
 pub use score::{Marks, marks};
 pub use sealed::sealed_traces;
 pub use truth::{DiagnosedRun, TrueAnswers, TrueWindow, violates_history};

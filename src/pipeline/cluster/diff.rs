@@ -1,6 +1,6 @@
 //! Compares two groups of traces that do not fit into memory together.
 
-use super::local::in_partitions;
+use super::analyze::in_partitions;
 use super::traces::Job;
 use crate::outcome::{Analysis, Changes, FullReport};
 use crate::pipeline::traces::diff::{DiffOptions, add_changes};

@@ -2,12 +2,10 @@
 //!
 //! A file loses its name as soon as it is created, so the system removes it however the process ends.
 
-use super::traces::Job;
-use super::{Division, Engine, Reply, Round, Source, Task, Worker};
-use crate::outcome::{FullReport, InputAccount, Report, Unknown};
+use super::{Engine, Reply, Round, Source, Task, Worker};
 use crate::pipeline::inputs::logs::WaitingLogs;
-use crate::pipeline::inputs::pushdown::{Catalog, Scale};
-use crate::pipeline::{AnalyzeOptions, Context, Done, Inputs};
+use crate::pipeline::inputs::pushdown::Scale;
+use crate::pipeline::{Context, Done, Inputs};
 use std::cell::Cell;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -15,60 +13,11 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Analyzes traces in partitions if they do not fit into memory; `None` if they do, or if it can't. The temporary files are in `folder`.
-#[doc(hidden)]
-pub fn analyze_in_partitions(
-    options: &AnalyzeOptions,
-    (inputs, reference): (&Inputs, &[String]),
-    (scale, folder): (Scale, &Path),
-    context: &Context,
-) -> Option<Result<FullReport, String>> {
-    Some(in_partitions(Job::new(options, (inputs, reference)), (scale, folder), context)?.map(|(report, _)| report))
-}
-
-/// The same, and the accounts of the reference.
-pub(super) fn in_partitions(
-    mut job: Job<'_>,
-    (scale, folder): (Scale, &Path),
-    context: &Context,
-) -> Option<Result<(FullReport, Vec<InputAccount>), String>> {
-    let Job { options, inputs, reference, .. } = job;
-    options.filter.trace.is_none().then_some(())?;
-    let all = Inputs { paths: [&inputs.paths[..], reference].concat(), ..inputs.clone() };
-    let (mut catalog, how) = (Catalog::of(&all, &[], context)?, (inputs, scale, context));
-    catalog.excess(how)?;
-    // The files of a reference have a selection of their own.
-    let context = &if reference.is_empty() {
-        job.unread = catalog.synopsis.clone();
-        catalog.narrowed(&mut job.filter, how)
-    } else {
-        context.clone()
-    };
-    let partitions = catalog.partitions(how, folder)?;
-    drop(catalog);
-    let division = Division {
-        partitions: Some(partitions),
-        split_bytes: u64::MAX,
-        sample_spans: scale.sample_spans,
-        is_local: true,
-    };
-    let worker = Worker::Analyze(options);
-    let (shuffles, logs, rounds) = Default::default();
-    let mut engine = LocalEngine { worker, inputs, context, folder, scale, shuffles, logs, rounds };
-    let report = super::traces::analysis(&job, (&mut engine, division), context);
-    engine.logs.get_mut().unwrap_or_else(PoisonError::into_inner).note_omitted(context);
-    Some(report.or_else(|message| {
-        let cause = context.stopped().ok_or(message)?;
-        let cause = Some(Unknown { detail: format!("{} before all partitions were analyzed", cause.detail), ..cause });
-        Ok((Report { cause, fail_on: options.fail_on, ..Report::new("analyze") }.into(), Vec::new()))
-    }))
-}
-
 /// What a task needs to read inputs of any size.
 #[derive(Clone, Copy)]
 pub(crate) struct Spill<'a> {
     shuffle: &'a Mutex<Shuffle>,
-    logs: &'a Mutex<WaitingLogs>,
+    pub logs: &'a Mutex<WaitingLogs>,
     pub(super) piece_spans: usize,
 }
 
@@ -140,14 +89,14 @@ fn failure(folder: &str, error: &io::Error) -> String {
 }
 
 pub(crate) struct LocalEngine<'a> {
-    worker: Worker<'a>,
-    inputs: &'a Inputs,
-    context: &'a Context,
-    folder: &'a Path,
+    pub worker: Worker<'a>,
+    pub inputs: &'a Inputs,
+    pub context: &'a Context,
+    pub folder: &'a Path,
     pub(super) scale: Scale,
-    shuffles: Vec<Shuffle>,
-    logs: Mutex<WaitingLogs>,
-    rounds: Cell<usize>,
+    pub shuffles: Vec<Shuffle>,
+    pub logs: Mutex<WaitingLogs>,
+    pub rounds: Cell<usize>,
 }
 
 impl LocalEngine<'_> {

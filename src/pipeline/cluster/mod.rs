@@ -8,6 +8,7 @@
 //! A task gives the same bytes each time, so an engine may repeat it. The driver does not trust the engine: each task must reply
 //! once, and each partition must have received what was sent to it.
 
+mod analyze;
 pub(super) mod convert_pieces;
 pub(super) mod diff;
 mod histories;
@@ -17,8 +18,8 @@ pub(super) mod query_inputs;
 mod splits;
 mod traces;
 
+pub use analyze::analyze_in_partitions;
 pub(crate) use histories::check;
-pub use local::analyze_in_partitions;
 pub(super) use partitions::Partitions;
 pub(super) use traces::Totals;
 pub(crate) use traces::analyze;

@@ -1,8 +1,8 @@
 //! Proposes lines of `[history]` for a field that is not understood, the likeliest first. Each says when it is right.
 
-use super::inventory::Sighting;
-use super::mapping::Role;
-use crate::syntax::names::word;
+use crate::options::history::Role;
+use crate::stream::at::At;
+use crate::text::names::word;
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::{INPUT, OUTPUT, STORED, VALUE};
 use causet_checkers::vocabulary::is_among;
@@ -11,6 +11,20 @@ use causet_checkers::vocabulary::ranges::SELECTORS;
 use causet_checkers::vocabulary::resemblance::{
     Class, class, is_error_text, is_http_error, is_mode, is_permission, is_success_text, is_vague, tells_presence,
 };
+use std::collections::BTreeSet;
+
+/// What the records have shown of a field.
+pub(super) struct Sighting {
+    pub(super) first: At,
+    /// The first ones.
+    pub(super) values: BTreeSet<Value>,
+    /// The operations in which it was 0 or false, in lower case.
+    pub(super) unset_in: BTreeSet<String>,
+    /// Whether only operations on ranges had it.
+    pub(super) is_of_ranges: bool,
+    pub(super) guess: Option<Guess>,
+    pub(super) advice: Option<String>,
+}
 
 pub(super) const FIRST_VERSION: &str = "first-version = 1  # if the version 0 stands for an absent key\n\
     first-version = 0  # if a new key has the version 0, as in ZooKeeper";

@@ -2,11 +2,12 @@
 //!
 //! Events and complete operations go to separate builders, because the type of a mixed file is known only at the end.
 
-use super::events::{Calls, Kind, literal_output, other_fields, same_transaction, take_late_input, unless_repeated};
+use super::events::{Calls, literal_output, other_fields, same_transaction, take_late_input, unless_repeated};
 use super::jsonl_line::Says;
+use super::kind::Kind;
 use super::mapper::Mapper;
-use crate::input::lines::At;
 use crate::store::{PositionUnit, ReadPosition};
+use crate::stream::at::At;
 use crate::{KeyMode, Reading, Source};
 use causet_checkers::history::{Complete, Completion, HistoryBuilder, Value};
 use std::borrow::Cow;

@@ -1,7 +1,7 @@
 //! `awdit`: the text format of AWDIT's test histories, with one read or write per line.
 
 use super::untimed::{Txn, add, step};
-use crate::input::lines::read_lines;
+use crate::stream::lines::read_lines;
 use crate::{Format, Layout, Reading, Source};
 use std::io;
 

@@ -1,8 +1,8 @@
 //! Reads single fields of a record: as a value, as a text, or as an error.
 
 use super::events::brief;
-use super::mapping::{HistoryMapping, Meaning, OneOrMore};
-use crate::syntax::names::{field, fields, word};
+use crate::options::history::{HistoryMapping, Meaning, OneOrMore};
+use crate::text::names::{field, fields, word};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::is_unset;
 use causet_checkers::vocabulary::outcomes::NO_ERROR;

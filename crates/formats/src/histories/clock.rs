@@ -3,13 +3,14 @@
 //! Only the order of times counts, so one unit for all of them can be guessed freely. A duration in another unit than the call
 //! changes the verdict, so that is never guessed.
 
-use super::events::{Kind, brief};
+use super::events::brief;
 use super::infer::stated_unit;
 use super::jsonl_line::{Fields, is_endless};
-use super::mapping::HistoryMapping;
+use super::kind::Kind;
 use crate::Reading;
-use crate::syntax::names::field;
-use crate::syntax::times::{self, TimeUnit};
+use crate::options::history::HistoryMapping;
+use crate::text::names::field;
+use crate::text::times::{self, TimeUnit};
 use causet_checkers::history::{OPEN, Value};
 use foldhash::HashMap;
 

@@ -1,7 +1,6 @@
 //! `cobra`: the logs of Cobra's clients (C. Tan et al., OSDI 2020), a binary file for each session.
 
 use super::events::without_results;
-use crate::input::InputPlace;
 use crate::store::{PositionUnit, ReadPosition};
 use crate::{Format, Layout, Reading, Source};
 use causet_checkers::history::{Complete, Completion, Value};
@@ -71,7 +70,7 @@ struct Begun {
     steps: Vec<Value>,
 }
 
-fn recognises(head: &[u8]) -> bool {
+pub(crate) fn recognises(head: &[u8]) -> bool {
     // Transactions have small numbers, so text is not mistaken for one.
     let Some((Record::Start(id), length)) = record(head).filter(|_| head[1] == 0) else { return false };
     let (mut rest, mut open) = (&head[length..], Some(id));
@@ -148,13 +147,6 @@ impl Begun {
     }
 }
 
-/// Whether a file is such a log; only files named like logs are opened.
-fn is_log(path: &Path) -> bool {
-    let is_named = path.file_name().is_some_and(|name| name.to_string_lossy().contains(".log"));
-    let head = || Source::open(path).and_then(|mut source| source.peek(64).map(|head| recognises(&head)));
-    is_named && head().unwrap_or(false)
-}
-
 /// A log that is missing between others: they are usually called T0.log, T1.log and so on.
 pub(crate) fn missing_log(files: &[&Path]) -> Option<PathBuf> {
     let number = |path: &&Path| path.file_name()?.to_str()?.strip_prefix('T')?.split_once(".log")?.0.parse().ok();
@@ -163,30 +155,11 @@ pub(crate) fn missing_log(files: &[&Path]) -> Option<PathBuf> {
     Some(files.first()?.with_file_name(format!("T{missing}.log")))
 }
 
-/// Puts the logs of each folder one after the other, so that they are read as one history.
-pub(crate) fn join_sessions(places: Vec<InputPlace>) -> Vec<InputPlace> {
-    let folder = |place: &InputPlace| match place {
-        InputPlace::File { path, .. } => path.parent().map(Path::to_owned),
-        _ => None,
-    };
-    let (mut found, mut last): (Vec<InputPlace>, Option<usize>) = (Vec::with_capacity(places.len()), None);
-    for mut place in places {
-        let is_log = matches!(&place, InputPlace::File { path, goes_on: false, .. } if is_log(path));
-        let before = last.filter(|&last| is_log && folder(&found[last]) == folder(&place));
-        if let (Some(_), InputPlace::File { goes_on, .. }) = (before, &mut place) {
-            *goes_on = true;
-        }
-        let at = before.map_or(found.len(), |before| before + 1);
-        found.insert(at, place);
-        last = if is_log { Some(at) } else { last };
-    }
-    found
-}
-
 #[cfg(test)]
 mod tests {
     use super::super::testing::{check_skips, read, shown};
     use super::*;
+    use std::path::{Path, PathBuf};
 
     fn log(records: &[(u8, &[i64])]) -> Vec<u8> {
         let record = |(letter, fields): &(u8, &[i64])| {

@@ -2,11 +2,12 @@
 
 use super::assemble::Assembly;
 use super::infer::{is_name, is_operation, is_time};
-use super::mapping::Fractions;
-use crate::input::lines::At;
-use crate::syntax::names::fields;
+use crate::options::history::Fractions;
+use crate::stream::at::At;
 use crate::syntax::records::SAMPLE;
-use crate::syntax::table::{self, Header, TableRows};
+use crate::syntax::table;
+use crate::syntax::table::{Header, TableRows};
+use crate::text::names::fields;
 use crate::{Format, HistoryMapping, Layout, Reading, Source};
 use causet_checkers::history::Value;
 use foldhash::HashMap;
@@ -27,7 +28,7 @@ pub(crate) fn is_described(head: &[u8], mapping: &HistoryMapping) -> bool {
 }
 
 /// The first rows of a table, with any columns.
-pub(super) fn sample(head: &[u8]) -> Vec<Value> {
+pub(crate) fn sample(head: &[u8]) -> Vec<Value> {
     let Some(header) = Header::find(head, &is_operation).or_else(|| Header::find(head, &|row| fields(row).count() > 2))
     else {
         return Vec::new();

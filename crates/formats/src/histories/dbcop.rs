@@ -4,7 +4,7 @@
 //! an object with the fields `write`, `variable`, `value` and `success`, which is also the binary form.
 
 use super::untimed::{Txn, add_from_zero};
-use crate::input::lines::At;
+use crate::stream::at::At;
 use crate::syntax::values::{Bad, Json};
 use crate::{Format, Layout, Reading, Source};
 use causet_checkers::history::Value;

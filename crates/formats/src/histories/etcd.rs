@@ -3,8 +3,8 @@
 //! The records are Go structs as JSON (etcd's `tests/robustness/model`). Their fields have changed over the years, and newer
 //! reports omit some that have their zero value. So a missing field is zero, and an unknown field matters unless it is zero.
 
-use crate::syntax::names::fields;
 use crate::syntax::records::{Notation, Records};
+use crate::text::names::fields;
 use crate::{Format, Reading, Source};
 use causet_checkers::history::{Complete, Completion, Value};
 use std::io;

@@ -4,9 +4,10 @@
 //! it, usually the first. Every event that can't become part of the history is reported with its position.
 
 use super::inventory::Inventory;
+use super::kind::Kind;
 use super::suspects::Suspects;
-use crate::input::lines::At;
 use crate::outcome::UnreadField;
+use crate::stream::at::At;
 use crate::{KeyMode, Reading, Source};
 use causet_checkers::history::{Complete, Completion, HistoryBuilder, Malformed, Value};
 use causet_checkers::vocabulary::fields::OWN;
@@ -15,27 +16,6 @@ use foldhash::{HashMap, HashMapExt};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::Arc;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
-    Invoke,
-    Ok,
-    Fail,
-    Info,
-}
-
-impl Kind {
-    /// Parses the type, with or without a leading colon.
-    pub(super) fn of(word: &str) -> Option<Self> {
-        Some(match word.strip_prefix(':').unwrap_or(word) {
-            "invoke" => Self::Invoke,
-            "ok" => Self::Ok,
-            "fail" => Self::Fail,
-            "info" => Self::Info,
-            _ => return None,
-        })
-    }
-}
 
 #[derive(Clone, Debug)]
 pub(super) struct Event {

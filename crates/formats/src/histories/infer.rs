@@ -1,9 +1,9 @@
 //! Completes a [`HistoryMapping`] from the first records of a file: by the usual names of fields, and by what they hold.
 
 use super::advice::quoted;
-use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
-use crate::syntax::names::{field, fields, plain_name, same_name, word};
-use crate::syntax::times::{TimeUnit, magnitude, moment};
+use crate::options::history::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
+use crate::text::names::{field, fields, plain_name, same_name, word};
+use crate::text::times::{TimeUnit, magnitude, moment};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::{
     CALL, DURATION, ERROR, FUNCTION, ID, INPUT, KEY, OUTPUT, OWN, PROCESS, RETURN, STATUS, STATUS_FLAG, STRUCTS, TIME,

@@ -2,34 +2,22 @@
 //!
 //! Only the format and the user can excuse a field. Its name and its values decide nothing but what is proposed for it.
 
-use super::advice::{self, Guess};
-use super::events::Kind;
-use super::selectors::has_range;
+use super::advice::{self, Guess, Sighting};
+use super::kind::Kind;
 use super::suspects::Suspects;
-use crate::input::lines::At;
 use crate::outcome::{UnreadField, UnreadKind};
-use crate::syntax::names::{field, same_name, word};
+use crate::stream::at::At;
+use crate::text::names::{covers, field, word};
 use causet_checkers::history::Value;
 use causet_checkers::order::Sort;
-use std::collections::{BTreeMap, BTreeSet};
+use causet_checkers::vocabulary::is_among;
+use causet_checkers::vocabulary::ranges::{LISTS, RANGE_DELETES};
+use std::collections::BTreeMap;
 
 const MAX_FIELDS: usize = 1000;
 const MAX_VALUES: usize = 8;
 /// Stands for the fields beyond [`MAX_FIELDS`].
 const OTHERS: &str = "*";
-
-/// What the records have shown of a field.
-pub(super) struct Sighting {
-    first: At,
-    /// The first ones.
-    pub(super) values: BTreeSet<Value>,
-    /// The operations in which it was 0 or false, in lower case.
-    pub(super) unset_in: BTreeSet<String>,
-    /// Whether only operations on ranges had it.
-    pub(super) is_of_ranges: bool,
-    pub(super) guess: Option<Guess>,
-    pub(super) advice: Option<String>,
-}
 
 #[derive(Default)]
 pub(super) struct Inventory {
@@ -38,12 +26,6 @@ pub(super) struct Inventory {
     /// Whether Jepsen wrote the history, so that an error only describes a `fail` or an `info`.
     pub(super) is_jepsen: bool,
     fields: BTreeMap<String, Sighting>,
-}
-
-/// Whether a path is that of an entry of `ignore`, or leads into it. `*` is any name.
-pub(crate) fn covers(entry: &str, path: &str) -> bool {
-    let mut names = path.split('.');
-    entry.split('.').all(|part| names.next().is_some_and(|name| part == "*" || same_name(part, name)))
 }
 
 impl Inventory {
@@ -162,4 +144,9 @@ impl Inventory {
         };
         fields.into_iter().map(field).collect()
     }
+}
+
+/// Whether an operation selects a range of keys.
+pub(super) fn has_range(function: &str) -> bool {
+    is_among(function, LISTS) || is_among(function, RANGE_DELETES)
 }

@@ -3,8 +3,9 @@
 //! The maps may be one per line, in a vector or list, or records; [`Forms`] finds them. This module parses a single
 //! map, and [`Events`] builds the history.
 
-use super::events::{Event, Events, Kind, brief};
-use crate::input::lines::At;
+use super::events::{Event, Events, brief};
+use super::kind::Kind;
+use crate::stream::at::At;
 use crate::syntax::edn::begins_operation;
 use crate::syntax::edn_forms::{Forms, Found};
 use crate::{Format, KeyMode, Reading, Source};

@@ -2,9 +2,10 @@
 //!
 //! The fields are those of `jepsen-edn`, and [`Events`] builds the history.
 
-use super::events::{Events, Kind};
+use super::events::Events;
 use super::jepsen_edn::Fields;
-use crate::input::lines::{At, BOM};
+use super::kind::Kind;
+use crate::stream::at::{At, BOM};
 use crate::syntax::records::{Notation, Records};
 use crate::syntax::values::{Bad, Json};
 use crate::{Format, Reading, Source};

@@ -4,12 +4,14 @@
 //! with a log level are counted and ignored, including their continuation lines (stack traces). All remaining lines are
 //! reported, because they may be damaged operations.
 
-use super::events::{Event, Events, Kind, brief};
+use super::events::{Event, Events, brief};
 use super::jepsen_edn::{function_name, process_name};
-use crate::input::lines::{At, Lines, Piece, each_line};
-use crate::syntax::brackets::{Depth, openings};
+use super::kind::Kind;
+use crate::stream::at::At;
+use crate::stream::lines::{Lines, Piece, each_line};
 use crate::syntax::edn::{Form, Parser, map_value};
 use crate::syntax::strings::Strings;
+use crate::text::brackets::{Depth, openings};
 use crate::{Format, Layout, Reading, Source};
 use causet_checkers::history::Value;
 use std::io;

@@ -1,7 +1,8 @@
 //! A single line of `jsonl` with causet's own names, independent of other lines. Any other line goes to the
 //! [mapper](super::mapper), which also says what is wrong with it.
 
-use super::events::{Kind, brief, same_transaction, split_tuple};
+use super::events::{brief, same_transaction, split_tuple};
+use super::kind::Kind;
 use crate::syntax::strings::Strings;
 use crate::syntax::values::{Bad, Json, is_rounded};
 use causet_checkers::history::{Complete, Completion, OPEN, Value};

@@ -17,11 +17,11 @@ pub(super) mod jepsen_json;
 pub(super) mod jepsen_log;
 pub(super) mod jsonl;
 mod jsonl_line;
+mod kind;
 mod mapper;
-pub(super) mod mapping;
 pub(super) mod plume;
 pub(super) mod porcupine_kv;
-mod propose;
+pub(super) mod propose;
 mod refusal;
 mod roles;
 mod selectors;
@@ -31,10 +31,8 @@ mod testing;
 mod untimed;
 mod unused;
 
+pub(super) use crate::text::names::covers;
 pub(super) use assemble::Assembly;
 pub(super) use infer::is_operation;
-pub(super) use inventory::covers;
 #[doc(hidden)]
 pub use mapper::UNNAMED as UNNAMED_PROCESS;
-#[doc(hidden)]
-pub use propose::proposed_mapping;

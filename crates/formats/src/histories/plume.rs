@@ -1,7 +1,7 @@
 //! `plume`: transactions as Plume, PolySI and IsoVista store them: one `w(key,value,session,transaction)` per line.
 
 use super::untimed::{Txn, add_from_zero, step};
-use crate::input::lines::read_lines;
+use crate::stream::lines::read_lines;
 use crate::{Format, Layout, Reading, Source};
 use causet_checkers::history::Value;
 use foldhash::{HashMap, HashMapExt};

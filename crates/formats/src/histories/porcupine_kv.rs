@@ -5,8 +5,9 @@
 //!
 //! [`History::initial`]: causet_checkers::history::History::initial
 
-use super::events::{Event, Kind};
+use super::events::Event;
 use super::jepsen_edn::{first_operation, function_name, read_operations};
+use super::kind::Kind;
 use crate::{Format, KeyMode, Reading, Source};
 use causet_checkers::history::Value;
 use std::io;

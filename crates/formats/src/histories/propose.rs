@@ -4,83 +4,19 @@
 use super::advice::quoted;
 use super::assemble::Assembly;
 use super::events::brief;
-use super::infer::{Inferred, Sample, flag, infer, is_operation};
+use super::infer::{Inferred, Sample, flag, infer};
 use super::mapper::meaning_of_code;
-use super::mapping::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
 use super::refusal::Refusal;
-use crate::input::lines::At;
+use crate::options::history::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
 use crate::outcome::UnreadField;
-use crate::syntax::names::{field, fields, leaves, word};
-use crate::syntax::parquet_rows;
-use crate::syntax::records::{self, Notation, SAMPLE};
-use crate::{HEAD, KeyMode, ReadOptions, Reading, Source};
+use crate::stream::at::At;
+use crate::text::names::{field, fields, leaves, word};
+use crate::{KeyMode, ReadOptions, Reading, Source};
 use causet_checkers::history::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{self, Read};
-use std::path::Path;
 use std::sync::Arc;
 
 const MAX_SAMPLES: usize = 3;
-
-/// The section for a file, with comments on what is left to do.
-#[doc(hidden)]
-pub fn proposed_mapping(path: &Path) -> Result<String, String> {
-    let records = first_records(path).map_err(|error| error.to_string())?;
-    if records.is_empty() {
-        return Err("expected a history or spans in JSON, CSV or Parquet; other formats need no mapping, and `causet check --unknown-fields deny` names their further fields".to_owned());
-    }
-    let spans = crate::traces::records::propose::proposed(&records);
-    if let Some(section) = spans.filter(|_| !records.iter().any(is_operation)) {
-        return Ok(section);
-    }
-    let (mut mapping, words) = propose(&records);
-    let unread = unread_fields(&HistoryMapping { words: words.clone(), ..mapping.clone() }, &records);
-    let has_order = mapping.kind.is_some() || mapping.call.is_some() || mapping.duration.is_some();
-    let needed =
-        [("`process`", mapping.process.is_some()), ("`f`", mapping.f.is_some()), ("`type` or `call`", has_order)];
-    let mut text = String::new();
-    for (missing, _) in needed.iter().filter(|(_, is_there)| !is_there) {
-        text += &format!("# To do: no field looks like {missing}; name it.\n");
-    }
-    // Without these, no record can be read, and so none has shown its fields.
-    if !text.is_empty() {
-        let paths: BTreeSet<String> =
-            records.iter().flat_map(|record| leaves(fields(record))).map(|(path, _)| path).collect();
-        let others = paths.iter().filter(|path| mapping.paths().all(|known| known != *path));
-        text.extend(others.map(|path| format!("## {}: {}\n", quoted(path), samples(&records, path))));
-    }
-    let mut choices = Vec::new();
-    for (meaning, words) in words.iter().filter(|(meaning, _)| !mapping.words.contains_key(meaning)) {
-        let meaning =
-            toml::Value::try_from(meaning).ok().and_then(|it| it.as_str().map(str::to_owned)).unwrap_or_default();
-        let words: Vec<String> = words.all().iter().map(|word| quoted(word)).collect();
-        choices.push(format!(
-            "words.{meaning} = [{}]  # if that is what they mean; the lists are ok, fail, info, mismatch and no-key",
-            words.join(", ")
-        ));
-    }
-    let describe = |field: &UnreadField| format!("{}: {}", quoted(&field.field), samples(&records, &field.field));
-    choices.extend(UnreadField::choices(&Vec::from_iter(&unread), describe));
-    // A table may have each key only once.
-    mapping.key.take_if(|_| choices.iter().any(|line| line.starts_with("key = ")));
-    text += "[history]\n";
-    // With dotted keys, a further line fits anywhere.
-    let mut table = String::new();
-    for line in mapping.to_toml().lines() {
-        if let Some(name) = line.strip_prefix("[history.") {
-            table = name.replace(']', ".");
-        } else if let Some(path) = mapping.paths().find(|path| table.is_empty() && line.ends_with(&quoted(path))) {
-            text += &format!("{line:<30}  # {}\n", samples(&records, path));
-        } else if line.contains(" = ") {
-            text += &format!("{table}{line}\n");
-        }
-    }
-    if !choices.is_empty() {
-        text += "\n# To do: these are not understood. Uncomment the lines that are true.\n";
-        text.extend(choices.iter().map(|line| format!("#{}{line}\n", if line.starts_with('#') { "" } else { " " })));
-    }
-    Ok(text)
-}
 
 /// The first values of a field, for a comment.
 fn samples(records: &[Value], path: &str) -> String {
@@ -110,22 +46,6 @@ fn unread_fields(mapping: &HistoryMapping, records: &[Value]) -> Vec<UnreadField
     }
     assembly.finish(&mut source, &mut Reading::default());
     source.unread_fields
-}
-
-fn first_records(path: &Path) -> io::Result<Vec<Value>> {
-    let mut source = Source::open(path)?;
-    if source.peek(4)? == b"PAR1" {
-        let (mut bytes, mut first) = (Vec::new(), Vec::new());
-        source.read_to_end(&mut bytes)?;
-        let take = |_, rows: Result<Vec<Value>, _>| first.extend(rows.into_iter().flatten().take(SAMPLE - first.len()));
-        parquet_rows::read(&bytes, take).map_err(io::Error::other)?;
-        return Ok(first);
-    }
-    let head = crate::input::first_text(&mut source, 16 * HEAD)?;
-    let is_record =
-        |record: &Value| is_operation(record) || fields(record).count() > 2 && field(record, "data").is_none();
-    let found = records::leading(&head, Notation::Json, 10 * SAMPLE, &is_record);
-    Ok(if found.is_empty() { super::csv::sample(&head) } else { found })
 }
 
 /// What [`infer`] finds without guessing, also in calls and returns that are variants of enums; and all words with a guess of
@@ -185,4 +105,55 @@ fn propose(records: &[Value]) -> (HistoryMapping, BTreeMap<Meaning, OneOrMore>) 
         }
     }
     (mapping, guessed)
+}
+
+/// The section for the records of a history.
+pub(crate) fn section(records: &[Value]) -> String {
+    let (mut mapping, words) = propose(records);
+    let unread = unread_fields(&HistoryMapping { words: words.clone(), ..mapping.clone() }, records);
+    let has_order = mapping.kind.is_some() || mapping.call.is_some() || mapping.duration.is_some();
+    let needed =
+        [("`process`", mapping.process.is_some()), ("`f`", mapping.f.is_some()), ("`type` or `call`", has_order)];
+    let mut text = String::new();
+    for (missing, _) in needed.iter().filter(|(_, is_there)| !is_there) {
+        text += &format!("# To do: no field looks like {missing}; name it.\n");
+    }
+    // Without these, no record can be read, and so none has shown its fields.
+    if !text.is_empty() {
+        let paths: BTreeSet<String> =
+            records.iter().flat_map(|record| leaves(fields(record))).map(|(path, _)| path).collect();
+        let others = paths.iter().filter(|path| mapping.paths().all(|known| known != *path));
+        text.extend(others.map(|path| format!("## {}: {}\n", quoted(path), samples(records, path))));
+    }
+    let mut choices = Vec::new();
+    for (meaning, words) in words.iter().filter(|(meaning, _)| !mapping.words.contains_key(meaning)) {
+        let meaning =
+            toml::Value::try_from(meaning).ok().and_then(|it| it.as_str().map(str::to_owned)).unwrap_or_default();
+        let words: Vec<String> = words.all().iter().map(|word| quoted(word)).collect();
+        choices.push(format!(
+            "words.{meaning} = [{}]  # if that is what they mean; the lists are ok, fail, info, mismatch and no-key",
+            words.join(", ")
+        ));
+    }
+    let describe = |field: &UnreadField| format!("{}: {}", quoted(&field.field), samples(records, &field.field));
+    choices.extend(UnreadField::choices(&Vec::from_iter(&unread), describe));
+    // A table may have each key only once.
+    mapping.key.take_if(|_| choices.iter().any(|line| line.starts_with("key = ")));
+    text += "[history]\n";
+    // With dotted keys, a further line fits anywhere.
+    let mut table = String::new();
+    for line in mapping.to_toml().lines() {
+        if let Some(name) = line.strip_prefix("[history.") {
+            table = name.replace(']', ".");
+        } else if let Some(path) = mapping.paths().find(|path| table.is_empty() && line.ends_with(&quoted(path))) {
+            text += &format!("{line:<30}  # {}\n", samples(records, path));
+        } else if line.contains(" = ") {
+            text += &format!("{table}{line}\n");
+        }
+    }
+    if !choices.is_empty() {
+        text += "\n# To do: these are not understood. Uncomment the lines that are true.\n";
+        text.extend(choices.iter().map(|line| format!("#{}{line}\n", if line.starts_with('#') { "" } else { " " })));
+    }
+    text
 }

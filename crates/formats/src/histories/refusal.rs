@@ -1,7 +1,7 @@
 //! The two refusals that models check: a condition did not hold, or the key was absent.
 
-use super::mapping::Meaning;
-use crate::syntax::names::plain_name;
+use crate::options::history::Meaning;
+use crate::text::names::plain_name;
 use causet_checkers::vocabulary::outcomes::{MISMATCH, NO_KEY};
 
 /// What a store says when it refuses an operation for a reason that its state shows.

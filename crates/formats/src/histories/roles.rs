@@ -1,12 +1,13 @@
 //! Fields beside the input and the output that state a condition, a version or an outcome. They become part of the operation,
 //! in the shapes that the models know. `roles` in [history] names them; usual names need no entry.
 
-use super::events::{Kind, brief};
+use super::events::brief;
 use super::infer::is_among;
 use super::jsonl_line::Fields;
-use super::mapping::{HistoryMapping, Meaning, Role};
+use super::kind::Kind;
 use super::refusal::Refusal;
-use crate::syntax::names::{field, fields, leaves, plain_name, same_name, word};
+use crate::options::history::{HistoryMapping, Meaning, Role};
+use crate::text::names::{field, fields, leaves, plain_name, same_name, word};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::{
     APPLIED_BESIDE, CONDITION, ERROR_PART, FOUND_BESIDE, IF_ABSENT, OUTPUT, TOKEN_BESIDE, UNKNOWN, VALUE, VERSION,

@@ -1,16 +1,15 @@
 //! The fields that say which keys a listing or another operation on several keys is about, and the commit version of a
 //! transaction. They become part of these operations, and stay unread in all others.
 
-use super::events::Kind;
+use super::inventory::has_range;
 use super::jsonl_line::Fields;
-use super::mapping::{HistoryMapping, Role};
+use super::kind::Kind;
 use super::roles::Leftovers;
-use crate::syntax::names::same_name;
+use crate::options::history::{HistoryMapping, Role};
+use crate::text::names::same_name;
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::is_among;
-use causet_checkers::vocabulary::ranges::{
-    COMMIT_VERSION, KEYS, LISTS, MULTI_DELETES, MULTI_GETS, RANGE_DELETES, SELECTORS,
-};
+use causet_checkers::vocabulary::ranges::{COMMIT_VERSION, KEYS, LISTS, MULTI_DELETES, MULTI_GETS, SELECTORS};
 use foldhash::HashMap;
 
 #[derive(Default)]
@@ -29,11 +28,6 @@ fn remove(mapping: &HistoryMapping, unread: [&mut Leftovers<'_>; 2], mut take: i
             None => !take(path.rsplit('.').next().unwrap_or(path), value),
         });
     }
-}
-
-/// Whether an operation selects a range of keys.
-pub(super) fn has_range(function: &str) -> bool {
-    is_among(function, LISTS) || is_among(function, RANGE_DELETES)
 }
 
 /// The steps of a transaction, followed by its commit version. Null if it has only writes, which need no result.

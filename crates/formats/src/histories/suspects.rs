@@ -1,8 +1,8 @@
 //! Finds the unread fields whose values behave like a condition, an outcome or a part of the key. They make a verdict unknown
 //! also with `unknown-fields = "warn"`.
 
-use crate::input::lines::At;
-use crate::syntax::names::{plain_name, word};
+use crate::stream::at::At;
+use crate::text::names::{plain_name, word};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::operations::{RENEWALS, is_acquire, is_observation, is_put};
 use causet_checkers::vocabulary::resemblance::{

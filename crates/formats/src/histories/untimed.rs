@@ -4,7 +4,7 @@
 
 use super::events::without_results;
 use crate::Reading;
-use crate::input::lines::At;
+use crate::stream::at::At;
 use causet_checkers::history::{Complete, Completion, Value};
 
 /// A transaction of reads and writes.

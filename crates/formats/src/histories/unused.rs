@@ -1,14 +1,14 @@
 //! Finds the fields of a history's records that no mapping explains, and the values that the records lack.
 
-use super::events::Kind;
 use super::infer::is_among;
 use super::inventory::Inventory;
 use super::jsonl_line::{Fields, Says};
-use super::mapping::{HistoryMapping, OperationMapping};
+use super::kind::Kind;
 use super::roles::Leftovers;
 use super::suspects::{Suspects, is_of_call, may_be_result};
-use crate::input::lines::At;
-use crate::syntax::names::{field, fields, plain_name};
+use crate::options::history::{HistoryMapping, OperationMapping};
+use crate::stream::at::At;
+use crate::text::names::{field, fields, plain_name};
 use crate::{Reading, Source};
 use causet_checkers::history::{Complete, Completion, Value};
 use causet_checkers::vocabulary::fields::{INPUT, OUTPUT, OWN, RECORDING, RETURN, VALUE};

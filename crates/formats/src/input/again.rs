@@ -1,7 +1,7 @@
 //! Reads files of a run once more, for what a check does not need. They are on the disk, or members of an archive.
 
-use super::archive::Members;
 use super::members::MAX_DEPTH;
+use crate::stream::archive::Members;
 use crate::{ReadOptions, Source};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};

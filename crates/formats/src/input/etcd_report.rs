@@ -1,11 +1,11 @@
 //! The folder that etcd's robustness tests write for one run: the files of all its clients are one history.
 
 use super::jepsen_run::plain_name;
-use super::source::Watch;
 use super::{HIDDEN, InputPlace, Loaded, recorded, shown};
 use crate::histories::etcd;
 use crate::outcome::{InputAccount, InputError};
 use crate::store::ReadPosition;
+use crate::stream::source::Watch;
 use crate::{HEAD, ReadOptions, Reading, Source};
 use causet_checkers::history::HistoryBuilder;
 use std::collections::BTreeMap;

@@ -3,8 +3,8 @@
 //! A stale read and the write that it missed may be in different files, so the files are read as one history. Positions
 //! reported by the reader are translated back to the original files.
 
-use super::lines::At;
 use crate::store::{PositionUnit, ReadPosition};
+use crate::stream::at::At;
 use crate::{Reading, Source};
 use std::io::{self, Read};
 use std::path::PathBuf;

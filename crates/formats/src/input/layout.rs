@@ -3,14 +3,14 @@
 //! A clean file gets no filter, so it costs nothing. A text is a log if something else precedes its first record; only then
 //! are other lines passed over. In any other file, they are damage.
 
-use super::filter::{LineFilter, RecordLines, has_prefix};
-use super::lines::{BOM, is_comment};
-use crate::syntax::brackets::{Depth, openings};
+use crate::stream::at::BOM;
+use crate::stream::filter::{LineFilter, RecordLines, has_prefix, is_text};
+use crate::stream::lines::is_comment;
+use crate::stream::window::MAX_SEARCH_BYTES;
+use crate::text::brackets::{Depth, openings};
 use crate::{Format, HEAD, Layout, ReadOptions, Source};
 use std::io;
 
-/// How much of an input is searched for its first record.
-pub(crate) const MAX_SEARCH_BYTES: usize = 32 << 20;
 /// Recognition is tried at so many places in [`HEAD`] bytes.
 const MAX_CANDIDATES: usize = 200;
 
@@ -56,11 +56,6 @@ pub(super) fn is_plain(head: &[u8]) -> bool {
         Layout::Lines => !format.entry.id.ends_with("-csv"),
         Layout::Binary | Layout::Log => true,
     })
-}
-
-/// Whether bytes have no control characters but those of terminals.
-pub(super) fn is_text(head: &[u8]) -> bool {
-    head.iter().take(4096).all(|byte| *byte >= b' ' || b"\t\n\r\x1b\x07\x08\x0c".contains(byte))
 }
 
 /// Whether a text begins with data in brackets. In EDN, a comment or a tag may come first.
@@ -149,8 +144,9 @@ impl Detection<'_> {
             let length = Depth::default().end_in(rest).unwrap_or(rest.len());
             // An indented object is a part of a record that was not recognized.
             let before = &text[line..line + column];
-            let is_part =
-                !before.is_empty() && super::filter::is_indented(text.trim_ascii_start()) && begins_with_record(text);
+            let is_part = !before.is_empty()
+                && crate::stream::filter::is_indented(text.trim_ascii_start())
+                && begins_with_record(text);
             let layouts = [Layout::Records, Layout::PrintedRecords];
             let Some(format) = self.recognize(&rest[..length], &layouts).filter(|_| !is_part) else { continue };
             if before.starts_with(b"{\"") {

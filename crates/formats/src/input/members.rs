@@ -3,12 +3,12 @@
 //! A tar archive tells its names only one by one. So every member is read, and the rules that depend on the other files of a
 //! folder, for Jepsen runs, etcd's reports and rotated logs, are applied at the end.
 
-use super::archive::Members;
 use super::etcd_report::{self, Clients};
 use super::jepsen_run::{self, JepsenRun, RunFiles};
 use super::{HIDDEN, Loaded, Loading, Naming, ignore, load_source, rotation};
 use crate::histories::etcd;
 use crate::outcome::{EMPTY_FOLDER, InputAccount, InputError, InputState};
+use crate::stream::archive::Members;
 use crate::{Reading, Source};
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,7 +23,7 @@ struct Unpacking<'a> {
     how: &'a Loading<'a>,
     /// Has the options, and counts the expansion.
     model: Source,
-    watch: Arc<Mutex<Option<super::source::Watch>>>,
+    watch: Arc<Mutex<Option<crate::stream::source::Watch>>>,
     loaded: Vec<Loaded>,
     errors: Vec<InputError>,
     /// By path: the words of the files in which a Jepsen run states its options.
@@ -198,6 +198,6 @@ impl Unpacking<'_> {
     }
 }
 
-fn may_go_on(watch: &Mutex<Option<super::source::Watch>>, bytes: u64) -> bool {
+fn may_go_on(watch: &Mutex<Option<crate::stream::source::Watch>>, bytes: u64) -> bool {
     watch.lock().unwrap_or_else(PoisonError::into_inner).as_mut().is_none_or(|watch| watch(bytes))
 }

@@ -2,46 +2,39 @@
 
 #[doc(hidden)]
 pub mod again;
-mod archive;
-pub(super) mod blocks;
-mod compression;
 mod etcd_report;
-mod filter;
-mod guard;
 mod ignore;
-pub(super) mod in_order;
 #[doc(hidden)]
 pub mod jepsen_run;
 mod joined;
 mod layout;
-pub(super) mod lines;
 mod members;
 mod rotation;
 mod search;
-pub(super) mod source;
+mod sessions;
 pub(super) mod unknown;
-pub(super) mod window;
 
-use super::histories::{cobra, etcd};
-use super::traces::otlp::segment;
-use super::traces::otlp::segment::{FileKind, StoreName};
-use super::traces::parquet;
-use super::traces::records::{self, PageShape};
-use super::{Format, HEAD, Layout, ReadOptions, Reading, Source};
+use crate::histories::etcd;
 use crate::outcome::{InputAccount, InputError, InputState, RemarkKind};
 use crate::store::ReadPosition;
+use crate::stream::archive::escaped;
+use crate::stream::filter::LineFilter;
+pub(super) use crate::stream::filter::is_indented;
+use crate::stream::source::Watch;
+pub(crate) use crate::stream::window::MAX_SEARCH_BYTES;
+use crate::traces::otlp::segment;
+use crate::traces::otlp::segment::{FileKind, StoreName};
+use crate::traces::parquet;
+use crate::traces::records::{self, PageShape};
+use crate::{Format, HEAD, Layout, ReadOptions, Reading, Source};
 use causet_checkers::history::History;
-use filter::LineFilter;
-pub(super) use filter::is_indented;
 pub use ignore::{HIDDEN, IgnoreRules};
 use jepsen_run::JepsenRun;
 use layout::Detected;
-pub(crate) use layout::MAX_SEARCH_BYTES;
 #[doc(hidden)]
 pub use search::is_backend;
 use search::is_segment;
 pub use search::{expand, not_a_glob};
-use source::Watch;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -97,15 +90,6 @@ impl InputPlace {
 /// A path as text. Invalid UTF-8 is escaped, so that different files keep different names.
 pub(super) fn shown(path: &Path) -> String {
     escaped(path.as_os_str().as_encoded_bytes())
-}
-
-fn escaped(name: &[u8]) -> String {
-    let mut text = String::new();
-    for chunk in name.utf8_chunks() {
-        text += chunk.valid();
-        text.extend(chunk.invalid().iter().map(|byte| format!("\\x{byte:02x}")));
-    }
-    text
 }
 
 /// State carried from one file of a rotated stream to the next.
@@ -224,7 +208,7 @@ enum Opened {
     /// The file was read with an earlier one.
     Nothing,
     File(Box<Loaded>),
-    Archive(archive::Members, Box<Source>),
+    Archive(crate::stream::archive::Members, Box<Source>),
 }
 
 /// Like [`load`], for a file or all files of an archive.
@@ -409,7 +393,7 @@ fn load_source(
 }
 
 fn read_filtered(format: &Format, filter: LineFilter, source: &mut Source, reading: &mut Reading) -> io::Result<()> {
-    if format.layout != Layout::Binary && layout::is_text(&source.peek(4096)?) {
+    if format.layout != Layout::Binary && crate::stream::filter::is_text(&source.peek(4096)?) {
         source.read_as_text(filter)?;
     }
     format.read(source, reading)?;
@@ -480,7 +464,7 @@ pub fn is_compressed(path: &Path) -> bool {
     let mut head = Vec::new();
     let read =
         std::fs::File::open(path).and_then(|file| io::Read::read_to_end(&mut io::Read::take(file, 64), &mut head));
-    read.is_ok() && (compression::is_packed(&head) || head.starts_with(b"PAR1"))
+    read.is_ok() && (crate::stream::compression::is_packed(&head) || head.starts_with(b"PAR1"))
 }
 
 /// Opens an input; `None` if the collector has deleted it.
@@ -568,7 +552,7 @@ fn read_sessions(
     }
     damaged.into_iter().for_each(|(position, reason)| reading.skipped.push(position, reason));
     let all: Vec<&Path> = std::iter::once(first).chain(rest.iter().map(|path| &**path)).collect();
-    cobra::missing_log(&all).iter().for_each(|missing| lose(missing, reading));
+    crate::histories::cobra::missing_log(&all).iter().for_each(|missing| lose(missing, reading));
     let folder = first.parent().filter(|folder| !folder.as_os_str().is_empty());
     Ok(folder.map_or_else(|| ".".to_owned(), shown))
 }

@@ -5,7 +5,7 @@
 //! logrotate appends a number that grows with age (`traces.jsonl.2`); because such names are common, these files are
 //! treated as backups only if the live file is also an input. Backups may be compressed. The live file is the newest.
 
-use super::compression::EXTENSIONS;
+use crate::stream::compression::EXTENSIONS;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};

@@ -2,12 +2,13 @@
 
 use super::ignore::{HIDDEN, IgnoreRules, RECORDED_RUN, is_of_recorded_run, matcher};
 use super::jepsen_run::{self, RunFiles};
-use super::{InputPlace, etcd_report, rotation};
-use crate::histories::cobra;
+use super::{InputPlace, etcd_report, rotation, sessions};
 use crate::outcome::{EMPTY_FOLDER, EMPTY_RUN, InputError};
-use crate::traces::otlp::segment::is_converted;
+use crate::traces::otlp::segment::{FileKind, Stamp, StoreName, stamp};
+use crate::traces::parquet;
 use causet_checkers::order::Sort;
 use std::collections::{BTreeSet, VecDeque};
+use std::fs::File;
 use std::path::{Component, Path, PathBuf};
 
 /// Returns the inputs in the order of the arguments. Files from folders and globs are sorted by path, without hidden
@@ -62,7 +63,7 @@ pub fn expand(
     let mut named = BTreeSet::new();
     let backends = backends.into_iter().filter(|url| named.insert(*url));
     let backends = backends.map(|url| InputPlace::File { path: url.into(), named: true, goes_on: false });
-    (etcd_report::join(cobra::join_sessions(found)).into_iter().chain(backends).chain(ignored).collect(), errors)
+    (etcd_report::join(sessions::join_sessions(found)).into_iter().chain(backends).chain(ignored).collect(), errors)
 }
 
 /// Whether an input is a server such as `jaeger+http://localhost:16686`, and no path.
@@ -266,5 +267,16 @@ mod tests {
             fs::write(folder.join("a/b/y"), "").unwrap();
         });
         assert_eq!(files, ["a/x"]);
+    }
+}
+
+/// Whether the Parquet file beside a segment has its spans, and not just its name or their beginning.
+pub(crate) fn is_converted(path: &Path) -> bool {
+    let Some(name) = StoreName::of(path).filter(|name| name.kind == FileKind::Segment) else { return false };
+    match File::open(path.with_extension("parquet")).and_then(parquet::final_stamp) {
+        // Version 0 has nothing but names.
+        Ok(Stamp { version: 0, .. }) => !matches!(File::open(path).and_then(stamp), Ok(Some(_))),
+        Ok(Stamp { time, .. }) => time == name.time,
+        Err(_) => false,
     }
 }

@@ -14,7 +14,8 @@
 //!   number where a double holds all its digits, else text
 
 use super::strings::Strings;
-use super::values::{Bad, MAX_DEPTH};
+use super::values::Bad;
+use crate::options::MAX_DEPTH;
 use causet_checkers::history::Value;
 use std::borrow::Cow;
 

@@ -7,9 +7,10 @@
 
 use super::edn::{Form, Parser, Stop, begins_operation};
 use super::strings::Strings;
-use super::values::{Bad, MAX_DEPTH};
+use super::values::Bad;
 use crate::Source;
-use crate::input::lines::{At, BOM};
+use crate::options::MAX_DEPTH;
+use crate::stream::at::{At, BOM};
 use causet_checkers::history::Value;
 use std::borrow::Cow;
 use std::io::{self, Read};

@@ -1,6 +1,5 @@
 //! The syntaxes that formats are written in, and the records, names and times in them.
 
-pub(super) mod brackets;
 pub(super) mod edn;
 mod edn_atoms;
 pub(super) mod edn_forms;
@@ -8,10 +7,8 @@ pub(super) mod fressian;
 pub(super) mod json;
 pub(super) mod json_cursor;
 pub(super) mod literal;
-pub(super) mod names;
 pub(super) mod parquet_rows;
 pub(super) mod records;
 pub(super) mod strings;
 pub(super) mod table;
-pub(super) mod times;
 pub(super) mod values;

@@ -2,10 +2,11 @@
 //!
 //! Arrays are streamed. After damage, reading resumes at the next line that begins an object.
 
-use super::names::{field, fields};
 use super::values::{Bad, Json};
-use crate::input::lines::{At, BOM, is_comment};
-use crate::input::window::Window;
+use crate::stream::at::{At, BOM};
+use crate::stream::lines::is_comment;
+use crate::stream::window::Window;
+use crate::text::names::{field, fields};
 use crate::{HEAD, InputLimits, Source};
 use causet_checkers::history::Value;
 use std::io;
@@ -196,6 +197,6 @@ pub(crate) fn leading(head: &[u8], notation: Notation, most: usize, is_record: &
     if found.iter().any(is_record) || head.len() < HEAD || !text.starts_with(b"{") {
         return found;
     }
-    let mut lists = super::brackets::openings(text).filter(|at| text[*at] == b'[').take(3);
+    let mut lists = crate::text::brackets::openings(text).filter(|at| text[*at] == b'[').take(3);
     lists.find_map(|at| Some(read(&text[at..])).filter(|found| found.first().is_some_and(is_record))).unwrap_or(found)
 }

@@ -3,7 +3,8 @@
 
 use super::literal;
 use super::records::Found;
-use crate::input::lines::{At, BOM, is_comment};
+use crate::stream::at::{At, BOM};
+use crate::stream::lines::is_comment;
 use crate::{HEAD, Source};
 use causet_checkers::history::Value;
 use csv::{ByteRecord, ReaderBuilder, Trim};
@@ -211,7 +212,7 @@ mod tests {
         let header = Header::find(text.as_bytes(), &|_| true).unwrap();
         let mut rows = TableRows::new(text.as_bytes(), &header, At::START).unwrap();
         let cells = std::iter::from_fn(|| rows.next().unwrap()).map(|(_, row)| {
-            let cell = super::super::names::field(&row?, "a").unwrap().as_str().unwrap().to_owned();
+            let cell = crate::text::names::field(&row?, "a").unwrap().as_str().unwrap().to_owned();
             header.typed(&cell).map(|value| value.to_string())
         });
         cells.map(|cell| cell.unwrap_or_else(|_| "error".to_owned())).collect::<Vec<_>>().join(" ")

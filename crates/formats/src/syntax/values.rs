@@ -5,14 +5,11 @@
 //! error positions. Writing is the inverse, except for values that JSON can't represent (see [`write_json`]).
 
 use super::json_cursor::plain_length;
-use crate::options::too_deep;
+use crate::options::{MAX_DEPTH, too_deep};
 use causet_checkers::history::{Float, Value};
 use std::borrow::Cow;
 use std::char::DecodeUtf16Error;
 use std::io::{self, Write};
-
-/// Maximum nesting depth of lists and maps, unless the user raises it.
-pub(crate) const MAX_DEPTH: usize = 128;
 
 /// A parse error: the reason and the byte offset.
 #[derive(Clone, Debug, PartialEq, Eq)]

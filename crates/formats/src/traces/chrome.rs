@@ -6,11 +6,11 @@
 use super::records::Draft;
 use super::records::span::SpanRecords;
 use crate::input::MAX_SEARCH_BYTES;
-use crate::input::lines::At;
 use crate::statistics::fnv1a;
-use crate::syntax::names::{field, fields};
+use crate::stream::at::At;
 use crate::syntax::records::{self, Notation, Records};
-use crate::syntax::times::TimeUnit;
+use crate::text::names::{field, fields};
+use crate::text::times::TimeUnit;
 use crate::{HEAD, Reading, Source};
 use causet_checkers::history::Value;
 use causet_checkers::order::Sort;

@@ -1,11 +1,13 @@
 //! The formats of traces.
 
 pub(super) mod chrome;
+pub(super) mod closest;
 pub(super) mod jaeger;
 #[doc(hidden)]
 pub mod otlp;
 #[doc(hidden)]
 pub mod parquet;
 pub(super) mod records;
+mod shared_spans;
 pub(super) mod shiviz;
 pub(super) mod zipkin;

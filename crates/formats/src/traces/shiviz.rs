@@ -4,8 +4,8 @@
 //! clocks: the predecessors of an event are the previous event of its host and, if its clock has new entries for other
 //! hosts, the events that explain these entries. Each host becomes a span that contains its events.
 
-use crate::input::lines;
 use crate::store::{Any, Attribute, NewEvent, NewSpan, OrderedEvent, PositionUnit, ReadPosition, StoreBuilder};
+use crate::stream::at;
 use crate::{Format, Layout, Reading, Source, Writes};
 use causet_checkers::order::Sort;
 use foldhash::HashMap;
@@ -230,12 +230,12 @@ fn executions<'t>(log: &At<'t>, delimiter: &Regex) -> Vec<(&'t str, At<'t>)> {
 fn events<'t>(part: &At<'t>, regex: &Regex, is_verbatim: bool, into: &mut Reading) -> Vec<Event<'t>> {
     let At { text, from } = *part;
     let (mut found, mut end) = (Vec::new(), from);
-    let mut reached = lines::At::START;
+    let mut reached = at::At::START;
     let mut place = |at: usize| {
         reached = reached.after(&text.as_bytes()[reached.byte as usize..at]);
         reached
     };
-    let shown = |at: lines::At| if is_verbatim { at.to_string() } else { format!("line {}", at.line) };
+    let shown = |at: at::At| if is_verbatim { at.to_string() } else { format!("line {}", at.line) };
     for captures in regex.captures_iter(&text[from..]) {
         let whole = captures.get(0).expect("a match");
         if whole.is_empty() {

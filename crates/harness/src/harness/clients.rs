@@ -1,14 +1,13 @@
 //! The loop of a client: it connects, calls one operation at a time, and records each with its outcome.
 
 use super::outdated::is_outdated;
-use super::trial::{Stage, futile, kind_of};
-use super::workloads::only_reads;
+use super::recorded::{Recorded, futile, kind_of};
+use super::stage::{Overtime, Stage};
 use super::{CallError, ClientConnection, LiveSpan, OperationCall, SpanValue, lock};
 use crate::formats::json_text;
 use crate::node::record::SpanRole;
 use crate::node::{ClientOperation, NodeId, Performed, Random, Response};
 use crate::trace_context::TraceParent;
-use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,30 +23,6 @@ const PERIODS_PER_BURST: u128 = 3;
 /// Under Jepsen's schedule, bursts move a call by at most this time, so that low rates stay even.
 const MAX_BURST_SHIFT: Duration = Duration::from_millis(50);
 const OVERTIME_POLL: Duration = Duration::from_millis(5);
-
-/// Which clients work after the duration of a run.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Overtime {
-    Undecided,
-    All,
-    /// What has not succeeded so far may have failed under the load, so one client tries it alone.
-    One,
-    Over,
-}
-
-/// An operation, and why it has no output.
-pub(super) struct Recorded {
-    pub performed: Performed,
-    pub error: Option<String>,
-}
-
-impl Recorded {
-    /// Whether it changed something, or may have. A compare-and-set that returned false has not.
-    pub(super) fn may_have_written(&self) -> bool {
-        !only_reads(&self.performed.operation)
-            && !matches!(self.performed.outcome, Response::Fail | Response::Ok(Value::Bool(false)))
-    }
-}
 
 pub(super) struct Client<'a> {
     stage: &'a Stage<'a>,

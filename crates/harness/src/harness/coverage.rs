@@ -1,9 +1,9 @@
 //! What a run has tested, and whether that is enough for a pass to mean something.
 
-use super::clients::Recorded;
-use super::nemesis::{COMMAND, STALL};
+use super::disruption::{COMMAND, STALL};
+use super::recorded::{Recorded, futile};
 use super::restarts::silent_since_restart;
-use super::trial::{Stage, futile};
+use super::stage::Stage;
 use super::workloads::only_reads;
 use super::{Disruption, TrialPlan, lock};
 use crate::node::{Performed, Response};

@@ -1,6 +1,21 @@
 //! The kinds of faults of real processes.
 
 use crate::registry::no_such;
+use std::time::Duration;
+
+pub(super) const COMMAND: &str = "command";
+
+/// The time before a power loss in which the disks stall, one after another. Without it, the power would have to fail in the
+/// microseconds between an early acknowledgment and its sync.
+pub(super) const STALL: Duration = Duration::from_millis(300);
+
+/// What a schedule needs to know of a fault beside its window.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct WindowDetails {
+    /// The leader at its start.
+    pub leader: Option<usize>,
+    pub offset_ms: Option<i64>,
+}
 
 /// A fault that real processes can be given without privileges.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,6 +1,6 @@
 //! The figures of a run: its rate and latency over time, and how long elements take to reach all replicas.
 
-use super::clients::Recorded;
+use super::recorded::Recorded;
 use crate::node::{Performed, Response};
 use crate::outcome::{RunInterval, StableLatencies};
 use crate::statistics::{quantile, sorted};

@@ -1,7 +1,7 @@
 //! `history.jsonl` and `faults.json` of a run. Their times are nanoseconds since its start.
 
-use super::clients::Recorded;
 use super::inventory::NodesFolder;
+use super::recorded::Recorded;
 use crate::formats::input::again;
 use crate::formats::json_text;
 use crate::node::Response;

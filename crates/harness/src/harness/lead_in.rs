@@ -5,15 +5,7 @@
 
 use super::lock;
 use super::nemesis::{patience, wait};
-use super::trial::Stage;
-use std::collections::BTreeSet;
-
-#[derive(Default)]
-pub(super) struct LeadIns {
-    count: usize,
-    /// The functions of which a write has succeeded in one.
-    tested: BTreeSet<&'static str>,
-}
+use super::stage::Stage;
 
 impl Stage<'_> {
     /// The functions that no power loss has followed yet; none if the workload has no choice.

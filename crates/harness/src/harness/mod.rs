@@ -23,10 +23,13 @@ mod logs;
 mod nemesis;
 mod outdated;
 mod partitions;
+mod plan;
+mod recorded;
 mod replay;
 mod restarts;
 mod schedule;
 mod spans;
+mod stage;
 mod trial;
 pub mod workloads;
 
@@ -40,10 +43,11 @@ pub use files::{HISTORY_FILE, RunManifest};
 pub(crate) use last_words::last_words;
 #[doc(hidden)]
 pub use partitions::links_across;
+pub use plan::TrialPlan;
 #[doc(hidden)]
 pub use schedule::{RunSchedule, ScheduledFault, ScheduledOperation};
 pub use spans::{LiveEvent, LiveSpan, SpanValue, TraceFile};
-pub use trial::{Conducted, TrialPlan, conduct};
+pub use trial::{Conducted, conduct};
 pub use workloads::{OperationSource, SystemWorkload};
 
 use std::sync::{Mutex, MutexGuard, PoisonError};

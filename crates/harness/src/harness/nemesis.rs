@@ -4,8 +4,9 @@
 //! fall into a partition. The user's command is a third series.
 
 use super::coverage::{Evidence, MIN_CASES};
-use super::partitions::{bridge, one_way};
-use super::trial::Stage;
+use super::disruption::{COMMAND, STALL, WindowDetails};
+use super::partitions::{Grudge, bridge, grudge, one_way, targets};
+use super::stage::Stage;
 use super::{ChildProcess, Disruption, lock};
 use crate::node::Random;
 use crate::outcome::FaultWindow;
@@ -20,9 +21,6 @@ const LONGEST_DELAY: Duration = Duration::from_millis(200);
 const DROP_PROBABILITY: f64 = 0.2;
 /// The shortest and the longest jump of a clock. Each order of magnitude between them is equally likely.
 const CLOCK_JUMPS_MS: (f64, f64) = (100.0, 100_000.0);
-/// The time before a power loss in which the disks stall, one after another. Without it, the power would have to fail in the
-/// microseconds between an early acknowledgment and its sync.
-pub(super) const STALL: Duration = Duration::from_millis(300);
 /// How long the user's command may go on after the clients have stopped.
 const COMMAND_GRACE: Duration = Duration::from_secs(60);
 /// How long a fault beyond the duration waits for successes at least, before other nodes get it.
@@ -30,7 +28,6 @@ const MIN_PATIENCE: Duration = Duration::from_secs(3);
 const SHORTEST_FAULT: Duration = Duration::from_millis(10);
 const MAX_VICTIM_DRAWS: usize = 32;
 const POLL: Duration = Duration::from_millis(10);
-pub(super) const COMMAND: &str = "command";
 
 /// One injection of a fault.
 pub(super) struct Injection {
@@ -38,14 +35,6 @@ pub(super) struct Injection {
     /// Of a bridge: all other nodes, one half after the other. Of a power loss: in the order in which their disks stall.
     pub victims: Vec<usize>,
     /// Of a clock jump.
-    pub offset_ms: Option<i64>,
-}
-
-/// What a schedule needs to know of a fault beside its window.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct WindowDetails {
-    /// The leader at its start.
-    pub leader: Option<usize>,
     pub offset_ms: Option<i64>,
 }
 
@@ -57,7 +46,7 @@ pub(super) fn disrupt(stage: &Stage<'_>, mut faults: Vec<Disruption>, end: Durat
         return replay.disrupt(stage, &faults);
     }
     if trial.follows_jepsen {
-        return super::partitions::alternate(stage, &faults, end);
+        return alternate(stage, &faults, end);
     }
     let mut random = Random::stream(trial.seed, first.id());
     random.shuffle(&mut faults);
@@ -294,6 +283,33 @@ pub(super) fn run_command(
         close_window(stage, window);
         if !status.success() {
             return Err(failed(&status));
+        }
+    }
+    Ok(())
+}
+
+/// Begins a fault at once, and takes these in turn. Each one, and each time between two, lasts up to twice the interval.
+pub(super) fn alternate(stage: &Stage<'_>, faults: &[Disruption], end: Duration) -> Result<(), String> {
+    let Stage { trial, clock, stop, cluster, .. } = stage;
+    let mut random = Random::stream(trial.seed, faults[0].id());
+    let deadline = |random: &mut Random| (clock.elapsed() + trial.fault_interval.mul_f64(2.0 * random.unit())).min(end);
+    for &fault in faults.iter().cycle().take_while(|_| clock.elapsed() < end) {
+        if fault == Disruption::Partition {
+            let Grudge { victims, unheard } = grudge(stage.nodes.len(), &mut random);
+            let window = open_window(stage, fault.id(), &victims, None);
+            cluster.cut_links(&unheard)?;
+            if !clock.sleep_until(deadline(&mut random), stop) {
+                break;
+            }
+            note_effects(stage, fault);
+            cluster.cut_links(&[])?;
+            close_window(stage, window);
+        } else {
+            let (victims, until) = (targets(stage.nodes.len(), &mut random), deadline(&mut random));
+            inject(stage, &Injection::draw(fault, victims, &mut random), &|| clock.sleep_until(until, stop))?;
+        }
+        if !clock.sleep_until(deadline(&mut random), stop) {
+            break;
         }
     }
     Ok(())

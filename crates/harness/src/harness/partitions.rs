@@ -1,19 +1,15 @@
-//! The shapes of partitions, and faults with the timing and the targets of Jepsen's `nemesis.combined`, which Maelstrom uses.
+//! The shapes of partitions, and the targets of Jepsen's `nemesis.combined`, which Maelstrom uses.
 //!
 //! A shape lists, for each node, the nodes whose messages it does not get.
 
-use super::Disruption;
-use super::nemesis::{Injection, close_window, inject, note_effects, open_window};
-use super::trial::Stage;
 use crate::node::Random;
-use std::time::Duration;
 
 /// A partition.
-struct Grudge {
+pub(super) struct Grudge {
     /// The smaller side; in a ring, all nodes.
-    victims: Vec<usize>,
+    pub victims: Vec<usize>,
     /// By node: those whose messages it does not get.
-    unheard: Vec<Vec<usize>>,
+    pub unheard: Vec<Vec<usize>>,
 }
 
 fn shape(count: usize, is_cut: impl Fn(usize, usize) -> bool) -> Vec<Vec<usize>> {
@@ -36,35 +32,8 @@ pub(super) fn bridge(banks: &[usize], count: usize) -> Vec<Vec<usize>> {
     shape(count, |from, to| crosses(from, to) || crosses(to, from))
 }
 
-/// Begins a fault at once, and takes these in turn. Each one, and each time between two, lasts up to twice the interval.
-pub(super) fn alternate(stage: &Stage<'_>, faults: &[Disruption], end: Duration) -> Result<(), String> {
-    let Stage { trial, clock, stop, cluster, .. } = stage;
-    let mut random = Random::stream(trial.seed, faults[0].id());
-    let deadline = |random: &mut Random| (clock.elapsed() + trial.fault_interval.mul_f64(2.0 * random.unit())).min(end);
-    for &fault in faults.iter().cycle().take_while(|_| clock.elapsed() < end) {
-        if fault == Disruption::Partition {
-            let Grudge { victims, unheard } = grudge(stage.nodes.len(), &mut random);
-            let window = open_window(stage, fault.id(), &victims, None);
-            cluster.cut_links(&unheard)?;
-            if !clock.sleep_until(deadline(&mut random), stop) {
-                break;
-            }
-            note_effects(stage, fault);
-            cluster.cut_links(&[])?;
-            close_window(stage, window);
-        } else {
-            let (victims, until) = (targets(stage.nodes.len(), &mut random), deadline(&mut random));
-            inject(stage, &Injection::draw(fault, victims, &mut random), &|| clock.sleep_until(until, stop))?;
-        }
-        if !clock.sleep_until(deadline(&mut random), stop) {
-            break;
-        }
-    }
-    Ok(())
-}
-
 /// One node, a minority, a majority, or all of them.
-fn targets(count: usize, random: &mut Random) -> Vec<usize> {
+pub(super) fn targets(count: usize, random: &mut Random) -> Vec<usize> {
     let mut nodes: Vec<usize> = (0..count).collect();
     random.shuffle(&mut nodes);
     nodes.truncate([1, ((count - 1) / 2).max(1), count / 2 + 1, count][random.below(4) as usize]);
@@ -74,7 +43,7 @@ fn targets(count: usize, random: &mut Random) -> Vec<usize> {
 
 /// One node, less than a third, or up to half of them apart from the others; or a ring in which each node hears another
 /// majority. Unlike Jepsen, this never chooses a shape that cuts nothing in so small a cluster.
-fn grudge(count: usize, random: &mut Random) -> Grudge {
+pub(super) fn grudge(count: usize, random: &mut Random) -> Grudge {
     let mut nodes: Vec<usize> = (0..count).collect();
     random.shuffle(&mut nodes);
     let sides = [1, (count - 1) / 3, count / 2].into_iter().filter(|side| *side > 0).map(Some);

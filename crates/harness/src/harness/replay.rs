@@ -4,37 +4,15 @@
 //! let an operation wait that used to return, so no step is held up for longer than twice the timeout.
 
 use super::nemesis::{self, Injection};
-use super::schedule::{RunSchedule, ScheduledFault};
-use super::trial::Stage;
-use super::{ClusterUnderTest, Disruption, Surroundings, TrialPlan, lock};
+use super::schedule::ScheduledFault;
+use super::stage::{Replay, Stage, Step};
+use super::{ClusterUnderTest, Disruption, Surroundings, TrialPlan, disruption, lock};
 use crate::node::ClientOperation;
-use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Condvar, Mutex};
 use std::time::Duration;
 
 const POLL: Duration = Duration::from_millis(10);
-
-/// By their positions in the schedule.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Step {
-    Operation(usize),
-    FaultBegins(usize),
-    FaultEnds(usize),
-}
-
-pub(super) struct Replay<'a> {
-    pub schedule: &'a RunSchedule,
-    /// With the times by which they had ended.
-    unfinished: Mutex<BTreeSet<(u64, Step)>>,
-    has_progressed: Condvar,
-    /// How late a fault has begun. All later steps move by that, so that it lasts as long as it should.
-    lag_ns: AtomicU64,
-    /// By node of the schedule: the node that plays its part now.
-    cast: Mutex<Vec<usize>>,
-    /// The number of operations whose client got no connection.
-    uncalled: AtomicU64,
-}
 
 impl<'a> Replay<'a> {
     /// The replay of a plan that has a schedule. If that names a leader, this waits until the cluster has one.
@@ -42,7 +20,7 @@ impl<'a> Replay<'a> {
         let (schedule, nodes) = (trial.schedule.as_deref()?, cluster.nodes());
         let returns = schedule.operations.iter().enumerate();
         let returns = returns.filter_map(|(at, of)| Some((of.return_ns?, Step::Operation(at))));
-        let faults = schedule.faults.iter().enumerate().filter(|(_, fault)| fault.kind != nemesis::COMMAND);
+        let faults = schedule.faults.iter().enumerate().filter(|(_, fault)| fault.kind != disruption::COMMAND);
         let switches =
             faults.flat_map(|(at, of)| [(of.start_ns, Step::FaultBegins(at)), (of.end_ns(), Step::FaultEnds(at))]);
         let replay = Self {
@@ -135,7 +113,7 @@ impl<'a> Replay<'a> {
 
     /// Waits for this run of the user's command, counted from 1. Returns false if there is none.
     pub(super) fn await_command(&self, stage: &Stage<'_>, round: usize) -> bool {
-        let mut commands = self.schedule.faults.iter().filter(|fault| fault.kind == nemesis::COMMAND);
+        let mut commands = self.schedule.faults.iter().filter(|fault| fault.kind == disruption::COMMAND);
         commands.nth(round - 1).is_some_and(|command| self.await_turn(stage, command.start_ns))
     }
 

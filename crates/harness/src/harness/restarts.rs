@@ -1,20 +1,13 @@
 //! What must follow a crash, so that a pass says something about it: each key is read before it is overwritten, and each
 //! node answers again.
 
-use super::clients::Recorded;
-use super::trial::Stage;
+use super::recorded::Recorded;
+use super::stage::{RereadKeys, Stage};
 use super::workloads::{keys_of, only_reads};
 use super::{Disruption, lock};
 use crate::node::{ClientOperation, Performed, Response};
 use crate::outcome::FaultWindow;
-use causet_checkers::history::Value;
 use std::collections::BTreeSet;
-
-/// The keys that have been read since the last crash or restart.
-pub(super) struct RereadKeys {
-    since_ns: u64,
-    keys: BTreeSet<Value>,
-}
 
 impl Stage<'_> {
     /// Called when nodes have crashed, and before they start again.
@@ -79,6 +72,7 @@ pub(super) fn silent_since_restart(
 mod tests {
     use super::*;
     use crate::node::{Attempt, NodeId};
+    use causet_checkers::history::Value;
 
     #[test]
     fn a_restarted_node_must_serve_again_unless_it_may_be_a_follower() {

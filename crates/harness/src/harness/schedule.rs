@@ -1,13 +1,12 @@
 //! The faults and operations of a run at fixed times, so that it can be repeated, also with fewer of them.
 
-use super::nemesis::{COMMAND, WindowDetails};
-use super::{Conducted, Disruption, TrialPlan};
+use super::Disruption;
+use super::disruption::{COMMAND, WindowDetails};
 use crate::formats::{json_text, json_value};
 use crate::node::ClientOperation;
 use causet_checkers::history::Value;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::time::Duration;
 
 const LATEST_NS: u64 = 2 * 24 * 3600 * 1_000_000_000;
@@ -65,37 +64,6 @@ pub(super) struct Course {
     pub details: Vec<WindowDetails>,
 }
 
-impl Conducted {
-    /// When the clients began, on the clock of the history.
-    #[doc(hidden)]
-    pub fn begin_ns(&self) -> u64 {
-        self.course.begin_ns
-    }
-
-    /// The schedule that this run has had.
-    #[doc(hidden)]
-    pub fn schedule(&self) -> RunSchedule {
-        let Course { begin_ns, calls, final_reads, details } = &self.course;
-        let nodes = &self.summary.nodes;
-        let faults = self.summary.faults.iter().zip(details).map(|(window, details)| ScheduledFault {
-            kind: window.kind.clone(),
-            nodes: window.nodes.clone(),
-            leader: details.leader.map(|node| nodes[node].clone()),
-            offset_ms: details.offset_ms,
-            start_ns: (window.start_ns as u64).saturating_sub(*begin_ns),
-            duration_ns: window.end_ns.map_or(0, |end_ns| (end_ns - window.start_ns) as u64),
-        });
-        let operations = self.performed.iter().take(*calls).map(|of| ScheduledOperation {
-            client: Some(format!("c{}", of.client.index() - nodes.len() + 1)),
-            at_ns: Some(of.call_ns - begin_ns),
-            return_ns: of.return_ns.map(|return_ns| return_ns - begin_ns),
-            ..ScheduledOperation::of(&of.operation)
-        });
-        let final_reads = final_reads.iter().map(ScheduledOperation::of).collect();
-        RunSchedule { faults: faults.collect(), operations: operations.collect(), final_reads }
-    }
-}
-
 impl ScheduledFault {
     pub(super) fn end_ns(&self) -> u64 {
         self.start_ns.saturating_add(self.duration_ns)
@@ -108,7 +76,7 @@ impl ScheduledFault {
 }
 
 impl ScheduledOperation {
-    fn of(operation: &ClientOperation) -> Self {
+    pub(super) fn of(operation: &ClientOperation) -> Self {
         Self {
             client: None,
             at_ns: None,
@@ -156,7 +124,7 @@ impl RunSchedule {
         Self { faults: self.faults.clone(), operations, final_reads }
     }
 
-    fn times(&self) -> BTreeSet<u64> {
+    pub(super) fn times(&self) -> BTreeSet<u64> {
         let of_operations = self.operations.iter().flat_map(|of| [of.at_ns, of.return_ns]).flatten();
         self.faults.iter().flat_map(|fault| [fault.start_ns, fault.end_ns()]).chain(of_operations).collect()
     }
@@ -182,7 +150,7 @@ impl RunSchedule {
     }
 
     /// The first entry that a cluster of these nodes can't replay, with its number.
-    fn check(&self, nodes: &[String], has_command: bool) -> Result<(), String> {
+    pub(super) fn check(&self, nodes: &[String], has_command: bool) -> Result<(), String> {
         // By series: when its last fault has ended.
         let mut free_ns: BTreeMap<Option<bool>, u64> = BTreeMap::new();
         let check_fault = |fault: &ScheduledFault| {
@@ -228,23 +196,4 @@ impl RunSchedule {
 
 fn first_error(what: &str, results: impl Iterator<Item = Result<(), String>>) -> Result<(), String> {
     (1..).zip(results).try_for_each(|(number, result)| result.map_err(|error| format!("{what} {number}: {error}")))
-}
-
-impl TrialPlan {
-    /// Replaces the random faults and operations by those of a schedule.
-    ///
-    /// # Errors
-    /// An entry that does not fit a cluster of these nodes.
-    #[doc(hidden)]
-    pub fn replay(&mut self, schedule: &RunSchedule, nodes: &[String]) -> Result<(), String> {
-        schedule.check(nodes, self.fault_command.is_some())?;
-        let faults: BTreeSet<_> = schedule.faults.iter().filter_map(|fault| fault.disruption().ok()).collect();
-        self.fault_command = self.fault_command.take().filter(|_| faults.contains(&None));
-        self.faults = faults.into_iter().flatten().collect();
-        let clients = schedule.operations.iter().filter_map(ScheduledOperation::client_index);
-        self.clients = clients.map(|index| index + 1).fold(self.clients, usize::max);
-        self.duration = Duration::from_nanos(schedule.times().last().map_or(0, |last| *last) + 1);
-        self.schedule = Some(Arc::new(schedule.clone()));
-        Ok(())
-    }
 }

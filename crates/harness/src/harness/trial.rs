@@ -1,27 +1,24 @@
 //! One run from start to end: operations and faults, recovery, final reads, files.
 
-use super::clients::{Client, Overtime, Recorded};
+use super::clients::Client;
 use super::coverage::plans_enough;
-use super::figures;
 use super::files::{self, HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
-use super::lead_in::LeadIns;
 use super::logs::LogRotation;
-use super::nemesis::{self, WindowDetails};
-use super::replay::Replay;
-use super::restarts::RereadKeys;
-use super::schedule::{Course, RunSchedule};
-use super::workloads::only_reads;
+use super::plan::TrialPlan;
+use super::recorded::{Recorded, futile};
+use super::schedule::{Course, RunSchedule, ScheduledFault, ScheduledOperation};
+use super::stage::{Overtime, Replay, Stage};
 use super::{
-    ChildProcess, ClusterUnderTest, Disruption, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, lock,
+    ChildProcess, ClusterUnderTest, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, figures, lock,
+    nemesis,
 };
 use crate::node::{ClientOperation, Performed, Response};
-use crate::outcome::{ErrorCount, FaultWindow, LiveRun, MessageCounts, Unknown};
+use crate::outcome::{ErrorCount, LiveRun, MessageCounts, Unknown};
 use crate::statistics::{quantile, sorted};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
 use causet_checkers::verdict::CauseKind;
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock, RwLock};
 use std::thread::ScopedJoinHandle;
 use std::time::Duration;
@@ -30,69 +27,6 @@ use std::time::Duration;
 const POLL: Duration = Duration::from_millis(20);
 /// The number of different errors in a report; the history has all of them.
 const MAX_LISTED_ERRORS: usize = 10;
-
-/// How a cluster is tested.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct TrialPlan {
-    /// The number of clients.
-    pub clients: usize,
-    /// How many of them only read what was written last. They go on at a server at which all others wait for a write.
-    pub readers: usize,
-    /// How long they call operations.
-    pub duration: Duration,
-    /// The most operations per second of all clients together, on average; `None`: as many as they can.
-    pub rate: Option<u32>,
-    /// How long a client waits for a response.
-    pub timeout: Duration,
-    /// How long the cluster may take to recover before the final reads.
-    pub settle: Duration,
-    /// The faults to inject.
-    pub faults: Vec<Disruption>,
-    /// A shell command that injects a fault, and ends it before it exits.
-    pub fault_command: Option<String>,
-    /// The mean length of a fault, and of the time between two.
-    pub fault_interval: Duration,
-    /// The seed of operations and faults. The timing of real processes still differs from run to run.
-    pub seed: u64,
-    /// The folder for the files.
-    pub out: PathBuf,
-    /// The time to which `rate` refers, if that is no whole number per second.
-    #[doc(hidden)]
-    pub rate_period: Duration,
-    /// Whether the schedule is Jepsen's: its partitions, and no overtime. Then thin coverage only causes a warning.
-    #[doc(hidden)]
-    pub follows_jepsen: bool,
-    /// The faults and operations, if they are not drawn at random.
-    pub(super) schedule: Option<Arc<RunSchedule>>,
-}
-
-impl TrialPlan {
-    /// Five clients for ten seconds, without faults.
-    pub fn new(out: impl Into<PathBuf>) -> Self {
-        Self {
-            clients: 5,
-            readers: 0,
-            duration: Duration::from_secs(10),
-            rate: Some(1000),
-            timeout: Duration::from_secs(1),
-            settle: Duration::from_secs(10),
-            faults: Vec::new(),
-            fault_command: None,
-            fault_interval: Duration::from_secs(1),
-            seed: RunClock::start().epoch_ns() / 1000 % 1_000_000,
-            out: out.into(),
-            rate_period: Duration::from_secs(1),
-            follows_jepsen: false,
-            schedule: None,
-        }
-    }
-
-    /// The mean time between two calls of any clients; `None` if the rate is 0.
-    pub(super) fn mean_gap(&self) -> Option<Duration> {
-        self.rate.map_or(Some(Duration::ZERO), |rate| self.rate_period.checked_div(rate))
-    }
-}
 
 /// What happened in a run.
 #[derive(Clone, Debug)]
@@ -115,55 +49,6 @@ pub struct Conducted {
     #[doc(hidden)]
     pub claim: Arc<std::fs::File>,
     pub(super) course: Course,
-}
-
-impl TrialPlan {
-    /// Changes the manifest of the run that has just ended, if its history has decided how it is checked.
-    #[doc(hidden)]
-    pub fn amend_manifest(&self, change: impl FnOnce(&mut RunManifest)) -> Result<(), String> {
-        let manifest = RunManifest::beside(&self.out.join(HISTORY_FILE));
-        let mut manifest = manifest.ok_or_else(|| format!("{}: {MANIFEST_FILE} is gone", self.out.display()))??;
-        change(&mut manifest);
-        manifest.write(&self.out).map_err(|error| format!("{}: {error}", self.out.display()))
-    }
-}
-
-/// What the threads of a run share.
-pub(super) struct Stage<'a> {
-    pub cluster: &'a dyn ClusterUnderTest,
-    pub trial: &'a TrialPlan,
-    pub nodes: Vec<String>,
-    pub client_service: Arc<str>,
-    pub folder: PathBuf,
-    pub clock: RunClock,
-    pub traces: Arc<TraceFile>,
-    /// Raised by a failure, or if the caller cancels.
-    pub stop: Stop,
-    /// When the clients began.
-    pub begin: Duration,
-    pub overtime: Mutex<Overtime>,
-    /// Held by the fault that goes on beyond the duration. Two at once might leave no majority.
-    pub prolonged_fault: Mutex<()>,
-    /// The number of operations before the final reads, once these begin.
-    pub before_final_reads: OnceLock<usize>,
-    pub source: Mutex<Box<dyn OperationSource>>,
-    /// A read of the write that was acknowledged last.
-    pub latest_read: Mutex<Option<ClientOperation>>,
-    pub converges: bool,
-    pub operations: Mutex<Vec<Recorded>>,
-    /// Why clients could not connect, and how often.
-    pub refusals: Mutex<BTreeMap<String, u64>>,
-    pub windows: Mutex<Vec<FaultWindow>>,
-    /// By window.
-    pub details: Mutex<Vec<WindowDetails>>,
-    /// By fault: how often it has taken effect, if the cluster can tell.
-    pub effects: Mutex<BTreeMap<&'static str, u64>>,
-    /// `None` until the first crash.
-    pub reread_keys: Mutex<Option<RereadKeys>>,
-    pub lead_ins: Mutex<LeadIns>,
-    pub replay: Option<Replay<'a>>,
-    failure: Mutex<Option<String>>,
-    unanswered_read: Mutex<Option<String>>,
 }
 
 /// Starts a cluster, tests it, stops it, and writes the files. `manifest` has the workload, its model and the
@@ -451,24 +336,35 @@ impl<'a> Stage<'a> {
     }
 }
 
-/// Why these operations prove nothing, if one kind of them never succeeded, or none wrote.
-pub(super) fn futile(operations: &[Recorded]) -> Option<String> {
-    let mut successes: BTreeMap<String, (u64, bool)> = BTreeMap::new();
-    for Recorded { performed, error } in operations {
-        let (calls, has_succeeded) = successes.entry(kind_of(&performed.operation)).or_default();
-        *calls += 1;
-        *has_succeeded |= error.is_none();
+impl Conducted {
+    /// When the clients began, on the clock of the history.
+    #[doc(hidden)]
+    pub fn begin_ns(&self) -> u64 {
+        self.course.begin_ns
     }
-    let unsuccessful = successes.iter().find(|(_, (_, has_succeeded))| !has_succeeded);
-    let is_unwritten = !operations.iter().any(Recorded::may_have_written);
-    (unsuccessful.map(|(kind, (calls, _))| format!("none of {calls} {kind} succeeded")))
-        .or_else(|| is_unwritten.then(|| "no operation wrote anything".to_owned()))
-}
 
-/// Operations of which at least one must succeed. A database that only lets transactions read proves nothing.
-pub(super) fn kind_of(operation: &ClientOperation) -> String {
-    let writes = operation.function == "txn" && !only_reads(operation);
-    format!("`{}`{}", operation.function, if writes { " that write" } else { "" })
+    /// The schedule that this run has had.
+    #[doc(hidden)]
+    pub fn schedule(&self) -> RunSchedule {
+        let Course { begin_ns, calls, final_reads, details } = &self.course;
+        let nodes = &self.summary.nodes;
+        let faults = self.summary.faults.iter().zip(details).map(|(window, details)| ScheduledFault {
+            kind: window.kind.clone(),
+            nodes: window.nodes.clone(),
+            leader: details.leader.map(|node| nodes[node].clone()),
+            offset_ms: details.offset_ms,
+            start_ns: (window.start_ns as u64).saturating_sub(*begin_ns),
+            duration_ns: window.end_ns.map_or(0, |end_ns| (end_ns - window.start_ns) as u64),
+        });
+        let operations = self.performed.iter().take(*calls).map(|of| ScheduledOperation {
+            client: Some(format!("c{}", of.client.index() - nodes.len() + 1)),
+            at_ns: Some(of.call_ns - begin_ns),
+            return_ns: of.return_ns.map(|return_ns| return_ns - begin_ns),
+            ..ScheduledOperation::of(&of.operation)
+        });
+        let final_reads = final_reads.iter().map(ScheduledOperation::of).collect();
+        RunSchedule { faults: faults.collect(), operations: operations.collect(), final_reads }
+    }
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! A cluster file: its keys, and the placeholders in their values.
 
-use super::network::{self, node_name};
+use super::network::node_name;
+use crate::addresses;
 use crate::registry::no_such;
 use crate::units::duration;
 use serde::Deserialize;
@@ -212,7 +213,7 @@ impl ClusterFile {
         Ok(match placeholder {
             "name" => node_name(node),
             "number" => (node + 1).to_string(),
-            "ip" => network::address(node).to_string(),
+            "ip" => addresses::address(node).to_string(),
             "data" => shell_word(&self.data(node).to_string_lossy())?,
             "peers" if key == "peer" => return Err("{peers} is made of `peer`, and can't be in it".to_owned()),
             "peers" => {

@@ -24,7 +24,6 @@ mod switch;
 
 pub use namespaces::enter_namespaces;
 #[cfg(feature = "probe")]
-pub(crate) use network::address as node_address;
 pub use node::act_as_init;
 
 use crate::disk::Disk;
@@ -169,7 +168,7 @@ impl ClusterUnderTest for NamespacedCluster {
         Arc::get_mut(&mut self.file).ok_or("the cluster is running already")?.nodes_folder = folder;
         let machines = self.machines.insert(Machines::create(self.file.clone(), &self.equipment, surroundings)?);
         if let Some(receiver) = &mut self.receiver {
-            let started = receiver.start(network::HARNESS_ADDRESS.into(), &machines.scratch);
+            let started = receiver.start(crate::addresses::HARNESS_ADDRESS.into(), &machines.scratch);
             started.map_err(|error| format!("can't receive spans: {error}"))?;
         }
         let machines = self.machines()?;

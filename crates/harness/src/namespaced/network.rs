@@ -5,20 +5,13 @@
 //! what the programs send.
 
 use super::namespaces;
+use crate::addresses::{HARNESS_ADDRESS, address};
 use nix::sched::{CloneFlags, setns, unshare};
 use std::fs::{self, File};
 use std::io::{self, Write};
-use std::net::Ipv4Addr;
 use std::process::{Command, Stdio};
 
-/// The address of this process: of the clients, and of the receiver of spans.
-pub(super) const HARNESS_ADDRESS: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 254);
 const HARDWARE_ADDRESS: &str = "02:00:00:00:00:01";
-
-pub(crate) fn address(node: usize) -> Ipv4Addr {
-    let [a, b, c, _] = HARNESS_ADDRESS.octets();
-    Ipv4Addr::new(a, b, c, node as u8 + 1)
-}
 
 /// The text of `/etc/hosts`.
 pub(super) fn hosts(nodes: usize) -> String {

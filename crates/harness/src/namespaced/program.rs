@@ -5,7 +5,8 @@
 
 use super::commands::{environment, shell};
 use super::file::ClusterFile;
-use super::network::{address, node_name};
+use super::network::node_name;
+use crate::addresses::address;
 use crate::external::python_command;
 use crate::formats::{json_text, json_value};
 use crate::harness::{CallError, ChildProcess, ClientConnection, OperationCall, OperationSource, last_words, lock};

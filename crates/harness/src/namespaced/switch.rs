@@ -3,7 +3,8 @@
 //! It has a packet socket at the cable of each node. So it needs no module of the kernel beyond veth, such as netem or
 //! nftables, treats TCP and UDP alike, and knows exactly what a fault has done.
 
-use super::network::{address, node_name};
+use super::network::node_name;
+use crate::addresses::address;
 use crate::harness::lock;
 use crate::node::Random;
 use nix::sys::socket::{self, AddressFamily, MsgFlags, SockFlag, SockProtocol, SockType, sockopt};

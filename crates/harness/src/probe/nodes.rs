@@ -77,7 +77,7 @@ impl NodeDatabase {
         session.require_writable(deadline).map_err(|error| message(&error).to_owned())?;
         let is_there = |other: &usize| {
             let names = [self.servers[*other].host.clone(), format!("n{}", other + 1)];
-            names.contains(&url.host) || crate::namespaced::node_address(*other).to_string() == url.host
+            names.contains(&url.host) || crate::addresses::address(*other).to_string() == url.host
         };
         Ok(((0..self.servers.len()).find(is_there).unwrap_or(node), session))
     }

@@ -5,6 +5,10 @@
 //! Code that reads frames from a stream must limit the length that it accepts, since the length may be corrupt.
 
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+/// An encoded message or record; cheap to clone.
+pub type Bytes = Arc<[u8]>;
 
 /// Why a frame can't be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,16 +2,13 @@
 //! it for every [`Algorithm`]; do not implement it by hand.
 
 use super::algorithm::{Algorithm, Broken, Setup, SystemInfo, Watch};
-use super::host::HostInput;
-use super::{Effect, Effects, Hand, NodeId, NodeInput, Note, Process, Recovered, Values, codec};
+use super::codec::{self, Bytes};
+use super::host_input::HostInput;
+use super::{Effect, Effects, Hand, NodeId, NodeInput, Note, Process, Recovered, Values};
 use serde::de::DeserializeOwned;
 use std::any::Any;
 use std::fmt::{self, Write};
 use std::marker::PhantomData;
-use std::sync::Arc;
-
-/// An encoded message or record; cheap to clone.
-pub type Bytes = Arc<[u8]>;
 
 /// A node of any system.
 pub trait AnyNode: Send {

@@ -5,6 +5,7 @@
 //! [`Environment`] provides the rest: clocks, a network and disks. The simulator provides virtual ones with faults; the
 //! script player and the exhaustive search provide ones that they move by hand.
 
+pub use super::host_input::{DiskContents, HostInput, Parcel, PersistId};
 use super::record::{EventDetail, Incarnation, RecordedId, RecordedKind, Recorder, Recording};
 use super::{
     AnyNode, AnyWatch, Barrier, Broken, Bytes, ClientOperation, Effect, Hand, NodeId, Note, Operations, PANIC, Part,
@@ -69,26 +70,6 @@ pub struct ClockReading {
 /// The name of the note that a node makes when it halts ([`Effect::Halt`]).
 pub const HALT: &str = "halt";
 
-/// Identifies a persist among those of all nodes, from 1; 0 means none.
-pub type PersistId = u32;
-
-/// A message in transit.
-#[derive(Clone, Debug)]
-pub struct Parcel {
-    pub from: NodeId,
-    pub to: NodeId,
-    /// The name of the message; empty if the run is not recorded.
-    pub name: &'static str,
-    /// See [`envelope`](super::envelope); empty if the run is not recorded.
-    pub context: Bytes,
-    /// The message.
-    pub frame: Bytes,
-    /// When it was sent, in true time.
-    pub sent_ns: u64,
-    /// The recorded event; 0 if the run is not recorded.
-    pub sent: RecordedId,
-}
-
 /// What a persist writes.
 #[derive(Clone, Debug)]
 pub enum DiskWrite {
@@ -108,41 +89,6 @@ pub struct NewWrite {
     pub data: DiskWrite,
     /// The node's own logical clocks, to be saved with the data; `None` if the run is not recorded.
     pub stamp: Option<Arc<Stamp>>,
-}
-
-/// The data that a node reads when it starts.
-#[derive(Debug, Default)]
-pub struct DiskContents {
-    /// All frames on disk, concatenated.
-    pub log: Vec<u8>,
-    /// The number of these bytes that were durable before the start.
-    pub durable: usize,
-    /// The names of the blobs.
-    pub blobs: Vec<String>,
-    /// The last persist that is at least partly readable.
-    pub persist: PersistId,
-    /// The node's own logical clocks at that persist.
-    pub stamp: Option<Arc<Stamp>>,
-}
-
-/// An input for a node, from its environment.
-#[derive(Debug)]
-pub enum HostInput {
-    /// The node starts with the data on its disk.
-    Start(DiskContents),
-    /// A message arrives.
-    Message(Parcel),
-    /// The time of a timer has come. The host ignores it if the timer has been canceled or set again, with another number.
-    Timer { timer: Timer, number: u64 },
-    /// A client calls an operation, as this process of the history; see [`Host::call`].
-    Invoke { operation: ClientOperation, process: String },
-    /// Everything up to this barrier is durable.
-    Durable(Barrier),
-    /// A write failed. It is unknown which data after the last durable barrier is on disk, and a failed fsync must not be
-    /// retried (see "fsyncgate", 2018): the node halts.
-    DiskFailed(Barrier),
-    /// A blob was read.
-    Blob { name: String, bytes: Option<Vec<u8>> },
 }
 
 /// How a step ended.
@@ -466,5 +412,24 @@ impl Write for Hashed {
     fn write_str(&mut self, text: &str) -> fmt::Result {
         self.0.write(text.as_bytes());
         Ok(())
+    }
+}
+
+impl Values {
+    /// The text of the attribute for a message.
+    pub(crate) fn of_message(process: &dyn AnyNode, frame: &[u8]) -> String {
+        let mut values = Self::default();
+        process.find_in_message(frame, &mut values);
+        values.text()
+    }
+
+    /// The text of the attribute for a write to disk.
+    pub(crate) fn of_write(process: &dyn AnyNode, data: &DiskWrite) -> String {
+        let mut values = Self::default();
+        match data {
+            DiskWrite::Log { frames, .. } => frames.iter().for_each(|frame| process.find_in_record(frame, &mut values)),
+            DiskWrite::Blob { bytes, .. } => values.add_bytes(bytes.as_deref().unwrap_or_default()),
+        }
+        values.text()
     }
 }

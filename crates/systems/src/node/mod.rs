@@ -34,6 +34,8 @@ mod guard;
 mod history;
 #[doc(hidden)]
 pub mod host;
+#[doc(hidden)]
+mod host_input;
 mod ids;
 mod nested;
 mod operation;
@@ -47,9 +49,10 @@ pub use algorithm::{
     Workload, broken,
 };
 pub use clocks::{ClockRules, NodeClocks, Stamp, merge};
+pub use codec::Bytes;
 pub use effects::{Barrier, Effect, Effects, Field, Hand, NodeInput, Note, Process, Recovered, SpanToken, Timer};
 pub use effects::{Carries, Part};
-pub use erased::{AnyNode, AnyWatch, Bytes, System};
+pub use erased::{AnyNode, AnyWatch, System};
 pub use guard::{guarded, is_guarded};
 pub use history::{Attempt, Operations, Performed, never_successful};
 pub use ids::{Cluster, NodeId, NodeName, Role};

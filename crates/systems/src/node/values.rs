@@ -3,8 +3,7 @@
 //! Clients write `i64`s and texts, while protocols count in unsigned integers. So the values are the signed integers and
 //! the words of texts, which includes keys. Bytes are a text if they read as one; otherwise they may carry any value.
 
-use super::host::DiskWrite;
-use super::{AnyNode, codec};
+use super::codec;
 use causet_traces::carried::{ANY, MAX_BYTES, runs};
 use serde::de::DeserializeOwned;
 use serde::ser::{self, Serialize};
@@ -25,23 +24,6 @@ pub struct Values {
 }
 
 impl Values {
-    /// The text of the attribute for a message.
-    pub(crate) fn of_message(process: &dyn AnyNode, frame: &[u8]) -> String {
-        let mut values = Self::default();
-        process.find_in_message(frame, &mut values);
-        values.text()
-    }
-
-    /// The text of the attribute for a write to disk.
-    pub(crate) fn of_write(process: &dyn AnyNode, data: &DiskWrite) -> String {
-        let mut values = Self::default();
-        match data {
-            DiskWrite::Log { frames, .. } => frames.iter().for_each(|frame| process.find_in_record(frame, &mut values)),
-            DiskWrite::Blob { bytes, .. } => values.add_bytes(bytes.as_deref().unwrap_or_default()),
-        }
-        values.text()
-    }
-
     pub(super) fn add_frame<T: Serialize + DeserializeOwned>(&mut self, frame: &[u8]) {
         let decoded = (frame.len() <= MAX_FRAME).then(|| codec::decode::<T>(frame).ok()).flatten();
         if decoded.is_none_or(|(content, _)| content.serialize(&mut *self).is_err()) {
@@ -58,13 +40,13 @@ impl Values {
         }
     }
 
-    fn add_bytes(&mut self, bytes: &[u8]) {
+    pub(super) fn add_bytes(&mut self, bytes: &[u8]) {
         let is_text = |text: &&str| !text.contains(|letter: char| letter.is_control() && !letter.is_whitespace());
         let text = (bytes.len() <= MAX_FRAME).then(|| std::str::from_utf8(bytes).ok()).flatten();
         self.add_text(text.filter(is_text).unwrap_or(ANY));
     }
 
-    fn text(self) -> String {
+    pub(super) fn text(self) -> String {
         let word =
             |(first, last): (i64, i64)| if first == last { first.to_string() } else { format!("{first}..{last}") };
         let text = runs(self.numbers).into_iter().map(word).chain(self.words).collect::<Vec<_>>().join(" ");

@@ -1,7 +1,6 @@
 //! The fault schedule: which fault is active on which nodes, and when.
 
 use super::SECOND;
-use super::faults::{self, Fault};
 use crate::node::{Cluster, NodeId, Random};
 use std::ops::RangeInclusive;
 
@@ -179,28 +178,6 @@ pub(super) fn random_side(random: &mut Random, cluster: Cluster) -> Vec<NodeId> 
 }
 
 impl Schedule {
-    /// Plans the windows of the faults. Each fault has its own random stream, so that removing a fault does not change
-    /// the others.
-    pub fn plan(
-        faults: &[(&'static Fault, f64)],
-        seed: u64,
-        cluster: Cluster,
-        (from_ns, until_ns): (u64, u64),
-        triggers: &[&'static str],
-    ) -> Self {
-        let mut windows = Vec::new();
-        for (at, (fault, amount)) in faults.iter().enumerate() {
-            let id = fault.entry.id;
-            let before = faults[..at].iter().filter(|(other, _)| other.entry.id == id).count();
-            let mut random = Random::stream(seed, &if before == 0 { id.to_owned() } else { format!("{id} {before}") });
-            let (random, amount) = (&mut random, *amount);
-            let mut plan = FaultPlan { fault: id, cluster, random, from_ns, until_ns, triggers, amount, windows };
-            (fault.plan)(&mut plan);
-            windows = plan.windows;
-        }
-        Self { windows }
-    }
-
     /// The schedule without one window. Windows that were counted from its opening are counted from its predecessor's.
     pub fn without(&self, at: WindowId) -> Self {
         let mut windows = self.windows.clone();
@@ -213,21 +190,5 @@ impl Schedule {
             }
         }
         Self { windows }
-    }
-
-    /// Checks that every window names an existing fault and existing nodes.
-    pub fn check(&self, cluster: Cluster) -> Result<(), String> {
-        for (at, window) in self.windows.iter().enumerate() {
-            faults::by_id(window.fault).ok_or_else(|| format!("fault {}: unknown fault `{}`", at + 1, window.fault))?;
-            if let Some(node) = window.nodes.iter().find(|node| node.index() >= cluster.len()) {
-                return Err(format!("fault {}: unknown node {}", at + 1, node.0));
-            }
-            if let When::On(Cue { after: Some(after), .. }) = window.when
-                && after >= at
-            {
-                return Err(format!("fault {}: after = {} must be an earlier fault", at + 1, after + 1));
-            }
-        }
-        Ok(())
     }
 }

@@ -13,7 +13,8 @@
 //! Each trace is judged alone, so the account does not depend on how traces are divided, and needs no healthy ones.
 
 use super::Family;
-use super::blame::{Because, Blame, FAR};
+use super::blame::{Because, Blame};
+use super::call::FAR;
 use super::idle::IdleTimes;
 use super::inner_errors::InnerErrors;
 use super::reduction::reduce;

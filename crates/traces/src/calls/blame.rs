@@ -1,5 +1,6 @@
 //! Whose error is it? Each span with an error is either an origin, or another span explains it.
 
+use super::call::FAR;
 use super::failure::Ending;
 use super::inner_errors::InnerErrors;
 use super::retries::Retries;
@@ -10,10 +11,6 @@ use causet_checkers::order::Sort;
 use fixedbitset::FixedBitSet;
 use foldhash::HashMap;
 use std::collections::BTreeMap;
-
-/// Maximum number of callers of a span, and of the calls beside it, that are examined. Real traces rarely need more; the limit
-/// avoids quadratic time on artificial ones.
-pub(super) const FAR: usize = 32;
 
 /// Why a span has an error, with the position of the span that explains it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -235,4 +232,24 @@ fn gave_up(family: &Family, failures: &Failures, call: StoredSpan<'_>) -> bool {
     };
     let is_call = !matches!(call.kind(), SpanKind::Server | SpanKind::Consumer) && call.duration() > 0;
     is_call && call.has_failed() && !failures.has_http_code(call) && family.children_of(call).any(is_working)
+}
+
+impl InnerErrors {
+    /// Explains the failed inner spans. A visit that reports success although one of them failed by itself, as GraphQL servers
+    /// do, becomes an origin.
+    pub(super) fn complete(&self, blame: &mut Blame, store: &SpanStore, calls: &Family, erring: &FixedBitSet) {
+        for span in store.failed_spans().ones().filter(|span| calls.is_inner(store.span(*span))) {
+            let Some(owner) = calls.parent(span).map(|owner| store.span(owner)) else { continue };
+            let of_owner = blame.because.get(&owner.index()).copied().filter(|of| !matches!(of, Because::Call(_)));
+            match of_owner.or(self.passed_on.get(&span).map(|below| Because::Call(*below))) {
+                Some(because) => _ = blame.because.insert(span, because),
+                None => {
+                    let is_calm = calls.children_of(owner).chain([owner]).all(|span| !erring.contains(span.index()));
+                    if is_calm && owner.kind() != SpanKind::Client && !blame.interrupted.contains(owner.index()) {
+                        blame.origins.grow_and_insert(owner.index());
+                    }
+                }
+            }
+        }
+    }
 }

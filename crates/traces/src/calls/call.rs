@@ -3,6 +3,10 @@
 use super::Family;
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 
+/// Maximum number of callers of a span, and of the calls beside it, that are examined. Real traces rarely need more; the limit
+/// avoids quadratic time on artificial ones.
+pub(super) const FAR: usize = 32;
+
 /// A call or a message from one process to another.
 #[derive(Clone, Copy)]
 #[doc(hidden)]

@@ -1,35 +1,12 @@
 //! The parents and children of spans.
 
-use super::{Account, Addresses, Devices, Operations, Works};
+use super::Family;
 use crate::store::{Lists, SpanId, SpanStore, StoredSpan};
 use fixedbitset::FixedBitSet;
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
 use std::cmp::Reverse;
 use std::hash::BuildHasher;
-use std::sync::OnceLock;
-
-/// The parent and the children of each span.
-#[derive(Clone, Debug, Default)]
-pub struct Family {
-    /// By span: its parent's position; [`Family::NONE`] if the parent is not in the data.
-    parent: Vec<u32>,
-    children: Lists<u32>,
-    by_trace: Lists<u32>,
-    roots: Vec<Option<u32>>,
-    /// Spans with the id of an earlier span of their trace, ascending.
-    pub(crate) duplicates: Vec<u32>,
-    /// Spans that name themselves or a descendant as their parent, ascending.
-    pub(crate) circular: Vec<u32>,
-    /// In a [reduced](Self::reduced) family: the spans that are no visits or calls. They have a parent, but are nobody's child.
-    inner: FixedBitSet,
-    pub(super) failed: OnceLock<FixedBitSet>,
-    pub(super) addresses: OnceLock<Addresses>,
-    pub(super) works: OnceLock<Works>,
-    pub(super) operations: OnceLock<Operations>,
-    pub(super) account: OnceLock<Account>,
-    pub(super) devices: OnceLock<Devices>,
-}
 
 impl Family {
     /// No parent.

@@ -68,7 +68,7 @@ impl IdleTimes {
         for connection in store.iter().filter(|span| connections.has(*span)) {
             // The proxies in front of it stay open as long, even if they do not record why.
             let stays_open = |span: &StoredSpan<'_>| span.duration() <= connection.duration().saturating_mul(2);
-            for span in family.upwards(connection).take(super::blame::FAR).take_while(stays_open) {
+            for span in family.upwards(connection).take(super::call::FAR).take_while(stays_open) {
                 idle.spans.grow_and_insert(span.index());
                 idle.ns.insert(span.index(), span.duration());
             }
@@ -92,7 +92,7 @@ impl IdleTimes {
         }
         let ns = receive.duration() - covered(&mut handling);
         self.ns.insert(receive.index(), ns);
-        for around in family.upwards(receive).skip(1).take(super::blame::FAR) {
+        for around in family.upwards(receive).skip(1).take(super::call::FAR) {
             let sum = self.ns.entry(around.index()).or_default();
             *sum = sum.saturating_add(ns);
         }

@@ -1,8 +1,7 @@
 //! The errors of inner spans. One either repeats the error of a call below it, or says what went wrong in its visit.
 
 use super::Family;
-use super::blame::{Because, Blame};
-use crate::store::{SpanKind, SpanStore, StoredSpan};
+use crate::store::{SpanStore, StoredSpan};
 use fixedbitset::FixedBitSet;
 use foldhash::HashMap;
 
@@ -10,7 +9,7 @@ use foldhash::HashMap;
 #[derive(Clone, Debug, Default)]
 pub(super) struct InnerErrors {
     /// By inner span: the span below it whose error it passes on.
-    passed_on: HashMap<usize, usize>,
+    pub(super) passed_on: HashMap<usize, usize>,
     /// By visit or call: its first inner span that failed by itself.
     own: HashMap<usize, usize>,
 }
@@ -41,23 +40,5 @@ impl InnerErrors {
     /// The inner span in which the error of a visit or call began.
     pub(super) fn of<'a>(&self, owner: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
         self.own.get(&owner.index()).map(|inner| owner.store().span(*inner))
-    }
-
-    /// Explains the failed inner spans. A visit that reports success although one of them failed by itself, as GraphQL servers
-    /// do, becomes an origin.
-    pub(super) fn complete(&self, blame: &mut Blame, store: &SpanStore, calls: &Family, erring: &FixedBitSet) {
-        for span in store.failed_spans().ones().filter(|span| calls.is_inner(store.span(*span))) {
-            let Some(owner) = calls.parent(span).map(|owner| store.span(owner)) else { continue };
-            let of_owner = blame.because.get(&owner.index()).copied().filter(|of| !matches!(of, Because::Call(_)));
-            match of_owner.or(self.passed_on.get(&span).map(|below| Because::Call(*below))) {
-                Some(because) => _ = blame.because.insert(span, because),
-                None => {
-                    let is_calm = calls.children_of(owner).chain([owner]).all(|span| !erring.contains(span.index()));
-                    if is_calm && owner.kind() != SpanKind::Client && !blame.interrupted.contains(owner.index()) {
-                        blame.origins.grow_and_insert(owner.index());
-                    }
-                }
-            }
-        }
     }
 }

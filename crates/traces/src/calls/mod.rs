@@ -47,7 +47,7 @@ pub(crate) use conventions::remote_address;
 pub(crate) use devices::Devices;
 pub use failure::Failures;
 pub(crate) use family::SpanIndex;
-pub use family::{Family, linked_spans};
+pub use family::linked_spans;
 #[doc(hidden)]
 pub use identity::Addresses;
 pub(crate) use identity::Identity;
@@ -62,3 +62,29 @@ pub(crate) use work::{Databases, Works};
 
 #[cfg(test)]
 mod tests;
+
+use crate::store::Lists;
+use fixedbitset::FixedBitSet;
+use std::sync::OnceLock;
+
+/// The parent and the children of each span.
+#[derive(Clone, Debug, Default)]
+pub struct Family {
+    /// By span: its parent's position; [`Family::NONE`] if the parent is not in the data.
+    parent: Vec<u32>,
+    children: Lists<u32>,
+    by_trace: Lists<u32>,
+    roots: Vec<Option<u32>>,
+    /// Spans with the id of an earlier span of their trace, ascending.
+    pub(crate) duplicates: Vec<u32>,
+    /// Spans that name themselves or a descendant as their parent, ascending.
+    pub(crate) circular: Vec<u32>,
+    /// In a [reduced](Self::reduced) family: the spans that are no visits or calls. They have a parent, but are nobody's child.
+    inner: FixedBitSet,
+    failed: OnceLock<FixedBitSet>,
+    addresses: OnceLock<Addresses>,
+    works: OnceLock<Works>,
+    operations: OnceLock<Operations>,
+    account: OnceLock<Account>,
+    devices: OnceLock<Devices>,
+}

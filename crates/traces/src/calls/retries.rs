@@ -1,6 +1,6 @@
 //! Failed attempts that were repeated. The pause until the next attempt belongs to the callee that refused.
 
-use super::blame::FAR;
+use super::call::FAR;
 use super::waiting::precedes;
 use super::{Failures, Family, Peers};
 use crate::statistics::sorted;

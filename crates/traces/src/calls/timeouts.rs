@@ -1,6 +1,6 @@
 //! Whose time was it? A span that only waits passes the blame for a timeout down.
 
-use super::blame::FAR;
+use super::call::FAR;
 use super::failure::Ending;
 use super::retries::Retries;
 use super::{Failures, Family};

@@ -3,8 +3,8 @@
 use super::exact::{ExactEdge, ExactEvent, ExactOrder};
 use super::extent::{Extent, Standing, Truth, stand};
 use super::graph::gaps::Gaps;
-use super::graph::relation::Relation;
 use super::graph::{CausalGraph, EventId};
+use super::relation::Relation;
 use super::span_ref;
 use crate::outcome::{Concurrent, Evidenced, Pair, SpanEvent, Step};
 use crate::store::SpanStore;

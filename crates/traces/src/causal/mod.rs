@@ -16,26 +16,30 @@
 
 mod clocks;
 mod compare;
+pub(super) mod diagnose;
 mod drawing;
 mod exact;
 mod extent;
 mod graph;
 mod names;
+pub(super) mod recorded_clocks;
+mod relation;
 mod span_ref;
 mod to_petgraph;
 
 pub use clocks::offsets::ClockOffsets;
-pub use clocks::recorded::{ClockKind, has_recorded_clocks};
 pub use clocks::span_clocks::{ServiceClocks, SpanDisagreement, SpanDisagreements, are_of_starts, span_disagreements};
 pub use clocks::span_order::SpanOrder;
 pub use compare::{At, Comparer};
+pub use diagnose::{Diagnosis, TraceProblem};
 pub use exact::{
     Disagreement, ExactEdge, ExactEdges, ExactEvent, ExactKind, ExactOrder, Id, Lane, UnknownPairs, disagreements,
 };
-pub use graph::diagnose::{Diagnosis, TraceProblem};
 pub use graph::outline::CausalOutline;
-pub use graph::relation::{Relation, RelationAnswer, RestsOn};
+pub use graph::relation::{RelationAnswer, RestsOn};
 pub use graph::{CausalGraph, EdgeKind, EventId, EventKind};
+pub use recorded_clocks::{ClockKind, has_recorded_clocks};
+pub use relation::Relation;
 pub use span_ref::{place, span_ref};
 
 #[cfg(test)]

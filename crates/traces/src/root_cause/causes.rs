@@ -2,10 +2,10 @@
 
 use super::clue::{Change, Clue, Scope};
 use super::contrast::Contrast;
-use super::evidence::timing::End;
 use super::evidence::{host, load, work};
-use super::score::{self, Facts, Suspect};
-use super::{MAX_CAUSES, confidence, explain};
+use super::measures::timing::End;
+use super::suspect::{Facts, Suspect};
+use super::{MAX_CAUSES, confidence, explain, score};
 use crate::change::MAX_WEIGHT;
 use crate::outcome::{Confidence, RootCause};
 use causet_checkers::order::Sort;

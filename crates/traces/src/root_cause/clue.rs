@@ -1,8 +1,8 @@
 //! Changes that are evidence against a service.
 
-use super::evidence::more_calls::Overlap;
-use super::evidence::repertoire::Point;
-use super::evidence::timing::Place;
+use super::measures::point::Point;
+use super::measures::runs::Overlap;
+use super::measures::timing::Place;
 use super::share::Share;
 use super::shift::Shift;
 use super::traffic::Traffic;

@@ -8,7 +8,7 @@ use super::clue::{Change, Clue, Scope};
 use super::contrast::{Baseline, Contrast};
 use super::evidence::release::Release;
 use super::explain::course::Course;
-use super::score::{Facts, Reach};
+use super::suspect::{Facts, Reach};
 use super::{MAX_CAUSES, explain, finding};
 use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN, Slowdown};
 use crate::outcome::{Analysis, Comparison, Confidence, Evidence, Finding, RootCause};

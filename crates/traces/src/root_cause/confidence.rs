@@ -5,9 +5,9 @@
 
 use super::clue::{Change, Clue, SYMPTOM, Scope};
 use super::contrast::{Contrast, is_fluctuation};
-use super::evidence::timing::{End, Place};
-use super::score::Suspect;
+use super::measures::timing::{End, Place};
 use super::significance::MIN_REQUESTS;
+use super::suspect::Suspect;
 use crate::change::{HIGH_SLOWDOWN, NOTICEABLE_SLOWDOWN};
 use crate::outcome::Confidence;
 use std::collections::BTreeSet;

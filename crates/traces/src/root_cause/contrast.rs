@@ -1,6 +1,6 @@
 //! Compared with what? Two groups of requests, and what follows from how they were chosen.
 
-use super::evidence::error_origin::Failing;
+use super::measures::error_origin::Failing;
 use super::shift::Shift;
 use super::traffic::Traffic;
 use crate::calls::Operation;

@@ -1,8 +1,8 @@
 //! Root causes of traces that no single store has: each part answers questions, and a sample adds the details.
 
 use super::calls::Calls;
+use super::calls::setting::Setting;
 use super::census::{Answer, Asked, Census, Compared, Poll, Sides};
-use super::setting::Setting;
 use super::{Traffic, add_differences, change_point, name_examples, unaided};
 use crate::calls::Family;
 use crate::outcome::Analysis;

@@ -25,21 +25,17 @@ mod draw;
 mod evidence;
 mod explain;
 mod finding;
-mod messages;
-mod names;
+mod measures;
 mod odds;
-mod parties;
-mod request;
 mod samples;
 mod score;
 mod segmentation;
-mod setting;
 mod share;
 mod shift;
 mod significance;
 mod slowness;
+mod suspect;
 mod symptoms;
-mod targets;
 mod traffic;
 mod unaided;
 
@@ -60,8 +56,8 @@ use calls::Calls;
 use census::{Census, Compared};
 use conclusion::Conclusion;
 use contrast::{Baseline, Contrast};
-use score::Reach;
 use std::collections::{BTreeMap, BTreeSet};
+use suspect::Reach;
 
 /// The kinds of evidence, for `causet list` and `causet explain`.
 pub static RANKERS: &[Entry] = &[
@@ -163,4 +159,14 @@ pub fn scores(normal: &Traffic, now: &Traffic) -> Vec<(String, f64)> {
     let suspects = score::weigh(Contrast { normal, now, baseline: Baseline::Reference });
     let number = |score: f64, is_proven: bool| if is_proven { 1.0 + score } else { score / (1.0 + score) };
     suspects.iter().map(|of| (of.service.to_owned(), number(of.facts.score(), of.is_proven()))).collect()
+}
+
+/// Adds the entries of one map to those of another.
+fn add_all<K: Ord, V: Default, OtherKey, OtherValue>(
+    ours: &mut BTreeMap<K, V>,
+    theirs: BTreeMap<OtherKey, OtherValue>,
+    key: impl Fn(OtherKey) -> K,
+    add: impl Fn(&mut V, OtherValue),
+) {
+    theirs.into_iter().for_each(|(their_key, value)| add(ours.entry(key(their_key)).or_default(), value));
 }

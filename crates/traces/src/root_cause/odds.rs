@@ -4,9 +4,9 @@
 //! weights. A sampler that keeps all failures and a tenth of the rest thus gives a tenth of both. Only a hash decides which
 //! traces these are, so the sample is the same however they are divided.
 
+use super::add_all;
 use super::calls::Calls;
 use super::draw::{Drawn, lot};
-use super::traffic::add_all;
 use crate::statistics::grouped;
 use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! A bounded, reproducible sample of requests, each with the time that it spent at one place.
 
-use super::request::Request;
+use super::calls::request::Request;
 use crate::statistics::mixed;
 use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};

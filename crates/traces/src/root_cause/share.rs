@@ -1,6 +1,6 @@
 //! How many spans, and how many requests, show something: a failure, for instance.
 
-use super::request::Request;
+use super::calls::request::Request;
 use super::significance::Test;
 use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};

@@ -7,8 +7,8 @@ use super::clue::{Change, Clue, Scope};
 use super::contrast::Contrast;
 use super::evidence::direct;
 use super::evidence::slowdowns::{self, Site, Slowdown};
-use super::evidence::timing::{End, Place, Side};
-use super::score::Suspect;
+use super::measures::timing::{End, Place, Side};
+use super::suspect::{Slowness, Suspect};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Effects beyond e^1.5, or 4.5 times, fit no better: a larger change says no more about the location of the cause.
@@ -18,22 +18,6 @@ const FULL_FIT: f64 = 1.5;
 const INDIRECT: f64 = 0.8;
 /// The effect of a slowdown by a third.
 const NOTABLE_EFFECT: f64 = 0.3;
-
-/// What the durations say about a service.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Slowness {
-    /// The effect of the change that weighs most, wherever it is.
-    largest_effect: f64,
-    /// The share of all weights that involve the service.
-    share: f64,
-    /// How much of its own work changed, of the calls to it, and of those from it; each from 0 to 1.
-    own: f64,
-    incoming: f64,
-    outgoing: f64,
-    /// If its calls to a peer without spans changed most: how strong its other changes are in comparison; otherwise 1. A locked
-    /// table slows down a single client, and no spans show that the time was spent in the database.
-    beside_peer: f64,
-}
 
 impl Slowness {
     pub(super) fn strength(&self) -> f64 {

@@ -2,10 +2,11 @@
 
 use super::clue::{Change, Clue, Scope, SymptomOf};
 use super::contrast::Contrast;
-use super::evidence::error_origin::Failing;
-use super::evidence::repertoire::{Point, Repertoires};
-use super::evidence::timing::Place;
-use super::score::Suspect;
+use super::evidence::repertoire::Repertoires;
+use super::measures::error_origin::Failing;
+use super::measures::point::Point;
+use super::measures::timing::Place;
+use super::suspect::Suspect;
 use crate::calls::Operation;
 use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN};
 use causet_checkers::order::Sort;

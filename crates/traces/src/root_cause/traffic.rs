@@ -1,13 +1,14 @@
 //! The counts of a group of complete traces, for comparison with other traces.
 
+use super::add_all;
 use super::calls::Calls;
-use super::evidence::early_end::{self, Reached};
-use super::evidence::error_origin::Failing;
-use super::evidence::more_calls::Runs;
-use super::evidence::repertoire::Point;
-use super::evidence::timing::{self, Place, Times};
+use super::calls::parties::Party;
+use super::measures::error_origin::Failing;
+use super::measures::point::Point;
+use super::measures::reach::{self, Reached};
+use super::measures::runs::Runs;
+use super::measures::timing::{self, Place, Purpose, Times};
 use super::odds::Evening;
-use super::parties::Party;
 use super::samples::Samples;
 use super::share::Share;
 use crate::calls::{Family, Operation};
@@ -48,16 +49,6 @@ pub struct Traffic<T: Ord = String> {
     pub(super) hosts: BTreeMap<Party<T>, T>,
     /// By service and version: the number of spans.
     pub(super) versions: BTreeMap<[T; 2], u64>,
-}
-
-/// What to count. The comparison of instances looks into a sample of the traces, and needs only a part of the counts.
-#[derive(Clone, Copy)]
-pub(crate) enum Purpose<'a> {
-    Comparison,
-    /// The same for windows that are the outcomes of requests in one period.
-    Outcomes,
-    /// Without the runs of operations, and their early ends.
-    PeerSearch(&'a [bool]),
 }
 
 /// What is counted for each span, in tables that are faster while they change.
@@ -217,16 +208,6 @@ impl Traffic {
     }
 }
 
-/// Adds the entries of one map to those of another.
-pub(super) fn add_all<K: Ord, V: Default, OtherKey, OtherValue>(
-    ours: &mut BTreeMap<K, V>,
-    theirs: BTreeMap<OtherKey, OtherValue>,
-    key: impl Fn(OtherKey) -> K,
-    add: impl Fn(&mut V, OtherValue),
-) {
-    theirs.into_iter().for_each(|(their_key, value)| add(ours.entry(key(their_key)).or_default(), value));
-}
-
 impl Traffic<Sym> {
     /// Counts the traces of several windows in one pass. `weights` are those of an [`Evening`].
     pub(super) fn count<const N: usize>(
@@ -300,7 +281,7 @@ impl Counted {
             }
             timing::add(&mut self.timings, calls, &step, purpose);
             if !matches!(purpose, Purpose::PeerSearch(_)) {
-                early_end::add(&mut self.points, calls, &step);
+                reach::add(&mut self.points, calls, &step);
             }
             let (runs, failing) = self.operations.entry(step.operation).or_default();
             if matches!(purpose, Purpose::Comparison | Purpose::Outcomes) {

@@ -10,7 +10,7 @@ use super::clue::{Change, Clue};
 use super::conclusion::Conclusion;
 use super::contrast::{Baseline, Contrast};
 use super::evidence::release;
-use super::score::Reach;
+use super::suspect::Reach;
 use crate::outcome::Analysis;
 use serde::{Deserialize, Serialize};
 

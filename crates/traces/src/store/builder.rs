@@ -4,14 +4,22 @@ use super::attributes::{Any, Attribute, AttributesMark, Packed, Rows};
 use super::logs::{LogsMark, SpanLogs};
 use super::position::ReadPosition;
 use super::repeated::{Progress, Repeated};
-use super::spans::{Event, Resource, ResourceId, Scope, ScopeId, SpanId, SpanLink, SpanStore, SpanTraits};
+use super::spans::{Event, Resource, ResourceId, Scope, ScopeId, SpanId, SpanLink, SpanStore, SpanTraits, Urls};
 use super::strings::{StringIndex, Sym};
-use super::urls::Urls;
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::Range;
 use std::sync::LazyLock;
+use std::sync::mpsc::SyncSender;
+
+/// Where a builder sends its spans, and how many it has gathered by then.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Outlet {
+    pub pieces: SyncSender<SpanStore>,
+    pub spans: usize,
+}
 
 /// A span to be added; its strings and attribute rows are already in the builder.
 #[derive(Clone, Copy, Debug, Default)]

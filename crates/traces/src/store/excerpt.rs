@@ -3,29 +3,16 @@
 //! A few things about a trace depend on all others: which names are rewritten, which names a filter or a condition may use, and
 //! what a relative time counts from. A [`Synopsis`] has them, so that an excerpt is analyzed as it would be among all traces.
 
-use super::repair::{Name, telling_names};
-use super::{SpanStore, StoreBuilder, Sym};
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use super::repair::telling_names;
+use super::synopsis::{Synopsis, Whole};
+use super::{SpanStore, StoreBuilder};
 use std::sync::Arc;
-use std::sync::mpsc::SyncSender;
 
 /// The lower half of a trace id, which is all that some libraries keep of it. Spans with the same key are never separated.
 #[inline]
 #[doc(hidden)]
 pub fn trace_key(trace_id: u128) -> u64 {
     trace_id as u64
-}
-
-/// What an analysis of some traces needs to know about all.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
-pub struct Synopsis {
-    /// The start of the latest span.
-    pub latest: u64,
-    pub names: BTreeSet<Name>,
-    /// Of the attributes of spans and resources.
-    pub keys: BTreeSet<String>,
 }
 
 impl Synopsis {
@@ -35,22 +22,6 @@ impl Synopsis {
         let keys = attribute_keys(store).into_iter().map(str::to_owned).collect();
         Self { latest: store.latest_start(), names: telling_names(store), keys }
     }
-
-    #[doc(hidden)]
-    pub fn merge(&mut self, other: Self) {
-        self.latest = self.latest.max(other.latest);
-        self.names.extend(other.names);
-        self.keys.extend(other.keys);
-    }
-}
-
-/// The synopsis of an excerpt, with its names as symbols of the store.
-#[derive(Clone, Debug)]
-pub(crate) struct Whole {
-    pub synopsis: Arc<Synopsis>,
-    pub services: Vec<Sym>,
-    pub operations: Vec<Sym>,
-    pub keys: Vec<Sym>,
 }
 
 impl SpanStore {
@@ -81,14 +52,6 @@ impl SpanStore {
         let own = || self.spans.start.iter().copied().max().unwrap_or(0);
         self.synopsis().map_or_else(own, |synopsis| synopsis.latest)
     }
-}
-
-/// Where a builder sends its spans, and how many it has gathered by then.
-#[derive(Clone, Debug)]
-#[doc(hidden)]
-pub struct Outlet {
-    pub pieces: SyncSender<SpanStore>,
-    pub spans: usize,
 }
 
 impl StoreBuilder {

@@ -25,16 +25,19 @@ mod repeated;
 mod select;
 mod spans;
 mod strings;
+mod synopsis;
 mod urls;
 
 #[doc(hidden)]
 pub use attributes::Packed;
 pub use attributes::{Any, Attribute, Attributes, BytesId, Rows};
+#[doc(hidden)]
+pub use builder::Outlet;
 pub use builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilder, StoreMark};
 #[doc(hidden)]
 pub use compact::{Slice, Slicer};
 #[doc(hidden)]
-pub use excerpt::{Outlet, Synopsis, attribute_keys, trace_key};
+pub use excerpt::{attribute_keys, trace_key};
 pub use lists::Lists;
 pub(crate) use logs::LogKeys;
 #[doc(hidden)]
@@ -50,3 +53,5 @@ pub use spans::{
 };
 pub(crate) use strings::MoreStrings;
 pub use strings::{Strings, Sym};
+#[doc(hidden)]
+pub use synopsis::Synopsis;

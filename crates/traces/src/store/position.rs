@@ -3,7 +3,6 @@
 //! Readers set the line; [`StoreBuilder`](super::StoreBuilder) adds the input, because the code that decodes parts of
 //! an input in parallel does not know which input it reads.
 
-use super::spans::SpanStore;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -86,19 +85,6 @@ impl fmt::Display for ReadPosition {
             Some((PositionUnit::Row, number)) => write!(f, "row {number}"),
             None => f.write_str("unknown position"),
         }
-    }
-}
-
-impl SpanStore {
-    /// The names of the inputs that were read, in order.
-    pub fn inputs(&self) -> &[String] {
-        &self.inputs
-    }
-
-    /// The name of a position's input, and the position in it; `None` if the position is unknown.
-    pub fn place(&self, position: ReadPosition) -> Option<(&str, PositionUnit, u64)> {
-        let (unit, number) = position.get()?;
-        Some((self.inputs.get(position.input()?)?, unit, number))
     }
 }
 

@@ -2,13 +2,22 @@
 
 use super::attributes::{Any, Attributes, Rows};
 use super::lists::Lists;
-use super::position::ReadPosition;
+use super::position::{PositionUnit, ReadPosition};
 use super::strings::{Strings, Sym};
-use super::urls::Urls;
 use crate::trace_context::{KeyRules, MalformedHeader, TraceState};
 use fixedbitset::FixedBitSet;
+use foldhash::{HashMap, HashSet};
 use serde::{Deserialize, Serialize};
 use std::sync::OnceLock;
+
+/// The attributes with URLs in a store, and the symbols of their servers.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Urls {
+    pub(super) keys: Vec<Sym>,
+    pub(super) servers: HashMap<String, Sym>,
+    /// Service and name of the operations with too many servers.
+    pub(super) scattered: HashSet<(Sym, Sym)>,
+}
 
 /// A span's 64-bit id; 0 is "none".
 pub type SpanId = u64;
@@ -127,7 +136,7 @@ pub struct SpanStore {
     pub(super) inputs: Vec<String>,
     pub(super) urls: Urls,
     /// About all spans of the inputs, if these are only some of them.
-    pub(crate) whole: Option<super::excerpt::Whole>,
+    pub(crate) whole: Option<super::synopsis::Whole>,
     /// Whether it is known that no two spans of a trace have the same id.
     pub(super) has_distinct_ids: bool,
     /// Filled by `calls`, which defines what a failure is.
@@ -544,4 +553,17 @@ impl<'a> StoredSpan<'a> {
 fn run(ends: &[u32], index: usize) -> std::ops::Range<usize> {
     let start = if index == 0 { 0 } else { ends[index - 1] };
     start as usize..ends[index] as usize
+}
+
+impl SpanStore {
+    /// The names of the inputs that were read, in order.
+    pub fn inputs(&self) -> &[String] {
+        &self.inputs
+    }
+
+    /// The name of a position's input, and the position in it; `None` if the position is unknown.
+    pub fn place(&self, position: ReadPosition) -> Option<(&str, PositionUnit, u64)> {
+        let (unit, number) = position.get()?;
+        Some((self.inputs.get(position.input()?)?, unit, number))
+    }
 }

@@ -1,20 +1,11 @@
 //! The servers that client spans name only in a URL, as older HTTP instrumentation does.
 
+use super::spans::Urls;
 use super::{Any, SpanKind, SpanStore, StoredSpan, Sym};
-use foldhash::{HashMap, HashSet};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An operation that calls more servers sends webhooks, or crawls the web: they are data, not parts of the system.
 pub(super) const SERVERS: usize = 20;
-
-/// The attributes with URLs in a store, and the symbols of their servers.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Urls {
-    keys: Vec<Sym>,
-    servers: HashMap<String, Sym>,
-    /// Service and name of the operations with too many servers.
-    scattered: HashSet<(Sym, Sym)>,
-}
 
 impl Urls {
     /// Adds the servers of all URLs to the strings of a store. O(spans) if any span has a URL.

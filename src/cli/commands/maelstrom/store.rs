@@ -1,6 +1,6 @@
 //! The folder `store`, which has the results of each test, and the web server that shows it.
 
-use crate::cli::output;
+use crate::cli::notes;
 use crate::harness::{HISTORY_FILE, RunClock, RunManifest};
 use crate::report::moment;
 use std::fs::{self, File};
@@ -56,7 +56,7 @@ pub(super) fn serve(&Arguments { host, port }: &Arguments) -> Result<u8, String>
         fs::canonicalize(STORE).map_err(|error| format!("{STORE}: {error}; run a test in this folder first"))?;
     let failed = |error: io::Error| format!("can't listen on port {port} of {host}: {error}; choose another --port");
     let listener = TcpListener::bind((host, port)).map_err(failed)?;
-    output::note(&format!("results at http://{}/", listener.local_addr().map_err(failed)?));
+    notes::note(&format!("results at http://{}/", listener.local_addr().map_err(failed)?));
     for connection in listener.incoming().flatten() {
         let store = store.clone();
         // An error concerns only this connection.

@@ -3,9 +3,9 @@
 //! The bodies have the same form as files, so the readers of `otlp-proto` and `otlp-json` decode them. A receiver must
 //! also distinguish a malformed request from one with some invalid spans (OTLP 1.x, "Partial Success").
 
-use super::json_direct::Recent;
-use super::json_parts::ListNames;
-use super::{json_direct, json_parts, proto};
+use super::json_direct::{self, Recent};
+use super::json_parts::{self, ListNames};
+use super::{json_salvage, proto, proto_fields};
 use crate::Reading;
 use crate::store::SpanStore;
 use crate::syntax::json_cursor::JsonCursor;
@@ -95,7 +95,7 @@ pub fn decode_traces_within<E>(
         let is_dense = memchr::memchr_iter(b',', &bytes).count() * STORED_VALUE_BYTES > 2 * bytes.len();
         reserve(transient + bytes.len().max(if is_dense { json_values(&bytes) * STORED_VALUE_BYTES } else { 0 }))?;
         if json_direct::document(&bytes, 0, 1, &mut Recent::default(), &mut reading).is_none() {
-            json_parts::document(&bytes, 0, 1, &mut reading);
+            json_salvage::document(&bytes, 0, 1, &mut reading);
         }
     } else {
         let mut reserved = bytes.len();
@@ -160,11 +160,11 @@ pub(super) fn parts(
 fn protobuf_parts(bytes: &[u8], offset: usize, level: u8, part: &mut impl FnMut(&[u8], bool)) -> Result<(), String> {
     let list = match level {
         0 => 1,
-        1 => proto::scopes_field(bytes),
+        1 => proto_fields::scopes_field(bytes),
         _ => 2,
     };
     let mut inner = Ok(());
-    let end = proto::walk(bytes, |tag, range| match level {
+    let end = proto_fields::walk(bytes, |tag, range| match level {
         0 | 1 if tag == list && inner.is_ok() => {
             inner = protobuf_parts(&bytes[range.clone()], offset + range.start, level + 1, part);
         }
@@ -188,7 +188,7 @@ fn protobuf_values(bytes: &[u8], depth: usize) -> usize {
     const MAX_DEPTH: usize = 100;
     let mut values = 1;
     if depth < MAX_DEPTH {
-        let _ = proto::walk(bytes, |_, range| values += protobuf_values(&bytes[range], depth + 1));
+        let _ = proto_fields::walk(bytes, |_, range| values += protobuf_values(&bytes[range], depth + 1));
     }
     values
 }

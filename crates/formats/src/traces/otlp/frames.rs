@@ -8,10 +8,11 @@
 //! of the next message and decodes the bytes before it as far as possible. Memory holds a few megabytes of
 //! messages, or a few messages if they are longer.
 
-use super::{json, proto, segment};
-use crate::input::in_order;
-use crate::input::window::Window;
+use super::proto::{self, cut};
+use super::{json, proto_fields, segment};
 use crate::store::{PositionUnit, ReadPosition};
+use crate::stream::in_order;
+use crate::stream::window::Window;
 use crate::{Reading, Source};
 use memchr::memmem;
 use std::io::{self, Read};
@@ -67,7 +68,7 @@ pub(super) fn has_protobuf(bytes: &[u8]) -> bool {
     };
     // If only the first length is damaged, the groups after it show where the first message ends.
     let first = bytes.get(HEADER..).unwrap_or_default();
-    let end = proto::walk(first, |_, _| {}).err().map_or(first.len(), |(at, _)| at);
+    let end = proto_fields::walk(first, |_, _| {}).err().map_or(first.len(), |(at, _)| at);
     let mut later = memchr::memchr_iter(b'\n', first).filter(|at| surely_begins(&bytes[*at..]).is_some());
     is_message(HEADER..HEADER + end)
         || later.any(|at| is_message(at + HEADER..at + HEADER + length(&bytes[at..]).unwrap_or(0)))
@@ -109,7 +110,7 @@ fn body_of(body: &[u8], length: usize) -> Option<Body> {
 fn is_protobuf_like_json(body: &[u8]) -> bool {
     let Some(group) = body.strip_prefix(b"\n{").and_then(|rest| rest.get(..usize::from(b'{'))) else { return false };
     let mut only_known = true;
-    proto::walk(group, |tag, _| only_known &= (1..=3).contains(&tag)).is_ok() && only_known
+    proto_fields::walk(group, |tag, _| only_known &= (1..=3).contains(&tag)).is_ok() && only_known
 }
 
 /// A stricter check for a length prefix and a message, used when searching for the next message after damage.
@@ -268,10 +269,6 @@ fn joined(start: &[u8], sequel: &mut Source) -> io::Result<Option<Vec<u8>>> {
     }
     sequel.pass(missing)?;
     Ok(Some(whole[HEADER..].to_vec()))
-}
-
-pub(super) fn cut(expected: usize, found: usize) -> String {
-    format!("the input ends inside a message: {expected} bytes announced, {found} found")
 }
 
 // ---- from messages to spans ------------------------------------------------------------------------------------

@@ -8,63 +8,19 @@
 //! Guarantee: every span of the input is either in the store or reported in `skipped`. If some fields of a complete
 //! span are malformed, the other fields are still read. Specification: OTLP 1.x, "JSON Protobuf Encoding".
 
-use super::frames::{self, Encoding};
-use super::json_decode::{Document, Level, OTLP_LISTS, Sink};
-use super::json_direct::Recent;
-use super::{json_direct, json_parts, json_wrapped};
-use crate::input::blocks::{BLOCK, Block, Blocks};
-use crate::input::in_order;
-use crate::input::lines::{BOM, is_comment};
+use super::json_decode::{Level, OTLP_LISTS, Sink, without_position};
+use super::json_direct::{self, Recent};
+use super::json_groups::Document;
+use super::{json_parts, json_salvage};
+use crate::stream::at::BOM;
+use crate::stream::blocks::{BLOCK, Block, Blocks};
+use crate::stream::in_order;
+use crate::stream::lines::is_comment;
 use crate::syntax::json_cursor::JsonCursor;
-use crate::{Format, Reading, Source, Writes};
+use crate::{Reading, Source};
 use serde::de::IgnoredAny;
 use std::cell::Cell;
 use std::io::{self, BufReader, Read};
-
-pub(crate) const FORMAT: Format = Format {
-    fields: &["resourceSpans", "resource", "scopeSpans", "spans", "traceId", "spanId", "startTimeUnixNano"],
-    concatenates: true,
-    writes: Writes::Spans(super::json_write::write),
-    ..Format::traces("otlp-json", include_str!("../../docs/otlp-json.md"), recognises, read)
-};
-
-fn recognises(head: &[u8]) -> bool {
-    let text = head.strip_prefix(BOM).unwrap_or(head).trim_ascii_start();
-    let known =
-        ["\"resourceSpans\"", "\"resource_spans\"", "\"resourceLogs\"", "\"resource_logs\"", "\"resourceMetrics\""];
-    let names_otlp = known.iter().any(|name| memchr::memmem::find(head, name.as_bytes()).is_some());
-    names_otlp
-        || json_wrapped::recognises(head)
-        || frames::recognise(head) == Some(Encoding::Json)
-        || text.trim_ascii_end() == b"{}"
-}
-
-fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    skip_bom(source)?;
-    let head = source.peek(crate::HEAD)?;
-    if frames::recognise(&head).is_some() {
-        return frames::read(source, into);
-    }
-    if json_wrapped::recognises(&head) {
-        return json_wrapped::read(source, &head, into);
-    }
-    let first_line = head.split(|&byte| byte == b'\n').next().unwrap_or_default().trim_ascii();
-    if spans_lines(first_line, &head) {
-        return stream::<Document>(source, source.first_line, OTLP_LISTS, into);
-    }
-    lines(source, into)
-}
-
-/// Whether documents span several lines: pretty-printed, or a list with a document on each line.
-fn spans_lines(first_line: &[u8], head: &[u8]) -> bool {
-    if first_line == b"{" || first_line.starts_with(b"[") {
-        return true;
-    }
-    // An unfinished line continues on the next one, unless that begins a new document; then the first is truncated.
-    let unfinished = serde_json::from_slice::<IgnoredAny>(first_line).is_err_and(|error| error.is_eof());
-    let second_line = head.split(|&byte| byte == b'\n').nth(1).unwrap_or_default().trim_ascii_start();
-    unfinished && !second_line.is_empty() && !second_line.starts_with(b"{\"resource")
-}
 
 pub(crate) fn skip_bom(source: &mut Source) -> io::Result<()> {
     if source.peek(BOM.len())? == BOM {
@@ -87,7 +43,7 @@ struct Records {
     ends: Vec<(usize, u64)>,
 }
 
-fn lines(source: &mut Source, into: &mut Reading) -> io::Result<()> {
+pub(super) fn lines(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let line = source.first_line;
     let mut lines = Lines { blocks: Blocks::new(source), line, borrowed: 0 };
     let size = |records: &Records| records.text.len() + size_of_val(&*records.ends);
@@ -239,7 +195,7 @@ pub(crate) fn decode_document(text: &[u8], offset: u64, line: u64, into: &mut Re
     if result.is_err() && is_well_formed() {
         into.spans.reset(&mark);
         into.ignored = ignored;
-        return json_parts::document(text, offset, line, into).filter(|end| *end < text.trim_ascii_end().len());
+        return json_salvage::document(text, offset, line, into).filter(|end| *end < text.trim_ascii_end().len());
     }
     into.skipped.append(skipped);
     if let Err(error) = result {
@@ -267,13 +223,6 @@ fn reached(error: &serde_json::Error, slice: &[u8]) -> usize {
 
 fn reason(error: &serde_json::Error) -> String {
     format!("damaged JSON: {}", without_position(error))
-}
-
-/// serde_json's message without its line and column.
-pub(crate) fn without_position(error: &serde_json::Error) -> String {
-    let mut text = error.to_string();
-    text.truncate(text.rfind(" at line ").unwrap_or(text.len()));
-    text
 }
 
 // ---- one document after another, streamed ----------------------------------------------------------------------

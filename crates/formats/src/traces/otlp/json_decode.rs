@@ -3,10 +3,10 @@
 //! The outer levels are decoded element by element into a [`Sink`], so that documents of any size can be streamed and
 //! spans before damaged data are kept. Each span is decoded completely, and then stored or skipped.
 
-use super::logs_json::{LOG_LISTS, LogGroup};
 use crate::Reading;
 use crate::store::{PositionUnit, ReadPosition};
-use crate::syntax::json::{At, Decode, KeyValue, List, Scalar, Seed, Text, message};
+use crate::syntax::json::Decode;
+use crate::syntax::json::{At, KeyValue, List, Scalar, Text, message};
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use std::cell::Cell;
 use std::fmt;
@@ -117,66 +117,9 @@ impl<'de, L: Level> Visitor<'de> for Each<'_, '_, L> {
     }
 }
 
-/// A document: an object with `resourceSpans`, or a list of such objects, which are `LISTED`.
-pub(crate) struct Document<const LISTED: bool = false>;
-
-impl<const LISTED: bool> Level for Document<LISTED> {
-    const INDEX: Option<usize> = None;
-    fn decode<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D) -> Result<(), D::Error> {
-        input.deserialize_any(DocumentFields(sink, LISTED))
-    }
-}
-
-struct DocumentFields<'s, 'a>(&'s mut Sink<'a>, bool);
-
 message! {
     ScopeMetrics { metrics: List<IgnoredAny> = "metrics", }
     ResourceMetrics { scopes: List<ScopeMetrics<'de>> = "scopeMetrics" | "scope_metrics" | "instrumentationLibraryMetrics", }
-}
-
-impl<'de> Visitor<'de> for DocumentFields<'_, '_> {
-    type Value = ();
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("an OTLP document: an object with `resourceSpans`")
-    }
-    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<(), A::Error> {
-        if !self.1 {
-            return each::<Document<true>>(self.0).visit_seq(items);
-        }
-        // A list inside a list of documents is not OTLP; skipping it also bounds the recursion.
-        while items.next_element::<IgnoredAny>()?.is_some() {}
-        let place = format!("line {}, byte {}", self.0.place.line, self.0.place.offset);
-        self.0.into.skipped.push(place, "a list inside a list of documents");
-        Ok(())
-    }
-    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
-        let place = self.0.place;
-        let (mut known, mut unknown) = (false, false);
-        while let Some(field) = map.next_key::<String>()? {
-            let fault = Cell::new(None);
-            match &*field {
-                "resourceSpans" | "resource_spans" => map.next_value_seed(each::<ResourceSpans>(self.0))?,
-                "resourceLogs" | "resource_logs" => map.next_value_seed(each::<LogGroup<0>>(self.0))?,
-                "resourceMetrics" | "resource_metrics" => {
-                    let metrics: List<ResourceMetrics<'de>> = map.next_value_seed(Seed::at(At::top(&fault)))?;
-                    let scopes = metrics.0.iter().flat_map(|resource| &resource.scopes.0);
-                    self.0.into.ignored.metrics += scopes.map(|scope| scope.metrics.0.len() as u64).sum::<u64>();
-                }
-                _ => {
-                    map.next_value::<IgnoredAny>()?;
-                    unknown = true;
-                    continue;
-                }
-            }
-            self.0.tell(&fault);
-            known = true;
-        }
-        if unknown && !known {
-            let place = format!("line {}, byte {}", place.line, place.offset);
-            self.0.into.skipped.push(place, "not an OTLP document: expected `resourceSpans`");
-        }
-        Ok(())
-    }
 }
 
 message! {
@@ -232,92 +175,6 @@ message! {
     }
 }
 
-/// The fields of a `ResourceSpans` or a `ScopeSpans`: a list, and the owner of its elements with its schema URL. They come in
-/// any order, so the spans get their owner at the end.
-pub(super) struct Group<'s, 'a, 'de, O, L> {
-    pub name: &'static str,
-    /// The names of the owner and of the list, the current one first.
-    pub fields: [&'static [&'static str]; 2],
-    pub sink: &'s mut Sink<'a>,
-    pub seen: &'s mut (O, Text<'de>),
-    pub level: PhantomData<L>,
-}
-
-impl<'de, O: Decode<'de>, L: Level> Visitor<'de> for Group<'_, '_, 'de, O, L> {
-    type Value = ();
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "an object ({})", self.name)
-    }
-    fn visit_unit<E>(self) -> Result<(), E> {
-        Ok(())
-    }
-    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
-        let [owner, list] = self.fields;
-        let (mut listed, mut unknown) = (false, false);
-        while let Some(field) = map.next_key::<String>()? {
-            let fault = Cell::new(None);
-            match &*field {
-                name if list.contains(&name) => {
-                    map.next_value_seed(each::<L>(self.sink))?;
-                    listed = true;
-                }
-                name if owner.contains(&name) => self.seen.0 = map.next_value_seed(Seed::at(At::top(&fault)))?,
-                // Java's logging exporters write all signals to one log.
-                "scopeLogs" if owner == ["resource"] => map.next_value_seed(each::<LogGroup<1>>(self.sink))?,
-                "scopeMetrics" if owner == ["resource"] => {
-                    map.next_value::<IgnoredAny>()?;
-                    self.sink.into.ignored.metrics += 1;
-                }
-                "schemaUrl" | "schema_url" => self.seen.1 = map.next_value_seed(Seed::at(At::top(&fault)))?,
-                _ => {
-                    map.next_value::<IgnoredAny>()?;
-                    unknown = true;
-                }
-            }
-            self.sink.tell(&fault);
-        }
-        // Spans under an unknown name would vanish.
-        if unknown && !listed && self.sink.place.lists != LOG_LISTS {
-            self.sink.skip(format!("expected `{}`, found only fields with other names", list[0]));
-        }
-        Ok(())
-    }
-}
-
-pub(super) struct ResourceSpans;
-
-impl Level for ResourceSpans {
-    const INDEX: Option<usize> = Some(0);
-    fn decode<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D) -> Result<(), D::Error> {
-        const SCOPES: &[&str] = super::json_parts::TRACES[1];
-        let first = sink.into.spans.len();
-        let mut seen = <(ResourceFields<'de>, Text<'de>)>::default();
-        let (name, fields, level) = ("ResourceSpans", [&["resource"][..], SCOPES], PhantomData::<ScopeSpans>);
-        let result = input.deserialize_any(Group { name, fields, sink, seen: &mut seen, level });
-        let resource = sink.resource(&seen.0, &seen.1);
-        let spans = first..sink.into.spans.len();
-        sink.into.spans.set_resource(spans, resource);
-        result
-    }
-}
-
-struct ScopeSpans;
-
-impl Level for ScopeSpans {
-    const INDEX: Option<usize> = Some(1);
-    fn decode<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D) -> Result<(), D::Error> {
-        const SCOPE: &[&str] = &["scope", "instrumentationLibrary", "instrumentation_library"];
-        let first = sink.into.spans.len();
-        let mut seen = <(ScopeFields<'de>, Text<'de>)>::default();
-        let (name, fields, level) = ("ScopeSpans", [SCOPE, &["spans"]], PhantomData::<Span>);
-        let result = input.deserialize_any(Group { name, fields, sink, seen: &mut seen, level });
-        let scope = sink.scope(&seen.0, &seen.1);
-        let spans = first..sink.into.spans.len();
-        sink.into.spans.set_scope(spans, scope);
-        result
-    }
-}
-
 /// One span: stored if its ids and times are valid, else skipped with the reason.
 pub(crate) struct Span;
 
@@ -333,4 +190,11 @@ impl Level for Span {
         }
         Ok(())
     }
+}
+
+/// serde_json's message without its line and column.
+pub(crate) fn without_position(error: &serde_json::Error) -> String {
+    let mut text = error.to_string();
+    text.truncate(text.rfind(" at line ").unwrap_or(text.len()));
+    text
 }

@@ -2,7 +2,8 @@
 //! `ResourceSpans` that Java's logging exporter writes. Only files may have these forms, not requests.
 
 use super::json::stream;
-use super::json_decode::{Level, OTLP_LISTS, ResourceSpans, Sink, each};
+use super::json_decode::{Level, OTLP_LISTS, Sink, each};
+use super::json_groups::ResourceSpans;
 use crate::{Reading, Source};
 use memchr::memmem;
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};

@@ -3,10 +3,11 @@
 //! A malformed record is counted, but it is no skipped part of its input: verdicts do not depend on logs, so it must not
 //! make one inconclusive. Specification: OpenTelemetry's "Logs Data Model" and "Semantic conventions for exceptions in logs".
 
-use super::proto::{scopes_field, walk};
+use super::proto_fields::{scopes_field, walk};
 use crate::Reading;
 use crate::store::SpanLog;
-use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value::Value};
+use opentelemetry_proto::tonic::common::v1::any_value::Value;
+use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue};
 use opentelemetry_proto::tonic::logs::v1::LogRecord;
 use prost::Message;
 use prost::encoding::{WireType, decode_key, decode_varint};

@@ -1,17 +1,17 @@
 //! OTLP's log records as JSON. Each becomes its protobuf message, so that both encodings mean the same.
 
-use super::json_decode::{Group, Level, ResourceFields, ScopeFields, Sink};
+use super::json_decode::{Level, ResourceFields, ScopeFields, Sink};
 use super::json_parts::{LOGS, deserializer, fields, is_among, items};
 use super::json_sink::{base64, is_none, span_id, trace_id};
 use super::logs;
 use crate::syntax::json::{AnyValue, At, Decode, KeyValue, List, MAX_DEPTH, Scalar, Text, message};
 use crate::syntax::json_cursor::JsonCursor;
-use opentelemetry_proto::tonic::common::v1::{self as common, any_value::Value};
+use opentelemetry_proto::tonic::common::v1 as common;
+use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use opentelemetry_proto::tonic::logs::v1::{LogRecord, SeverityNumber};
 use opentelemetry_proto::tonic::resource::v1::Resource;
-use serde::de::{Deserializer, IgnoredAny};
+use serde::de::Deserializer;
 use std::cell::Cell;
-use std::marker::PhantomData;
 
 /// The names of the lists in positions.
 pub(super) const LOG_LISTS: &[&str] = &["resourceLogs", "scopeLogs", "logRecords"];
@@ -32,31 +32,7 @@ message! {
     }
 }
 
-/// A `ResourceLogs` (level 0) or a `ScopeLogs` (1). Records get the resource of their span, so theirs is not read.
-pub(super) struct LogGroup<const LEVEL: usize>;
-
-impl<const LEVEL: usize> Level for LogGroup<LEVEL> {
-    const INDEX: Option<usize> = Some(LEVEL);
-    fn decode<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D) -> Result<(), D::Error> {
-        const OWNERS: &[&str] = &["resource", "scope", "instrumentationLibrary", "instrumentation_library"];
-        let (fields, seen) = ([OWNERS, LOGS[LEVEL + 1]], &mut <(IgnoredAny, Text<'de>)>::default());
-        let lists = std::mem::replace(&mut sink.place.lists, LOG_LISTS);
-        let result = match LEVEL {
-            0 => {
-                let level = PhantomData::<LogGroup<1>>;
-                input.deserialize_any(Group { name: "ResourceLogs", fields, sink: &mut *sink, seen, level })
-            }
-            _ => {
-                let level = PhantomData::<Record>;
-                input.deserialize_any(Group { name: "ScopeLogs", fields, sink: &mut *sink, seen, level })
-            }
-        };
-        sink.place.lists = lists;
-        result
-    }
-}
-
-struct Record;
+pub(super) struct Record;
 
 impl Level for Record {
     const INDEX: Option<usize> = Some(2);
@@ -95,7 +71,7 @@ fn checked(fault: &Cell<Option<&'static str>>) -> Result<(), String> {
 fn decoded<'t, T: Decode<'t>>(text: &'t [u8]) -> Result<T, String> {
     let fault = Cell::new(None);
     let value = T::decode(&mut deserializer(text), At::top(&fault));
-    checked(&fault).and(value.map_err(|error| super::json::without_position(&error)))
+    checked(&fault).and(value.map_err(|error| super::json_decode::without_position(&error)))
 }
 
 pub(super) fn record_of(text: &[u8]) -> Result<LogRecord, String> {

@@ -4,7 +4,7 @@
 
 use super::export_request::{DECODED_VALUE_BYTES, SMALL_PART_BYTES, Signal, Wire, parts, values_of};
 use super::json_parts::{LOGS, fields, is_among, items};
-use super::{logs, logs_json, proto};
+use super::{logs, logs_json, proto_fields};
 use crate::store::SpanLog;
 use crate::syntax::json_cursor::JsonCursor;
 use opentelemetry_proto::tonic::logs::v1::LogRecord;
@@ -115,11 +115,11 @@ impl Decoder<'_> {
         }
         let list = match level {
             0 => 1,
-            1 => proto::scopes_field(bytes),
+            1 => proto_fields::scopes_field(bytes),
             _ => 2,
         };
         let (first, mut owner, mut schema_url) = (self.request.records.len(), &b""[..], &b""[..]);
-        let _ = proto::walk(bytes, |tag, range| match tag {
+        let _ = proto_fields::walk(bytes, |tag, range| match tag {
             _ if tag == list => self.protobuf(&bytes[range], level + 1),
             1 => owner = &bytes[range],
             3 => schema_url = &bytes[range],

@@ -5,7 +5,10 @@ mod frames;
 pub(crate) mod json;
 pub(super) mod json_decode;
 mod json_direct;
+pub(crate) mod json_file;
+mod json_groups;
 mod json_parts;
+mod json_salvage;
 pub(super) mod json_sink;
 mod json_wrapped;
 #[doc(hidden)]
@@ -17,6 +20,8 @@ mod logs_json;
 pub mod logs_request;
 pub(crate) mod proto;
 mod proto_direct;
+mod proto_fields;
+pub(crate) mod proto_file;
 mod proto_write;
 #[doc(hidden)]
 pub mod segment;

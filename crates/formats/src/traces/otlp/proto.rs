@@ -7,65 +7,27 @@
 //! A protobuf message does not identify its type. A group without valid spans that is well-formed as logs or metrics is
 //! taken for logs or metrics.
 
-use super::frames::{self, Encoding};
-use super::{logs, proto_direct, segment};
-use crate::input::blocks::{BLOCK, Block, Blocks};
-use crate::input::in_order;
+use super::proto_fields::{scopes_field, walk};
+use super::{logs, proto_direct};
 use crate::store::{
     Any, Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, PositionUnit, ReadPosition, ResourceId, Rows,
     ScopeId, SpanStore, StoreBuilder, Sym,
 };
+use crate::stream::blocks::{Block, Blocks};
+use crate::stream::in_order;
 use crate::trace_context::not_zero;
-use crate::{Format, Layout, Reading, Source, Writes};
+use crate::{Reading, Source};
 use opentelemetry_proto::tonic::common::v1::{AnyValue, EntityRef, InstrumentationScope, KeyValue, any_value};
 use opentelemetry_proto::tonic::logs::v1::ResourceLogs;
 use opentelemetry_proto::tonic::metrics::v1::ResourceMetrics;
 use opentelemetry_proto::tonic::resource::v1::Resource;
 use opentelemetry_proto::tonic::trace::v1::Span;
 use prost::Message;
-use prost::encoding::{DecodeContext, WireType, decode_key, decode_varint, skip_field};
+use prost::encoding::decode_varint;
 use std::io;
-use std::ops::Range;
-
-pub(crate) const FORMAT: Format = Format {
-    layout: Layout::Binary,
-    concatenates: true,
-    writes: Writes::Spans(super::proto_write::write),
-    ..Format::traces("otlp-proto", include_str!("../../docs/otlp-proto.md"), recognises, read)
-};
-
-fn recognises(head: &[u8]) -> bool {
-    Packaging::of(head).is_some() || frames::recognise(head) == Some(Encoding::Proto) || segment::has_record(head)
-}
-
-fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let head = source.peek(crate::HEAD)?;
-    if segment::begins(&head) {
-        return segment::read(source, into);
-    }
-    let packaging = match Packaging::of(&head) {
-        Some(packaging) => packaging,
-        None if frames::recognise(&head).is_some() => Packaging::BigEndian,
-        // The beginning is damaged, and the first message may be long.
-        None => match source.peek(AFTER_DAMAGE)? {
-            more if segment::has_record(&more) => return segment::read(source, into),
-            // A 4-byte length usually begins with a zero byte.
-            _ if head.first() == Some(&0) => Packaging::BigEndian,
-            more if Packaging::Message.fits(&head).0 == 0 && frames::has_protobuf(&more) => Packaging::BigEndian,
-            _ => Packaging::Message,
-        },
-    };
-    if packaging == Packaging::BigEndian || frames::recognise(&head).is_some() {
-        return frames::read(source, into);
-    }
-    read_units(source, packaging, BLOCK, into)
-}
-
-/// Bytes in which the packaging is looked for if the beginning is damaged: more than the largest usual request.
-const AFTER_DAMAGE: usize = 65 << 20;
 
 /// Decodes blocks of this size in parallel.
-fn read_units(source: &mut Source, packaging: Packaging, size: usize, into: &mut Reading) -> io::Result<()> {
+pub(super) fn read_units(source: &mut Source, packaging: Packaging, size: usize, into: &mut Reading) -> io::Result<()> {
     let mut units = Units { blocks: Blocks::new(source), packaging, size, is_lost: false };
     let decode = |(offset, bytes): &(u64, Block), into: &mut Reading| match packaging {
         Packaging::Message => decode_message(*offset, bytes, into),
@@ -116,7 +78,7 @@ impl Units<'_> {
 
 /// How messages are delimited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Packaging {
+pub(super) enum Packaging {
     Message,
     BigEndian,
     Varint,
@@ -128,7 +90,7 @@ const FIELD_1: u8 = 0x0a;
 impl Packaging {
     /// The framing that fits `head` best. It must fit all of `head` or at least the first two messages, so that later
     /// damage does not prevent recognition.
-    fn of(head: &[u8]) -> Option<Self> {
+    pub(super) fn of(head: &[u8]) -> Option<Self> {
         let fits = [Self::Message, Self::BigEndian, Self::Varint].map(|packaging| (packaging, packaging.fits(head)));
         let whole = fits.iter().find(|(_, (units, whole))| *whole && *units > 0);
         // A damaged file with 4-byte lengths fits varints, too: their zeros would be empty messages.
@@ -139,7 +101,7 @@ impl Packaging {
 
     /// The number of well-formed messages (or groups of one message) at the start, and whether all of `head` is
     /// well-formed.
-    fn fits(self, head: &[u8]) -> (usize, bool) {
+    pub(super) fn fits(self, head: &[u8]) -> (usize, bool) {
         let (mut at, mut units) = (0, 0);
         while at < head.len() {
             let mut rest = &head[at..];
@@ -261,7 +223,7 @@ fn report_cut(offset: u64, bytes: &[u8], expected: u64, into: &mut Reading) {
         return;
     }
     let reason = match usize::try_from(expected) {
-        Ok(length) if expected <= LONGEST => frames::cut(length, found),
+        Ok(length) if expected <= LONGEST => cut(length, found),
         _ => format!("impossible message length: {expected} bytes; skipped everything after the first {found} bytes"),
     };
     into.skipped.push(format!("byte {}", offset + found as u64), reason);
@@ -310,16 +272,8 @@ pub(crate) fn decode_request(bytes: &[u8], into: &mut Reading, proceed: Proceed<
     });
 }
 
-/// The number of the field with the scopes of a group. OTLP 0.15 to 0.18 have a deprecated one, which counts only if
-/// the current one is absent.
-pub(crate) fn scopes_field(group: &[u8]) -> u32 {
-    let mut number = 1000;
-    let _ = walk(group, |tag, _| number = if tag == 2 { 2 } else { number });
-    number
-}
-
 /// One group: spans of a resource, or logs, or metrics.
-fn group(offset: u64, bytes: &[u8], into: &mut Reading) {
+pub(super) fn group(offset: u64, bytes: &[u8], into: &mut Reading) {
     if logs::is_group(bytes) {
         return logs::read_group(offset, bytes, into);
     }
@@ -341,30 +295,6 @@ fn group(offset: u64, bytes: &[u8], into: &mut Reading) {
         }
     }
     into.skipped.append(new);
-}
-
-/// The length-delimited fields of a message, as number and range. Other fields are skipped.
-pub(crate) fn walk(bytes: &[u8], mut field: impl FnMut(u32, Range<usize>)) -> Result<(), (usize, String)> {
-    let mut rest = bytes;
-    while !rest.is_empty() {
-        let start = bytes.len() - rest.len();
-        let fail = |error: prost::DecodeError| (start, format!("damaged protobuf: {error}"));
-        let (tag, wire_type) = decode_key(&mut rest).map_err(fail)?;
-        if wire_type != WireType::LengthDelimited {
-            skip_field(wire_type, tag, &mut rest, DecodeContext::default()).map_err(fail)?;
-            continue;
-        }
-        let length = decode_varint(&mut rest).map_err(fail)?;
-        let at = bytes.len() - rest.len();
-        if length > rest.len() as u64 {
-            // Truncated, but the content may still have complete parts.
-            field(tag, at..bytes.len());
-            return Err((start, format!("damaged protobuf: a field of {length} bytes, but {} are left", rest.len())));
-        }
-        field(tag, at..at + length as usize);
-        rest = &rest[length as usize..];
-    }
-    Ok(())
 }
 
 fn resource_spans(offset: u64, bytes: &[u8], into: &mut Reading, proceed: Proceed<'_>) {
@@ -552,3 +482,7 @@ fn store_value(store: &mut StoreBuilder, value: Option<&AnyValue>) -> Any {
 
 #[cfg(test)]
 mod tests;
+
+pub(super) fn cut(expected: usize, found: usize) -> String {
+    format!("the input ends inside a message: {expected} bytes announced, {found} found")
+}

@@ -9,9 +9,8 @@
 //! versions keep the header, so that this one can refuse them. The collector and all readers share [`Records`].
 
 use super::proto;
-use crate::input::in_order;
-use crate::input::window::Window;
-use crate::traces::parquet;
+use crate::stream::in_order;
+use crate::stream::window::Window;
 use crate::{Reading, Source};
 use crc32c::crc32c;
 use jiff::Timestamp;
@@ -324,17 +323,6 @@ fn is_being_written(path: &Path) -> bool {
         && folder.read_dir().is_ok_and(|mut all| !all.any(is_later))
 }
 
-/// Whether the Parquet file beside a segment has its spans, and not just its name or their beginning.
-pub(crate) fn is_converted(path: &Path) -> bool {
-    let Some(name) = StoreName::of(path).filter(|name| name.kind == FileKind::Segment) else { return false };
-    match File::open(path.with_extension("parquet")).and_then(parquet::final_stamp) {
-        // Version 0 has nothing but names.
-        Ok(Stamp { version: 0, .. }) => !matches!(File::open(path).and_then(stamp), Ok(Some(_))),
-        Ok(Stamp { time, .. }) => time == name.time,
-        Err(_) => false,
-    }
-}
-
 pub(crate) fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let (offset, is_growing) = (source.offset(), source.is_growing);
     let mut records = Records::new(source, offset);
@@ -351,7 +339,7 @@ pub(crate) fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::input::window::BLOCK;
+    use crate::stream::window::BLOCK;
 
     fn segment(messages: &[&[u8]]) -> Vec<u8> {
         let mut bytes = Vec::new();

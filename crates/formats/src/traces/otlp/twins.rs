@@ -1,7 +1,8 @@
 //! Compares the fast paths of the OTLP readers with serde and prost, on random changes to documents and messages.
 
-use super::json_direct::Recent;
-use super::{json, json_direct, proto, proto_direct};
+use super::json;
+use super::json_direct::{self, Recent};
+use super::{proto, proto_direct, proto_fields};
 use crate::testing::{json, sample, write};
 use crate::{OTLP_SAMPLE, Reading};
 
@@ -138,7 +139,8 @@ fn direct_protobuf_equals_prost() {
     for number in [1, 2, 2] {
         let mut inner = Vec::new();
         for message in &messages {
-            proto::walk(message, |tag, range| inner.extend((tag == number).then(|| message[range].to_vec()))).unwrap();
+            proto_fields::walk(message, |tag, range| inner.extend((tag == number).then(|| message[range].to_vec())))
+                .unwrap();
         }
         messages = inner;
     }

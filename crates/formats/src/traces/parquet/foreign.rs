@@ -3,12 +3,13 @@
 use super::rows::take;
 use super::{COLUMNS, Cells};
 use crate::histories::{Assembly, is_operation};
-use crate::input::lines::At;
-use crate::input::unknown;
 use crate::store::frames::{Column, ColumnTable};
-use crate::syntax::names::{field, fields};
+use crate::stream::at::At;
+use crate::syntax::parquet_rows;
 use crate::syntax::records::SAMPLE;
-use crate::syntax::{parquet_rows, times};
+use crate::text::names::{field, fields};
+use crate::text::times;
+use crate::traces::closest;
 use crate::traces::records::is_mapped_span;
 use crate::traces::records::span::{Place, SpanRecords};
 use crate::{Reading, Source, json_text};
@@ -34,7 +35,7 @@ pub(super) fn read(bytes: &[u8], source: &mut Source, into: &mut Reading) -> Res
         let names: Vec<String> = fields(&columns).map(|(name, _)| name.to_owned()).collect();
         Err(format!(
             "the columns are not those of spans or operations; {}",
-            unknown::closest(&names).unwrap_or_default()
+            closest::closest(&names).unwrap_or_default()
         ))
     }
 }

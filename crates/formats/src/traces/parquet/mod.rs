@@ -23,11 +23,13 @@ mod sweep;
 mod tests;
 
 #[doc(hidden)]
+pub use crate::options::spans::WantedTraces;
+#[doc(hidden)]
 pub use index::IndexedFile;
 #[doc(hidden)]
 pub use outline::OutlineNeeds;
 #[doc(hidden)]
-pub use selective::{TraceSearch, WantedTraces};
+pub use selective::TraceSearch;
 #[doc(hidden)]
 pub use sweep::{Sweep, TraceBatch};
 

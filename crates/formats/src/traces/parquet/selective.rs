@@ -4,10 +4,11 @@ use super::index::{IndexedFile, each_piece};
 use super::piece::Piece;
 use super::rows::{self, Converted};
 use crate::Reading;
-use crate::input::source::Watch;
+use crate::options::spans::WantedTraces;
 use crate::outcome::InputAccount;
 use crate::statistics::{mixed, sorted};
 use crate::store::{StoredSpan, trace_key};
+use crate::stream::source::Watch;
 use crate::traces::otlp::json_sink::trace_id;
 use foldhash::HashSet;
 use std::collections::BTreeSet;
@@ -71,19 +72,6 @@ impl TraceSearch<'_> {
             go_on().then_some(())
         })
     }
-}
-
-/// The traces to read.
-#[derive(Debug)]
-#[doc(hidden)]
-pub struct WantedTraces {
-    keys: HashSet<u64>,
-    /// Of the keys, ascending.
-    hashes: Vec<u64>,
-    /// Whether the spans of other traces that link to these are wanted too.
-    has_linking_spans: bool,
-    /// Files that are read whole whether or not they have an index, such as those in which damage was found.
-    unindexed: BTreeSet<PathBuf>,
 }
 
 impl WantedTraces {

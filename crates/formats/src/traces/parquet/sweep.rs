@@ -6,8 +6,9 @@
 use super::index::{Group, IndexedFile, Part, each_piece, hash_of};
 use super::outline::{OutlineNeeds, Outlines};
 use super::rows;
-use super::selective::{WantedTraces, wanted_rows};
+use super::selective::wanted_rows;
 use crate::Reading;
+use crate::options::spans::WantedTraces;
 use crate::store::SpanStore;
 use foldhash::HashMap;
 use std::collections::BTreeMap;

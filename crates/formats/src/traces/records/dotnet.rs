@@ -2,7 +2,8 @@
 
 use super::Draft;
 use super::span::SpanRecords;
-use crate::input::lines::{At, read_lines};
+use crate::stream::at::At;
+use crate::stream::lines::read_lines;
 use crate::syntax::literal;
 use crate::{Format, Layout, Reading, Source};
 use causet_checkers::history::Value;

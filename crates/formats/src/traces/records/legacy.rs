@@ -6,7 +6,7 @@ use super::roles::SCHEMA_STATUS;
 use super::vendors::draft;
 use crate::calls::undecided::CONTRADICTION_KEY;
 use crate::store::{SpanKind, StoreBuilder, StoredSpan};
-use crate::syntax::names::{field, fields};
+use crate::text::names::{field, fields};
 use causet_checkers::history::Value;
 use foldhash::HashMap;
 

@@ -2,50 +2,12 @@
 
 use super::roles::{REPLACED, Role, SCHEMA_STATUS, role_of};
 use super::values::{any_id, attribute_pairs, is_missing, is_raised, parsed, truth};
-use crate::histories::mapping::OneOrMore;
-use crate::syntax::names::{field, fields, same_name, word, words_of};
-use crate::syntax::times::{TimeUnit, magnitude};
+use crate::options::history::OneOrMore;
+use crate::options::spans::{SpanMapping, TrustedField};
+use crate::text::names::{field, fields, same_name, word, words_of};
+use crate::text::times::{TimeUnit, magnitude};
 use causet_checkers::history::Value;
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-
-/// How the records of a table of spans in JSON, CSV or Parquet become spans. Fields are paths such as `span.duration.us`; those that
-/// it does not name are found by their usual names.
-#[derive(Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
-#[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
-pub struct SpanMapping {
-    trace_id: Option<String>,
-    span_id: Option<String>,
-    pub(super) parent: Option<String>,
-    pub(super) name: Option<String>,
-    pub(super) service: Option<String>,
-    pub(super) kind: Option<String>,
-    pub(super) start: Option<String>,
-    pub(super) end: Option<String>,
-    pub(super) duration: Option<String>,
-    time_unit: Option<TimeUnit>,
-    duration_unit: Option<TimeUnit>,
-    pub(super) status: Option<String>,
-    /// The values of the status that mean failure, and those that do not.
-    failed: Option<OneOrMore>,
-    ok: Option<OneOrMore>,
-    /// Fields that are true or have a text if the span failed.
-    pub(super) error: Option<OneOrMore>,
-    pub(super) success: Option<String>,
-    message: Option<String>,
-    attributes: Option<String>,
-    /// Fields that are only attributes, whatever their names suggest.
-    ignore: Option<OneOrMore>,
-    /// Which of two fields that contradict each other is right, in traces of any format.
-    trust: Option<TrustedField>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
-#[serde(rename_all = "kebab-case")]
-enum TrustedField {
-    Failure,
-    Success,
-}
 
 /// What `[spans]` says about the outcome of a record.
 #[derive(Default)]

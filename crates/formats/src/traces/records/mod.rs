@@ -15,20 +15,21 @@ pub(crate) mod span;
 mod values;
 mod vendors;
 
-use crate::syntax::names::field;
+use crate::options::spans::SpanMapping;
 use crate::syntax::records::{self, Notation, Records};
-use crate::syntax::table::{self, Header, TableRows};
+use crate::syntax::table;
+use crate::syntax::table::{Header, TableRows};
+use crate::text::names::field;
 use crate::{Format, HEAD, Layout, Reading, Source};
 use causet_checkers::history::Value;
-use mapping::SpanMapping;
 use responses::{Contents, OtherDocuments};
-use roles::is_span;
+use roles::has_usual_fields;
 use span::SpanRecords;
 use std::io;
 
+pub(crate) use crate::stream::source::PageShape;
 pub(crate) use collector_debug::FORMAT as COLLECTOR_DEBUG;
 pub(crate) use dotnet::FORMAT as DOTNET;
-pub(crate) use responses::PageShape;
 
 pub(crate) const JSON: Format = Format {
     layout: Layout::PrintedRecords,
@@ -195,4 +196,9 @@ fn with_attributes(items: Vec<(Draft, Draft)>) -> Value {
         item.set("attributes", attributes.into_value());
         item.into_value()
     }))
+}
+
+/// Whether a record, or the header of a table, has the ids, the name and the time of a span. A line of a log has ids too.
+pub(crate) fn is_span(record: &Value) -> bool {
+    has_usual_fields(record) || legacy::is_legacy(record) || vendors::is_record(record)
 }

@@ -7,8 +7,8 @@ use super::mapping::Declared;
 use super::values::{is_missing, is_raised, truth};
 use crate::calls::undecided::{CONTRADICTION_KEY, UNDECIDED_KEY, UNREAD_KEY, is_outcome_key};
 use crate::calls::{grpc_code_named, is_grpc_server_error};
-use crate::syntax::names::{plain_name, words_of};
-use crate::syntax::times::magnitude;
+use crate::text::names::{plain_name, words_of};
+use crate::text::times::magnitude;
 use causet_checkers::history::Value;
 
 const HTTP: &str = "http.response.status_code";

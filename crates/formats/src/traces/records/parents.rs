@@ -3,7 +3,7 @@
 //! Without parents every span is a root, and the time that a caller waits counts as its own.
 
 use super::values::id;
-use crate::syntax::names::{field, words_of};
+use crate::text::names::{field, words_of};
 use crate::{Reading, Source};
 use causet_checkers::history::Value;
 use foldhash::HashSet;

@@ -1,14 +1,15 @@
 //! Proposes `[spans]` for a table, for `causet init --from`. It guesses from names and values, because a person reviews the result.
 
-use super::mapping::{SpanMapping, stated_unit};
+use super::mapping::stated_unit;
 use super::outcome::{Indicator, is_clear, is_defined, is_error_like};
 use super::parents::is_parent_like;
 use super::roles::{Role, role_of};
 use super::span::flattened;
 use super::vendors;
-use crate::histories::mapping::OneOrMore;
-use crate::syntax::names::{field, fields, leaves, words_of};
-use crate::syntax::times::magnitude;
+use crate::options::history::OneOrMore;
+use crate::options::spans::SpanMapping;
+use crate::text::names::{field, fields, leaves, words_of};
+use crate::text::times::magnitude;
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 

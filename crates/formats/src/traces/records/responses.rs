@@ -3,9 +3,10 @@
 use super::roles::{Found, Role, may_be_span};
 use super::values::is_raised;
 use super::vendors;
-use crate::input::lines::At;
-use crate::syntax::names::{field, fields, leaves};
+use crate::stream::at::At;
+use crate::stream::source::PageShape;
 use crate::syntax::records::unwrapped;
+use crate::text::names::{field, fields, leaves};
 use crate::units::counted;
 use crate::{Reading, Source, json_text, json_value};
 use causet_checkers::history::Value;
@@ -83,15 +84,6 @@ impl Contents {
             self.gaps.push(format!("the response has an error, so it may be partial: {}", excerpt(error)));
         }
     }
-}
-
-/// What the pages of an export that have spans look like.
-#[derive(Clone, Default)]
-pub(crate) struct PageShape {
-    /// The lists and maps that all of them have.
-    common: BTreeSet<String>,
-    /// The fields that any of them has.
-    usual: BTreeSet<String>,
 }
 
 impl PageShape {

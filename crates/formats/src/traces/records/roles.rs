@@ -1,9 +1,8 @@
 //! Finds the fields of a span in a record, by the names that exporters give them.
 
 use super::values::is_missing;
-use super::vendors;
-use crate::syntax::names::{field, fields, plain_name};
-use crate::syntax::times::TimeUnit;
+use crate::text::names::{field, fields, plain_name};
+use crate::text::times::TimeUnit;
 use causet_checkers::history::Value;
 use std::sync::LazyLock;
 
@@ -250,11 +249,6 @@ impl<'r> Found<'r> {
         let context = self.get(Role::Context).is_some_and(|context| field(context, "traceid").is_some());
         context || self.has(Role::TraceId) && self.has(Role::SpanId)
     }
-}
-
-/// Whether a record, or the header of a table, has the ids, the name and the time of a span. A line of a log has ids too.
-pub(crate) fn is_span(record: &Value) -> bool {
-    has_usual_fields(record) || super::legacy::is_legacy(record) || vendors::is_record(record)
 }
 
 pub(super) fn has_usual_fields(record: &Value) -> bool {

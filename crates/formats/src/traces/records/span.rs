@@ -1,6 +1,6 @@
 //! Stores a record whose fields have [known roles](super::roles) like a span of OTLP.
 
-use super::mapping::{Declared, SpanMapping};
+use super::mapping::Declared;
 use super::outcome::{Indicator, OutcomeFields, is_defined};
 use super::parents::ParentCandidates;
 use super::roles::{Found, REPLACED, Role, has_usual_fields, is_text, is_time, role_of};
@@ -8,11 +8,12 @@ use super::values::{attribute_pairs, attributes, id, is_raised, items, parsed, t
 use super::vendors;
 use crate::calls::undecided::CONTRADICTION_KEY;
 use crate::conditions::is_similar;
-use crate::input::lines::At;
+use crate::options::spans::SpanMapping;
+use crate::stream::at::At;
 use crate::syntax::json::{KeyValue, List, Scalar, Text};
-use crate::syntax::names::{field, fields, leaves, words_of};
 use crate::syntax::table::Header;
-use crate::syntax::times::{self, TimeUnit};
+use crate::text::names::{field, fields, leaves, words_of};
+use crate::text::times::{self, TimeUnit};
 use crate::traces::jaeger::{self, KINDS, text};
 use crate::traces::otlp::json_decode::{EventFields, LinkFields, ResourceFields, Sink, SpanFields};
 use crate::{Reading, Source};
@@ -169,7 +170,7 @@ impl SpanRecords {
         self.parents.settle(self.first.unwrap_or(into.spans.len()), source, into);
         self.assumptions.into_iter().for_each(|text| source.assume(text));
         if let Some(first) = self.first.filter(|_| is_legacy) {
-            crate::traces::zipkin::part_shared(into, first);
+            crate::traces::shared_spans::part_shared(into, first);
             super::legacy::join_subsegments(&mut into.spans, first);
         }
     }

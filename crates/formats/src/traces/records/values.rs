@@ -3,8 +3,8 @@
 use crate::json_text;
 use crate::syntax::json::{AnyValue, KeyValue, MAX_DEPTH, Scalar, Text};
 use crate::syntax::literal;
-use crate::syntax::names::{field, fields, plain_name};
-use crate::syntax::times::magnitude;
+use crate::text::names::{field, fields, plain_name};
+use crate::text::times::magnitude;
 use crate::traces::jaeger::{padded, text};
 use crate::traces::otlp::json_sink::base64;
 use causet_checkers::history::Value;

@@ -3,8 +3,8 @@
 use super::Draft;
 use super::roles::{Role, SCHEMA, role_of};
 use super::values::{any_id, is_missing, is_raised, parsed, truth};
-use crate::syntax::names::{field, fields, leaves, plain_name, same_name};
-use crate::syntax::times::magnitude;
+use crate::text::names::{field, fields, leaves, plain_name, same_name};
+use crate::text::times::magnitude;
 use causet_checkers::history::Value;
 
 /// The first of some fields that has a value.

@@ -12,21 +12,20 @@ mod write;
 use super::jaeger::{DROPPED, KINDS, STATUS_CODES, Tags, nanoseconds, padded, plain, text, times};
 use super::otlp;
 use super::otlp::json_decode::{EventFields, Level, LinkFields, ResourceFields, Sink, SpanFields, each};
-use super::records::roles::is_span;
+use super::records::is_span;
+use super::shared_spans::part_shared;
 use crate::calls::undecided::{UNDECIDED_KEY, UNREAD_KEY};
-use crate::store::repair::shared_ids;
 use crate::syntax::json::{AnyValue, At, Decode, Entries, KeyValue, List, Scalar, Text, message};
-use crate::syntax::names::{field, fields};
 use crate::syntax::records::{Notation, SAMPLE, leading};
-use crate::syntax::times::magnitude;
+use crate::text::names::{field, fields};
+use crate::text::times::magnitude;
 use crate::{Format, Reading, Source, Writes};
 use serde::de::value::{MapAccessDeserializer, StrDeserializer};
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
 use std::borrow::Cow;
 use std::cell::Cell;
-use std::fmt;
-use std::io;
+use std::{fmt, io};
 
 pub(crate) const FORMAT: Format = Format {
     fields: &["traceId", "id", "name", "timestamp", "duration", "localEndpoint"],
@@ -194,13 +193,6 @@ impl<'de> Visitor<'de> for Fields<'_, '_> {
             self.sink.skip(format!("span skipped: {reason}"));
         }
         Ok(())
-    }
-}
-
-/// Gives new ids to the server spans of shared ids.
-pub(super) fn part_shared(into: &mut Reading, first: usize) {
-    for (span, (id, parent)) in shared_ids(into.spans.store(), first) {
-        into.spans.set_ids(span, id, parent);
     }
 }
 

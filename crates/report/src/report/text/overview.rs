@@ -2,8 +2,9 @@
 
 use super::distinctions::distinctions;
 use super::findings::Findings;
-use super::{diff, more, shortened};
-use crate::outcome::{CausalSummary, ExactSummary, Report, SlowTrace, Summary, Tables};
+use super::{more, shortened};
+use crate::outcome::{CallChange, CausalSummary, Changes, ExactSummary, Report, SlowTrace, Summary, Tables};
+use crate::report::changes::{COLUMNS, numbers, what};
 use crate::report::markup::shorten;
 use crate::report::numbers::{count, counted, duration, moment, share};
 use crate::report::style::{DIM, HEAD, ODD};
@@ -23,7 +24,7 @@ pub(crate) fn overview(out: &mut String, report: &Report, summary: &Summary, loo
     let [found, changed, rows, path, slow, alike, problems, calls] =
         plan(report, tables, look, (timed, out.lines().count(), findings.rows()));
     if let Some(changes) = &report.analysis.changes {
-        diff::table(out, "Changed since the reference", changes, look, changed);
+        table(out, "Changed since the reference", changes, look, changed);
     }
     operations(out, report, tables, look, (timed, rows));
     dependencies(out, report, tables, look, (timed, calls));
@@ -385,4 +386,23 @@ fn exact_order(out: &mut String, causal: &CausalSummary, exact: &ExactSummary) {
             share(exact.unknown_pairs, exact.pairs),
         );
     }
+}
+
+/// The significant changes.
+pub(super) fn table(out: &mut String, title: &str, changes: &Changes, look: &Look, rows: usize) {
+    let significant = changes.calls.iter().filter(|call| !call.changed.is_empty());
+    let shown = significant.take(rows).map(row).collect::<Vec<_>>();
+    let more = changes.significant.saturating_sub(shown.len() as u64);
+    let table = Table { title, names: 3, columns: COLUMNS.to_vec(), rows: shown, more };
+    table.without(if look.width < 150 { &["calls", "p50", "p99"] } else { &[] }).print(out, look);
+    let example = changes.calls.first().filter(|call| !call.changed.is_empty() && rows > 0);
+    if let Some(CallChange { example, .. }) = example {
+        put!(out, " {DIM}for example span {} of trace {}{DIM:#}", example.span_id, example.trace_id);
+    }
+}
+
+pub(super) fn row(call: &CallChange) -> Vec<String> {
+    let name = format!("{} {}", call.service, call.title());
+    let caller = call.caller.as_ref().map_or_else(String::new, |caller| format!("{caller} →"));
+    [caller, name, what(call)].into_iter().chain(numbers(call)).collect()
 }

@@ -1,11 +1,19 @@
 //! The options, workloads and the rest of the cache's [`SystemInfo`].
 
-use super::{invariants, mutants};
+use super::mutants;
 use crate::algorithms::common::{
-    APPEND, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, READS, SNAPSHOT_AFTER, TOLERATED_WITH_BLOBS,
+    APPEND, ExactlyOnce, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, READS, SNAPSHOT_AFTER, TOLERATED_WITH_BLOBS,
 };
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
+
+static INVARIANTS: &[(&str, &str)] = &[
+    ("coherent", "a cached value is the one that the server's state machine has"),
+    ("fresh-reads", "a read returns the effects of all writes that were applied anywhere before it arrived"),
+    ExactlyOnce::ENTRY,
+    ("bounded-writes", "the writes that wait for the next batch are no larger than the limit"),
+    ("replicated-log", "the invariants of `raft` hold for the log"),
+];
 
 pub(super) static ABOUT: SystemInfo = SystemInfo {
     entry: Entry {
@@ -30,7 +38,7 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         MOST_UNCOMMITTED,
     ],
     workloads: &[READS, MIXED, APPEND],
-    invariants: invariants::ALL,
+    invariants: INVARIANTS,
     mutants: mutants::ALL,
     roles: &[LEADER],
     tolerates: TOLERATED_WITH_BLOBS,

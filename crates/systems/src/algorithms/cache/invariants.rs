@@ -6,14 +6,6 @@ use crate::algorithms::raft;
 use crate::node::{Broken, NodeId, Note, Setup, Watch, broken};
 use std::collections::BTreeMap;
 
-pub(super) static ALL: &[(&str, &str)] = &[
-    ("coherent", "a cached value is the one that the server's state machine has"),
-    ("fresh-reads", "a read returns the effects of all writes that were applied anywhere before it arrived"),
-    ExactlyOnce::ENTRY,
-    ("bounded-writes", "the writes that wait for the next batch are no larger than the limit"),
-    ("replicated-log", "the invariants of `raft` hold for the log"),
-];
-
 /// Checks all servers.
 pub struct Invariants {
     raft: raft::Invariants<Table>,

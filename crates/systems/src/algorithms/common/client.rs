@@ -1,7 +1,7 @@
 //! The client of a replicated state machine. It finds the leader, retries requests with the same number, and reports
 //! an unknown outcome if a write may still take effect.
 
-use super::kv::Kv;
+use super::machine::kv::Kv;
 use super::machine::{Request, StateMachine};
 use crate::node::{ClientOperation, Effects, MILLISECOND, NodeId, NodeInput, Process, Response, Setup, Timer};
 use causet_checkers::history::Value;

@@ -1,10 +1,15 @@
 //! The options and workloads of MapReduce, and the rest of its [`SystemInfo`].
 
-use super::{invariants, mutants};
+use super::mutants;
 use crate::algorithms::common::TOLERATED;
 use crate::node::{Allowed, ClientOperation, Draw, Promise, SystemInfo, SystemOption, Workload};
 use crate::registry::Entry;
 use causet_checkers::history::Value;
+
+static INVARIANTS: &[(&str, &str)] = &[
+    ("every-map-once", "a reduce task reads the output of each map task of its job, each once"),
+    ("exact-output", "the committed output of a reduce task is that of a sequential program"),
+];
 
 /// Lincoln's address at Gettysburg (1863), a sentence per line.
 const TEXT: &str = include_str!("gettysburg.txt");
@@ -46,7 +51,7 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         Workload { id: "passages", summary: "one to four sentences of Lincoln's Gettysburg Address", next: passages },
         Workload { id: "address", summary: "the whole Gettysburg Address", next: address },
     ],
-    invariants: invariants::ALL,
+    invariants: INVARIANTS,
     mutants: mutants::ALL,
     roles: &[("coordinator", "assigns the tasks, and keeps the output"), ("worker", "executes tasks")],
     tolerates: TOLERATED,

@@ -3,11 +3,6 @@
 use super::{ABOUT, Event, Server, Task, Words, partition, words_of};
 use crate::node::{Broken, NodeId, Setup, Watch, broken};
 
-pub(super) static ALL: &[(&str, &str)] = &[
-    ("every-map-once", "a reduce task reads the output of each map task of its job, each once"),
-    ("exact-output", "the committed output of a reduce task is that of a sequential program"),
-];
-
 /// Checks the coordinator.
 pub struct Invariants {
     partitions: u64,

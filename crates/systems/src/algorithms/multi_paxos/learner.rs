@@ -1,8 +1,9 @@
 //! The learner: applies chosen values in the order of the slots, and brings other servers up to date.
 
-use super::{HEARTBEAT, Message, Out, Role, Server, Slot, SlotValue, Snapshot, mutants};
+use super::{HEARTBEAT, Message, Out, Role, Server, Slot, SlotValue, mutants};
 use crate::algorithms::common::{Applied, Ballot, Result, StateMachine, Store, answer, perform};
 use crate::node::{NodeId, Quorum};
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 
 /// The highest number of values in a message.
@@ -198,5 +199,22 @@ impl<S: StateMachine> Server<S> {
             self.fetch(from, out);
         }
         self.propose(out);
+    }
+}
+
+/// The state after a slot.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(bound = "")]
+pub struct Snapshot<S: StateMachine> {
+    pub slot: Slot,
+    /// The configuration of the next slot and the later ones that are chosen, each with its first slot.
+    pub configs: Vec<(Slot, Quorum)>,
+    pub store: Store<S>,
+}
+
+impl<S: StateMachine> Snapshot<S> {
+    /// The state before the first slot.
+    pub(super) fn first(config: Quorum) -> Self {
+        Self { slot: 0, configs: vec![(1, config)], store: Store::default() }
     }
 }

@@ -48,13 +48,12 @@ use crate::node::{
 };
 use about::ABOUT;
 use acceptor::Acceptor;
-use learner::Learner;
+use learner::{Learner, Snapshot};
 use members::Change;
 pub use message::Message;
 use phase_one::PhaseOne;
 use phase_two::{Peer, Proposal, Wanted};
 use serde::{Deserialize, Serialize};
-use snapshots::Snapshot;
 use std::collections::{BTreeMap, VecDeque};
 
 /// The state of a leader. It is lost when the leadership ends.

@@ -1,26 +1,9 @@
 //! Snapshots: the state replaces the slots that led to it (L§5.1). Servers that lag too far get one.
 
+use super::learner::Snapshot;
 use super::{ELECTION, Message, Out, Record, Server, Slot, mutants};
-use crate::algorithms::common::{Outgoing, Piece, Reassembled, StateMachine, Store};
+use crate::algorithms::common::{Outgoing, Piece, Reassembled, StateMachine};
 use crate::node::{NodeId, Quorum};
-use serde::{Deserialize, Serialize};
-
-/// The state after a slot.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(bound = "")]
-pub struct Snapshot<S: StateMachine> {
-    pub slot: Slot,
-    /// The configuration of the next slot and the later ones that are chosen, each with its first slot.
-    pub configs: Vec<(Slot, Quorum)>,
-    pub store: Store<S>,
-}
-
-impl<S: StateMachine> Snapshot<S> {
-    /// The state before the first slot.
-    pub(super) fn first(config: Quorum) -> Self {
-        Self { slot: 0, configs: vec![(1, config)], store: Store::default() }
-    }
-}
 
 impl<S: StateMachine> Server<S> {
     /// Takes a snapshot of the present state, if enough slots were applied since the last one.

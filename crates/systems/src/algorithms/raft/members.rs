@@ -6,6 +6,7 @@
 //! old set overlaps each majority of the new one, provided that the leader has committed an entry of its own term
 //! before (Ongaro, "bug in single-server membership changes", raft-dev, 2015).
 
+use super::replication::{Change, Transfer};
 use super::{Message, Out, Payload, Result, Role, Server, Waiting, mutants};
 use crate::algorithms::common::{StateMachine, answer};
 use crate::node::{NodeId, Quorum, Timer};
@@ -13,26 +14,6 @@ use std::collections::BTreeSet;
 
 /// Learners that lack at most this many entries may become voters.
 const CLOSE: u64 = 16;
-
-/// A membership change that a client requested.
-#[derive(Debug)]
-pub struct Change {
-    pub waiting: Waiting,
-    to: BTreeSet<NodeId>,
-    /// The new servers are catching up as learners.
-    learning: bool,
-    /// The last round of heartbeats before the request.
-    round: u64,
-}
-
-/// A leadership transfer in progress.
-#[derive(Debug)]
-pub struct Transfer {
-    pub waiting: Waiting,
-    to: NodeId,
-    /// The other server was asked to start an election.
-    told: bool,
-}
 
 impl<S: StateMachine> Server<S> {
     /// The voters in the latest configuration that this server has; during a change, the old and the new ones.

@@ -1,11 +1,30 @@
 //! Replication: the leader copies its log to the followers (§5.3) and commits what a majority has (§5.4.2).
 
-use super::members::{Change, Transfer};
 use super::reads::Reader;
 use super::{Entry, Index, Message, Out, Payload, Record, Result, Role, Server, Waiting, mutants};
 use crate::algorithms::common::{Outgoing, Proposals, StateMachine, answer};
 use crate::node::{NodeId, Timer};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+/// A membership change that a client requested.
+#[derive(Debug)]
+pub struct Change {
+    pub waiting: Waiting,
+    pub to: BTreeSet<NodeId>,
+    /// The new servers are catching up as learners.
+    pub learning: bool,
+    /// The last round of heartbeats before the request.
+    pub round: u64,
+}
+
+/// A leadership transfer in progress.
+#[derive(Debug)]
+pub struct Transfer {
+    pub waiting: Waiting,
+    pub to: NodeId,
+    /// The other server was asked to start an election.
+    pub told: bool,
+}
 
 /// The highest number of entries in a message.
 const BATCH: usize = 64;

@@ -2,13 +2,23 @@
 //! end closes the channel if it hears nothing for a while. A follower without a leader, and a leader without a quorum,
 //! start an election.
 
-use super::message::Packet;
-use super::reads::Reads;
-use super::synchronisation::Received;
-use super::{Epoch, HEARTBEAT, Index, Message, Out, Phase, Server, Zxid, mutants};
-use crate::algorithms::common::{Channel, ChannelPiece, Outgoing, Proposals, Result, StateMachine, answer};
+use super::message::{Packet, Snapshot};
+use super::{Epoch, HEARTBEAT, Index, Message, Out, Phase, Server, Txn, Waiting, Zxid, mutants};
+use crate::algorithms::common::{
+    Channel, ChannelPiece, Incoming, Outgoing, Proposals, Reader, Result, StateMachine, answer,
+};
 use crate::node::{Barrier, NodeId, Timer};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The part of the leader's history that a follower has received.
+#[derive(Debug, Default)]
+pub struct Received<S: StateMachine> {
+    /// The history replaces everything after this.
+    pub(super) after: Zxid,
+    pub(super) snapshot: Option<Box<Snapshot<S>>>,
+    pub(super) pieces: Incoming<Index>,
+    pub(super) txns: Vec<Txn<S>>,
+}
 
 /// A follower gives up a leader after this time without a message.
 const SILENCE: u64 = 5 * HEARTBEAT;
@@ -295,5 +305,27 @@ impl<S: StateMachine> Server<S> {
             Packet::Ack { counter } => self.ack(from, counter, out),
             Packet::Commit { counter } => self.commit_to(counter, out),
         }
+    }
+}
+
+/// The pending reads of a leader.
+#[derive(Debug, Default)]
+pub struct Reads<S: StateMachine> {
+    /// Reads that wait for the next transaction of any kind.
+    pub(super) next: Vec<Reader<S>>,
+    /// Reads that wait for this transaction to be delivered.
+    pub(super) after: Vec<(Index, Reader<S>)>,
+}
+
+impl<S: StateMachine> Reads<S> {
+    /// A transaction is proposed: the reads that waited for one now wait for its delivery.
+    pub fn ride(&mut self, counter: Index) {
+        self.after.extend(self.next.drain(..).map(|reader| (counter, reader)));
+    }
+
+    /// All clients that wait.
+    pub fn into_waiting(self) -> impl Iterator<Item = Waiting> {
+        let after = self.after.into_iter().map(|(_, (waiting, _))| waiting);
+        after.chain(self.next.into_iter().map(|(waiting, _)| waiting))
     }
 }

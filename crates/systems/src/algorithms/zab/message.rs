@@ -2,10 +2,18 @@
 
 use super::{Epoch, Index, Txn, Zxid};
 use crate::algorithms::common::rebuild::RebuildMessage;
-use crate::algorithms::common::{Ask, ChannelPiece, ClientMessage, Kv, Piece, Reply, StateMachine};
+use crate::algorithms::common::{Ask, ChannelPiece, ClientMessage, Kv, Piece, Reply, StateMachine, Store};
 use crate::node::NodeId;
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
+
+/// The state after a zxid.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(bound = "")]
+pub struct Snapshot<S: StateMachine> {
+    pub zxid: Zxid,
+    pub store: Store<S>,
+}
 
 /// A message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]

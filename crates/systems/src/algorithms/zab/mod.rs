@@ -40,9 +40,8 @@ use about::ABOUT;
 use connections::{Following, Leading, Stage};
 use election::Looking;
 pub use message::Message;
-use message::Vote;
+use message::{Snapshot, Vote};
 use serde::{Deserialize, Serialize};
-use snapshots::Snapshot;
 use std::collections::BTreeSet;
 use synchronisation::Late;
 

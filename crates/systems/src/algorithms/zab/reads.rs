@@ -12,28 +12,6 @@ use super::{Index, Message, Out, Payload, Phase, Server, Waiting, mutants};
 use crate::algorithms::common::{Reader, Reply, Result, StateMachine, answer};
 use crate::node::NodeId;
 
-/// The pending reads of a leader.
-#[derive(Debug, Default)]
-pub struct Reads<S: StateMachine> {
-    /// Reads that wait for the next transaction of any kind.
-    next: Vec<Reader<S>>,
-    /// Reads that wait for this transaction to be delivered.
-    after: Vec<(Index, Reader<S>)>,
-}
-
-impl<S: StateMachine> Reads<S> {
-    /// A transaction is proposed: the reads that waited for one now wait for its delivery.
-    pub fn ride(&mut self, counter: Index) {
-        self.after.extend(self.next.drain(..).map(|reader| (counter, reader)));
-    }
-
-    /// All clients that wait.
-    pub fn into_waiting(self) -> impl Iterator<Item = Waiting> {
-        let after = self.after.into_iter().map(|(_, (waiting, _))| waiting);
-        after.chain(self.next.into_iter().map(|(waiting, _)| waiting))
-    }
-}
-
 impl<S: StateMachine> Server<S> {
     /// A client's read.
     pub(super) fn read(&mut self, waiting: Waiting, query: S::Query, out: &mut Out<'_, S>) {

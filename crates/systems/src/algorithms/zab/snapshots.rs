@@ -4,23 +4,15 @@
 //! the state after a zxid.
 
 use super::connections::LearnerStep;
+use super::message::Snapshot;
 use super::{Index, Log, Out, Phase, Record, Server, Zxid, mutants};
-use crate::algorithms::common::{StateMachine, Store};
+use crate::algorithms::common::StateMachine;
 use crate::node::Barrier;
-use serde::{Deserialize, Serialize};
 
 /// A server keeps this many transactions before its snapshot, for followers that lag a little.
 const TRAIL: Index = 16;
 /// A leader keeps up to this many for followers that get a snapshot at the moment.
 const LONGEST_TRAIL: Index = 10_000;
-
-/// The state after a zxid.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(bound = "")]
-pub struct Snapshot<S: StateMachine> {
-    pub zxid: Zxid,
-    pub store: Store<S>,
-}
 
 impl<S: StateMachine> Server<S> {
     /// Takes a snapshot, if enough transactions were delivered since the last one.

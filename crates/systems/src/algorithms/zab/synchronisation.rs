@@ -8,22 +8,11 @@
 //! Several of the known bugs change this order. When a quorum has acknowledged, the initial history is committed and
 //! the broadcast begins.
 
-use super::connections::{LearnerStep, Stage};
-use super::message::Packet;
-use super::snapshots::Snapshot;
+use super::connections::{LearnerStep, Received, Stage};
+use super::message::{Packet, Snapshot};
 use super::{BATCH, Epoch, Index, Out, Payload, Phase, Record, Server, Txn, Zxid, mutants};
-use crate::algorithms::common::{Incoming, Outgoing, Piece, Reassembled, StateMachine};
+use crate::algorithms::common::{Outgoing, Piece, Reassembled, StateMachine};
 use crate::node::{Barrier, NodeId};
-
-/// The part of the leader's history that a follower has received.
-#[derive(Debug, Default)]
-pub struct Received<S: StateMachine> {
-    /// The history replaces everything after this.
-    after: Zxid,
-    snapshot: Option<Box<Snapshot<S>>>,
-    pieces: Incoming<Index>,
-    txns: Vec<Txn<S>>,
-}
 
 /// For a known bug: history that is written late.
 #[derive(Debug)]

@@ -35,8 +35,8 @@ mod torn_write;
 mod wipe;
 
 use super::conditions::{Act, Conditions};
-use super::schedule::{FaultPlan, Window, WindowId};
-use crate::node::{NodeId, Role};
+use super::schedule::{Cue, FaultPlan, Schedule, When, Window, WindowId};
+use crate::node::{Cluster, NodeId, Random, Role};
 use crate::registry::Entry;
 
 /// What the faults need.
@@ -150,5 +150,45 @@ fn either_way(plan: &mut FaultPlan<'_>) {
     let (forwards, share) = (plan.random.chance(0.5), plan.random.unit());
     if let Some(window) = plan.windows.last_mut() {
         window.amount *= if forwards { share } else { -share };
+    }
+}
+
+impl Schedule {
+    /// Plans the windows of the faults. Each fault has its own random stream, so that removing a fault does not change
+    /// the others.
+    pub fn plan(
+        faults: &[(&'static Fault, f64)],
+        seed: u64,
+        cluster: Cluster,
+        (from_ns, until_ns): (u64, u64),
+        triggers: &[&'static str],
+    ) -> Self {
+        let mut windows = Vec::new();
+        for (at, (fault, amount)) in faults.iter().enumerate() {
+            let id = fault.entry.id;
+            let before = faults[..at].iter().filter(|(other, _)| other.entry.id == id).count();
+            let mut random = Random::stream(seed, &if before == 0 { id.to_owned() } else { format!("{id} {before}") });
+            let (random, amount) = (&mut random, *amount);
+            let mut plan = FaultPlan { fault: id, cluster, random, from_ns, until_ns, triggers, amount, windows };
+            (fault.plan)(&mut plan);
+            windows = plan.windows;
+        }
+        Self { windows }
+    }
+
+    /// Checks that every window names an existing fault and existing nodes.
+    pub fn check(&self, cluster: Cluster) -> Result<(), String> {
+        for (at, window) in self.windows.iter().enumerate() {
+            by_id(window.fault).ok_or_else(|| format!("fault {}: unknown fault `{}`", at + 1, window.fault))?;
+            if let Some(node) = window.nodes.iter().find(|node| node.index() >= cluster.len()) {
+                return Err(format!("fault {}: unknown node {}", at + 1, node.0));
+            }
+            if let When::On(Cue { after: Some(after), .. }) = window.when
+                && after >= at
+            {
+                return Err(format!("fault {}: after = {} must be an earlier fault", at + 1, after + 1));
+            }
+        }
+        Ok(())
     }
 }

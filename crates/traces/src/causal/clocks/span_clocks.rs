@@ -9,9 +9,9 @@
 //! pair without a path are not reported, since a message may not have been traced; nor are equal clocks, since not
 //! every clock ticks at every event.
 
-use super::recorded::{ClockKind, Reader, Vector, of_lamports, of_vectors};
-use crate::causal::graph::relation::Relation;
 use crate::causal::graph::{CausalGraph, EdgeKind, EventId};
+use crate::causal::recorded_clocks::{ClockKind, Reader, Vector, of_lamports, of_vectors};
+use crate::causal::relation::Relation;
 use crate::store::{Any, Rows, SpanStore, Sym};
 use foldhash::{HashMap, HashMapExt};
 use std::collections::BTreeMap;

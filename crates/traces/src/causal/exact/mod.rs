@@ -35,8 +35,8 @@ pub use read::Id;
 pub use recorded::{Disagreement, disagreements};
 pub(super) use tree::Tree;
 
-use super::graph::diagnose::Diagnosis;
-use super::graph::relation::Relation;
+use super::diagnose::Diagnosis;
+use super::relation::Relation;
 use crate::store::{EventName, OrderedEvent, SpanStore};
 use causet_checkers::order::Sort;
 use order::Hole;

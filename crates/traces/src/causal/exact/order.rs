@@ -4,7 +4,7 @@ use super::read::{Event, Events, Id, Reference};
 use super::sources::{NONE, Sources};
 use super::tree::Tree;
 use super::{ExactEdges, ExactKind, ExactOrder, Lane};
-use crate::causal::graph::diagnose::{Diagnoses, TraceProblem};
+use crate::causal::diagnose::{Diagnoses, TraceProblem};
 use causet_checkers::order::Sort;
 use foldhash::{HashMap, HashMapExt};
 

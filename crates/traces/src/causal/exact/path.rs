@@ -1,7 +1,7 @@
 //! The edges between exact events, by kind, and shortest paths of them.
 
 use super::{ExactEvent, ExactOrder};
-use crate::causal::graph::path::shortest;
+use crate::causal::relation::shortest;
 
 /// Why an exact event is before another. All are certain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -1,7 +1,7 @@
 //! Reads exact events from span events: attributes, lanes, program order. Malformed events are treated as missing.
 
 use super::{ExactKind, Lane};
-use crate::causal::graph::diagnose::{Diagnoses, TraceProblem};
+use crate::causal::diagnose::{Diagnoses, TraceProblem};
 use crate::store::{Any, Resource, Rows, SpanStore, Sym};
 use foldhash::{HashMap, HashMapExt};
 use std::fmt;

@@ -14,8 +14,8 @@
 //! subject to check 2 only.
 
 use super::{ExactEvent, ExactOrder};
-use crate::causal::clocks::recorded::{ClockKind, Reader, Vector, of_lamports, of_vectors};
-use crate::causal::graph::relation::Relation;
+use crate::causal::recorded_clocks::{ClockKind, Reader, Vector, of_lamports, of_vectors};
+use crate::causal::relation::Relation;
 use crate::store::SpanStore;
 
 /// Two events whose recorded clocks contradict their exact order.

@@ -3,13 +3,13 @@
 //! A cycle with edges from timestamps means that a clock is wrong: these edges are removed, the others stay. Cycles are
 //! found as strongly connected components.
 
-use super::diagnose::{Diagnoses, TraceProblem};
 use super::outline::CausalOutline;
-use super::stated::{Edge, Layout, Stated};
+use super::stated::{Edge, Layout, Stated, local_events};
 use super::{CausalGraph, EdgeKind, ranks};
 use crate::calls::Family;
 use crate::calls::waiting::ends_inside;
-use crate::store::{Lists, SpanStore, StoredSpan};
+use crate::causal::diagnose::{Diagnoses, TraceProblem};
+use crate::store::{Lists, SpanStore};
 use causet_checkers::order::component_roots;
 
 impl CausalGraph {
@@ -69,30 +69,6 @@ fn child_end_edges(store: &SpanStore, layout: &Layout, family: &Family, edges: &
         if ends_inside(store.span(parent), span) {
             edges.push((end, parent_end, EdgeKind::ChildEnd));
         }
-    }
-}
-
-/// Passes on the events of a span that can be ordered by the clock of its process.
-#[inline(always)]
-pub(super) fn local_events(span: StoredSpan<'_>, layout: &Layout, mut take: impl FnMut(u64, u32)) {
-    // A span with invalid times says nothing about the order in its process.
-    if span.start() == 0 || (span.end() != 0 && span.end() < span.start()) {
-        return;
-    }
-    let first = layout.start(span.index());
-    let mut latest = span.start();
-    take(latest, first);
-    for (at, event) in span.events().enumerate() {
-        // Program order takes precedence over an event's timestamp.
-        if event.time >= latest {
-            latest = event.time;
-            take(latest, first + 1 + at as u32);
-        }
-    }
-    if let Some(end) = layout.end(span.index())
-        && span.end() >= latest
-    {
-        take(span.end(), end);
     }
 }
 

@@ -4,12 +4,20 @@
 //! An event is done when everything before it is done. The events of a process wait until all its earlier ones are done;
 //! events at the same time do not wait for each other.
 
-use super::build::local_events;
-use super::outline::OrderSize;
-use super::stated::Stated;
+use super::stated::{Stated, local_events};
 use crate::calls::waiting::ends_inside;
 use crate::store::{Lists, SpanStore};
 use fixedbitset::FixedBitSet;
+
+/// Numbers of events and edges.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct OrderSize {
+    pub events: usize,
+    pub certain: usize,
+    pub assumed: usize,
+    /// The length of the longest causal chain, in events: the greatest Lamport clock.
+    pub depth: u32,
+}
 
 /// The size of the causal order; `None` if it has a cycle. O(n log n) in spans, events and links.
 pub(super) fn size(store: &SpanStore, stated: &Stated<'_>) -> Option<OrderSize> {

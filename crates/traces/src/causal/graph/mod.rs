@@ -1,7 +1,6 @@
 //! The graph: events as vertices, and edges in both directions.
 
 mod build;
-pub(super) mod diagnose;
 pub(super) mod gaps;
 mod lamport;
 pub(super) mod outline;
@@ -11,7 +10,8 @@ pub(super) mod relation;
 mod stated;
 
 use crate::store::{Lists, SpanStore};
-use outline::{CausalOutline, OrderSize};
+use lamport::OrderSize;
+use outline::CausalOutline;
 
 /// Names an event of a [`CausalGraph`]: a vertex. Events of one span are consecutive, the start first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

@@ -2,10 +2,11 @@
 //!
 //! An overview and most detectors need no more, and it takes a fraction of the time and memory of a [`CausalGraph`].
 
-use super::diagnose::Diagnosis;
+use super::CausalGraph;
+use super::lamport::{self, OrderSize};
 use super::stated::Stated;
-use super::{CausalGraph, lamport};
 use crate::calls::Family;
+use crate::causal::diagnose::Diagnosis;
 use crate::causal::exact::ExactOrder;
 use crate::store::SpanStore;
 use std::sync::OnceLock;
@@ -18,16 +19,6 @@ pub struct CausalOutline {
     pub(crate) order: OnceLock<(OrderSize, Vec<Diagnosis>)>,
     /// Filled by `latency`.
     pub(crate) self_times: OnceLock<Vec<u64>>,
-}
-
-/// Numbers of events and edges.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct OrderSize {
-    pub events: usize,
-    pub certain: usize,
-    pub assumed: usize,
-    /// The length of the longest causal chain, in events: the greatest Lamport clock.
-    pub depth: u32,
 }
 
 impl CausalOutline {

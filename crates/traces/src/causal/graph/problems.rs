@@ -1,8 +1,8 @@
 //! Finds problems of single spans and of traces.
 
-use super::diagnose::{Diagnoses, TraceProblem};
 use crate::calls::Family;
-use crate::causal::clocks::recorded::Reader;
+use crate::causal::diagnose::{Diagnoses, TraceProblem};
+use crate::causal::recorded_clocks::Reader;
 use crate::store::{Any, SpanStore, Sym};
 use crate::trace_context::MalformedHeader;
 use foldhash::{HashMap, HashMapExt};

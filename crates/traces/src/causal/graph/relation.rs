@@ -1,22 +1,8 @@
 //! Relates two events (before, after, concurrent) by a search that needs no memory beyond the graph.
 
 use super::{CausalGraph, EdgeKind, EventId};
+use crate::causal::relation::Relation;
 use foldhash::{HashSet, HashSetExt};
-
-/// How two events are related.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Relation {
-    /// The first event happens before the second.
-    Before,
-    /// The second event happens before the first.
-    After,
-    /// Neither happens before the other.
-    Concurrent,
-    /// Both are the same event.
-    Equal,
-    /// Events that could order the two are missing. Only [`crate::causal::ExactOrder`] and [`crate::causal::Comparer`] detect this.
-    Unknown,
-}
 
 words!(Relation: Before = "before", After = "after", Concurrent = "concurrent", Equal = "equal", Unknown = "unknown");
 

@@ -3,9 +3,9 @@
 //! A cycle of parents or links is broken data: its edges are removed.
 
 use super::EdgeKind;
-use super::diagnose::{Diagnoses, TraceProblem};
 use super::problems::look_at_all;
 use crate::calls::{Family, SpanIndex};
+use crate::causal::diagnose::{Diagnoses, TraceProblem};
 use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::order::component_roots;
 use foldhash::{HashMap, HashMapExt};
@@ -164,4 +164,28 @@ fn processes(store: &SpanStore, family: &Family) -> (Vec<u32>, usize) {
     };
     let by_span = store.iter().map(process).collect();
     (by_span, count)
+}
+
+/// Passes on the events of a span that can be ordered by the clock of its process.
+#[inline(always)]
+pub(super) fn local_events(span: StoredSpan<'_>, layout: &Layout, mut take: impl FnMut(u64, u32)) {
+    // A span with invalid times says nothing about the order in its process.
+    if span.start() == 0 || (span.end() != 0 && span.end() < span.start()) {
+        return;
+    }
+    let first = layout.start(span.index());
+    let mut latest = span.start();
+    take(latest, first);
+    for (at, event) in span.events().enumerate() {
+        // Program order takes precedence over an event's timestamp.
+        if event.time >= latest {
+            latest = event.time;
+            take(latest, first + 1 + at as u32);
+        }
+    }
+    if let Some(end) = layout.end(span.index())
+        && span.end() >= latest
+    {
+        take(span.end(), end);
+    }
 }

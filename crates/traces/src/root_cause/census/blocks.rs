@@ -4,13 +4,13 @@ use super::division::Timeline;
 use super::{Census, Moments};
 use crate::calls::Operation;
 use crate::change::RESOLUTION_MS;
+use crate::root_cause::add_all;
 use crate::root_cause::calls::Calls;
+use crate::root_cause::calls::request::Request;
 use crate::root_cause::draw::Thinning;
-use crate::root_cause::evidence::repertoire::Point;
-use crate::root_cause::evidence::timing::{self, Place};
-use crate::root_cause::evidence::{early_end, more_calls};
-use crate::root_cause::request::Request;
-use crate::root_cause::traffic::add_all;
+use crate::root_cause::measures::point::Point;
+use crate::root_cause::measures::timing::{self, Place};
+use crate::root_cause::measures::{reach, runs};
 use crate::store::{StoredSpan, Sym};
 use causet_checkers::order::Sort;
 use foldhash::HashMap;
@@ -127,10 +127,10 @@ impl Counter {
                 self.add(Subject::Time(time.place, time.worker), request, time.ns);
             }
         }
-        for reach in early_end::reached(calls, &step).into_iter().filter(|reach| !reach.is_excused) {
+        for reach in reach::reached(calls, &step).into_iter().filter(|reach| !reach.is_excused) {
             self.add(Subject::Stops(reach.point), request, reach.is_last.into());
         }
-        if let Some(overlap) = more_calls::Succession::of(&step) {
+        if let Some(overlap) = runs::Succession::of(&step) {
             self.add(Subject::Sequential(step.operation), request, overlap.is_sequential().into());
         }
         for subject in [Subject::Failures(step.operation), Subject::AnyFailure(span.service())] {

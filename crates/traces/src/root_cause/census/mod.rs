@@ -14,12 +14,13 @@ pub(super) use moments::Moments;
 pub(super) use survey::Survey;
 
 use super::calls::Calls;
+use super::calls::setting::Setting;
 use super::draw::Thinning;
+use super::measures::timing::Purpose;
 use super::odds::{Evening, Odds};
 use super::samples::{MAX_REQUESTS, Observation};
-use super::setting::Setting;
 use super::significance::MIN_REQUESTS;
-use super::traffic::{Purpose, Traffic};
+use super::traffic::Traffic;
 use crate::store::{StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
 use std::convert::Infallible;

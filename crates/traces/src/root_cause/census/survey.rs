@@ -2,8 +2,8 @@
 
 use super::Census;
 use super::division::{ByKind, Period, Timeline, is_slow};
+use crate::root_cause::add_all;
 use crate::root_cause::draw::{Drawn, Thinning};
-use crate::root_cause::traffic::add_all;
 use crate::statistics::{grouped, weighted_quantile};
 use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};

@@ -3,43 +3,22 @@
 //! For each operation and each of its calls, this counts how often no further call followed. It does not need recorded
 //! errors. A call "stops early" if no span of its callee follows, and a message if nobody handles it.
 
-use super::repertoire::{Point, Repertoires, Role};
-use super::timing::Place;
+use super::repertoire::Repertoires;
 use super::{direct, failures};
-use crate::calls::Operation;
 use crate::change;
-use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::clue::{Change, Clue, SYMPTOM, Scope, weight_of_rise};
 use crate::root_cause::contrast::{Baseline, Contrast};
+use crate::root_cause::measures::point::{Point, Role};
+use crate::root_cause::measures::reach::Reached;
+use crate::root_cause::measures::timing::Place;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::{MIN_REQUESTS, discoveries};
-use crate::store::{Any, StatusCode, StoredSpan, Sym};
-use foldhash::HashMap;
-use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// It matters if at least this share of the runs stops early.
 const MIN_RISE: f64 = 0.04;
 /// Without a reference, early ends have their full weight from this number of requests on.
 const MANY_REQUESTS: f64 = 50.0;
-
-/// The spans that reached a point.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Reached {
-    /// How often the operation made no further call.
-    pub stops: Share,
-    /// The same by a short hash of the kind of request and the route: stops, and all spans.
-    variants: BTreeMap<u8, (u64, u64)>,
-    /// The number of preceding calls, and the sum of their durations.
-    pub calls: u64,
-    pub calls_ns: u64,
-    /// How many of them went to another service without a client span.
-    pub direct: u64,
-    pub role: Role,
-    /// How many of the stops have a code or status for success, and how many follow a response of a cache.
-    succeeded: u64,
-    after_cache: u64,
-}
 
 impl Reached {
     pub(crate) fn merge(&mut self, other: Self) {
@@ -60,11 +39,6 @@ impl Reached {
         2 * self.after_cache > self.stops.some || 2 * self.succeeded > self.stops.some && is_branch
     }
 
-    fn add_variant(&mut self, variant: u8, (stops, spans): (u64, u64)) {
-        let known = self.variants.entry(variant).or_default();
-        *known = (known.0 + stops, known.1 + spans);
-    }
-
     /// The share of stops to expect if each variant stopped as often as it normally does (direct standardization). More health
     /// checks raise it as much as the real share.
     fn expected(&self, normal: &Self) -> f64 {
@@ -74,97 +48,6 @@ impl Reached {
             None => spans as f64 * normal.stops.value(),
         });
         stops.sum::<f64>() / self.stops.all.max(1) as f64
-    }
-}
-
-/// A point that a span reached.
-pub(crate) struct Reach<'a> {
-    pub point: Point<Sym>,
-    /// The call before it, or the span itself.
-    span: StoredSpan<'a>,
-    role: Role,
-    /// Whether no call follows.
-    pub is_last: bool,
-    /// Whether that says nothing about the span.
-    pub is_excused: bool,
-}
-
-/// The points that a span reached.
-pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>) -> Vec<Reach<'a>> {
-    let (role, span, mut all) = (Role::of(step.span), step.span, Vec::with_capacity(step.children.len() + 1));
-    let mut add = |of: Operation, role: Role, span: StoredSpan<'a>, made: &mut dyn Iterator<Item = StoredSpan<'a>>| {
-        all.push(Reach { point: Point { of, after: [Sym::EMPTY; 2] }, span, role, is_last: false, is_excused: false });
-        for call in made {
-            // Without a client span between them, the child itself is the callee.
-            let callee = calls.callee(call).filter(|_| !calls.parties.are_apart(call, span));
-            let after = [callee.unwrap_or(call).service(), calls.names.work(call)];
-            all.push(Reach { point: Point { of, after }, span: call, role, is_last: false, is_excused: false });
-        }
-        let last = all.len() - 1;
-        all[last].is_last = true;
-        all[last].is_excused = has_reason(calls, step);
-    };
-    let mut children = step.children.iter().copied();
-    match role {
-        Role::Call => {
-            add(step.operation, role, span, &mut children.filter(|child| child.resource_id() != span.resource_id()));
-        }
-        Role::Message => add(step.operation, role, span, &mut calls.messages.handler(span).or(step.callee).into_iter()),
-        Role::Visit | Role::Inner => add(step.operation, role, span, &mut children),
-    }
-    let is_opaque = || !calls.account.is_origin(span) && !declares_success(calls, span);
-    if role == Role::Visit && step.children.is_empty() && is_opaque() {
-        for inner in calls.with_inner_spans(span) {
-            let mut parts: Vec<_> =
-                calls.all_spans.children_of(inner).filter(|part| !calls.failures.is_echo(*part)).collect();
-            parts.sort_by_key(|part| part.start());
-            let of = Operation { service: span.service(), name: calls.names.work(inner), peer: span.service() };
-            add(of, Role::Inner, inner, &mut parts.into_iter());
-        }
-    }
-    all
-}
-
-/// Whether a span failed because of a call, was cancelled, found nothing to do, or is a call that failed, which `failures` counts.
-fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
-    let (account, span) = (calls.account, step.span);
-    let is_unsent = || step.children.iter().chain([&span]).any(|span| account.carries_error(*span));
-    account.carries_error(span) && account.because(span).is_some()
-        || account.is_interrupted(span)
-        || step.children.last().is_some_and(|last| account.is_idle(*last))
-        || Role::of(span) != Role::Visit && is_unsent()
-}
-
-/// Whether a span says that it succeeded, and does not only lack an error.
-fn declares_success(calls: &Calls<'_>, span: StoredSpan<'_>) -> bool {
-    let is_success = |code: Any| match calls.store.integer(code) {
-        Some(code) => code == 0 || (100..400).contains(&code),
-        None => matches!(code, Any::Str(code) if calls.store.text(code) == "OK"),
-    };
-    let mut codes = calls.failures.codes().filter_map(|key| span.attribute(key));
-    !calls.account.is_origin(span)
-        && !span.has_failed()
-        && codes.next().map_or(span.status() == StatusCode::Ok, is_success)
-}
-
-pub(crate) fn add<'a>(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'a>, step: &Step<'a>) {
-    let variant = (u64::from(step.request.kind) ^ calls.requests.kinds.route(step.span).rotate_left(8)) as u8;
-    for Reach { point, span, role, is_last, is_excused } in reached(calls, step) {
-        let reached = points.entry(point).or_default();
-        reached.role = reached.role.max(role);
-        reached.direct += u64::from(step.calls_directly() && span.service() != step.operation.service);
-        reached.calls += 1;
-        reached.calls_ns = reached.calls_ns.saturating_add(span.duration());
-        if is_excused {
-            continue;
-        }
-        reached.stops.add(step.request, step.span, is_last);
-        reached.add_variant(variant, (u64::from(is_last), 1));
-        if is_last {
-            let is_sound = [span, step.span].iter().all(|span| !calls.account.carries_error(*span));
-            reached.succeeded += u64::from(declares_success(calls, step.span));
-            reached.after_cache += u64::from(is_sound && calls.databases.is_key_value_store(span));
-        }
     }
 }
 

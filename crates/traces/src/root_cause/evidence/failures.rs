@@ -1,10 +1,10 @@
 //! Errors that begin somewhere more often than they should: in an operation, in a service, or on an instance.
 
-use super::error_origin::Failing;
 use crate::calls::Operation;
 use crate::change::{MEDIUM_SLOWDOWN, MIN_RISE};
 use crate::root_cause::clue::{Change, Clue, Scope, weight_of_rise};
 use crate::root_cause::contrast::{Baseline, Contrast};
+use crate::root_cause::measures::error_origin::Failing;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::{Test, discoveries};
 use crate::root_cause::traffic::Traffic;

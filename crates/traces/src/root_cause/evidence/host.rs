@@ -1,9 +1,9 @@
 //! A host on which several services became slower or fail, while they are as usual on the other hosts.
 
-use super::timing::Place;
+use crate::root_cause::calls::parties::Party;
 use crate::root_cause::clue::{Change, Clue, Scope};
 use crate::root_cause::contrast::Contrast;
-use crate::root_cause::parties::Party;
+use crate::root_cause::measures::timing::Place;
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -5,9 +5,9 @@
 //! it has another role now, as after the election of a leader.
 
 use crate::change::MAX_WEIGHT;
+use crate::root_cause::calls::parties::Party;
 use crate::root_cause::clue::{Change, Clue, Scope};
 use crate::root_cause::contrast::Contrast;
-use crate::root_cause::parties::Party;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::{Test, discoveries};
 use crate::root_cause::traffic::Traffic;

@@ -3,9 +3,9 @@
 //! More traffic alone is no evidence: it may do no harm, and a sampling rate that the spans do not state may have changed.
 
 use super::direct;
-use super::timing::Place;
 use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::contrast::Contrast;
+use crate::root_cause::measures::timing::Place;
 use crate::root_cause::samples::Samples;
 use crate::root_cause::shift::Shift;
 use crate::root_cause::significance::discoveries;

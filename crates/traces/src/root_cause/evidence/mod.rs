@@ -2,7 +2,6 @@
 
 pub(super) mod direct;
 pub(super) mod early_end;
-pub(super) mod error_origin;
 pub(super) mod failures;
 pub(super) mod host;
 pub(super) mod idle;
@@ -11,6 +10,5 @@ pub(super) mod more_calls;
 pub(super) mod release;
 pub(super) mod repertoire;
 pub(super) mod slowdowns;
-pub(super) mod timing;
 pub(super) mod vanished;
 pub(super) mod work;

@@ -3,44 +3,20 @@
 //!
 //! No single call is slower than before, so that the times of `timing` show nothing.
 
-use super::repertoire::{Point, Repertoire, Repertoires};
+use super::repertoire::{Repertoire, Repertoires};
 use crate::calls::Operation;
-use crate::calls::waiting::JITTER_OF_SIBLING;
-use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::contrast::Contrast;
-use crate::root_cause::samples::Samples;
-use crate::root_cause::share::Share;
+use crate::root_cause::measures::point::Point;
+use crate::root_cause::measures::runs::{Overlap, Runs};
 use crate::root_cause::shift::Shift;
 use crate::root_cause::significance::discoveries;
-use crate::statistics::{at_once, covered};
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 /// Numbers of calls vary with the data, such as the items in a cart, but their mean rarely doubles.
 const FACTOR: f64 = 2.0;
 /// Minimum rise of the share of runs whose calls are sequential.
 const MIN_SEQUENTIAL_RISE: f64 = 0.25;
-
-/// The spans of an operation.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Runs {
-    pub durations: Samples,
-    /// Of those with several calls: how many make them mostly one after the other.
-    sequential: Share,
-    /// The sum of the times that they would save if all calls ran at the same time.
-    sequential_ns: u64,
-    /// The sum of their greatest numbers of calls at a time.
-    at_once: u64,
-}
-
-/// How the calls of an operation overlap, normally and now.
-#[derive(Clone, Debug)]
-pub(crate) struct Overlap {
-    pub sequential: [Share; 2],
-    /// The greatest number of calls at a time, on average.
-    pub at_once: [u64; 2],
-}
 
 impl Overlap {
     fn new(runs: [&Runs; 2]) -> Self {
@@ -59,55 +35,6 @@ impl Overlap {
         // Calls that follow each other may seem to overlap a little, if the clocks differ.
         let is_pooled = now > 0 && 2 * now <= before && self.sequential[0].value() < 0.5;
         is_pooled || self.sequential[1].rise(self.sequential[0]) >= MIN_SEQUENTIAL_RISE
-    }
-}
-
-/// A client span may end a little after the next one began, although its response started that call.
-fn without_end((start, end): (u64, u64)) -> (u64, u64) {
-    (start, end - (end - start) / JITTER_OF_SIBLING)
-}
-
-/// How the calls of one span follow each other.
-#[derive(Clone, Copy)]
-pub(crate) struct Succession {
-    /// The time of all calls but the longest, and how much of it they add to that one.
-    others_ns: u64,
-    beyond_longest_ns: u64,
-}
-
-impl Succession {
-    /// Nothing without several calls.
-    pub(crate) fn of(step: &Step<'_>) -> Option<Self> {
-        let durations = || step.children.iter().map(|child| child.duration());
-        let longest = durations().max().unwrap_or(0);
-        let others_ns = Some(durations().fold(0, u64::saturating_add) - longest).filter(|ns| *ns > 0)?;
-        Some(Self {
-            others_ns,
-            beyond_longest_ns: covered(&mut step.intervals().collect::<Vec<_>>()).saturating_sub(longest),
-        })
-    }
-
-    pub(crate) fn is_sequential(self) -> bool {
-        self.beyond_longest_ns > self.others_ns / 2
-    }
-}
-
-impl Runs {
-    pub(crate) fn add(&mut self, calls: &Calls<'_>, step: &Step<'_>) {
-        self.durations.add(step.request, step.span, calls.account.busy(step.span));
-        if let Some(succession @ Succession { others_ns, beyond_longest_ns }) = Succession::of(step) {
-            self.at_once +=
-                if beyond_longest_ns == others_ns { 1 } else { at_once(step.intervals().map(without_end)) as u64 };
-            self.sequential.add(step.request, step.span, succession.is_sequential());
-            self.sequential_ns = self.sequential_ns.saturating_add(beyond_longest_ns);
-        }
-    }
-
-    pub(crate) fn merge(&mut self, other: Self) {
-        self.durations.merge(other.durations);
-        self.sequential.merge(other.sequential);
-        self.at_once += other.at_once;
-        self.sequential_ns = self.sequential_ns.saturating_add(other.sequential_ns);
     }
 }
 

@@ -1,10 +1,9 @@
 //! Which calls each operation makes, and how many of them each time that it runs.
 
 use crate::calls::Operation;
+use crate::root_cause::measures::point::{Point, Role};
 use crate::root_cause::share::Share;
 use crate::root_cause::traffic::Traffic;
-use crate::store::{SpanKind, StoredSpan};
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The calls of one operation, normally and now.
@@ -49,46 +48,4 @@ pub(crate) fn repertoires<'a>(normal: &'a Traffic, now: &'a Traffic) -> Repertoi
         of.loss = of.calls.values().map(|calls| of.per_run(*calls)).map(|[before, now]| (before - now).max(0.0)).sum();
     }
     all
-}
-
-/// A point in an operation: after a certain call, or before the first one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct Point<T> {
-    pub of: Operation<T>,
-    /// Service and operation of the last call; empty before the first call.
-    pub after: [T; 2],
-}
-
-impl<T> Point<T> {
-    pub(crate) fn map<U>(self, of: impl Fn(T) -> U) -> Point<U> {
-        Point { of: self.of.map(&of), after: self.after.map(of) }
-    }
-}
-
-impl Point<String> {
-    pub(crate) fn as_ref(&self) -> Point<&str> {
-        let Operation { service, name, peer } = &self.of;
-        Point { of: Operation { service, name, peer }, after: self.after.each_ref().map(String::as_str) }
-    }
-}
-
-/// What the spans of an operation are.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) enum Role {
-    #[default]
-    Visit,
-    Call,
-    Message,
-    /// A visit that calls nobody and states no outcome, or one of its inner spans. Only these can show that it stopped early.
-    Inner,
-}
-
-impl Role {
-    pub(super) fn of(span: StoredSpan<'_>) -> Self {
-        match span.kind() {
-            SpanKind::Client => Self::Call,
-            SpanKind::Producer => Self::Message,
-            _ => Self::Visit,
-        }
-    }
 }

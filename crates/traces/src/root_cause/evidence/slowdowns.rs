@@ -5,9 +5,9 @@
 //! durations of its service.
 
 use super::direct::Callees;
-use super::timing::{End, Place, Side, Times};
 use crate::change;
 use crate::root_cause::contrast::{Baseline, Contrast};
+use crate::root_cause::measures::timing::{End, Place, Side, Times};
 use crate::root_cause::samples::{Observation, Samples};
 use crate::root_cause::shift::{MIN_EFFECT, Shift, ascending, median};
 use crate::root_cause::significance::{MIN_REQUESTS, Test, discoveries, weighted_discoveries};

@@ -1,7 +1,7 @@
 //! More work is not slower work: an amount such as tokens or rows may explain why a place takes longer.
 
-use super::timing::{Place, Times};
 use crate::root_cause::contrast::Contrast;
+use crate::root_cause::measures::timing::{Place, Times};
 use crate::root_cause::samples::{Observation, Samples};
 use crate::root_cause::significance::MIN_REQUESTS;
 

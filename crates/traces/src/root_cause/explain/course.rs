@@ -1,6 +1,6 @@
 //! When a change began, and whether it is over.
 
-use crate::root_cause::request::Request;
+use crate::root_cause::calls::request::Request;
 use crate::root_cause::share::Share;
 use crate::statistics::quantiles;
 use crate::store::StoredSpan;

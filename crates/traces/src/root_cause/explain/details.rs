@@ -5,12 +5,12 @@ use super::{load, quotes};
 use crate::calls::Operation;
 use crate::outcome::RootCause;
 use crate::root_cause::calls::Calls;
+use crate::root_cause::calls::request::Request;
 use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::contrast::Contrast;
-use crate::root_cause::evidence::early_end;
-use crate::root_cause::evidence::repertoire::Point;
-use crate::root_cause::evidence::timing::{self, Place};
-use crate::root_cause::request::Request;
+use crate::root_cause::measures::point::Point;
+use crate::root_cause::measures::reach;
+use crate::root_cause::measures::timing::{self, Place};
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::discoveries;
 use crate::store::{StoredSpan, Sym};
@@ -96,7 +96,7 @@ fn shows<'a>(calls: &Calls<'a>, clue: &Clue<'_>, request: Request, span: StoredS
         }
         Change::EarlyEnd(point, _) | Change::Unanswered(point, ..) => {
             let step = (span.service_text() == point.of.service).then(|| calls.step(request, span))?;
-            early_end::reached(calls, &step)
+            reach::reached(calls, &step)
                 .into_iter()
                 .find(|reach| reach.point.map(|sym| calls.names.text(sym)) == point.as_ref())
                 .map(|reach| reach.is_last)

@@ -7,9 +7,11 @@ mod names;
 mod parts;
 
 #[doc(hidden)]
+pub use super::synopsis::Name;
+#[doc(hidden)]
 pub use ids::shared_ids;
 #[doc(hidden)]
-pub use names::{ID_PLACEHOLDER, Name, Renaming, store_of_names, telling_names, without_ids};
+pub use names::{ID_PLACEHOLDER, Renaming, store_of_names, telling_names, without_ids};
 
 use super::{SpanStore, Synopsis};
 use std::borrow::Cow;

@@ -1,5 +1,6 @@
 //! Repairs of the names of spans and services.
 
+use crate::store::synopsis::Name;
 use crate::store::urls::SERVERS;
 use crate::store::{Any, NewSpan, Resource, SpanStore, StoreBuilder, Sym};
 use foldhash::HashMap;
@@ -92,10 +93,6 @@ fn namespace<'a>(store: &'a SpanStore, resource: &Resource) -> Option<&'a str> {
         _ => None,
     }
 }
-
-/// A service, its namespace, the name of one of its spans, and the server in its URL, if any.
-#[doc(hidden)]
-pub type Name = [String; 4];
 
 /// Enough names of a store to decide a [`Renaming`], also together with those of other stores.
 #[doc(hidden)]

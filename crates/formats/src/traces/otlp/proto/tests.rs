@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::testing::{json, sample, write};
+use crate::traces::otlp::proto_file::read;
 
 fn message_with_length(message: &[u8]) -> Vec<u8> {
     let mut bytes = Vec::new();

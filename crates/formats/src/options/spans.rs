@@ -1,0 +1,59 @@
+//! The names of a table of spans, and the traces that are wanted.
+
+use super::history::OneOrMore;
+use crate::text::times::TimeUnit;
+use foldhash::HashSet;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+/// The traces to read.
+#[derive(Debug)]
+#[doc(hidden)]
+pub struct WantedTraces {
+    pub(crate) keys: HashSet<u64>,
+    /// Of the keys, ascending.
+    pub(crate) hashes: Vec<u64>,
+    /// Whether the spans of other traces that link to these are wanted too.
+    pub(crate) has_linking_spans: bool,
+    /// Files that are read whole whether or not they have an index, such as those in which damage was found.
+    pub(crate) unindexed: BTreeSet<PathBuf>,
+}
+
+/// How the records of a table of spans in JSON, CSV or Parquet become spans. Fields are paths such as `span.duration.us`; those that
+/// it does not name are found by their usual names.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
+pub struct SpanMapping {
+    pub(crate) trace_id: Option<String>,
+    pub(crate) span_id: Option<String>,
+    pub(crate) parent: Option<String>,
+    pub(crate) name: Option<String>,
+    pub(crate) service: Option<String>,
+    pub(crate) kind: Option<String>,
+    pub(crate) start: Option<String>,
+    pub(crate) end: Option<String>,
+    pub(crate) duration: Option<String>,
+    pub(crate) time_unit: Option<TimeUnit>,
+    pub(crate) duration_unit: Option<TimeUnit>,
+    pub(crate) status: Option<String>,
+    /// The values of the status that mean failure, and those that do not.
+    pub(crate) failed: Option<OneOrMore>,
+    pub(crate) ok: Option<OneOrMore>,
+    /// Fields that are true or have a text if the span failed.
+    pub(crate) error: Option<OneOrMore>,
+    pub(crate) success: Option<String>,
+    pub(crate) message: Option<String>,
+    pub(crate) attributes: Option<String>,
+    /// Fields that are only attributes, whatever their names suggest.
+    pub(crate) ignore: Option<OneOrMore>,
+    /// Which of two fields that contradict each other is right, in traces of any format.
+    pub(crate) trust: Option<TrustedField>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum TrustedField {
+    Failure,
+    Success,
+}

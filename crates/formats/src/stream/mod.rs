@@ -1,0 +1,12 @@
+//! The bytes of an input: unpacked, within limits, and cut into lines or blocks.
+
+pub(super) mod archive;
+pub(super) mod at;
+pub(super) mod blocks;
+pub(super) mod compression;
+pub(super) mod filter;
+pub(super) mod guard;
+pub(super) mod in_order;
+pub(super) mod lines;
+pub(super) mod source;
+pub(super) mod window;

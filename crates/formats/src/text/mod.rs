@@ -1,0 +1,5 @@
+//! Names, times and brackets, in any syntax.
+
+pub(super) mod brackets;
+pub(super) mod names;
+pub(super) mod times;

@@ -1,0 +1,91 @@
+//! How long messages wait until they are handled: in the network, in a queue, or because the receiver is busy.
+//!
+//! A span of the kind CONSUMER handles a message. The span that sent it is its parent, or is linked. The *wait* is the time
+//! between the starts of both spans. Their clocks may differ; where messages go both ways between two processes, the
+//! fastest in each direction are assumed to take equally long, as in NTP. Otherwise, the fastest is taken not to have waited.
+
+use super::parties::{Parties, Party};
+use crate::calls::Family;
+use crate::store::{Lists, SpanKind, SpanStore, StoredSpan, Sym};
+use std::collections::BTreeMap;
+
+/// A message that was handled.
+#[derive(Clone, Copy)]
+pub(crate) struct Message {
+    pub sender: Party<Sym>,
+    /// In nanoseconds.
+    pub wait: u64,
+}
+
+/// The messages of a store.
+pub(crate) struct Messages {
+    /// By the span that handles them.
+    handled: BTreeMap<u32, Message>,
+    /// By the span that sent a message: one that handles it.
+    handlers: BTreeMap<u32, u32>,
+    pub fastest: Fastest<Sym>,
+}
+
+/// By the processes that send and receive: the least difference between their times of a message.
+pub(crate) type Fastest<T> = BTreeMap<[Party<T>; 2], i64>;
+
+impl Messages {
+    /// O(spans), and O(log n) for each message.
+    pub(crate) fn new<'a>(
+        store: &'a SpanStore,
+        family: &Family,
+        linked: &Lists<u32>,
+        parties: &Parties,
+        known: Option<&Fastest<Sym>>,
+    ) -> Self {
+        let (devices, family) = (family.devices(store), family.reduced(store));
+        let sender = |handler: StoredSpan<'a>| {
+            let is_sender =
+                |sender: &StoredSpan<'_>| sender.kind() == SpanKind::Producer || sender.process() != handler.process();
+            let linked = linked.of(handler.index() as u32).iter().map(|&sender| store.span(sender as usize));
+            let parent = family.parent(handler.index()).map(|parent| store.span(parent)).filter(is_sender);
+            // Of a batch, the last message counts: the others also waited until the batch was complete.
+            let last = linked.chain(parent).max_by_key(|sender| sender.start());
+            let last = last.filter(|sender| devices.are_comparable(*sender, handler));
+            last.filter(|sender| sender.start() > 0 && handler.start() > 0).map(|sender| [sender, handler])
+        };
+        let sent: Vec<_> = store.iter().filter(|span| span.kind() == SpanKind::Consumer).filter_map(sender).collect();
+        let difference = |[sender, handler]: [StoredSpan<'_>; 2]| {
+            handler.start().cast_signed().saturating_sub(sender.start().cast_signed())
+        };
+        let way = |spans: [StoredSpan<'_>; 2]| spans.map(|span| Party::process(span.process()));
+        let mut fastest = known.cloned().unwrap_or_default();
+        for spans in &sent {
+            let least = fastest.entry(way(*spans)).or_insert(i64::MAX);
+            *least = difference(*spans).min(*least);
+        }
+        let message = |spans: [StoredSpan<'_>; 2]| {
+            let ahead = ahead(&fastest, way(spans));
+            let wait = difference(spans).saturating_sub(ahead).max(0).cast_unsigned();
+            (spans[1].index() as u32, Message { sender: parties.of(spans[0]), wait })
+        };
+        let handlers = store.iter().filter(|span| span.kind() == SpanKind::Consumer);
+        let senders = handlers.flat_map(|handler| {
+            let parent = family.parent(handler.index()).map(|parent| parent as u32);
+            let at = handler.index() as u32;
+            linked.of(at).iter().copied().chain(parent).map(move |sender| (sender, at))
+        });
+        Self { handled: sent.into_iter().map(message).collect(), handlers: senders.collect(), fastest }
+    }
+
+    /// A span that handles the message that a span sent.
+    pub(crate) fn handler<'a>(&self, sender: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        self.handlers.get(&(sender.index() as u32)).map(|handler| sender.store().span(*handler as usize))
+    }
+
+    /// The message that a span handles.
+    pub(crate) fn handled_by(&self, span: StoredSpan<'_>) -> Option<Message> {
+        self.handled.get(&(span.index() as u32)).copied()
+    }
+}
+
+/// How much the clock of the receiver is ahead of the sender's.
+fn ahead(least: &Fastest<Sym>, [sender, receiver]: [Party<Sym>; 2]) -> i64 {
+    let there = least.get(&[sender, receiver]).copied().unwrap_or(0);
+    least.get(&[receiver, sender]).map_or(there, |back| there.saturating_sub(*back) / 2)
+}

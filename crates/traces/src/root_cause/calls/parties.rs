@@ -1,0 +1,117 @@
+//! Who does the work: services, their instances, and the hosts of these.
+//!
+//! The instances of most services are replicas that do the same work, and don't talk to each other. Where they do, as in
+//! a database, they are the nodes of a *cluster*: each of them has a part of its own, and can slow the others down.
+
+use crate::calls::Family;
+use crate::store::{Any, Lists, Resource, SpanStore, StoredSpan, Sym};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A service and one of its instances; the instance is empty if it is unknown, or the only one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct Party<T> {
+    pub service: T,
+    pub instance: T,
+}
+
+impl<T> Party<T> {
+    pub(crate) fn map<U>(self, of: impl Fn(T) -> U) -> Party<U> {
+        Party { service: of(self.service), instance: of(self.instance) }
+    }
+}
+
+impl Party<Sym> {
+    /// A process, with its instance whether or not there are others.
+    pub(crate) fn process((service, instance): (Sym, Sym)) -> Self {
+        Self { service, instance }
+    }
+
+    fn with_instance_of(self, services: &BTreeSet<Sym>) -> Self {
+        Self { instance: if services.contains(&self.service) { self.instance } else { Sym::EMPTY }, ..self }
+    }
+}
+
+/// The parties of a store.
+pub(crate) struct Parties {
+    /// By resource.
+    parties: Vec<Party<Sym>>,
+    /// By resource: the service, or the instance if it is a node of a cluster. Calls go from one of these to another.
+    ends: Vec<Party<Sym>>,
+    /// By resource: its `service.version`.
+    versions: Vec<Option<Sym>>,
+    pub processes: BTreeSet<Party<Sym>>,
+    /// The services with several of them.
+    replicated: BTreeSet<Sym>,
+    pub clusters: BTreeSet<Sym>,
+    /// The host of each party that has one.
+    pub hosts: BTreeMap<Party<Sym>, Sym>,
+}
+
+impl Parties {
+    /// `linked` are the spans that each span is linked to. O(n).
+    pub(crate) fn new(
+        store: &SpanStore,
+        family: &Family,
+        linked: &Lists<u32>,
+        known: Option<(&BTreeSet<Party<Sym>>, &BTreeSet<Sym>)>,
+    ) -> Self {
+        let own = || store.resources().iter().map(|resource| Party::process(resource.process()));
+        let processes = known.map_or_else(|| own().collect(), |(processes, _)| processes.clone());
+        let services: Vec<Sym> = processes.iter().map(|process| process.service).collect();
+        let replicated: BTreeSet<Sym> = services.windows(2).filter(|two| two[0] == two[1]).map(|two| two[0]).collect();
+        let clusters =
+            known.map_or_else(|| clusters(store, family, linked, &replicated), |(_, clusters)| clusters.clone());
+        let parties = |services: &BTreeSet<Sym>| own().map(|of| of.with_instance_of(services)).collect::<Vec<_>>();
+        let (ends, parties) = (parties(&clusters), parties(&replicated));
+        // In Kubernetes, `host.name` is usually the pod.
+        let node = store.key("k8s.node.name");
+        let host = |of: &Resource| match node.and_then(|node| store.attributes().find(of.attributes, node)) {
+            Some(Any::Str(node)) => node,
+            _ => of.host,
+        };
+        let hosts = parties.iter().copied().zip(store.resources().iter().map(host));
+        let hosts = hosts.filter(|(_, host)| *host != Sym::EMPTY).collect();
+        let version = |of: &Resource| match store.attributes().find(of.attributes, store.key("service.version")?)? {
+            Any::Str(version) => Some(version),
+            _ => None,
+        };
+        let versions = store.resources().iter().map(version).collect();
+        Self { parties, ends, versions, processes, replicated, clusters, hosts }
+    }
+
+    pub(crate) fn of(&self, span: StoredSpan<'_>) -> Party<Sym> {
+        self.parties[span.resource_id().index()]
+    }
+
+    pub(crate) fn version(&self, span: StoredSpan<'_>) -> Option<Sym> {
+        self.versions[span.resource_id().index()]
+    }
+
+    pub(crate) fn of_process(&self, process: Party<Sym>) -> Party<Sym> {
+        process.with_instance_of(&self.replicated)
+    }
+
+    /// Whether any service has several instances.
+    pub(crate) fn has_peers(&self) -> bool {
+        !self.replicated.is_empty()
+    }
+
+    /// Whether two spans belong to different services, or to different nodes of a cluster.
+    pub(crate) fn are_apart(&self, one: StoredSpan<'_>, other: StoredSpan<'_>) -> bool {
+        self.ends[one.resource_id().index()] != self.ends[other.resource_id().index()]
+    }
+}
+
+/// The services whose instances send each other messages: a span has a parent, or a link, in another instance.
+fn clusters(store: &SpanStore, family: &Family, linked: &Lists<u32>, replicated: &BTreeSet<Sym>) -> BTreeSet<Sym> {
+    let mut clusters = BTreeSet::new();
+    for span in store.iter().filter(|span| replicated.contains(&span.service())) {
+        let linked = linked.of(span.index() as u32).iter().map(|&linked| linked as usize);
+        let mut senders = family.parent(span.index()).into_iter().chain(linked).map(|sender| store.span(sender));
+        if senders.any(|sender| sender.service() == span.service() && sender.process() != span.process()) {
+            clusters.insert(span.service());
+        }
+    }
+    clusters
+}

@@ -1,0 +1,68 @@
+//! What all traces together say about a system, and a part of them may not show.
+
+use super::Calls;
+use super::messages::Fastest;
+use super::parties::Party;
+use super::targets::Reached;
+use crate::calls::Operation;
+use crate::root_cause::add_all;
+use crate::store::{SpanStore, Sym};
+use serde::{Deserialize, Serialize};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Setting<T: Ord = String> {
+    pub processes: BTreeSet<Party<T>>,
+    pub clusters: BTreeSet<T>,
+    pub fastest: Fastest<T>,
+    pub reached: BTreeMap<Operation<T>, Reached<T>>,
+    /// Whether a sampler has stated its chances.
+    pub has_weights: bool,
+}
+
+impl<T: Ord> Setting<T> {
+    fn map<U: Ord>(self, of: impl Fn(T) -> U + Copy) -> Setting<U> {
+        Setting {
+            processes: self.processes.into_iter().map(|process| process.map(of)).collect(),
+            clusters: self.clusters.into_iter().map(of).collect(),
+            fastest: self.fastest.into_iter().map(|(way, ns)| (way.map(|end| end.map(of)), ns)).collect(),
+            reached: self.reached.into_iter().map(|(call, reached)| (call.map(of), reached.map(of))).collect(),
+            has_weights: self.has_weights,
+        }
+    }
+}
+
+impl Setting {
+    pub(crate) fn new(calls: &Calls<'_>) -> Self {
+        let setting = Setting {
+            processes: calls.parties.processes.clone(),
+            clusters: calls.parties.clusters.clone(),
+            fastest: calls.messages.fastest.clone(),
+            reached: calls.targets.by_operation.clone(),
+            has_weights: calls.has_weights(),
+        };
+        setting.map(|sym| calls.names.text(sym).to_owned())
+    }
+
+    pub(crate) fn merge(&mut self, other: Self) {
+        self.processes.extend(other.processes);
+        self.clusters.extend(other.clusters);
+        for (way, ns) in other.fastest {
+            self.fastest.entry(way).and_modify(|known| *known = ns.min(*known)).or_insert(ns);
+        }
+        add_all(&mut self.reached, other.reached, |call| call, Reached::merge);
+        self.has_weights |= other.has_weights;
+    }
+
+    /// With the symbols of a store, which gets the names that it lacks.
+    pub(crate) fn in_store(&self, store: &mut SpanStore) -> Setting<Sym> {
+        let texts = RefCell::new(Vec::new());
+        let numbered = self.clone().map(|text| {
+            texts.borrow_mut().push(text);
+            texts.borrow().len() - 1
+        });
+        let symbols = store.symbols(&texts.borrow().iter().map(String::as_str).collect::<Vec<_>>());
+        numbered.map(|number| symbols[number])
+    }
+}

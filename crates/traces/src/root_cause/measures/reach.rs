@@ -1,0 +1,126 @@
+//! Which points a visit reaches, and after which it ends.
+
+use super::point::{Point, Role};
+use crate::calls::Operation;
+use crate::root_cause::calls::{Calls, Step};
+use crate::root_cause::share::Share;
+use crate::store::{Any, StatusCode, StoredSpan, Sym};
+use foldhash::HashMap;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The spans that reached a point.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Reached {
+    /// How often the operation made no further call.
+    pub stops: Share,
+    /// The same by a short hash of the kind of request and the route: stops, and all spans.
+    pub variants: BTreeMap<u8, (u64, u64)>,
+    /// The number of preceding calls, and the sum of their durations.
+    pub calls: u64,
+    pub calls_ns: u64,
+    /// How many of them went to another service without a client span.
+    pub direct: u64,
+    pub role: Role,
+    /// How many of the stops have a code or status for success, and how many follow a response of a cache.
+    pub succeeded: u64,
+    pub after_cache: u64,
+}
+
+/// A point that a span reached.
+pub(crate) struct Reach<'a> {
+    pub point: Point<Sym>,
+    /// The call before it, or the span itself.
+    span: StoredSpan<'a>,
+    role: Role,
+    /// Whether no call follows.
+    pub is_last: bool,
+    /// Whether that says nothing about the span.
+    pub is_excused: bool,
+}
+
+/// The points that a span reached.
+pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>) -> Vec<Reach<'a>> {
+    let (role, span, mut all) = (Role::of(step.span), step.span, Vec::with_capacity(step.children.len() + 1));
+    let mut add = |of: Operation, role: Role, span: StoredSpan<'a>, made: &mut dyn Iterator<Item = StoredSpan<'a>>| {
+        all.push(Reach { point: Point { of, after: [Sym::EMPTY; 2] }, span, role, is_last: false, is_excused: false });
+        for call in made {
+            // Without a client span between them, the child itself is the callee.
+            let callee = calls.callee(call).filter(|_| !calls.parties.are_apart(call, span));
+            let after = [callee.unwrap_or(call).service(), calls.names.work(call)];
+            all.push(Reach { point: Point { of, after }, span: call, role, is_last: false, is_excused: false });
+        }
+        let last = all.len() - 1;
+        all[last].is_last = true;
+        all[last].is_excused = has_reason(calls, step);
+    };
+    let mut children = step.children.iter().copied();
+    match role {
+        Role::Call => {
+            add(step.operation, role, span, &mut children.filter(|child| child.resource_id() != span.resource_id()));
+        }
+        Role::Message => add(step.operation, role, span, &mut calls.messages.handler(span).or(step.callee).into_iter()),
+        Role::Visit | Role::Inner => add(step.operation, role, span, &mut children),
+    }
+    let is_opaque = || !calls.account.is_origin(span) && !declares_success(calls, span);
+    if role == Role::Visit && step.children.is_empty() && is_opaque() {
+        for inner in calls.with_inner_spans(span) {
+            let mut parts: Vec<_> =
+                calls.all_spans.children_of(inner).filter(|part| !calls.failures.is_echo(*part)).collect();
+            parts.sort_by_key(|part| part.start());
+            let of = Operation { service: span.service(), name: calls.names.work(inner), peer: span.service() };
+            add(of, Role::Inner, inner, &mut parts.into_iter());
+        }
+    }
+    all
+}
+
+/// Whether a span failed because of a call, was cancelled, found nothing to do, or is a call that failed, which `failures` counts.
+fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
+    let (account, span) = (calls.account, step.span);
+    let is_unsent = || step.children.iter().chain([&span]).any(|span| account.carries_error(*span));
+    account.carries_error(span) && account.because(span).is_some()
+        || account.is_interrupted(span)
+        || step.children.last().is_some_and(|last| account.is_idle(*last))
+        || Role::of(span) != Role::Visit && is_unsent()
+}
+
+/// Whether a span says that it succeeded, and does not only lack an error.
+fn declares_success(calls: &Calls<'_>, span: StoredSpan<'_>) -> bool {
+    let is_success = |code: Any| match calls.store.integer(code) {
+        Some(code) => code == 0 || (100..400).contains(&code),
+        None => matches!(code, Any::Str(code) if calls.store.text(code) == "OK"),
+    };
+    let mut codes = calls.failures.codes().filter_map(|key| span.attribute(key));
+    !calls.account.is_origin(span)
+        && !span.has_failed()
+        && codes.next().map_or(span.status() == StatusCode::Ok, is_success)
+}
+
+pub(crate) fn add<'a>(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'a>, step: &Step<'a>) {
+    let variant = (u64::from(step.request.kind) ^ calls.requests.kinds.route(step.span).rotate_left(8)) as u8;
+    for Reach { point, span, role, is_last, is_excused } in reached(calls, step) {
+        let reached = points.entry(point).or_default();
+        reached.role = reached.role.max(role);
+        reached.direct += u64::from(step.calls_directly() && span.service() != step.operation.service);
+        reached.calls += 1;
+        reached.calls_ns = reached.calls_ns.saturating_add(span.duration());
+        if is_excused {
+            continue;
+        }
+        reached.stops.add(step.request, step.span, is_last);
+        reached.add_variant(variant, (u64::from(is_last), 1));
+        if is_last {
+            let is_sound = [span, step.span].iter().all(|span| !calls.account.carries_error(*span));
+            reached.succeeded += u64::from(declares_success(calls, step.span));
+            reached.after_cache += u64::from(is_sound && calls.databases.is_key_value_store(span));
+        }
+    }
+}
+
+impl Reached {
+    pub(crate) fn add_variant(&mut self, variant: u8, (stops, spans): (u64, u64)) {
+        let known = self.variants.entry(variant).or_default();
+        *known = (known.0 + stops, known.1 + spans);
+    }
+}

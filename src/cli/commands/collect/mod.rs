@@ -1,0 +1,368 @@
+//! `causet collect`: receives traces until it is stopped.
+
+mod settings;
+
+use crate::cli::args::{Configuration, Global};
+use crate::cli::ids::Ids;
+use crate::cli::{limits, notes, output};
+use crate::collect::{
+    Addresses, ClusterConsistency, ClusterOptions, CollectOptions, Collector, Durability, Publish, Route, StoreOptions,
+    TlsOptions,
+};
+use crate::config::Loaded;
+use crate::detect::Settings;
+use crate::external::ModelProgram;
+use crate::gate::rules;
+use crate::outcome::InputError;
+use crate::pipeline::{CheckOptions, Plan};
+use crate::registry::no_such;
+use crate::report::{news, news_as_json};
+use crate::units::{duration, size};
+use std::ffi::OsString;
+use std::net::{IpAddr, SocketAddr};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Examples:
+  causet collect --store data
+  causet analyze data
+  OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:4317 my-service
+  causet collect --store data --listen 0.0.0.0 --secret-file token --keep 7d
+
+Senders use OTLP over gRPC or HTTP. Without --listen, only this computer can connect.
+Without --store, traces are received but not stored.")]
+pub(in crate::cli) struct Arguments {
+    /// Folder for the traces; every verb reads it, also while it is written
+    #[arg(long, value_name = "FOLDER")]
+    store: Option<PathBuf>,
+    /// Address for all services, or one of them, such as 0.0.0.0 or http=127.0.0.1:8080; repeatable
+    /// [default: grpc=127.0.0.1:4317 http=127.0.0.1:4318 page=127.0.0.1:4319]
+    #[arg(long, value_name = "[SERVICE=]ADDRESS[:PORT]", value_parser = listen)]
+    listen: Vec<Listen>,
+    /// When a request is acknowledged: once its traces are in memory, with the operating system, or on the disk
+    #[arg(long, value_enum, default_value_t = When::Os, value_name = "WHERE")]
+    durability: When,
+    /// Delete traces that are older than this, such as 12h or 7d
+    #[arg(long, value_name = "DURATION", value_parser = duration)]
+    keep: Option<Duration>,
+    /// Delete the oldest traces above this total size, such as 10GB
+    #[arg(long, value_name = "SIZE", value_parser = size)]
+    keep_size: Option<u64>,
+    /// Largest request, compressed and decompressed
+    #[arg(long, value_name = "SIZE", value_parser = size, default_value = "64MiB")]
+    max_request: u64,
+    /// Time for a whole request to arrive; after it, the sender is asked to try again
+    #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "30s")]
+    upload_timeout: Duration,
+    /// File with the secret that senders must have as their bearer token; it is also the password of the page
+    #[arg(long = "secret-file", alias = "token-file", value_name = "PATH")]
+    token_file: Option<PathBuf>,
+    /// Let web pages of this origin send traces, such as https://shop.example; repeatable
+    #[arg(long, value_name = "ORIGIN")]
+    allow_origin: Vec<String>,
+    /// Accept requests for this name, such as traces.example or *.example, besides IP addresses and localhost; repeatable
+    #[arg(long, value_name = "HOST", value_delimiter = ',')]
+    allow_host: Vec<String>,
+    /// Certificate for TLS on all ports, in PEM format, followed by its issuers
+    #[arg(long, value_name = "PATH", requires = "tls_key")]
+    tls_cert: Option<PathBuf>,
+    /// Private key of the certificate
+    #[arg(long, value_name = "PATH", requires = "tls_cert")]
+    tls_key: Option<PathBuf>,
+    /// Issuers of client certificates; every client must then have one
+    #[arg(long, value_name = "PATH", requires = "tls_cert")]
+    tls_client_ca: Option<PathBuf>,
+    #[command(flatten)]
+    live: Judging,
+    #[command(flatten)]
+    sharing: Sharing,
+    #[command(flatten)]
+    configuration: Configuration,
+}
+
+/// What is judged while traces arrive.
+#[derive(Clone, Debug, clap::Args)]
+#[command(next_help_heading = "Live analysis")]
+struct Judging {
+    /// Check the operations in spans for this property, such as linearizable; repeatable
+    /// [default: the checks without inputs in causet.toml]
+    #[arg(long = "property", alias = "check", value_name = "ID")]
+    #[arg(value_parser = Ids::Of(&["properties"]), hide_possible_values = true)]
+    check: Vec<String>,
+    /// Model of the objects, such as kv [default: inferred from the operations]
+    #[arg(long, value_name = "ID", value_parser = Ids::Of(&["models"]), hide_possible_values = true, requires = "check")]
+    model: Option<String>,
+    /// Wait this long for late spans before a trace is judged: exporters send them in batches
+    #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "10s")]
+    max_delay: Duration,
+    /// Format of violations and findings on standard output
+    #[arg(long, value_enum, default_value_t = Stream::Text, value_name = "FORMAT")]
+    report: Stream,
+}
+
+/// Several instances that share the load. All of them get the same settings, except for --id.
+#[derive(Clone, Debug, clap::Args)]
+#[command(next_help_heading = "Several instances")]
+struct Sharing {
+    /// Addresses for OTLP/HTTP of all instances, in the same order on each
+    #[arg(
+        long = "cluster",
+        alias = "peers",
+        value_name = "HOST:PORT",
+        value_delimiter = ',',
+        requires = "own_address"
+    )]
+    peers: Vec<String>,
+    /// This instance, as it is called in --cluster
+    #[arg(long = "id", alias = "own-address", value_name = "HOST:PORT", requires = "peers")]
+    own_address: Option<String>,
+    /// What decides which instance stores and judges a span
+    #[arg(long, value_enum, default_value_t = By::TraceId, value_name = "BY", requires = "peers")]
+    route: By,
+    /// What to do with spans of other instances
+    #[arg(long, value_enum, default_value_t = Misrouted::Forward, value_name = "HOW", requires = "peers")]
+    misrouted: Misrouted,
+    /// How many instances store each span
+    #[arg(long, value_name = "N", default_value_t = 1, requires = "peers")]
+    replicas: usize,
+    /// How many of them must have stored it before it is acknowledged [default: a majority]
+    #[arg(long, value_name = "N", requires = "peers")]
+    quorum: Option<usize>,
+    /// Whether a majority must have every acknowledged span
+    #[arg(long, value_enum, default_value_t = Promise::Strong, value_name = "HOW", requires = "peers")]
+    consistency: Promise,
+    /// Issuers (CA) of the other instances' certificates, in PEM format [default: those in --tls-cert]
+    #[arg(long, value_name = "PATH", requires_all = ["peers", "tls_cert"])]
+    tls_peer_ca: Option<PathBuf>,
+    /// Client certificate for instances that have --tls-client-ca [default: --tls-cert]
+    #[arg(long, value_name = "PATH", requires_all = ["peers", "tls_cert", "tls_peer_key"])]
+    tls_peer_cert: Option<PathBuf>,
+    /// Private key of that certificate
+    #[arg(long, value_name = "PATH", requires = "tls_peer_cert")]
+    tls_peer_key: Option<PathBuf>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum By {
+    /// Traces stay together
+    TraceId,
+    /// The operations and spans of a service stay together
+    Service,
+    /// Spans that start within the same hour stay together
+    Time,
+    /// By trace id; a new instance takes over few traces
+    ConsistentHash,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum Misrouted {
+    /// Send them to their instance
+    Forward,
+    /// Reject them, and tell the sender where they belong
+    Refuse,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum Promise {
+    /// The quorum must be a majority
+    Strong,
+    /// Any quorum
+    Eventual,
+}
+
+impl Sharing {
+    fn cluster(&self) -> Option<ClusterOptions> {
+        Some(ClusterOptions {
+            peers: self.peers.clone(),
+            own: self.own_address.clone()?,
+            route: match self.route {
+                By::TraceId => Route::TraceId,
+                By::Service => Route::Service,
+                By::Time => Route::Time,
+                By::ConsistentHash => Route::ConsistentHash,
+            },
+            replicas: self.replicas,
+            quorum: self.quorum.unwrap_or(self.replicas / 2 + 1),
+            consistency: match self.consistency {
+                Promise::Strong => ClusterConsistency::Strong,
+                Promise::Eventual => ClusterConsistency::Eventual,
+            },
+            refuses: self.misrouted == Misrouted::Refuse,
+        })
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum Stream {
+    /// A line for each
+    Text,
+    /// A JSON object for each: `result` and `finding` as in `causet check --report ndjson`, `error` and `root-cause`
+    Ndjson,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum When {
+    /// A crash of causet loses the last traces
+    Memory,
+    /// Traces survive a crash of causet
+    Os,
+    /// Traces survive a power failure
+    Disk,
+}
+
+/// A service by name, or all; a host, and a port.
+type Listen = (Option<&'static str>, IpAddr, Option<u16>);
+
+const SERVICES: [&str; 3] = ["grpc", "http", "page"];
+
+fn listen(text: &str) -> Result<Listen, String> {
+    let (service, address) = match text.split_once('=') {
+        None => (None, text),
+        Some((name, address)) => {
+            let known = SERVICES.into_iter().find(|known| *known == name);
+            (Some(known.ok_or_else(|| no_such("service", name, SERVICES))?), address)
+        }
+    };
+    if let Ok(host) = address.parse() {
+        return Ok((service, host, None));
+    }
+    match (address.parse::<SocketAddr>(), service) {
+        (Ok(address), Some(_)) => Ok((service, address.ip(), Some(address.port()))),
+        (Ok(_), None) => Err(format!("which service has this port? For example grpc={address}")),
+        (Err(_), _) => Err("expected an IP address, such as 0.0.0.0 or [::1]:4317".to_owned()),
+    }
+}
+
+fn addresses(listen: &[Listen]) -> Addresses {
+    let mut addresses = CollectOptions::default().addresses;
+    for (service, host, port) in listen {
+        for (name, address) in SERVICES.into_iter().zip([&mut addresses.grpc, &mut addresses.http, &mut addresses.page])
+        {
+            if service.is_none_or(|service| service == name) {
+                address.set_ip(*host);
+                address.set_port(port.unwrap_or(address.port()));
+            }
+        }
+    }
+    addresses
+}
+
+pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
+    let loaded = args.configuration.load().map_err(|error| error.to_string())?;
+    let given: Vec<OsString> = std::env::args_os().skip_while(|word| word != "collect").skip(1).collect();
+    match &loaded {
+        Some(loaded) if !loaded.config.collect.is_empty() => {
+            serve(&settings::complete(loaded, &given)?, global, Some(loaded))
+        }
+        loaded => serve(args, global, loaded.as_ref()),
+    }
+}
+
+fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<Collector, String> {
+    if args.store.is_none() && (args.keep.is_some() || args.keep_size.is_some() || args.durability != When::Os) {
+        return Err("--durability, --keep and --keep-size need --store FOLDER".to_owned());
+    }
+    let store = args.store.as_ref().map(|folder| StoreOptions {
+        durability: match args.durability {
+            When::Memory => Durability::Memory,
+            When::Os => Durability::Os,
+            When::Disk => Durability::Disk,
+        },
+        keep_age: args.keep,
+        keep_bytes: args.keep_size,
+        ..StoreOptions::new(folder)
+    });
+    let defaults = CollectOptions::default();
+    let (checks, thresholds) = questions(args, loaded)?;
+    let mut collector = Collector::new(CollectOptions {
+        addresses: addresses(&args.listen),
+        store,
+        largest_request: usize::try_from(args.max_request).unwrap_or(usize::MAX),
+        memory: global.max_memory.unwrap_or(defaults.memory),
+        token: args.token_file.as_ref().map(token).transpose()?,
+        origins: args.allow_origin.clone(),
+        tls: args.tls_cert.clone().zip(args.tls_key.clone()).map(|(certificate, key)| TlsOptions {
+            certificate,
+            key,
+            clients: args.tls_client_ca.clone(),
+        }),
+        cluster: args.sharing.cluster(),
+        checks,
+        thresholds,
+        delay: args.live.max_delay,
+    });
+    collector.hosts.clone_from(&args.allow_host);
+    collector.upload_timeout = args.upload_timeout;
+    collector.peer_issuers.clone_from(&args.sharing.tls_peer_ca);
+    collector.peer_identity = args.sharing.tls_peer_cert.clone().zip(args.sharing.tls_peer_key.clone());
+    Ok(collector)
+}
+
+fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u8, String> {
+    let collector = collector(args, global, loaded)?;
+    let stream = args.live.report;
+    let publish: Publish = Arc::new(move |report| {
+        let _ = output::print(&if stream == Stream::Ndjson { news_as_json(report) } else { news(report) });
+    });
+    limits::serve(global, |context| {
+        #[cfg(unix)]
+        limits::end_with_sigterm(context)?;
+        collector.run(context, &publish, |addresses| {
+            if !global.quiet {
+                let stored = args.store.as_ref().map_or_else(
+                    || "traces are not stored; --store FOLDER keeps them".to_owned(),
+                    |folder| format!("storing traces in {}", folder.display()),
+                );
+                let Addresses { grpc, http, page } = addresses;
+                let scheme = if args.tls_cert.is_some() { "https" } else { "http" };
+                notes::note_formatted(&format!(
+                    "OTLP/gRPC on {grpc}\nOTLP/HTTP on {scheme}://{http}\nlive page {scheme}://{page}\n{stored}"
+                ));
+            }
+        })
+    })?;
+    Ok(0)
+}
+
+/// What to check operations for, and the thresholds of detectors: from the flags, or else from causet.toml.
+fn questions(args: &Arguments, loaded: Option<&Loaded>) -> Result<(Vec<CheckOptions>, Settings), String> {
+    // A file with only [collect] gives a gate nothing to do, but is enough here.
+    let has_questions = |Loaded { config, .. }: &&Loaded| !config.checks.is_empty() || config.analyze.is_some();
+    let plan = loaded.filter(has_questions).cloned().map(Plan::new).transpose();
+    let lines = |errors: Vec<InputError>| errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
+    let plan = plan.map_err(lines)?;
+    let thresholds = plan.as_ref().map(|plan| plan.thresholds.clone()).unwrap_or_default();
+    let Judging { check: properties, model, .. } = &args.live;
+    let is_live_program =
+        |loaded: &Loaded, at: usize| loaded.config.checks[at].inputs.is_empty() && loaded.program(at).is_some();
+    let has_program = |loaded: &Loaded| (0..loaded.config.checks.len()).any(|at| is_live_program(loaded, at));
+    if model.as_deref().is_some_and(ModelProgram::is_python) || properties.is_empty() && loaded.is_some_and(has_program)
+    {
+        return Err(
+            "the live check begins in the middle of a history, so it has only the built-in models; collect with \
+                    --store, and check the store with `causet check STORE --model FILE.py` or `causet gate`"
+                .to_owned(),
+        );
+    }
+    if !properties.is_empty() {
+        let rules = loaded.map(rules::rules).transpose().map_err(lines)?.unwrap_or_default();
+        let (properties, model, rules) = (properties.clone(), model.clone(), Arc::new(rules));
+        let options = CheckOptions { properties, model, rules, ..CheckOptions::default() };
+        options.validate()?;
+        return Ok((vec![options], thresholds));
+    }
+    // Checks with inputs of their own are about files.
+    let checks = plan.iter().flat_map(|plan| plan.checks.iter().zip(&plan.loaded.config.checks));
+    let checks = checks.filter(|(_, check)| check.inputs.is_empty()).map(|(options, _)| options.clone());
+    Ok((checks.collect(), thresholds))
+}
+
+fn token(path: &PathBuf) -> Result<String, String> {
+    let text = std::fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))?;
+    match text.trim() {
+        "" => Err(format!("{}: the token is empty", path.display())),
+        token => Ok(token.to_owned()),
+    }
+}

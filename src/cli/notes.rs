@@ -1,0 +1,28 @@
+//! Notes on standard error.
+
+use crate::report::{self, Syntax};
+use std::io::Write;
+
+/// A text as it is printed: without colors if they are not wanted, and without passwords and workflow commands.
+pub(super) fn printed(text: &str, syntax: Syntax, color: anstream::ColorChoice) -> String {
+    let text = match color {
+        anstream::ColorChoice::Never => anstream::adapter::strip_str(text).to_string(),
+        _ => text.to_owned(),
+    };
+    report::inert(&super::passwords::hidden(text), syntax).into_owned()
+}
+
+/// Writes a line to standard error, without characters that control a terminal or begin another line.
+pub(super) fn note(text: &str) {
+    // A password may have such a character.
+    let mut line = super::passwords::hidden(text.to_owned());
+    report::tame(&mut line);
+    note_formatted(&line);
+}
+
+/// Writes a text with its own lines and colors to standard error. Errors are ignored, whereas `eprintln!` would panic.
+pub(super) fn note_formatted(text: &str) {
+    let mut err = anstream::stderr().lock();
+    let text = printed(text, Syntax::Text, err.current_choice());
+    let _ = writeln!(err, "{text}");
+}

@@ -1,0 +1,55 @@
+//! The topics of the reference: pages of `docs/reference/` that `causet explain` prints too.
+
+/// A page of Markdown whose first line is its title.
+pub(super) struct Topic {
+    pub id: &'static str,
+    pub text: &'static str,
+}
+
+macro_rules! topic {
+    ($id:literal) => {
+        Topic { id: $id, text: include_str!(concat!("../../docs/reference/", $id, ".md")) }
+    };
+}
+
+pub(super) static ALL: &[Topic] = &[
+    topic!("backends"),
+    topic!("blame"),
+    topic!("causal-order"),
+    topic!("cause-search"),
+    topic!("cluster-file"),
+    topic!("collector-requests"),
+    topic!("collector-store"),
+    topic!("comparisons"),
+    topic!("connections"),
+    topic!("coverage"),
+    topic!("etcd-robustness"),
+    topic!("hard-histories"),
+    topic!("html-limits"),
+    topic!("jepsen"),
+    topic!("live-analysis"),
+    topic!("logs"),
+    topic!("maelstrom-details"),
+    topic!("mechanisms"),
+    topic!("model-protocol"),
+    topic!("power-loss"),
+    topic!("probe-details"),
+    topic!("python-models"),
+    topic!("query-rules"),
+    topic!("recorders"),
+    topic!("repairs"),
+    topic!("results"),
+    topic!("run-details"),
+    topic!("schedules"),
+    topic!("selections"),
+    topic!("serve-commands"),
+    topic!("serve-data"),
+    topic!("size-limits"),
+    topic!("span-tables"),
+    topic!("spark-details"),
+    topic!("text-inputs"),
+    topic!("trace-terms"),
+    topic!("undecided-spans"),
+    topic!("upgrading"),
+    topic!("why-inputs"),
+];

@@ -1,0 +1,87 @@
+//! Stress tests: experiments in which the seed chooses everything.
+
+use super::experiment::{Experiment, FaultChoice, FaultStyle, RARE, swarm};
+use super::witness;
+use crate::node::{Allowed, Mutant, Random, System};
+use crate::sim::SECOND;
+use crate::sim::faults::{self, Fault};
+
+impl Experiment {
+    /// A stress test: the seed chooses the size of the cluster, the load, the workload, the options and many faults.
+    /// Every second run has the options without which the known bug may have no effect.
+    pub fn hard(system: &'static dyn System, seed: u64, mutant: Option<&'static Mutant>) -> Self {
+        let about = system.about();
+        let mut random = Random::stream(seed, "hard");
+        let mut kinds = swarm(system, seed);
+        for (fault, amount) in kinds.clone() {
+            (0..random.below(3)).for_each(|_| kinds.push((fault, amount)));
+        }
+        // One third of the seeds each: a swarm of faults, ambushes with few other faults, or both.
+        let style = random.below(3);
+        if style == 1 {
+            kinds.truncate(random.below(2) as usize);
+        }
+        if style > 0
+            && random.chance(0.2)
+            && about.tolerates.contains(&"membership")
+            && let Some(fault) = faults::by_id("membership")
+        {
+            kinds.push((fault, fault.knob.default));
+        }
+        let mut rare = Random::stream(seed, "rare faults");
+        let others: Vec<&&'static Fault> = faults::ALL
+            .iter()
+            .filter(|fault| RARE.contains(&fault.entry.id) && about.tolerates.contains(&fault.entry.id))
+            .collect();
+        if rare.chance(0.3)
+            && let Some(fault) = rare.pick(&others)
+        {
+            kinds.push((**fault, fault.knob.default));
+        }
+        // Other intervals and timeouts don't reveal bugs.
+        let knobs = about.options.iter().filter(|knob| !matches!(knob.allowed, Allowed::Time(..)));
+        let options = knobs.filter_map(|knob| {
+            let value = random.pick(knob.tries)?;
+            random.chance(0.6).then(|| (knob.name.to_owned(), (*value).to_owned()))
+        });
+        let mut options: Vec<(String, String)> = options.collect();
+        if let Some(mutant) = mutant
+            && seed.is_multiple_of(2)
+        {
+            let needed = witness::options(mutant);
+            options.retain(|(name, _)| needed.iter().all(|(other, _)| other != name));
+            options.extend(needed);
+        }
+        let burst = *random.pick(&[1, 1, 10, 40]).unwrap_or(&1);
+        let faults = if style == 0 { FaultStyle::Plain } else { FaultStyle::Ambushes };
+        let experiment = Self {
+            mutant,
+            servers: *random.pick(&[3, 3, 4, about.servers]).unwrap_or(&3),
+            clients: random.between(2, if burst > 1 { 5 } else { 8 }) as u16,
+            // Many concurrent operations are expensive for the checker too.
+            operations: random.between(100, 500) / if burst > 1 { 3 } else { 1 },
+            burst,
+            keys: random.between(1, 3),
+            workload: random.pick(about.workloads).unwrap_or(&about.workloads[0]),
+            active_ns: random.between(2, 10) * SECOND / 2,
+            faults: FaultChoice::Drawn(kinds, faults),
+            options,
+            ..Self::new(system, seed)
+        };
+        let mut random = Random::stream(seed, "dense style");
+        if random.chance(0.3) { experiment.dense(&mut random) } else { experiment }
+    }
+
+    /// Replaces the faults by many short ones, and uses bursts of operations, so that some operations are concurrent.
+    fn dense(self, random: &mut Random) -> Self {
+        Self {
+            clients: random.between(4, 10) as u16,
+            operations: random.between(200, 500),
+            burst: *random.pick(&[1, 10, 10, 40]).unwrap_or(&1),
+            keys: random.between(2, 5),
+            active_ns: random.between(4, 8) * SECOND / 2,
+            faults: FaultChoice::Drawn(Vec::new(), FaultStyle::Dense),
+            ..self
+        }
+    }
+}
