@@ -7,7 +7,7 @@
 #[macro_use]
 extern crate causet_report;
 
-#[cfg(any(target_os = "linux", feature = "probe"))]
+#[cfg(target_os = "linux")]
 mod addresses;
 #[doc(hidden)]
 pub mod disk;

@@ -89,14 +89,14 @@ fn failure(folder: &str, error: &io::Error) -> String {
 }
 
 pub(crate) struct LocalEngine<'a> {
-    pub worker: Worker<'a>,
-    pub inputs: &'a Inputs,
-    pub context: &'a Context,
-    pub folder: &'a Path,
+    pub(super) worker: Worker<'a>,
+    pub(super) inputs: &'a Inputs,
+    pub(super) context: &'a Context,
+    pub(super) folder: &'a Path,
     pub(super) scale: Scale,
-    pub shuffles: Vec<Shuffle>,
-    pub logs: Mutex<WaitingLogs>,
-    pub rounds: Cell<usize>,
+    pub(super) shuffles: Vec<Shuffle>,
+    pub(super) logs: Mutex<WaitingLogs>,
+    pub(super) rounds: Cell<usize>,
 }
 
 impl LocalEngine<'_> {

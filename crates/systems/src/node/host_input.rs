@@ -16,7 +16,7 @@ pub enum HostInput {
     Message(Parcel),
     /// The time of a timer has come. The host ignores it if the timer has been canceled or set again, with another number.
     Timer { timer: Timer, number: u64 },
-    /// A client calls an operation, as this process of the history; see [`Host::call`].
+    /// A client calls an operation, as this process of the history; see `Host::call`.
     Invoke { operation: ClientOperation, process: String },
     /// Everything up to this barrier is durable.
     Durable(Barrier),

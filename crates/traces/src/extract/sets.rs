@@ -20,7 +20,7 @@ pub struct RuleText {
     pub kind: Option<String>,
     /// Keys (alternatives separated by `|`) and globs for their values.
     pub attributes: Vec<(String, String)>,
-    /// See [`TEMPLATES`].
+    /// See [`TEMPLATES`](super::rules::TEMPLATES).
     pub templates: [Option<String>; 6],
 }
 

@@ -56,12 +56,12 @@ impl ReadPosition {
         Some((unit, self.0 & MAX_NUMBER))
     }
 
-    /// Index of the input in [`SpanStore::inputs`].
+    /// Index of the input in [`SpanStore::inputs`](super::SpanStore::inputs).
     pub fn input(self) -> Option<usize> {
         ((self.0 >> NUMBER_BITS & MAX_INPUT) as usize).checked_sub(1)
     }
 
-    /// This position in the input with the given index in [`SpanStore::inputs`].
+    /// This position in the input with the given index in [`SpanStore::inputs`](super::SpanStore::inputs).
     pub fn in_input(self, input: usize) -> Self {
         Self(self.0 & !(MAX_INPUT << NUMBER_BITS)).moved(0, input + 1)
     }
