@@ -319,10 +319,10 @@ impl Teller<'_> {
             0 if replied.is_empty() => format!("; {hedge}no other server confirmed it"),
             0 => too,
             count if count + 1 >= servers || !replied.is_empty() => {
-                format!("; {} may have confirmed it{too}", self.names(&others))
+                format!("; it heard from {} before it answered{too}", self.names(&others))
             }
             count => format!(
-                "; {hedge}only {} may have confirmed it ({} of {servers} active servers)",
+                "; {hedge}it heard only from {} before it answered ({} of {servers} active servers)",
                 self.names(&others),
                 count + 1
             ),

@@ -53,6 +53,8 @@ class Cluster:
         # Both executors take part from the first task on, and a dead one is not waited for.
         settings += ["spark.cores.max=2", "spark.scheduler.minRegisteredResourcesRatio=1"]
         settings += ["spark.scheduler.maxRegisteredResourcesWaitingTime=600s", "spark.shuffle.io.maxRetries=0"]
+        # Executors on one host would read each other's files, also those of a dead one.
+        settings += ["spark.shuffle.readHostLocalDisk=false"]
         options = [f"--master={self.url}", *(f"--conf={setting}" for setting in settings)]
         return [sys.executable, "-m", "causet.spark", *map(str, arguments), *options]
 

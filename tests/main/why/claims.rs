@@ -214,9 +214,9 @@ fn only_complete_events_prove_that_nobody_confirmed() {
         step.unwrap_or_else(|| panic!("{}", texts(&why))).to_owned()
     };
     assert_eq!(told(false, 0), "no other server confirmed it");
-    assert_eq!(told(true, 0), "n2 may have confirmed it");
+    assert_eq!(told(true, 0), "it heard from n2 before it answered");
     assert_eq!(told(true, 1), "as far as the traces show, no other server confirmed it");
-    assert_eq!(told(true, 2), "n2 may have confirmed it");
+    assert_eq!(told(true, 2), "it heard from n2 before it answered");
 }
 
 /// As in `causet run SYSTEM`: the caller asks n1, in whose process a client finds the server.
