@@ -239,7 +239,9 @@ def test_one_operation_at_the_end_can_forbid_the_split(tmp_path: Path, last: Jso
 
 def test_traces_are_not_checked_and_filters_are_not_ignored() -> None:
     assert "extracted from all traces" in error(split("check", INCIDENT))
-    assert "filters" in error(split("analyze", INCIDENT, "--service=rides"))
+    arguments = ["analyze", INCIDENT, "--service=rides", "--limit=0"]
+    assert_same_analysis(split(*arguments), embedded(*arguments))
+    assert "--trace-id" in error(split("analyze", INCIDENT, "--trace-id=e6256fa2"))
 
 
 def test_traces_beside_a_history_are_named_and_can_be_ignored(tmp_path: Path) -> None:

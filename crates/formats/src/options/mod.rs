@@ -32,7 +32,7 @@ pub struct ReadOptions {
     pub omits_logs: bool,
     /// Of Parquet files with an index, only these traces are read.
     #[doc(hidden)]
-    pub traces: Option<std::sync::Arc<super::traces::parquet::WantedTraces>>,
+    pub traces: Option<std::sync::Arc<spans::WantedTraces>>,
     /// What a field that nothing reads does to a verdict: `unknown-fields` in causet.toml.
     pub unknown_fields: UnknownFields,
     /// Fields that do not matter in any input, beside those in `ignore` of the mappings: `--ignore-field`.

@@ -23,7 +23,6 @@ mod program;
 mod switch;
 
 pub use namespaces::enter_namespaces;
-#[cfg(feature = "probe")]
 pub use node::act_as_init;
 
 use crate::disk::Disk;
