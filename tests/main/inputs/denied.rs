@@ -479,6 +479,9 @@ fn a_completion_may_lack_a_part_of_the_key_but_a_call_may_not() {
         (["[1 5] :table 0", "[1 5]", "[1 nil] :table 0", "[1 5]"], Answer::Holds),
         (["[1 5] :table 0", "[1 5]", "[1 nil] :table 0", "[1 nil]"], Answer::Violated),
         (["[1 5] :table 0", "[1 5]", "[1 nil] :table 1", "[1 nil]"], Answer::Holds),
+        // The parts that a completion does state contradict its call.
+        (["[1 5] :table 0", "[1 5]", "[1 nil] :table 0", "[2 5]"], Answer::Unknown),
+        (["[1 5] :table 0", "[1 5]", "[1 nil] :table 0", "5 :table 1"], Answer::Unknown),
         // The other table may have had that value from the start.
         (["[1 5] :table 0", "[1 5]", "[1 nil] :table 1", "[1 5]"], Answer::Unknown),
         (["5 :table 0", "5 :table 0", "nil :table 1", "5 :table 1"], Answer::Unknown),

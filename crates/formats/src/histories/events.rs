@@ -34,8 +34,8 @@ pub(super) struct Event {
 
 /// Builds a history from events; they must be pushed in history order.
 pub(super) struct Events {
-    /// The processes whose open call got a key of several parts.
-    pub(super) keyed: std::collections::BTreeSet<Option<Value>>,
+    /// By process: the parts of the key of its open call, if that has several.
+    pub(super) keyed: std::collections::BTreeMap<Option<Value>, Vec<Option<Value>>>,
     /// Whether values are `[key value]`; `None` until an event decides it.
     tuples: Option<bool>,
     /// Whether there was an invocation; a history of transactions may have only completions.

@@ -11,6 +11,7 @@ use crate::syntax::edn_forms::{Forms, Found};
 use crate::{Format, KeyMode, Reading, Source};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::OWN;
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 
@@ -52,7 +53,7 @@ pub(super) fn read_operations(
 pub(super) fn take_key(
     pairs: &mut Vec<(Value, Value)>,
     paths: &[String],
-    keyed: &mut std::collections::BTreeSet<Option<Value>>,
+    keyed: &mut BTreeMap<Option<Value>, Vec<Option<Value>>>,
 ) {
     let place = |pairs: &[(Value, Value)], path: &str| {
         pairs.iter().position(|(name, _)| name.as_str().is_some_and(|name| name.trim_start_matches(':') == path))
@@ -71,19 +72,22 @@ pub(super) fn take_key(
     });
     let is_whole = has_names && pair.is_some() == in_value;
     let process = place(pairs, "process").map(|at| pairs[at].1.clone());
-    let follows_keyed = keyed.remove(&process) && !is_call;
-    // Without all parts, a completion has the key of its call, and the fields of a call stay unread.
-    if !is_whole && !follows_keyed {
+    let of_call = keyed.remove(&process).filter(|_| !is_call);
+    // A completion takes the parts that it lacks from its call. The fields of a call that lacks one stay unread.
+    if !is_whole && of_call.is_none() {
         return;
     }
-    keyed.extend(is_call.then_some(process));
     let last = pair.map(|(at, key, value)| {
         pairs[at].1 = value;
         key
     });
     let names = further().map(String::as_str).chain(["key"]);
-    let parts: Vec<Value> = names.filter_map(|path| Some(pairs.remove(place(pairs, path)?).1)).chain(last).collect();
-    pairs.extend(is_whole.then(|| (Value::str(":key"), Value::list(parts))));
+    let mut parts: Vec<_> = names.map(|path| Some(pairs.remove(place(pairs, path)?).1)).chain([last]).collect();
+    for (part, called) in parts.iter_mut().zip(of_call.unwrap_or_default()) {
+        *part = part.take().or(called);
+    }
+    keyed.extend(is_call.then(|| (process, parts.clone())));
+    pairs.push((Value::str(":key"), Value::list(parts.into_iter().flatten().collect::<Vec<_>>())));
 }
 
 /// Whether the first bytes contain an operation map at a position where operations begin. Other formats may quote an

@@ -110,7 +110,7 @@ impl Mapper {
 
     /// Whether lines with causet's own names need no mapping.
     pub(super) fn is_own(&self) -> bool {
-        self.inferred.is_own && !self.is_literal && !self.inferred.mapping.counts_from_zero()
+        self.inferred.is_own && !self.is_literal
     }
 
     pub(super) fn says(&mut self, at_record: At, record: &Value) -> Result<Says<'static>, String> {
