@@ -1,4 +1,4 @@
-//! Finds the commit that `causet --version` names.
+//! Finds the commit that `causet --version` names, and what the linker can do.
 
 use std::path::Path;
 use std::process::Command;
@@ -29,7 +29,25 @@ fn packaged() -> Option<String> {
     Some(record.split_once("\"sha1\"")?.1.split('"').nth(1)?.to_owned())
 }
 
+/// Whether an empty program links with this argument. Linkers differ, even for one target.
+fn links_with(argument: &str) -> Option<bool> {
+    let variable = |name: &str| std::env::var(name).ok();
+    let source = Path::new(&variable("OUT_DIR")?).join("empty.rs");
+    std::fs::write(&source, "fn main() {}").ok()?;
+    let mut rustc = Command::new(variable("RUSTC")?);
+    rustc.arg(&source).args(["--out-dir", &variable("OUT_DIR")?, "--target", &variable("TARGET")?]);
+    rustc.args(variable("RUSTC_LINKER").map(|linker| format!("-Clinker={linker}")));
+    rustc.args(variable("CARGO_ENCODED_RUSTFLAGS")?.split_terminator('\x1f'));
+    Some(rustc.arg(format!("-Clink-arg={argument}")).output().ok()?.status.success())
+}
+
 fn main() {
+    // Each crate has copies of its own of the same generic functions.
+    let fold = "-Wl,--icf=all";
+    let is = |name: &str, value: &str| std::env::var(name).is_ok_and(|own| own == value);
+    if is("PROFILE", "release") && is("CARGO_CFG_TARGET_OS", "linux") && links_with(fold) == Some(true) {
+        println!("cargo::rustc-link-arg-bins={fold}");
+    }
     println!("cargo::rerun-if-env-changed=CAUSET_COMMIT");
     let stated = std::env::var("CAUSET_COMMIT").ok().filter(|commit| !commit.is_empty());
     let commit = stated.or_else(packaged).or_else(checked_out);
