@@ -8,33 +8,10 @@ use super::spans::{SpanColumns, SpanTraits};
 use super::{NewSpan, SpanStore, StoreBuilder};
 use foldhash::{HashMap, HashSet};
 
-/// Names the rules by which this build finds duplicates, defects and failures: a hash of their source, so that nobody can change
-/// a rule and forget its name. What was recorded under another name is not used.
+/// Names the rules by which this build finds duplicates, defects and failures. What was recorded under another name is not used,
+/// which makes queries on stored files slow. A test notices each change of their source.
 #[doc(hidden)]
-pub const OUTLINE_RULES: u64 = fnv1a(&[
-    include_bytes!("../calls/failure.rs"),
-    include_bytes!("../calls/protocols.rs"),
-    include_bytes!("duplicates.rs"),
-    include_bytes!("repair/ids.rs"),
-    include_bytes!("repair/mod.rs"),
-    include_bytes!("repair/parts.rs"),
-]);
-
-/// Line ends do not count, because a checkout may convert them.
-const fn fnv1a(mut sources: &[&[u8]]) -> u64 {
-    let mut hash: u64 = 0xcbf2_9ce4_8422_2325;
-    while let [first, others @ ..] = sources {
-        let mut bytes = *first;
-        while let [byte, rest @ ..] = bytes {
-            if *byte != b'\r' {
-                hash = (hash ^ *byte as u64).wrapping_mul(0x0000_0100_0000_01b3);
-            }
-            bytes = rest;
-        }
-        sources = others;
-    }
-    hash
-}
+pub const OUTLINE_RULES: u64 = 0xd758_c20b_ab0b_8e31;
 
 impl SpanStore {
     /// Whether no two spans have the same ids, nothing needs a repair, and no setting decides an outcome. O(spans).
@@ -128,5 +105,29 @@ impl OutlineBuilder {
         let (traces, traits) = (self.traces.items, self.traits.items);
         let (failed, undecided) = (failed.into(), fixedbitset::FixedBitSet::new().into());
         SpanStore { spans, traces, traits, failed, undecided, has_distinct_ids: true, ..shared.finish() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_rules_have_not_changed_unnoticed() {
+        let sources = [
+            include_str!("../calls/failure.rs"),
+            include_str!("../calls/protocols.rs"),
+            include_str!("duplicates.rs"),
+            include_str!("repair/ids.rs"),
+            include_str!("repair/mod.rs"),
+            include_str!("repair/parts.rs"),
+        ]
+        .concat();
+        // A checkout may convert line ends.
+        let bytes = sources.bytes().filter(|byte| *byte != b'\r');
+        let hash =
+            bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
+        assert!(
+            hash == 0xd758_c20b_ab0b_8e31,
+            "put {hash:#x} here; if any span is judged differently now, also into OUTLINE_RULES"
+        );
     }
 }
