@@ -50,7 +50,8 @@ impl ModelEntry {
     /// Whether `false` is no result of a function, and so can mean that it was refused. A `delete` returns `false` if there
     /// was nothing to delete.
     pub fn can_refuse(&self, name: &str) -> bool {
-        name != "delete" && self.function(name).is_some_and(|function| !function.has_result())
+        name != "delete"
+            && self.function(name).is_some_and(|function| !function.has_result() || self.id == "fenced-lock")
     }
 
     pub(crate) fn has_option(&self, name: &str) -> bool {

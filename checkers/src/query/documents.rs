@@ -52,7 +52,18 @@ impl Prepared<'_> {
             history.operations().iter().take_while(|_| !written.is_empty()).filter(|op| op.output != op.input);
         results.for_each(|op| remove_seen(&op.output, &mut unseen));
         let seen = written.iter().filter(|(_, value)| !unseen.contains(value));
-        let stored: BTreeSet<&str> = seen.flat_map(|(_, value)| names(value)).collect();
+        let mut stored: BTreeSet<&str> = seen.flat_map(|(_, value)| names(value)).collect();
+        // Items have no names, so a list that was read vouches for others only if the recorder writes nothing but lists.
+        let is_other_write = |(index, op): (usize, &Operation)| {
+            matches!(history.function(index), "put" | "write")
+                && !op.input.is_nil()
+                && self.written_document("put", op).is_none()
+        };
+        if unseen.iter().any(|value| value.as_list().is_some())
+            && history.operations().iter().enumerate().any(is_other_write)
+        {
+            stored.remove("*");
+        }
         let all = written.iter().rev().flat_map(|(index, value)| names(value).into_iter().map(|name| (name, *index)));
         all.filter(|(name, _)| !stored.contains(name)).collect()
     }

@@ -49,12 +49,15 @@ impl Recorded {
         let refuses: Vec<bool> = history.functions().iter().map(|name| may_refuse && entry.can_refuse(name)).collect();
         // The `add` of a set may have a result.
         let add = history.functions().find("add");
-        for (index, op) in (0..).zip(history.operations()).filter(|(_, op)| is_change(op) || Some(op.function) == add) {
+        for (index, op) in (0..)
+            .zip(history.operations())
+            .filter(|(_, op)| is_change(op) || refuses[op.function as usize] || Some(op.function) == add)
+        {
             writes_null[op.function as usize] |= op.status == Status::Ok && op.input.is_nil();
             match (op.status, &op.output) {
                 (Status::Info, _) if op.input.is_nil() && takes_value(op) => blank.push(index),
-                _ if !is_change(op) => {}
                 (Status::Ok, Value::Bool(false)) if refuses[op.function as usize] => recorded.refused.push(index),
+                _ if !is_change(op) => {}
                 (Status::Ok, output) if !is_acknowledgment(output) && *output != op.input => answered.push(index),
                 _ => {}
             }

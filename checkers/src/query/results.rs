@@ -329,7 +329,16 @@ impl<'a> Inquiry<'a> {
         }
         let is_value =
             |output: &Value| !is_acknowledgment(output) && output.as_bool().is_none() && flagged(output).is_none();
-        if all.clone().all(|(_, op)| is_value(&op.output))
+        // All conventions agree on a result that another operation has written.
+        let are_foreign = || {
+            let written = values(self.history.operations().iter().map(|op| (&op.key, &op.input)));
+            all.clone().all(|(_, op)| {
+                op.output != op.input && truth(&op.output).is_none() && written.contains(&(&op.key, &op.output))
+            })
+        };
+        if all.clone().next().is_some()
+            && all.clone().all(|(_, op)| is_value(&op.output))
+            && !are_foreign()
             && let Some((first, _)) = all.next().filter(|_| !self.found.is_tolerant)
         {
             let text = format!(

@@ -51,6 +51,8 @@ pub(super) fn mismatch(history: &History, model: &str, initial: &Value, checks_r
             continue;
         }
         written.insert(op.input.as_pair().filter(|_| name(op) == "cas").map_or(&op.input, |(_, new)| new));
+        // A priority queue may return the value without its priority.
+        written.extend(op.input.as_pair().filter(|_| model == "priority-queue").map(|(_, value)| value));
         written.extend(checks_results.then_some(&op.output));
     }
     written.remove(&Value::Nil);
@@ -92,8 +94,8 @@ fn marker(history: &History, read: u32) -> Doubt {
     let word = &history.operation(read).output;
     let text = format!(
         "nobody wrote that. If it says that the read gave up, set `status = \"output\"`, `output = \"output\"` and \
-         `words = {{ info = {word}, ok = \"*\" }}` in [history]; if it stands for no value, record null; if the store did \
-         return it, set the model option `results=unchecked`"
+         `words = {{ info = {word}, ok = \"*\" }}` in [history]; if it stands for no value, set `null = {word}` in its entry \
+         of `operations`; if the store did return it, set the model option `results=unchecked`"
     );
     Doubt::new(history, read, &text)
 }

@@ -12,9 +12,10 @@ use causet_checkers::history::History;
 
 /// Names in documents may be data, and as many as there are operations.
 const MAX_PARTS: usize = 20;
-const DOCUMENT_ADVICE: [&str; 2] = [
+const DOCUMENT_ADVICE: [&str; 3] = [
     "# no read returned such an input whole. If it has the arguments of the call, give `input` the path of the value,",
-    "# such as \"input.value\" or \"args.1\", and each condition a role. If it is stored as it is, `ignore` says so",
+    "# such as \"input.value\" or \"args.1\", and each condition a role. If it is stored as it is, `ignore` says so.",
+    "# The roles `if-absent` and `if-version` need the model `versioned-kv`",
 ];
 
 /// Why these fields allow no definite verdict, if so.

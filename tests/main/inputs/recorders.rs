@@ -196,3 +196,19 @@ fn different_values_never_become_one_without_a_word() {
         );
     }
 }
+
+#[test]
+fn the_styles_of_many_clients_have_their_verdicts_and_none_is_wrong_without_its_mapping() {
+    for style in fs::read_dir("testdata/styles").unwrap().map(|entry| entry.unwrap().path()) {
+        let options = fs::read_to_string(style.join("options")).unwrap();
+        for (code, verdict) in [(0, "holds"), (1, "violated")] {
+            let mut files =
+                fs::read_dir(&style).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
+            let file = files.find(|name| name.starts_with(verdict)).unwrap();
+            expect(&style, format!("check {file} {options}").trim_end(), code, &[]);
+            let mut bare = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
+            bare.current_dir(&style).args(["check", &file, "--no-config", "--unknown-fields", "deny"]);
+            assert_ne!(bare.output().unwrap().status.code(), Some(1 - code), "{style:?}: {file}");
+        }
+    }
+}

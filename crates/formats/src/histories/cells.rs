@@ -1,30 +1,53 @@
 //! Reads single fields of a record: as a value, as a text, or as an error.
 
 use super::events::brief;
-use crate::options::history::{HistoryMapping, Meaning, OneOrMore};
+use crate::options::history::{HistoryMapping, Meaning, OneOrMore, constant};
 use crate::text::names::{field, fields, word};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::is_unset;
 use causet_checkers::vocabulary::outcomes::NO_ERROR;
 
-/// The value of a field, or the list of several. A minus before the path negates a number.
+/// The value of a field, or the list of several.
 pub(super) fn value_at(record: &Value, paths: Option<&OneOrMore>) -> Option<Value> {
     match paths? {
-        OneOrMore::One(path) => match (field(record, path)?, path.starts_with('-')) {
-            (number, true) if fields(record).all(|(name, _)| name != path) => {
-                number.as_int()?.checked_neg().map(Value::Int)
-            }
-            (value, _) => Some(value.clone()),
-        },
+        OneOrMore::One(path) => one_value(record, path),
         OneOrMore::More(paths) if paths.is_empty() => Some(Value::Nil),
         OneOrMore::More(paths) => {
-            let values: Vec<Option<&Value>> = paths.iter().map(|path| field(record, path)).collect();
-            values
-                .iter()
-                .any(Option::is_some)
-                .then(|| Value::list(values.iter().map(|value| value.cloned().unwrap_or_default())))
+            // A call with fewer arguments is another form of its operation, and not one with null.
+            let is_in_list =
+                |path: &str| path.rsplit_once('.').and_then(|(list, _)| field(record, list)?.as_list()).is_some();
+            let last = paths.iter().rposition(|path| field(record, path).is_some() || !is_in_list(path))?;
+            if last == 0 && paths.len() > 1 {
+                return one_value(record, &paths[0]);
+            }
+            let values: Vec<Option<Value>> = paths[..=last].iter().map(|path| one_value(record, path)).collect();
+            values.iter().any(Option::is_some).then(|| Value::list(values.into_iter().map(Option::unwrap_or_default)))
         }
     }
+}
+
+/// A sign before the path applies to an integer, also in quotes. Other values stay, for the model to judge.
+fn one_value(record: &Value, path: &str) -> Option<Value> {
+    if let Some(number) = constant(path) {
+        return Some(Value::Int(number));
+    }
+    let value = field(record, path)?;
+    let has_sign = path.starts_with(['+', '-']) && fields(record).all(|(name, _)| name != path);
+    match has_sign.then(|| value.as_int().or_else(|| value.as_str()?.parse().ok())).flatten() {
+        Some(number) if path.starts_with('-') => number.checked_neg().map(Value::Int),
+        Some(number) => Some(Value::Int(number)),
+        None => Some(value.clone()),
+    }
+}
+
+/// The recorder's name of an operation: the words that a record has in the fields of `f`.
+pub(super) fn name_of(mapping: &HistoryMapping, record: &Value) -> Result<Option<String>, String> {
+    let paths = mapping.name_paths();
+    let Some(mut name) = text(record, paths.first(), "f")? else { return Ok(None) };
+    for path in paths.iter().skip(1).filter(|path| field(record, path).and_then(Value::as_str) != Some("")) {
+        name.extend(text(record, Some(path), "f")?.map(|word| format!(" {word}")));
+    }
+    Ok(Some(name))
 }
 
 /// A field that the mapping names; if it names none, the field with causet's own name, which the first records may lack.

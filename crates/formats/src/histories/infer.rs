@@ -2,7 +2,7 @@
 
 use super::advice::quoted;
 use crate::options::history::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
-use crate::text::names::{field, fields, plain_name, same_name, word};
+use crate::text::names::{field, fields, plain_name, same_name, word, words_of};
 use crate::text::times::{TimeUnit, magnitude, moment};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::{
@@ -14,7 +14,10 @@ use std::collections::BTreeSet;
 
 /// The unit that the name of a field with a time states.
 pub(super) fn stated_unit(path: &str) -> Option<TimeUnit> {
-    [TIME, CALL, RETURN, DURATION].iter().find_map(|names| TimeUnit::after(&plain_name(path), names))?
+    let (name, words) = (plain_name(path), words_of(path));
+    let stem = words.split_last().map(|(_, stem)| stem.concat()).filter(|stem| !stem.is_empty());
+    let usual = [TIME, CALL, RETURN, DURATION].iter().find_map(|names| TimeUnit::after(&name, names));
+    usual.or_else(|| TimeUnit::after(&name, &[&stem?]))?
 }
 
 /// Whether a name is one of these, or the first of them with a typo.
@@ -154,12 +157,14 @@ pub(super) fn infer(given: &HistoryMapping, ignored: &[String], records: &[Value
     let (mut assumptions, mut warnings) = (Vec::new(), Vec::new());
     let (before, had_key) = (sample.taken.len(), mapping.key.is_some());
     structure_and_times(&mut sample, &mut mapping);
+    mapping.f = mapping.f.take().or_else(|| function(&mut sample, &mapping));
     let has_structs = values(&mut sample, &mut mapping);
     if has_structs {
         porcupine(&sample, &mut mapping, &mut assumptions);
     }
+    let function = mapping.name_paths().first().cloned();
     let roles =
-        [&mapping.process, &mapping.f, &mapping.kind, &mapping.status, &mapping.time, &mapping.call, &mapping.ret];
+        [&mapping.process, &function, &mapping.kind, &mapping.status, &mapping.time, &mapping.call, &mapping.ret];
     let is_own_role = roles
         .iter()
         .zip(["process", "f", "type", "status", "time", "call", "return"])
@@ -210,9 +215,10 @@ fn guesses(
         let unit = unit.and_then(|unit| toml::Value::try_from(unit).ok()).unwrap_or_else(|| "ns".into());
         format!("time-unit = {unit}  # if calls and durations have this unit; otherwise add `duration-unit`")
     });
-    add(mapping.f.as_ref().filter(|_| given.operations.is_empty() && !mapping.operations.is_empty()), &|_| {
-        r#"operations = { 0 = "get", 1 = "put", 2 = "append" }  # if these are the operations"#.to_owned()
-    });
+    add(
+        mapping.name_paths().first().filter(|_| given.operations.is_empty() && !mapping.operations.is_empty()),
+        &|_| r#"operations = { 0 = "get", 1 = "put", 2 = "append" }  # if these are the operations"#.to_owned(),
+    );
     guesses
 }
 
@@ -283,16 +289,25 @@ fn structure_and_times(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) {
     };
     fill(&mut mapping.status, STATUS, &is_status);
     fill(&mut mapping.error, ERROR, &|_, _| true);
-    fill(&mut mapping.f, FUNCTION, &|sample, path| {
+}
+
+/// The field with the name of the operation. If there is no other, it may be one that also has a role, or is the status.
+fn function(sample: &mut Sample<'_>, mapping: &HistoryMapping) -> Option<OneOrMore> {
+    let is_name = |sample: &Sample<'_>, path: &str| {
         sample.values(path).all(|value| !matches!(value, Value::Map(_))) || path == "f"
-    });
+    };
+    let is_mapped = |sample: &Sample<'_>, path: &str| {
+        sample.values(path).filter_map(word).any(|name| mapping.operations.contains_key(&name))
+    };
+    let mut all = Sample { records: sample.records, taken: mapping.ignore.clone() };
+    sample.take(None, FUNCTION, is_name).or_else(|| all.take(None, FUNCTION, is_mapped)).map(OneOrMore::One)
 }
 
 /// The key, the input and the output. Returns whether they are in structs.
 fn values(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) -> bool {
-    let is_nested = mapping.f.as_ref().is_none_or(|path| path.contains('.'));
+    let is_nested = mapping.name_paths().first().is_none_or(|path| path.contains('.'));
     let request = sample.structure(STRUCTS, FUNCTION).filter(|_| is_nested);
-    let function = mapping.f.clone();
+    let function = mapping.name_paths().first().cloned();
     // Under another name than `input`, a list may be the arguments of a call, with the key among them.
     let is_value = |sample: &Sample<'_>, path: &str| {
         let takes_lists = |record: &Value| {
@@ -308,7 +323,7 @@ fn values(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) -> bool {
     };
     let response = request.as_ref().and_then(|_| sample.structure(&[OUTPUT, VALUE].concat(), VALUE));
     if let Some(request) = &request {
-        mapping.f = mapping.f.take().or_else(|| sample.take(Some(request), FUNCTION, any));
+        mapping.f = mapping.f.take().or_else(|| sample.take(Some(request), FUNCTION, any).map(OneOrMore::One));
         let are_words = |sample: &Sample<'_>, path: &str| {
             let is_word = |value: &Value| value.as_str().is_some_and(|word| mapping.meaning(word).is_some());
             sample.values(path).any(is_word)
@@ -350,7 +365,9 @@ fn porcupine(sample: &Sample<'_>, mapping: &mut HistoryMapping, assumptions: &mu
         let words = [(Meaning::Invoke, "false"), (Meaning::Return, "true")];
         mapping.words.extend(words.map(|(meaning, word)| (meaning, OneOrMore::One(word.to_owned()))));
     }
-    let Some(function) = mapping.f.as_ref().filter(|_| mapping.key.is_some() && mapping.operations.is_empty()) else {
+    let Some(function) =
+        mapping.name_paths().first().filter(|_| mapping.key.is_some() && mapping.operations.is_empty())
+    else {
         return;
     };
     if sample.values(function).all(|code| matches!(code, Value::Int(0..=2))) {

@@ -1,25 +1,27 @@
 //! Turns records with any names into events or complete operations, as a [`HistoryMapping`] says.
 
 use super::advice::{FIRST_VERSION, Guess, quoted};
-use super::cells::{at, is_error, is_zero, text, value_at};
+use super::cells::{at, is_error, is_zero, name_of, text, value_at};
 use super::clock::Clock;
-use super::events::{brief, without_results};
+use super::events::brief;
+use super::evidence::Evidence;
 use super::infer;
 use super::infer::Inferred;
 use super::jsonl_line::{Fields, Says};
 use super::kind::Kind;
 use super::refusal::Refusal;
-use super::roles::{Evidence, Leftovers, Roles};
+use super::roles::{Leftovers, Roles};
 use super::selectors::Selectors;
 use super::unused::{Further, Unused};
-use crate::options::history::{HistoryMapping, Meaning, OneOrMore, OperationMapping, Role};
+use super::values;
+use crate::options::history::{HistoryMapping, Meaning, OneOrMore, Role};
 use crate::outcome::Skip;
 use crate::stream::at::At;
 use crate::text::names::{covers, field, fields, plain_name, word};
 use crate::{KeyMode, Reading, Source};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::ERROR;
-use causet_checkers::vocabulary::operations::{DELETES, has_no_result, is_observation, reads_keys};
+use causet_checkers::vocabulary::operations::{has_no_result, is_observation};
 use causet_checkers::vocabulary::outcomes::{FAIL, NOT_OK, is_timeout};
 use foldhash::HashMap;
 use std::collections::BTreeMap;
@@ -56,11 +58,6 @@ struct Call {
     lane: usize,
     /// The recorder's name of the operation.
     name: Option<String>,
-}
-
-/// Whether a change returns a number, which may be 0: `add-and-get`, `AddAndGet`.
-fn has_number(function: &str) -> bool {
-    function.to_lowercase().ends_with("get")
 }
 
 /// What a status of HTTP says, if all servers agree on it. After an error of the server, a change may have happened.
@@ -119,7 +116,7 @@ impl Mapper {
         if matches!(process.as_deref(), Some("nemesis" | ":nemesis")) {
             return Ok(Says::Nemesis);
         }
-        let name = text(record, mapping.f.as_ref(), "f")?;
+        let name = name_of(mapping, record)?;
         let is_complete = at(record, mapping.call.as_ref(), "call").is_some() || mapping.counts_back();
         let kind = self.kind(record, is_complete)?;
         let refusal = self.refusal(record, kind);
@@ -136,7 +133,7 @@ impl Mapper {
             status: outcome.filter(|_| is_complete),
             ..Fields::default()
         };
-        self.values(record, &name, &mut fields)?;
+        self.reads_empty_text |= values::read(&self.inferred, self.is_literal, (record, &name), &mut fields)?;
         let HistoryMapping { roles, roles_in, .. } = &mut self.inferred.mapping;
         if !roles_in.is_empty() {
             roles.clone_from(&self.general_roles);
@@ -187,13 +184,18 @@ impl Mapper {
         let is_error = |path: &String| self.inferred.mapping.error.is_none() && ERROR.contains(&&**path);
         let has_failed = matches!(found.kind.or(found.status), Some(Kind::Fail | Kind::Info));
         for (path, value) in leftovers.iter().chain(others.iter().filter(|(_, value)| !has_role(value))) {
-            // An empty object only lacks the parts that the mapping names.
+            // An empty object or list only lacks the parts that the mapping names.
             let is_parent =
                 || mapping.paths().chain(mapping.roles.keys()).any(|named| covers(&format!("{path}.*"), named));
-            let is_empty = matches!(value, Value::Map(parts) if parts.is_empty()) || value.is_nil();
+            let is_empty = matches!(value, Value::Map(parts) if parts.is_empty())
+                || value.is_nil()
+                || value.as_list() == Some(&[]);
             if !(is_empty && is_parent() || is_error(path) && (has_failed || is_zero(value))) {
                 inventory.note(at, function, (path, value));
             }
+        }
+        if let Some(advice) = self.roles.doubted_output.take() {
+            inventory.advise(at, &format!("{function}.output"), || advice.to_owned());
         }
         for (path, role) in &self.roles.inferred {
             inventory.guess(at, (path, &Value::Nil), Guess::Role(*role));
@@ -407,11 +409,21 @@ impl Mapper {
             return Err(format!("a return of the call {}, which is not pending", brief(&id)));
         }
         let (process, mut lane, name) = match call {
-            Some(call) => (Some(call.process), call.lane, name.or(call.name)),
+            Some(call) => {
+                // A return need not repeat all parts of the name.
+                let is_part = |name: &str| {
+                    call.name
+                        .as_ref()
+                        .and_then(|whole| whole.strip_prefix(name))
+                        .is_some_and(|rest| rest.starts_with(' '))
+                };
+                (Some(call.process), call.lane, name.filter(|name| !is_part(name)).or(call.name))
+            }
             None => (process, 0, name),
         };
         let process = process.ok_or_else(|| expected(&mapping.process, "process", "text or a number"))?;
-        let name = name.ok_or_else(|| expected(&mapping.f, "f", "the name of the operation"))?;
+        let name =
+            name.ok_or_else(|| expected(&mapping.name_paths().first().cloned(), "f", "the name of the operation"))?;
         if has_id {
             if !is_return && self.calls.contains_key(&id) {
                 return Err(format!("a second call with the id {}", brief(&id)));
@@ -427,73 +439,6 @@ impl Mapper {
             self.calls.insert(id, Call { process: process.clone(), lane, name: Some(name.clone()) });
         }
         Ok((if lane == 0 { process } else { format!("{process}#{}", lane + 1) }, name))
-    }
-
-    /// Whether the only value of a complete operation is what it returned. A model of the user's has no listings.
-    fn value_is_result(&self, function: &str) -> bool {
-        is_observation(function) || !self.is_literal && reads_keys(function)
-    }
-
-    fn values(&mut self, record: &Value, name: &str, fields: &mut Fields<'static>) -> Result<(), String> {
-        let Inferred { mapping, has_structs, .. } = &self.inferred;
-        let (function, own_input, own_output) = match mapping.operations.get(name) {
-            Some(OperationMapping::Fields { f, input, output }) => (&**f, input.as_ref(), output.as_ref()),
-            Some(OperationMapping::Name(function)) => (&**function, None, None),
-            None if name.parse::<i64>().is_ok() && *has_structs => {
-                return Err(format!("the operation {name} is a number; give it a name in [history.operations]"));
-            }
-            None => (name, None, None),
-        };
-        let get = |paths: Option<&OneOrMore>, own: &str| match paths {
-            Some(_) => value_at(record, paths),
-            None => field(record, own)
-                .filter(|_| {
-                    !mapping
-                        .paths()
-                        .any(|path| path.split('.').next().is_some_and(|root| root.eq_ignore_ascii_case(own)))
-                })
-                .cloned(),
-        };
-        let is_read = is_observation(function);
-        // A return need not repeat all parts of the key of its call.
-        let lacks_part = |key: &OneOrMore| key.all().iter().any(|path| field(record, path).is_none());
-        let is_partial =
-            fields.kind.is_some_and(|kind| kind != Kind::Invoke) && mapping.key.as_ref().is_some_and(lacks_part);
-        fields.key = get(mapping.key.as_ref(), "key").filter(|_| !is_partial);
-        fields.input = get(own_input.or(mapping.input.as_ref()), "input");
-        fields.output = get(own_output.or(mapping.output.as_ref()), "output");
-        let value = get(mapping.value.as_ref(), "value");
-        let is_value_in = |own: Option<&OneOrMore>| {
-            own.zip(mapping.value.as_ref())
-                .is_some_and(|(own, value)| value.all().iter().all(|path| own.all().contains(path)))
-        };
-        match fields.kind {
-            Some(Kind::Invoke) if own_input.is_some() => {}
-            Some(Kind::Ok) if own_output.is_some() || *has_structs && fields.output.is_some() => {}
-            Some(Kind::Ok) if fields.output.is_some() && mapping.output.is_some() => {}
-            Some(_) => fields.value = value,
-            None if value.is_none() || is_value_in(own_input) => {}
-            None if function == "txn" && fields.output.is_none() => {
-                fields.input = fields.input.take().or_else(|| Some(without_results(value.as_ref()?.as_list()?)));
-                fields.output = value;
-            }
-            None if self.value_is_result(function) && fields.output.is_none() => fields.output = value,
-            // Only the model knows which of the two it is.
-            None if self.is_literal && fields.input.is_none() && fields.output.is_none() => {
-                fields.input.clone_from(&value);
-                fields.output = value;
-            }
-            None if !is_read && fields.input.is_none() => fields.input = value,
-            None if value.as_ref().is_some_and(|value| {
-                value.is_nil() || [&fields.input, &fields.output].contains(&&Some(value.clone()))
-            }) => {}
-            None => return Err("expected `input` and `output` in a complete operation, not `value` beside them".into()),
-        }
-        if *has_structs && !self.is_literal {
-            self.reads_empty_text |= forget_zeros(function, [own_input, own_output], fields);
-        }
-        fields.function = Some(function.to_owned().into());
-        Ok(())
     }
 
     /// Says what was assumed, and which fields were not understood.
@@ -524,37 +469,13 @@ impl Mapper {
     }
 }
 
-/// Removes the values that a struct for all operations has left at zero. Returns whether a read returned an empty text.
-fn forget_zeros(
-    function: &str,
-    [own_input, own_output]: [Option<&OneOrMore>; 2],
-    fields: &mut Fields<'static>,
-) -> bool {
-    let is_read = is_observation(function);
-    let (is_call, is_return) = (fields.kind == Some(Kind::Invoke), fields.kind == Some(Kind::Ok));
-    let output = fields.output.as_ref().or(fields.value.as_ref().filter(|_| is_return));
-    let reads_empty_text = is_read && output.and_then(Value::as_str) == Some("");
-    if own_input.is_none() && DELETES.contains(&&*plain_name(function)) {
-        fields.input.take_if(|value| is_zero(value));
-        fields.value.take_if(|value| is_call && is_zero(value));
-    }
-    let (unset, is_own) = if is_read { (&mut fields.input, own_input) } else { (&mut fields.output, own_output) };
-    let event = Some(&mut fields.value).filter(|_| if is_read { is_call } else { is_return });
-    let is_unset = is_own.is_none() && (is_read || !has_number(function));
-    for slot in [Some(unset), event].into_iter().flatten().filter(|_| is_unset) {
-        slot.take_if(|value| is_zero(value) && value.as_bool().is_none());
-    }
-    reads_empty_text
-}
-
 /// Whether all values are pairs, and a read is called with `[key, null]`.
 fn shows_tuples(mapping: &HistoryMapping, sample: &[Value]) -> bool {
     let kind = |record: &Value| mapping.meaning(&word(field(record, mapping.kind.as_ref()?)?)?);
     let pair =
         |record: &Value| value_at(record, mapping.value.as_ref()).and_then(|value| Some(value.as_pair()?.1.clone()));
-    let is_read = |record: &Value| {
-        text(record, mapping.f.as_ref(), "f").is_ok_and(|name| name.is_some_and(|name| is_observation(&name)))
-    };
+    let is_read =
+        |record: &Value| name_of(mapping, record).is_ok_and(|name| name.is_some_and(|name| is_observation(&name)));
     let is_client = |record: &&Value| fields(record).all(|(_, value)| value.as_str() != Some("nemesis"));
     let events =
         || sample.iter().filter(is_client).filter(|record| matches!(kind(record), Some(Meaning::Invoke | Meaning::Ok)));

@@ -10,6 +10,7 @@ pub(super) mod csv;
 pub(super) mod dbcop;
 pub(super) mod etcd;
 mod events;
+mod evidence;
 mod infer;
 mod inventory;
 pub(super) mod jepsen_edn;
@@ -30,6 +31,7 @@ mod suspects;
 mod testing;
 mod untimed;
 mod unused;
+mod values;
 
 pub(super) use crate::text::names::covers;
 pub(super) use assemble::Assembly;

@@ -69,7 +69,7 @@ fn propose(records: &[Value]) -> (HistoryMapping, BTreeMap<Meaning, OneOrMore>) 
     };
     if let (None, Some(call), Some(ret)) = (&mapping.f, call, ret) {
         (mapping.input, mapping.output) = (first_number(&call), first_number(&ret));
-        (mapping.f, mapping.status) = (Some(call), Some(ret));
+        (mapping.f, mapping.status) = (Some(OneOrMore::One(call)), Some(ret));
     }
     let words = |path: &Option<String>| {
         path.iter().flat_map(|path| sample.values(path)).filter_map(word).collect::<BTreeSet<_>>()
@@ -91,7 +91,7 @@ fn propose(records: &[Value]) -> (HistoryMapping, BTreeMap<Meaning, OneOrMore>) 
         let earlier = guessed.remove(&meaning).map(|words| words.all().to_vec()).unwrap_or_default();
         guessed.insert(meaning, OneOrMore::More([earlier, vec![word]].concat()));
     }
-    for name in words(&mapping.f) {
+    for name in words(&mapping.name_paths().first().cloned()) {
         mapping.operations.entry(name.clone()).or_insert_with(|| OperationMapping::Name(name.to_lowercase()));
     }
     let mut mapping = infer(&mapping, &[], records).mapping;
@@ -124,6 +124,11 @@ pub(crate) fn section(records: &[Value]) -> String {
             records.iter().flat_map(|record| leaves(fields(record))).map(|(path, _)| path).collect();
         let others = paths.iter().filter(|path| mapping.paths().all(|known| known != *path));
         text.extend(others.map(|path| format!("## {}: {}\n", quoted(path), samples(records, path))));
+    }
+    for (missing, own) in [("input", &mapping.input), ("output", &mapping.output)] {
+        if own.is_none() && mapping.value.is_none() && !unread.is_empty() {
+            text += &format!("# To do: no field looks like `{missing}`; name it, here or for each of `operations`.\n");
+        }
     }
     let mut choices = Vec::new();
     for (meaning, words) in words.iter().filter(|(meaning, _)| !mapping.words.contains_key(meaning)) {

@@ -1,7 +1,9 @@
 //! Fields beside the input and the output that state a condition, a version or an outcome. They become part of the operation,
 //! in the shapes that the models know. `roles` in [history] names them; usual names need no entry.
 
+use super::cells::is_zero;
 use super::events::brief;
+use super::evidence::{Evidence, last_name};
 use super::infer::is_among;
 use super::jsonl_line::Fields;
 use super::kind::Kind;
@@ -20,26 +22,10 @@ use causet_checkers::vocabulary::operations::{
 use causet_checkers::vocabulary::outcomes::{DELETED, is_timeout};
 use causet_checkers::vocabulary::resemblance::{demands_absence, tells_presence};
 use foldhash::HashMap;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The fields of a record that nothing has read, by their paths.
 pub(super) type Leftovers<'r> = Vec<(String, &'r Value)>;
-
-/// What the first records show.
-#[derive(Default)]
-pub(super) struct Evidence {
-    /// The names of the versions beside the input and the output that are results.
-    result_versions: Vec<&'static str>,
-    /// Whether the versions in structs are in use.
-    has_struct_versions: bool,
-    has_leases: bool,
-    /// `versioned-kv` has no `append`.
-    has_appends: bool,
-    /// Whether there are keys with values: a set has a `remove` too.
-    has_puts: bool,
-    /// Whether puts answer `OK`, so that null is the answer of one that was refused, as in Redis.
-    puts_say_ok: bool,
-}
 
 /// A call that was wrapped: its own value, its new name, and the version that it expects.
 struct Pending {
@@ -61,6 +47,8 @@ pub(super) struct Roles {
     pub(super) shows_absence: bool,
     /// The roles that were inferred and used.
     pub(super) inferred: BTreeMap<String, Role>,
+    /// Advice, if the roles have left the output of the last record unread or in doubt.
+    pub(super) doubted_output: Option<&'static str>,
 }
 
 /// One record while its roles are applied.
@@ -80,6 +68,8 @@ struct Operation {
     expected: Option<Value>,
     is_refused: bool,
     has_version: bool,
+    /// Whether it is a read with a version, and without any word of a value.
+    lacks_value: bool,
     outcome: Option<Kind>,
 }
 
@@ -93,10 +83,6 @@ fn stated_fields<'r>(
     let roles = mapping.roles.iter().filter(|(_, role)| !Role::SELECTORS.contains(role));
     let found = roles.filter_map(|(path, role)| Some((*role, (&**path, field(record, path)?))));
     found.filter(move |(_, (path, _))| !has_twin(path) || is_exact(path))
-}
-
-fn last_name(path: &str) -> String {
-    plain_name(path.rsplit('.').next().unwrap_or(path))
 }
 
 /// The model tells by this name whether versions may be counted, or need not even grow.
@@ -135,67 +121,9 @@ fn says_deleted(value: &Value) -> bool {
     value.as_str().is_some_and(|text| DELETED.contains(&&*plain_name(text)))
 }
 
-impl Evidence {
-    pub(super) fn of(mapping: &HistoryMapping, sample: &[Value]) -> Self {
-        let name = |record: &Value| {
-            let name = word(field(record, mapping.f.as_deref().unwrap_or("f"))?)?;
-            Some(plain_name(mapping.function(&name)))
-        };
-        let names: BTreeSet<String> = sample.iter().filter_map(name).collect();
-        let is_get = |record: &&Value| name(record).is_some_and(|name| GETS.contains(&&*name));
-        let set = |record: &Value, name: &str| field(record, name).filter(|value| !is_unset(value)).cloned();
-        let conditions: BTreeSet<Value> =
-            sample.iter().flat_map(|record| CONDITION.iter().filter_map(move |name| set(record, name))).collect();
-        let is_result = |version: &&str| {
-            let versioned = |record: &Value| {
-                let paths = [&mapping.input, &mapping.output, &mapping.value].into_iter().flatten();
-                let mut values = paths.flat_map(|paths| paths.all()).filter_map(|path| field(record, path));
-                let version = set(record, version)?;
-                Some((values.find(|value| !value.is_nil()).cloned(), version))
-            };
-            let read: BTreeSet<_> = sample.iter().filter(is_get).filter_map(versioned).collect();
-            let written: BTreeSet<_> = sample.iter().filter(|record| !is_get(record)).filter_map(versioned).collect();
-            let versions: BTreeSet<&Value> = read.iter().chain(&written).map(|(_, version)| version).collect();
-            // That of a program or a schema is constant, or has dots.
-            let is_of_data =
-                versions.len() > 1 && versions.iter().all(|it| it.as_str().is_none_or(|text| !text.contains('.')));
-            // In a change, it may also be the version that was expected.
-            let is_read_back = !read.is_empty() && 2 * read.intersection(&written).count() > read.len();
-            versions.iter().any(|version| conditions.contains(*version))
-                && (is_of_data || read.len() + written.len() == 1)
-                || is_of_data && is_read_back
-        };
-        let mut nested: Vec<(String, &Value)> = Vec::new();
-        for (name, value) in sample.iter().flat_map(fields) {
-            nested.extend(
-                fields(value)
-                    .chain(name.contains('.').then_some((name, value)))
-                    .map(|(name, value)| (last_name(name), value)),
-            );
-        }
-        let versions: BTreeSet<&Value> =
-            nested.iter().filter(|(name, _)| VERSION_BESIDE.contains(&&**name)).map(|(_, value)| *value).collect();
-        let says_ok = |record: &Value| {
-            let paths = [&mapping.output, &mapping.value].into_iter().flatten().flat_map(|paths| paths.all());
-            let is_call = mapping.kind.as_ref().and_then(|path| mapping.meaning(&word(field(record, path)?)?));
-            is_call != Some(Meaning::Invoke)
-                && name(record).is_some_and(|name| is_put(&name))
-                && paths.take(1).any(|path| field(record, path).and_then(Value::as_str) == Some("OK"))
-        };
-        Self {
-            has_puts: names.iter().any(|name| is_put(name) || EXCHANGES.contains(&&**name)),
-            puts_say_ok: sample.iter().any(says_ok),
-            result_versions: VERSION_BESIDE.iter().copied().filter(is_result).collect(),
-            has_struct_versions: versions.len() > 1 || nested.iter().any(|(name, _)| name == "err"),
-            has_leases: names.iter().any(|name| is_acquire(name)),
-            has_appends: names.contains("append"),
-        }
-    }
-}
-
 impl Roles {
     pub(super) fn new(mapping: &HistoryMapping, evidence: Option<Evidence>) -> Self {
-        let request = mapping.f.as_ref().and_then(|path| Some(format!("{}.", path.rsplit_once('.')?.0)));
+        let request = mapping.name_paths().first().and_then(|path| Some(format!("{}.", path.rsplit_once('.')?.0)));
         Self {
             evidence,
             request,
@@ -203,6 +131,7 @@ impl Roles {
             announced: HashMap::default(),
             shows_absence: false,
             inferred: BTreeMap::new(),
+            doubted_output: None,
         }
     }
 
@@ -326,6 +255,7 @@ impl Roles {
         if null_refuses && op.is_guarded && op.output == Some(Value::Nil) && output == op.output {
             op.refuse(Refusal::Mismatch);
         }
+        self.doubted_output = op.doubt([input.as_ref(), output.as_ref()], mapping);
         self.shows_absence |= op.output != output && op.output == Some(Value::Nil) && is_observation(&op.function);
         if op.input != input {
             let pending = Pending { value: input.unwrap_or_default(), name: op.name, expected: op.expected };
@@ -371,6 +301,7 @@ impl Operation {
             expected,
             is_refused: false,
             has_version: false,
+            lacks_value: false,
             outcome: None,
         }
     }
@@ -383,6 +314,23 @@ impl Operation {
             Some((name, _)) => Err(format!("with `first-version = 0`, the path of `{name}` needs an entry in `roles`")),
             None => Ok(()),
         }
+    }
+
+    /// Advice, if the model would not see what the record says of the value. These are the input and the output as recorded.
+    fn doubt(&self, [input, output]: [Option<&Value>; 2], mapping: &HistoryMapping) -> Option<&'static str> {
+        if !self.is_refused {
+            return self
+                .lacks_value
+                .then_some("# a read has a version but no value; ignore that only if it found no key");
+        }
+        let is_outcome =
+            |word: String| mapping.meaning(&word).is_some() || Refusal::of(&word).or(Refusal::of_code(&word)).is_some();
+        let is_data = |output: &Value| {
+            !is_zero(output) && Some(output) != input && word(output).is_some_and(|word| !is_outcome(word))
+        };
+        output
+            .filter(|output| !matches!(output, Value::Map(_)) && is_data(output))
+            .map(|_| "# a refused operation returned a value, which only `put-if-absent` of the model `map` checks")
     }
 
     fn is_plain_delete(&self) -> bool {
@@ -461,6 +409,7 @@ impl Operation {
             }
             Role::IfVersion if value.as_str() == Some("") => {}
             // The models know one condition and one version.
+            Role::IfAbsent if self.implies(word(value).and_then(|word| mapping.own_meaning(&word))) => {}
             Role::IfVersion | Role::IfValue | Role::IfAbsent if self.is_guarded => {
                 return is_unset(value) || flag == Some(false);
             }
@@ -502,6 +451,7 @@ impl Operation {
     fn take_version(&mut self, name: &str, version: &Value, may_be_zero: bool) {
         let is_read = is_observation(&self.function);
         let is_missing = is_unset(version) && !(may_be_zero && self.is_first_version(version));
+        self.lacks_value = is_read && !is_missing && self.output.is_none();
         self.output = match self.output.take() {
             absent @ (None | Some(Value::Nil)) if is_read => absent,
             Some(value) if is_read && is_missing && is_unset(&value) => Some(Value::Nil),
@@ -509,6 +459,14 @@ impl Operation {
             value => Some(record_of([("value", value.filter(|_| is_read)), (name, Some(version.clone()))])),
         };
         self.has_version = true;
+    }
+
+    /// Whether the expected version already demands what a word does.
+    fn implies(&self, word: Option<Meaning>) -> bool {
+        matches!(
+            (word, &self.expected),
+            (Some(Meaning::IfAbsent), Some(Value::Int(0))) | (Some(Meaning::IfPresent), Some(Value::Int(1..)))
+        )
     }
 
     fn take_if_absent(&mut self, path: &str, value: &Value, mapping: &HistoryMapping) -> bool {

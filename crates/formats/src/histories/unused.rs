@@ -38,7 +38,7 @@ pub(super) struct Unused {
     /// The paths of words, whose value may be a variant of an enum with more fields in it.
     words: Vec<String>,
     /// The paths of the configuration that no record has had.
-    unseen: Vec<String>,
+    unseen: BTreeSet<String>,
     names: BTreeSet<String>,
     pub(super) suspects: Suspects,
     pub(super) inventory: Inventory,
@@ -56,7 +56,8 @@ pub(super) struct Unused {
 
 impl Unused {
     pub(super) fn new(mapping: &HistoryMapping, configured: &HistoryMapping, has_structs: bool) -> Self {
-        let words: Vec<String> = [&mapping.f, &mapping.kind, &mapping.status].into_iter().flatten().cloned().collect();
+        let words: Vec<String> =
+            [&mapping.kind, &mapping.status].into_iter().flatten().chain(mapping.name_paths()).cloned().collect();
         let is_root = |own: &&str| {
             mapping.paths().any(|path| path.split_once('.').is_some_and(|(root, _)| root.eq_ignore_ascii_case(own)))
         };

@@ -12,7 +12,8 @@ use std::collections::BTreeMap;
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct HistoryMapping {
     pub(crate) process: Option<String>,
-    pub(crate) f: Option<String>,
+    /// The words in several fields make one name, with spaces between them.
+    pub(crate) f: Option<OneOrMore>,
     /// Whether a record is a call or a return.
     #[serde(rename = "type")]
     pub(crate) kind: Option<String>,
@@ -182,7 +183,7 @@ pub(crate) enum OneOrMore {
 #[serde(
     untagged,
     deny_unknown_fields,
-    expecting = "expected a name in quotes, or a table with `f`, `input` and `output`"
+    expecting = "expected a name in quotes, or a table with `f`, `input`, `output`, and words in quotes for `true`, `false` and `null`"
 )]
 pub(crate) enum OperationMapping {
     Name(String),
@@ -191,7 +192,22 @@ pub(crate) enum OperationMapping {
         f: String,
         input: Option<OneOrMore>,
         output: Option<OneOrMore>,
+        /// The outputs that stand for these three.
+        r#true: Option<OneOrMore>,
+        r#false: Option<OneOrMore>,
+        null: Option<OneOrMore>,
     },
+}
+
+impl OperationMapping {
+    /// What a recorded output stands for, if it is one of the listed words. Outputs are data, so letter case counts.
+    pub(crate) fn translated(&self, output: &Value) -> Option<Value> {
+        let Self::Fields { r#true, r#false, null, .. } = self else { return None };
+        let is_output =
+            |word: &String| output.as_str().map_or_else(|| output.to_string() == *word, |text| text == word);
+        let meanings = [(r#true, Value::Bool(true)), (r#false, Value::Bool(false)), (null, Value::Nil)];
+        Some(meanings.into_iter().find(|(words, _)| words.iter().flat_map(OneOrMore::all).any(is_output))?.1)
+    }
 }
 
 impl OneOrMore {
@@ -261,14 +277,21 @@ impl HistoryMapping {
             OperationMapping::Name(_) => [&None; 2],
             OperationMapping::Fields { input, output, .. } => [input, output],
         });
-        let lists = [key, input, output, value].into_iter().chain(of_operations).flatten().flat_map(OneOrMore::all);
-        [process, f, kind, id, status, error, time, call, ret, duration].into_iter().flatten().chain(lists)
+        let lists = [f, key, input, output, value].into_iter().chain(of_operations).flatten().flat_map(OneOrMore::all);
+        let all = [process, kind, id, status, error, time, call, ret, duration].into_iter().flatten().chain(lists);
+        all.filter(|path| constant(path).is_none())
+    }
+
+    /// The paths of the name of an operation. Every call has the first.
+    pub(crate) fn name_paths(&self) -> &[String] {
+        self.f.as_ref().map_or(&[], OneOrMore::all)
     }
 
     /// Whether a record is one of this recorder: it has the fields that were named for all records. A project may have other
     /// histories too.
     pub(crate) fn describes(&self, record: &Value) -> bool {
-        let mut named = [&self.process, &self.f, &self.kind, &self.call].into_iter().flatten().peekable();
+        let mut named =
+            [&self.process, &self.kind, &self.call].into_iter().flatten().chain(self.name_paths().first()).peekable();
         named.peek().is_some() && named.all(|path| field(record, path).is_some())
     }
 
@@ -294,6 +317,11 @@ impl HistoryMapping {
         let like = || own().find(|(_, pattern)| fits(&word.to_lowercase(), &pattern.to_lowercase()).is_some());
         exact.or_else(like).map(|(meaning, _)| meaning)
     }
+}
+
+/// The integer that stands in the place of a path, as in `=-1`.
+pub(crate) fn constant(path: &str) -> Option<i64> {
+    path.strip_prefix('=')?.parse().ok()
 }
 
 /// Whether a word matches a pattern that has a `*`.

@@ -28,7 +28,7 @@ pub(crate) fn closest(names: &[String]) -> Option<String> {
     let advice = match format.entry.id {
         "span-json" => "; for spans with other names, run `causet init --from FILE`",
         _ if format.has_histories => "; for a history with other names, run `causet init --from FILE`",
-        _ => "",
+        _ => "; for records with other names, run `causet init --from FILE`",
     };
     Some(format!("the closest is {}: {departure}{advice}", format.entry.id))
 }

@@ -1,0 +1,123 @@
+//! Takes the key, the input and the output of an operation from its record.
+
+use super::advice::quoted;
+use super::cells::{is_zero, value_at};
+use super::events::without_results;
+use super::infer::Inferred;
+use super::jsonl_line::Fields;
+use super::kind::Kind;
+use crate::options::history::{OneOrMore, OperationMapping};
+use crate::text::names::{field, plain_name};
+use causet_checkers::history::Value;
+use causet_checkers::vocabulary::operations::{DELETES, is_observation, reads_keys};
+
+/// `name` is the recorder's. `is_literal` says that the model is the user's, which has no listings. Returns whether a read in a
+/// struct returned an empty text.
+pub(super) fn read(
+    inferred: &Inferred,
+    is_literal: bool,
+    (record, name): (&Value, &str),
+    fields: &mut Fields<'static>,
+) -> Result<bool, String> {
+    let Inferred { mapping, has_structs, .. } = inferred;
+    let (function, [own_input, own_output]) = operation(inferred, is_literal, name)?;
+    let get = |paths: Option<&OneOrMore>, own: &str| match paths {
+        Some(_) => value_at(record, paths),
+        None => field(record, own)
+            .filter(|_| {
+                !mapping.paths().any(|path| path.split('.').next().is_some_and(|root| root.eq_ignore_ascii_case(own)))
+            })
+            .cloned(),
+    };
+    let is_read = is_observation(function);
+    // A return need not repeat all parts of the key of its call.
+    let lacks_part = |key: &OneOrMore| key.all().iter().any(|path| field(record, path).is_none());
+    let is_partial =
+        fields.kind.is_some_and(|kind| kind != Kind::Invoke) && mapping.key.as_ref().is_some_and(lacks_part);
+    fields.key = get(mapping.key.as_ref(), "key").filter(|_| !is_partial);
+    fields.input = get(own_input.or(mapping.input.as_ref()), "input");
+    fields.output = get(own_output.or(mapping.output.as_ref()), "output");
+    let value = get(mapping.value.as_ref(), "value");
+    let is_value_in = |own: Option<&OneOrMore>| {
+        own.zip(mapping.value.as_ref())
+            .is_some_and(|(own, value)| value.all().iter().all(|path| own.all().contains(path)))
+    };
+    match fields.kind {
+        Some(Kind::Invoke) if own_input.is_some() => {}
+        Some(Kind::Ok) if own_output.is_some() || *has_structs && fields.output.is_some() => {}
+        Some(Kind::Ok) if fields.output.is_some() && mapping.output.is_some() => {}
+        Some(_) => fields.value = value,
+        None if value.is_none() || is_value_in(own_input) => {}
+        None if function == "txn" && fields.output.is_none() => {
+            fields.input = fields.input.take().or_else(|| Some(without_results(value.as_ref()?.as_list()?)));
+            fields.output = value;
+        }
+        None if (is_read || !is_literal && reads_keys(function)) && fields.output.is_none() => fields.output = value,
+        // Only the model knows which of the two it is.
+        None if is_literal && fields.input.is_none() && fields.output.is_none() => {
+            fields.input.clone_from(&value);
+            fields.output = value;
+        }
+        None if !is_read && fields.input.is_none() => fields.input = value,
+        None if value
+            .as_ref()
+            .is_some_and(|value| value.is_nil() || [&fields.input, &fields.output].contains(&&Some(value.clone()))) => {
+        }
+        None => return Err("expected `input` and `output` in a complete operation, not `value` beside them".into()),
+    }
+    if matches!(fields.kind.or(fields.status), None | Some(Kind::Ok)) {
+        let output = if fields.value.is_some() { &mut fields.value } else { &mut fields.output };
+        let translated = mapping.operations.get(name).and_then(|own| own.translated(output.as_ref()?));
+        *output = translated.or(output.take());
+    }
+    let reads_empty_text = *has_structs && !is_literal && forget_zeros(function, [own_input, own_output], fields);
+    fields.function = Some(function.to_owned().into());
+    Ok(reads_empty_text)
+}
+
+/// The model's name of an operation, and the paths of its input and output if it has its own.
+fn operation<'a>(
+    inferred: &'a Inferred,
+    is_literal: bool,
+    name: &'a str,
+) -> Result<(&'a str, [Option<&'a OneOrMore>; 2]), String> {
+    match inferred.mapping.operations.get(name) {
+        Some(OperationMapping::Fields { f, input, output, .. }) => Ok((f, [input.as_ref(), output.as_ref()])),
+        Some(OperationMapping::Name(function)) => Ok((function, [None; 2])),
+        None if name.parse::<i64>().is_ok() && inferred.has_structs => {
+            Err(format!("the operation {name} is a number; give it a name in [history.operations]"))
+        }
+        None if inferred.mapping.name_paths().len() > 1 && name.contains(' ') && !is_literal => {
+            Err(format!("no model has this operation; in [history], set `operations.{}`", quoted(name)))
+        }
+        None => Ok((name, [None; 2])),
+    }
+}
+
+/// Whether a change returns a number, which may be 0: `add-and-get`, `AddAndGet`.
+fn has_number(function: &str) -> bool {
+    function.to_lowercase().ends_with("get")
+}
+
+/// Removes the values that a struct for all operations has left at zero. Returns whether a read returned an empty text.
+fn forget_zeros(
+    function: &str,
+    [own_input, own_output]: [Option<&OneOrMore>; 2],
+    fields: &mut Fields<'static>,
+) -> bool {
+    let is_read = is_observation(function);
+    let (is_call, is_return) = (fields.kind == Some(Kind::Invoke), fields.kind == Some(Kind::Ok));
+    let output = fields.output.as_ref().or(fields.value.as_ref().filter(|_| is_return));
+    let reads_empty_text = is_read && output.and_then(Value::as_str) == Some("");
+    if own_input.is_none() && DELETES.contains(&&*plain_name(function)) {
+        fields.input.take_if(|value| is_zero(value));
+        fields.value.take_if(|value| is_call && is_zero(value));
+    }
+    let (unset, is_own) = if is_read { (&mut fields.input, own_input) } else { (&mut fields.output, own_output) };
+    let event = Some(&mut fields.value).filter(|_| if is_read { is_call } else { is_return });
+    let is_unset = is_own.is_none() && (is_read || !has_number(function));
+    for slot in [Some(unset), event].into_iter().flatten().filter(|_| is_unset) {
+        slot.take_if(|value| is_zero(value) && value.as_bool().is_none());
+    }
+    reads_empty_text
+}
