@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;
 
-const DENY: &str = "--unknown-fields deny";
+pub(super) const DENY: &str = "--unknown-fields deny";
 
 struct Random(u64);
 
@@ -86,7 +86,7 @@ fn written(records: &[Value], style: usize) -> String {
     records.iter().enumerate().map(line).collect()
 }
 
-fn report(history: &str, section: &str, unknown_fields: UnknownFields) -> FullReport {
+pub(super) fn report(history: &str, section: &str, unknown_fields: UnknownFields) -> FullReport {
     let loaded = config::parse(Path::new("causet.toml"), format!("[history]\n{section}")).unwrap();
     let context = Context::default().with_reading(|reading| {
         reading.mapping = loaded.history;
@@ -495,70 +495,4 @@ fn a_completion_may_lack_a_part_of_the_key_but_a_call_may_not() {
             "{history}"
         );
     }
-}
-
-#[test]
-fn operations_are_brought_into_the_shape_of_their_model() {
-    let cases: [(&str, &str, &[&str], [&str; 2]); 5] = [
-        (
-            "set",
-            "operations.SADD = { f = 'add', true = '1', false = '0' }",
-            &["SADD 'input':1,'output':1"],
-            ["SADD 'input':1,'output':0", "SADD 'input':1,'output':1"],
-        ),
-        (
-            "fifo-queue",
-            "operations.take = { f = 'dequeue', null = ['-1', ''] }",
-            &["take 'output':-1", "enqueue 'input':4"],
-            ["take 'output':4", "take 'output':''"],
-        ),
-        (
-            "counter",
-            "operations.DECR = { f = 'add', input = '=-1' }\noutput = '+output'",
-            &["add 'input':3", "DECR"],
-            ["read 'output':'2'", "read 'output':'3'"],
-        ),
-        (
-            "kv",
-            "f = ['f', 'mode']\noperations.'put tail' = 'append'",
-            &["put 'input':'a'", "put 'mode':'tail','input':'b'"],
-            ["get 'output':'ab'", "get 'output':'b'"],
-        ),
-        (
-            "priority-queue",
-            "operations.push = { f = 'insert', input = ['-rank', 'job'] }\noperations.top = 'delete-min'",
-            &["push 'rank':1,'job':'a'", "push 'rank':2,'job':'b'"],
-            ["top 'output':'b'", "top 'output':'a'"],
-        ),
-    ];
-    for (model, section, first, lasts) in cases {
-        for (code, last) in (0..).zip(lasts) {
-            check("shaped", &[first, &[last]].concat(), (section, &format!("{DENY} --model {model}")), code, &[]);
-        }
-    }
-    check("shaped", &["put 'mode':'tail','input':'b'"], ("f = ['f', 'mode']", DENY), 2, &["operations.\"put tail\""]);
-}
-
-#[test]
-fn a_stored_list_does_not_vouch_for_arguments() {
-    let stored = ["put 'input':[1,2]", "get 'output':[1,2]"];
-    check("vouch", &[&stored[..], &["put 'input':[3]"]].concat(), ("", DENY), 0, &[]);
-    check(
-        "vouch",
-        &[&stored[..], &["put 'input':'a'", "put 'input':['b','NX']"]].concat(),
-        ("", DENY),
-        3,
-        &["put.input"],
-    );
-}
-
-#[test]
-fn a_role_drops_no_output_unnamed() {
-    let roles = "roles.nx = 'if-absent'\nroles.done = 'applied'\nroles.tag = 'version'";
-    let first = "put 'input':5,'nx':true,'done':true,'tag':1";
-    let refused = [first, "put 'input':6,'nx':true,'done':false,'output':9"];
-    check("dropped", &refused, (roles, DENY), 3, &["put.output"]);
-    check("dropped", &refused, (&format!("{roles}\nignore = ['put.output']"), DENY), 0, &[]);
-    check("dropped", &[first, "get 'tag':1"], (roles, DENY), 3, &["a version but no value"]);
-    check("dropped", &[first, "get 'tag':1,'output':null"], (roles, DENY), 1, &[]);
 }

@@ -9,6 +9,7 @@ mod denied;
 mod exporters;
 mod limits;
 mod logs;
+mod mapped;
 mod outcomes;
 mod recorders;
 mod shapes;

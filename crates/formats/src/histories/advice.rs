@@ -98,7 +98,7 @@ fn meanings(path: &str, sighting: &Sighting, key: &[String]) -> Vec<String> {
             let mut lines = Vec::from_iter(are_flags.then(|| role(path, Role::Applied, "")));
             lines.extend(["fail", "info", "ok"].into_iter().filter_map(|meaning| words(meaning, sighting, |_| true)));
             lines.push(
-                "# keep each word in one list, or in `words.mismatch` if it says that a condition did not hold"
+                "# keep each word in one list, or in `words.mismatch` for a failed condition, or `words.no-key` for an absent key"
                     .to_owned(),
             );
             return lines;
@@ -109,8 +109,11 @@ fn meanings(path: &str, sighting: &Sighting, key: &[String]) -> Vec<String> {
     let class = class(path, values().next().unwrap_or(&Value::Nil));
     let mut lines = roles(path, class, sighting, are_flags);
     // Small numbers only look like flags.
-    lines
-        .extend((are_flags && values().any(|value| value.as_int().is_some())).then(|| role(path, Role::IfVersion, "")));
+    let lacks_version = !lines.iter().any(|line| line.contains("= \"if-version\""));
+    lines.extend(
+        (lacks_version && are_flags && values().any(|value| value.as_int().is_some()))
+            .then(|| role(path, Role::IfVersion, "")),
+    );
     let parts = [path.to_owned()].into_iter().chain(key.iter().cloned());
     let what = if key.is_empty() { "names the object" } else { "is a part of the key" };
     let is_name =
@@ -166,9 +169,10 @@ fn roles(path: &str, class: Class, sighting: &Sighting, are_flags: bool) -> Vec<
         let line = |name: &str, when: &str| format!("roles.{} = \"{name}\"  # if true says that {when}", quoted(path));
         let mut lines = vec![
             line("applied", "a change took effect"),
-            line("refused", "a change had no effect; a flag can also be unknown, found or if-absent"),
+            line("refused", "a change had no effect, and that its condition, if any, did not hold"),
         ];
         lines.rotate_left(usize::from(first == Role::Refused));
+        lines.push(line("dry-run", "a change was only tried; a flag can also be unknown, found or if-absent"));
         return lines;
     }
     if let Some(flag) = flag {
@@ -193,7 +197,7 @@ fn roles(path: &str, class: Class, sighting: &Sighting, are_flags: bool) -> Vec<
         words("fail", sighting, |value| !is_good(value) && !is_open(value) && !matches!(value, Value::Int(404 | 412))),
         words("info", sighting, |value| !is_good(value) && is_open(value)),
         Some(
-            "# move each word to the list that is true of it; `words.mismatch` says that a condition did not hold"
+            "# move each word to the list that is true of it; `words.mismatch` is for a failed condition, `words.no-key` for an absent key"
                 .to_owned(),
         ),
     ];

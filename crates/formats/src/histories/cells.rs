@@ -1,7 +1,7 @@
 //! Reads single fields of a record: as a value, as a text, or as an error.
 
 use super::events::brief;
-use crate::options::history::{HistoryMapping, Meaning, OneOrMore, constant};
+use crate::options::history::{HistoryMapping, Meaning, OneOrMore};
 use crate::text::names::{field, fields, word};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::is_unset;
@@ -13,26 +13,23 @@ pub(super) fn value_at(record: &Value, paths: Option<&OneOrMore>) -> Option<Valu
         OneOrMore::One(path) => one_value(record, path),
         OneOrMore::More(paths) if paths.is_empty() => Some(Value::Nil),
         OneOrMore::More(paths) => {
-            // A call with fewer arguments is another form of its operation, and not one with null.
-            let is_in_list =
-                |path: &str| path.rsplit_once('.').and_then(|(list, _)| field(record, list)?.as_list()).is_some();
-            let last = paths.iter().rposition(|path| field(record, path).is_some() || !is_in_list(path))?;
-            if last == 0 && paths.len() > 1 {
-                return one_value(record, &paths[0]);
-            }
-            let values: Vec<Option<Value>> = paths[..=last].iter().map(|path| one_value(record, path)).collect();
+            let values: Vec<Option<Value>> = paths.iter().map(|path| one_value(record, path)).collect();
             values.iter().any(Option::is_some).then(|| Value::list(values.into_iter().map(Option::unwrap_or_default)))
         }
     }
 }
 
 /// A sign before the path applies to an integer, also in quotes. Other values stay, for the model to judge.
-fn one_value(record: &Value, path: &str) -> Option<Value> {
-    if let Some(number) = constant(path) {
-        return Some(Value::Int(number));
+pub(super) fn one_value(record: &Value, path: &str) -> Option<Value> {
+    let is_name = || fields(record).any(|(name, _)| name == path);
+    if path.contains('|') && !is_name() {
+        return path.split('|').find_map(|path| one_value(record, path));
+    }
+    if let Some(constant) = path.strip_prefix('=').filter(|_| !is_name()) {
+        return Some(crate::json_value(constant).unwrap_or_else(|| Value::str(constant)));
     }
     let value = field(record, path)?;
-    let has_sign = path.starts_with(['+', '-']) && fields(record).all(|(name, _)| name != path);
+    let has_sign = path.starts_with(['+', '-']) && !is_name();
     match has_sign.then(|| value.as_int().or_else(|| value.as_str()?.parse().ok())).flatten() {
         Some(number) if path.starts_with('-') => number.checked_neg().map(Value::Int),
         Some(number) => Some(Value::Int(number)),
@@ -44,8 +41,13 @@ fn one_value(record: &Value, path: &str) -> Option<Value> {
 pub(super) fn name_of(mapping: &HistoryMapping, record: &Value) -> Result<Option<String>, String> {
     let paths = mapping.name_paths();
     let Some(mut name) = text(record, paths.first(), "f")? else { return Ok(None) };
-    for path in paths.iter().skip(1).filter(|path| field(record, path).and_then(Value::as_str) != Some("")) {
-        name.extend(text(record, Some(path), "f")?.map(|word| format!(" {word}")));
+    for path in
+        paths.iter().skip(1).filter(|path| field(record, path).and_then(Value::as_str).map(str::trim) != Some(""))
+    {
+        let Some(word) = text(record, Some(path), "f")? else { continue };
+        let [exact, any] = [&*word, "*"].map(|word| format!("{name} {word}"));
+        name =
+            if mapping.operations.contains_key(&any) && !mapping.operations.contains_key(&exact) { any } else { exact };
     }
     Ok(Some(name))
 }

@@ -14,10 +14,7 @@ use std::collections::BTreeSet;
 
 /// The unit that the name of a field with a time states.
 pub(super) fn stated_unit(path: &str) -> Option<TimeUnit> {
-    let (name, words) = (plain_name(path), words_of(path));
-    let stem = words.split_last().map(|(_, stem)| stem.concat()).filter(|stem| !stem.is_empty());
-    let usual = [TIME, CALL, RETURN, DURATION].iter().find_map(|names| TimeUnit::after(&name, names));
-    usual.or_else(|| TimeUnit::after(&name, &[&stem?]))?
+    [TIME, CALL, RETURN, DURATION].iter().find_map(|names| TimeUnit::after(&plain_name(path), names))?
 }
 
 /// Whether a name is one of these, or the first of them with a typo.
@@ -208,7 +205,7 @@ fn guesses(
     add(mapping.call.as_ref().filter(|call| given.call.is_none() && is_among(call, TIME)), &|call| {
         format!("call = {call}  # if it is the time of the call\nreturn = {call}  # if it is the time of the return")
     });
-    let has_unit = given.time_unit.or(given.duration_unit).is_some();
+    let has_unit = given.time_unit.or(mapping.duration_unit).is_some();
     let is_bare = |path: &&String| stated_unit(path).is_none() && sample.values(path).any(|it| magnitude(it).is_some());
     add(mapping.duration.as_ref().filter(|_| !has_unit).filter(is_bare), &|_| {
         let unit = mapping.call.as_deref().and_then(stated_unit).or(mapping.time_unit);
@@ -219,6 +216,13 @@ fn guesses(
         mapping.name_paths().first().filter(|_| given.operations.is_empty() && !mapping.operations.is_empty()),
         &|_| r#"operations = { 0 = "get", 1 = "put", 2 = "append" }  # if these are the operations"#.to_owned(),
     );
+    // Only times since 1970 show their unit by their magnitude, and it matters beside a duration with a unit of its own.
+    let is_guessed = given.time_unit.is_none() && mapping.time_unit.is_some();
+    let matters = is_guessed && mapping.duration.as_ref().is_some_and(|path| has_unit || !is_bare(&path));
+    let is_relative = |call: &&String| sample.values(call).filter_map(magnitude).any(|time| time < 1e9);
+    add(mapping.call.as_ref().filter(|_| matters).filter(is_relative), &|_| {
+        "time-unit = \"s\"  # if calls are in seconds; or ms, us, ns".to_owned()
+    });
     guesses
 }
 
@@ -388,7 +392,12 @@ fn time_unit(sample: &Sample<'_>, mapping: &mut HistoryMapping, assumptions: &mu
         matches!(time, Value::Int(_) | Value::BigInt(_)) || magnitude(time).is_some_and(|time| time.fract() == 0.0)
     });
     let has_dates = times().any(|time| moment(time).is_some());
-    if mapping.time_unit.is_none() && !has_dates && numbers().any(|time| time.fract() != 0.0) {
+    if let Some(path) = mapping.duration.as_ref().filter(|_| has_dates && mapping.time_unit.is_none()) {
+        mapping.duration_unit = mapping.duration_unit.or_else(|| TimeUnit::after(words_of(path).last()?, &[""])?);
+    }
+    // The unit in the name of a call is that of its return too, and the other way round.
+    let is_stated = [&mapping.call, &mapping.ret].into_iter().flatten().any(|path| stated_unit(path).is_some());
+    if mapping.time_unit.is_none() && !has_dates && !is_stated && numbers().any(|time| time.fract() != 0.0) {
         let unit = TimeUnit::of_magnitude(numbers().fold(0.0, |most, time| time.abs().max(most)));
         assumptions.push(format!("times with a fraction are {}; `time-unit` in [history] sets the unit", unit.name()));
         mapping.time_unit = Some(unit);

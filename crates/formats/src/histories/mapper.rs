@@ -139,8 +139,10 @@ impl Mapper {
             roles.clone_from(&self.general_roles);
             roles.extend(roles_in.get(&name).cloned().unwrap_or_default());
         }
-        let (mapping, Further { mut leftovers, mut others, .. }) =
-            (&self.inferred.mapping, self.unused.further(record, &name));
+        let (mapping, Further { mut leftovers, mut others, .. }) = (
+            &self.inferred.mapping,
+            self.unused.further(record, &name, fields.function.as_deref().is_some_and(is_observation)),
+        );
         if !self.is_literal {
             self.selectors.apply(mapping, [&mut leftovers, &mut others], &mut fields)?;
         }
@@ -154,7 +156,11 @@ impl Mapper {
             let paths = [&mapping.error, &mapping.status].into_iter().flatten();
             leftovers.extend(paths.filter_map(|path| Some((path.clone(), field(record, path)?))));
         }
-        self.roles.apply((mapping, record), refusal.filter(|_| !self.is_literal), &mut leftovers, &mut fields)?;
+        let refusal = refusal.filter(|_| !self.is_literal);
+        if let Some(advice) = self.roles.apply((mapping, record), refusal, &mut leftovers, &mut fields)? {
+            let output = format!("{}.output", fields.function.as_deref().unwrap_or_default());
+            self.unused.inventory.advise(at_record, &output, || advice.to_owned());
+        }
         if outcome.is_none() && kind != Some(Kind::Invoke) && !self.is_literal {
             self.outcome_in_output(at_record, &mut fields);
         }
@@ -193,9 +199,6 @@ impl Mapper {
             if !(is_empty && is_parent() || is_error(path) && (has_failed || is_zero(value))) {
                 inventory.note(at, function, (path, value));
             }
-        }
-        if let Some(advice) = self.roles.doubted_output.take() {
-            inventory.advise(at, &format!("{function}.output"), || advice.to_owned());
         }
         for (path, role) in &self.roles.inferred {
             inventory.guess(at, (path, &Value::Nil), Guess::Role(*role));

@@ -47,8 +47,6 @@ pub(super) struct Roles {
     pub(super) shows_absence: bool,
     /// The roles that were inferred and used.
     pub(super) inferred: BTreeMap<String, Role>,
-    /// Advice, if the roles have left the output of the last record unread or in doubt.
-    pub(super) doubted_output: Option<&'static str>,
 }
 
 /// One record while its roles are applied.
@@ -70,6 +68,8 @@ struct Operation {
     has_version: bool,
     /// Whether it is a read with a version, and without any word of a value.
     lacks_value: bool,
+    /// The output that a refusal or a version has replaced.
+    dropped: Option<Value>,
     outcome: Option<Kind>,
 }
 
@@ -131,7 +131,6 @@ impl Roles {
             announced: HashMap::default(),
             shows_absence: false,
             inferred: BTreeMap::new(),
-            doubted_output: None,
         }
     }
 
@@ -201,21 +200,24 @@ impl Roles {
 
     /// Keeps the flags among the fields of a call for its return.
     fn announce(&mut self, process: &str, stated: &[(Role, (&str, &Value))]) {
-        let flags = stated.iter().filter(|(role, _)| matches!(role, Role::Applied | Role::Refused | Role::Unknown));
+        let flags = stated
+            .iter()
+            .filter(|(role, _)| matches!(role, Role::Applied | Role::Refused | Role::Unknown | Role::DryRun));
         let flags: Vec<_> = flags.map(|&(role, (path, value))| (role, path.to_owned(), value.clone())).collect();
         self.announced.extend((!flags.is_empty()).then(|| (process.to_owned(), flags)));
     }
 
-    /// Makes the fields that have a role part of the operation, and removes them from `leftovers`.
+    /// Makes the fields that have a role part of the operation, and removes them from `leftovers`. Returns advice if they
+    /// leave its output unread or in doubt.
     pub(super) fn apply(
         &mut self,
         (mapping, record): (&HistoryMapping, &Value),
         refusal: Option<Refusal>,
         leftovers: &mut Leftovers<'_>,
         fields: &mut Fields<'static>,
-    ) -> Result<(), String> {
+    ) -> Result<Option<&'static str>, String> {
         if leftovers.is_empty() && refusal.is_none() && mapping.roles.is_empty() && self.wrapped.is_empty() {
-            return Ok(());
+            return Ok(None);
         }
         let process = fields.process.as_deref().unwrap_or_default().to_owned();
         let pending = self.wrapped.remove(&process).filter(|_| fields.kind.is_some_and(|kind| kind != Kind::Invoke));
@@ -228,7 +230,9 @@ impl Roles {
         let mut stated: Vec<(Role, (&str, &Value))> =
             stated.filter_map(|(role, field)| Some((op.role_here(role, field, mapping)?, field))).collect();
         self.announce(&process, if op.is_invocation { &stated } else { &[] });
-        let lacking = announced.iter().filter(|(_, path, _)| field(record, path).is_none_or(Value::is_nil));
+        let lacking = announced
+            .iter()
+            .filter(|(role, path, _)| *role == Role::DryRun || field(record, path).is_none_or(Value::is_nil));
         stated.extend(lacking.map(|(role, path, value)| (*role, (&**path, value))));
         leftovers.retain(|(_, value)| !stated.iter().any(|(_, (_, own))| std::ptr::eq(*own, *value)));
         // A role may depend on those before it: `ok` is the result only of a change with a condition.
@@ -255,28 +259,15 @@ impl Roles {
         if null_refuses && op.is_guarded && op.output == Some(Value::Nil) && output == op.output {
             op.refuse(Refusal::Mismatch);
         }
-        self.doubted_output = op.doubt([input.as_ref(), output.as_ref()], mapping);
+        let doubt = op.doubt(input.as_ref(), mapping);
         self.shows_absence |= op.output != output && op.output == Some(Value::Nil) && is_observation(&op.function);
         if op.input != input {
-            let pending = Pending { value: input.unwrap_or_default(), name: op.name, expected: op.expected };
+            let pending = Pending { value: input.unwrap_or_default(), name: op.name, expected: op.expected.take() };
             self.wrapped.extend((fields.kind == Some(Kind::Invoke)).then_some((process, pending)));
-            (fields.input, fields.value) = (op.input, None);
+            (fields.input, fields.value) = (op.input.take(), None);
         }
-        // `put_if_match` is a `put` now. A return that lacks the condition has the name of its call.
-        if op.is_guarded && is_put(&op.function) && !matches!(&*op.function, "put" | "write") {
-            fields.function = Some("put".into());
-        }
-        if let Some(name) = op.name {
-            fields.function = Some(name.into());
-            op.output = op.output.filter(|output| !output.is_nil()).or(Some(true.into()));
-        }
-        if op.has_return && (op.output != output || op.is_guarded) {
-            (fields.output, fields.value) = (op.output, None);
-        }
-        if let Some(outcome) = op.outcome.filter(|outcome| op.has_return || *outcome == Kind::Info) {
-            *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(outcome);
-        }
-        Ok(())
+        op.write(output, fields);
+        Ok(doubt)
     }
 }
 
@@ -302,6 +293,7 @@ impl Operation {
             is_refused: false,
             has_version: false,
             lacks_value: false,
+            dropped: None,
             outcome: None,
         }
     }
@@ -316,21 +308,46 @@ impl Operation {
         }
     }
 
-    /// Advice, if the model would not see what the record says of the value. These are the input and the output as recorded.
-    fn doubt(&self, [input, output]: [Option<&Value>; 2], mapping: &HistoryMapping) -> Option<&'static str> {
-        if !self.is_refused {
-            return self
-                .lacks_value
-                .then_some("# a read has a version but no value; ignore that only if it found no key");
+    /// Gives the record the name, the output and the outcome. `output` is the recorded one.
+    fn write(mut self, output: Option<Value>, fields: &mut Fields<'static>) {
+        // `put_if_match` is a `put` now. A return that lacks the condition has the name of its call.
+        if self.is_guarded && is_put(&self.function) && !matches!(&*self.function, "put" | "write") {
+            fields.function = Some("put".into());
+        }
+        if let Some(name) = self.name {
+            fields.function = Some(name.into());
+            self.output = self.output.filter(|output| !output.is_nil()).or(Some(true.into()));
+        }
+        if self.has_return && (self.output != output || self.is_guarded) {
+            (fields.output, fields.value) = (self.output, None);
+        }
+        if let Some(outcome) = self.outcome.filter(|outcome| self.has_return || *outcome == Kind::Info) {
+            *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(outcome);
+        }
+    }
+
+    /// Advice, if the model would not see what the record says of the value. `input` is the recorded one.
+    fn doubt(&self, input: Option<&Value>, mapping: &HistoryMapping) -> Option<&'static str> {
+        if self.lacks_value && !self.is_refused {
+            return Some("# a read has a version but no value; ignore that only if it found no key");
         }
         let is_outcome =
             |word: String| mapping.meaning(&word).is_some() || Refusal::of(&word).or(Refusal::of_code(&word)).is_some();
-        let is_data = |output: &Value| {
-            !is_zero(output) && Some(output) != input && word(output).is_some_and(|word| !is_outcome(word))
-        };
-        output
-            .filter(|output| !matches!(output, Value::Map(_)) && is_data(output))
-            .map(|_| "# a refused operation returned a value, which only `put-if-absent` of the model `map` checks")
+        let is_data =
+            |output: &Value| !is_zero(output) && Some(output) != input && !word(output).is_some_and(is_outcome);
+        let advice = "# the model does not check what a change returns beside a refusal or a version";
+        self.dropped.as_ref().is_some_and(is_data).then_some(advice)
+    }
+
+    /// An outcome that any field calls unknown stays so.
+    fn fail(&mut self) {
+        self.outcome.get_or_insert(Kind::Fail);
+    }
+
+    fn answer_false(&mut self) {
+        let recorded = self.output.replace(false.into()).filter(|_| !self.has_version);
+        self.dropped = self.dropped.take().or(recorded);
+        self.is_refused = true;
     }
 
     fn is_plain_delete(&self) -> bool {
@@ -347,6 +364,8 @@ impl Operation {
             && self.expected.as_ref() != Some(value);
         match role {
             Role::Version if self.is_invocation && !is_observation(&self.function) && !is_unset(value) => None,
+            // A call can't know that its condition will fail.
+            Role::Refused if self.is_invocation && truth(value).is_some() => Some(Role::DryRun),
             Role::IfVersion if is_new && VERSION_BESIDE.contains(&&*last_name(path)) => Some(Role::Version),
             _ => Some(role),
         }
@@ -372,8 +391,8 @@ impl Operation {
                 self.output = Some(record_of([("found", Some(false.into())), ("", None)]));
             }
             Refusal::NoKey if DELETES.contains(&function) => self.output = Some(false.into()),
-            _ if self.is_guarded || ATTEMPTS.contains(&function) => self.output = Some(false.into()),
-            _ => self.outcome = Some(Kind::Fail),
+            _ if self.is_guarded || ATTEMPTS.contains(&function) => self.answer_false(),
+            _ => self.fail(),
         }
     }
 
@@ -408,8 +427,8 @@ impl Operation {
                 return self.is_guarded || !self.has_return || is_unset(value) || flag == Some(false);
             }
             Role::IfVersion if value.as_str() == Some("") => {}
-            // The models know one condition and one version.
             Role::IfAbsent if self.implies(word(value).and_then(|word| mapping.own_meaning(&word))) => {}
+            // The models know one condition and one version.
             Role::IfVersion | Role::IfValue | Role::IfAbsent if self.is_guarded => {
                 return is_unset(value) || flag == Some(false);
             }
@@ -433,10 +452,14 @@ impl Operation {
             Role::Token => (self.input, self.is_guarded) = (Some(value.clone()), true),
             Role::Unknown if is_stated && !self.is_invocation && flag == Some(true) => self.outcome = Some(Kind::Info),
             _ if !self.has_return => {}
+            Role::DryRun if is_zero(value) || value.as_list() == Some(&[]) => {}
+            // A word may also say the opposite, such as `none`.
+            Role::DryRun if flag.is_none() && value.as_list().is_none() => return false,
+            Role::DryRun => self.outcome = Some(Kind::Fail),
             Role::Unknown | Role::Applied | Role::Refused | Role::Found if flag.is_none() => return false,
             Role::Unknown => self.outcome = self.outcome.or((flag == Some(true)).then_some(Kind::Info)),
             Role::Outcome => return self.take_outcome(value, (mapping, is_stated)),
-            Role::Refused if is_read && flag == Some(true) => self.outcome = self.outcome.or(Some(Kind::Fail)),
+            Role::Refused if is_read && flag == Some(true) => self.fail(),
             Role::Applied | Role::Refused if is_read => {}
             Role::Applied | Role::Refused => self.take_applied(path, flag == Some(role == Role::Applied)),
             _ if self.is_refused => {}
@@ -451,6 +474,7 @@ impl Operation {
     fn take_version(&mut self, name: &str, version: &Value, may_be_zero: bool) {
         let is_read = is_observation(&self.function);
         let is_missing = is_unset(version) && !(may_be_zero && self.is_first_version(version));
+        self.dropped = self.output.clone().filter(|output| !is_read && output != version);
         self.lacks_value = is_read && !is_missing && self.output.is_none();
         self.output = match self.output.take() {
             absent @ (None | Some(Value::Nil)) if is_read => absent,
@@ -490,8 +514,8 @@ impl Operation {
         }
         let has_result = self.is_guarded || ATTEMPTS.contains(&&*self.function) || is_acquire(&self.function);
         match is_applied {
-            false if has_result => (self.output, self.is_refused) = (Some(false.into()), true),
-            false => self.outcome = Some(Kind::Fail),
+            false if has_result => self.answer_false(),
+            false => self.fail(),
             true if has_result && self.output.as_ref().is_none_or(is_unset) => self.output = Some(true.into()),
             true => {}
         }
@@ -537,7 +561,7 @@ impl Operation {
                     self.output = Some(true.into());
                 }
                 Some(Meaning::Ok | Meaning::Return) => {}
-                Some(Meaning::Fail) => self.outcome = Some(Kind::Fail),
+                Some(Meaning::Fail) => self.fail(),
                 Some(Meaning::Info) => self.outcome = Some(Kind::Info),
                 _ => return false,
             },

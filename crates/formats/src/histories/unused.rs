@@ -37,6 +37,8 @@ pub(super) struct Unused {
     of_operations: Vec<(String, String)>,
     /// The paths of words, whose value may be a variant of an enum with more fields in it.
     words: Vec<String>,
+    /// The paths that have a role.
+    roles: Vec<String>,
     /// The paths of the configuration that no record has had.
     unseen: BTreeSet<String>,
     names: BTreeSet<String>,
@@ -99,6 +101,7 @@ impl Unused {
             replaced,
             of_operations,
             words,
+            roles: mapping.roles.keys().chain(mapping.roles_in.values().flat_map(BTreeMap::keys)).cloned().collect(),
             unseen,
             names,
             suspects,
@@ -113,13 +116,18 @@ impl Unused {
     }
 
     /// The fields of a record that the mapping does not name. `name` is the recorder's name of its operation.
-    pub(super) fn further<'r>(&mut self, record: &'r Value, name: &str) -> Further<'r> {
+    pub(super) fn further<'r>(&mut self, record: &'r Value, name: &str, is_read: bool) -> Further<'r> {
         self.unseen.retain(|path| field(record, path).is_none());
         let at = |paths: &[String]| paths.iter().filter_map(|path| field(record, path)).collect::<Vec<&Value>>();
-        let mut further = Further { used: at(&self.known), misplaced: at(&self.replaced), ..Further::default() };
+        let mut further = Further {
+            used: at(&self.known),
+            misplaced: at(&self.replaced),
+            with_role: at(&self.roles),
+            ..Further::default()
+        };
         further.used.extend(at(&self.words).into_iter().filter(|word| !matches!(word, Value::Map(_))));
         for (path, reader) in &self.of_operations {
-            let Some(value) = field(record, path) else { continue };
+            let Some(value) = field(record, path).filter(|_| !path.starts_with('=')) else { continue };
             if reader == name {
                 // If the operation takes only a part of the usual field, the other parts are unread.
                 let holds_it = |whole: &mut &Value| !std::ptr::eq(*whole, value) && is_used(whole, &[value], MAX_DEPTH);
@@ -127,6 +135,13 @@ impl Unused {
             }
             let is_used = reader == name || self.has_structs && (is_unset(value) || *value == Value::Bool(false));
             if is_used { further.used.push(value) } else { further.misplaced.push(value) }
+        }
+        // A role takes the place of the output of a change, so the other parts of that are unread.
+        let is_in_output =
+            |path: &&String| !is_read && path.split('.').next().is_some_and(|root| is_among(root, OUTPUT));
+        for value in self.roles.iter().filter(is_in_output).filter_map(|path| field(record, path)) {
+            let holds_it = |whole: &mut &Value| matches!(whole, Value::Map(_)) && is_used(whole, &[value], 1);
+            further.misplaced.extend(further.used.extract_if(.., holds_it));
         }
         further.collect(record, "", 0, false);
         further
@@ -292,6 +307,7 @@ pub(super) struct Further<'r> {
     used: Vec<&'r Value>,
     /// Values under names that mean something in other records.
     misplaced: Vec<&'r Value>,
+    with_role: Vec<&'r Value>,
     /// Those that may have a role.
     pub(super) leftovers: Leftovers<'r>,
     /// Those about which nothing is guessed: empty and misplaced ones, and the parts of `metadata` and the like.
@@ -314,7 +330,10 @@ impl<'r> Further<'r> {
             let has_parts = match value {
                 Value::Map(pairs) => !pairs.is_empty(),
                 // A list is one value, unless a path leads into it.
-                Value::List(_) => [&self.used, &self.misplaced].iter().any(|known| is_used(value, known, MAX_DEPTH)),
+                Value::List(items) => {
+                    [&self.used, &self.misplaced].iter().any(|known| is_used(value, known, MAX_DEPTH))
+                        || items.iter().any(|item| is_used(item, &self.with_role, MAX_DEPTH))
+                }
                 _ => false,
             };
             if has_parts && depth < MAX_DEPTH {

@@ -1,7 +1,7 @@
 //! Takes the key, the input and the output of an operation from its record.
 
 use super::advice::quoted;
-use super::cells::{is_zero, value_at};
+use super::cells::{is_zero, one_value, value_at};
 use super::events::without_results;
 use super::infer::Inferred;
 use super::jsonl_line::Fields;
@@ -36,6 +36,14 @@ pub(super) fn read(
         fields.kind.is_some_and(|kind| kind != Kind::Invoke) && mapping.key.as_ref().is_some_and(lacks_part);
     fields.key = get(mapping.key.as_ref(), "key").filter(|_| !is_partial);
     fields.input = get(own_input.or(mapping.input.as_ref()), "input");
+    // A shorter list of arguments is another form of the operation, as of `replace`.
+    if let Some([only, second]) = own_input.or(mapping.input.as_ref()).map(OneOrMore::all)
+        && !function.eq_ignore_ascii_case("cas")
+        && field(record, second).is_none()
+        && second.rsplit_once('.').and_then(|(list, _)| field(record, list)?.as_list()).is_some()
+    {
+        fields.input = one_value(record, only);
+    }
     fields.output = get(own_output.or(mapping.output.as_ref()), "output");
     let value = get(mapping.value.as_ref(), "value");
     let is_value_in = |own: Option<&OneOrMore>| {
@@ -67,7 +75,8 @@ pub(super) fn read(
     }
     if matches!(fields.kind.or(fields.status), None | Some(Kind::Ok)) {
         let output = if fields.value.is_some() { &mut fields.value } else { &mut fields.output };
-        let translated = mapping.operations.get(name).and_then(|own| own.translated(output.as_ref()?));
+        let translated =
+            mapping.operations.get(name).and_then(|own| own.translated(output.as_ref().unwrap_or(&Value::Nil)));
         *output = translated.or(output.take());
     }
     let reads_empty_text = *has_structs && !is_literal && forget_zeros(function, [own_input, own_output], fields);

@@ -101,6 +101,7 @@ pub(crate) enum Role {
     Outcome,
     Applied,
     Refused,
+    DryRun,
     Found,
     Version,
     Prefix,
@@ -112,8 +113,8 @@ pub(crate) enum Role {
 }
 
 impl Role {
-    /// In the order in which they are applied: conditions, outcomes, results.
-    pub(crate) const ALL: [Self; 10] = [
+    /// In the order in which they are applied: conditions, outcomes, results, and what voids them all.
+    pub(crate) const ALL: [Self; 11] = [
         Self::IfVersion,
         Self::IfValue,
         Self::IfAbsent,
@@ -124,6 +125,7 @@ impl Role {
         Self::Refused,
         Self::Found,
         Self::Version,
+        Self::DryRun,
     ];
 
     /// Those that select the keys of a range, in the order of the vocabulary's `SELECTORS`.
@@ -146,6 +148,7 @@ impl Role {
             Self::Outcome => "the outcome",
             Self::Applied => "whether a change took effect",
             Self::Refused => "whether a change was refused",
+            Self::DryRun => "whether a change was only tried",
             Self::Found => "whether the key was there",
             Self::Version => "the version that was returned",
         }
@@ -279,7 +282,7 @@ impl HistoryMapping {
         });
         let lists = [f, key, input, output, value].into_iter().chain(of_operations).flatten().flat_map(OneOrMore::all);
         let all = [process, kind, id, status, error, time, call, ret, duration].into_iter().flatten().chain(lists);
-        all.filter(|path| constant(path).is_none())
+        all.filter(|path| !path.starts_with('='))
     }
 
     /// The paths of the name of an operation. Every call has the first.
@@ -317,11 +320,6 @@ impl HistoryMapping {
         let like = || own().find(|(_, pattern)| fits(&word.to_lowercase(), &pattern.to_lowercase()).is_some());
         exact.or_else(like).map(|(meaning, _)| meaning)
     }
-}
-
-/// The integer that stands in the place of a path, as in `=-1`.
-pub(crate) fn constant(path: &str) -> Option<i64> {
-    path.strip_prefix('=')?.parse().ok()
 }
 
 /// Whether a word matches a pattern that has a `*`.

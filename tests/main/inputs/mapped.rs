@@ -1,0 +1,124 @@
+//! What `[history]` states about operations, roles and units gives the right verdict, and drops nothing unnamed.
+
+use super::denied::{DENY, report};
+use super::unread::check;
+use causet::formats::UnknownFields;
+use causet::outcome::Answer;
+use serde_json::json;
+
+#[test]
+fn operations_are_brought_into_the_shape_of_their_model() {
+    let cases: [(&str, &str, &[&str], [&str; 2]); 5] = [
+        (
+            "set",
+            "operations.SADD = { f = 'add', true = '1', false = '0' }",
+            &["SADD 'input':1,'output':1"],
+            ["SADD 'input':1,'output':0", "SADD 'input':1,'output':1"],
+        ),
+        (
+            "fifo-queue",
+            "operations.take = { f = 'dequeue', null = ['-1', ''] }",
+            &["take 'output':-1", "enqueue 'input':4"],
+            ["take 'output':4", "take 'output':''"],
+        ),
+        (
+            "counter",
+            "operations.DECR = { f = 'add', input = '=-1' }\noutput = '+output'",
+            &["add 'input':3", "DECR"],
+            ["read 'output':'2'", "read 'output':'3'"],
+        ),
+        (
+            "kv",
+            "f = ['f', 'mode']\noperations.'put tail' = 'append'",
+            &["put 'input':'a'", "put 'mode':'tail','input':'b'"],
+            ["get 'output':'ab'", "get 'output':'b'"],
+        ),
+        (
+            "priority-queue",
+            "operations.push = { f = 'insert', input = ['-rank', 'job'] }\noperations.top = 'delete-min'",
+            &["push 'rank':1,'job':'a'", "push 'rank':2,'job':'b'"],
+            ["top 'output':'b'", "top 'output':'a'"],
+        ),
+    ];
+    for (model, section, first, lasts) in cases {
+        for (code, last) in (0..).zip(lasts) {
+            check("shaped", &[first, &[last]].concat(), (section, &format!("{DENY} --model {model}")), code, &[]);
+        }
+    }
+    check("shaped", &["put 'mode':'tail','input':'b'"], ("f = ['f', 'mode']", DENY), 2, &["operations.\"put tail\""]);
+}
+
+#[test]
+fn a_stored_list_does_not_vouch_for_arguments() {
+    let stored = ["put 'input':[1,2]", "get 'output':[1,2]"];
+    check("vouch", &[&stored[..], &["put 'input':[3]"]].concat(), ("", DENY), 0, &[]);
+    check(
+        "vouch",
+        &[&stored[..], &["put 'input':'a'", "put 'input':['b','NX']"]].concat(),
+        ("", DENY),
+        3,
+        &["put.input"],
+    );
+}
+
+#[test]
+fn a_role_drops_no_output_unnamed() {
+    let roles = "roles.nx = 'if-absent'\nroles.done = 'applied'\nroles.tag = 'version'";
+    let first = "put 'input':5,'nx':true,'done':true,'tag':1";
+    let refused = [first, "put 'input':6,'nx':true,'done':false,'output':[9]"];
+    check("dropped", &refused, (roles, DENY), 3, &["put.output"]);
+    check("dropped", &refused, (&format!("{roles}\nignore = ['put.output']"), DENY), 0, &[]);
+    let variant = "roles.output = 'outcome'\nwords.fail = 'Err'";
+    check("dropped", &["put 'input':5,'output':{'Err':9}"], (variant, DENY), 3, &["output.Err"]);
+    let part = "roles.'output.done' = 'applied'";
+    check("dropped", &["put 'input':5,'output':{'done':true,'was':9}"], (part, DENY), 3, &["output.was"]);
+    check("dropped", &[first, "get 'tag':1"], (roles, DENY), 3, &["a version but no value"]);
+    check("dropped", &[first, "get 'tag':1,'output':null"], (roles, DENY), 1, &[]);
+}
+
+#[test]
+fn a_sign_belongs_to_its_alternative_and_a_missing_output_is_null() {
+    for section in ["input = 'up|-down'", "input = '-down|up'"] {
+        for (code, read) in [(0, "read 'output':3"), (1, "read 'output':7")] {
+            check("signs", &["read 'output':0", "add 'up':5", "add 'down':2", read], (section, DENY), code, &[]);
+        }
+    }
+    let section = "operations.nx = { f = 'put-if-absent', true = 'OK', false = 'null' }";
+    check("signs", &["nx 'input':5,'output':'OK'", "nx 'input':6", "get 'output':5"], (section, DENY), 0, &[]);
+    check("signs", &["on", "get 'output':'on'"], ("operations.on = { f = 'put', input = '=on' }", DENY), 0, &[]);
+}
+
+#[test]
+fn the_unit_of_a_small_time_is_stated_or_a_guess() {
+    let answer = |[start, end]: [&str; 2], section: &str| {
+        let line = |(f, value, at): (&str, u8, f64)| {
+            json!({"process": 0, "f": f, "value": value, start: at, end: if end == "t1" { at + 1.0 } else { 1.0 }})
+                .to_string()
+                + "\n"
+        };
+        report(
+            &[("write", 1, 0.5), ("write", 2, 2.5), ("read", 1, 4.5)].map(line).concat(),
+            section,
+            UnknownFields::Deny,
+        )
+        .answer()
+    };
+    assert_eq!(answer(["start_ms", "t1"], "return = 't1'"), Some(Answer::Violated));
+    assert_eq!(answer(["start", "latency_ms"], ""), Some(Answer::Unknown));
+    assert_eq!(answer(["start", "latency_ms"], "time-unit = 'ms'"), Some(Answer::Violated));
+}
+
+#[test]
+fn an_unknown_outcome_overrides_every_way_to_fail_and_a_dry_run_tests_no_condition() {
+    let roles = "roles = { doubt = 'unknown', code = 'outcome', done = 'applied', no = 'refused' }\nwords = { fail = '9', mismatch = '3' }";
+    for failure in ["'code':9", "'code':3", "'done':false", "'no':true", "'status':'fail'"] {
+        for (code, doubt) in [(0, true), (1, false)] {
+            let put = format!("put 'input':5,{failure},'doubt':{doubt}");
+            check("overrides", &["put 'input':4", &put, "get 'output':5"], (roles, DENY), code, &[]);
+        }
+    }
+    for (code, read) in [(0, "get 'output':4"), (1, "get 'output':5")] {
+        let operations = ["put 'input':4", "put 'input':5,'old':4,'dry':['All']", read];
+        check("overrides", &operations, ("roles = { old = 'if-value', dry = 'dry-run' }", DENY), code, &[]);
+    }
+}
