@@ -17,6 +17,10 @@ const DOCUMENT_ADVICE: [&str; 3] = [
     "# such as \"input.value\" or \"args.1\", and each condition a role. If it is stored as it is, `ignore` says so.",
     "# The roles `if-absent` and `if-version` need the model `versioned-kv`",
 ];
+const NULL_ADVICE: [&str; 2] = [
+    "# it is null. If that deletes the key, add the field of the value to `f`, and set in `operations`",
+    "# NAME = \"delete\" and \"NAME *\" = \"put\". If the key stays, with null as its value, `ignore` says so",
+];
 
 /// Why these fields allow no definite verdict, if so.
 pub(crate) fn obstacle(fields: &[UnreadField], context: &Context) -> Option<Unknown> {
@@ -92,6 +96,16 @@ impl Source<'_> {
                 )];
                 fields.push(filled!(UnreadField { field, position, settings }));
             }
+        }
+        // These models tell a stored null from an absent key, and many stores do not.
+        let stores_null =
+            |index: &u32| history.function(*index as usize) == "put" && history.operation(*index).input.is_nil();
+        let tells_apart = prepared.is_some_and(|prepared| matches!(prepared.model(), "map" | "versioned-kv"));
+        let mut all = (0..history.len() as u32).take_while(|_| tells_apart && !is_jepsen);
+        if let Some(index) = all.find(stores_null).filter(|_| !context.reading().ignores("put.input")) {
+            let (field, position) = ("put.input".to_owned(), self.position(history, index).unwrap_or_default());
+            let settings = NULL_ADVICE.map(str::to_owned).to_vec();
+            fields.push(filled!(UnreadField { field, position, settings }));
         }
         let parts = prepared.filter(|_| !is_jepsen).map(Prepared::unconfirmed_parts).unwrap_or_default();
         let parts = parts

@@ -122,3 +122,34 @@ fn an_unknown_outcome_overrides_every_way_to_fail_and_a_dry_run_tests_no_conditi
         check("overrides", &operations, ("roles = { old = 'if-value', dry = 'dry-run' }", DENY), code, &[]);
     }
 }
+
+#[test]
+fn objects_and_lists_are_built_from_the_parts_that_are_named() {
+    let scan = "key = 'id'\nignore = ['key']\noperations.scan = { f = 'list', output = ['rows[].id', 'rows[].body'] }";
+    for (code, rows) in
+        [(0, "{'id':'k','body':5}"), (1, "{'id':'k','body':4}"), (1, ""), (3, "{'id':'k','body':5,'gone':1}")]
+    {
+        check(
+            "built",
+            &["put 'id':'k','input':4", "put 'id':'k','input':5", &format!("scan 'rows':[{rows}]")],
+            (scan, DENY),
+            code,
+            &[],
+        );
+    }
+    let pay = "operations.pay = { f = 'transfer', input = { from = 'payer', to = 'payee', amount = 'cents' } }";
+    for (code, read) in [(0, "read 'output':{'a':3,'b':7}"), (1, "read 'output':{'a':7,'b':3}")] {
+        let operations = ["read 'output':{'a':5,'b':5}", "pay 'payer':'a','payee':'b','cents':2", read];
+        check("built", &operations, (pay, DENY), code, &[]);
+    }
+}
+
+#[test]
+fn a_put_of_null_may_be_a_delete() {
+    let operations = ["put 'input':4", "put 'input':null", "contains 'output':false"];
+    let options = &format!("{DENY} --model map");
+    check("null-put", &operations, ("", options), 3, &["If that deletes the key"]);
+    check("null-put", &operations, ("ignore = ['put.input']", options), 1, &[]);
+    let section = "f = ['f', 'input']\ninput = 'input'\noperations = { put = 'delete', 'put *' = 'put' }";
+    check("null-put", &operations, (section, options), 0, &[]);
+}

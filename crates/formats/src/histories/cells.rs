@@ -1,7 +1,7 @@
 //! Reads single fields of a record: as a value, as a text, or as an error.
 
 use super::events::brief;
-use crate::options::history::{HistoryMapping, Meaning, OneOrMore};
+use crate::options::history::{HistoryMapping, Meaning, OneOrMore, Shape};
 use crate::text::names::{field, fields, word};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::is_unset;
@@ -16,6 +16,43 @@ pub(super) fn value_at(record: &Value, paths: Option<&OneOrMore>) -> Option<Valu
             let values: Vec<Option<Value>> = paths.iter().map(|path| one_value(record, path)).collect();
             values.iter().any(Option::is_some).then(|| Value::list(values.into_iter().map(Option::unwrap_or_default)))
         }
+    }
+}
+
+/// The same, or an object. With `[]` after the name of a list, it is a list of such values, one for each item.
+pub(super) fn shaped(record: &Value, shape: &Shape) -> Option<Value> {
+    let of_item = |item: usize| {
+        let at = |path: &String| path.replacen("[]", &format!(".{item}"), 1);
+        match shape {
+            Shape::Paths(OneOrMore::One(path)) => one_value(record, &at(path)),
+            Shape::Paths(OneOrMore::More(paths)) => {
+                value_at(record, Some(&OneOrMore::More(paths.iter().map(at).collect())))
+            }
+            Shape::Object(paths) => {
+                let parts =
+                    paths.iter().filter_map(|(name, path)| Some((Value::str(name), one_value(record, &at(path))?)));
+                Some(parts.collect::<Vec<_>>()).filter(|parts| !parts.is_empty()).map(Value::map)
+            }
+        }
+    };
+    match shape.paths().into_iter().filter_map(|path| items(record, path)).max() {
+        Some(count) => Some(Value::list((0..count).map(|item| of_item(item).unwrap_or_default()))),
+        None => of_item(0),
+    }
+}
+
+/// The length of the list that a path goes through with `[]`.
+fn items(record: &Value, path: &str) -> Option<usize> {
+    Some(field(record, path.split_once("[]")?.0)?.as_list()?.len())
+}
+
+/// All that a path of an operation reads.
+pub(super) fn read_by<'r>(record: &'r Value, path: &str) -> Vec<&'r Value> {
+    match items(record, path) {
+        Some(count) => {
+            (0..count).filter_map(|item| field(record, &path.replacen("[]", &format!(".{item}"), 1))).collect()
+        }
+        None => field(record, path).filter(|_| !path.starts_with('=')).into_iter().collect(),
     }
 }
 
@@ -41,13 +78,14 @@ pub(super) fn one_value(record: &Value, path: &str) -> Option<Value> {
 pub(super) fn name_of(mapping: &HistoryMapping, record: &Value) -> Result<Option<String>, String> {
     let paths = mapping.name_paths();
     let Some(mut name) = text(record, paths.first(), "f")? else { return Ok(None) };
-    for path in
-        paths.iter().skip(1).filter(|path| field(record, path).and_then(Value::as_str).map(str::trim) != Some(""))
-    {
-        let Some(word) = text(record, Some(path), "f")? else { continue };
-        let [exact, any] = [&*word, "*"].map(|word| format!("{name} {word}"));
-        name =
-            if mapping.operations.contains_key(&any) && !mapping.operations.contains_key(&exact) { any } else { exact };
+    for path in paths.iter().skip(1) {
+        let Some(value) = at(record, Some(path), "f") else { continue };
+        let (exact, any) = (word(value).map(|word| format!("{name} {word}")), format!("{name} *"));
+        if mapping.operations.contains_key(&any) {
+            name = exact.filter(|exact| mapping.operations.contains_key(exact)).unwrap_or(any);
+        } else if value.as_str().map(str::trim) != Some("") {
+            name = exact.unwrap_or(any);
+        }
     }
     Ok(Some(name))
 }

@@ -1,12 +1,13 @@
 //! Finds the fields of a history's records that no mapping explains, and the values that the records lack.
 
+use super::cells::read_by;
 use super::infer::is_among;
 use super::inventory::Inventory;
 use super::jsonl_line::{Fields, Says};
 use super::kind::Kind;
 use super::roles::Leftovers;
 use super::suspects::{Suspects, is_of_call, may_be_result};
-use crate::options::history::{HistoryMapping, OperationMapping};
+use crate::options::history::{HistoryMapping, OperationMapping, Shape};
 use crate::stream::at::At;
 use crate::text::names::{field, fields, plain_name};
 use crate::{Reading, Source};
@@ -83,7 +84,7 @@ impl Unused {
         let mut of_operations = Vec::new();
         for (name, operation) in &mapping.operations {
             let OperationMapping::Fields { input, output, .. } = operation else { continue };
-            let paths = [input, output].into_iter().flatten().flat_map(|paths| paths.all());
+            let paths = [input, output].into_iter().flatten().flat_map(Shape::paths);
             of_operations.extend(paths.map(|path| (path.clone(), name.clone())));
         }
         let is_rare = |path: &&String| [&configured.error, &configured.status].contains(&&Some((*path).clone()));
@@ -117,7 +118,7 @@ impl Unused {
 
     /// The fields of a record that the mapping does not name. `name` is the recorder's name of its operation.
     pub(super) fn further<'r>(&mut self, record: &'r Value, name: &str, is_read: bool) -> Further<'r> {
-        self.unseen.retain(|path| field(record, path).is_none());
+        self.unseen.retain(|path| read_by(record, path).is_empty());
         let at = |paths: &[String]| paths.iter().filter_map(|path| field(record, path)).collect::<Vec<&Value>>();
         let mut further = Further {
             used: at(&self.known),
@@ -126,8 +127,11 @@ impl Unused {
             ..Further::default()
         };
         further.used.extend(at(&self.words).into_iter().filter(|word| !matches!(word, Value::Map(_))));
-        for (path, reader) in &self.of_operations {
-            let Some(value) = field(record, path).filter(|_| !path.starts_with('=')) else { continue };
+        let of_operations = self
+            .of_operations
+            .iter()
+            .flat_map(|(path, reader)| read_by(record, path).into_iter().map(move |value| (value, reader)));
+        for (value, reader) in of_operations {
             if reader == name {
                 // If the operation takes only a part of the usual field, the other parts are unread.
                 let holds_it = |whole: &mut &Value| !std::ptr::eq(*whole, value) && is_used(whole, &[value], MAX_DEPTH);

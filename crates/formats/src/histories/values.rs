@@ -1,12 +1,12 @@
 //! Takes the key, the input and the output of an operation from its record.
 
 use super::advice::quoted;
-use super::cells::{is_zero, one_value, value_at};
+use super::cells::{is_zero, one_value, shaped, value_at};
 use super::events::without_results;
 use super::infer::Inferred;
 use super::jsonl_line::Fields;
 use super::kind::Kind;
-use crate::options::history::{OneOrMore, OperationMapping};
+use crate::options::history::{OneOrMore, OperationMapping, Shape};
 use crate::text::names::{field, plain_name};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::operations::{DELETES, is_observation, reads_keys};
@@ -35,20 +35,17 @@ pub(super) fn read(
     let is_partial =
         fields.kind.is_some_and(|kind| kind != Kind::Invoke) && mapping.key.as_ref().is_some_and(lacks_part);
     fields.key = get(mapping.key.as_ref(), "key").filter(|_| !is_partial);
-    fields.input = get(own_input.or(mapping.input.as_ref()), "input");
-    // A shorter list of arguments is another form of the operation, as of `replace`.
-    if let Some([only, second]) = own_input.or(mapping.input.as_ref()).map(OneOrMore::all)
-        && !function.eq_ignore_ascii_case("cas")
-        && field(record, second).is_none()
-        && second.rsplit_once('.').and_then(|(list, _)| field(record, list)?.as_list()).is_some()
-    {
+    fields.input = own_input.map_or_else(|| get(mapping.input.as_ref(), "input"), |own| shaped(record, own));
+    let paths =
+        own_input.map_or(mapping.input.as_ref(), |own| if let Shape::Paths(paths) = own { Some(paths) } else { None });
+    if let Some(only) = paths.and_then(|paths| only_argument(record, function, paths)) {
         fields.input = one_value(record, only);
     }
-    fields.output = get(own_output.or(mapping.output.as_ref()), "output");
+    fields.output = own_output.map_or_else(|| get(mapping.output.as_ref(), "output"), |own| shaped(record, own));
     let value = get(mapping.value.as_ref(), "value");
-    let is_value_in = |own: Option<&OneOrMore>| {
+    let is_value_in = |own: Option<&Shape>| {
         own.zip(mapping.value.as_ref())
-            .is_some_and(|(own, value)| value.all().iter().all(|path| own.all().contains(path)))
+            .is_some_and(|(own, value)| value.all().iter().all(|path| own.paths().contains(&path)))
     };
     match fields.kind {
         Some(Kind::Invoke) if own_input.is_some() => {}
@@ -89,7 +86,7 @@ fn operation<'a>(
     inferred: &'a Inferred,
     is_literal: bool,
     name: &'a str,
-) -> Result<(&'a str, [Option<&'a OneOrMore>; 2]), String> {
+) -> Result<(&'a str, [Option<&'a Shape>; 2]), String> {
     match inferred.mapping.operations.get(name) {
         Some(OperationMapping::Fields { f, input, output, .. }) => Ok((f, [input.as_ref(), output.as_ref()])),
         Some(OperationMapping::Name(function)) => Ok((function, [None; 2])),
@@ -103,17 +100,21 @@ fn operation<'a>(
     }
 }
 
+/// The first of two paths, if the list of arguments ends before the second. That is another form of the operation, as of `replace`.
+fn only_argument<'p>(record: &Value, function: &str, paths: &'p OneOrMore) -> Option<&'p str> {
+    let [only, second] = paths.all() else { return None };
+    let (list, item) =
+        second.rsplit_once('.').filter(|_| !second.contains("[]") && !function.eq_ignore_ascii_case("cas"))?;
+    (field(record, list)?.as_list()?.len() <= item.parse().ok()?).then_some(only)
+}
+
 /// Whether a change returns a number, which may be 0: `add-and-get`, `AddAndGet`.
 fn has_number(function: &str) -> bool {
     function.to_lowercase().ends_with("get")
 }
 
 /// Removes the values that a struct for all operations has left at zero. Returns whether a read returned an empty text.
-fn forget_zeros(
-    function: &str,
-    [own_input, own_output]: [Option<&OneOrMore>; 2],
-    fields: &mut Fields<'static>,
-) -> bool {
+fn forget_zeros(function: &str, [own_input, own_output]: [Option<&Shape>; 2], fields: &mut Fields<'static>) -> bool {
     let is_read = is_observation(function);
     let (is_call, is_return) = (fields.kind == Some(Kind::Invoke), fields.kind == Some(Kind::Ok));
     let output = fields.output.as_ref().or(fields.value.as_ref().filter(|_| is_return));

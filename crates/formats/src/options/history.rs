@@ -193,8 +193,8 @@ pub(crate) enum OperationMapping {
     /// An empty list of paths is no value.
     Fields {
         f: String,
-        input: Option<OneOrMore>,
-        output: Option<OneOrMore>,
+        input: Option<Shape>,
+        output: Option<Shape>,
         /// The outputs that stand for these three.
         r#true: Option<OneOrMore>,
         r#false: Option<OneOrMore>,
@@ -202,14 +202,35 @@ pub(crate) enum OperationMapping {
     },
 }
 
+/// Where the input or the output of one operation is. A table of paths makes an object.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
+#[serde(untagged)]
+pub(crate) enum Shape {
+    Paths(OneOrMore),
+    Object(BTreeMap<String, String>),
+}
+
+impl Shape {
+    pub(crate) fn paths(&self) -> Vec<&String> {
+        match self {
+            Self::Paths(paths) => paths.all().iter().collect(),
+            Self::Object(paths) => paths.values().collect(),
+        }
+    }
+}
+
 impl OperationMapping {
     /// What a recorded output stands for, if it is one of the listed words. Outputs are data, so letter case counts.
+    /// `*` stands for all others but null.
     pub(crate) fn translated(&self, output: &Value) -> Option<Value> {
         let Self::Fields { r#true, r#false, null, .. } = self else { return None };
         let is_output =
             |word: &String| output.as_str().map_or_else(|| output.to_string() == *word, |text| text == word);
         let meanings = [(r#true, Value::Bool(true)), (r#false, Value::Bool(false)), (null, Value::Nil)];
-        Some(meanings.into_iter().find(|(words, _)| words.iter().flat_map(OneOrMore::all).any(is_output))?.1)
+        let find = |fits: &dyn Fn(&String) -> bool| {
+            meanings.iter().find(|(words, _)| words.iter().flat_map(OneOrMore::all).any(fits))
+        };
+        Some(find(&is_output).or_else(|| find(&|word| word == "*" && !output.is_nil()))?.1.clone())
     }
 }
 
@@ -280,7 +301,8 @@ impl HistoryMapping {
             OperationMapping::Name(_) => [&None; 2],
             OperationMapping::Fields { input, output, .. } => [input, output],
         });
-        let lists = [f, key, input, output, value].into_iter().chain(of_operations).flatten().flat_map(OneOrMore::all);
+        let lists = [f, key, input, output, value].into_iter().flatten().flat_map(OneOrMore::all);
+        let lists = lists.chain(of_operations.flatten().flat_map(Shape::paths));
         let all = [process, kind, id, status, error, time, call, ret, duration].into_iter().flatten().chain(lists);
         all.filter(|path| !path.starts_with('='))
     }

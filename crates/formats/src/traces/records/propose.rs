@@ -68,6 +68,9 @@ pub(crate) fn proposed(records: &[Value]) -> Option<String> {
         }
     }
     let trace = columns.named(Role::TraceId, "trace traceid correlation tid request req")?;
+    if columns.values(&trace).iter().any(|id| matches!(id, Value::Float(_))) {
+        return None;
+    }
     let own = columns.named(Role::SpanId, "span spanid sid rpcid id");
     let own = own.or_else(|| columns.take(|columns, path| columns.is_referred_to(path, &trace)))?;
     let ids: BTreeSet<&Value> = columns.values(&own).into_iter().collect();
