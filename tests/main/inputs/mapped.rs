@@ -140,7 +140,7 @@ fn objects_and_lists_are_built_from_the_parts_that_are_named() {
     let pay = "operations.pay = { f = 'transfer', input = { from = 'payer', to = 'payee', amount = 'cents' } }";
     for (code, read) in [(0, "read 'output':{'a':3,'b':7}"), (1, "read 'output':{'a':7,'b':3}")] {
         let operations = ["read 'output':{'a':5,'b':5}", "pay 'payer':'a','payee':'b','cents':2", read];
-        check("built", &operations, (pay, DENY), code, &[]);
+        check("built", &operations, (pay, &format!(r#"{DENY} --model-option balances={{"a":5,"b":5}}"#)), code, &[]);
     }
 }
 
