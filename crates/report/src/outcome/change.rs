@@ -95,8 +95,14 @@ impl CallChange {
     /// Tells it from other calls whose spans have the same name.
     #[doc(hidden)]
     pub fn name_work(&mut self, work: &str) {
-        let detail = work.strip_prefix(&format!("{} ", self.operation)).filter(|rest| !rest.contains(' '));
-        self.example.operation = format!("{} [{}]", self.operation, detail.unwrap_or(work));
+        self.example.operation = Self::title_of(&self.operation, work);
+    }
+
+    /// The name of a span with its statement, route or task.
+    #[doc(hidden)]
+    pub fn title_of(operation: &str, work: &str) -> String {
+        let detail = work.strip_prefix(&format!("{operation} ")).filter(|rest| !rest.contains(' '));
+        format!("{operation} [{}]", detail.unwrap_or(work))
     }
 
     /// The operation, with its work if that was named.

@@ -184,6 +184,9 @@ pub struct ShownSpan {
     /// The instance or host, if the service has several.
     pub node: Option<String>,
     pub name: String,
+    /// The name with the statement, route or task, if it does not say that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub title: Option<String>,
     pub kind: &'static str,
     /// `None` if it was not recorded.
     pub start: Option<u64>,

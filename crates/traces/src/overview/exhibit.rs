@@ -5,7 +5,7 @@ use super::nodes::Nodes;
 use crate::calls::waiting::aligned;
 use crate::calls::{Failures, Family};
 use crate::latency::{critical_path, self_times};
-use crate::outcome::{Exhibits, FullReport, Pairs, ShownSpan, ShownTrace};
+use crate::outcome::{CallChange, Exhibits, FullReport, Pairs, ShownSpan, ShownTrace};
 use crate::store::{Any, Rows, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 use std::cmp::Reverse;
@@ -117,7 +117,12 @@ fn others(store: &SpanStore, family: &Family, choice: Choice) -> Vec<(usize, &'s
 fn size(span: &ShownSpan) -> usize {
     let of = |pairs: &Pairs| pairs.iter().map(|(key, value)| key.len() + value.len() + 8).sum::<usize>();
     let events: usize = span.events.iter().map(|(_, name, pairs)| name.len() + 16 + of(pairs)).sum();
-    200 + span.service.len() + span.name.len() + of(&span.attributes) + of(&span.links) + events
+    200 + span.service.len()
+        + span.name.len()
+        + span.title.as_ref().map_or(0, String::len)
+        + of(&span.attributes)
+        + of(&span.links)
+        + events
 }
 
 struct Copier<'a> {
@@ -207,11 +212,13 @@ impl Copier<'_> {
 
     fn span(&self, span: StoredSpan<'_>, since: impl Fn(u64) -> u64, has_room: bool) -> ShownSpan {
         let store = self.store;
+        let work = self.family.works(store).label(span);
         let mut shown = ShownSpan {
             id: format!("{:016x}", span.id()),
             service: cut(span.service_text()),
             node: self.nodes.of(span).map(cut),
             name: cut(span.name_text()),
+            title: (!work.is_empty()).then(|| cut(&CallChange::title_of(span.name_text(), work))),
             kind: span.kind().id(),
             start: (span.start() > 0).then(|| since(span.start())),
             duration: (span.end() > 0).then(|| span.duration()),

@@ -15,6 +15,7 @@ import { one } from "./dom.js";
  * @property {number | null} start
  * @property {number | null} duration
  * @property {number} own
+ * @property {string} [title]
  * @property {number} skew
  * @property {[number, number][]} critical
  * @property {string | null} error

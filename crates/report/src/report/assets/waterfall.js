@@ -130,8 +130,8 @@ export class Waterfall {
   }
 
   /** @param {Span} span */
-  normal({ service, name }) {
-    return this.data.normal.find((each) => each.service === service && each.name === name);
+  normal({ service, name, title }) {
+    return this.data.normal.find((each) => each.service === service && (each.name === name || each.name === title));
   }
 
   /** @param {Row} row */

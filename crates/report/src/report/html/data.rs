@@ -110,10 +110,10 @@ fn overview(report: &FullReport, cards: &[Card<'_>]) -> Value {
         })
     };
     let normal = |change: &CallChange| {
-        let base = change.base.filter(|_| change.caller.is_none() && change.title() == change.operation)?;
+        let base = change.base.filter(|_| change.caller.is_none())?;
         let is_slower = change.severity.is_some() && change.changed.contains(&Aspect::Latency);
         Some(json!({
-            "service": shorten(&change.service, TEXT), "name": shorten(&change.operation, TEXT), "p50": base.p50_ns,
+            "service": shorten(&change.service, TEXT), "name": shorten(change.title(), TEXT), "p50": base.p50_ns,
             "p95": base.p95_ns, "slower": is_slower,
         }))
     };
