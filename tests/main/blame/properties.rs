@@ -134,6 +134,7 @@ fn more_traffic_neither_makes_cache_misses_a_cause_nor_hides_a_mild_one() {
         (Rewrite::Denser(10), "sequential"),
         (Rewrite::Surround(10), "sequential"),
         (Rewrite::Surround(10), "redis-stalls"),
+        (Rewrite::Repeat(100), "redis-stalls"),
     ] {
         let named: Vec<_> =
             recordings()[1..].iter().zip(0..).filter(|((truth, _), _)| truth.file.starts_with(name)).collect();

@@ -109,7 +109,9 @@ impl Segmenter {
         } else {
             changes as f64 * self.cost_of_change()
         };
-        let evidence = levels.log_likelihood_ratio() - cost;
+        // The stretches could be named in any order. Otherwise an incident would lose its evidence by recurring.
+        let orders: f64 = (2..=changes / 2).map(|stretches| (stretches as f64).ln()).sum();
+        let evidence = levels.log_likelihood_ratio() - (cost - orders);
         Some((evidence, Segmentation { is_high, log_odds, levels: [levels.low, levels.high].map(Moments::mean) }))
     }
 

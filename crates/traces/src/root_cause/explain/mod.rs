@@ -176,7 +176,9 @@ fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (Stri
                 false if !contrast.now.records(service) => format!("its `{operation}` calls to {service}"),
                 false => format!("the network and queue time of its `{operation}` calls to {service}"),
             };
-            (format!("{text} {}", change(shift)), (service == suspect).then(|| name.clone()), timing("call-gap", shift))
+            let change =
+                if text.starts_with("the ") { change(shift) } else { change(shift).replacen("is ", "take ", 1) };
+            (format!("{text} {change}"), (service == suspect).then(|| name.clone()), timing("call-gap", shift))
         }
         Change::EarlyEnd(Point { of: Operation { service, name: operation, .. }, after: [answered, call] }, shares) => {
             let place = if answered.is_empty() { "makes no calls".into() } else { format!("stops after `{call}`") };
