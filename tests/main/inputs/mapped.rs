@@ -85,6 +85,7 @@ fn a_sign_belongs_to_its_alternative_and_a_missing_output_is_null() {
     }
     let section = "operations.nx = { f = 'put-if-absent', true = 'OK', false = 'null' }";
     check("signs", &["nx 'input':5,'output':'OK'", "nx 'input':6", "get 'output':5"], (section, DENY), 0, &[]);
+    check("signs", &["nx 'input':5,'output':'OK'", "nx 'input':6,'output':'timeout'"], (section, DENY), 0, &[]);
     check("signs", &["on", "get 'output':'on'"], ("operations.on = { f = 'put', input = '=on' }", DENY), 0, &[]);
 }
 
@@ -110,7 +111,7 @@ fn the_unit_of_a_small_time_is_stated_or_a_guess() {
 
 #[test]
 fn an_unknown_outcome_overrides_every_way_to_fail_and_a_dry_run_tests_no_condition() {
-    let roles = "roles = { doubt = 'unknown', code = 'outcome', done = 'applied', no = 'refused' }\nwords = { fail = '9', mismatch = '3' }";
+    let roles = "roles = { doubt = 'unknown', code = 'outcome', done = 'applied', no = 'refused' }\nwords = { fail = '9', mismatch = '3' }\nignore = ['put.output']";
     for failure in ["'code':9", "'code':3", "'done':false", "'no':true", "'status':'fail'"] {
         for (code, doubt) in [(0, true), (1, false)] {
             let put = format!("put 'input':5,{failure},'doubt':{doubt}");
@@ -137,6 +138,7 @@ fn objects_and_lists_are_built_from_the_parts_that_are_named() {
             &[],
         );
     }
+    check("built", &["put 'id':'k','input':5", "scan 'rows':{'id':'k','body':5}"], (scan, DENY), 0, &[]);
     let pay = "operations.pay = { f = 'transfer', input = { from = 'payer', to = 'payee', amount = 'cents' } }";
     for (code, read) in [(0, "read 'output':{'a':3,'b':7}"), (1, "read 'output':{'a':7,'b':3}")] {
         let operations = ["read 'output':{'a':5,'b':5}", "pay 'payer':'a','payee':'b','cents':2", read];
@@ -152,4 +154,28 @@ fn a_put_of_null_may_be_a_delete() {
     check("null-put", &operations, ("ignore = ['put.input']", options), 1, &[]);
     let section = "f = ['f', 'input']\ninput = 'input'\noperations = { put = 'delete', 'put *' = 'put' }";
     check("null-put", &operations, (section, options), 0, &[]);
+}
+
+#[test]
+fn what_a_role_says_is_checked_or_named() {
+    check("said", &["put 'input':4", "put 'input':5,'was':false"], ("roles.was = 'found'", DENY), 3, &["put.output"]);
+    let section = "roles = { rev = 'if-version', new = 'version' }\nwords.mismatch = '409'";
+    let (first, refused) = ("put 'input':4,'new':'a'", "put 'input':5,'status':409");
+    check("said", &[first, refused], (section, DENY), 3, &["put.output"]);
+    let creates = &format!("{section}\nwords.if-absent = 'missing'");
+    check("said", &[first, refused], (creates, DENY), 0, &[]);
+    check("said", &[first, "put 'input':5,'new':'b'"], (creates, DENY), 1, &[]);
+    let lock = "operations.try = { f = 'acquire', false = 'BUSY' }";
+    check("said", &["try 'output':'BUSY'"], (lock, &format!("{DENY} --model mutex")), 3, &["acquire.output"]);
+    let tried = ["put 'input':4", "put 'input':5,'dry':true,'status':'info'", "get 'output':5,'dry':true"];
+    check("said", &tried, ("roles.dry = 'dry-run'", DENY), 1, &[]);
+}
+
+#[test]
+fn data_is_taken_neither_for_fewer_arguments_nor_for_a_list_of_items() {
+    let both = |paths: &str| {
+        format!("operations = {{ put = {{ f = 'put', input = {paths} }}, get = {{ f = 'get', output = {paths} }} }}")
+    };
+    check("data", &["put 'a':[3]", "get 'a':[3]"], (&both("['a.0', 'a.1']"), DENY), 0, &[]);
+    check("data", &["put 'v[]':3", "put 'v[]':4", "get 'v[]':3"], (&both("'v[]'"), DENY), 1, &[]);
 }

@@ -21,8 +21,8 @@ pub(super) fn value_at(record: &Value, paths: Option<&OneOrMore>) -> Option<Valu
 
 /// The same, or an object. With `[]` after the name of a list, it is a list of such values, one for each item.
 pub(super) fn shaped(record: &Value, shape: &Shape) -> Option<Value> {
-    let of_item = |item: usize| {
-        let at = |path: &String| path.replacen("[]", &format!(".{item}"), 1);
+    let value = |item: usize| {
+        let at = |path: &String| of_item(record, path, item);
         match shape {
             Shape::Paths(OneOrMore::One(path)) => one_value(record, &at(path)),
             Shape::Paths(OneOrMore::More(paths)) => {
@@ -36,22 +36,31 @@ pub(super) fn shaped(record: &Value, shape: &Shape) -> Option<Value> {
         }
     };
     match shape.paths().into_iter().filter_map(|path| items(record, path)).max() {
-        Some(count) => Some(Value::list((0..count).map(|item| of_item(item).unwrap_or_default()))),
-        None => of_item(0),
+        Some(count) => Some(Value::list((0..count).map(|item| value(item).unwrap_or_default()))),
+        None => value(0),
     }
 }
 
 /// The length of the list that a path goes through with `[]`.
 fn items(record: &Value, path: &str) -> Option<usize> {
-    Some(field(record, path.split_once("[]")?.0)?.as_list()?.len())
+    let (list, _) = path.split_once("[]").filter(|(_, rest)| !rest.contains("[]") && !path.contains('|'))?;
+    // Converted XML has a single item in the place of its list.
+    field(record, list)
+        .and_then(|list| list.as_list().map(<[Value]>::len).or(matches!(list, Value::Map(_)).then_some(1)))
+}
+
+/// A path for one item of its list, if it has one.
+fn of_item(record: &Value, path: &str, item: usize) -> String {
+    match path.split_once("[]").filter(|_| items(record, path).is_some()) {
+        Some((list, rest)) if field(record, list).and_then(Value::as_list).is_some() => format!("{list}.{item}{rest}"),
+        _ => path.to_owned(),
+    }
 }
 
 /// All that a path of an operation reads.
 pub(super) fn read_by<'r>(record: &'r Value, path: &str) -> Vec<&'r Value> {
     match items(record, path) {
-        Some(count) => {
-            (0..count).filter_map(|item| field(record, &path.replacen("[]", &format!(".{item}"), 1))).collect()
-        }
+        Some(count) => (0..count).filter_map(|item| field(record, &of_item(record, path, item))).collect(),
         None => field(record, path).filter(|_| !path.starts_with('=')).into_iter().collect(),
     }
 }
@@ -59,7 +68,7 @@ pub(super) fn read_by<'r>(record: &'r Value, path: &str) -> Vec<&'r Value> {
 /// A sign before the path applies to an integer, also in quotes. Other values stay, for the model to judge.
 pub(super) fn one_value(record: &Value, path: &str) -> Option<Value> {
     let is_name = || fields(record).any(|(name, _)| name == path);
-    if path.contains('|') && !is_name() {
+    if path.contains('|') && !path.starts_with('=') && !is_name() {
         return path.split('|').find_map(|path| one_value(record, path));
     }
     if let Some(constant) = path.strip_prefix('=').filter(|_| !is_name()) {
@@ -78,11 +87,18 @@ pub(super) fn one_value(record: &Value, path: &str) -> Option<Value> {
 pub(super) fn name_of(mapping: &HistoryMapping, record: &Value) -> Result<Option<String>, String> {
     let paths = mapping.name_paths();
     let Some(mut name) = text(record, paths.first(), "f")? else { return Ok(None) };
+    let is_known = |start: &str| {
+        mapping
+            .operations
+            .keys()
+            .filter_map(|name| name.strip_prefix(start))
+            .any(|rest| rest.is_empty() || rest.starts_with(' '))
+    };
     for path in paths.iter().skip(1) {
         let Some(value) = at(record, Some(path), "f") else { continue };
         let (exact, any) = (word(value).map(|word| format!("{name} {word}")), format!("{name} *"));
-        if mapping.operations.contains_key(&any) {
-            name = exact.filter(|exact| mapping.operations.contains_key(exact)).unwrap_or(any);
+        if is_known(&any) {
+            name = exact.filter(|exact| is_known(exact)).unwrap_or(any);
         } else if value.as_str().map(str::trim) != Some("") {
             name = exact.unwrap_or(any);
         }

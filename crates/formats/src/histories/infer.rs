@@ -12,6 +12,9 @@ use causet_checkers::vocabulary::fields::{
 use causet_checkers::vocabulary::operations::is_observation;
 use std::collections::BTreeSet;
 
+/// Smaller times do not count from 1970, in any unit.
+const EPOCH_SECONDS: f64 = 1e9;
+
 /// The unit that the name of a field with a time states.
 pub(super) fn stated_unit(path: &str) -> Option<TimeUnit> {
     [TIME, CALL, RETURN, DURATION].iter().find_map(|names| TimeUnit::after(&plain_name(path), names))?
@@ -219,7 +222,7 @@ fn guesses(
     // Only times since 1970 show their unit by their magnitude, and it matters beside a duration with a unit of its own.
     let is_guessed = given.time_unit.is_none() && mapping.time_unit.is_some();
     let matters = is_guessed && mapping.duration.as_ref().is_some_and(|path| has_unit || !is_bare(&path));
-    let is_relative = |call: &&String| sample.values(call).filter_map(magnitude).any(|time| time < 1e9);
+    let is_relative = |call: &&String| sample.values(call).filter_map(magnitude).any(|time| time < EPOCH_SECONDS);
     add(mapping.call.as_ref().filter(|_| matters).filter(is_relative), &|_| {
         "time-unit = \"s\"  # if calls are in seconds; or ms, us, ns".to_owned()
     });
@@ -395,8 +398,10 @@ fn time_unit(sample: &Sample<'_>, mapping: &mut HistoryMapping, assumptions: &mu
     if let Some(path) = mapping.duration.as_ref().filter(|_| has_dates && mapping.time_unit.is_none()) {
         mapping.duration_unit = mapping.duration_unit.or_else(|| TimeUnit::after(words_of(path).last()?, &[""])?);
     }
-    // The unit in the name of a call is that of its return too, and the other way round.
-    let is_stated = [&mapping.call, &mapping.ret].into_iter().flatten().any(|path| stated_unit(path).is_some());
+    // The unit in the name of a call is that of its return too, and the other way round, unless that shows its own.
+    let is_stated = [&mapping.call, &mapping.ret].into_iter().flatten().any(|path| stated_unit(path).is_some())
+        && mapping.duration.is_none()
+        && numbers().all(|time| time < EPOCH_SECONDS);
     if mapping.time_unit.is_none() && !has_dates && !is_stated && numbers().any(|time| time.fract() != 0.0) {
         let unit = TimeUnit::of_magnitude(numbers().fold(0.0, |most, time| time.abs().max(most)));
         assumptions.push(format!("times with a fraction are {}; `time-unit` in [history] sets the unit", unit.name()));

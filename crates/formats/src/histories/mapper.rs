@@ -21,7 +21,7 @@ use crate::text::names::{covers, field, fields, plain_name, word};
 use crate::{KeyMode, Reading, Source};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::ERROR;
-use causet_checkers::vocabulary::operations::{has_no_result, is_observation};
+use causet_checkers::vocabulary::operations::{COLLECTIONS, has_no_result, is_acquire, is_observation, null_is_answer};
 use causet_checkers::vocabulary::outcomes::{FAIL, NOT_OK, is_timeout};
 use foldhash::HashMap;
 use std::collections::BTreeMap;
@@ -200,6 +200,15 @@ impl Mapper {
                 inventory.note(at, function, (path, value));
             }
         }
+        let may_be_busy = || is_acquire(&plain_name(function)) || COLLECTIONS[0].contains(&&*plain_name(function));
+        let is_refused =
+            matches!(found.kind.or(found.status), None | Some(Kind::Ok)) && found.result() == Some(&Value::Bool(false));
+        // In causet's own format, that is the defined meaning.
+        if is_refused && !self.inferred.is_own && !self.is_literal && may_be_busy() {
+            let advice =
+                "# false is not checked: the model may refuse at any time. In a `map`, `put-if-absent` may not";
+            inventory.advise(at, &format!("{function}.output"), || advice.to_owned());
+        }
         for (path, role) in &self.roles.inferred {
             inventory.guess(at, (path, &Value::Nil), Guess::Role(*role));
         }
@@ -366,7 +375,12 @@ impl Mapper {
         let is_both =
             matches!(&self.inferred.mapping.output, Some(OneOrMore::One(path)) if path.eq_ignore_ascii_case("result"));
         let may_be = is_both || fields.function.as_deref().is_some_and(has_no_result);
-        let Some(word) = fields.output.as_ref().and_then(Value::as_str).filter(|_| may_be) else { return };
+        let gave_up = |word: &str| {
+            is_timeout(word) && fields.function.as_deref().is_some_and(null_is_answer) && !self.inferred.is_own
+        };
+        let Some(word) = fields.output.as_ref().and_then(Value::as_str).filter(|word| may_be || gave_up(word)) else {
+            return;
+        };
         if matches!(self.inferred.mapping.meaning(word), Some(Meaning::Fail | Meaning::Info)) {
             let mapping = &self.inferred.mapping;
             if mapping.own_meaning(word).is_none() {

@@ -68,6 +68,9 @@ struct Operation {
     has_version: bool,
     /// Whether it is a read with a version, and without any word of a value.
     lacks_value: bool,
+    /// Whether it says something about its key that no model checks in this operation.
+    says_more: bool,
+    is_dry: bool,
     /// The output that a refusal or a version has replaced.
     dropped: Option<Value>,
     outcome: Option<Kind>,
@@ -77,11 +80,18 @@ struct Operation {
 fn stated_fields<'r>(
     mapping: &'r HistoryMapping,
     record: &'r Value,
+    is_put: bool,
 ) -> impl Iterator<Item = (Role, (&'r str, &'r Value))> {
     let has_twin = |path: &str| mapping.roles.keys().any(|other| other != path && same_name(other, path));
     let is_exact = |path: &str| leaves(fields(record)).iter().any(|(own, _)| own == path);
     let roles = mapping.roles.iter().filter(|(_, role)| !Role::SELECTORS.contains(role));
-    let found = roles.filter_map(|(path, role)| Some((*role, (&**path, field(record, path)?))));
+    static NULL: Value = Value::Nil;
+    let lacking = move |role: Role| {
+        (role == Role::IfVersion && is_put && mapping.own_meaning("missing") == Some(Meaning::IfAbsent))
+            .then_some(&NULL)
+    };
+    let found =
+        roles.filter_map(move |(path, role)| Some((*role, (&**path, field(record, path).or_else(|| lacking(*role))?))));
     found.filter(move |(_, (path, _))| !has_twin(path) || is_exact(path))
 }
 
@@ -226,14 +236,16 @@ impl Roles {
         let announced = self.announced.remove(&process).filter(|_| !op.has_call).unwrap_or_default();
         let null_counts = mapping.null_demands_absence() && !DELETES.contains(&&*op.function);
         let takes_null = |role: &Role| matches!(role, Role::IfValue | Role::IfVersion) && null_counts;
-        let stated = stated_fields(mapping, record).filter(|(role, (_, value))| !value.is_nil() || takes_null(role));
+        let stated = stated_fields(mapping, record, is_put(&op.function))
+            .filter(|(role, (_, value))| !value.is_nil() || takes_null(role));
         let mut stated: Vec<(Role, (&str, &Value))> =
             stated.filter_map(|(role, field)| Some((op.role_here(role, field, mapping)?, field))).collect();
         self.announce(&process, if op.is_invocation { &stated } else { &[] });
-        let lacking = announced
-            .iter()
-            .filter(|(role, path, _)| *role == Role::DryRun || field(record, path).is_none_or(Value::is_nil));
-        stated.extend(lacking.map(|(role, path, value)| (*role, (&**path, value))));
+        let lacking = announced.iter().filter(|(_, path, _)| field(record, path).is_none_or(Value::is_nil));
+        // A call can't know that its condition will fail.
+        let of_call =
+            |role: Role| if role == Role::Refused && !is_observation(&op.function) { Role::DryRun } else { role };
+        stated.extend(lacking.map(|(role, path, value)| (of_call(*role), (&**path, value))));
         leftovers.retain(|(_, value)| !stated.iter().any(|(_, (_, own))| std::ptr::eq(*own, *value)));
         // A role may depend on those before it: `ok` is the result only of a change with a condition.
         let has_roles =
@@ -293,6 +305,8 @@ impl Operation {
             is_refused: false,
             has_version: false,
             lacks_value: false,
+            says_more: false,
+            is_dry: false,
             dropped: None,
             outcome: None,
         }
@@ -321,13 +335,19 @@ impl Operation {
         if self.has_return && (self.output != output || self.is_guarded) {
             (fields.output, fields.value) = (self.output, None);
         }
-        if let Some(outcome) = self.outcome.filter(|outcome| self.has_return || *outcome == Kind::Info) {
+        let outcome = self.outcome.filter(|outcome| self.has_return || *outcome == Kind::Info);
+        if let Some(outcome) = self.is_dry.then_some(Kind::Fail).or(outcome) {
             *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(outcome);
         }
     }
 
     /// Advice, if the model would not see what the record says of the value. `input` is the recorded one.
     fn doubt(&self, input: Option<&Value>, mapping: &HistoryMapping) -> Option<&'static str> {
+        if self.says_more && self.outcome != Some(Kind::Info) && !self.is_dry {
+            return Some(
+                "# without a role for its condition, the model checks neither a refusal nor whether the key was there",
+            );
+        }
         if self.lacks_value && !self.is_refused {
             return Some("# a read has a version but no value; ignore that only if it found no key");
         }
@@ -364,8 +384,6 @@ impl Operation {
             && self.expected.as_ref() != Some(value);
         match role {
             Role::Version if self.is_invocation && !is_observation(&self.function) && !is_unset(value) => None,
-            // A call can't know that its condition will fail.
-            Role::Refused if self.is_invocation && truth(value).is_some() => Some(Role::DryRun),
             Role::IfVersion if is_new && VERSION_BESIDE.contains(&&*last_name(path)) => Some(Role::Version),
             _ => Some(role),
         }
@@ -392,7 +410,10 @@ impl Operation {
             }
             Refusal::NoKey if DELETES.contains(&function) => self.output = Some(false.into()),
             _ if self.is_guarded || ATTEMPTS.contains(&function) => self.answer_false(),
-            _ => self.fail(),
+            _ => {
+                self.says_more = true;
+                self.fail();
+            }
         }
     }
 
@@ -451,11 +472,8 @@ impl Operation {
             Role::Token if is_put(&self.function) => self.guard("token", value),
             Role::Token => (self.input, self.is_guarded) = (Some(value.clone()), true),
             Role::Unknown if is_stated && !self.is_invocation && flag == Some(true) => self.outcome = Some(Kind::Info),
+            Role::DryRun => return is_read || self.is_invocation || self.take_dry_run(value),
             _ if !self.has_return => {}
-            Role::DryRun if is_zero(value) || value.as_list() == Some(&[]) => {}
-            // A word may also say the opposite, such as `none`.
-            Role::DryRun if flag.is_none() && value.as_list().is_none() => return false,
-            Role::DryRun => self.outcome = Some(Kind::Fail),
             Role::Unknown | Role::Applied | Role::Refused | Role::Found if flag.is_none() => return false,
             Role::Unknown => self.outcome = self.outcome.or((flag == Some(true)).then_some(Kind::Info)),
             Role::Outcome => return self.take_outcome(value, (mapping, is_stated)),
@@ -463,12 +481,21 @@ impl Operation {
             Role::Applied | Role::Refused if is_read => {}
             Role::Applied | Role::Refused => self.take_applied(path, flag == Some(role == Role::Applied)),
             _ if self.is_refused => {}
-            Role::Found => return self.take_found(flag == Some(true)) || is_stated,
+            Role::Found => {
+                self.says_more |= is_stated && is_put(&self.function) && !self.is_guarded;
+                return self.take_found(flag == Some(true)) || is_stated;
+            }
             Role::Version if self.has_version => return is_unset(value),
             // A struct has 0 in the fields that it does not use.
             Role::Version => self.take_version(name, value, is_stated || !path.contains('.')),
         }
         true
+    }
+
+    /// A word does not fit, because it may say the opposite, as `none` does.
+    fn take_dry_run(&mut self, value: &Value) -> bool {
+        self.is_dry |= truth(value) == Some(true) || value.as_list().is_some_and(|items| !items.is_empty());
+        self.is_dry || is_zero(value) || value.as_list().is_some()
     }
 
     fn take_version(&mut self, name: &str, version: &Value, may_be_zero: bool) {

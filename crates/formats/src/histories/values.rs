@@ -6,10 +6,10 @@ use super::events::without_results;
 use super::infer::Inferred;
 use super::jsonl_line::Fields;
 use super::kind::Kind;
-use crate::options::history::{OneOrMore, OperationMapping, Shape};
-use crate::text::names::{field, plain_name};
+use crate::options::history::{HistoryMapping, OneOrMore, OperationMapping, Shape};
+use crate::text::names::{field, plain_name, same_name};
 use causet_checkers::history::Value;
-use causet_checkers::vocabulary::operations::{DELETES, is_observation, reads_keys};
+use causet_checkers::vocabulary::operations::{DELETES, SYNONYMS, is_observation, reads_keys};
 
 /// `name` is the recorder's. `is_literal` says that the model is the user's, which has no listings. Returns whether a read in a
 /// struct returned an empty text.
@@ -36,9 +36,7 @@ pub(super) fn read(
         fields.kind.is_some_and(|kind| kind != Kind::Invoke) && mapping.key.as_ref().is_some_and(lacks_part);
     fields.key = get(mapping.key.as_ref(), "key").filter(|_| !is_partial);
     fields.input = own_input.map_or_else(|| get(mapping.input.as_ref(), "input"), |own| shaped(record, own));
-    let paths =
-        own_input.map_or(mapping.input.as_ref(), |own| if let Shape::Paths(paths) = own { Some(paths) } else { None });
-    if let Some(only) = paths.and_then(|paths| only_argument(record, function, paths)) {
+    if let Some(only) = only_argument(mapping, record, function, own_input) {
         fields.input = one_value(record, only);
     }
     fields.output = own_output.map_or_else(|| get(mapping.output.as_ref(), "output"), |own| shaped(record, own));
@@ -72,8 +70,10 @@ pub(super) fn read(
     }
     if matches!(fields.kind.or(fields.status), None | Some(Kind::Ok)) {
         let output = if fields.value.is_some() { &mut fields.value } else { &mut fields.output };
-        let translated =
-            mapping.operations.get(name).and_then(|own| own.translated(output.as_ref().unwrap_or(&Value::Nil)));
+        let translated = mapping
+            .operations
+            .get(name)
+            .and_then(|own| own.translated(output.as_ref().unwrap_or(&Value::Nil), mapping));
         *output = translated.or(output.take());
     }
     let reads_empty_text = *has_structs && !is_literal && forget_zeros(function, [own_input, own_output], fields);
@@ -101,10 +101,19 @@ fn operation<'a>(
 }
 
 /// The first of two paths, if the list of arguments ends before the second. That is another form of the operation, as of `replace`.
-fn only_argument<'p>(record: &Value, function: &str, paths: &'p OneOrMore) -> Option<&'p str> {
-    let [only, second] = paths.all() else { return None };
-    let (list, item) =
-        second.rsplit_once('.').filter(|_| !second.contains("[]") && !function.eq_ignore_ascii_case("cas"))?;
+fn only_argument<'p>(
+    mapping: &'p HistoryMapping,
+    record: &Value,
+    function: &str,
+    own: Option<&'p Shape>,
+) -> Option<&'p str> {
+    let paths =
+        own.map_or(mapping.input.as_ref(), |own| if let Shape::Paths(paths) = own { Some(paths) } else { None });
+    let [only, second] = paths?.all() else { return None };
+    // A pair that reads may return too is data.
+    (!mapping.has_compound_outputs()).then_some(())?;
+    let is_cas = SYNONYMS.iter().any(|names| names[0] == "cas" && names.iter().any(|name| same_name(name, function)));
+    let (list, item) = second.rsplit_once('.').filter(|_| !second.contains("[]") && !is_cas)?;
     (field(record, list)?.as_list()?.len() <= item.parse().ok()?).then_some(only)
 }
 

@@ -221,8 +221,8 @@ impl Shape {
 
 impl OperationMapping {
     /// What a recorded output stands for, if it is one of the listed words. Outputs are data, so letter case counts.
-    /// `*` stands for all others but null.
-    pub(crate) fn translated(&self, output: &Value) -> Option<Value> {
+    /// `*` stands for all others but null and unknown outcomes.
+    pub(crate) fn translated(&self, output: &Value, mapping: &HistoryMapping) -> Option<Value> {
         let Self::Fields { r#true, r#false, null, .. } = self else { return None };
         let is_output =
             |word: &String| output.as_str().map_or_else(|| output.to_string() == *word, |text| text == word);
@@ -230,7 +230,9 @@ impl OperationMapping {
         let find = |fits: &dyn Fn(&String) -> bool| {
             meanings.iter().find(|(words, _)| words.iter().flat_map(OneOrMore::all).any(fits))
         };
-        Some(find(&is_output).or_else(|| find(&|word| word == "*" && !output.is_nil()))?.1.clone())
+        let is_unknown = |text: &str| outcomes::is_timeout(text) || mapping.meaning(text) == Some(Meaning::Info);
+        let is_answer = !output.is_nil() && !output.as_str().is_some_and(is_unknown);
+        Some(find(&is_output).or_else(|| find(&|word| word == "*" && is_answer))?.1.clone())
     }
 }
 
@@ -290,7 +292,7 @@ impl HistoryMapping {
 
     /// Whether null in a condition demands an absent key.
     pub(crate) fn null_demands_absence(&self) -> bool {
-        self.own_meaning("null") == Some(Meaning::IfAbsent)
+        ["null", "missing"].iter().any(|word| self.own_meaning(word) == Some(Meaning::IfAbsent))
     }
 
     /// The paths of all fields.
@@ -305,6 +307,13 @@ impl HistoryMapping {
         let lists = lists.chain(of_operations.flatten().flat_map(Shape::paths));
         let all = [process, kind, id, status, error, time, call, ret, duration].into_iter().flatten().chain(lists);
         all.filter(|path| !path.starts_with('='))
+    }
+
+    /// Whether several paths make the output of any operation.
+    pub(crate) fn has_compound_outputs(&self) -> bool {
+        let is_compound = |own: &OperationMapping| matches!(own, OperationMapping::Fields { output: Some(shape), .. } if shape.paths().len() > 1);
+        [&self.output, &self.value].into_iter().flatten().any(|paths| paths.all().len() > 1)
+            || self.operations.values().any(is_compound)
     }
 
     /// The paths of the name of an operation. Every call has the first.

@@ -176,9 +176,7 @@ fn reason(contrast: Contrast<'_>, known: &Suspect<'_>, clue: &Clue<'_>) -> (Stri
                 false if !contrast.now.records(service) => format!("its `{operation}` calls to {service}"),
                 false => format!("the network and queue time of its `{operation}` calls to {service}"),
             };
-            let change =
-                if text.starts_with("the ") { change(shift) } else { change(shift).replacen("is ", "take ", 1) };
-            (format!("{text} {change}"), (service == suspect).then(|| name.clone()), timing("call-gap", shift))
+            (sentence(&text, &change(shift)), (service == suspect).then(|| name.clone()), timing("call-gap", shift))
         }
         Change::EarlyEnd(Point { of: Operation { service, name: operation, .. }, after: [answered, call] }, shares) => {
             let place = if answered.is_empty() { "makes no calls".into() } else { format!("stops after `{call}`") };
@@ -254,6 +252,14 @@ fn listed(names: &[&str]) -> String {
         [a, b, c, _, _, ..] => format!("{a}, {b}, {c} and {} others", names.len() - 3),
         [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
         _ => names.concat(),
+    }
+}
+
+/// The subject is "the" time of something, or else some calls.
+fn sentence(subject: &str, change: &str) -> String {
+    match change.strip_prefix("is ").filter(|_| !subject.starts_with("the ")) {
+        Some(time) => format!("{subject} take {time}"),
+        None => format!("{subject} {change}"),
     }
 }
 
