@@ -278,7 +278,7 @@ impl Roles {
             self.wrapped.extend((fields.kind == Some(Kind::Invoke)).then_some((process, pending)));
             (fields.input, fields.value) = (op.input.take(), None);
         }
-        op.write(output, fields);
+        op.write(output.as_ref(), fields);
         Ok(doubt)
     }
 }
@@ -323,7 +323,7 @@ impl Operation {
     }
 
     /// Gives the record the name, the output and the outcome. `output` is the recorded one.
-    fn write(mut self, output: Option<Value>, fields: &mut Fields<'static>) {
+    fn write(mut self, output: Option<&Value>, fields: &mut Fields<'static>) {
         // `put_if_match` is a `put` now. A return that lacks the condition has the name of its call.
         if self.is_guarded && is_put(&self.function) && !matches!(&*self.function, "put" | "write") {
             fields.function = Some("put".into());
@@ -332,7 +332,7 @@ impl Operation {
             fields.function = Some(name.into());
             self.output = self.output.filter(|output| !output.is_nil()).or(Some(true.into()));
         }
-        if self.has_return && (self.output != output || self.is_guarded) {
+        if self.has_return && (self.output.as_ref() != output || self.is_guarded) {
             (fields.output, fields.value) = (self.output, None);
         }
         let outcome = self.outcome.filter(|outcome| self.has_return || *outcome == Kind::Info);
