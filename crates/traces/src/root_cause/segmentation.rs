@@ -109,8 +109,10 @@ impl Segmenter {
         } else {
             changes as f64 * self.cost_of_change()
         };
-        // The stretches could be named in any order. Otherwise an incident would lose its evidence by recurring.
-        let orders: f64 = (2..=changes / 2).map(|stretches| (stretches as f64).ln()).sum();
+        // The stretches could be named in any order. Otherwise an incident would lose its evidence by recurring, as a mild
+        // change should: that is the rhythm of the traffic.
+        let stretches = if levels.are_far_apart() { changes / 2 } else { 0 };
+        let orders: f64 = (2..=stretches).map(|stretch| (stretch as f64).ln()).sum();
         let evidence = levels.log_likelihood_ratio() - (cost - orders);
         Some((evidence, Segmentation { is_high, log_odds, levels: [levels.low, levels.high].map(Moments::mean) }))
     }
