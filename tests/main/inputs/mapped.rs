@@ -179,3 +179,63 @@ fn data_is_taken_neither_for_fewer_arguments_nor_for_a_list_of_items() {
     check("data", &["put 'a':[3]", "get 'a':[3]"], (&both("['a.0', 'a.1']"), DENY), 0, &[]);
     check("data", &["put 'v[]':3", "put 'v[]':4", "get 'v[]':3"], (&both("'v[]'"), DENY), 1, &[]);
 }
+
+#[test]
+fn a_dry_run_has_no_effect_however_it_ends() {
+    let ends = [None, Some(("ok", None)), Some(("ok", Some(false))), Some(("info", None)), Some(("info", Some(true)))];
+    for section in ["roles.dry = 'dry-run'", "roles-in.put.dry = 'dry-run'\norder = 'time'"] {
+        for (end, (read, answer)) in
+            ends.iter().flat_map(|end| [(4, Answer::Holds), (5, Answer::Violated)].map(|it| (end, it)))
+        {
+            let mut events = vec![
+                (0, "invoke", "put", Some(4), None),
+                (0, "ok", "put", None, None),
+                (1, "invoke", "put", Some(5), Some(true)),
+            ];
+            events.extend(end.map(|(kind, dry)| (1, kind, "put", None, dry)));
+            events.extend([(0, "invoke", "get", None, None), (0, "ok", "get", Some(read), None)]);
+            let lines = events.into_iter().zip(1..).map(|((process, kind, f, value, dry), time)| {
+                let mut line =
+                    json!({"process": process, "type": kind, "f": f, "key": "k", "value": value, "time": time});
+                dry.into_iter().for_each(|dry| line["dry"] = json!(dry));
+                line.to_string() + "\n"
+            });
+            let found = report(&lines.collect::<String>(), section, UnknownFields::Deny).answer();
+            assert_eq!(found, Some(answer), "{section} {end:?}");
+        }
+    }
+}
+
+#[test]
+fn a_value_that_an_operation_takes_from_elsewhere_leaves_the_usual_one_unread() {
+    for (own, down, read, field) in [
+        ("down = { f = 'add', input = '=-1' }", "down 'input':2", "read 'output':2", "input"),
+        ("down = { f = 'add', input = '-by' }", "down 'input':2,'by':1", "read 'output':2", "input"),
+        ("read = { f = 'read', output = 'sum' }", "add 'input':-1", "read 'output':1,'sum':2", "output"),
+    ] {
+        let (operations, options) = (["add 'input':3", down, read], &format!("{DENY} --model counter"));
+        check("displaced", &operations, (&format!("operations.{own}"), options), 3, &[&format!("`{field}`")]);
+        check("displaced", &operations, (&format!("operations.{own}\nignore = ['{field}']"), options), 0, &[]);
+    }
+}
+
+#[test]
+fn a_role_that_can_have_no_effect_is_named() {
+    let operations = ["put 'input':4", "get 'output':4"];
+    for roles in ["roles", "roles-in.put"] {
+        check("idle-role", &operations, (&format!("{roles}.'rev|=0' = 'if-version'"), DENY), 2, &["takes no constant"]);
+    }
+    check("idle-role", &operations, ("roles-in.PUT.rev = 'if-version'", DENY), 0, &["no operation is called `PUT`"]);
+}
+
+#[test]
+fn a_condition_makes_no_put_of_another_operation() {
+    for (name, role, condition) in
+        [("append", "if-value", 4), ("setBit", "if-version", 1), ("updateTtl", "if-value", 4)]
+    {
+        let operations = ["put 'input':4", &format!("{name} 'input':5,'when':{condition}"), "get 'output':5"];
+        let (role, line) = (format!("roles.when = '{role}'"), format!("operations.\"{name}\" = \"put\""));
+        check("renamed", &operations, (&role, DENY), 3, &[&line]);
+        check("renamed", &operations, (&format!("{role}\n{line}"), DENY), 0, &[]);
+    }
+}

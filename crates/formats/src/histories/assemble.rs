@@ -55,7 +55,10 @@ impl Assembly {
         self.tables.take(at, says);
     }
 
-    pub(crate) fn finish(self, source: &mut Source, into: &mut Reading) {
+    pub(crate) fn finish(mut self, source: &mut Source, into: &mut Reading) {
+        if let Some((at, time)) = self.tables.last_event {
+            self.mapper.pending_failures(time).into_iter().for_each(|says| self.tables.take(at, says));
+        }
         let earlier = std::mem::take(&mut into.skipped);
         self.tables.finish(into);
         if self.has_rows {
@@ -108,6 +111,8 @@ struct Tables {
     events: Table,
     operations: Table,
     events_first: bool,
+    /// Where it is, and the latest time of any.
+    last_event: Option<(At, Option<i64>)>,
     calls: Calls,
     damaged: Losses,
     nemesis: u64,
@@ -130,6 +135,7 @@ impl Tables {
             }
             Ok(Says::Event { process, function, kind, key, value, time }) => {
                 self.events_first |= self.operations.places.total == 0;
+                self.last_event = Some((at, self.last_event.and_then(|(_, latest)| latest).max(time)));
                 self.events.places.push(at, "");
                 self.events.builder.set_position(at.position());
                 if let Err(reason) = self.event(&process, &function, kind, key, value, time) {

@@ -21,7 +21,9 @@ use crate::text::names::{covers, field, fields, plain_name, word};
 use crate::{KeyMode, Reading, Source};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::ERROR;
-use causet_checkers::vocabulary::operations::{COLLECTIONS, has_no_result, is_acquire, is_observation, null_is_answer};
+use causet_checkers::vocabulary::operations::{
+    ATTEMPTS, COLLECTIONS, DELETES, SYNONYMS, has_no_result, is_acquire, is_observation, null_is_answer,
+};
 use causet_checkers::vocabulary::outcomes::{FAIL, NOT_OK, is_timeout};
 use foldhash::HashMap;
 use std::collections::BTreeMap;
@@ -139,10 +141,8 @@ impl Mapper {
             roles.clone_from(&self.general_roles);
             roles.extend(roles_in.get(&name).cloned().unwrap_or_default());
         }
-        let (mapping, Further { mut leftovers, mut others, .. }) = (
-            &self.inferred.mapping,
-            self.unused.further(record, &name, fields.function.as_deref().is_some_and(is_observation)),
-        );
+        let (mapping, Further { mut leftovers, mut others, .. }) =
+            (&self.inferred.mapping, self.unused.further(&self.inferred.mapping, (record, &name), &fields));
         if !self.is_literal {
             self.selectors.apply(mapping, [&mut leftovers, &mut others], &mut fields)?;
         }
@@ -161,6 +161,7 @@ impl Mapper {
             let output = format!("{}.output", fields.function.as_deref().unwrap_or_default());
             self.unused.inventory.advise(at_record, &output, || advice.to_owned());
         }
+        self.note_renaming(at_record, &name, &fields);
         if outcome.is_none() && kind != Some(Kind::Invoke) && !self.is_literal {
             self.outcome_in_output(at_record, &mut fields);
         }
@@ -172,6 +173,19 @@ impl Mapper {
         }
         let says = fields.says()?;
         if self.has_tuples { says.with_tuples() } else { Ok(says) }
+    }
+
+    /// A condition makes a `put` or a `cas` of an operation. That is a guess unless its name says that it only stores or deletes.
+    fn note_renaming(&mut self, at: At, name: &str, found: &Fields<'_>) {
+        let function = self.inferred.mapping.function(name);
+        let is_plain = || {
+            let puts = SYNONYMS.into_iter().filter(|names| names[0] == "put");
+            puts.chain([DELETES, ATTEMPTS]).any(|names| names.contains(&&*plain_name(function)))
+        };
+        if found.function.as_deref() != Some(function) && !is_plain() {
+            let line = format!("operations.{} = \"put\"  # if it replaces the whole value; or delete", quoted(name));
+            self.unused.inventory.advise(at, &format!("{name}.f"), || line);
+        }
     }
 
     /// Notes what is left of a record, and which roles it was the first to be given by a guess.
@@ -265,6 +279,15 @@ impl Mapper {
         self.roles.apply((&self.inferred.mapping, &Value::Nil), None, &mut Vec::new(), &mut fields)?;
         let says = fields.says()?;
         if self.has_tuples { says.with_tuples() } else { Ok(says) }
+    }
+
+    /// A failure at this time for each pending call that says itself that it has no effect.
+    pub(super) fn pending_failures(&mut self, time: Option<i64>) -> Vec<Result<Says<'static>, String>> {
+        let pending = self.roles.announced().into_iter().map(|names| {
+            let [process, function] = names.map(Into::into);
+            self.own_return(Says::Event { process, function, kind: Kind::Info, key: None, value: Value::Nil, time })
+        });
+        pending.filter(|says| !matches!(says, Ok(Says::Event { kind: Kind::Info, .. }))).collect()
     }
 
     /// What kind of event a record is; `None` for a complete operation.

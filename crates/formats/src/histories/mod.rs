@@ -20,6 +20,7 @@ pub(super) mod jsonl;
 mod jsonl_line;
 mod kind;
 mod mapper;
+mod operation;
 pub(super) mod plume;
 pub(super) mod porcupine_kv;
 pub(super) mod propose;

@@ -95,6 +95,8 @@ fn propose(records: &[Value]) -> (HistoryMapping, BTreeMap<Meaning, OneOrMore>) 
         mapping.operations.entry(name.clone()).or_insert_with(|| OperationMapping::Name(name.to_lowercase()));
     }
     let mut mapping = infer(&mapping, &[], records).mapping;
+    let has_digits = |value: &Value| value.as_str().is_none_or(|text| text.contains(|it: char| it.is_ascii_digit()));
+    mapping.call.take_if(|path| !sample.values(path).all(has_digits));
     // Reading infers these again, and then proposes them.
     for (_, line) in guesses {
         match line.split(' ').next() {

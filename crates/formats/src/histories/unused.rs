@@ -1,19 +1,19 @@
 //! Finds the fields of a history's records that no mapping explains, and the values that the records lack.
 
-use super::cells::read_by;
+use super::cells::{is_zero, read_by};
 use super::infer::is_among;
 use super::inventory::Inventory;
 use super::jsonl_line::{Fields, Says};
 use super::kind::Kind;
 use super::roles::Leftovers;
 use super::suspects::{Suspects, is_of_call, may_be_result};
+use super::values::displaced;
 use crate::options::history::{HistoryMapping, OperationMapping, Shape};
 use crate::stream::at::At;
 use crate::text::names::{field, fields, plain_name};
 use crate::{Reading, Source};
 use causet_checkers::history::{Complete, Completion, Value};
 use causet_checkers::vocabulary::fields::{INPUT, OUTPUT, OWN, RECORDING, RETURN, VALUE};
-use causet_checkers::vocabulary::is_unset;
 use causet_checkers::vocabulary::operations::{has_no_result, is_observation, null_is_answer};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,6 +42,8 @@ pub(super) struct Unused {
     roles: Vec<String>,
     /// The paths of the configuration that no record has had.
     unseen: BTreeSet<String>,
+    /// The same for the operations in `roles-in`.
+    unseen_operations: BTreeSet<String>,
     names: BTreeSet<String>,
     pub(super) suspects: Suspects,
     pub(super) inventory: Inventory,
@@ -104,6 +106,7 @@ impl Unused {
             words,
             roles: mapping.roles.keys().chain(mapping.roles_in.values().flat_map(BTreeMap::keys)).cloned().collect(),
             unseen,
+            unseen_operations: mapping.roles_in.keys().cloned().collect(),
             names,
             suspects,
             inventory,
@@ -117,7 +120,14 @@ impl Unused {
     }
 
     /// The fields of a record that the mapping does not name. `name` is the recorder's name of its operation.
-    pub(super) fn further<'r>(&mut self, record: &'r Value, name: &str, is_read: bool) -> Further<'r> {
+    pub(super) fn further<'r>(
+        &mut self,
+        mapping: &HistoryMapping,
+        (record, name): (&'r Value, &str),
+        found: &Fields<'_>,
+    ) -> Further<'r> {
+        let is_read = found.function.as_deref().is_some_and(is_observation);
+        self.unseen_operations.remove(name);
         self.unseen.retain(|path| read_by(record, path).is_empty());
         let at = |paths: &[String]| paths.iter().filter_map(|path| field(record, path)).collect::<Vec<&Value>>();
         let mut further = Further {
@@ -126,6 +136,12 @@ impl Unused {
             with_role: at(&self.roles),
             ..Further::default()
         };
+        let displaced = displaced(mapping, name, found.kind).into_iter().filter_map(|path| field(record, path));
+        for value in displaced.filter(|value| !(value.is_nil() || self.has_structs && is_zero(value))) {
+            // It occurs again if another key or `ignore` names it.
+            let first = further.used.iter().position(|used| std::ptr::eq(*used, value));
+            further.misplaced.extend(first.map(|at| further.used.swap_remove(at)));
+        }
         further.used.extend(at(&self.words).into_iter().filter(|word| !matches!(word, Value::Map(_))));
         let of_operations = self
             .of_operations
@@ -137,7 +153,7 @@ impl Unused {
                 let holds_it = |whole: &mut &Value| !std::ptr::eq(*whole, value) && is_used(whole, &[value], MAX_DEPTH);
                 further.misplaced.extend(further.used.extract_if(.., holds_it));
             }
-            let is_used = reader == name || self.has_structs && (is_unset(value) || *value == Value::Bool(false));
+            let is_used = reader == name || self.has_structs && is_zero(value);
             if is_used { further.used.push(value) } else { further.misplaced.push(value) }
         }
         // A role takes the place of the output of a change, so the other parts of that are unread.
@@ -291,6 +307,10 @@ impl Unused {
         }
         if !self.unseen.is_empty() {
             source.warn(format!("no record has {}, which [history] names", listed(self.unseen.iter().collect())));
+        }
+        if !self.unseen_operations.is_empty() {
+            let names = listed(self.unseen_operations.iter().collect());
+            source.warn(format!("no operation is called {names}; `roles-in` takes the recorder's names"));
         }
         let missing = [(self.reads, "read has an output"), (self.writes, "change has an input")];
         let missing = missing.iter().find(|((is_needed, is_there), _)| *is_needed && !is_there);

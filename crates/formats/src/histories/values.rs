@@ -81,6 +81,21 @@ pub(super) fn read(
     Ok(reads_empty_text)
 }
 
+/// The paths of all operations that [`read`] passes over because this one has its own. An empty list states that it has no value.
+pub(super) fn displaced<'m>(mapping: &'m HistoryMapping, name: &str, kind: Option<Kind>) -> Vec<&'m str> {
+    let Some(OperationMapping::Fields { input, output, .. }) = mapping.operations.get(name) else { return Vec::new() };
+    let [input, output] = [(input, Kind::Invoke), (output, Kind::Ok)].map(|(own, event)| {
+        own.as_ref().is_some_and(|own| !own.paths().is_empty()) && kind.is_none_or(|kind| kind == event)
+    });
+    let value = kind.is_some() && (input || output);
+    let sides =
+        [(input, &mapping.input, "input"), (output, &mapping.output, "output"), (value, &mapping.value, "value")];
+    let paths = |(_, paths, own): (bool, &'m Option<OneOrMore>, &'m str)| {
+        paths.as_ref().map_or(vec![own], |paths| paths.all().iter().map(String::as_str).collect())
+    };
+    sides.into_iter().filter(|(has_own, ..)| *has_own).flat_map(paths).collect()
+}
+
 /// The model's name of an operation, and the paths of its input and output if it has its own.
 fn operation<'a>(
     inferred: &'a Inferred,

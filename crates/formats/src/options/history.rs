@@ -4,7 +4,7 @@ use crate::text::names::{field, same_name};
 use crate::text::times::TimeUnit;
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::{Words, outcomes};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, de};
 use std::collections::BTreeMap;
 
 /// How the records of a history in JSON, CSV or Parquet become operations. Fields are paths such as `Input.Key`.
@@ -41,16 +41,33 @@ pub struct HistoryMapping {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) ignore: Vec<String>,
     /// By path: fields beside the input and the output.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "roles")]
     pub(crate) roles: BTreeMap<String, Role>,
     /// By the recorder's name of an operation: the roles that fields have in it instead.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "roles_in")]
     pub(crate) roles_in: BTreeMap<String, BTreeMap<String, Role>>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) words: BTreeMap<Meaning, OneOrMore>,
     /// By the name that the recorder gives an operation.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) operations: BTreeMap<String, OperationMapping>,
+}
+
+fn roles<'de, D: Deserializer<'de>>(table: D) -> Result<BTreeMap<String, Role>, D::Error> {
+    without_constants(BTreeMap::deserialize(table)?)
+}
+
+fn roles_in<'de, D: Deserializer<'de>>(table: D) -> Result<BTreeMap<String, BTreeMap<String, Role>>, D::Error> {
+    BTreeMap::deserialize(table)?.into_iter().map(|(name, roles)| Ok((name, without_constants(roles)?))).collect()
+}
+
+fn without_constants<E: de::Error>(roles: BTreeMap<String, Role>) -> Result<BTreeMap<String, Role>, E> {
+    match roles.keys().find(|path| path.contains("|=")) {
+        Some(path) => Err(E::custom(format!(
+            "`{path}`: a role takes no constant; if a missing version demands an absent key, set `words.if-absent = \"missing\"`"
+        ))),
+        None => Ok(roles),
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
