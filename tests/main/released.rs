@@ -195,8 +195,8 @@ fn the_files_of_the_latest_release_open_whole() {
 #[ignore = "slow"]
 fn the_schedule_catches_its_bug_and_passes_without_it() {
     let folder = stored_by(&[LATEST_RELEASE], "schedule");
-    stdout(&folder, "run --no-config --out bug --replay schedule.toml", 1);
-    stdout(&folder, "run --no-config --out correct --replay schedule.toml raft", 0);
+    stdout(&folder, "run --out bug --replay schedule.toml", 1);
+    stdout(&folder, "run --out correct --replay schedule.toml raft", 0);
 }
 
 #[test]

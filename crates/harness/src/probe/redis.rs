@@ -153,7 +153,12 @@ impl Session for RedisSession {
 
     fn remove(&mut self, keys: &BTreeSet<i64>, deadline: Deadline) -> Result<(), CallError> {
         let keys: Vec<String> = keys.iter().map(|&key| self.key(key)).collect();
-        keys.chunks(KEYS_PER_DELETION).try_for_each(|keys| self.ask(cmd("DEL").arg(keys), deadline).map(drop))
+        let mut delete = |keys: &[String]| self.ask(cmd("DEL").arg(keys), deadline).map(drop);
+        keys.chunks(KEYS_PER_DELETION).try_for_each(|keys| match delete(keys) {
+            // While a slot migrates, a command with several keys needs them all on one server.
+            Err(error) if message(&error).starts_with("TRYAGAIN") => keys.chunks(1).try_for_each(&mut delete),
+            result => result,
+        })
     }
 
     fn perform(&mut self, request: &Request, deadline: Deadline) -> Result<Value, CallError> {

@@ -401,7 +401,9 @@ impl<'a> Reader<'a> {
 
 /// Whether a span ended with the status error, or contradicts itself and its failure is trusted.
 fn is_error(span: StoredSpan<'_>) -> bool {
-    let is_marked = || span.store().key(CONTRADICTION_KEY).is_some_and(|key| span.attribute(key).is_some());
+    let is_marked = || {
+        span.store().attributes().pairs(span.attributes()).any(|(key, _)| span.store().text(key) == CONTRADICTION_KEY)
+    };
     let is_contradictory = || span.status() == StatusCode::Ok || is_marked();
     span.end() != 0 && (span.status() == StatusCode::Error || is_contradictory() && span.has_failed())
 }

@@ -72,7 +72,8 @@ impl Parties {
         };
         let hosts = parties.iter().copied().zip(store.resources().iter().map(host));
         let hosts = hosts.filter(|(_, host)| *host != Sym::EMPTY).collect();
-        let version = |of: &Resource| match store.attributes().find(of.attributes, store.key("service.version")?)? {
+        let version = store.key("service.version");
+        let version = |of: &Resource| match store.attributes().find(of.attributes, version?)? {
             Any::Str(version) => Some(version),
             _ => None,
         };

@@ -88,7 +88,7 @@ impl Renaming {
 }
 
 fn namespace<'a>(store: &'a SpanStore, resource: &Resource) -> Option<&'a str> {
-    match store.attributes.find(resource.attributes, store.key("service.namespace")?)? {
+    match store.attributes.pairs(resource.attributes).find(|(key, _)| store.text(*key) == "service.namespace")?.1 {
         Any::Str(namespace) if namespace != Sym::EMPTY => Some(store.text(namespace)),
         _ => None,
     }
