@@ -1,9 +1,9 @@
-//! Root causes of traces that no single store has: each part answers questions, and a sample adds the details.
+//! Root causes of traces that no single store has: each part is reduced to its steps, these answer questions, and a sample adds the details.
 
 use super::calls::Calls;
 use super::calls::setting::Setting;
 use super::census::{Answer, Asked, Census, Compared, Poll, Sides};
-use super::{Traffic, add_differences, change_point, name_examples, unaided};
+use super::{Steps, Traffic, add_differences, change_point, name_examples, unaided};
 use crate::calls::Family;
 use crate::outcome::Analysis;
 use crate::store::SpanStore;
@@ -16,15 +16,26 @@ pub struct Question {
     /// Whether it is for the reference, or for the traces to explain.
     pub is_reference: bool,
     asked: Asked,
-    /// Nothing while it is asked for.
-    setting: Option<Setting>,
+}
+
+impl Setting {
+    /// The steps of a part of the traces that this is about.
+    #[doc(hidden)]
+    pub fn reduce(&self, mut part: SpanStore) -> Steps {
+        self.with_calls(&mut part, |calls| Steps::new(calls, |_| true))
+    }
+
+    fn with_calls<T>(&self, part: &mut SpanStore, look: impl FnOnce(&Calls<'_>) -> T) -> T {
+        let known = self.in_store(part);
+        look(&Calls::within(part, &Family::new(part), Some(&known)))
+    }
 }
 
 impl Question {
     /// For one of so many `parts` into which a hash divides the traces.
     #[doc(hidden)]
-    pub fn answer(&self, mut part: SpanStore, parts: usize) -> Answer {
-        with_census(&mut part, self.setting.as_ref(), |census| census.answer(&self.asked, parts))
+    pub fn answer(&self, part: &Steps, parts: usize) -> Answer {
+        Census::of(part).answer(&self.asked, parts)
     }
 }
 
@@ -49,58 +60,46 @@ enum Basis {
 
 impl Counts {
     #[doc(hidden)]
-    pub fn new<E>(has_reference: bool, ask: Ask<'_, E>) -> Result<Self, E> {
-        if !has_reference {
-            let (search, setting) = polled(false, ask, unaided::search)?;
-            return Ok(Self { basis: Basis::Unaided(search), setting });
-        }
+    pub fn new<E>(setting: Setting, reference: Option<&Setting>, ask: Ask<'_, E>) -> Result<Self, E> {
+        let Some(reference) = reference else {
+            return Ok(Self { basis: Basis::Unaided(polled(false, &setting, ask, unaided::search)?), setting });
+        };
         let all = |poll: &mut Poll<'_, E>| {
             let [_, all] = poll.compared(vec![Sides::All])?.pop().map(|all| all.counted.traffic).unwrap_or_default();
             Ok(all)
         };
         let with_incidents =
             |poll: &mut Poll<'_, E>| Ok((all(poll)?, change_point::find(&poll.survey(None, false)?, poll)?));
-        let (normal, _) = polled(true, ask, all)?;
-        let ((now, incidents), setting) = polled(false, ask, with_incidents)?;
+        let normal = polled(true, reference, ask, all)?;
+        let (now, incidents) = polled(false, &setting, ask, with_incidents)?;
         Ok(Self { basis: Basis::Reference(Box::new([normal, now]), incidents), setting })
     }
 
     /// Like [`compare`](super::compare). What spans add to the counts is taken from a sample of the traces to explain.
     #[doc(hidden)]
     pub fn compare(&self, mut sample: SpanStore, analysis: &mut Analysis) {
-        with_census(&mut sample, Some(&self.setting), |census| match &self.basis {
-            Basis::Reference(sides, incidents) => add_differences(census, sides.each_ref(), incidents, analysis),
-            Basis::Unaided(search) => unaided::add_causes(search, census, analysis),
+        self.setting.with_calls(&mut sample, |calls| {
+            let roots = Steps::new(calls, |_| false);
+            let census = &Census::of(&roots);
+            match &self.basis {
+                Basis::Reference(sides, incidents) => {
+                    add_differences(calls, census, sides.each_ref(), incidents, analysis);
+                }
+                Basis::Unaided(search) => unaided::add_causes(search, calls, census, analysis),
+            }
         });
         name_examples(&sample, analysis);
     }
 }
 
-/// Asks for the setting of one side, and then lets a search ask.
+/// Lets a search ask one side.
 fn polled<T, E>(
     is_reference: bool,
+    setting: &Setting,
     ask: Ask<'_, E>,
     search: impl FnOnce(&mut Poll<'_, E>) -> Result<T, E>,
-) -> Result<(T, Setting), E> {
-    let mut first = ask(Question { is_reference, asked: Asked::Setting, setting: None })?;
-    let setting = std::mem::take(&mut first.setting);
-    // The instances of a service may all be in different parts.
-    let processes = setting.processes.iter();
-    first.survey.has_peers = processes.clone().zip(processes.skip(1)).any(|(one, next)| one.service == next.service);
-    let mut first = Some(first);
-    let ask =
-        &mut |asked| match first.take_if(|_| matches!(asked, Asked::Survey { beside: None, without_failed: false })) {
-            Some(known) => Ok(known),
-            None => ask(Question { is_reference, asked, setting: Some(setting.clone()) }),
-        };
-    Ok((search(&mut Poll { ask, has_weights: setting.has_weights })?, setting))
-}
-
-fn with_census<T>(store: &mut SpanStore, setting: Option<&Setting>, look: impl FnOnce(&Census<'_>) -> T) -> T {
-    let known = setting.map(|setting| setting.in_store(store));
-    let family = Family::new(store);
-    let calls = Calls::within(store, &family, known.as_ref());
-    look(&Census { calls: &calls, starts: &calls.starts() })
+) -> Result<T, E> {
+    search(&mut Poll { ask: &mut |asked| ask(Question { is_reference, asked }), has_weights: setting.has_weights })
 }
 
 #[cfg(test)]
@@ -142,10 +141,13 @@ mod tests {
             assert!(["pay", "mail", "find"].iter().all(|service| services.contains(service)), "{services:?}");
 
             let parts = [0, 1, 2].map(|part| requests(failing_percent, |trace| mixed(!trace) % 3 == part));
-            let Ok(counts) = Counts::new::<Infallible>(false, &mut |question| {
+            let mut setting = Setting::default();
+            parts.iter().for_each(|part| setting.merge(Setting::new(part, &Family::new(part))));
+            let parts = parts.map(|part| setting.reduce(part));
+            let Ok(counts) = Counts::new::<Infallible>(setting, None, &mut |question| {
                 let mut sum = Answer::default();
                 for part in &parts {
-                    sum.merge(question.answer(part.clone(), parts.len()));
+                    sum.merge(question.answer(part, parts.len()));
                     assert!(!sum.fit(u64::MAX));
                 }
                 Ok(sum)

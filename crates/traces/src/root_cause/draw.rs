@@ -1,6 +1,6 @@
 //! Samples of traces. A hash of its id decides on each trace, so neither their order nor a load balancer's turns matter.
 
-use super::calls::Calls;
+use super::steps::Steps;
 use crate::statistics::mixed;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -80,11 +80,11 @@ impl Thinning {
     }
 
     /// By trace: whether it is looked at.
-    pub(super) fn sample(&self, calls: &Calls<'_>) -> Vec<bool> {
-        let mut sample = vec![false; calls.store.traces().len()];
-        for root in calls.family.requests(calls.store) {
-            let one_in = self.0.get(root.service_text()).and_then(|names| names.get(root.name_text()));
-            sample[root.trace()] = one_in.is_none_or(|one_in| lot(root.trace_id()).is_multiple_of(*one_in));
+    pub(super) fn sample(&self, steps: &Steps) -> Vec<bool> {
+        let mut sample = vec![false; steps.traces.len()];
+        for (trace, id, root) in steps.roots() {
+            let one_in = self.0.get(steps.text(root.service)).and_then(|names| names.get(steps.text(root.name)));
+            sample[trace] = one_in.is_none_or(|one_in| lot(id).is_multiple_of(*one_in));
         }
         sample
     }

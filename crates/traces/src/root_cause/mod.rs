@@ -1,8 +1,7 @@
 //! Root causes: finds the service that slowed down others or made them fail.
 //!
-//! Traces are reduced to their visits and calls, and counted as [`Traffic`], with one observation for each request. Each kind of
-//! evidence in [`RANKERS`] has its own
-//! file, and asks the same three questions about each change:
+//! Traces are reduced to their visits and calls in one pass (`steps`), and counted as [`Traffic`], with one observation for each
+//! request. Each kind of evidence in [`RANKERS`] has its own file, and asks the same three questions about each change:
 //!
 //! - *Is it real?* `significance` has exact tests on whole requests, and controls false discoveries among all of them.
 //! - *Does it matter?* `shift` and `share` measure the time and the failures that it adds to requests.
@@ -34,17 +33,22 @@ mod share;
 mod shift;
 mod significance;
 mod slowness;
+mod steps;
 mod suspect;
 mod symptoms;
 mod traffic;
 mod unaided;
 
 #[doc(hidden)]
+pub use calls::setting::Setting;
+#[doc(hidden)]
 pub use census::Answer;
 #[doc(hidden)]
 pub use counts::{Counts, Question};
 #[doc(hidden)]
 pub use finding::{FINDING, PASSING, finding};
+#[doc(hidden)]
+pub use steps::Steps;
 pub use traffic::Traffic;
 
 use crate::calls::Family;
@@ -91,19 +95,26 @@ fn reported(contrast: Contrast<'_>) -> Vec<RootCause> {
 /// finding.
 pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, analysis: &mut Analysis) {
     let calls = Calls::new(store, family);
-    let census = Census { calls: &calls, starts: &calls.starts() };
+    let steps = Steps::new(&calls, |_| true);
+    let census = Census::of(&steps);
     if let Some(normal) = normal {
-        let [now] = Traffic::of_calls(&calls, |_| Some(0));
+        let [now] = Traffic::of_steps(&steps, |_| Some(0));
         let incidents = census.polled(|poll| change_point::find(&poll.survey(None, false)?, poll));
-        add_differences(&census, [normal, &now], &incidents, analysis);
+        add_differences(&calls, &census, [normal, &now], &incidents, analysis);
     } else {
-        unaided::add_causes(&census.polled(unaided::search), &census, analysis);
+        unaided::add_causes(&census.polled(unaided::search), &calls, &census, analysis);
     }
     name_examples(store, analysis);
 }
 
 /// An incident is compared with the reference before the whole input is, since the traces around it would dilute it.
-fn add_differences(census: &Census<'_>, [normal, now]: [&Traffic; 2], incidents: &[Compared], analysis: &mut Analysis) {
+fn add_differences(
+    calls: &Calls<'_>,
+    census: &Census<'_>,
+    [normal, now]: [&Traffic; 2],
+    incidents: &[Compared],
+    analysis: &mut Analysis,
+) {
     let mut conclusion = Conclusion::default();
     for Compared { sides, counted } in incidents {
         let ([rest, now], is_now) = (&counted.traffic, sides.of_traces(census));
@@ -111,7 +122,7 @@ fn add_differences(census: &Census<'_>, [normal, now]: [&Traffic; 2], incidents:
         let has_changed = |clue: &clue::Clue<'_>| changed.iter().any(|cause| cause.clue.service == clue.service);
         let contrast = Contrast { normal, now, baseline: Baseline::Incident };
         conclusion.add(
-            census.calls,
+            calls,
             (contrast, Reach::All),
             evidence::release::find(rest, now),
             |trace| is_now[trace] == Some(true),
@@ -119,7 +130,7 @@ fn add_differences(census: &Census<'_>, [normal, now]: [&Traffic; 2], incidents:
         );
     }
     let contrast = Contrast { normal, now, baseline: Baseline::Reference };
-    conclusion.add(census.calls, (contrast, Reach::All), None, |_| true, |_| true);
+    conclusion.add(calls, (contrast, Reach::All), None, |_| true, |_| true);
     conclusion.write(analysis);
     analysis.compared = Some(conclusion::comparison(contrast));
 }
@@ -127,7 +138,7 @@ fn add_differences(census: &Census<'_>, [normal, now]: [&Traffic; 2], incidents:
 /// The suspects of an incident that is searched for in the traces of a store; empty if nothing happened. `starts` has the
 /// time of each trace, so that the search can be tried on traces in another order.
 pub fn search(store: &SpanStore, family: &Family, starts: &[Option<u64>]) -> Vec<RootCause> {
-    let census = Census { calls: &Calls::new(store, family), starts };
+    let census = Census { steps: &Steps::new(&Calls::new(store, family), |_| true), starts: starts.to_vec() };
     let incidents = census.polled(|poll| change_point::find(&poll.survey(None, false)?, poll));
     incidents.first().map_or_else(Vec::new, |incident| {
         let [normal, now] = &incident.counted.traffic;

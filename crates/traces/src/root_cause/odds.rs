@@ -5,10 +5,9 @@
 //! traces these are, so the sample is the same however they are divided.
 
 use super::add_all;
-use super::calls::Calls;
 use super::draw::{Drawn, lot};
+use super::steps::{Root, Steps};
 use crate::statistics::grouped;
-use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -27,25 +26,25 @@ pub(super) struct Odds(BTreeMap<Kind, BTreeMap<Class, Lots>>);
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Evening(BTreeMap<Kind, (f64, BTreeMap<Class, u64>)>);
 
-fn kinds<'a>(calls: &Calls<'a>, group: impl Fn(usize) -> Option<usize>) -> Vec<(Kind, Vec<StoredSpan<'a>>)> {
-    let kind =
-        |root: StoredSpan<'a>| Some(((group(root.trace())?, root.service(), calls.requests.kinds.of(root)), root));
-    let kinds = grouped(calls.family.requests(calls.store).filter_map(kind)).into_iter();
-    kinds.map(|((group, service, kind), roots)| ((group, calls.store.text(service).to_owned(), kind), roots)).collect()
-}
+/// Position, id and class of some traces.
+type Members = Vec<(usize, u128, Class)>;
 
-fn class(calls: &Calls<'_>, root: StoredSpan<'_>) -> Class {
-    (calls.sampling.weight(root).to_bits(), root.has_failed())
+fn kinds(steps: &Steps, group: impl Fn(usize) -> Option<usize>) -> Vec<(Kind, Members)> {
+    let kind = |(trace, id, root): (usize, u128, &Root)| {
+        Some(((group(trace)?, root.service, root.kind), (trace, id, (root.weight.to_bits(), root.has_failed))))
+    };
+    let kinds = grouped(steps.roots().filter_map(kind)).into_iter();
+    kinds.map(|((group, service, kind), roots)| ((group, steps.text(service).to_owned(), kind), roots)).collect()
 }
 
 impl Odds {
     /// `group` maps the number of a trace to its group, if any.
-    pub(super) fn new(calls: &Calls<'_>, group: impl Fn(usize) -> Option<usize>) -> Self {
-        let classes = |roots: Vec<StoredSpan<'_>>| {
-            let classes = grouped(roots.into_iter().map(|root| (class(calls, root), (root.trace_id(), ()))));
+    pub(super) fn new(steps: &Steps, group: impl Fn(usize) -> Option<usize>) -> Self {
+        let classes = |roots: Members| {
+            let classes = grouped(roots.into_iter().map(|(_, id, class)| (class, (id, ()))));
             classes.into_iter().map(|(class, traces)| (class, Lots::new(traces.into_iter()))).collect()
         };
-        Self(kinds(calls, group).into_iter().map(|(kind, roots)| (kind, classes(roots))).collect())
+        Self(kinds(steps, group).into_iter().map(|(kind, roots)| (kind, classes(roots))).collect())
     }
 
     pub(super) fn merge(&mut self, other: Self) {
@@ -74,18 +73,18 @@ impl Odds {
 
 impl Evening {
     /// That of the traces of one store.
-    pub(super) fn new(calls: &Calls<'_>, group: impl Fn(usize) -> Option<usize>) -> Self {
-        if calls.has_weights() { Odds::new(calls, group).evening() } else { Self::default() }
+    pub(super) fn new(steps: &Steps, group: impl Fn(usize) -> Option<usize>) -> Self {
+        if steps.has_weights { Odds::new(steps, group).evening() } else { Self::default() }
     }
 
     /// By trace: its weight in the sample, or 0 if it is not in it. `group` must be that of the odds.
-    pub(super) fn weights(&self, calls: &Calls<'_>, group: impl Fn(usize) -> Option<usize>) -> Vec<f64> {
-        let mut weights = vec![1.0; calls.store.traces().len()];
-        for (kind, roots) in if self.0.is_empty() { Vec::new() } else { kinds(calls, group) } {
+    pub(super) fn weights(&self, steps: &Steps, group: impl Fn(usize) -> Option<usize>) -> Vec<f64> {
+        let mut weights = vec![1.0; steps.traces.len()];
+        for (kind, roots) in if self.0.is_empty() { Vec::new() } else { kinds(steps, group) } {
             let Some((most, highest)) = self.0.get(&kind) else { continue };
-            for root in roots {
-                let is_taken = highest.get(&class(calls, root)).is_some_and(|highest| lot(root.trace_id()) <= *highest);
-                weights[root.trace()] = if is_taken { *most } else { 0.0 };
+            for (trace, id, class) in roots {
+                let is_taken = highest.get(&class).is_some_and(|highest| lot(id) <= *highest);
+                weights[trace] = if is_taken { *most } else { 0.0 };
             }
         }
         weights

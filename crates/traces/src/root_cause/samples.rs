@@ -1,8 +1,7 @@
 //! A bounded, reproducible sample of requests, each with the time that it spent at one place.
 
-use super::calls::request::Request;
+use super::calls::request::{Request, Seen};
 use crate::statistics::mixed;
-use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};
 
 /// Number of requests in a sample: enough to notice that 2 % of them became slow.
@@ -40,52 +39,39 @@ pub(super) struct Samples {
     kept: Vec<Observation>,
     /// A smaller size than usual, if memory is short.
     limit: Option<usize>,
-    /// While spans are added: the smallest key that was left out. Larger ones are not kept either.
-    #[serde(skip)]
-    left_out: Option<u64>,
 }
 
 impl Samples {
-    /// The spans of a request must be added one after the other.
-    pub(super) fn add(&mut self, request: Request, span: StoredSpan<'_>, ns: u64) {
+    /// What one of so many random parts can add to a sample: twice its expected share, and a margin for chance.
+    pub(super) fn share_of(parts: usize) -> usize {
+        MAX_REQUESTS.min(2 * MAX_REQUESTS / parts.max(1) + 32)
+    }
+
+    /// Keeps the first requests, up to `most`. They must be added in the order of their keys.
+    #[inline]
+    pub(super) fn add(&mut self, seen: &Seen, ns: u64, most: usize) {
+        let Seen { request: Request { key, kind, duration_ns: request_ns }, trace, span, duration_ns } = *seen;
         self.spans += 1;
-        if self.left_out.is_some_and(|left_out| request.key >= left_out) {
-            return;
-        }
         // A message waits before its span begins.
-        let whole_ns = span.duration().max(ns);
-        if let Some(last) = self.kept.last_mut().filter(|last| last.key == request.key) {
+        let whole_ns = duration_ns.max(ns);
+        if let Some(last) = self.kept.last_mut().filter(|last| last.key == key) {
             last.calls += 1;
             last.total_ns = last.total_ns.saturating_add(ns);
-            if mixed(span.id() ^ request.key) < mixed(last.span ^ request.key) {
-                last.drawn_ns = ns;
-                last.whole_ns = whole_ns;
-                last.span = span.id();
+            if mixed(span ^ key) < mixed(last.span ^ key) {
+                (last.drawn_ns, last.whole_ns, last.span) = (ns, whole_ns, span);
             }
-            return;
-        }
-        if self.kept.len() >= 2 * MAX_REQUESTS {
-            self.shrink();
-        }
-        if self.left_out.is_none_or(|left_out| request.key < left_out) {
-            let Request { key, kind, duration_ns: request_ns } = request;
-            let (trace, span) = (span.trace_id(), span.id());
-            self.kept.push(Observation {
-                key,
-                kind,
-                request_ns,
-                calls: 1,
-                total_ns: ns,
-                drawn_ns: ns,
-                whole_ns,
-                trace,
-                span,
-            });
+        } else if self.kept.len() < most {
+            let (calls, total_ns, drawn_ns) = (1, ns, ns);
+            self.kept.push(Observation { key, kind, request_ns, calls, total_ns, drawn_ns, whole_ns, trace, span });
         }
     }
 
     /// Adds other requests. Call [`Self::trim`] after the last.
     pub(super) fn merge(&mut self, other: Self) {
+        if *self == Self::default() {
+            *self = other;
+            return;
+        }
         self.spans += other.spans;
         // Most of what a part adds to a large sample is beyond its last key.
         let last = self.limit.map_or(u64::MAX, |_| self.complete_up_to());
@@ -95,19 +81,10 @@ impl Samples {
         }
     }
 
-    fn shrink(&mut self) {
-        if self.kept.len() > MAX_REQUESTS {
-            let (_, next, _) = self.kept.select_nth_unstable(MAX_REQUESTS);
-            self.left_out = Some(next.key);
-            self.kept.truncate(MAX_REQUESTS);
-        }
-    }
-
     /// Sorts the sample by key, so that it does not depend on how it was collected.
     pub(super) fn trim(&mut self) {
-        self.shrink();
-        self.left_out = None;
-        self.kept.sort_unstable();
+        // A stable sort merges the runs of the parts in linear time.
+        self.kept.sort();
         self.kept.truncate(self.limit.unwrap_or(MAX_REQUESTS));
         self.kept.shrink_to_fit();
     }
@@ -116,12 +93,6 @@ impl Samples {
     pub(super) fn limit(&mut self, requests: usize) {
         self.limit = Some(requests.min(self.limit.unwrap_or(MAX_REQUESTS)));
         self.trim();
-    }
-
-    /// Keeps what a trimmed sample can add to that of so many random parts: twice its expected share, and a margin for chance.
-    pub(super) fn keep_share(&mut self, parts: usize) {
-        self.kept.truncate(2 * MAX_REQUESTS / parts.max(1) + 32);
-        self.kept.shrink_to_fit();
     }
 
     /// A quantile of the durations of calls in nanoseconds; 0 if there are none.

@@ -1,8 +1,7 @@
 //! How many spans, and how many requests, show something: a failure, for instance.
 
-use super::calls::request::Request;
+use super::calls::request::Seen;
 use super::significance::Test;
-use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};
 
 /// A rise is reported less this many standard errors, so that small samples weigh less.
@@ -41,14 +40,14 @@ impl Share {
 
     /// The spans of a request must be added one after the other.
     #[inline]
-    pub(super) fn add(&mut self, request: Request, span: StoredSpan<'_>, is_affected: bool) {
+    pub(super) fn add(&mut self, &Seen { request, trace, span, .. }: &Seen, is_affected: bool) {
         let [last, last_affected] = &mut self.last.0;
         self.all += 1;
         self.requests += u64::from(last.replace(request.key) != Some(request.key));
         if is_affected {
             self.some += 1;
             self.affected_requests += u64::from(last_affected.replace(request.key) != Some(request.key));
-            let ids = (span.trace_id(), span.id());
+            let ids = (trace, span);
             self.example = Some(self.example.map_or(ids, |known| known.min(ids)));
         }
     }

@@ -117,9 +117,11 @@ fn request_quantile<'a>(requests: impl Iterator<Item = &'a Observation>, q: f64)
 }
 
 pub(super) fn ascending(values: impl Iterator<Item = f64>) -> Vec<f64> {
-    let mut values: Vec<f64> = values.collect();
-    values.sort_unstable_by(f64::total_cmp);
-    values
+    // Integers sort faster. With the lower bits of negative numbers flipped, they have the same order.
+    let flipped = |bits: i64| if bits < 0 { bits ^ i64::MAX } else { bits };
+    let mut keys: Vec<i64> = values.map(|value| flipped(value.to_bits().cast_signed())).collect();
+    keys.sort_unstable();
+    keys.into_iter().map(|key| f64::from_bits(flipped(key).cast_unsigned())).collect()
 }
 
 fn quantile(ascending: &[f64], q: f64) -> f64 {

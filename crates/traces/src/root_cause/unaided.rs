@@ -4,6 +4,7 @@
 //! requests are then compared with successful ones, and very slow requests with the others of their kind. Last, the errors
 //! that successful requests hide are examined.
 
+use super::calls::Calls;
 use super::census::{Census, Compared, Period, Poll, Sides};
 use super::change_point;
 use super::clue::{Change, Clue};
@@ -64,7 +65,7 @@ pub(super) fn search<E>(poll: &mut Poll<'_, E>) -> Result<Search, E> {
 }
 
 /// Adds the causes that a search shows. The census may have only a sample of the traces that were counted.
-pub(super) fn add_causes(search: &Search, census: &Census<'_>, analysis: &mut Analysis) {
+pub(super) fn add_causes(search: &Search, calls: &Calls<'_>, census: &Census<'_>, analysis: &mut Analysis) {
     let mut conclusion = Conclusion::default();
     let periods =
         search.comparisons.iter().filter_map(|of| Some((period(Some(of))?, of.counted.traffic[1].traces.traces)));
@@ -86,7 +87,7 @@ pub(super) fn add_causes(search: &Search, census: &Census<'_>, analysis: &mut An
             _ => true,
         };
         let release = release::find(normal, now).filter(|_| baseline == Baseline::Period);
-        conclusion.add(census.calls, (contrast, reach), release, |trace| is_now[trace] == Some(true), is_wanted);
+        conclusion.add(calls, (contrast, reach), release, |trace| is_now[trace] == Some(true), is_wanted);
     }
     conclusion.write(analysis);
     analysis.steady = analysis.compared.is_none() && search.has_enough_traces;

@@ -160,6 +160,11 @@ impl Agreed {
         self.sample_hash < u64::MAX
     }
 
+    /// Whether root causes come from questions to all partitions.
+    pub(super) fn asks(&self, options: &AnalyzeOptions) -> bool {
+        self.is_sampled() && (self.has_reference || options.searches())
+    }
+
     /// Whether changes come from the calls of all partitions. Otherwise the sample has them all.
     pub(super) fn merges_calls(&self) -> bool {
         self.has_reference && self.is_sampled()

@@ -21,14 +21,18 @@ pub(super) use spans::decode;
 pub(in crate::pipeline) use totals::Totals;
 
 use super::splits::{self, Splits, Survey};
-use super::{Division, Engine, Output, Packed, Round, Source, Task, each_reply, from_json, replies, to_json, verify};
+use super::{
+    Division, Engine, Output, Packed, Round, Source, Task, each_reply, from_json, replies, to_block, to_json, verify,
+};
 use crate::compare::changes;
 use crate::outcome::{FullReport, InputAccount, RemarkKind, Report};
 use crate::pipeline::traces::analyze::insert_causes;
 use crate::pipeline::traces::division::SeenValues;
 use crate::pipeline::{AnalyzeOptions, Context, Inputs};
+use crate::root_cause::Setting;
 use crate::units::show_count;
 use agreed::Agreed;
+use questions::Side;
 use scatter::{Scattered, scatter};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -39,11 +43,18 @@ const BY_KIND: Source = Source::Shuffle(1);
 
 #[derive(Serialize, Deserialize)]
 enum Order {
-    Scatter { partitions: usize },
+    Scatter {
+        partitions: usize,
+    },
     Values(Agreed, String),
     Count(Agreed),
-    Answer(Agreed, Packed),
-    Merge(Agreed, Packed),
+    /// Of the reference, or of the other traces.
+    Setting(Agreed, bool),
+    Reduce(Agreed, Side),
+    Answer(Agreed, Side, Packed),
+    Merge {
+        answers: usize,
+    },
     Conclude(Agreed, Option<Packed>),
 }
 
@@ -61,8 +72,13 @@ pub(super) fn work(options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, 
         }),
         Order::Values(agreed, key) => tasks::values(&agreed, &key, options, task),
         Order::Count(agreed) => tasks::count(&agreed, options, task),
-        Order::Answer(agreed, question) => questions::answer(&agreed, &question.open()?, task),
-        Order::Merge(agreed, question) => questions::merge(&agreed, &question.open()?, task),
+        Order::Setting(agreed, is_reference) => questions::setting(&agreed, is_reference, task),
+        Order::Reduce(agreed, side) => questions::reduce(&agreed, &side, task),
+        Order::Answer(agreed, side, question) => {
+            let answer = questions::answer(&agreed, &side, &question.open()?, task)?;
+            task.reply(vec![(0, to_block(&(task.number, answer)))], &())
+        }
+        Order::Merge { answers } => questions::merge(answers, task),
         Order::Conclude(agreed, counts) => {
             let counts = counts.map(|counts| counts.open()).transpose()?;
             task.reply(Vec::new(), &tasks::conclude(&agreed, counts.as_ref(), options, task)?)
@@ -162,16 +178,18 @@ fn count(
     context.begin("counting");
     let (mut totals, mut normal, mut sent_on) = (Totals::default(), Reference::default(), [0; 2]);
     let round = Round { order: to_json(&Order::Count(agreed.clone()))?, source: BY_TRACE, partitions: sent_on.len() };
+    let mut settings = <[Setting; 2]>::default();
     each_reply(engine, (&round, agreed.partitions), |partition, counted: Counted| {
         sent_on = std::array::from_fn(|to| sent_on[to] + counted.sent[to]);
         totals.merge(counted.totals);
         normal.merge(counted.reference);
+        settings.iter_mut().zip(counted.settings.open::<[Setting; 2]>()?).for_each(|(all, part)| all.merge(part));
         verify(partition, sent[0][partition] + sent[1][partition], counted.received, "spans and links")
     })?;
     remark(report, (agreed, sent_on), division, context);
     context.begin("root causes");
-    let asks = agreed.is_sampled() && (agreed.has_reference || job.options.searches());
-    let (counts, is_thinned) = asks.then(|| questions::count(engine, agreed, &sent)).transpose()?.unzip();
+    let (counts, is_thinned) =
+        agreed.asks(job.options).then(|| questions::count(engine, agreed, &sent, settings)).transpose()?.unzip();
     let thinned = "root causes compare smaller samples of durations than they would with more memory";
     report.remark("--max-memory", RemarkKind::Assumption, (is_thinned == Some(true)).then(|| thinned.to_owned()));
     let (mut round, mut all) = (Round { order: Vec::new(), source: BY_KIND, partitions: 0 }, Vec::<Concluded>::new());

@@ -1,118 +1,133 @@
-//! The questions for root causes, which take two rounds each.
+//! The rounds for root causes.
 //!
-//! Each partition answers for its traces without links, and sends the answer and its other traces to one task. That answers for
-//! the traces with links, and merges all answers. On one machine, each answer is merged as soon as it is there, so that
-//! they are never in memory together.
+//! Each partition reduces its traces without links to their steps, and sends the others to one further partition. A question then
+//! takes two rounds: each of these partitions answers, and one task merges the answers. On one machine, each answer is merged as
+//! soon as it is there, so that they are never in memory together.
 
 use super::agreed::Agreed;
 use super::scatter::{related_traces, without};
-use super::spans::{Header, answers, decode};
-use super::{BY_TRACE, Order};
-use crate::pipeline::cluster::local::LocalEngine;
+use super::spans::decode;
+use super::tasks::RELATED;
+use super::{BY_KIND, BY_TRACE, Order};
+use crate::calls::Family;
 use crate::pipeline::cluster::{
-    Engine, Output, Packed, Round, Source, Task, from_block, replies, to_block, to_json, verify,
+    Engine, Output, Packed, Round, Source, Task, damaged, from_block, replies, to_block, to_json, verify,
 };
-use crate::root_cause::{Answer, Counts, Question};
+use crate::root_cause::{Answer, Counts, Question, Setting};
 use serde::{Deserialize, Serialize};
 
-/// What a partition says.
+/// The traces to explain, or the reference.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Side {
+    is_reference: bool,
+    setting: Packed,
+    /// The spans that were sent to the further partition.
+    linked: u64,
+}
+
+/// What a partition says after the reduction.
 #[derive(Serialize, Deserialize)]
-struct Answered {
+struct Reduced {
     /// Spans and links.
     received: u64,
     /// Spans.
-    sent: u64,
+    linked: u64,
 }
 
-/// What the task after them says.
-#[derive(Serialize, Deserialize)]
-struct Merged {
-    received: u64,
-    answer: Packed,
-}
-
-/// Puts the questions to all traces. `sent` is what each partition must have: of the traces to explain, and of the reference. Also
-/// returns whether the samples had to be smaller than usual.
-pub(super) fn count(engine: &mut dyn Engine, agreed: &Agreed, sent: &[Vec<u64>; 2]) -> Result<(Counts, bool), String> {
+/// Puts the questions to all traces. Of the traces to explain and of the reference, `sent` is what each partition must have, and
+/// `settings` is what those that stand alone have shown. Also returns whether the samples had to be smaller than usual.
+pub(super) fn count(
+    engine: &mut dyn Engine,
+    agreed: &Agreed,
+    sent: &[Vec<u64>; 2],
+    mut settings: [Setting; 2],
+) -> Result<(Counts, bool), String> {
     // The two shuffles of the analysis come first.
-    let (mut shuffle, mut is_thinned) = (1, false);
-    let counts = Counts::new(agreed.has_reference, &mut |question| {
+    let (mut shuffles, mut sides, mut is_thinned) = (2, Vec::new(), false);
+    for (is_reference, setting) in
+        [false, true].into_iter().zip(&mut settings).take(1 + usize::from(agreed.has_reference))
+    {
+        let order = to_json(&Order::Setting(agreed.clone(), is_reference))?;
+        setting.merge(replies::<Packed>(engine, &Round { order, source: BY_KIND, partitions: 0 }, 2)?[RELATED].open()?);
+        let mut side = Side { is_reference, setting: Packed::new(setting), linked: 0 };
+        let order = to_json(&Order::Reduce(agreed.clone(), side.clone()))?;
+        let round = Round { order, source: BY_TRACE, partitions: agreed.partitions + 1 };
+        let sent = &sent[usize::from(is_reference && !agreed.shares_inputs)];
+        for (partition, reduced) in replies::<Reduced>(engine, &round, sent.len())?.into_iter().enumerate() {
+            verify(partition, sent[partition], reduced.received, "spans and links")?;
+            side.linked += reduced.linked;
+        }
+        sides.push((side, shuffles));
+        shuffles += 1;
+    }
+    let [setting, reference] = settings;
+    let counts = Counts::new(setting, agreed.has_reference.then_some(&reference), &mut |question| {
+        let (side, steps) = &sides[usize::from(question.is_reference)];
+        let source = Source::Shuffle(*steps);
         if let Some(engine) = engine.local() {
-            return ask_locally(engine, agreed, &question, &mut is_thinned);
+            let mut all = Answer::default();
+            engine.each_task(&Round { order: Vec::new(), source, partitions: 0 }, |task| {
+                all.merge(answer(agreed, side, &question, task)?);
+                is_thinned |= all.fit(engine.scale.answer_bytes);
+                Ok(())
+            })?;
+            return Ok(all);
         }
-        let sent = &sent[usize::from(question.is_reference && !agreed.shares_inputs)];
-        let question = Packed::new(&question);
-        let order = to_json(&Order::Answer(agreed.clone(), question.clone()))?;
-        let (round, mut linked) = (Round { order, source: BY_TRACE, partitions: 1 }, 0);
-        for (partition, answered) in replies::<Answered>(engine, &round, sent.len())?.into_iter().enumerate() {
-            verify(partition, sent[partition], answered.received, "spans and links")?;
-            linked += answered.sent;
-        }
-        shuffle += 1;
-        let order = to_json(&Order::Merge(agreed.clone(), question))?;
-        let merged = replies::<Merged>(engine, &Round { order, source: Source::Shuffle(shuffle), partitions: 0 }, 1)?;
-        verify(0, linked, merged[0].received, "spans")?;
-        merged[0].answer.open()
+        let order = to_json(&Order::Answer(agreed.clone(), side.clone(), Packed::new(&question)))?;
+        replies::<()>(engine, &Round { order, source, partitions: 1 }, agreed.partitions + 1)?;
+        let order = to_json(&Order::Merge { answers: agreed.partitions + 1 })?;
+        let merged = replies::<Packed>(engine, &Round { order, source: Source::Shuffle(shuffles), partitions: 0 }, 1)?;
+        shuffles += 1;
+        merged[0].open()
     })?;
     Ok((counts, is_thinned))
 }
 
-fn ask_locally(
-    engine: &LocalEngine<'_>,
-    agreed: &Agreed,
-    question: &Question,
-    is_thinned: &mut bool,
-) -> Result<Answer, String> {
-    let (mut all, mut linked) = (Answer::default(), Vec::new());
-    let mut add = |answer: Answer| {
-        all.merge(answer);
-        *is_thinned |= all.fit(engine.scale.answer_bytes);
-    };
-    engine.each_task(&Round { order: Vec::new(), source: BY_TRACE, partitions: 0 }, |task| {
-        let (answer, spans, _) = of_partition(agreed, question, task)?;
-        add(answer);
-        linked.push(spans);
-        if linked.len() == agreed.partitions {
-            add(of_linked(agreed, question, &Task { blocks: &linked, ..*task })?.0);
-        }
-        task.unless_stopped()
-    })?;
-    Ok(all)
+/// What the related traces add to the setting.
+pub(super) fn setting(agreed: &Agreed, is_reference: bool, task: &Task<'_>) -> Result<Output, String> {
+    let task = &Task { blocks: if task.number == RELATED { task.blocks } else { &[] }, ..*task };
+    let (store, _) =
+        agreed.prepared(decode(task, is_reference && !agreed.shares_inputs, &[])?.store, is_reference, task)?;
+    task.unless_stopped()?;
+    task.reply(Vec::new(), &Packed::new(&Setting::new(&store, &Family::new(&store))))
 }
 
-/// The answer of the traces without links, and a block with the others.
-fn of_partition(agreed: &Agreed, question: &Question, task: &Task<'_>) -> Result<(Answer, Vec<u8>, Answered), String> {
-    let read = decode(task, question.is_reference && !agreed.shares_inputs, &[])?;
+pub(super) fn reduce(agreed: &Agreed, side: &Side, task: &Task<'_>) -> Result<Output, String> {
+    let read = decode(task, side.is_reference && !agreed.shares_inputs, &[])?;
     // A link within a trace counts too: it begins a request, and those of one trace are not spread over the partitions.
-    let linked = related_traces(&read, |span| span.links().len() > 0);
-    let ((spans, sent), received) = (read.block(|trace| linked.contains(&trace)), read.count());
-    let (store, _) = agreed.prepared(without(&linked, read.store), question.is_reference, task)?;
-    Ok((question.answer(store, agreed.partitions), spans, Answered { received, sent }))
-}
-
-/// The answer of the traces with links, and the number of their spans.
-fn of_linked(agreed: &Agreed, question: &Question, task: &Task<'_>) -> Result<(Answer, u64), String> {
-    let linked = decode(task, question.is_reference && !agreed.shares_inputs, &[])?;
-    let (store, preparation) = agreed.prepared(linked.store, question.is_reference, task)?;
-    Ok((question.answer(store, 1), preparation.received))
-}
-
-pub(super) fn answer(agreed: &Agreed, question: &Question, task: &Task<'_>) -> Result<Output, String> {
-    let (answer, spans, answered) = of_partition(agreed, question, task)?;
-    let answer = to_block(&(Header { answered_by: Some(task.number), ..Header::default() }, answer));
+    let traces = related_traces(&read, |span| span.links().len() > 0);
+    let ((spans, linked), received) = (read.block(|trace| traces.contains(&trace)), read.count());
+    let (store, _) = agreed.prepared(without(&traces, read.store), side.is_reference, task)?;
+    let steps = to_block(&side.setting.open::<Setting>()?.reduce(store));
     task.unless_stopped()?;
-    task.reply(vec![(0, spans), (0, answer)], &answered)
+    task.reply(vec![(task.number, steps), (agreed.partitions, spans)], &Reduced { received, linked })
 }
 
-pub(super) fn merge(agreed: &Agreed, question: &Question, task: &Task<'_>) -> Result<Output, String> {
-    let parts = answers(task.blocks)?;
-    if !parts.iter().map(|(partition, _)| *partition).eq(0..agreed.partitions) {
-        return Err(format!("the cluster lost or repeated data: {} answers of {}", parts.len(), agreed.partitions));
+pub(super) fn answer(agreed: &Agreed, side: &Side, question: &Question, task: &Task<'_>) -> Result<Answer, String> {
+    let answer = if task.number < agreed.partitions {
+        verify(task.number, 1, task.blocks.len() as u64, "blocks")?;
+        question.answer(&from_block(&task.blocks[0])?, agreed.partitions)
+    } else {
+        let linked = decode(task, side.is_reference && !agreed.shares_inputs, &[])?.store;
+        verify(task.number, side.linked, linked.len() as u64, "spans")?;
+        let (store, _) = agreed.prepared(linked, side.is_reference, task)?;
+        question.answer(&side.setting.open::<Setting>()?.reduce(store), 1)
+    };
+    task.unless_stopped().map(|()| answer)
+}
+
+/// Each block has the number of a partition and its answer.
+pub(super) fn merge(answers: usize, task: &Task<'_>) -> Result<Output, String> {
+    let parts = task.blocks.iter().map(|block| postcard::take_from_bytes::<usize>(block).map_err(damaged));
+    let mut parts = parts.collect::<Result<Vec<_>, _>>()?;
+    parts.sort_unstable();
+    if !parts.iter().map(|(partition, _)| *partition).eq(0..answers) {
+        return Err(format!("the cluster lost or repeated data: {} answers of {answers}", parts.len()));
     }
-    let (mut answer, received) = of_linked(agreed, question, task)?;
+    let mut all = Answer::default();
     for (_, part) in parts {
-        answer.merge(from_block::<Answer>(part)?);
+        all.merge(from_block(part)?);
     }
     task.unless_stopped()?;
-    task.reply(Vec::new(), &Merged { received, answer: Packed::new(&answer) })
+    task.reply(Vec::new(), &Packed::new(&all))
 }

@@ -10,13 +10,11 @@ use std::collections::BTreeMap;
 /// The number of a span's split, and its number in that split.
 pub(super) type Ordinal = (u32, u32);
 
-/// The beginning of a block. A [`Slice`] or an answer follows.
+/// The beginning of a block. A [`Slice`] follows.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Header {
     /// The reference goes into a store of its own.
     pub is_reference: bool,
-    /// The partition whose answer to a question follows.
-    pub answered_by: Option<usize>,
     /// The split in which positions are counted, if not in the whole file.
     pub split: Option<usize>,
     /// The traces of the partition that spans elsewhere link to, as [`trace_key`]s.
@@ -66,14 +64,6 @@ fn opened(blocks: &[Vec<u8>]) -> Result<Vec<(Header, &[u8])>, String> {
     blocks.iter().map(|bytes| postcard::take_from_bytes(bytes).map_err(damaged)).collect()
 }
 
-/// The answers in some blocks, each with its partition, in their order.
-pub(super) fn answers(blocks: &[Vec<u8>]) -> Result<Vec<(usize, &[u8])>, String> {
-    let mut answers: Vec<_> =
-        opened(blocks)?.into_iter().filter_map(|(header, answer)| Some((header.answered_by?, answer))).collect();
-    answers.order_by_number(|(partition, _)| *partition);
-    Ok(answers)
-}
-
 /// Decodes the blocks of the reference, or the others. `shifts` are by split.
 pub(in crate::pipeline::cluster) fn decode(
     task: &Task<'_>,
@@ -81,7 +71,7 @@ pub(in crate::pipeline::cluster) fn decode(
     shifts: &[Shift],
 ) -> Result<Received, String> {
     let mut blocks = opened(task.blocks)?;
-    blocks.retain(|(header, _)| header.is_reference == is_reference && header.answered_by.is_none());
+    blocks.retain(|(header, _)| header.is_reference == is_reference);
     blocks.order_by_number(|(header, _)| header.ordinals.first().copied());
     let (mut builder, mut files, mut numbers) = (StoreBuilder::new(), Vec::new(), BTreeMap::new());
     let (mut ordinals, mut linked) = (Vec::<Ordinal>::new(), Vec::new());

@@ -9,10 +9,10 @@ use crate::compare::CallTotals;
 use crate::detect::Tallies;
 use crate::outcome::{Analysis, Extent, FullReport};
 use crate::pipeline::AnalyzeOptions;
-use crate::pipeline::cluster::{Output, Task};
+use crate::pipeline::cluster::{Output, Packed, Task};
 use crate::pipeline::traces::analyze::{Part, look};
 use crate::pipeline::traces::division::SeenValues;
-use crate::root_cause::Counts;
+use crate::root_cause::{Counts, Setting};
 use crate::statistics::mixed;
 use serde::{Deserialize, Serialize};
 
@@ -29,6 +29,8 @@ pub(super) struct Counted {
     pub sent: [u64; 2],
     pub totals: Totals,
     pub reference: Reference,
+    /// Of the traces to explain and of the reference, without the related ones.
+    pub settings: Packed,
 }
 
 /// The counts of the reference.
@@ -90,8 +92,10 @@ pub(super) fn values(agreed: &Agreed, key: &str, options: &AnalyzeOptions, task:
 pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
     let (mut sent, mut received) = (SentOn::default(), 0);
     let normal = decode(task, !agreed.shares_inputs, &agreed.shifts)?;
+    let related = if agreed.asks(options) { agreed.ties.related_traces(&normal) } else { Default::default() };
     if !agreed.shares_inputs {
         sent.sample(&normal, agreed);
+        sent.send(RELATED, &normal, |trace| related.contains(&trace));
         received = normal.count();
     }
     let (normal, preparation) = agreed.prepared(normal.store, true, task)?;
@@ -102,16 +106,22 @@ pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) 
         selected: Extent { traces: normal.traces().len() as u64, spans: normal.len() as u64 },
         preparation,
     };
-    drop((normal, family));
+    let alone = without(&related, normal);
+    let family = if related.is_empty() { family } else { Family::new(&alone) };
+    let usual = Setting::new(&alone, &family);
+    drop((alone, family));
 
     let read = decode(task, false, &agreed.shifts)?;
     received += read.count();
     let related = agreed.ties.related_traces(&read);
     sent.sample(&read, agreed);
     sent.send(RELATED, &read, |trace| related.contains(&trace));
-    let totals = Totals::new(without(&related, read.store), agreed, options, task)?;
+    let (totals, setting) = Totals::new(without(&related, read.store), agreed, options, task)?;
     task.unless_stopped()?;
-    task.reply(sent.blocks, &Counted { received, sent: sent.spans, totals, reference })
+    task.reply(
+        sent.blocks,
+        &Counted { received, sent: sent.spans, totals, reference, settings: Packed::new(&[setting, usual]) },
+    )
 }
 
 /// Counts the related traces together, or analyzes the sample as one machine would. The root causes are those of `counts`, if any.
@@ -125,7 +135,7 @@ pub(super) fn conclude(
     let (read, normal) = (read?.store, normal?.store);
     let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
     if task.number == RELATED {
-        concluded.totals = Totals::new(read, agreed, options, task)?;
+        concluded.totals = Totals::new(read, agreed, options, task)?.0;
     } else {
         let mut options = AnalyzeOptions { search: options.search && counts.is_none(), ..options.clone() };
         if agreed.has_reference && counts.is_none() {

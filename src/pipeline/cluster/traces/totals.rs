@@ -13,6 +13,7 @@ use crate::pipeline::cluster::Task;
 use crate::pipeline::inputs::repair::leaked_contexts;
 use crate::pipeline::inputs::undecided::Proviso;
 use crate::pipeline::{AnalyzeOptions, Filter};
+use crate::root_cause::Setting;
 use crate::statistics::{Histogram, weighted_quantile};
 use crate::store::{SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
@@ -85,13 +86,13 @@ fn rows(table: &Table) -> impl Iterator<Item = (String, String, &Calls)> {
 }
 
 impl Totals {
-    /// Counts whole traces, as they were read.
+    /// Counts whole traces, as they were read. Their setting is only found if questions follow.
     pub(super) fn new(
         read: SpanStore,
         agreed: &Agreed,
         options: &AnalyzeOptions,
         task: &Task<'_>,
-    ) -> Result<Self, String> {
+    ) -> Result<(Self, Setting), String> {
         let (store, mut preparation) = agreed.prepared(read, false, task)?;
         let (store, settings) = (&store, &options.thresholds);
         let graph = CausalOutline::new(store);
@@ -102,7 +103,8 @@ impl Totals {
         );
         let denial = || Proviso::denial(store, task.context.reading());
         let undecided = options.fail_on.and_then(|_| store.describe_undecided(0..store.len()).or_else(denial));
-        Ok(Self { preparation, undecided, tallies, calls, ..tables })
+        let setting = if agreed.asks(options) { Setting::new(store, graph.family()) } else { Setting::default() };
+        Ok((Self { preparation, undecided, tallies, calls, ..tables }, setting))
     }
 
     /// Only the overview of the spans that a filter shows in a repaired store.

@@ -7,9 +7,10 @@ use super::Calls;
 use crate::calls::RequestKinds;
 use crate::statistics::{hashed, mixed};
 use crate::store::{SpanStore, StoredSpan};
+use serde::{Deserialize, Serialize};
 
 /// What the spans of a request have in common.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(crate) struct Request {
     /// A hash of its ids.
     pub key: u64,
@@ -17,6 +18,20 @@ pub(crate) struct Request {
     pub kind: u32,
     /// Without the time in which it was idle.
     pub duration_ns: u64,
+}
+
+/// A span of a request, as the counts know it.
+pub(crate) struct Seen {
+    pub request: Request,
+    pub trace: u128,
+    pub span: u64,
+    pub duration_ns: u64,
+}
+
+impl Seen {
+    pub(crate) fn of(request: Request, span: StoredSpan<'_>) -> Self {
+        Self { request, trace: span.trace_id(), span: span.id(), duration_ns: span.duration() }
+    }
 }
 
 /// The requests of a store.

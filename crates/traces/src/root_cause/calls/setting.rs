@@ -4,7 +4,7 @@ use super::Calls;
 use super::messages::Fastest;
 use super::parties::Party;
 use super::targets::Reached;
-use crate::calls::Operation;
+use crate::calls::{Family, Operation};
 use crate::root_cause::add_all;
 use crate::store::{SpanStore, Sym};
 use serde::{Deserialize, Serialize};
@@ -12,13 +12,14 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Default, Serialize, Deserialize)]
-pub(crate) struct Setting<T: Ord = String> {
-    pub processes: BTreeSet<Party<T>>,
-    pub clusters: BTreeSet<T>,
-    pub fastest: Fastest<T>,
-    pub reached: BTreeMap<Operation<T>, Reached<T>>,
+#[doc(hidden)]
+pub struct Setting<T: Ord = String> {
+    pub(crate) processes: BTreeSet<Party<T>>,
+    pub(crate) clusters: BTreeSet<T>,
+    pub(crate) fastest: Fastest<T>,
+    pub(crate) reached: BTreeMap<Operation<T>, Reached<T>>,
     /// Whether a sampler has stated its chances.
-    pub has_weights: bool,
+    pub(crate) has_weights: bool,
 }
 
 impl<T: Ord> Setting<T> {
@@ -34,7 +35,10 @@ impl<T: Ord> Setting<T> {
 }
 
 impl Setting {
-    pub(crate) fn new(calls: &Calls<'_>) -> Self {
+    /// What some traces say. Those that link to each other must be together.
+    #[doc(hidden)]
+    pub fn new(store: &SpanStore, family: &Family) -> Self {
+        let calls = Calls::new(store, family);
         let setting = Setting {
             processes: calls.parties.processes.clone(),
             clusters: calls.parties.clusters.clone(),
@@ -45,7 +49,8 @@ impl Setting {
         setting.map(|sym| calls.names.text(sym).to_owned())
     }
 
-    pub(crate) fn merge(&mut self, other: Self) {
+    #[doc(hidden)]
+    pub fn merge(&mut self, other: Self) {
         self.processes.extend(other.processes);
         self.clusters.extend(other.clusters);
         for (way, ns) in other.fastest {

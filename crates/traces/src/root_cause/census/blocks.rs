@@ -5,15 +5,13 @@ use super::{Census, Moments};
 use crate::calls::Operation;
 use crate::change::RESOLUTION_MS;
 use crate::root_cause::add_all;
-use crate::root_cause::calls::Calls;
 use crate::root_cause::calls::request::Request;
 use crate::root_cause::draw::Thinning;
 use crate::root_cause::measures::point::Point;
-use crate::root_cause::measures::timing::{self, Place};
-use crate::root_cause::measures::{reach, runs};
-use crate::store::{StoredSpan, Sym};
+use crate::root_cause::measures::timing::{Gauge, Place};
+use crate::root_cause::steps::{Actor, Fact, Slots, Steps};
+use crate::store::Sym;
 use causet_checkers::order::Sort;
-use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -98,67 +96,76 @@ impl Counting {
     }
 }
 
+/// The series of each kind of fact.
 #[derive(Default)]
 struct Counter {
-    all: HashMap<Subject<Sym>, Counting>,
+    failures: Slots<Subject<Sym>, Counting, 2>,
+    durations: Slots<Subject<Sym>, Counting, 2>,
+    times: Slots<Subject<Sym>, Counting, 2>,
+    stops: Slots<Subject<Sym>, Counting, 2>,
+    successions: Slots<Subject<Sym>, Counting, 2>,
     /// Of the present trace.
     block: u32,
     request: Moments,
 }
 
 impl Counter {
-    fn add(&mut self, subject: Subject<Sym>, request: Request, value: u64) {
-        let counting = self.all.entry(subject).or_default();
-        if request.key != counting.key || counting.spans == 0 {
-            counting.end_request(subject);
-            counting.key = request.key;
-            counting.block = self.block;
-            counting.series.requests = counting.series.requests.plus(self.request);
-        }
-        counting.sum += value as f64;
-        counting.spans += 1;
-    }
-
-    fn add_span<'a>(&mut self, calls: &Calls<'a>, request: Request, span: StoredSpan<'a>) {
-        let step = calls.step(request, span);
-        for time in timing::usual(calls, &step) {
-            self.add(Subject::Time(time.place, Sym::EMPTY), request, time.ns);
-            if time.worker != Sym::EMPTY {
-                self.add(Subject::Time(time.place, time.worker), request, time.ns);
+    fn add(&mut self, steps: &Steps, request: Request, actor: usize, fact: &Fact) {
+        let Actor { operation, is_origin, .. } = steps.actors[actor];
+        let (series, number, first, second, value) = match *fact {
+            Fact::Step { .. } => {
+                let any = Subject::AnyFailure(operation.service);
+                (&mut self.failures, actor, Subject::Failures(operation), Some(any), is_origin.into())
             }
-        }
-        for reach in reach::reached(calls, &step).into_iter().filter(|reach| !reach.is_excused) {
-            self.add(Subject::Stops(reach.point), request, reach.is_last.into());
-        }
-        if let Some(overlap) = runs::Succession::of(&step) {
-            self.add(Subject::Sequential(step.operation), request, overlap.is_sequential().into());
-        }
-        for subject in [Subject::Failures(step.operation), Subject::AnyFailure(span.service())] {
-            self.add(subject, request, calls.account.is_origin(span).into());
-        }
+            Fact::Root { .. } => {
+                let subject = Subject::Duration([operation.service, operation.name]);
+                (&mut self.durations, actor, subject, None, request.duration_ns)
+            }
+            Fact::Measured { gauge, value } if let Gauge::Time { place, worker, .. } = steps.gauges[gauge] => {
+                let on_instance = (worker != Sym::EMPTY).then_some(Subject::Time(place, worker));
+                (&mut self.times, gauge, Subject::Time(place, Sym::EMPTY), on_instance, value)
+            }
+            Fact::Reached { arrival, .. } if let Some(stops) = steps.arrivals[arrival].stops => {
+                (&mut self.stops, arrival, Subject::Stops(steps.arrivals[arrival].point), None, stops.into())
+            }
+            Fact::Called(calls) => {
+                (&mut self.successions, actor, Subject::Sequential(operation), None, calls.is_sequential.into())
+            }
+            _ => return,
+        };
+        let add = |subject: &Subject<Sym>, counting: &mut Counting| {
+            if request.key != counting.key || counting.spans == 0 {
+                counting.end_request(*subject);
+                counting.key = request.key;
+                counting.block = self.block;
+                counting.series.requests = counting.series.requests.plus(self.request);
+            }
+            counting.sum += value as f64;
+            counting.spans += 1;
+        };
+        series.add(number, || [Some(first), second], add);
     }
 }
 
 impl Blocks {
     pub(super) fn new(census: &Census<'_>, timeline: &Timeline, thinning: &Thinning, weights: &[f64]) -> Self {
-        let (calls, sample) = (census.calls, thinning.sample(census.calls));
-        let roots =
-            calls.family.requests(calls.store).filter(|root| sample[root.trace()] && weights[root.trace()] > 0.0);
-        let mut roots: Vec<_> = roots.filter_map(|root| Some((timeline.block(census, root.trace())?, root))).collect();
-        roots.order_by_number(|(block, _)| *block);
+        let (steps, sample) = (census.steps, thinning.sample(census.steps));
+        let requests = steps.requests.iter().filter(|of| sample[of.trace] && weights[of.trace] > 0.0);
+        let requests = requests.filter_map(|of| Some((timeline.block(census, of.trace)?, census.root(of.trace)?, of)));
+        let mut requests: Vec<_> = requests.collect();
+        requests.order_by_number(|(block, ..)| *block);
         let mut counter = Counter::default();
-        for (block, root) in roots {
-            let request = calls.request(root);
+        for (block, root, request) in requests {
             counter.block = block as u32;
-            counter.request = Moments::of(log_ms(request.duration_ns as f64));
-            counter.add(Subject::Duration([root.service(), calls.names.work(root)]), request, request.duration_ns);
-            calls.visit(root.trace(), |request, span| counter.add_span(calls, request, span));
+            counter.request = Moments::of(log_ms(root.busy_ns as f64));
+            steps.visit(request, |seen, actor, fact| counter.add(steps, seen.request, actor, &fact));
         }
         let named = |(subject, mut counting): (Subject<Sym>, Counting)| {
             counting.end_request(subject);
-            (subject.map(|sym| calls.names.text(sym).to_owned()), counting.series)
+            (subject.map(|sym| steps.text(sym).to_owned()), counting.series)
         };
-        Self(counter.all.into_iter().map(named).collect())
+        let all = [counter.failures, counter.durations, counter.times, counter.stops, counter.successions];
+        Self(all.into_iter().flat_map(|series| series.counts).map(named).collect())
     }
 
     pub(super) fn merge(&mut self, other: Self) {

@@ -4,7 +4,7 @@ use super::Census;
 use crate::change::{CRITICAL_SLOWDOWN, Slowdown};
 use crate::root_cause::contrast::Baseline;
 use crate::root_cause::draw::Thinning;
-use crate::store::StoredSpan;
+use crate::root_cause::steps::Root;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ pub(in crate::root_cause) struct Timeline {
 impl Timeline {
     pub(super) fn block(&self, census: &Census<'_>, trace: usize) -> Option<usize> {
         let start = census.starts[trace].filter(|_| !(self.without_failed && census.has_failed(trace)))?;
-        Some(self.cuts.partition_point(|cut| *cut <= (start, census.calls.store.traces()[trace])))
+        Some(self.cuts.partition_point(|cut| *cut <= (start, census.steps.traces[trace].id)))
     }
 }
 
@@ -87,16 +87,15 @@ impl Sides {
     pub(in crate::root_cause) fn of_traces(&self, census: &Census<'_>) -> Vec<Option<bool>> {
         let root =
             |beside: &Option<Period>, trace| census.root(trace).filter(|_| census.is_beside(beside.as_ref(), trace));
-        let is_slow = |medians: &ByKind<u64>, root: StoredSpan<'_>| {
-            let median = medians.get(root.service_text())?.get(&census.calls.requests.kinds.of(root))?;
-            (!root.has_failed()).then(|| is_slow(census.calls.account.busy(root), *median))
+        let is_slow = |medians: &ByKind<u64>, root: &Root| {
+            let median = medians.get(census.steps.text(root.service))?.get(&root.kind)?;
+            (!root.has_failed).then(|| is_slow(root.busy_ns, *median))
         };
-        let has_error = if matches!(self, Self::Masked) { census.with_errors() } else { Vec::new() };
         let side = |trace: usize| match self {
             Self::All | Self::Peers(_) => Some(true),
             Self::Period(period) => period.is_now(census, trace),
-            Self::Failed { beside } => root(beside, trace).map(|root| root.has_failed()),
-            Self::Masked => (!census.has_failed(trace)).then(|| has_error[trace]),
+            Self::Failed { beside } => root(beside, trace).map(|root| root.has_failed),
+            Self::Masked => (!census.has_failed(trace)).then(|| census.root(trace).is_some_and(|root| root.has_error)),
             Self::Slow { beside, medians } => is_slow(medians, root(beside, trace)?),
         };
         (0..census.starts.len()).map(side).collect()

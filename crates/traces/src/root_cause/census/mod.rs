@@ -1,6 +1,6 @@
 //! All that the search for root causes asks of traces, as questions whose answers can be merged.
 //!
-//! Given the [`Setting`], no answer depends on how the traces are divided, so one store and the partitions of a cluster lead to the
+//! Given the [`Setting`](super::Setting), no answer depends on how the traces are divided, so one store and the partitions of a cluster lead to the
 //! same causes.
 
 mod blocks;
@@ -13,28 +13,20 @@ pub(super) use division::{Period, Sides, Timeline};
 pub(super) use moments::Moments;
 pub(super) use survey::Survey;
 
-use super::calls::Calls;
-use super::calls::setting::Setting;
 use super::draw::Thinning;
-use super::measures::timing::Purpose;
 use super::odds::{Evening, Odds};
 use super::samples::{MAX_REQUESTS, Observation};
 use super::significance::MIN_REQUESTS;
-use super::traffic::Traffic;
-use crate::store::{StoredSpan, Sym};
+use super::steps::{Root, Steps};
+use super::traffic::{Extent, Traffic};
+use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
 use std::convert::Infallible;
-use std::ops::Range;
 
 /// What to count.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Asked {
-    /// With a survey of all traces.
-    Setting,
-    Survey {
-        beside: Option<Period>,
-        without_failed: bool,
-    },
+    Survey { beside: Option<Period>, without_failed: bool },
     Odds(Vec<Sides>),
     Blocks(Timeline, Thinning, Evening),
     Sides(Vec<(Sides, Evening)>),
@@ -44,8 +36,7 @@ pub(super) enum Asked {
 #[derive(Default, Serialize, Deserialize)]
 #[doc(hidden)]
 pub struct Answer {
-    pub(super) setting: Setting,
-    pub(super) survey: Survey,
+    survey: Survey,
     odds: Vec<Odds>,
     blocks: Blocks,
     sides: Vec<Counted>,
@@ -106,7 +97,6 @@ impl Answer {
     /// Adds the answer of other traces to the same question.
     #[doc(hidden)]
     pub fn merge(&mut self, other: Self) {
-        self.setting.merge(other.setting);
         self.survey.merge(other.survey);
         self.odds.resize_with(self.odds.len().max(other.odds.len()), Odds::default);
         self.odds.iter_mut().zip(other.odds).for_each(|(ours, theirs)| ours.merge(theirs));
@@ -135,16 +125,20 @@ impl Answer {
 
 /// The traces of a store.
 pub(super) struct Census<'a> {
-    pub calls: &'a Calls<'a>,
+    pub steps: &'a Steps,
     /// The time of each trace.
-    pub starts: &'a [Option<u64>],
+    pub starts: Vec<Option<u64>>,
 }
 
 impl<'a> Census<'a> {
+    pub(super) fn of(steps: &'a Steps) -> Self {
+        Self { steps, starts: steps.traces.iter().map(|trace| trace.start).collect() }
+    }
+
     /// Lets a search ask these traces.
     pub(super) fn polled<T>(&self, search: impl FnOnce(&mut Poll<'_, Infallible>) -> Result<T, Infallible>) -> T {
         let Ok(found) =
-            search(&mut Poll { ask: &mut |asked| Ok(self.answer(&asked, 1)), has_weights: self.calls.has_weights() });
+            search(&mut Poll { ask: &mut |asked| Ok(self.answer(&asked, 1)), has_weights: self.steps.has_weights });
         found
     }
 
@@ -152,20 +146,16 @@ impl<'a> Census<'a> {
     pub(super) fn answer(&self, asked: &Asked, parts: usize) -> Answer {
         let mut answer = Answer::default();
         match asked {
-            Asked::Setting => {
-                answer.setting = Setting::new(self.calls);
-                answer.survey = Survey::new(self, None, false);
-            }
             Asked::Survey { beside, without_failed } => {
                 answer.survey = Survey::new(self, beside.as_ref(), *without_failed);
             }
             Asked::Odds(all) => answer.odds = all.iter().map(|sides| self.odds(sides)).collect(),
             Asked::Blocks(timeline, thinning, evening) => {
-                let weights = evening.weights(self.calls, |trace| timeline.block(self, trace).map(|_| 0));
+                let weights = evening.weights(self.steps, |trace| timeline.block(self, trace).map(|_| 0));
                 answer.blocks = Blocks::new(self, timeline, thinning, &weights);
             }
             Asked::Sides(all) => {
-                answer.sides = all.iter().map(|(sides, evening)| self.count(sides, evening, parts)).collect();
+                answer.sides = all.par_iter().map(|(sides, evening)| self.count(sides, evening, parts)).collect();
             }
         }
         answer.survey.keep_share(parts);
@@ -175,54 +165,27 @@ impl<'a> Census<'a> {
 
     fn odds(&self, sides: &Sides) -> Odds {
         let side = sides.of_traces(self);
-        Odds::new(self.calls, |trace| sides.group(side[trace]))
+        Odds::new(self.steps, |trace| sides.group(side[trace]))
     }
 
     fn count(&self, sides: &Sides, evening: &Evening, parts: usize) -> Counted {
-        let calls = self.calls;
-        let side = sides.of_traces(self);
-        let weights = evening.weights(calls, |trace| sides.group(side[trace]));
-        let sample = if let Sides::Peers(thinning) = sides { thinning.sample(calls) } else { Vec::new() };
-        let purpose = match sides {
-            Sides::All | Sides::Period(_) => Purpose::Comparison,
-            Sides::Peers(_) => Purpose::PeerSearch(&sample),
-            Sides::Failed { .. } | Sides::Masked | Sides::Slow { .. } => Purpose::Outcomes,
-        };
+        let (steps, side) = (self.steps, sides.of_traces(self));
+        let weights = evening.weights(steps, |trace| sides.group(side[trace]));
+        let peers = if let Sides::Peers(thinning) = sides { Some(thinning.sample(steps)) } else { None };
         let mut requests = [0.0; 2];
-        for root in calls.family.requests(calls.store) {
-            side[root.trace()]
-                .into_iter()
-                .for_each(|is_now| requests[usize::from(is_now)] += calls.sampling.weight(root));
+        for (trace, _, root) in steps.roots() {
+            side[trace].into_iter().for_each(|is_now| requests[usize::from(is_now)] += root.weight);
         }
-        let count = |traces: Range<usize>| {
-            let window = |trace: usize| side[trace].filter(|_| traces.contains(&trace)).map(usize::from);
-            Traffic::<Sym>::count::<2>(calls, window, &weights, purpose).map(|side| side.named(calls))
-        };
-        // This is the longest step of an analysis. Each further thread would need samples of its own.
-        let middle = side.len() / rayon::current_num_threads().min(2);
-        let (mut traffic, rest) =
-            rayon::join(|| count(0..middle), || (middle < side.len()).then(|| count(middle..side.len())));
-        traffic.iter_mut().zip(rest.into_iter().flatten()).for_each(|(ours, theirs)| ours.merge(theirs));
-        traffic.iter_mut().for_each(|side| side.keep_share(parts));
-        Counted { traffic, requests }
+        let extent = Extent { parts, peers: peers.as_deref() };
+        Counted { traffic: Traffic::count(steps, |trace| side[trace].map(usize::from), &weights, extent), requests }
     }
 
-    fn root(&self, trace: usize) -> Option<StoredSpan<'a>> {
-        self.calls.family.roots()[trace].map(|root| self.calls.store.span(root as usize))
+    fn root(&self, trace: usize) -> Option<&'a Root> {
+        self.steps.traces[trace].root.as_ref()
     }
 
     fn has_failed(&self, trace: usize) -> bool {
-        self.root(trace).is_some_and(|root| root.has_failed())
-    }
-
-    /// By trace: whether an error begins in it that is no proper response, as "not found" is.
-    fn with_errors(&self) -> Vec<bool> {
-        let (calls, mut traces) = (self.calls, vec![false; self.starts.len()]);
-        for origin in calls.account.origins().map(|span| calls.store.span(span)) {
-            traces[origin.trace()] =
-                traces[origin.trace()] || !calls.failures.is_rejection(calls.account.first_error(origin));
-        }
-        traces
+        self.root(trace).is_some_and(|root| root.has_failed)
     }
 
     /// Whether a trace is no part of the incident, if there is one.

@@ -4,8 +4,8 @@ use super::Census;
 use super::division::{ByKind, Period, Timeline, is_slow};
 use crate::root_cause::add_all;
 use crate::root_cause::draw::{Drawn, Thinning};
+use crate::root_cause::steps::Root;
 use crate::statistics::{grouped, weighted_quantile};
-use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -39,24 +39,21 @@ pub(crate) struct Survey {
 impl Survey {
     pub(super) fn new(census: &Census<'_>, beside: Option<&Period>, without_failed: bool) -> Self {
         let is_counted = |trace| census.is_beside(beside, trace) && !(without_failed && census.has_failed(trace));
-        let (calls, store) = (census.calls, census.calls.store);
-        let traces = census.starts.iter().zip(store.traces()).enumerate().filter(|(trace, _)| is_counted(*trace));
-        let starts = Drawn::new(traces.filter_map(|(_, (start, id))| Some((*id, ((*start)?, *id)))));
-        let mut survey = Self { starts, without_failed, has_peers: calls.parties.has_peers(), ..Self::default() };
-        let duration = |root: &StoredSpan<'_>| {
-            let weight = calls.sampling.weight(*root).to_bits();
-            (root.trace_id(), (calls.requests.kinds.of(*root), calls.account.busy(*root), weight))
+        let steps = census.steps;
+        let traces = census.starts.iter().zip(&steps.traces).enumerate().filter(|(trace, _)| is_counted(*trace));
+        let starts = Drawn::new(traces.filter_map(|(_, (start, trace))| Some((trace.id, ((*start)?, trace.id)))));
+        let mut survey = Self { starts, without_failed, has_peers: steps.has_peers, ..Self::default() };
+        let duration = |(id, root): &(u128, &Root)| {
+            (!root.has_failed).then(|| (*id, (root.kind, root.busy_ns, root.weight.to_bits())))
         };
-        let roots = calls.family.requests(store).filter(|root| is_counted(root.trace()));
-        let has_error = census.with_errors();
-        for (names, roots) in grouped(roots.map(|root| ([root.service(), root.name()], root))) {
-            let names = names.map(|name| store.text(name).to_owned());
+        let roots = steps.roots().filter(|(trace, ..)| is_counted(*trace));
+        for (names, roots) in grouped(roots.map(|(_, id, root)| ([root.service, root.name], (id, root)))) {
+            let names = names.map(|name| steps.text(name).to_owned());
             survey.requests.insert(names.clone(), roots.len() as u64);
-            survey.durations.insert(names, Drawn::new(roots.iter().filter(|root| !root.has_failed()).map(duration)));
-            for root in roots {
-                let weight = calls.sampling.weight(root);
-                survey.outcomes[usize::from(root.has_failed())] += weight;
-                survey.masked += if has_error[root.trace()] && !root.has_failed() { weight } else { 0.0 };
+            survey.durations.insert(names, Drawn::new(roots.iter().filter_map(duration)));
+            for (_, root) in roots {
+                survey.outcomes[usize::from(root.has_failed)] += root.weight;
+                survey.masked += if root.has_error && !root.has_failed { root.weight } else { 0.0 };
             }
         }
         survey

@@ -171,7 +171,9 @@ fn compare_sites<'a>(
     now: &'a Times<String>,
     end: End,
 ) -> Vec<(Site<'a>, Test)> {
-    let everyone = now.at(end).flat_map(|(instance, of)| of.kept().iter().map(move |request| (request, instance)));
+    let everyone = now
+        .at(end)
+        .flat_map(|(instance, of)| of.kept().iter().take(MAX_PEER_REQUESTS).map(move |request| (request, instance)));
     let mut everyone: Vec<(&Observation, &str)> = everyone.collect();
     everyone.order_by_key(|(request, instance)| (request.key, *instance));
     // An instance that was always slow is no news, not even under a new name.

@@ -1,6 +1,6 @@
 //! When a change began, and whether it is over.
 
-use crate::root_cause::calls::request::Request;
+use crate::root_cause::calls::request::{Request, Seen};
 use crate::root_cause::share::Share;
 use crate::statistics::quantiles;
 use crate::store::StoredSpan;
@@ -74,7 +74,7 @@ fn grows_steadily(medians: &[f64]) -> bool {
 
 fn share(seen: &[Sighting<'_>]) -> Share {
     let mut share = Share::default();
-    seen.iter().for_each(|of| share.add(of.request, of.span, of.shows));
+    seen.iter().for_each(|of| share.add(&Seen::of(of.request, of.span), of.shows));
     share
 }
 

@@ -5,7 +5,7 @@ use super::{load, quotes};
 use crate::calls::Operation;
 use crate::outcome::RootCause;
 use crate::root_cause::calls::Calls;
-use crate::root_cause::calls::request::Request;
+use crate::root_cause::calls::request::{Request, Seen};
 use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::contrast::Contrast;
 use crate::root_cause::measures::point::Point;
@@ -134,7 +134,7 @@ fn instances(calls: &Calls<'_>, service: &str, seen: &[Sighting<'_>]) -> Option<
         let of_service =
             [Some(*span), calls.callee(*span)].into_iter().flatten().find(|of| of.service_text() == service);
         let Some(instance) = of_service.map(|of| calls.store.text(calls.party(of).instance)) else { continue };
-        shares.entry(instance).or_default().add(*request, *span, *shows);
+        shares.entry(instance).or_default().add(&Seen::of(*request, *span), *shows);
     }
     let all = shares.values().fold(Share::default(), |all, share| all.plus(*share));
     let are_real = discoveries(shares.values().map(|share| share.test(all.minus(*share))));

@@ -3,9 +3,10 @@
 //! If a call fails without a response, such as a refused connection, the error belongs to the called service. That
 //! service is known from the attributes of the client span, or from other calls of the same operation.
 
-use crate::calls::{Because, remote_address};
+use crate::calls::remote_address;
 use crate::root_cause::add_all;
 use crate::root_cause::calls::parties::Party;
+use crate::root_cause::calls::request::Seen;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::MIN_REQUESTS;
@@ -50,43 +51,63 @@ pub(crate) struct Failing<T: Ord> {
     pub addresses: BTreeMap<(T, Ipv4Addr), Share>,
 }
 
-impl Failing<Sym> {
-    pub(crate) fn add_span<'a>(&mut self, calls: &Calls<'a>, step: &Step<'a>, worker: Party<Sym>, began_here: bool) {
-        let (request, span, own) = (step.request, step.span, calls.party(step.span));
-        self.share.add(request, span, began_here);
-        self.workers.entry(worker).or_default().add(request, span, began_here);
-        if own.instance != Sym::EMPTY && own != worker {
-            self.callers.entry(own.instance).or_default().add(request, span, began_here);
-        }
-        if !began_here {
-            if matches!(calls.account.because(span), Some(Because::Waited(_))) {
-                add(&mut self.passed_down, [1, span.duration()]);
-            }
-            return;
-        }
-        if step.children.is_empty() {
-            add(&mut self.unanswered, [1, span.duration()]);
-        }
-        let (account, delay) = (calls.account, calls.account.delay(calls.family, span));
-        self.survived += u64::from(delay <= request.duration_ns / 10 && account.is_survived(calls.family, span));
-        self.failed_ns = self.failed_ns.saturating_add(span.duration());
+/// An error that begins in a span, in the terms of [`Failing`].
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Failure {
+    pub waiter: Option<Sym>,
+    address: Option<Ipv4Addr>,
+    delay_ns: u64,
+    is_survived: bool,
+    is_overlong: bool,
+    is_unanswered: bool,
+    is_decisive: bool,
+    is_of_request: bool,
+    is_broken_circuit: bool,
+}
+
+impl Failure {
+    pub(crate) fn of<'a>(calls: &Calls<'a>, step: &Step<'a>) -> Self {
+        let (account, span) = (calls.account, step.span);
+        let (delay_ns, waiter) = (account.delay(calls.family, span), account.timed_out(span));
         let waits_for_pool = calls.databases.is_without_statement(span) && calls.failures.has_timed_out(span);
-        self.of_request += u64::from(calls.databases.runs_statement(span) || waits_for_pool);
-        if let Some(waiter) = account.timed_out(span) {
-            self.timeouts += 1;
-            *self.waiters.entry(waiter.service()).or_default() += 1;
-            add(&mut self.overlong, if span.has_failed() { [0; 2] } else { [1, span.duration()] });
-        }
-        add(&mut self.retried, [u64::from(delay > 0), delay]);
         let root = calls.family.roots()[span.trace()].map(|root| calls.store.span(root as usize));
-        self.decisive += u64::from(root.is_some_and(|root| account.origin(root).index() == span.index()));
         let reason = calls.failures.reason(account.inner_error(span).unwrap_or(span));
         let lower = reason.to_ascii_lowercase();
-        self.broken_circuits += u64::from(OPEN_CIRCUIT.iter().any(|word| lower.contains(word)));
-        if worker.instance == Sym::EMPTY
-            && let Some(address) = remote_address(&reason)
-        {
-            self.addresses.entry((worker.service, address)).or_default().add(request, span, true);
+        Self {
+            waiter: waiter.map(|waiter| waiter.service()),
+            address: remote_address(&reason),
+            delay_ns,
+            is_survived: delay_ns <= step.request.duration_ns / 10 && account.is_survived(calls.family, span),
+            is_overlong: waiter.is_some() && !span.has_failed(),
+            is_unanswered: step.children.is_empty(),
+            is_decisive: root.is_some_and(|root| account.origin(root).index() == span.index()),
+            is_of_request: calls.databases.runs_statement(span) || waits_for_pool,
+            is_broken_circuit: OPEN_CIRCUIT.iter().any(|word| lower.contains(word)),
+        }
+    }
+}
+
+impl Failing<Sym> {
+    pub(crate) fn add_passed_down(&mut self, seen: &Seen) {
+        add(&mut self.passed_down, [1, seen.duration_ns]);
+    }
+
+    pub(crate) fn add_failure(&mut self, seen: &Seen, worker: Party<Sym>, failure: &Failure) {
+        let once = |is_so: bool| if is_so { [1, seen.duration_ns] } else { [0; 2] };
+        add(&mut self.unanswered, once(failure.is_unanswered));
+        add(&mut self.overlong, once(failure.is_overlong));
+        add(&mut self.retried, [u64::from(failure.delay_ns > 0), failure.delay_ns]);
+        self.failed_ns = self.failed_ns.saturating_add(seen.duration_ns);
+        self.survived += u64::from(failure.is_survived);
+        self.of_request += u64::from(failure.is_of_request);
+        self.decisive += u64::from(failure.is_decisive);
+        self.broken_circuits += u64::from(failure.is_broken_circuit);
+        if let Some(waiter) = failure.waiter {
+            self.timeouts += 1;
+            *self.waiters.entry(waiter).or_default() += 1;
+        }
+        if let Some(address) = failure.address.filter(|_| worker.instance == Sym::EMPTY) {
+            self.addresses.entry((worker.service, address)).or_default().add(seen, true);
         }
     }
 }

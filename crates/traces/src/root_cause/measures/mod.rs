@@ -1,4 +1,4 @@
-//! What is measured of each visit and call. `traffic` adds it up, and `evidence` compares the sums.
+//! What is measured of each visit and call. `steps` keeps it, `traffic` adds it up, and `evidence` compares the sums.
 
 pub(super) mod error_origin;
 pub(super) mod point;

@@ -5,7 +5,6 @@ use crate::calls::Operation;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::share::Share;
 use crate::store::{Any, StatusCode, StoredSpan, Sym};
-use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -97,28 +96,45 @@ fn declares_success(calls: &Calls<'_>, span: StoredSpan<'_>) -> bool {
         && codes.next().map_or(span.status() == StatusCode::Ok, is_success)
 }
 
-pub(crate) fn add<'a>(points: &mut HashMap<Point<Sym>, Reached>, calls: &Calls<'a>, step: &Step<'a>) {
+/// How a span reached a point, in the terms of [`Reached`].
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(crate) struct Arrival {
+    pub point: Point<Sym>,
+    /// Whether no call follows; nothing if that says nothing about the span.
+    pub stops: Option<bool>,
+    role: Role,
+    variant: u8,
+    is_direct: bool,
+    has_succeeded: bool,
+    is_after_cache: bool,
+}
+
+/// Those of a span, each with the duration of the call before it.
+pub(crate) fn arrivals<'a>(calls: &Calls<'a>, step: &Step<'a>) -> impl Iterator<Item = (Arrival, u64)> {
     let variant = (u64::from(step.request.kind) ^ calls.requests.kinds.route(step.span).rotate_left(8)) as u8;
-    for Reach { point, span, role, is_last, is_excused } in reached(calls, step) {
-        let reached = points.entry(point).or_default();
-        reached.role = reached.role.max(role);
-        reached.direct += u64::from(step.calls_directly() && span.service() != step.operation.service);
-        reached.calls += 1;
-        reached.calls_ns = reached.calls_ns.saturating_add(span.duration());
-        if is_excused {
-            continue;
-        }
-        reached.stops.add(step.request, step.span, is_last);
-        reached.add_variant(variant, (u64::from(is_last), 1));
-        if is_last {
-            let is_sound = [span, step.span].iter().all(|span| !calls.account.carries_error(*span));
-            reached.succeeded += u64::from(declares_success(calls, step.span));
-            reached.after_cache += u64::from(is_sound && calls.databases.is_key_value_store(span));
-        }
-    }
+    reached(calls, step).into_iter().map(move |Reach { point, span, role, is_last, is_excused }| {
+        let stops = (!is_excused).then_some(is_last);
+        let is_sound = || [span, step.span].iter().all(|span| !calls.account.carries_error(*span));
+        let is_direct = step.calls_directly() && span.service() != step.operation.service;
+        let has_succeeded = stops == Some(true) && declares_success(calls, step.span);
+        let is_after_cache = stops == Some(true) && is_sound() && calls.databases.is_key_value_store(span);
+        (Arrival { point, stops, role, variant, is_direct, has_succeeded, is_after_cache }, span.duration())
+    })
 }
 
 impl Reached {
+    /// Adds what is equal for so many spans.
+    pub(crate) fn add_arrivals(&mut self, arrival: &Arrival, spans: u64) {
+        self.role = self.role.max(arrival.role);
+        self.calls += spans;
+        self.direct += spans * u64::from(arrival.is_direct);
+        self.succeeded += spans * u64::from(arrival.has_succeeded);
+        self.after_cache += spans * u64::from(arrival.is_after_cache);
+        if let Some(stops) = arrival.stops {
+            self.add_variant(arrival.variant, (spans * u64::from(stops), spans));
+        }
+    }
+
     pub(crate) fn add_variant(&mut self, variant: u8, (stops, spans): (u64, u64)) {
         let known = self.variants.entry(variant).or_default();
         *known = (known.0 + stops, known.1 + spans);

@@ -1,7 +1,8 @@
 //! How many calls a visit makes, and whether they overlap.
 
 use crate::calls::waiting::JITTER_OF_SIBLING;
-use crate::root_cause::calls::{Calls, Step};
+use crate::root_cause::calls::Step;
+use crate::root_cause::calls::request::Seen;
 use crate::root_cause::samples::Samples;
 use crate::root_cause::share::Share;
 use crate::statistics::{at_once, covered};
@@ -20,14 +21,10 @@ pub(crate) struct Runs {
 }
 
 impl Runs {
-    pub(crate) fn add(&mut self, calls: &Calls<'_>, step: &Step<'_>) {
-        self.durations.add(step.request, step.span, calls.account.busy(step.span));
-        if let Some(succession @ Succession { others_ns, beyond_longest_ns }) = Succession::of(step) {
-            self.at_once +=
-                if beyond_longest_ns == others_ns { 1 } else { at_once(step.intervals().map(without_end)) as u64 };
-            self.sequential.add(step.request, step.span, succession.is_sequential());
-            self.sequential_ns = self.sequential_ns.saturating_add(beyond_longest_ns);
-        }
+    pub(crate) fn add(&mut self, seen: &Seen, succession: Succession) {
+        self.at_once += succession.at_once;
+        self.sequential.add(seen, succession.is_sequential);
+        self.sequential_ns = self.sequential_ns.saturating_add(succession.beyond_longest_ns);
     }
 
     pub(crate) fn merge(&mut self, other: Self) {
@@ -52,10 +49,11 @@ fn without_end((start, end): (u64, u64)) -> (u64, u64) {
 }
 
 /// How the calls of one span follow each other.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct Succession {
-    /// The time of all calls but the longest, and how much of it they add to that one.
-    others_ns: u64,
+    pub is_sequential: bool,
+    at_once: u64,
+    /// The time that the other calls add to the longest.
     beyond_longest_ns: u64,
 }
 
@@ -65,13 +63,9 @@ impl Succession {
         let durations = || step.children.iter().map(|child| child.duration());
         let longest = durations().max().unwrap_or(0);
         let others_ns = Some(durations().fold(0, u64::saturating_add) - longest).filter(|ns| *ns > 0)?;
-        Some(Self {
-            others_ns,
-            beyond_longest_ns: covered(&mut step.intervals().collect::<Vec<_>>()).saturating_sub(longest),
-        })
-    }
-
-    pub(crate) fn is_sequential(self) -> bool {
-        self.beyond_longest_ns > self.others_ns / 2
+        let beyond_longest_ns = covered(&mut step.intervals().collect::<Vec<_>>()).saturating_sub(longest);
+        let at_once =
+            if beyond_longest_ns == others_ns { 1 } else { at_once(step.intervals().map(without_end)) as u64 };
+        Some(Self { is_sequential: beyond_longest_ns > others_ns / 2, at_once, beyond_longest_ns })
     }
 }

@@ -9,19 +9,8 @@ use crate::root_cause::add_all;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::samples::Samples;
 use crate::store::{SpanKind, StoredSpan, Sym};
-use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-
-/// What to count. The comparison of instances looks into a sample of the traces, and needs only a part of the counts.
-#[derive(Clone, Copy)]
-pub(crate) enum Purpose<'a> {
-    Comparison,
-    /// The same for windows that are the outcomes of requests in one period.
-    Outcomes,
-    /// Without the runs of operations, and their early ends.
-    PeerSearch(&'a [bool]),
-}
 
 /// Maximum number of instances that are kept apart at one place.
 const MAX_SITES: usize = 2000;
@@ -58,7 +47,7 @@ impl<T> Place<T> {
 }
 
 /// The ends of a place. Only a gap has a caller.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum End {
     Worker,
     Caller,
@@ -167,30 +156,45 @@ pub(crate) fn all(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Me
     measure(calls, step).into_iter().chain(waited(calls, step.span))
 }
 
-/// The same, unless it failed or was cancelled: that says nothing about how long it usually takes.
-pub(crate) fn usual(calls: &Calls<'_>, step: &Step<'_>) -> impl Iterator<Item = Measurement> {
-    let (account, span) = (calls.account, step.span);
-    let is_usual = !account.carries_error(span) && !account.is_interrupted(span);
-    is_usual.then(|| all(calls, step)).into_iter().flatten()
+/// What a value is of.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(crate) enum Gauge {
+    Time { place: Place<Sym>, worker: Sym, caller: Sym },
+    Amount { place: Place<Sym>, attribute: Sym },
 }
 
-pub(crate) fn add(
-    timings: &mut HashMap<Place<Sym>, Times<Sym>>,
-    calls: &Calls<'_>,
-    step: &Step<'_>,
-    purpose: Purpose<'_>,
-) {
-    let is_compared = matches!(purpose, Purpose::Comparison | Purpose::Outcomes);
-    for Measurement { place, ns, worker, caller } in usual(calls, step) {
-        let times = timings.entry(place).or_default();
-        times.all.add(step.request, step.span, ns);
-        if is_compared && !matches!(place, Place::Gap { is_message: true, .. }) {
-            for (attribute, amount) in calls.amounts.of(calls.all_spans, step.span) {
-                times.amounts.entry(attribute).or_default().add(step.request, step.span, amount);
+/// One of the samples of [`Times`].
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) enum Part {
+    All,
+    Site(End),
+    Amount,
+}
+
+impl Gauge {
+    /// The samples that get its values, each with its instance or attribute.
+    pub(crate) fn parts(self) -> [Option<(Place<Sym>, Part, Sym)>; 3] {
+        match self {
+            Self::Time { place, worker, caller } => {
+                let site = |end, instance| (instance != Sym::EMPTY).then_some((place, Part::Site(end), instance));
+                [Some((place, Part::All, Sym::EMPTY)), site(End::Worker, worker), site(End::Caller, caller)]
             }
+            Self::Amount { place, attribute } => [Some((place, Part::Amount, attribute)), None, None],
         }
-        for site in [(End::Worker, worker), (End::Caller, caller)].into_iter().filter(|site| site.1 != Sym::EMPTY) {
-            times.sites.entry(site).or_default().add(step.request, step.span, ns);
+    }
+}
+
+/// Notes the times and amounts of a span, unless it failed or was cancelled: that says nothing about how long it usually takes.
+pub(crate) fn gauge(calls: &Calls<'_>, step: &Step<'_>, mut note: impl FnMut(Gauge, u64)) {
+    if calls.account.carries_error(step.span) || calls.account.is_interrupted(step.span) {
+        return;
+    }
+    for Measurement { place, ns, worker, caller } in all(calls, step) {
+        note(Gauge::Time { place, worker, caller }, ns);
+        if !matches!(place, Place::Gap { is_message: true, .. }) {
+            for (attribute, amount) in calls.amounts.of(calls.all_spans, step.span) {
+                note(Gauge::Amount { place, attribute }, amount);
+            }
         }
     }
 }

@@ -1,21 +1,24 @@
 //! The counts of a group of complete traces, for comparison with other traces.
 
+mod count;
+
+pub(super) use count::Extent;
+
 use super::add_all;
 use super::calls::Calls;
 use super::calls::parties::Party;
 use super::measures::error_origin::Failing;
 use super::measures::point::Point;
-use super::measures::reach::{self, Reached};
+use super::measures::reach::Reached;
 use super::measures::runs::Runs;
-use super::measures::timing::{self, Place, Purpose, Times};
+use super::measures::timing::{Place, Times};
 use super::odds::Evening;
 use super::samples::Samples;
 use super::share::Share;
+use super::steps::Steps;
 use crate::calls::{Family, Operation};
 use crate::outcome::TimeWindow;
-use crate::statistics::sorted;
-use crate::store::{SpanKind, SpanStore, Sym};
-use foldhash::{HashMap, HashSet};
+use crate::store::SpanStore;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -51,21 +54,6 @@ pub struct Traffic<T: Ord = String> {
     pub(super) versions: BTreeMap<[T; 2], u64>,
 }
 
-/// What is counted for each span, in tables that are faster while they change.
-#[derive(Default)]
-struct Counted {
-    timings: HashMap<Place<Sym>, Times<Sym>>,
-    points: HashMap<Point<Sym>, Reached>,
-    operations: HashMap<Operation, (Runs, Failing<Sym>)>,
-    service_failures: HashMap<Sym, Share>,
-    all_failures: Share,
-    work: HashMap<(Party<Sym>, Sym), Share>,
-    names: HashSet<[Sym; 2]>,
-    works: HashSet<[Sym; 2]>,
-    callees: HashSet<[Sym; 2]>,
-    versions: HashMap<[Sym; 2], u64>,
-}
-
 impl Traffic {
     /// Counts all traces of a store.
     pub fn new(store: &SpanStore, family: &Family) -> Self {
@@ -86,12 +74,12 @@ impl Traffic {
         family: &Family,
         window: impl Fn(usize) -> Option<usize>,
     ) -> [Self; N] {
-        Self::of_calls(&Calls::new(store, family), window)
+        Self::of_steps(&Steps::new(&Calls::new(store, family), |trace| window(trace).is_some()), window)
     }
 
-    pub(super) fn of_calls<const N: usize>(calls: &Calls<'_>, window: impl Fn(usize) -> Option<usize>) -> [Self; N] {
-        let weights = Evening::new(calls, &window).weights(calls, &window);
-        Traffic::<Sym>::count(calls, window, &weights, Purpose::Comparison).map(|traffic| traffic.named(calls))
+    pub(super) fn of_steps<const N: usize>(steps: &Steps, window: impl Fn(usize) -> Option<usize>) -> [Self; N] {
+        let weights = Evening::new(steps, &window).weights(steps, &window);
+        Self::count(steps, window, &weights, Extent { parts: 1, peers: None })
     }
 
     /// The number of traces, and the times at which they started.
@@ -130,11 +118,6 @@ impl Traffic {
     fn trim(&mut self) {
         self.timings.values_mut().for_each(Times::trim);
         self.samples().for_each(Samples::trim);
-    }
-
-    /// Makes the counts small, if they are those of one of so many parts into which a hash divides the traces.
-    pub(super) fn keep_share(&mut self, parts: usize) {
-        self.samples().for_each(|samples| samples.keep_share(parts));
     }
 
     /// Limits the samples of single instances, which are most of all, to so many requests, and the others to eight times as many.
@@ -205,100 +188,5 @@ impl Traffic {
         let known: BTreeSet<[&str; 2]> = normal.failures.keys().map(|of| [&*of.service, &*of.name]).collect();
         let new = self.failures.iter().filter(|(of, _)| !known.contains(&[&*of.service, &*of.name]));
         new.map(|(_, failing)| failing.share.all).sum::<u64>() as f64 / self.all_failures.all.max(1) as f64
-    }
-}
-
-impl Traffic<Sym> {
-    /// Counts the traces of several windows in one pass. `weights` are those of an [`Evening`].
-    pub(super) fn count<const N: usize>(
-        calls: &Calls<'_>,
-        window: impl Fn(usize) -> Option<usize>,
-        weights: &[f64],
-        purpose: Purpose<'_>,
-    ) -> [Self; N] {
-        let sample = match purpose {
-            Purpose::Comparison | Purpose::Outcomes => None,
-            Purpose::PeerSearch(sample) => Some(sample),
-        };
-        let is_seen = |trace: usize| sample.is_none_or(|sample| sample[trace]);
-        let mut windows: [Self; N] = std::array::from_fn(|_| Self::default());
-        let mut counted: [Counted; N] = std::array::from_fn(|_| Counted::default());
-        for (trace, start) in calls.starts().into_iter().enumerate() {
-            let Some(window) = window(trace).filter(|window| *window < N && weights[trace] > 0.0) else { continue };
-            let (traffic, start) = (&mut windows[window], start.unwrap_or(0));
-            traffic.traces = traffic.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
-            let Some(root) = calls.family.roots()[trace].filter(|_| is_seen(trace)) else {
-                continue;
-            };
-            let root = calls.store.span(root as usize);
-            let request = calls.request(root);
-            traffic.roots.entry([root.service(), calls.names.work(root)]).or_default().add(
-                request,
-                root,
-                request.duration_ns,
-            );
-            traffic.arrivals.add(request, root, root.start());
-            traffic.represented = traffic.represented.saturating_add((weights[trace] * 1000.0).round() as u64);
-            counted[window].add_trace(calls, trace, purpose);
-        }
-        for (traffic, counted) in windows.iter_mut().zip(counted) {
-            traffic.clusters.clone_from(&calls.parties.clusters);
-            traffic.timings = counted.timings.into_iter().collect();
-            traffic.points = counted.points.into_iter().collect();
-            let operations = counted.operations.into_iter();
-            (traffic.runs, traffic.failures) = operations.map(|(of, (runs, fails))| ((of, runs), (of, fails))).unzip();
-            traffic.service_failures = counted.service_failures.into_iter().collect();
-            traffic.all_failures = counted.all_failures;
-            traffic.work = counted.work.into_iter().collect();
-            traffic.works = counted.works.into_iter().collect();
-            traffic.versions = counted.versions.into_iter().collect();
-            traffic.names = counted.names.into_iter().collect();
-            for [caller, callee] in sorted(counted.callees.into_iter()) {
-                traffic.callees.entry(caller).or_default().insert(callee);
-            }
-            traffic.hosts.clone_from(&calls.parties.hosts);
-        }
-        windows
-    }
-
-    /// With text for symbols, so that it can be compared with the traffic of other stores.
-    pub(super) fn named(self, calls: &Calls<'_>) -> Traffic {
-        let mut named = Traffic::default();
-        named.add(self, |sym| calls.names.text(sym).to_owned());
-        named.trim();
-        named
-    }
-}
-
-impl Counted {
-    fn add_trace(&mut self, calls: &Calls<'_>, trace: usize, purpose: Purpose<'_>) {
-        calls.visit(trace, |request, span| {
-            let step = calls.step(request, span);
-            self.names.insert([span.service(), span.name()]);
-            self.works.extend(Some([calls.names.work(span), span.name()]).filter(|[work, name]| work != name));
-            if let Some(version) = calls.parties.version(span) {
-                *self.versions.entry([span.service(), version]).or_default() += 1;
-            }
-            timing::add(&mut self.timings, calls, &step, purpose);
-            if !matches!(purpose, Purpose::PeerSearch(_)) {
-                reach::add(&mut self.points, calls, &step);
-            }
-            let (runs, failing) = self.operations.entry(step.operation).or_default();
-            if matches!(purpose, Purpose::Comparison | Purpose::Outcomes) {
-                runs.add(calls, &step);
-            }
-            let (worker, began_here) = (calls.worker(&step), calls.account.is_origin(span));
-            failing.add_span(calls, &step, worker, began_here);
-            self.service_failures.entry(worker.service).or_default().add(request, span, began_here);
-            let direct =
-                step.children.iter().filter(|child| child.kind() == SpanKind::Server).map(|child| child.service());
-            let callees = direct.chain(Some(worker.service).filter(|_| span.kind() != SpanKind::Producer));
-            self.callees
-                .extend(callees.filter(|callee| *callee != span.service()).map(|callee| [span.service(), callee]));
-            self.all_failures.add(request, span, began_here);
-            if calls.parties.clusters.contains(&span.service()) {
-                self.work.entry((calls.party(span), step.operation.name)).or_default().add(request, span, false);
-            }
-        });
     }
 }
