@@ -298,7 +298,7 @@ impl Teller<'_> {
         match others.is_empty() {
             true if self.clues.servers() <= 1 => String::new(),
             true => format!("; {}, it had heard from no other server that had the value", self.as_recorded()),
-            false => format!("; it may have heard that {} had the value too", self.names(&others)),
+            false => format!("; the traces do not show whether it knew that {} had the value", self.names(&others)),
         }
     }
 
@@ -396,7 +396,7 @@ impl Teller<'_> {
         let hedge = self.as_recorded();
         // Faults that overlap or follow each other leave one series of losses.
         let is_inferred = blame.inferred.is_some() && messages.len() > 1;
-        let caveat = if is_inferred { "; a fault with these times is inferred, and may be several" } else { "" };
+        let caveat = if is_inferred { "; this suggests one or more faults in that period" } else { "" };
         let text = match (trouble, end) {
             (Trouble::Crash, None) => format!("this is the last that the traces have of {nodes}"),
             (Trouble::Crash, Some(end)) if !self.is_in_time(disturbance.event) => {

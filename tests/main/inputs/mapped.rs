@@ -211,6 +211,12 @@ fn a_value_that_an_operation_takes_from_elsewhere_leaves_the_usual_one_unread() 
     for (own, down, read, field) in [
         ("down = { f = 'add', input = '=-1' }", "down 'input':2", "read 'output':2", "input"),
         ("down = { f = 'add', input = '-by' }", "down 'input':2,'by':1", "read 'output':2", "input"),
+        (
+            "down = { f = 'add', input = '=-1' }\ninput = 'input'\noutput = 'input'",
+            "down 'input':2",
+            "read 'input':2",
+            "input",
+        ),
         ("read = { f = 'read', output = 'sum' }", "add 'input':-1", "read 'output':1,'sum':2", "output"),
     ] {
         let (operations, options) = (["add 'input':3", down, read], &format!("{DENY} --model counter"));
@@ -231,11 +237,28 @@ fn a_role_that_can_have_no_effect_is_named() {
 #[test]
 fn a_condition_makes_no_put_of_another_operation() {
     for (name, role, condition) in
-        [("append", "if-value", 4), ("setBit", "if-version", 1), ("updateTtl", "if-value", 4)]
+        [("append", "if-value", 4), ("setnx", "if-value", 4), ("setBit", "if-version", 1), ("updateTtl", "if-value", 4)]
     {
         let operations = ["put 'input':4", &format!("{name} 'input':5,'when':{condition}"), "get 'output':5"];
         let (role, line) = (format!("roles.when = '{role}'"), format!("operations.\"{name}\" = \"put\""));
         check("renamed", &operations, (&role, DENY), 3, &[&line]);
         check("renamed", &operations, (&format!("{role}\n{line}"), DENY), 0, &[]);
     }
+}
+
+#[test]
+fn each_process_may_number_its_own_calls() {
+    let answer = |read: u8, returner: Option<u8>| {
+        let lines = [
+            json!({"process": 0, "type": "invoke", "n": 0, "f": "write", "value": 3}),
+            json!({"process": 0, "type": "ok", "n": 0}),
+            json!({"process": 0, "type": "invoke", "n": 1, "f": "write", "value": 4}),
+            json!({"process": 1, "type": "invoke", "n": 1, "f": "read"}),
+            json!({"process": returner, "type": "ok", "n": 1, "value": read}),
+            json!({"process": 0, "type": "ok", "n": 1}),
+        ];
+        report(&lines.map(|line| line.to_string() + "\n").concat(), "id = 'n'", UnknownFields::Deny).answer()
+    };
+    assert_eq!([answer(4, Some(1)), answer(5, Some(1))], [Some(Answer::Holds), Some(Answer::Violated)]);
+    assert_eq!(answer(5, None), Some(Answer::Unknown));
 }

@@ -32,7 +32,7 @@ fn all_verbs_give_the_same_explanation() {
     fs::remove_file(folder.join("run/run.toml")).unwrap();
     let simulated = violated(&folder, "why run").why.remove(0);
     is_the_partition(&simulated);
-    assert!(texts(&simulated).contains("is inferred, and may be several"), "{}", texts(&simulated));
+    assert!(texts(&simulated).contains("suggests one or more faults"), "{}", texts(&simulated));
     fs::copy(folder.join("run/history.jsonl"), folder.join("operations.jsonl")).unwrap();
     let config = "[traces]\ninputs = [\"run/traces.otlp.jsonl\"]\n[[check]]\nname = \"kv\"\ninputs = [\"operations.jsonl\"]\nmodel = \"kv\"\n";
     fs::write(folder.join("causet.toml"), config).unwrap();

@@ -347,7 +347,7 @@ fn a_restart_is_told_in_its_place() {
     let steps = told("half-majority --seed 5");
     assert!(steps.contains("this is the last record of n1 before its restart"), "{steps}");
     let steps = told("follower-read --seed 3");
-    assert!(steps.contains("n1 went on as a new process") && !steps.contains("is inferred"), "{steps}");
+    assert!(steps.contains("n1 went on as a new process") && !steps.contains("suggests one or more faults"), "{steps}");
 }
 
 #[test]

@@ -17,12 +17,12 @@ use super::values;
 use crate::options::history::{HistoryMapping, Meaning, OneOrMore, Role};
 use crate::outcome::Skip;
 use crate::stream::at::At;
-use crate::text::names::{covers, field, fields, plain_name, word};
+use crate::text::names::{covers, field, fields, plain_name, same_name, word};
 use crate::{KeyMode, Reading, Source};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::ERROR;
 use causet_checkers::vocabulary::operations::{
-    ATTEMPTS, COLLECTIONS, DELETES, SYNONYMS, has_no_result, is_acquire, is_observation, null_is_answer,
+    COLLECTIONS, DELETES, SYNONYMS, has_no_result, is_acquire, is_observation, null_is_answer,
 };
 use causet_checkers::vocabulary::outcomes::{FAIL, NOT_OK, is_timeout};
 use foldhash::HashMap;
@@ -38,8 +38,8 @@ pub(super) struct Mapper {
     pub(super) has_tuples: bool,
     merges: bool,
     is_literal: bool,
-    /// The calls that have not returned, by their id or else their process.
-    calls: HashMap<Value, Call>,
+    /// The calls that have not returned, by their id or else their process, and by their process: each may number its own.
+    calls: HashMap<Value, BTreeMap<String, Call>>,
     /// By process: which of its lanes have a pending call. Calls with ids may overlap, and each lane is a process.
     lanes: HashMap<String, Vec<bool>>,
     clock: Clock,
@@ -179,10 +179,11 @@ impl Mapper {
     fn note_renaming(&mut self, at: At, name: &str, found: &Fields<'_>) {
         let function = self.inferred.mapping.function(name);
         let is_plain = || {
-            let puts = SYNONYMS.into_iter().filter(|names| names[0] == "put");
-            puts.chain([DELETES, ATTEMPTS]).any(|names| names.contains(&&*plain_name(function)))
+            let mut plain =
+                SYNONYMS.into_iter().filter(|names| matches!(names[0], "put" | "cas")).chain([DELETES]).flatten();
+            plain.any(|plain| same_name(plain, function))
         };
-        if found.function.as_deref() != Some(function) && !is_plain() {
+        if !same_name(found.function.as_deref().unwrap_or_default(), function) && !is_plain() {
             let line = format!("operations.{} = \"put\"  # if it replaces the whole value; or delete", quoted(name));
             self.unused.inventory.advise(at, &format!("{name}.f"), || line);
         }
@@ -444,7 +445,7 @@ impl Mapper {
         let has_id = id.is_some();
         let id = id.or_else(|| process.as_deref().map(Value::str)).unwrap_or_default();
         let is_return = kind.is_some_and(|kind| kind != Meaning::Invoke);
-        let call = if is_return { self.calls.remove(&id) } else { None };
+        let call = if is_return { self.take_call(&id, process.as_deref())? } else { None };
         if has_id && is_return && call.is_none() {
             return Err(format!("a return of the call {}, which is not pending", brief(&id)));
         }
@@ -465,7 +466,7 @@ impl Mapper {
         let name =
             name.ok_or_else(|| expected(&mapping.name_paths().first().cloned(), "f", "the name of the operation"))?;
         if has_id {
-            if !is_return && self.calls.contains_key(&id) {
+            if !is_return && self.calls.get(&id).is_some_and(|calls| calls.contains_key(&process)) {
                 return Err(format!("a second call with the id {}", brief(&id)));
             }
             let lanes = self.lanes.entry(process.clone()).or_default();
@@ -476,9 +477,25 @@ impl Mapper {
             lanes[lane] = !is_return;
         }
         if kind == Some(Meaning::Invoke) {
-            self.calls.insert(id, Call { process: process.clone(), lane, name: Some(name.clone()) });
+            let call = Call { process: process.clone(), lane, name: Some(name.clone()) };
+            self.calls.entry(id).or_default().insert(process.clone(), call);
         }
         Ok((if lane == 0 { process } else { format!("{process}#{}", lane + 1) }, name))
+    }
+
+    /// The pending call with an id. If there is only one, another process may record its return.
+    fn take_call(&mut self, id: &Value, process: Option<&str>) -> Result<Option<Call>, String> {
+        match self.calls.get_mut(id) {
+            Some(calls) if calls.len() > 1 => {
+                process.and_then(|process| calls.remove(process)).map(Some).ok_or_else(|| {
+                    format!(
+                        "several pending calls have the id {}, and this return names none of their processes",
+                        brief(id)
+                    )
+                })
+            }
+            _ => Ok(self.calls.remove(id).and_then(|calls| calls.into_values().next())),
+        }
     }
 
     /// Says what was assumed, and which fields were not understood.

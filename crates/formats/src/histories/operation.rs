@@ -128,7 +128,7 @@ impl Operation {
             (fields.output, fields.value) = (self.output, None);
         }
         let outcome = self.outcome.filter(|outcome| self.has_return || *outcome == Kind::Info);
-        if let Some(outcome) = self.is_dry.then_some(Kind::Fail).or(outcome) {
+        if let Some(outcome) = (self.is_dry && !self.is_invocation).then_some(Kind::Fail).or(outcome) {
             *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(outcome);
         }
     }
@@ -269,7 +269,7 @@ impl Operation {
             Role::Token if is_put(&self.function) => self.guard("token", value),
             Role::Token => (self.input, self.is_guarded) = (Some(value.clone()), true),
             Role::Unknown if is_stated && !self.is_invocation && flag == Some(true) => self.outcome = Some(Kind::Info),
-            Role::DryRun => return is_read || self.is_invocation || self.take_dry_run(value),
+            Role::DryRun => return is_read || self.take_dry_run(value),
             _ if !self.has_return => {}
             Role::Unknown | Role::Applied | Role::Refused | Role::Found if flag.is_none() => return false,
             Role::Unknown => self.outcome = self.outcome.or((flag == Some(true)).then_some(Kind::Info)),

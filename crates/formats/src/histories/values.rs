@@ -93,7 +93,9 @@ pub(super) fn displaced<'m>(mapping: &'m HistoryMapping, name: &str, kind: Optio
     let paths = |(_, paths, own): (bool, &'m Option<OneOrMore>, &'m str)| {
         paths.as_ref().map_or(vec![own], |paths| paths.all().iter().map(String::as_str).collect())
     };
-    sides.into_iter().filter(|(has_own, ..)| *has_own).flat_map(paths).collect()
+    let displaced: Vec<&str> = sides.into_iter().filter(|(has_own, ..)| *has_own).flat_map(paths).collect();
+    // Once for each side that has it: a field that is both input and output is not read by being the other.
+    sides.into_iter().flat_map(paths).filter(|path| displaced.contains(path)).collect()
 }
 
 /// The model's name of an operation, and the paths of its input and output if it has its own.

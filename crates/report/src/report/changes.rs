@@ -10,13 +10,14 @@ pub(super) const UNCHANGED: usize = 10;
 pub(super) const COLUMNS: [&str; 8] = ["caller", "call", "change", "calls", "errors", "p50", "p95", "p99"];
 
 /// `12 of 96 kinds of calls changed: 10 for the worse`.
-pub(super) fn summary(changes: &Changes) -> String {
+pub(super) fn summary(changes: &Changes, has_cause: bool) -> String {
     let all = changes.calls.len() as u64;
     let worse = changes.calls.iter().filter(|call| call.severity.is_some()).count() as u64;
     match changes.significant {
         0 if changes.has_too_few_traces() => {
             format!("none of {} changed significantly, but the traces are too few to tell", kinds(all))
         }
+        0 if has_cause => format!("over the whole input, none of {} changed significantly on its own", kinds(all)),
         0 => format!("{GOOD}✓{GOOD:#} none of {} changed significantly", kinds(all)),
         changed => {
             let style = if worse > 0 { BAD } else { HEAD };

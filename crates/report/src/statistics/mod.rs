@@ -14,6 +14,7 @@ use foldhash::{HashMap, HashMapExt};
 use std::hash::Hash;
 
 /// The index of quantile `q` among `n` ascending values.
+#[inline]
 pub fn nearest_rank(q: f64, n: u64) -> u64 {
     // Without the last factor, rounding errors would make 0.07 · 100 larger than 7.
     let rank = (q * n as f64 * (1.0 - f64::EPSILON)).ceil() as u64;
@@ -71,6 +72,7 @@ pub fn covered(intervals: &mut [(u64, u64)]) -> u64 {
 
 /// A hash of a text that is the same in all runs.
 #[doc(hidden)]
+#[inline]
 pub fn hashed(text: &str) -> u64 {
     mixed(text.bytes().fold(1, |hash: u64, byte| hash.wrapping_mul(257).wrapping_add(u64::from(byte))))
 }
@@ -110,6 +112,7 @@ pub fn collected<K: Copy + Eq + Hash, T, C: Default>(
 }
 
 /// The finalizer of SplitMix64 (Steele, Lea and Flood, 2014): each output bit depends on each input bit.
+#[inline]
 pub fn mixed(value: u64) -> u64 {
     let value = (value ^ (value >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let value = (value ^ (value >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);

@@ -43,18 +43,13 @@ const BY_KIND: Source = Source::Shuffle(1);
 
 #[derive(Serialize, Deserialize)]
 enum Order {
-    Scatter {
-        partitions: usize,
-    },
+    Scatter { partitions: usize },
     Values(Agreed, String),
     Count(Agreed),
-    /// Of the reference, or of the other traces.
-    Setting(Agreed, bool),
+    Settings(Agreed),
     Reduce(Agreed, Side),
     Answer(Agreed, Side, Packed),
-    Merge {
-        answers: usize,
-    },
+    Merge { answers: usize },
     Conclude(Agreed, Option<Packed>),
 }
 
@@ -72,7 +67,7 @@ pub(super) fn work(options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, 
         }),
         Order::Values(agreed, key) => tasks::values(&agreed, &key, options, task),
         Order::Count(agreed) => tasks::count(&agreed, options, task),
-        Order::Setting(agreed, is_reference) => questions::setting(&agreed, is_reference, task),
+        Order::Settings(agreed) => questions::settings(&agreed, task),
         Order::Reduce(agreed, side) => questions::reduce(&agreed, &side, task),
         Order::Answer(agreed, side, question) => {
             let answer = questions::answer(&agreed, &side, &question.open()?, task)?;
@@ -188,8 +183,11 @@ fn count(
     })?;
     remark(report, (agreed, sent_on), division, context);
     context.begin("root causes");
-    let (counts, is_thinned) =
-        agreed.asks(job.options).then(|| questions::count(engine, agreed, &sent, settings)).transpose()?.unzip();
+    let (counts, is_thinned) = agreed
+        .asks(job.options)
+        .then(|| questions::count(engine, agreed, &sent, (settings, sent_on[RELATED])))
+        .transpose()?
+        .unzip();
     let thinned = "root causes compare smaller samples of durations than they would with more memory";
     report.remark("--max-memory", RemarkKind::Assumption, (is_thinned == Some(true)).then(|| thinned.to_owned()));
     let (mut round, mut all) = (Round { order: Vec::new(), source: BY_KIND, partitions: 0 }, Vec::<Concluded>::new());

@@ -35,20 +35,22 @@ struct Reduced {
 }
 
 /// Puts the questions to all traces. Of the traces to explain and of the reference, `sent` is what each partition must have, and
-/// `settings` is what those that stand alone have shown. Also returns whether the samples had to be smaller than usual.
+/// `settings` is what those that stand alone have shown. The others have `related` spans.
+/// Also returns whether the samples had to be smaller than usual.
 pub(super) fn count(
     engine: &mut dyn Engine,
     agreed: &Agreed,
     sent: &[Vec<u64>; 2],
-    mut settings: [Setting; 2],
+    (mut settings, related): ([Setting; 2], u64),
 ) -> Result<(Counts, bool), String> {
+    let round = Round { order: to_json(&Order::Settings(agreed.clone()))?, source: BY_KIND, partitions: 0 };
+    let (received, of_related) = replies::<Packed>(engine, &round, 2)?[RELATED].open::<(u64, [Setting; 2])>()?;
+    verify(RELATED, related, received, "spans")?;
+    settings.iter_mut().zip(of_related).for_each(|(all, part)| all.merge(part));
     // The two shuffles of the analysis come first.
     let (mut shuffles, mut sides, mut is_thinned) = (2, Vec::new(), false);
-    for (is_reference, setting) in
-        [false, true].into_iter().zip(&mut settings).take(1 + usize::from(agreed.has_reference))
+    for (is_reference, setting) in [false, true].into_iter().zip(&settings).take(1 + usize::from(agreed.has_reference))
     {
-        let order = to_json(&Order::Setting(agreed.clone(), is_reference))?;
-        setting.merge(replies::<Packed>(engine, &Round { order, source: BY_KIND, partitions: 0 }, 2)?[RELATED].open()?);
         let mut side = Side { is_reference, setting: Packed::new(setting), linked: 0 };
         let order = to_json(&Order::Reduce(agreed.clone(), side.clone()))?;
         let round = Round { order, source: BY_TRACE, partitions: agreed.partitions + 1 };
@@ -83,13 +85,18 @@ pub(super) fn count(
     Ok((counts, is_thinned))
 }
 
-/// What the related traces add to the setting.
-pub(super) fn setting(agreed: &Agreed, is_reference: bool, task: &Task<'_>) -> Result<Output, String> {
+/// The number of the related spans, and what they add to both settings.
+pub(super) fn settings(agreed: &Agreed, task: &Task<'_>) -> Result<Output, String> {
     let task = &Task { blocks: if task.number == RELATED { task.blocks } else { &[] }, ..*task };
-    let (store, _) =
-        agreed.prepared(decode(task, is_reference && !agreed.shares_inputs, &[])?.store, is_reference, task)?;
+    let (mut received, mut settings) = (0, <[Setting; 2]>::default());
+    for (is_reference, setting) in [false, true].into_iter().zip(&mut settings) {
+        let read = decode(task, is_reference && !agreed.shares_inputs, &[])?.store;
+        received += if is_reference && agreed.shares_inputs { 0 } else { read.len() as u64 };
+        let (store, _) = agreed.prepared(read, is_reference, task)?;
+        *setting = Setting::new(&store, &Family::new(&store));
+    }
     task.unless_stopped()?;
-    task.reply(Vec::new(), &Packed::new(&Setting::new(&store, &Family::new(&store))))
+    task.reply(Vec::new(), &Packed::new(&(received, settings)))
 }
 
 pub(super) fn reduce(agreed: &Agreed, side: &Side, task: &Task<'_>) -> Result<Output, String> {

@@ -1,7 +1,7 @@
 //! The tasks that count and conclude an analysis.
 
 use super::agreed::{Agreed, Preparation};
-use super::scatter::without;
+use super::scatter::{related_traces, without};
 use super::spans::{Received, decode};
 use super::totals::Totals;
 use crate::calls::Family;
@@ -92,7 +92,12 @@ pub(super) fn values(agreed: &Agreed, key: &str, options: &AnalyzeOptions, task:
 pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
     let (mut sent, mut received) = (SentOn::default(), 0);
     let normal = decode(task, !agreed.shares_inputs, &agreed.shifts)?;
-    let related = if agreed.asks(options) { agreed.ties.related_traces(&normal) } else { Default::default() };
+    // Their setting is found after the shuffle.
+    let related = match agreed.shares_inputs {
+        _ if !agreed.asks(options) => Default::default(),
+        true => agreed.ties.related_traces(&normal),
+        false => related_traces(&normal, |_| false),
+    };
     if !agreed.shares_inputs {
         sent.sample(&normal, agreed);
         sent.send(RELATED, &normal, |trace| related.contains(&trace));
@@ -108,7 +113,7 @@ pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) 
     };
     let alone = without(&related, normal);
     let family = if related.is_empty() { family } else { Family::new(&alone) };
-    let usual = Setting::new(&alone, &family);
+    let usual = if agreed.asks(options) { Setting::new(&alone, &family) } else { Setting::default() };
     drop((alone, family));
 
     let read = decode(task, false, &agreed.shifts)?;
@@ -135,6 +140,7 @@ pub(super) fn conclude(
     let (read, normal) = (read?.store, normal?.store);
     let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
     if task.number == RELATED {
+        drop(normal);
         concluded.totals = Totals::new(read, agreed, options, task)?.0;
     } else {
         let mut options = AnalyzeOptions { search: options.search && counts.is_none(), ..options.clone() };

@@ -10,7 +10,7 @@ use crate::report::changes::{COLUMNS, UNPROVEN, differences, summary};
 pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &Look) {
     super::root_causes::text(out, report, look);
     super::overview::account(out, report, look);
-    put!(out, "{}", summary(changes));
+    put!(out, "{}", summary(changes, !report.analysis.root_causes.is_empty()));
     if look.verbosity >= 0 {
         crate::report::course::text(out, report, look);
         table(out, "Changed calls, what matters most first", changes, look, look.limit.unwrap_or(usize::MAX));

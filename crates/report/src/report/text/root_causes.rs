@@ -213,15 +213,22 @@ pub(crate) fn closer(report: &Report) -> Option<&String> {
 /// The traces that a suspect explains, and the services that wait for it, as sentences.
 pub(crate) fn effects(cause: &RootCause) -> impl Iterator<Item = String> {
     let slow = cause.impact.as_ref().is_none_or(|impact| !impact.failed);
-    [cause.impact.as_ref().map(explained), waiting(&cause.waiting, slow, &cause.service)].into_iter().flatten()
+    [
+        cause.impact.as_ref().map(|impact| explained(impact, &cause.service)),
+        waiting(&cause.waiting, slow, &cause.service),
+    ]
+    .into_iter()
+    .flatten()
 }
 
-fn explained(impact: &Impact) -> String {
+fn explained(impact: &Impact, service: &str) -> String {
     let Impact { operation, traces, explained, share, failed, .. } = impact;
     let of = format!("{} of {}", count(*explained), count(*traces));
     match failed {
         true => format!("in {of} failed `{operation}` traces, the first error is there"),
-        false => format!("{of} slow `{operation}` traces spend {:.0} % of their critical path there", share * 100.0),
+        false => {
+            format!("{of} slow `{operation}` traces spend {:.0} % of their critical path in {service}", share * 100.0)
+        }
     }
 }
 

@@ -16,7 +16,6 @@ use super::measures::runs::Succession;
 use super::measures::timing::Gauge;
 use crate::calls::Operation;
 use crate::store::Sym;
-use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -34,7 +33,7 @@ pub struct Steps {
     pub(super) actors: Vec<Actor>,
     pub(super) gauges: Vec<Gauge>,
     pub(super) arrivals: Vec<Arrival>,
-    texts: HashMap<Sym, String>,
+    texts: BTreeMap<Sym, String>,
     pub(super) clusters: BTreeSet<Sym>,
     pub(super) hosts: BTreeMap<Party<Sym>, Sym>,
     /// Whether any service has several instances.
