@@ -18,6 +18,9 @@ need() { # need PROGRAM DEBIAN-PACKAGE
     fi
 }
 
+# Debian's python3 alone can't make a virtual environment.
+need_python() { python3 -c 'import ensurepip' 2>/dev/null || need ensurepip python3-venv; }
+
 expect() { # expect CODE COMMAND…
     local want=$1 got=0
     shift

@@ -1,4 +1,4 @@
-# Once a week, the parts of .ci/full that need neither namespaces nor a program from outside Debian, PyPI and npm.
+# Once a week, the parts of .ci/full that run in a container: all but `clusters` and `backends`, which need namespaces.
 name: full
 
 on:
@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [docs, semver, scripts, slow, exhaustive, fuzz, features, fuzzer, clients, page, databases, application, races, crates, packaged, release, git_cargo, git_pip, spark]
+        part: [docs, semver, scripts, slow, exhaustive, fuzz, features, fuzzer, platforms, wine, clients, page, databases, application, races, crates, packaged, release, git_cargo, git_pip, workflows, spark]
     runs-on: ubuntu-24.04
     container: rust:1.95-bookworm
     timeout-minutes: 180
@@ -26,4 +26,9 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: apt-get update -qq && apt-get install --yes -qq --no-install-recommends iproute2 postgresql procps python3-venv redis-server
+      - if: contains(fromJSON('["platforms", "wine", "workflows"]'), matrix.part)
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: .ci/full ${{ matrix.part }}

@@ -50,6 +50,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("text-inputs"),
     topic!("trace-terms"),
     topic!("undecided-spans"),
+    topic!("unread-fields"),
     topic!("upgrading"),
     topic!("why-inputs"),
 ];

@@ -3,17 +3,21 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-/// The path of a file or folder of the public data. If there is no public data at all, says that the calling test skips
-/// it. A file that is missing from it is an error.
+/// Says that the calling test leaves something out. `.ci/run` lists these lines.
+pub fn skipped(what: &str) {
+    let message = format!("SKIPPED: in {}, {what}\n", std::thread::current().name().unwrap_or("a test"));
+    // The test harness hides what a passing test prints with `eprintln!`.
+    std::io::stderr().write_all(message.as_bytes()).expect("stderr is open");
+}
+
+/// The path of a file or folder of the public data. It is skipped if there is no public data at all, or if `CAUSET_WITHOUT` lists it
+/// or a folder around it. Any other missing file is an error.
 pub fn path(name: &str) -> Option<PathBuf> {
     let beside = || Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/data");
     let folder = std::env::var_os("CAUSET_PUBLIC_DATA").map_or_else(beside, PathBuf::from);
-    if !folder.is_dir() {
-        let thread = std::thread::current();
-        let test = thread.name().unwrap_or("a test");
-        let message = format!("SKIPPED: {name} in {test}: there is no public data in {}\n", folder.display());
-        // The test harness hides what a passing test prints with `eprintln!`.
-        std::io::stderr().write_all(message.as_bytes()).expect("stderr is open");
+    let without = std::env::var("CAUSET_WITHOUT").unwrap_or_default();
+    if !folder.is_dir() || without.split_whitespace().any(|set| Path::new(name).starts_with(set)) {
+        skipped(&format!("the public data {name} is not in {}", folder.display()));
         return None;
     }
     let path = folder.join(name);

@@ -83,7 +83,7 @@ fn junit_is_what_its_schema_says() {
             .stderr(Stdio::piped())
             .spawn()
         else {
-            eprintln!("SKIPPED: there is no xmllint here to validate JUnit XML with");
+            public_data::skipped("there is no xmllint here to validate JUnit XML with");
             return;
         };
         std::io::Write::write_all(&mut child.stdin.take().unwrap(), text.as_bytes()).unwrap();
@@ -153,7 +153,7 @@ fn the_page_opens_without_an_error_and_without_a_request() {
     );
     let control = control.as_str();
     let Some(said) = console(control, "control") else {
-        eprintln!("SKIPPED: there is no Chromium here to open the page in");
+        public_data::skipped("there is no Chromium here to open the page in");
         return;
     };
     assert!(!said.is_empty(), "the browser tells nothing of a request that fails");
@@ -179,7 +179,7 @@ fn the_page_fits_from_a_telephone_to_a_wall() {
             |width| format!("<iframe style=\"border:0\" width=\"{width}\" height=\"800\" srcdoc=\"{page}\"></iframe>");
         let frames = [360, 1280, 3840].map(frame).concat();
         let Some((dom, _)) = open(&format!("<html><title></title>{frames}</html>"), &format!("width-{at}")) else {
-            eprintln!("SKIPPED: there is no Chromium here to open the page in");
+            public_data::skipped("there is no Chromium here to open the page in");
             return;
         };
         let title = dom.split_once("<title>").unwrap().1.split_once("</title>").unwrap().0;
@@ -357,7 +357,7 @@ fn the_picture_is_xml() {
         let picture = report(arguments, "svg");
         assert!(picture.starts_with("<svg xmlns=") && picture.ends_with("</svg>\n"));
         let Ok(mut child) = Command::new("xmllint").args(["--noout", "-"]).stdin(Stdio::piped()).spawn() else {
-            eprintln!("SKIPPED: there is no xmllint here to parse the picture with");
+            public_data::skipped("there is no xmllint here to parse the picture with");
             return;
         };
         std::io::Write::write_all(&mut child.stdin.take().unwrap(), picture.as_bytes()).unwrap();

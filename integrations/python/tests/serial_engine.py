@@ -17,8 +17,10 @@ def run(round: Round) -> list[bytes]:
     partitions: list[list[bytes]] = [[] for _ in range(round.partitions)]
     # Backwards, because a shuffle promises no order.
     for number, blocks in reversed(list(enumerate(inputs))):
-        if fault == "lose-late" and len(shuffles) > 2 and round.source == 0:
+        if fault == "lose-late" and len(shuffles) > 1 and round.source == 0:
             blocks = blocks[1:]
+        elif fault == "lose-steps" and round.source == 2:
+            blocks = []
         elif fault == "damage-block" and not is_first:
             blocks = [block[: len(block) // 2] for block in blocks]
         for address, content in run_task(executable(), 1, round.order, number, blocks):

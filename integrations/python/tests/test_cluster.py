@@ -375,7 +375,7 @@ def test_a_partial_sample_passes_a_gate(reference: list[object]) -> None:
     assert (calm["verdict"], calm["root_causes"]) == ("holds", [])
 
 
-@pytest.mark.parametrize("fault", ["lose-late", "lose-answer"])
+@pytest.mark.parametrize("fault", ["lose-late", "lose-steps", "lose-answer"])
 def test_what_is_lost_between_rounds_is_an_error(fault: str) -> None:
     assert "lost or repeated data" in error(split("analyze", INCIDENT, "--sample=100", fault=fault))
 

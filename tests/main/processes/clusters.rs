@@ -3,7 +3,6 @@
 use super::{causet, finish, folder, is_required, report, signal, until, verdicts};
 use serde_json::Value;
 use std::fs;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -18,8 +17,7 @@ impl Project {
         let probe = Command::new("unshare").args(["--user", "--map-root-user", "--net", "--mount", "true"]).output();
         if !probe.is_ok_and(|probe| probe.status.success()) {
             assert!(!is_required("namespaces"), "CAUSET_SERVERS has namespaces, but they are forbidden");
-            // Unlike `eprintln!`, this is not captured.
-            let _ = writeln!(std::io::stderr(), "skipped a test of a cluster file: user namespaces are forbidden");
+            crate::public_data::skipped("user namespaces are forbidden");
             return None;
         }
         let project = Self(folder(&format!("cluster-{name}")));

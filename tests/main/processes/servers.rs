@@ -35,8 +35,7 @@ pub(crate) fn program(server: &str, name: &str) -> Option<PathBuf> {
         Some(_) if !is_required && matches!(server, "mysql" | "etcd") => format!("CAUSET_SERVERS={server} runs it"),
         Some(path) => return Some(path),
     };
-    // Unlike `eprintln!`, this is not captured.
-    let _ = writeln!(std::io::stderr(), "skipped a test of {server}: {reason}");
+    crate::public_data::skipped(&format!("{server}: {reason}"));
     None
 }
 
