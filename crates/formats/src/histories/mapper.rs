@@ -445,7 +445,7 @@ impl Mapper {
         let has_id = id.is_some();
         let id = id.or_else(|| process.as_deref().map(Value::str)).unwrap_or_default();
         let is_return = kind.is_some_and(|kind| kind != Meaning::Invoke);
-        let call = if is_return { self.take_call(&id, process.as_deref())? } else { None };
+        let call = if is_return { Self::take_call(&mut self.calls, &id, process.as_deref())? } else { None };
         if has_id && is_return && call.is_none() {
             return Err(format!("a return of the call {}, which is not pending", brief(&id)));
         }
@@ -484,8 +484,12 @@ impl Mapper {
     }
 
     /// The pending call with an id. If there is only one, another process may record its return.
-    fn take_call(&mut self, id: &Value, process: Option<&str>) -> Result<Option<Call>, String> {
-        match self.calls.get_mut(id) {
+    fn take_call(
+        pending: &mut HashMap<Value, BTreeMap<String, Call>>,
+        id: &Value,
+        process: Option<&str>,
+    ) -> Result<Option<Call>, String> {
+        match pending.get_mut(id) {
             Some(calls) if calls.len() > 1 => {
                 process.and_then(|process| calls.remove(process)).map(Some).ok_or_else(|| {
                     format!(
@@ -494,7 +498,7 @@ impl Mapper {
                     )
                 })
             }
-            _ => Ok(self.calls.remove(id).and_then(|calls| calls.into_values().next())),
+            _ => Ok(pending.remove(id).and_then(|calls| calls.into_values().next())),
         }
     }
 
