@@ -1,13 +1,22 @@
-//! The modules of the inner crates that have earlier names: each is re-exported whole, with deprecated aliases beside it.
+//! The modules of the inner crates that have earlier names: their exports, with deprecated aliases beside them.
 //! `docs/reference/upgrading.md` lists the successors of the types that were removed.
 
 /// Raft, Paxos and the other included systems, each with its invariants and known bugs.
 pub mod algorithms {
+    // The registry declares a module for each system.
     pub use causet_systems::algorithms::*;
 
     /// What several systems share.
     pub mod common {
-        pub use causet_systems::algorithms::common::*;
+        pub use causet_systems::algorithms::common::{
+            APPEND, AUDITS, Agreement, Applied, Ask, Balances, Ballot, BankAudit, BankClient, BankMessage, BankOrder,
+            BankPart, BankRecord, BankReply, BankRequest, BankStep, Books, CHECKPOINT_AFTER, CLOCK_RATIO, Channel,
+            ChannelPiece, ClientMessage, Command, Datum, ExactlyOnce, Executed, Incoming, Index, Kv, LEADER, Ledger,
+            Log, LogEntry, MIXED, MOST_UNCOMMITTED, Outgoing, PIECE, Payload, Piece, Prepared, Proposals, READS,
+            Reader, Reassembled, Reply, Request, Result, SNAPSHOT_AFTER, SessionClient, StateMachine, Store, TOLERATED,
+            TOLERATED_WITH_BLOBS, TOLERATED_WITH_MEMBERSHIP, TRANSFERS, Term, TransactionId, Waiting, Wire, Write,
+            admit, agreed, answer, enough, lease, perform, reconfigure, redirect,
+        };
 
         // A trait can't have an alias, and the compiler does not warn about a deprecated re-export.
         #[deprecated = "use `causet::algorithms::common::ClientMessage`"]
@@ -24,7 +33,12 @@ pub mod algorithms {
 
 /// Happens-before between spans: the graph, exact events, vector clocks and clock offsets.
 pub mod causal {
-    pub use causet_traces::causal::*;
+    pub use causet_traces::causal::{
+        At, CausalGraph, CausalOutline, ClockKind, ClockOffsets, Comparer, Diagnosis, Disagreement, EdgeKind, EventId,
+        EventKind, ExactEdge, ExactEdges, ExactEvent, ExactKind, ExactOrder, Id, Lane, Relation, RelationAnswer,
+        RestsOn, ServiceClocks, SpanDisagreement, SpanDisagreements, SpanOrder, TraceProblem, UnknownPairs,
+        are_of_starts, disagreements, has_recorded_clocks, place, span_disagreements, span_ref,
+    };
 
     #[doc(hidden)]
     #[deprecated = "use `causet::calls`, `causet::latency` or `causet::overview`"]
@@ -43,7 +57,10 @@ pub mod causal {
 
 /// Detectors: what is wrong in a group of traces, alone or compared with a reference.
 pub mod detect {
-    pub use causet_traces::detect::*;
+    pub use causet_traces::detect::{
+        ALL, CONSENSUS_TERMS, ConsensusTerm, Detector, ReferenceTally, Settings, Tallies, Tally, Threshold, Thresholds,
+        View, by_id, consensus_services, detect, rank,
+    };
 
     aliases! {
         Knob = detect::Threshold;
@@ -63,7 +80,10 @@ pub mod formats {
 
     /// Finds, unpacks and recognizes inputs.
     pub mod input {
-        pub use causet_formats::input::*;
+        pub use causet_formats::input::{
+            HIDDEN, IgnoreRules, InputPlace, Loaded, Loading, RotatedStream, again, continuation, expand, is_backend,
+            is_compressed, is_damaged_part_of_store, jepsen_run, load, load_all, not_a_glob, recorded,
+        };
 
         aliases! {
             Place = formats::input::InputPlace;
@@ -74,7 +94,13 @@ pub mod formats {
 
 /// The interface between an algorithm and its environment: inputs in, effects out.
 pub mod node {
-    pub use causet_systems::node::*;
+    pub use causet_systems::node::{
+        Algorithm, Allowed, AnyNode, AnyWatch, Attempt, Barrier, Broken, Bytes, Carries, ClientOperation, ClockRules,
+        Cluster, Draw, Effect, Effects, Field, Hand, MILLISECOND, Mutant, NoWatch, NodeClocks, NodeId, NodeInput,
+        NodeName, Note, Operations, PANIC, Part, Performed, Process, Promise, Quorum, Random, Recovered, Response,
+        Role, Setup, SpanToken, Stamp, System, SystemInfo, SystemOption, Timer, Values, Watch, Workload, broken, codec,
+        guarded, host, is_guarded, majority, merge, never_successful, record,
+    };
 
     aliases! {
         About = node::SystemInfo;
@@ -89,7 +115,7 @@ pub mod node {
 
     /// What travels with a message.
     pub mod envelope {
-        pub use causet_systems::node::envelope::*;
+        pub use causet_systems::node::envelope::{MessageContext, encode};
 
         aliases! {
             Context = node::envelope::MessageContext;
@@ -99,7 +125,22 @@ pub mod node {
 
 /// The report as plain data: verdicts, findings, counterexamples.
 pub mod outcome {
-    pub use causet_report::outcome::*;
+    pub use causet_report::outcome::{
+        Analysis, Answer, Aspect, Bottleneck, CallChange, CallStats, CausalSummary, ChangeKind, Changes, CheckResult,
+        Circumstances, Comparison, Concurrent, Confidence, Dependency, Difference, Distinction, EMPTY_FOLDER,
+        EMPTY_RUN, ErrorCount, Evidence, Evidenced, ExactSummary, ExcerptEvent, ExcerptMessage, ExcerptNode, Excuse,
+        ExcuseKind, ExhaustiveRun, Exhibits, Expectation, Extent, FaultCoverage, FaultDuring, FaultSummary,
+        FaultWindow, FilterFlag, Filtered, Finding, FullReport, Gap, Gate, Ignored, Impact, InputAccount, InputError,
+        InputState, Interval, Issue, LabReport, LevelAnswer, LinkDirection, LiveRun, Measured, Mechanism,
+        MessageCounts, MutantRow, OperationStats, OperationStatus, OperationValue, Order, Pair, Pairs, PathStep, Place,
+        Position, ProblemCount, QueryRow, Reason, Remark, RemarkKind, Repair, Report, RootCause, RunCoverage,
+        RunExcerpt, RunFailure, RunInterval, ScheduleSize, ScriptRun, ScriptStep, SeedFailure, SeedSearch,
+        ServerCoverage, Severity, ShownHistory, ShownKey, ShownMoment, ShownOperation, ShownSpan, ShownTrace,
+        ShrunkRun, Simulation, Skip, Skipped, SlowTrace, SpanEvent, SpanRef, Speedup, StableLatencies, Step, StoryLine,
+        Summary, Sweep, SweepRow, Tables, TimeWindow, TimedEvent, Timeline, TraceGroup, Unjudged, Unknown, UnreadField,
+        UnreadKind, Value, ValueHolder, ViolatingOperation, Violation, Warning, Waterfall, WaterfallLink, WaterfallRow,
+        Why, WhyBasis, WhyStep, distinct, fingerprint, nearest_to_marks, path_from,
+    };
 
     aliases! {
         Because = outcome::Reason;
@@ -115,7 +156,11 @@ pub mod outcome {
 
 /// A deterministic simulator: virtual time, network, disks and faults, determined by one seed.
 pub mod sim {
-    pub use causet_systems::sim::*;
+    pub use causet_systems::sim::{
+        Act, Conditions, Cue, Disk, DiskCondition, End, FaultPlan, FaultRecord, LONGEST, LinkState, Load, MILLISECOND,
+        NodeCondition, PlannedOperation, Recording, Run, SECOND, Schedule, SimConfig, Tape, Variation, When, Window,
+        WindowId, ambushes, dense, faults, simulate, vary,
+    };
 
     aliases! {
         Attempt = node::Attempt;
@@ -143,7 +188,13 @@ pub mod sim {
 
 /// The span store: all OTLP span data, in columns.
 pub mod store {
-    pub use causet_traces::store::*;
+    pub use causet_traces::store::{
+        Any, Attribute, Attributes, BytesId, Drawing, DrawnEdge, Event, EventName, FlameStacks, Flames, Lists,
+        NewEvent, NewLink, NewResource, NewScope, NewSpan, OUTLINE_RULES, OmittedLogs, OrderedEvent, Outlet,
+        OutlineBuilder, Packed, Part, PositionUnit, Progress, ReadPosition, Resource, ResourceId, Rows, Scope, ScopeId,
+        Slice, Slicer, SpanId, SpanKind, SpanLink, SpanLog, SpanLogs, SpanStore, StatusCode, StoreBuilder, StoreMark,
+        StoredSpan, Strings, Sym, Synopsis, attribute_keys, repair, trace_key,
+    };
 
     aliases! {
         Kind = store::SpanKind;
@@ -154,7 +205,10 @@ pub mod store {
 
     /// Reads and writes tables as Parquet.
     pub mod frames {
-        pub use causet_traces::store::frames::*;
+        pub use causet_traces::store::frames::{
+            Column, ColumnTable, PagedColumn, guarded, has_columns, is_caught, limit_threads, read_parquet,
+            write_parquet, write_parquet_with,
+        };
 
         aliases! {
             Table = store::frames::ColumnTable<'static>;
@@ -164,7 +218,10 @@ pub mod store {
 
 /// W3C Trace Context: the headers that carry a trace from one service to the next.
 pub mod trace_context {
-    pub use causet_traces::trace_context::*;
+    pub use causet_traces::trace_context::{
+        Flags, KeyRules, MOST_MEMBERS, MalformedHeader, PASSED_ON, TRACEPARENT, TraceParent, TraceState, not_zero,
+        read_headers,
+    };
 
     aliases! {
         Level = trace_context::KeyRules;

@@ -74,8 +74,8 @@ fn a_mistake_of_the_model_is_an_error_with_its_operation() {
         ("exits", "sys.exit(0)", &["SystemExit", "line 5, in step"]),
         ("dies", "os._exit(7)", &["ended without an answer", "status: 7"]),
         ("crashes", "os.abort()", &["SIGABRT"]),
-        ("hangs", "\n        while True: pass", &["did not answer within 2s", "line 6, in step"]),
-        ("is-deaf", "signal.signal(2, signal.SIG_IGN); time.sleep(600)", &["did not answer within 2s"]),
+        ("hangs", "\n        while True: pass", &["did not answer within 10s", "line 6, in step"]),
+        ("is-deaf", "signal.signal(2, signal.SIG_IGN); time.sleep(600)", &["did not answer within 10s"]),
         ("mutates", "state.append(1)", &["changed its state in place", "model.py, line 4"]),
         ("mutates-input", "op.input.append(1)", &["changed a value of its operation"]),
         ("varies", "return [[next(calls)]]", &["answered one step in two ways"]),
@@ -92,7 +92,8 @@ fn a_mistake_of_the_model_is_an_error_with_its_operation() {
             "import itertools, os, signal, sys, time\ncalls = itertools.count()\ndef initial(): return []\n\
              def step(state, op):\n    if op.output == 1: {mistake}\n    return [state]\n"
         );
-        let timeout: &[&str] = if expected[0].contains("within") { &["--model-timeout", "2s"] } else { &[] };
+        // The limit also applies to the start of Python, on a machine that other tests keep busy.
+        let timeout: &[&str] = if expected[0].contains("within") { &["--model-timeout", "10s"] } else { &[] };
         let error = error_of(check(name, &model, &history, timeout));
         for part in ["line 2: at `take [] → 1` of process a, the model model.py"].iter().chain(expected) {
             assert!(error.contains(part), "{name}: {part:?} is not in: {error}");

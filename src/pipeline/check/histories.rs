@@ -142,9 +142,10 @@ impl CheckRequest {
         report.remark(&input.path, RemarkKind::Assumption, assumption);
         let recorded = data.may_be_of_run(&input.path).then(|| self.of_recorded_run(&input.path, report)).flatten();
         let run = recorded.as_ref().and_then(|_| super::recorded_run::run_of(&input.path));
+        let is_inconclusive = run.as_ref().is_some_and(|run| run.inconclusive.is_some());
         if let Some(run) = self.run_with_levels(run.as_ref()).filter(|_| input.lost().is_none() && !history.is_empty())
         {
-            return self.levels(&run, &input.path, context, report);
+            return self.levels(&run, &input.path, is_inconclusive, context, report);
         }
         let request = recorded.as_ref().unwrap_or(self);
         let workload = match is_built_in {
@@ -211,9 +212,13 @@ impl CheckOptions {
         report: &mut FullReport,
     ) {
         let context = context.within(Limits { timeout: self.timeout, ..Limits::default() });
+        let first_result = report.results.len();
         match source.program {
             Some(program) => self.with_own_model(program, (history, source), &context, report),
             None => self.with_model(None, history, source, &context, report),
+        }
+        if source.run.as_ref().is_some_and(|run| run.inconclusive.is_some()) {
+            super::recorded_run::withhold_passes(&mut report.results[first_result..]);
         }
     }
 

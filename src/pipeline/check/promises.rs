@@ -1,6 +1,6 @@
 //! Checks the history of a run of real servers against what their system promises, for each of its levels.
 
-use super::recorded_run::without_final_reads;
+use super::recorded_run::{withhold_passes, without_final_reads};
 use super::request::CheckRequest;
 use crate::formats::input::again;
 use crate::harness::RunManifest;
@@ -73,11 +73,21 @@ impl CheckRequest {
     }
 
     /// Checks the history of such a run. Its results count as those of this request do.
-    pub(crate) fn levels(&self, run: &SystemRun<'_>, history: &str, context: &Context, report: &mut FullReport) {
+    pub(crate) fn levels(
+        &self,
+        run: &SystemRun<'_>,
+        history: &str,
+        is_inconclusive: bool,
+        context: &Context,
+        report: &mut FullReport,
+    ) {
         let mut part = run.check_file(history, context);
         let mut results = std::mem::take(&mut part.results);
         results.iter_mut().for_each(|result| result.check.clone_from(&self.options.name));
         self.options.add(results, &mut part);
+        if is_inconclusive {
+            withhold_passes(&mut part.results);
+        }
         let has_options = !self.options.model_options.is_empty()
             || !matches!(self.options.order, OperationOrder::Times(Clocks::Exact));
         let unused =

@@ -4,7 +4,7 @@ use super::acknowledgments;
 use super::request::known_as;
 use crate::formats::json_value;
 use crate::harness::RunManifest;
-use crate::outcome::{Circumstances, FullReport, RemarkKind, Unknown};
+use crate::outcome::{Answer, CheckResult, Circumstances, FullReport, RemarkKind, Unknown};
 use crate::pipeline::{CheckOptions, CheckRequest};
 use causet_checkers::history::Value;
 use causet_checkers::models;
@@ -74,4 +74,12 @@ pub(crate) fn without_final_reads(property: &str) -> Option<Unknown> {
 
 pub(crate) fn options(model: &str, properties: &[String]) -> CheckOptions {
     CheckOptions { model: Some(model.to_owned()), properties: properties.to_vec(), ..CheckOptions::default() }
+}
+
+/// What holds in a run that failed, or tested too little, is no pass.
+pub(crate) fn withhold_passes(results: &mut [CheckResult]) {
+    for result in results.iter_mut().filter(|result| result.answer == Answer::Holds) {
+        result.answer = Answer::Unknown;
+        result.cause = Some(Unknown::new("missing-data", "no violation, but the run has tested too little"));
+    }
 }

@@ -9,7 +9,7 @@ use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report, Unknown
 use crate::pipeline::check::acknowledgments;
 use crate::pipeline::check::faults::TRACES_FILE;
 use crate::pipeline::check::promises::SystemRun;
-use crate::pipeline::check::recorded_run::options;
+use crate::pipeline::check::recorded_run::{options, withhold_passes};
 use crate::pipeline::{CheckOptions, CheckRequest, Context, Done, Inputs};
 use std::time::Duration;
 
@@ -121,13 +121,8 @@ impl ClusterTest {
         let is_clean = failures.is_empty() && report.answer() != Some(Answer::Violated);
         report.remark(&history, RemarkKind::Warning, caveats.into_iter().filter(|_| is_clean && gap.is_none()));
         let gap = gap.filter(|_| is_clean).map(|gap| Unknown::new("missing-data", gap));
-        let doubt = match failures.is_empty() {
-            true => gap.as_ref().map(|_| "no violation, but the run has tested too little"),
-            false => Some("no violation, but the run has failed"),
-        };
-        for result in report.results.iter_mut().filter(|result| doubt.is_some() && result.answer == Answer::Holds) {
-            result.answer = Answer::Unknown;
-            result.cause = doubt.map(|doubt| Unknown::new("missing-data", doubt));
+        if gap.is_some() || !failures.is_empty() {
+            withhold_passes(&mut report.results);
         }
         report.cause = report.cause.take().or(context.stopped().filter(|_| report.results.is_empty())).or(gap);
         let error = |message| InputError { path: summary.system.clone(), position: None, message };

@@ -158,7 +158,11 @@ fn a_run_without_a_write_is_inconclusive_and_so_are_its_files() {
         let run = finish(&mut node(&out, workload, "memory", options), 3);
         assert_eq!(run["cause"]["detail"], "no operation wrote anything");
         for input in [out.clone(), out.join("history.jsonl"), out.join("traces.otlp.jsonl")] {
-            assert_eq!(read_again("check", &input, 3)["cause"], run["cause"]);
+            let again = read_again("check", &input, 3);
+            assert_eq!(
+                (&again["cause"], &again["results"][0]["verdict"]),
+                (&run["cause"], &run["results"][0]["verdict"])
+            );
         }
     }
     fs::write(out.join("faults.json"), "{").unwrap();

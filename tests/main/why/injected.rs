@@ -124,7 +124,7 @@ fn a_run_in_an_archive_is_checked_once_and_as_in_its_folder() {
     assert!(piped(&files).errors[0].message.contains("name the archive as a file"));
     fs::write(folder.join("x"), tarball(&files)).unwrap();
     let (code, text) = output(&folder, "check x");
-    assert!(!text.contains("n1-0.spans"), "{text}");
+    assert!(!text.contains("n1-0.spans") && !text.contains("holds"), "{text}");
     assert!(code == Some(3) && text.contains("sequential register") && text.contains("n1 answered no"), "{text}");
 }
 
